@@ -1,18 +1,16 @@
 /*
  * Checks of the arguments of public calls.
  *
- * Types are gone at run time, and a value of the wrong one does harm far from the call: a number has no length, so a
- * loop over its bytes does nothing, or never ends. Each check takes the name of the argument and what was given. It
- * throws a TypeError for the wrong kind of value, a RangeError for the right kind that cannot be; the message begins with
- * the name and says what was given.
+ * Types do not exist at run time, and a value of the wrong type causes harm far from the call: a number has no length, so a loop over its
+ * bytes does nothing or never ends. Each check takes the argument's name and value. It throws a TypeError for the wrong type and a
+ * RangeError for an invalid value of the right type. The message starts with the name and describes the value.
  *
- * Kinds are told by what a value is, not by `instanceof`: values of another realm (a `vm` context, a test runner) are as
- * good as one's own.
+ * The checks avoid `instanceof`, so they accept values from another realm (a `vm` context, a test runner).
  */
 import { CancelledError } from "./holdfast-error.ts";
 import { utf8 } from "./web-globals.ts";
 
-/** Throws if `value` cannot be the argument called `name`. */
+/** Throws if `value` is not valid for the argument called `name`. */
 export type Check = (name: string, value: unknown) => void;
 
 /** A check for each option of `T`, so that the compiler asks for one when an option is added. */
@@ -24,7 +22,7 @@ export const U64_MAX: bigint = (1n << 64n) - 1n;
 /** Longest text that a message repeats. */
 const QUOTED_LENGTH_MAX = 40;
 
-/** Options with names of fewer letters are too alike for guesses. */
+/** Shorter option names are too similar to each other to guess a misspelling. */
 const GUESSED_LENGTH_MIN = 4;
 
 const typedArrayTag = Object.getOwnPropertyDescriptor(
@@ -36,8 +34,8 @@ const typedArrayTag = Object.getOwnPropertyDescriptor(
 const typedArrayKind = typedArrayTag.get;
 
 /**
- * Runs `make` now and tells its outcome when it is asked: for generators, whose arguments are to be taken at the call and
- * whose errors belong to the first item.
+ * Runs `make` now, and returns a function that gives its result or throws its error. Generators use it to capture their arguments at the
+ * call but report errors with the first item.
  */
 export function keepOutcome<T>(make: () => T): () => T {
   try {
@@ -60,7 +58,7 @@ export function outOfRange(name: string, expected: string, value: unknown): Rang
   return new RangeError(`${name} must be ${expected}, not ${described(value)}`);
 }
 
-/** Refuses what is no `Uint8Array` (a `Buffer` is one), and one whose memory was transferred to somebody else. */
+/** Accepts a `Uint8Array`, including a `Buffer`, unless its memory was transferred. */
 export function checkBytes(
   name: string,
   value: unknown,
@@ -70,12 +68,12 @@ export function checkBytes(
   checkAttached(name, value as Uint8Array);
 }
 
-/** A copy of bytes, in memory of its own: `slice` of a `Buffer` is none. */
+/** Copies bytes into new memory. `slice` would not copy a `Buffer`. */
 export function copyBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes);
 }
 
-/** The bytes of an argument that is bytes, or text that stands for its UTF-8, in memory that the caller does not have. */
+/** A private copy of an argument's bytes. A string is encoded as UTF-8. */
 export function ownBytes(name: string, value: unknown): Uint8Array {
   if (typeof value === "string") {
     checkText(name, value);
@@ -85,13 +83,13 @@ export function ownBytes(name: string, value: unknown): Uint8Array {
   return copyBytes(value);
 }
 
-/** Refuses what is no text, or has half of a surrogate pair: that has no UTF-8, and two texts would become the same bytes. */
+/** Accepts a string without lone surrogates. These have no UTF-8 form, so two different strings would get the same bytes. */
 export function checkText(name: string, value: unknown): asserts value is string {
   if (typeof value !== "string") throw wrongType(name, "a string", value);
   if (!isWellFormed(value)) throw outOfRange(name, "text without halves of surrogate pairs", value);
 }
 
-/** Accepts text of at most so many UTF-16 units, the length that JavaScript gives it. */
+/** Accepts a string of at most `lengthMax` UTF-16 units. */
 export function textUpTo(lengthMax: number): Check {
   return (name, value) => {
     checkText(name, value);
@@ -99,17 +97,17 @@ export function textUpTo(lengthMax: number): Check {
   };
 }
 
-/** Refuses what is neither true nor false. */
+/** Accepts a boolean. */
 export function checkBoolean(name: string, value: unknown): asserts value is boolean {
   if (typeof value !== "boolean") throw wrongType(name, "true or false", value);
 }
 
-/** Refuses what cannot be called. */
+/** Accepts a function. */
 export function checkFunction(name: string, value: unknown): void {
   if (typeof value !== "function") throw wrongType(name, "a function", value);
 }
 
-/** Refuses what is no `AbortSignal`; undefined stands for none. */
+/** Accepts an `AbortSignal` or undefined. */
 export function checkSignal(name: string, value: unknown): asserts value is AbortSignal | undefined {
   if (value === undefined) return;
   const isSignal =
@@ -177,9 +175,8 @@ export function objectWith(...methods: readonly string[]): Check {
 }
 
 /**
- * Checks an object of options, each by its own check unless it is undefined. A name that nothing is known of is let pass,
- * as the compiler does where the object comes from elsewhere, but not one that looks like a slip for a known one:
- * `reverse` for `isReverse` would be ignored, and nobody told.
+ * Checks each option that is not undefined. Unknown names are allowed, as the compiler allows them in an object that is not a literal. A
+ * name that looks like a misspelling of a known one is refused: `reverse` for `isReverse` would otherwise be silently ignored.
  */
 export function checkOptions<T>(name: string, value: unknown, checks: OptionChecks<T>): asserts value is T {
   if (!isRecord(value)) throw wrongType(name, "an object", value);
@@ -191,7 +188,7 @@ export function checkOptions<T>(name: string, value: unknown, checks: OptionChec
       check(memberName(name, option), given);
       continue;
     }
-    // What an object inherits was not written for this call.
+    // Inherited properties were not written for this call.
     if (!Object.hasOwn(value, option)) continue;
     const meant = Object.keys(checks).find((known) => value[known] === undefined && isSlip(option, known));
     if (meant !== undefined) throw new TypeError(`${name} has no "${option}": "${meant}" is meant, it seems`);
@@ -205,7 +202,7 @@ export function checkFields<T>(name: string, value: unknown, checks: OptionCheck
     if (value[field as keyof T] === undefined) check(memberName(name, field), undefined);
 }
 
-/** What was given, for a message: its kind, and itself if it is short. */
+/** Describes a value for a message: its type, or the value itself if it is short. */
 export function described(value: unknown): string {
   switch (typeof value) {
     case "undefined":
@@ -241,18 +238,18 @@ function describedObject(value: object): string {
     : named;
 }
 
-/** An array whose memory went elsewhere has no bytes any more: it would pass for an empty one. */
+/** Refuses a detached array, which would otherwise look like an empty one. */
 function checkAttached(name: string, bytes: Uint8Array): void {
   if (bytes.length > 0) return;
   try {
-    // Only of an array that still has its memory can an entry be asked for.
+    // `at` throws if the array is detached.
     bytes.at(0);
   } catch (cause) {
     throw new TypeError(`${name} has no memory any more: its buffer was transferred or shrunk`, { cause });
   }
 }
 
-/** Options are named by themselves: everybody calls the last argument "options". */
+/** Options get no prefix in messages, since every call names its last argument "options". */
 function memberName(name: string, member: string): string {
   return name === "options" ? member : `${name}.${member}`;
 }

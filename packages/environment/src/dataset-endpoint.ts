@@ -1,23 +1,23 @@
 /*
- * The ports of replication: a side that has datasets with a past, and sends or receives it.
+ * The ports of replication: a side that has datasets with versions, and sends or receives them.
  *
- * A dataset is a file system, a subvolume or a part of a volume; it stands below the endpoint's root, and its path is relative to
- * that: "home/ada", and "" for the root itself. An endpoint does what it is told and checks that it was done. What should be done is
- * planned elsewhere, by the same rules for all of them.
+ * A dataset is a file system, a subvolume or a part of a volume. Its path is relative to the endpoint's root: "home/ada", or "" for the
+ * root itself. An endpoint only executes steps and verifies their results. The planner chooses the steps, by the same rules for all
+ * endpoints.
  */
 
-/** A state that a dataset had, and that can be named: a snapshot has its data, a bookmark only remembers which state it was. */
+/** A named past state of a dataset. A snapshot has the data; a bookmark only identifies the state. */
 export interface DatasetVersion {
   readonly kind: "snapshot" | "bookmark";
   /** Identity of the state: equal on each side that has it, whatever its name there. */
   readonly guid: string;
   /** Rises from older to newer within one dataset of one side. Orders of two sides have nothing to do with each other. */
   readonly order: bigint;
-  /** What people call it; without the dataset's name. */
+  /** Its name, without the name of the dataset. */
   readonly name: string;
   /** When it was made, in milliseconds since 1970, by the clock of the machine that made it. For people and for pruning. */
   readonly createdMs: number;
-  /** True for a snapshot that somebody holds: it can't be destroyed now. */
+  /** True if the snapshot has a hold, and so cannot be destroyed. */
   readonly isHeld?: boolean;
 }
 
@@ -27,15 +27,15 @@ export interface PartialReceive {
   readonly toGuid: string;
   /** Identity of the version that it was built on; a first transfer has none. */
   readonly fromGuid?: string;
-  /** Where to go on, in words that the sender understands. */
+  /** The position to resume from, in the sender's format. */
   readonly position: string;
 }
 
 /** A dataset as it is now. */
 export interface DatasetState {
-  /** Where it stands below the endpoint's root; "" is the root itself. */
+  /** Its path below the endpoint's root; "" is the root itself. */
   readonly path: string;
-  /** True for one that was made only because others stand below it, and that has no data of its own. */
+  /** True if it has no data and exists only as the parent of other datasets. */
   readonly isPlaceholder: boolean;
   /** Its versions in any order. */
   readonly versions: readonly DatasetVersion[];
@@ -71,16 +71,16 @@ export interface TransferStep {
 }
 
 /**
- * A way around this process for one stream, where commands of this host write and read it: the system then moves the bytes from one to the
- * other. Either side may ignore it.
+ * Lets a stream bypass this process when local commands both write and read it: the operating system moves the bytes between them. Either
+ * side may ignore it.
  *
- * The receiver names its end once it has taken a piece, and will pass on all that follows unchanged, each piece before it asks for the
- * next one. The sender may then move the rest of the stream there; what it gives by itself ends after that.
+ * The receiver sets `receiver` after it has taken a piece. It thereby promises to forward each later piece unchanged before it asks for the
+ * next one. The sender may then move the rest of the stream there directly, and ends its own iterator afterwards.
  */
 export interface StreamBypass {
   /** The end that takes the bytes. Only endpoints of one package know what it is. */
   receiver?: object | undefined;
-  /** Called by the sender: so many more bytes went this way. */
+  /** Called by the sender with the number of additional bytes that took the bypass. */
   moved(bytes: number): void;
 }
 
@@ -92,7 +92,7 @@ export interface TransferStream extends AsyncIterable<Uint8Array> {
 
 /** What both sides offer. Each call may fail with any error; each ends soon after its signal aborts. */
 export interface DatasetEndpoint {
-  /** How people call a dataset of this endpoint: "tank/home/ada" for the path "home/ada". */
+  /** The display name of a dataset: "tank/home/ada" for the path "home/ada". */
   nameOf(path: string): string;
   traits(signal?: AbortSignal): Promise<EndpointTraits>;
   /** All datasets from the root on, parents before what is below them. None if the root does not exist. */
@@ -106,9 +106,7 @@ export interface DatasetEndpoint {
   close(): Promise<void>;
 }
 
-/**
- * The side that data comes from. `job` names who replicates to where: what is held for one job is never released by another.
- */
+/** The side that data comes from. `job` identifies a source and a target; a job never releases the holds of another job. */
 export interface DatasetSender extends DatasetEndpoint {
   /** Keeps the step's versions from being destroyed until {@link settle}. May be repeated. */
   protect(path: string, step: TransferStep, job: string, signal?: AbortSignal): Promise<void>;

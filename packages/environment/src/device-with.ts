@@ -1,12 +1,10 @@
-/*
- * A device that does some things in another way than the one behind it.
- */
+/* Wraps a device and overrides some of its methods. */
 import type { BlockDevice } from "./ports.ts";
 
-/** What may be done in another way. */
+/** The methods that can be overridden. */
 export type DeviceCalls = Pick<BlockDevice, "read" | "write" | "flush" | "checkName" | "close">;
 
-/** `device`, with `calls` in place of its own: everything else is as it is there, at any time. */
+/** `device`, with `calls` in place of its own methods. Everything else is forwarded to it. */
 export function deviceWith(device: BlockDevice, calls: Partial<DeviceCalls>): BlockDevice {
   return {
     url: device.url,

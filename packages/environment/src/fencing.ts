@@ -1,18 +1,18 @@
 /*
- * What may confirm that a process will never write again: its own host, or an agent that can cut it off.
+ * Ports that can confirm that a process will never write again: its own host, and an agent that can cut it off.
  *
- * Neither is needed to go on without a silent member, only to use its blocks again. Silence is never an answer: both
- * ports say yes only when they know.
+ * The cluster continues without a silent member in any case; a confirmation is needed only to reuse its blocks. Silence is never evidence:
+ * both ports confirm only when they are certain.
  */
 import type { Cancel } from "./ports.ts";
 
-/** A process as its host knows it, or a thread of one, unlike every other one that ever ran there. */
+/** Identifies a process or thread among all that ever ran on its host. */
 export interface ProcessIdentity {
   /** Name of the host, for people. */
   readonly hostName: string;
   /** New at each start of the host's kernel; empty when it is not known. */
   readonly bootId: string;
-  /** Whose process ids and ticks these are: containers of one kernel may count on their own. 0 when not known. */
+  /** The namespace of the process id and the ticks: containers on one kernel may each have their own. 0 if unknown. */
   readonly namespace: bigint;
   /** 0 when not known. */
   readonly pid: number;
@@ -34,31 +34,31 @@ export interface Processes {
   /** This process. */
   readonly own: ProcessIdentity;
   /**
-   * True if no thread of that process runs any more. False when it runs, or when it cannot be told, as for a process of another
-   * host, boot or namespace. Harms nobody.
+   * True if no thread of the process is running. False if one is, or if this cannot be determined, as for another host, boot or namespace.
+   * It does not affect the process.
    *
-   * @param rid - The member that lived in it: it may have left something that tells.
+   * @param rid - The member that ran in the process, which may have left evidence behind.
    */
   isGone(process: ProcessIdentity, rid?: bigint): Promise<boolean>;
 }
 
-/** Whom an agent is to fence. */
+/** The member that an agent must fence. */
 export interface FenceTarget {
   readonly rid: bigint;
   /** Where it listened; empty without an address. */
   readonly address: string;
   readonly process: ProcessIdentity;
-  /** Why, for people. */
+  /** A human-readable reason. */
   readonly reason: string;
 }
 
-/** What an agent says. */
+/** The answer of an agent. */
 export interface FenceAnswer {
-  /** Whom the answer is for. */
+  /** The member that the answer is about. */
   readonly rid: bigint;
   /** True: this member can never write to the volume again. */
   readonly isConfirmed: boolean;
-  /** For people. */
+  /** A human-readable explanation. */
   readonly detail: string;
 }
 

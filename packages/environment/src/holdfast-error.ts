@@ -33,10 +33,7 @@ export abstract class HoldfastError<Code extends string = string, F extends Fact
   }
 }
 
-/**
- * The message of the first cause in brackets, with a blank before it; empty without a cause. For the message of an error that is
- * told to people without its causes.
- */
+/** The message of the root cause in parentheses, after a space; empty without a cause. For errors that are shown without their causes. */
 export function firstCause(cause: unknown): string {
   let first = cause;
   while (first instanceof Error && first.cause instanceof Error) first = first.cause;
@@ -53,7 +50,7 @@ export type DeviceErrorCode =
   | "ERR_HOLDFAST_DEVICE_CLOSED"
   | "ERR_HOLDFAST_DEVICE_REPLACED";
 
-/** A device that did not do what it was asked; names the device and the offset, keeps the cause. */
+/** A device request failed. The error names the device and the offset, and keeps the cause. */
 export class DeviceError extends HoldfastError<
   DeviceErrorCode,
   { readonly device: string; readonly offsetBytes: bigint; readonly lengthBytes: number }
@@ -76,7 +73,7 @@ export type TransportErrorCode =
   | "ERR_HOLDFAST_ADDRESS_INVALID"
   | "ERR_HOLDFAST_ADDRESS_INSECURE";
 
-/** A connection or a listening address that could not be had. */
+/** Dialling or listening failed. */
 export class TransportError extends HoldfastError<TransportErrorCode, { readonly address: string }> {
   constructor(code: TransportErrorCode, message: string, address: string, options?: ErrorOptions) {
     super(code, code === "ERR_HOLDFAST_DIAL" ? "retry" : "usage", message, { address }, options);

@@ -1,4 +1,4 @@
-/** A broken invariant: a bug in this program. Nobody handles it; the process ends. */
+/** A broken invariant: a bug in this program. It is never handled, and ends the process. */
 export class InvariantError extends Error {
   constructor(message: string) {
     super(`invariant broken: ${message}`);

@@ -1,8 +1,8 @@
 /*
- * The one place that listens to an AbortSignal.
+ * The only module that adds listeners to an AbortSignal.
  *
- * One signal for hundreds of calls is ordinary use, and platforms take more than ten listeners on one signal for a leak, and warn.
- * So each signal gets one listener, however many calls wait on it, and loses it with the last of them.
+ * Callers often share one signal among hundreds of calls, but platforms warn of a leak at more than ten listeners. Each signal therefore
+ * gets one listener for all waiting calls, which is removed when the last of them ends.
  */
 import type { Cancel } from "./ports.ts";
 
@@ -15,9 +15,9 @@ interface Watched {
 }
 
 /**
- * Calls `action` once when `signal` aborts; before this returns if it has. Call what is returned when the wait is over: it ends the watch.
+ * Calls `action` once when `signal` aborts, or synchronously if it has already aborted. Call the returned function when the wait is over.
  *
- * @param signal - Undefined: nothing ever happens.
+ * @param signal - If undefined, `action` is never called.
  */
 export function onAbort(signal: AbortSignal | undefined, action: () => void): Cancel {
   if (signal === undefined) return nothing;
@@ -36,7 +36,7 @@ export function onAbort(signal: AbortSignal | undefined, action: () => void): Ca
   };
 }
 
-/** What `work` comes to, or a rejection with what `reason` gives once `signal` aborts; nobody hears of `work` then. */
+/** Settles like `work`, or rejects with `reason()` if `signal` aborts first. The outcome of `work` is then ignored. */
 export function unlessAborted<T>(
   work: Promise<T>,
   signal: AbortSignal | undefined,
@@ -53,7 +53,7 @@ function watch(signal: AbortSignal): Watched {
   const actions = new Set<() => void>();
   const listener = (): void => {
     watched.delete(signal);
-    // One that ends another wait meanwhile takes it out.
+    // If an action cancels another wait, that wait leaves the set and is skipped.
     for (const action of actions) action();
   };
   signal.addEventListener("abort", listener, { once: true });

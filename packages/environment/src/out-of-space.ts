@@ -1,12 +1,9 @@
 import { HoldfastError } from "./holdfast-error.ts";
 
-/** What systems and NBD servers say when there is no room for a write. */
+/** The codes with which systems and NBD servers report that a write found no space. */
 const OUT_OF_SPACE: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT"]);
 
-/**
- * True if a device refused a write because it has no room for it. Other errors leave open whether the write is still under way
- * somewhere; this one is an answer to it, so that nothing of it arrives later.
- */
+/** True if a device refused a write for lack of space. Unlike other errors, this is a definite answer: the write cannot land later. */
 export function isOutOfSpace(error: unknown): boolean {
   for (let cause = error; cause instanceof Error; cause = cause.cause) {
     if ("code" in cause && OUT_OF_SPACE.has(cause.code)) return true;

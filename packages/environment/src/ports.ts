@@ -13,8 +13,8 @@ export interface Clock {
   /** Milliseconds of a monotonic clock with an arbitrary origin; fractions allowed. */
   now(): number;
   /**
-   * The same, and all the time that {@link now} does not count: while the machine was suspended, or paused. It may run ahead when
-   * somebody sets the wall clock, never behind. For what must not be trusted for too long. Without it `now` counts everything.
+   * Like {@link now}, but includes time in which the machine was suspended or paused. Setting the wall clock may make it run ahead, never
+   * behind. Use it for expiry times. If it is absent, `now` includes all time.
    */
   elapsed?(): number;
   /** Milliseconds since 1970 for people to read; may jump; no rule may depend on it. */
@@ -40,9 +40,9 @@ export interface WriteOptions {
   /** True: the bytes are on stable storage when the promise resolves (FUA, O_DSYNC). */
   readonly isDurable: boolean;
   /**
-   * Allows a device behind a network to send the write again when its connection ended without an answer, and is called
-   * when it does. The first try may then still be carried out at any later time, so the caller makes sure that nobody ever writes
-   * anything else to these bytes. Without it such a write fails.
+   * Allows a network device to resend the write if its connection ended without an answer, and is called when that happens. The first
+   * attempt may then still land at any time, so the caller must ensure that nothing different is ever written to these bytes. Without this
+   * option such a write fails.
    */
   readonly repeated?: () => void;
 }
@@ -62,7 +62,7 @@ export interface BlockDevice {
   readonly sectorBytes: number;
   /** True if the device is on this host (a file, a disk), false if reached over a network. */
   readonly isLocal: boolean;
-  /** How often the way to the device was lost since it was opened. Devices that cannot tell do without it. */
+  /** How often the connection to the device was lost since it was opened. Absent if the device cannot tell. */
   readonly outagesCount?: number;
   /**
    * Fills `into` from `offsetBytes`.
@@ -79,8 +79,7 @@ export interface BlockDevice {
   /** Resolves when every write that had completed before the call is on stable storage. */
   flush(): Promise<void>;
   /**
-   * Makes sure that whoever opens {@link url} now gets this device. Devices that nobody can put another one in the place of do
-   * without it.
+   * Verifies that {@link url} still refers to this device. Absent on devices that cannot be replaced.
    *
    * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_REPLACED`
    */
@@ -89,13 +88,13 @@ export interface BlockDevice {
   close(): Promise<void>;
 }
 
-/** What the user of a stream wants to be told; set once by {@link ByteStream.start}. */
+/** The callbacks of a stream's user; set once by {@link ByteStream.start}. */
 export interface ByteStreamHandlers {
   /** Bytes in order; valid only during the call (the buffer may be reused). */
   data(bytes: Uint8Array): void;
   /**
-   * Where the next bytes should be put, for bulk: a stream that can reads there, gives `data` exactly the bytes that it
-   * put there, and asks again after that; until then, or until `closed`, it may write into it. Undefined: anywhere.
+   * Offers a buffer for the next bytes of a bulk transfer. A stream that supports this reads into it, passes exactly those bytes to `data`,
+   * and then asks again. It may write to the buffer until that call or `closed`. Undefined: the stream chooses.
    */
   place?(): Uint8Array | undefined;
   /** The stream ended; called exactly once, never synchronously from a call of this side. */
@@ -117,11 +116,11 @@ export interface ByteStream {
   /** Queues bytes; the stream copies them before it returns. False: stop until `drained`. */
   write(bytes: Uint8Array): boolean;
   /**
-   * Queues parts as they stand, for bulk. True: the network has them already, or the stream has ended. False: the caller
-   * leaves them alone until `written` is called, once, when that is so. Not every stream has it; whoever finds none writes.
+   * Queues parts without copying them. True: the network has taken them, or the stream has ended. False: the caller must not change them
+   * until that is so and `written` is called, once. If a stream lacks this method, use `write`.
    */
   writeParts?(parts: readonly Uint8Array[], written: () => void): boolean;
-  /** Gives the network now what is queued; a stream without it does so by the end of the turn, as do all. */
+  /** Sends the queued bytes now. Every stream sends them by the end of the turn anyway. */
   flush?(): void;
   /** Bytes queued and not yet given to the network. */
   readonly queuedBytes: number;
@@ -144,7 +143,7 @@ export interface Transport {
   /**
    * Connects to an address.
    *
-   * @throws {@link TransportError} `ERR_HOLDFAST_DIAL` when nobody answers or the address is malformed.
+   * @throws {@link TransportError} `ERR_HOLDFAST_DIAL` when the address does not answer or is malformed.
    */
   dial(address: string, signal?: AbortSignal): Promise<ByteStream>;
   /**
@@ -157,11 +156,11 @@ export interface Transport {
 
 /** A member's own socket beside the volume. */
 export interface MemberSocket {
-  /** Stops accepting and removes the socket: nothing of this member is left that anybody could ask about. */
+  /** Stops accepting and removes the socket. For a member that leaves nothing behind. */
   close(): Promise<void>;
   /**
-   * Leaves the socket to the end of this process, which it then proves: for a member that left blocks behind. It keeps the process
-   * from nothing.
+   * Keeps the socket open until this process exits, so that it can prove the exit. For a member that leaves blocks behind. The socket does
+   * not keep the process alive.
    */
   leaveBehind(): void;
 }
@@ -175,7 +174,7 @@ export interface MemberSockets {
   listen(rid: bigint, accept: (stream: ByteStream) => void): Promise<MemberSocket | undefined>;
   /** Address of a member's socket, if it has one here. */
   addressOf(rid: bigint): Promise<string | undefined>;
-  /** Removes what killed members have left, but for members whose end must still be proven. */
+  /** Removes the sockets of killed members, except those still needed as evidence. */
   tidy(isNeeded: (rid: bigint) => boolean): Promise<void>;
 }
 

@@ -1,9 +1,9 @@
 /*
  * A time limit on top of a caller's signal.
  *
- * `AbortSignal.any` refers to its sources weakly, and so does the timer of `AbortSignal.timeout` to its signal. On Node.js 20 and 22 a limit that is
- * reached through `any` alone is therefore collected as garbage, and never ends the wait (nodejs/node#57736). Here the combined signal keeps
- * its sources for as long as somebody has it, or listens to it.
+ * `AbortSignal.any` holds its sources weakly, and the timer of `AbortSignal.timeout` holds its signal weakly. On Node.js 20 and 22 a limit
+ * that is reachable only through `any` is therefore garbage-collected and never fires (nodejs/node#57736). Here the combined signal keeps
+ * its sources alive for as long as it is referenced or has a listener.
  */
 import { makeAborter } from "./web-globals.ts";
 

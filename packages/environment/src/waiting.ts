@@ -1,18 +1,16 @@
-/*
- * Small tools for waiting without a clock of one's own.
- */
+/* Waiting: deferred promises, sleeping on a `Clock`, and a mutex. */
 import { CancelledError } from "./holdfast-error.ts";
 import { onAbort } from "./on-abort.ts";
 import type { Clock } from "./ports.ts";
 
-/** A promise with its two ends in hand. */
+/** A promise with its `resolve` and `reject` functions. */
 export interface Deferred<T> {
   readonly promise: Promise<T>;
   resolve(value: T): void;
   reject(error: unknown): void;
 }
 
-/** Makes a promise that somebody else settles; settling twice does nothing. */
+/** Creates a promise that is settled from outside. Settling it again does nothing. */
 export function deferred<T>(): Deferred<T> {
   let resolve: (value: T) => void = nothing;
   let reject: (error: unknown) => void = nothing;

@@ -42,7 +42,7 @@ export const utf8: Utf8 = {
 /** A signal and the means to abort it: the platform's `AbortController`. */
 export interface Aborter {
   readonly signal: AbortSignal;
-  /** Aborts; what comes after the first is dropped. */
+  /** Aborts the signal. Later calls do nothing. */
   abort(reason?: unknown): void;
 }
 

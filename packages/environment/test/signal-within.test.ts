@@ -11,7 +11,7 @@ function collectGarbage() {
 test("a wait with a time limit ends, though the garbage is collected meanwhile", async () => {
   const caller = new AbortController();
   const ended = deferred();
-  // Nobody but the signal's own listener is left when this function has returned.
+  // After this function returns, only the signal's own listener refers to it.
   (() => {
     const signal = signalWithin(100, caller.signal);
     onAbort(signal, () => ended.resolve(signal.reason));

@@ -1,20 +1,20 @@
 /*
- * Makes sure, before a transaction is written, of the blocks that writing its items out will take.
+ * Reserves the blocks for flushing a transaction before the transaction is written.
  *
- * So a volume that fills up refuses new values while what was accepted can still be flushed: locks are given up when
- * they are called in, and everybody reads on. Deletions are let in without, since they are what empties a volume.
+ * A full volume therefore refuses new values but can still flush accepted ones, so revoked locks are released and reads continue. Deletions
+ * need no reservation, because they are the only way to empty a volume.
  *
- * Each transaction asks anew, and the server answers only when compaction has tried to free something: a refusal says that the
- * volume is full now, not that it was.
+ * Each transaction asks again, and the server refuses only after compaction has tried to free space. A refusal thus describes the present
+ * state of the volume.
  */
 import type { Clock } from "@holdfast/environment";
 import type { StorePool } from "./ports.ts";
 import { isShortOfSpace } from "./shortage.ts";
 
-/** Refusals that a transaction is told of the last of: blocks may be on their way from others. */
+/** Refusals after which a transaction fails. One is not enough: other members may be about to return blocks. */
 export const ADMISSION_FAILURES_MAX = 8;
 
-/** Pause between two of them, in milliseconds. */
+/** Pause after a refusal, in milliseconds. */
 const ADMISSION_PAUSE_MS = 50;
 
 /** What an admission works with. */
@@ -34,9 +34,9 @@ export class Admission {
   }
 
   /**
-   * Resolves when as many blocks are at hand as are needed, which may change meanwhile.
+   * Resolves when the pool has the needed blocks. The need may change during the wait.
    *
-   * @throws what a full volume says.
+   * @throws the error of a full volume.
    */
   async admit(neededBlocks: () => number): Promise<void> {
     const { space, clock } = this.#options;
@@ -53,7 +53,7 @@ export class Admission {
     }
   }
 
-  /** True if so many blocks are at hand. */
+  /** True if the pool has `blocks` free blocks. */
   isAdmitted(blocks: number): boolean {
     return this.#options.space.freeBlocks >= blocks;
   }

@@ -1,6 +1,4 @@
-/*
- * What callers hand in, checked and copied: a store keeps nothing that somebody else can write to.
- */
+/* Checks and copies arguments, so that a store never keeps memory that its caller can change. */
 import {
   checkBoolean,
   checkBytes,
@@ -46,14 +44,14 @@ export function checkStoreOptions(options: unknown): void {
   checkOptions<ItemStoreOptions>("options", options, STORE_OPTIONS);
 }
 
-/** A key of one's own. */
+/** A checked copy of a key. */
 export function ownKey(name: string, key: unknown): Key {
   checkKey(name, key);
   return copyBytes(key);
 }
 
 /**
- * A value of one's own.
+ * A checked copy of a value.
  *
  * @throws {@link ValueTooLongError} `ERR_HOLDFAST_VALUE_TOO_LONG`.
  */
@@ -63,7 +61,7 @@ export function ownValue(name: string, value: unknown): Uint8Array {
   return copyBytes(value);
 }
 
-/** Operations of one's own. */
+/** Checked copies of operations. */
 export function ownOperations(operations: unknown): readonly Operation[] {
   if (!Array.isArray(operations)) throw wrongType("operations", "an array", operations);
   return operations.map((operation: unknown, index) => {
@@ -75,13 +73,13 @@ export function ownOperations(operations: unknown): readonly Operation[] {
   });
 }
 
-/** Options of a scan of one's own. */
+/** A checked copy of a scan's options. */
 export function ownScanOptions(options: unknown): ScanOptions {
   checkOptions<ScanOptions>("options", options, SCAN_OPTIONS);
   return { ...options };
 }
 
-/** A transaction as its body has it: what goes in and comes out is copied, so that reads stay what they were. */
+/** Wraps a transaction for its body. Arguments and results are copied, so that the body cannot alter recorded reads. */
 export function guardedTransaction(inner: Transaction): Transaction {
   return {
     async get(key) {

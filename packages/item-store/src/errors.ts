@@ -1,6 +1,6 @@
 /*
- * What can go wrong in an item store, by class. After a "fenced" error, or a journal write that failed, the store
- * is of no further use: every later call fails with that same error.
+ * The errors of an item store. After a "fenced" error or a failed journal write the store is unusable: every later call fails with the same
+ * error.
  */
 import { firstCause, HoldfastError } from "@holdfast/environment";
 
@@ -92,7 +92,7 @@ export class JournalWriteError extends HoldfastError<
   }
 }
 
-/** What this member has acknowledged is gone from its journal: something else was written over it. The store is at its end. */
+/** Acknowledged entries in this member's journal were overwritten. The store has ended. */
 export class JournalLostError extends HoldfastError<
   "ERR_HOLDFAST_JOURNAL_LOST",
   { readonly epoch: bigint; readonly block: bigint }
@@ -107,7 +107,7 @@ export class JournalLostError extends HoldfastError<
   }
 }
 
-/** A journal that lacks what was acknowledged: an entry is damaged that a later one proves to have been whole. */
+/** An acknowledged journal entry is damaged: a later entry proves that it was once complete. */
 export class JournalDamagedError extends HoldfastError<
   "ERR_HOLDFAST_JOURNAL_DAMAGED",
   { readonly epoch: bigint; readonly block: bigint }

@@ -87,13 +87,13 @@ export class ItemTable {
   /**
    * The newest row of `key`, −1 if there is none.
    *
-   * @param hash - Its {@link hashKey}; who looks into several tables makes it once.
+   * @param hash - Its {@link hashKey}, so that a lookup in several tables computes it once.
    */
   find(key: Key, hash: number = hashKey(key)): number {
     return (this.#slots[this.#slotOf(key, hash)] as number) - 1;
   }
 
-  /** The key of a row: a view, true for ever. */
+  /** The key of a row, as a view that stays valid. */
   keyAt(row: number): Key {
     return this.#rows.subarray(row * ROW_STRIDE_BYTES, row * ROW_STRIDE_BYTES + KEY_BYTES);
   }
@@ -103,7 +103,7 @@ export class ItemTable {
     return this.#rowsView.getBigUint64(row * ROW_STRIDE_BYTES + KEY_BYTES, true);
   }
 
-  /** The value of a row: a view, true for ever; undefined for a tombstone. */
+  /** The value of a row, as a view that stays valid; undefined for a tombstone. */
   valueAt(row: number): Uint8Array | undefined {
     const length = this.#lengths[row] ?? NO_VALUE;
     if (length === NO_VALUE) return undefined;

@@ -1,8 +1,8 @@
 /*
- * The items of a store that nobody has open, read through its last manifest: without locks, journals and leases.
+ * Reads the items of a store that no member has open, through its last manifest and without locks, journals or leases.
  *
- * Somebody may begin to write at any moment. So the owner looks at the device behind each read and before its result is given
- * away: if nobody had begun by then, what was read is what stood there.
+ * A writer may start at any moment. The owner therefore checks the device after each read, before the result is returned. If no writer had
+ * started by then, the result is valid.
  */
 import { type BlockDevice, type Clock, checkLive, copyBytes } from "@holdfast/environment";
 import { BLOCK_CACHE_BYTES, mergeCursors, StaleSegmentError } from "@holdfast/segment";
@@ -13,13 +13,13 @@ import type { StoreManifestView } from "./ports.ts";
 import { readPage, type ScanOptions } from "./scan.ts";
 import { SegmentLookup } from "./segment-lookup.ts";
 
-/** What is read, and how its owner knows that it is at rest. */
+/** Options of {@link ItemsAtRest}. */
 export interface ItemsAtRestOptions {
   readonly device: BlockDevice;
   readonly fsid: bigint;
   readonly clock: Clock;
   readonly manifest: { readonly version: bigint; readonly view: StoreManifestView };
-  /** Resolves if nobody had begun to write when it was called; what it throws is thrown instead of any result. */
+  /** Resolves if no writer had started before the call. Its error replaces the result of the read. */
   readonly confirm: () => Promise<void>;
 }
 
@@ -58,7 +58,7 @@ export class ItemsAtRest {
     }
   }
 
-  /** Damage may be what somebody has written since: that is told first. */
+  /** A new writer is reported before damage, because its writes may look like damage. */
   async #confirmed<T>(read: () => Promise<T>): Promise<T> {
     const { confirm, manifest } = this.#options;
     let result: T;

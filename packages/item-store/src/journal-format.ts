@@ -44,14 +44,14 @@ export const JOURNAL_ENTRY_BYTES_MAX: number = 4 * 1024 * 1024;
 
 const TOMBSTONE = 0xffff_ffff;
 
-/** What stands before the items of an entry. */
+/** The header of an entry. */
 export interface JournalEntryHeader {
   /** CRC-32C of everything behind it. */
   readonly checksum: number;
   /** {@link JOURNAL_MAGIC}. */
   readonly magic: number;
   readonly fsid: bigint;
-  /** Whose journal it is. */
+  /** The member that owns the journal. */
   readonly rid: bigint;
   /** From 1. */
   readonly epoch: bigint;
@@ -80,7 +80,7 @@ export const JournalEntryHeader: StructCodec<JournalEntryHeader> = struct("Journ
   reserved: bytes(16),
 });
 
-/** Where an entry stands: what its header must say. */
+/** The header fields that an entry must have at a given position. */
 export interface EntryPlace {
   readonly fsid: bigint;
   readonly rid: bigint;
@@ -149,7 +149,7 @@ export class EntryBuilder {
     this.#itemCount += 1;
   }
 
-  /** The sealed entry, whole blocks: a view, true until the next {@link begin}. */
+  /** The sealed entry, in whole blocks. The view is valid until the next {@link begin}. */
   finish(place: EntryPlace): { readonly block: Uint8Array; readonly checksum: number } {
     const sizeBytes = entrySizeBlocks(this.#end - HEADER_BYTES) * BLOCK_BYTES;
     const block = this.#bytes.subarray(0, sizeBytes);

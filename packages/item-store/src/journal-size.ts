@@ -14,10 +14,10 @@ import type { StorePorts } from "./ports.ts";
 /** A half that was filled in less than this was too short: with one write a second it lasts for minutes. */
 const FILLED_SOON_MS = 60_000;
 
-/** Where blocks were scarce they are not asked for again before this. */
+/** Pause before growing is tried again after blocks were scarce. */
 const GROW_AGAIN_MS = 60_000;
 
-/** What the size of a journal follows from. */
+/** Options of {@link JournalSize}. */
 export interface JournalSizeOptions {
   readonly journal: Journal;
   readonly ports: Pick<StorePorts, "moveJournal" | "resizeJournal">;
@@ -29,7 +29,7 @@ export interface JournalSizeOptions {
 /** Decides how long the halves of one journal are. */
 export class JournalSize {
   readonly #options: JournalSizeOptions;
-  /** What the journal had at first: it shrinks to that. */
+  /** The initial length of a half, to which it shrinks again. */
   readonly #restingBlocks: number;
   /** The epoch that was written to last, and when that began. */
   #epoch = 0n;
@@ -77,16 +77,16 @@ export class JournalSize {
     if (this.#isFilledSoon) await this.#grow(epoch);
   }
 
-  /** True if an entry of such items fits a half as long as the present one. */
+  /** True if an entry with `itemsBytes` of items fits a half as long as the present one. */
   canHold(itemsBytes: number): boolean {
     const { journal } = this.#options;
     return entrySizeBlocks(itemsBytes) <= journal.half(journal.epoch).lengthBlocks;
   }
 
   /**
-   * Makes the present half, which has no entry yet, long enough for one of such items.
+   * Makes the present half, which is still empty, long enough for an entry with `itemsBytes` of items.
    *
-   * @throws what a full volume says.
+   * @throws the error of a full volume.
    */
   async growFor(itemsBytes: number): Promise<void> {
     const { journal, ports } = this.#options;

@@ -1,16 +1,15 @@
 /*
- * A member's journal: a region of two halves, written round and round, one epoch per half.
+ * A member's journal: a region of two halves that are written alternately, one epoch per half.
  *
- * The rules that make an acknowledged group survive:
+ * These rules make an acknowledged group survive:
  *
- *   1. One durable write at a time; the next begins only when the one before is on stable storage.
- *   2. A half is written again only when the epoch that stands in it is recorded, that is, when its items are in
- *      segments of a committed manifest.
- *   3. A write that failed is the last: nobody can tell what of it will be on the device, or when.
- *   4. A half to which a write was sent twice, over two connections, is not written again once its epoch is over: the first try
- *      may land later, with the same bytes now, but with old ones then. The journal gets another half.
+ *   1. There is one durable write at a time. The next begins only when the previous one is on stable storage.
+ *   2. A half is reused only when its epoch is recorded, that is, when its items are in segments of a committed manifest.
+ *   3. No write follows a failed one, because it is unknown which of its bytes will reach the device, or when.
+ *   4. A half that had a write sent twice, over two connections, is replaced when its epoch ends. The first attempt may still land:
+ *      harmless within the epoch, but it would overwrite entries of a later one.
  *
- * Who calls decides about epochs; nothing here waits for one.
+ * The caller decides when epochs end; the journal never waits for one.
  */
 import {
   type BlockExtent,
@@ -94,7 +93,7 @@ export class Journal {
   /** The last two entries; the first of them is whole before the second is begun. */
   #newest: WrittenEntry | undefined;
   #before: WrittenEntry | undefined;
-  /** Where {@link checkBefore} reads: memory of its own for each look would cost more than the look. */
+  /** Reused by {@link checkBefore}: allocating a buffer would cost more than the read. */
   readonly #readBack: Uint8Array = new Uint8Array(BLOCK_BYTES);
 
   /**
@@ -199,13 +198,13 @@ export class Journal {
   }
 
   /**
-   * Makes sure that the entry before the last one still stands. Where somebody has copied an older state of the volume over it,
-   * a replay would end there, and not find what was written behind it.
+   * Verifies that the second newest entry is still on the device. If an older copy of the volume was written over it, a replay would end
+   * there and miss all later entries.
    *
    * @throws {@link JournalLostError} `ERR_HOLDFAST_JOURNAL_LOST`.
    */
   async checkBefore(): Promise<void> {
-    // What is recorded stands in segments, and its half may be written again, or be others'.
+    // A recorded epoch is in segments, and its half may have been reused or returned.
     if (this.#before === undefined || this.#before.epoch <= this.#recordedEpoch) return;
     const { epoch, address, checksum } = this.#before;
     const block = this.#readBack;
@@ -235,7 +234,7 @@ export class Journal {
     return this.#doubtfulEpochs.has(epoch) ? halfOfEpoch(this.#region, epoch) : undefined;
   }
 
-  /** The half of `epoch`, in which no entry is needed any more, or none was written yet, is elsewhere or has another length now. */
+  /** Records a new place or length for the half of `epoch`. That half must hold no entry that is still needed. */
   moved(epoch: bigint, half: JournalHalf): void {
     const isOver = epoch === this.#recordedEpoch + 1n && epoch < this.#epoch;
     const isUnused = this.#recordedEpoch === this.#epoch - 1n && this.#usedBlocks === 0;

@@ -30,7 +30,7 @@ export class ManifestRenewal {
     this.#nextAt = clock.now() + RENEWAL_MS;
     this.#ports.refreshManifest().then(
       () => {},
-      // Nobody waits for it; who needs the server, or the manifest, gets the error.
+      // A background refresh: calls that need the server or the manifest get the error themselves.
       () => {},
     );
   }

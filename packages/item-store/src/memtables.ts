@@ -1,18 +1,17 @@
 /*
- * The memtables: the active one takes what is committed, the frozen one is being written out.
+ * The memtables: the active one takes committed items, and the frozen one is being flushed.
  *
- * An epoch is one memtable and one half of the journal. Freezing ends an epoch: the next one starts with an empty
- * table in the other half. A frozen table stays readable, and counts as dirty, until its segments are recorded: only
- * then do the manifest and the read cache have its items, and only then may its half of the journal be written again.
- * At most one table is frozen, so whoever needs room while one is waits for it: that is the back-pressure.
+ * An epoch is one memtable and one half of the journal. Freezing ends an epoch; the next one starts with an empty table in the other half.
+ * A frozen table stays readable and dirty until its segments are recorded. Only then do the manifest and the read cache have its items, and
+ * only then may its journal half be reused. At most one table is frozen, so a transaction that needs room waits for the flush. This is the
+ * store's back-pressure.
  *
- * If the volume has no room for the frozen table, the flush is tried again until it has (see shortage.ts). An eighth of
- * the other half of the journal is kept meanwhile for transactions that only delete, so that a full volume can be emptied.
+ * If the volume has no room for the frozen table, the flush is retried until it succeeds (shortage.ts). Meanwhile an eighth of the other
+ * journal half is reserved for transactions that only delete, so that a full volume can be emptied.
  *
- * Who writes little for a while gives back what only a busy store needs: spare blocks, and the length of its journal.
+ * A store that has written little for a while returns its spare blocks and shrinks its journal.
  *
- * Freezing happens between two groups of the commit, in the turn they share, so that every group of an epoch is
- * in that epoch's table.
+ * Freezing takes the same turn as the groups of the commit, so every group of an epoch is in that epoch's table.
  */
 import { type Cancel, type Mutex, invariant } from "@holdfast/environment";
 import { CHUNK_BLOCKS } from "@holdfast/segment";
@@ -30,19 +29,19 @@ import { writeSomewhere } from "./write-somewhere.ts";
 /** Default bytes of items in the active table from which on it is written out: 16 MiB. */
 export const MEMTABLE_BYTES_MAX: number = 16 * 1024 * 1024;
 
-/** So many deletions are written out soon: scans walk over them until compaction has dropped them. */
+/** This many deletions trigger an early flush, because scans must skip them until compaction has dropped them. */
 const DELETIONS_MAX = 1000;
 
-/** How soon. */
+/** Delay of that flush. */
 const DELETIONS_MS = 500;
 
-/** Items that take so many blocks are written out when somebody needs blocks: they may hide as much. */
+/** A table of this many blocks is flushed when the server asks for room: it may hide as many blocks of older items. */
 const WORTHWHILE_BLOCKS = 64;
 
-/** Time after a write, in milliseconds, until it is looked at whether much was written. */
+/** Delay, in milliseconds, from a write to the check whether the store is at rest. */
 const REST_MS = 30_000;
 
-/** A store that wrote no more journal blocks meanwhile is at rest. */
+/** Most journal blocks that a store at rest writes in that time. */
 const RESTING_BLOCKS = 32;
 
 /** What the memtables work with. */
@@ -104,9 +103,9 @@ export class Memtables {
   #isAdmitting = false;
   #cancelDeletions: Cancel | undefined;
   #cancelRest: Cancel | undefined;
-  /** Journal blocks that were written when it was looked at last. */
+  /** The journal's count of written blocks at the last check. */
   #writtenBlocks = 0;
-  /** What is being given back: one after the other. */
+  /** Serializes the calls of `#rest`. */
   #resting: Promise<void> = Promise.resolve();
 
   constructor(options: MemtableOptions) {
@@ -155,8 +154,8 @@ export class Memtables {
   }
 
   /**
-   * Resolves when everything that is committed now in `range` is recorded; at once if that is nothing. On a full volume it
-   * waits: nobody else may have the range before.
+   * Resolves when all items committed so far in `range` are recorded; at once if there are none. On a full volume it keeps waiting, because
+   * no other member may get the range earlier.
    */
   async flushRange(range: KeyRange): Promise<void> {
     const isInActive = this.#active.hasIn(range);
@@ -167,9 +166,9 @@ export class Memtables {
   }
 
   /**
-   * Somebody needs blocks: resolves when what may hide older items is recorded.
+   * Records the writes that may hide older items, so that compaction can free space.
    *
-   * @returns Blocks to be kept at hand for what is left.
+   * @returns Blocks to keep in the pool for the remaining items.
    */
   async writeOut(): Promise<number> {
     const { journal, turn } = this.#options;
@@ -177,7 +176,7 @@ export class Memtables {
     const isWorthwhile =
       this.#active.tombstoneCount > 0 || blocksToWrite(itemsBytesOf(this.#active)) >= WORTHWHILE_BLOCKS;
     if (isWorthwhile && this.#frozen === undefined) {
-      // Who waits for blocks has the turn, and would wait for this.
+      // A transaction that waits for blocks holds the turn and depends on this flush: taking the turn would deadlock.
       if (this.#isAdmitting) this.#freeze();
       else await turn.run(async () => this.#freezeIf(journal.epoch));
     }
@@ -194,14 +193,14 @@ export class Memtables {
     await this.#resting;
   }
 
-  /** The store has ended: what waits for space ends with it. */
+  /** Ends timers and waits for space, once the store has ended. */
   ended(): void {
     this.#shortage.hurry();
     this.#cancelDeletions?.();
     this.#cancelRest?.();
   }
 
-  /** True if an entry of such items may be written now. */
+  /** True if an entry with `itemsBytes` of items may be written now. */
   hasRoom(itemsBytes: number, isDeletesOnly: boolean): boolean {
     if (!this.#hasJournalRoom(itemsBytes, isDeletesOnly)) return false;
     return isDeletesOnly || this.#admission.isAdmitted(this.#neededBlocks(itemsBytes));
@@ -214,10 +213,10 @@ export class Memtables {
   }
 
   /**
-   * In the turn: makes an entry of such items fit the journal, waiting for a flush if need be, and makes sure of the
-   * blocks that they will take.
+   * Makes room in the journal for `itemsBytes` of items, waiting for a flush if necessary, and reserves blocks for them. The caller holds
+   * the turn.
    *
-   * @throws what a full volume says, when it has said so often enough.
+   * @throws the error of a full volume, after repeated refusals.
    */
   async makeRoom(itemsBytes: number, isDeletesOnly: boolean): Promise<void> {
     while (!this.hasRoom(itemsBytes, isDeletesOnly)) {
@@ -239,7 +238,7 @@ export class Memtables {
     }
   }
 
-  /** Blocks to be at hand for writing everything out, such items included, with spare ones for deletions. */
+  /** Blocks needed to flush all tables and `itemsBytes` more, with a reserve for deletions. */
   #neededBlocks(itemsBytes: number): number {
     const spareBlocks = Math.ceil(this.#options.journal.reserveBlocks);
     const ownBlocks = blocksToWrite(itemsBytesOf(this.#active) + itemsBytes) + spareBlocks;
@@ -288,7 +287,7 @@ export class Memtables {
     });
   }
 
-  /** Gives back what only a busy store needs. */
+  /** Shrinks the journal and returns spare blocks. */
   async #rest(): Promise<void> {
     await this.#shrinkJournal();
     // In whole chunks, as blocks are handed out; so the next small write need not ask for some.
@@ -337,7 +336,7 @@ export class Memtables {
     const space = new CountedSpace(this.#options.ports.space);
     const recorded = this.#record(table, epoch, space);
     this.#frozen = { table, space, epoch, recorded };
-    // Nobody may be waiting; the failure reaches everybody through the store.
+    // The flush may have no waiter, so its failure is reported through the store.
     recorded.catch((error: unknown) => this.#options.failed(error));
   }
 

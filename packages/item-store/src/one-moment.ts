@@ -1,8 +1,8 @@
 /*
- * What several keys hold at one moment, under locks on all of them that the caller holds.
+ * Reads the values that several keys have at one moment. The caller holds their locks.
  *
- * The locks keep other members out, but not the commits of this one, which put whole groups into the memtable at once. So
- * the values that count are those of one pass without an await. What is not in memory is fetched between two passes.
+ * The locks exclude other members but not local commits, which put whole groups into the memtable at once. Only values from a single pass
+ * without an await are therefore consistent. Values that are not in memory are fetched between passes.
  */
 import { type Key, equalBytes } from "@holdfast/wire-format";
 import type { CachedRange } from "./lock-ranges.ts";
@@ -16,7 +16,7 @@ export interface PastRead {
   readonly value: Uint8Array | undefined;
 }
 
-/** Passes before it is given up: more keys than the cache holds never come together in it. */
+/** Most passes. Keys that exceed the cache's capacity would never be in memory together. */
 const PASSES_MAX = 8;
 
 /** The same keys with what they hold at one moment during the call; undefined if memory does not hold them all. */

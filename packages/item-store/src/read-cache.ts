@@ -1,18 +1,17 @@
 /*
- * What a member remembers of committed items, so that it need not read segments: values, keys known to be absent,
- * and lock ranges of which it has every item.
+ * A member's cache of committed items: values, keys known to be absent, and lock ranges of which it has every item.
  *
- * The cache is a row of generations, newest first, each an item table. Items read go into the newest; a memtable
- * that was written out becomes a generation as it is, without a copy, if it is large. When the bytes exceed the
- * limit the oldest generation goes; an item found there first moves to the newest (second chance).
+ * The cache is a list of generations, newest first, each an item table. Items that are read go into the newest one. A large flushed
+ * memtable becomes a generation without being copied. When the cache exceeds its limit, the oldest generation is dropped; an item that is
+ * found there before that moves to the newest (second chance).
  *
- * Nothing is ever removed singly. Instead a lock range has a stamp, `validFrom`, and a row counts only if its own is not
- * lower. Rows carry their stamp in the place of the `seq`, which a clean item does not need; the rows of an adopted
- * memtable have one stamp, that of their adoption. Dropping a range and ending a flush raise the present stamp.
+ * Items are never removed individually. Instead each lock range has a stamp, `validFrom`, and rows with a lower stamp are ignored. A row
+ * stores its stamp in place of the `seq`, which a clean item does not need. The rows of an adopted memtable share the stamp of their
+ * adoption. Dropping a range and ending a flush raise the current stamp.
  *
- * Who reads a segment takes a stamp first ({@link ReadCache.stamp}) and hands it in with the result: if since then a
- * flush ended, the range was dropped, then what was read may be older than what was forgotten, and is not kept
- * (the gap that scoutfs had: a reader brought back an item whose deletion had been written and forgotten).
+ * A reader takes a stamp ({@link ReadCache.stamp}) before it reads a segment, and passes it in with the result. The result is not cached if
+ * a flush has ended or the range was dropped since. Otherwise a slow reader could bring back an item whose deletion had been flushed and
+ * had left the cache.
  */
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { LAST_KEY, FIRST_KEY, compareBytes } from "@holdfast/wire-format";
@@ -42,7 +41,7 @@ interface Generation {
 /** Answer of a lookup that knows nothing of the key; undefined would say that it is absent. */
 export const UNKNOWN: unique symbol = Symbol("unknown");
 
-/** What a lookup in memory says of a key: its value, undefined for "it is absent", or {@link UNKNOWN}. */
+/** The result of a lookup in memory: the value, undefined if the key is absent, or {@link UNKNOWN}. */
 export type Lookup = Uint8Array | undefined | typeof UNKNOWN;
 
 /** The read cache of one member. */
@@ -52,7 +51,7 @@ export class ReadCache {
   #generationCount = 0;
   #stamp = 1;
   #flushedAt = 0;
-  /** Ranges dropped that are no lock range drop everything older than this. */
+  /** Rows with a lower stamp are ignored. Raised when a range is dropped that is not a lock range. */
   #floor = 0;
 
   /** @param bytesMax - Limit of the bytes in it; 0 keeps nothing. */
@@ -79,7 +78,7 @@ export class ReadCache {
     return sizeBytes;
   }
 
-  /** What is known of `key`, which lies in `range`. @param hash - Its {@link hashKey}. */
+  /** Looks up `key`, which lies in `range`. @param hash - Its {@link hashKey}. */
   find(key: Key, range: CachedRange, hash: number = hashKey(key)): Lookup {
     const validFrom = Math.max(range.validFrom, this.#floor);
     for (let index = 0; index < this.#generations.length; index += 1) {
@@ -114,7 +113,7 @@ export class ReadCache {
     return oldest !== undefined && range.completeFrom >= oldest.number && range.completeFrom !== Infinity;
   }
 
-  /** Keeps all items of a lock range, read as of `stamp`: whatever else is asked of it is absent. */
+  /** Caches all items of a lock range, read as of `stamp`. Other keys of the range are then known to be absent. */
   addRange(
     items: readonly { readonly key: Key; readonly value: Uint8Array }[],
     range: CachedRange,
@@ -139,7 +138,7 @@ export class ReadCache {
     this.#begin();
   }
 
-  /** Forgets a range: a lock range, or, at the price of everything else, any other. */
+  /** Drops a lock range from the cache. Any other range empties the whole cache. */
   drop(range: KeyRange, ranges: LockRanges): void {
     const known = ranges.of(range.start);
     const isLockRange =

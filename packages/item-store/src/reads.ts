@@ -36,7 +36,7 @@ export class Reads {
     this.#segments = segments;
   }
 
-  /** What memory says of `key`, segments whose blocks are in memory included. */
+  /** Looks `key` up in memory, including cached blocks of segments. */
   tryGet(key: Key, range: CachedRange): Lookup {
     const known = this.#remembered(key, range);
     if (known !== UNKNOWN) return known;
@@ -89,7 +89,7 @@ export class StaleRetry {
   }
 
   /**
-   * Fetches a newer manifest after `error` met a read through the manifest of `version`; throws what is no such case.
+   * Fetches a newer manifest after a read through manifest `version` met a stale segment. Rethrows any other error.
    *
    * @throws {@link ManifestDamagedError} `ERR_HOLDFAST_MANIFEST_DAMAGED` when that version is still the newest.
    */

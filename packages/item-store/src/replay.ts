@@ -1,9 +1,8 @@
 /*
- * Reads back what a dead member had acknowledged: every item of the epochs that were not recorded.
+ * Recovers the acknowledged writes of a dead member: all items of its unrecorded epochs.
  *
- * A group that was written but not acknowledged may be among them; that is as good as having been acknowledged. A
- * torn last entry is no entry. But an epoch, or an entry within one, that later ones prove to have been there and
- * that is not, is an error and never a shorter journal: what was acknowledged would be lost in silence.
+ * These may include a group that was written but not acknowledged, which is harmless. A torn last entry is ignored. A missing epoch or
+ * entry whose existence later ones prove is an error: treating it as the end of the journal would silently lose acknowledged writes.
  */
 import { BLOCK_BYTES, type BlockDevice, MIB, blockOffset } from "@holdfast/environment";
 import type { Key } from "@holdfast/wire-format";
@@ -15,7 +14,7 @@ import { type ParsedHalf, parseJournalHalf, visitItems } from "./journal-format.
 /** Bytes of one read of a replay. */
 const READ_BYTES: number = MIB;
 
-/** Whose journal to replay, and from where. */
+/** The journal to replay, and the epoch to start after. */
 export interface JournalReplay {
   readonly device: BlockDevice;
   readonly fsid: bigint;
@@ -26,7 +25,7 @@ export interface JournalReplay {
   readonly sinceEpoch: bigint;
 }
 
-/** What a journal held beyond what was recorded. */
+/** The unrecorded contents of a journal. */
 export interface ReplayedJournal {
   /** The newest epoch found; `sinceEpoch` if none is newer. Record the segments under it. */
   readonly lastEpoch: bigint;

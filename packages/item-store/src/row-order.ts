@@ -1,12 +1,12 @@
 /*
- * The order of a table's rows by key, made only when somebody asks for it.
+ * The order of a table's rows by key, computed on demand.
  *
- * Rows are never changed once written, so a sorted run of row numbers stays true for ever. New rows become a new
- * run; runs are merged as soon as one is not twice as long as the next, so there are at most log2(rows) of them
- * and each row is merged log2(rows) times in all. Rows with equal keys stand newest (greatest number) first.
+ * Rows never change, so a sorted run of row numbers stays valid. New rows form a new run. Two runs are merged unless one is more than twice
+ * as long as the next, so there are at most log2(rows) runs, and each row is merged log2(rows) times in all. Of rows with equal keys the
+ * newest (greatest number) comes first.
  *
- * A run is sorted by the 48 bits behind the prefix that all of its keys share (least significant digit radix
- * sort, three passes of 16 bits: 100 ns per row beside 1,000 for comparing), ties by comparing whole keys.
+ * A run is sorted by the 48 bits after the common prefix of its keys, with a least-significant-digit radix sort in three passes of 16 bits:
+ * 100 ns per row, against 1,000 for a comparison sort. Ties are resolved by comparing whole keys.
  */
 import { compareKeysAt } from "@holdfast/segment";
 import { KEY_BYTES } from "@holdfast/wire-format";

@@ -55,7 +55,7 @@ export interface ScanSources {
   check(): void;
 }
 
-/** What one scan may still put into the read cache. */
+/** A scan's remaining share of the read cache. */
 interface Keeping {
   bytesLeft: number;
 }
@@ -95,7 +95,7 @@ function prefetch({ ports }: ScanSources, ranges: readonly CachedRange[]): void 
     else
       ports.locks.acquire(range, "read").then(
         (hold) => hold.release(),
-        // Whoever needs the lock will ask for it again and get the error.
+        // The scan asks again when it needs the lock, and gets the error then.
         () => {},
       );
   }
@@ -132,12 +132,12 @@ async function* scanLockRange(
         isHeld = false;
         isFirst = false;
         remaining -= page.items.length;
-        // Before the page is given away: its keys are the consumer's then.
+        // Computed before the page is yielded: the consumer may change its keys.
         left = rest(left, page.items.at(-1)?.key, isReverse);
         if (page.items.length > 0) yield page.items;
         if (page.isLast || remaining <= 0 || left === undefined) return;
       }
-      // What was captured may be out of date: it is read again once the lease is renewed.
+      // The captured state may be stale. It is read again once the lease is renewed.
       hold.release();
       isHeld = false;
       await ports.lease.valid(options.signal);
@@ -205,7 +205,7 @@ function isWhole(part: KeyRange, lockRange: KeyRange): boolean {
   return compareBytes(part.start, lockRange.start) === 0 && compareBytes(part.end, lockRange.end) === 0;
 }
 
-/** What is left of `range` behind `key`; positions rise strictly, so a scan cannot turn in circles. */
+/** The rest of `range` after `key`. The position advances strictly, so a scan cannot loop. */
 function rest(range: KeyRange, key: Key | undefined, isReverse: boolean): KeyRange | undefined {
   if (key === undefined) return range;
   const start = isReverse ? range.start : keyAfter(key);

@@ -1,9 +1,9 @@
 /*
- * What a flush does when the volume has no room for it: it tries again, at growing intervals, until it has.
+ * Retries a flush at growing intervals while the volume has no room for it.
  *
- * Nothing is lost meanwhile: the items stay in a frozen memtable, where reads find them, and in the journal, where a
- * replay does. Whoever waits decides how long: who must have the flush (a lock that is called in) waits for ever, who can
- * be told to come back (a transaction, a caller of flush or close) is told so after a number of failures.
+ * Nothing is lost meanwhile: reads find the items in the frozen memtable, and a replay finds them in the journal. Each waiter sets its own
+ * limit. The revocation of a lock needs the flush and waits indefinitely. A transaction, `flush` and `close` fail after a number of
+ * attempts.
  */
 import { doublingPause, type Clock, type Deferred, HoldfastError, deferred } from "@holdfast/environment";
 
@@ -13,20 +13,20 @@ export const SHORTAGE_PAUSE_MS_MIN = 50;
 /** Longest pause between two attempts, in milliseconds. */
 export const SHORTAGE_PAUSE_MS_MAX = 1000;
 
-/** Failures of one flush that transactions wait through; what a commit or a compaction frees comes within them. */
+/** Failed attempts of one flush that transactions wait through: long enough for a commit or a compaction to free space. */
 export const SHORTAGE_PATIENCE = 4;
 
 /** Failures after which `flush` and `close` give up: from 1.5 to 5 seconds of pauses. */
 export const FLUSH_FAILURES_MAX = 6;
 
-/** What free space mends, whoever has it now. */
+/** Codes of the errors that go away when space is freed. */
 const SHORTAGES: ReadonlySet<string> = new Set([
   "ERR_HOLDFAST_NO_SPACE",
   "ERR_HOLDFAST_SPACE_QUARANTINED",
   "ERR_HOLDFAST_SPACE_FRAGMENTED",
 ]);
 
-/** True for the errors that free space mends. */
+/** True if freeing space would resolve the error. */
 export function isShortOfSpace(error: unknown): boolean {
   return error instanceof HoldfastError && SHORTAGES.has(error.code);
 }
@@ -36,7 +36,7 @@ interface Wait {
   readonly done: Deferred<never>;
 }
 
-/** The shortage of space of one store, or that there is none. */
+/** Tracks one store's shortage of space. */
 export class Shortage {
   readonly #clock: Clock;
   readonly #check: () => void;
@@ -51,7 +51,7 @@ export class Shortage {
     this.#check = check;
   }
 
-  /** Does `task` until it does not fail for want of space; any other error of it passes. One task at a time. */
+  /** Repeats `task` while it fails for lack of space. Other errors are thrown. One task may run at a time. */
   async overcome<T>(task: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
@@ -73,7 +73,7 @@ export class Shortage {
     this.#wake?.();
   }
 
-  /** What `flush` comes to, or a rejection with the last error once {@link overcome} has failed `failuresMax` more times. */
+  /** Settles like `flush`, or rejects with the last error once {@link overcome} has failed `failuresMax` more times. */
   async patiently(flush: Promise<void>, failuresMax: number): Promise<void> {
     const wait: Wait = { failuresLeft: failuresMax, done: deferred<never>() };
     this.#waits.add(wait);

@@ -40,7 +40,7 @@ export function want(wanted: Map<CachedRange, LockMode>, range: CachedRange, mod
 }
 
 /**
- * Takes locks in the order of their keys, as everybody does, so that no two wait for each other.
+ * Takes locks in key order. All callers use this order, so they cannot deadlock.
  *
  * @throws what the lock port throws; nothing is held then.
  */
@@ -69,10 +69,10 @@ export function releaseAll(held: HeldLocks): void {
 }
 
 /**
- * Submits operations under locks, which are released when they are applied or failed.
+ * Submits operations under locks, which are released when the operations are applied or have failed.
  *
- * A cancelled wait takes them out of the queue if they are in no group yet; otherwise they go on without anybody
- * waiting: whether they were written shows when they are read.
+ * Cancelling removes them from the queue if they are not yet in a group. Otherwise they continue in the background, and only a read shows
+ * whether they were written.
  *
  * @returns Resolves when they are durable, checked and applied.
  * @throws {@link CancelledError} `ERR_HOLDFAST_CANCELLED`; what ended the store.

@@ -51,7 +51,7 @@ export class TableCursor implements PositionedCursor {
     });
   }
 
-  /** Key of the present item: a view, true for ever. */
+  /** Key of the present item, as a view that stays valid. */
   get key(): Key {
     return this.#table.keyAt(this.#row);
   }
@@ -61,7 +61,7 @@ export class TableCursor implements PositionedCursor {
     return this.#table.seqAt(this.#row);
   }
 
-  /** Its value, undefined for a tombstone: a view, true for ever. */
+  /** Its value, as a view that stays valid; undefined for a tombstone. */
   get value(): Uint8Array | undefined {
     return this.#table.valueAt(this.#row);
   }

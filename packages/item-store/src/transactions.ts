@@ -1,21 +1,20 @@
 /*
  * Optimistic transactions: read without keeping locks, write into a buffer, validate and commit under locks.
  *
- * At commit all locks are taken in key order, WRITE for what is written, READ for what was only read. Then:
+ * The commit takes all locks in key order: WRITE for written keys, READ for keys that were only read. Then:
  *
- *   1. Everything that had a place in the order of effect when the transaction last read is applied (settled).
- *   2. What was read is read again and compared by value.
- *   3. If nothing differs, and no local commit touched a watched key since it was watched, the writes get their
- *      place in the order of effect, with no await since that last look.
+ *   1. It waits until all writes that were submitted before the transaction's last read are applied (settled).
+ *   2. It repeats the reads and compares the values.
+ *   3. If they are equal, and no local commit has touched a watched key, it submits the writes, with no await after that check.
  *
- * So all reads and writes take effect at that one place: the transaction is serializable. Members that do not share
- * this store are excluded by the locks, local ones by 1 and 3. Local ones that were overtaken several times at one key go on one after the
- * other (turns.ts), or those of a crowd would overtake each other until most give up.
+ * All reads and writes thus take effect at one position, so the transaction is serializable. The locks exclude other members; steps 1 and 3
+ * exclude local transactions. Local transactions that were repeatedly overtaken at one key take turns (turns.ts), or most of them would run
+ * out of attempts.
  *
- * A transaction that only reads needs no more than values that were true together at one moment between call and answer. So
- * it is valid if its reads equal what is there at one moment under the locks (one-moment.ts), whatever happened in between.
- * If they differ, the next run reads what was found at that moment: it is true already, and needs neither lock nor
- * validation. So such a transaction ends at its second run beside any number of writers, unless it reads other keys then.
+ * A read-only transaction only needs values that held together at one moment between call and answer. It is valid if its reads equal the
+ * values at one moment under the locks (one-moment.ts), regardless of changes in between. If they differ, the next run is given those
+ * values, which need neither locks nor validation. It therefore ends at its second run with any number of writers, unless that run reads
+ * other keys.
  */
 import { doublingPause, copyBytes, sleep } from "@holdfast/environment";
 import type { LockMode } from "@holdfast/lock-protocol";
@@ -113,7 +112,7 @@ type Outcome<T> =
   | { readonly isDone: true; readonly value: T }
   | { readonly isDone: false; readonly error: unknown };
 
-/** What became of the body. Its error counts only if its reads were true, so it is kept until that is known. */
+/** Captures the outcome of the body. An error counts only if the reads were valid, so it is kept until that is known. */
 async function settle<T>(running: Promise<T>): Promise<Outcome<T>> {
   try {
     return { isDone: true, value: await running };
@@ -126,9 +125,9 @@ const NOTHING_FOUND: ReadonlyMap<string, PastRead> = new Map();
 
 class Attempt implements Transaction, Watcher {
   overtakenAt: string | undefined;
-  /** What the next run is to read: true at one moment during this transaction. Empty: it reads anew. */
+  /** Values for the next run, all valid at one moment during this transaction. If empty, the next run reads again. */
   found: ReadonlyMap<string, PastRead> = NOTHING_FOUND;
-  /** The same of the run before. */
+  /** The `found` values of the previous run. */
   readonly #given: ReadonlyMap<string, PastRead>;
   readonly #sources: TransactionSources;
   readonly #signal: AbortSignal | undefined;
@@ -137,7 +136,7 @@ class Attempt implements Transaction, Watcher {
   readonly #writes: Map<string, Operation> = new Map();
   #readPosition = 0;
   #isEnded = false;
-  /** True as long as everything was read from what the run before had found. */
+  /** True while all reads were served from the previous run's values. */
   #isOfOneMoment = true;
 
   constructor(
@@ -184,7 +183,7 @@ class Attempt implements Transaction, Watcher {
       return value;
     } finally {
       hold.release();
-      // The body may have ended without waiting for this read; then nobody else will end the watch.
+      // If the body ended without awaiting this read, the watch must be removed here.
       if (this.#isEnded) watches.unwatch([name], this);
     }
   }
@@ -233,7 +232,7 @@ class Attempt implements Transaction, Watcher {
     this.#sources.watches.unwatch(this.#watched, this);
   }
 
-  /** True if all that was read was there at one moment; else {@link found} is what was. */
+  /** True if all values read held at one moment. Otherwise {@link found} has a consistent set. */
   async #confirmReads(): Promise<boolean> {
     if (this.#isOfOneMoment) return true;
     const { ports, reads } = this.#sources;
@@ -241,12 +240,12 @@ class Attempt implements Transaction, Watcher {
     for (const { range } of this.#reads.values()) want(wanted, range, "read");
     const held = await acquireAll(ports.locks, wanted, this.#signal);
     try {
-      // The lease may have ended while the body ran, however often that runs; what is read again is quickly read.
+      // Renew first: a slow body could outlive the lease in every run, whereas repeating the reads is quick.
       await ports.lease.valid(this.#signal);
       const now = await readAtOneMoment(this.#reads, reads);
       const isValid = now !== undefined || (await this.#isUnchanged());
       this.#sources.check();
-      // No commit is checked behind reads alone: they rest on the lease.
+      // A read-only transaction has no commit check, so it relies on the lease.
       if (!isValid || !ports.lease.isValid) return false;
       if (now === undefined) return true;
       const isSame = [...now].every(([name, { value }]) => isSameValue(value, this.#reads.get(name)?.value));

@@ -1,9 +1,9 @@
 /*
- * Lets local transactions that were overtaken at one key go one after the other.
+ * Serializes local transactions that were overtaken at the same key.
  *
- * A commit overtakes all others that have read its key. So of many that try at once one gets on at a time, and the last would have
- * used up their attempts long before. A turn is a courtesy that no rule rests on: it ends by itself after a while, since whoever has it may
- * wait for one behind it, as a transaction does that runs another one.
+ * A commit overtakes all transactions that have read its key. Of many concurrent ones only one succeeds per round, so most would run out of
+ * attempts. Correctness does not depend on turns. A turn expires after a while, because its holder may be waiting for a later transaction
+ * in the queue, for example a nested one.
  */
 import {
   type Cancel,
@@ -25,7 +25,7 @@ interface Turn {
 /** Turns at the keys of one store. */
 export class Turns {
   readonly #clock: Clock;
-  /** The first of each has its turn. */
+  /** Queues by key. The first entry of each has the turn. */
   readonly #queues: Map<string, Turn[]> = new Map();
 
   constructor(clock: Clock) {
@@ -33,7 +33,7 @@ export class Turns {
   }
 
   /**
-   * Resolves with what ends the turn, when it has begun.
+   * Waits for a turn, and resolves with the function that ends it.
    *
    * @param name - Names the key.
    * @throws {@link CancelledError} when `signal` aborts first.

@@ -1,14 +1,14 @@
 /*
- * Who has read what: an optimistic transaction watches the keys it read, and a local commit that touches one of them
- * marks it as overtaken, from the moment that commit has its place in the order of effect.
+ * Detects local conflicts. An optimistic transaction watches the keys that it has read. A local commit that touches one of them marks the
+ * transaction as overtaken as soon as the commit is submitted.
  *
- * Costs nothing while nobody watches. Commits of other members need no watch: they need the lock, and are found
- * when the values are compared under it.
+ * Without watchers this costs nothing. Commits of other members need no watch: they need the lock, and are detected when the values are
+ * compared under it.
  */
 import type { Key } from "@holdfast/wire-format";
 import type { Operation } from "./group-commit.ts";
 
-/** Who watches. */
+/** A transaction that watches keys. */
 export interface Watcher {
   /** Names the watched key that was committed to last; undefined: none was. */
   overtakenAt: string | undefined;
@@ -34,7 +34,7 @@ export class Watches {
     }
   }
 
-  /** Marks whoever watches a key of these operations. */
+  /** Marks the watchers of these operations' keys as overtaken. */
   touched(operations: readonly Operation[]): void {
     if (this.#byKey.size === 0) return;
     for (const { key } of operations) {

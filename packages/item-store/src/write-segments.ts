@@ -33,11 +33,11 @@ const ITEM_BLOCK_BYTES = 64;
 /** Blocks of a segment of one item beside its data block: tail and footer. */
 const TAIL_BLOCKS = 2;
 
-/** Where and as whose the segments are written. */
+/** The device, space and identity with which segments are written. */
 export interface SegmentTarget {
   readonly device: BlockDevice;
   readonly fsid: bigint;
-  /** Who writes. */
+  /** The writing member. */
   readonly rid: bigint;
   readonly clock: Clock;
   readonly space: StoreSpace;
@@ -72,7 +72,7 @@ export async function writeSegments(table: ItemTable, target: SegmentTarget): Pr
     await writeAll(table, target, segments);
     return segments;
   } catch (error) {
-    // Every write to them is done, and nobody has been told of them.
+    // These segments have no write in flight, and the server does not know them.
     if (isShortOfSpace(error) || error instanceof DeviceError)
       for (const { extent } of segments) target.space.put(extent);
     throw error;

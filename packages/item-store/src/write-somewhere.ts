@@ -1,9 +1,9 @@
 /*
- * Writes a table out although a write fails now and then: an NBD server that is replaced leaves those open that were under way.
+ * Flushes a table despite occasional write failures, such as those of writes in flight when an NBD server is replaced.
  *
- * Each attempt goes to other blocks, since what failed may still land. There are few: on a device that takes no writes each
- * would cost blocks, and its member has to leave. Others wait for its locks meanwhile, so there is a pause only where time may help: when the
- * way to the device was lost, or it had no space. A device that answers with an error gets one more attempt, at once.
+ * Each attempt uses new blocks, because a failed write may still land. Attempts are few: on a device that takes no writes each would waste
+ * blocks, and the member has to leave anyway. Other members wait for its locks meanwhile, so there is a pause only where time may help:
+ * after a lost connection or a lack of space. Any other device error gets one immediate retry.
  */
 import { doublingPause, DeviceError, isOutOfSpace, sleep } from "@holdfast/environment";
 import type { SegmentRef } from "@holdfast/segment";
@@ -16,7 +16,7 @@ const PATIENT_ATTEMPTS = 4;
 /** Attempts in all on a device that answers with errors: one place of it may be bad. */
 const PLAIN_ATTEMPTS = 2;
 
-/** The pause behind the first one, in milliseconds; twice as long each time. */
+/** Pause after the first attempt, in milliseconds; it doubles each time. */
 const PAUSE_MS = 250;
 
 /** As {@link writeSegments}, which it calls again when the device fails. */

@@ -3,7 +3,7 @@
  */
 import type { Clock, Random } from "@holdfast/environment";
 
-/** Time that passes only when somebody waits for it. */
+/** A clock that advances only when a timer is awaited. */
 export class WaitingClock implements Clock {
   #nowMs = 0;
 

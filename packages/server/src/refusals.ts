@@ -1,19 +1,17 @@
-/*
- * What travels in place of an answer when a request of a member cannot be done.
- */
+/* Refusals: the error codes with which the server answers requests that it cannot carry out. */
 import { CompactionRefusedError } from "@holdfast/compaction";
 import { HoldfastError } from "@holdfast/environment";
 import { MessageError } from "@holdfast/wire-format";
 import { Refusal, NotGrantedError, NoSpaceError } from "@holdfast/volume";
 
-/** A request that the server turns down, with the code that travels. */
+/** A request that the server refuses, with the code to send. */
 export class RefusedError extends HoldfastError<"ERR_HOLDFAST_REFUSED", { readonly refusal: number }> {
   constructor(refusal: number, why: string) {
     super("ERR_HOLDFAST_REFUSED", "protocol", why, { refusal });
   }
 }
 
-/** The code that travels for an error. */
+/** The refusal code for an error. */
 export function refusalFor(error: unknown): number {
   if (error instanceof RefusedError) return error.facts.refusal;
   if (error instanceof NoSpaceError)

@@ -12,7 +12,7 @@ import type { Roster } from "./membership/roster.ts";
 import { spaceUse } from "./space/space-use.ts";
 import type { VolumeTrees } from "./commits/volume-trees.ts";
 
-/** What is looked at. */
+/** The sources of a status. */
 export interface StatusSources {
   readonly term: bigint;
   /** The member that serves. */
@@ -24,7 +24,7 @@ export interface StatusSources {
   readonly committer: Committer;
   readonly compactor: Compactor;
   readonly roster: Roster;
-  /** What the fence agent said of an owner of quarantined blocks. */
+  /** The fence agent's reason for not confirming an owner's death. */
   readonly problemOf: (rid: bigint) => string;
 }
 
@@ -51,7 +51,10 @@ export async function statusOf(sources: StatusSources): Promise<StatusReply> {
   };
 }
 
-/** What the volume itself says, whoever looks; all of it is of one moment, so that the parts make up the whole. `view` is the manifest of the trees. */
+/**
+ * The part of the status that is stored on the volume and needs no server. All figures are of one moment, so they add up. `view` is the
+ * manifest of the trees.
+ */
 export async function volumeStatusOf(
   { trees, view }: { readonly trees: VolumeTrees; readonly view: ManifestView },
   { manifestVersion, votes, formatVersion, release }: VolumeState,

@@ -128,7 +128,7 @@ class Stage {
     });
   }
 
-  /** What became of a farewell, as far as it is known. */
+  /** Says farewell, and returns an object that receives the outcome. */
   say(rid: bigint): { outcome: unknown } {
     const state: { outcome: unknown } = { outcome: "waits" };
     this.farewells.farewell(rid, PATIENT).then(

@@ -1,6 +1,6 @@
 import { MessageError } from "@holdfast/wire-format";
 
-/** The value in `bytes`, or undefined when they are no such message; what that means is the caller's to decide. */
+/** Decodes `bytes`; undefined if they are malformed. */
 export function decodeIfValid<V>(codec: { decode(bytes: Uint8Array): V }, bytes: Uint8Array): V | undefined {
   try {
     return codec.decode(bytes);

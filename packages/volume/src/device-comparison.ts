@@ -1,7 +1,8 @@
 /*
- * Whether two open devices hold the same data, whatever paths or layers lead to them: what is written to one shows on the other.
+ * Finds out whether two open devices are the same storage, regardless of paths and layers: a write to one is visible on the other.
  *
- * Blocks are given to others where the answer is no, so it is given only if the beacon certainly stood there while the other device was read.
+ * The answer "different" leads to the reuse of blocks. It is therefore given only if the beacon was certainly in place while the other
+ * device was read.
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset, type Random } from "@holdfast/environment";
 import {
@@ -40,7 +41,7 @@ export class DeviceComparison {
     if (others.length === 0) return true;
     const beacon = await this.#beacons.leave();
     for (const other of others) if (await this.#shows(other, beacon)) return false;
-    // It is written once: if it stands now, it stood all the time.
+    // A beacon is written once: if it is there now, it was there throughout.
     return (await findBeacon(this.#region, this.#device, beacon.id)) !== undefined;
   }
 

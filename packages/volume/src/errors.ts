@@ -15,7 +15,7 @@ export class EvictedError extends HoldfastError<"ERR_HOLDFAST_EVICTED", { readon
   }
 }
 
-/** Nobody made this process a member in the time that it was given. Nothing is left behind. */
+/** This process did not become a member within its time limit. It leaves nothing behind. */
 export class OpenTimeoutError extends HoldfastError<
   "ERR_HOLDFAST_OPEN_TIMEOUT",
   { readonly waitedMs: number }
@@ -89,7 +89,7 @@ export class OwnAddressError extends HoldfastError<
   }
 }
 
-/** Fewer voters are members than were to agree before one campaigns. */
+/** The volume has fewer voters than the requested number of votes. */
 export class TooFewVotersError extends HoldfastError<
   "ERR_HOLDFAST_TOO_FEW_VOTERS",
   { readonly votes: number }
@@ -124,14 +124,14 @@ export type FenceRefusedCode =
   | "ERR_HOLDFAST_FENCE_SERVES"
   | "ERR_HOLDFAST_FENCE_UNKNOWN";
 
-/** A member that is not fenced on an operator's word. */
+/** The server refused an operator's request to fence a member. */
 export class FenceRefusedError extends HoldfastError<FenceRefusedCode, { readonly rid: bigint }> {
   constructor(code: FenceRefusedCode, rid: bigint, why: string, options?: ErrorOptions) {
     super(code, "usage", `member ${hexId(rid)} ${why}`, { rid }, options);
   }
 }
 
-/** What a refusal of the server to fence a member means; undefined when it is about something else. */
+/** The error for a server's refusal to fence a member; undefined if the refusal is not specific to fencing. */
 export function fenceRefused(rid: bigint, cause: OperationRefusedError): FenceRefusedError | undefined {
   switch (cause.facts.refusal) {
     case Refusal.living:

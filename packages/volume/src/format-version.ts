@@ -1,8 +1,8 @@
 /*
- * Which format a volume has, and which release it belongs to.
+ * Format versions of a volume, and their releases.
  *
- * One number stands for everything on a volume. Each version keeps its decoders and has one upgrade step to the next, which
- * the first server of a newer release takes (server/upgrade.ts).
+ * One number covers everything on a volume. Each version keeps its decoders and has one upgrade step to the next, which the first server of
+ * a newer release performs (reign/upgrade.ts of the server package).
  */
 
 export { RELEASE } from "@holdfast/environment";
@@ -10,7 +10,7 @@ export { RELEASE } from "@holdfast/environment";
 /** Longest name of a release in bytes. */
 export const RELEASE_BYTES_MAX = 30;
 
-/** Version of all that stands on a volume, as this code writes it. */
+/** The format version that this code writes. */
 export const FORMAT_VERSION = 2;
 
 /** The first format version: its volumes name neither a version in their state nor a release. */
@@ -19,5 +19,5 @@ export const FIRST_FORMAT_VERSION = 1;
 /** The release that made volumes of {@link FIRST_FORMAT_VERSION}. */
 export const FIRST_RELEASE = "0.1.0";
 
-/** What the super block of a volume of {@link FIRST_FORMAT_VERSION} has as its format hash. */
+/** The format hash in the super block of a volume of {@link FIRST_FORMAT_VERSION}. */
 export const FIRST_FORMAT_HASH = 0xd173_e2b0_a9e4_e252n;

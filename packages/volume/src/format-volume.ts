@@ -25,18 +25,18 @@ import { sizesFor } from "./sizes.ts";
 import { type SuperBlock, sealSuper } from "./super-block.ts";
 import { EMPTY_STATE, VolumeState } from "./volume-state.ts";
 
-/** Most voters that can be asked to agree. */
+/** The greatest allowed number of votes. */
 export const VOTES_MAX = 64;
 
-/** @throws RangeError when so many voters cannot be asked to agree. */
+/** @throws RangeError when `votes` is out of range. */
 export function checkVotes(votes: number): void {
   if (!Number.isInteger(votes) || votes < 1 || votes > VOTES_MAX)
     throw outOfRange("votes", `1 to ${VOTES_MAX}`, votes);
 }
 
-/** What a new volume is to be like. */
+/** Settings of a new volume. */
 export interface FormatOptions {
-  /** For people, at most 64 bytes of UTF-8. */
+  /** A display name, at most 64 bytes of UTF-8. */
   readonly label: string;
   /** Voters that must agree before one campaigns, 1 … 64. */
   readonly votes: number;
@@ -103,7 +103,7 @@ function fixedBlocks(layout: VolumeLayout): number {
   return layout.quorum.hintsCount + 6 * layout.termsMax;
 }
 
-/** A half-made volume must not be taken for the one that stood here before. */
+/** A partly formatted device must not be mistaken for the volume that it held before. */
 async function eraseSupers(
   device: BlockDevice,
   copies: readonly { readonly address: bigint }[],

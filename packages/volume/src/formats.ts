@@ -1,8 +1,8 @@
 /*
- * Two sets of formats, agreed on separately: what stands on a volume, and what members say to each other.
+ * Two independent sets of formats: data stored on a volume, and messages between members.
  *
- * What stands on a volume has one number for all of it, the format version in the super block. What members say needs no
- * upgrade: members of one volume are of one release, and a greeting with another hash is refused.
+ * Stored data has one version number, in the super block. Messages need no upgrade: all members of a volume run the same release, and a
+ * greeting with another hash is refused.
  */
 import { FREE_SPACE_FORMAT, QuarantineValue } from "@holdfast/alloc-extent";
 import { TREE_NODE_FORMAT } from "@holdfast/btree";
@@ -35,7 +35,7 @@ import { TicketMark } from "./renewal-ticket.ts";
 import { SuperBlock } from "./super-block.ts";
 import { VolumeState } from "./volume-state.ts";
 
-/** Everything that stands on a volume. A change here is a new format version, with an upgrade from the one before. */
+/** The formats stored on a volume. A change here needs a new format version and an upgrade from the previous one. */
 export const VOLUME_FORMATS: readonly Format[] = [
   BlockHeader,
   BlockRef,
@@ -56,7 +56,7 @@ export const VOLUME_FORMATS: readonly Format[] = [
   JournalRegion,
 ];
 
-/** What members, and commands beside them, say to each other. */
+/** The formats of messages between members, and between commands and members. */
 export const MESSAGE_FORMATS: readonly Format[] = [
   SegmentRef,
   Challenge,
@@ -83,8 +83,8 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   StatusReply,
 ];
 
-/** Hash over {@link VOLUME_FORMATS}: stands in the super block of each volume of the present format version. */
+/** Hash of {@link VOLUME_FORMATS}, stored in the super block of each volume of the present format version. */
 export const VOLUME_FORMAT_HASH: bigint = formatHash(VOLUME_FORMATS);
 
-/** Hash over {@link MESSAGE_FORMATS}: stands in each greeting. */
+/** Hash of {@link MESSAGE_FORMATS}, sent in each greeting. */
 export const MESSAGE_FORMAT_HASH: bigint = formatHash(MESSAGE_FORMATS);

@@ -25,13 +25,13 @@ export const HINTS_COUNT = 64;
 /** Smallest volume in bytes: below it the fixed areas would crowd out the data. */
 export const VOLUME_BYTES_MIN: bigint = 16n * 1024n * 1024n;
 
-/** Fewest terms: mkfs takes the first, and somebody must be able to serve. */
+/** Fewest terms: one for mkfs and one for a server. */
 export const TERMS_MIN = 2;
 
 /** Fewest blocks that belong to extents: spares for servers take 8 MiB, and journals and segments need the rest. */
 export const DATA_BLOCKS_MIN = 3072n;
 
-/** Most terms, in 96 MiB; enough for 14 days of leadership that changes every five minutes (reference: reliability E2). */
+/** Most terms, in 96 MiB: enough for 14 days if the server changes every five minutes. */
 const TERMS_MAX = 4096;
 
 /** Fewest terms that mkfs chooses by itself, in 1.5 MiB. */
@@ -40,7 +40,7 @@ const TERMS_DEFAULT_MIN = 64;
 /** Blocks of one term: X, Y, and two halves of its record in two copies. */
 const BLOCKS_PER_TERM = 6;
 
-/** Terms take at most one part in so many of a volume. */
+/** Terms take at most 1/n of a volume. */
 const TERMS_SHARE = 10n;
 
 /** Geometry of one volume. */

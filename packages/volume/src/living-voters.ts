@@ -1,7 +1,7 @@
 /*
- * Who votes on a volume now, seen from outside: hints change while their voter lives.
+ * Finds the running voters of a volume without joining it: a voter's hints change while it runs.
  *
- * Only liveness: a voter that was paused, or whose device stands still, is not seen.
+ * The result proves no voter dead: a paused voter, or one with a stalled device, is not found.
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset, type Clock, sleep } from "@holdfast/environment";
 import { type QuorumRegion, readHint } from "@holdfast/quorum";
@@ -20,7 +20,7 @@ const WATCH_MS = 1000;
 type Sighting = LivingVoter & { readonly counter: number };
 
 /**
- * The voters whose hints change while this looks, which takes a second unless told otherwise.
+ * The voters whose hints change within `watchMs`, by default one second.
  *
  * @throws {@link DeviceError} when the hints cannot be read.
  */

@@ -1,8 +1,7 @@
 /*
- * The process that a member lives in, as records and messages carry it.
+ * The process of a member, in records and messages.
  *
- * Only a process with a device that no network stands in front of proves anything by being gone: elsewhere its writes may be
- * under way still.
+ * The exit of a process is evidence only if its device is local. Writes to a network device may still be in flight after the exit.
  */
 import { type Processes, type ProcessIdentity, UNKNOWN_PROCESS } from "@holdfast/environment";
 import {
@@ -62,8 +61,8 @@ export function ownProcess(
 }
 
 /**
- * True if something is known of both, and nothing that either wrote can be under way elsewhere. Whether they are of one host, and
- * what is to be seen of the other one, is for the host to say.
+ * True if both processes are known and have local devices. The `Processes` port decides whether they share a host, and whether the other
+ * one has exited.
  */
 export function canJudge(judge: ProcessRecord, other: ProcessRecord): boolean {
   const isKnown = judge.bootId !== "" && other.bootId !== "" && other.pid !== 0;
@@ -75,7 +74,7 @@ export function willSeeEnd(judge: ProcessRecord, other: ProcessRecord): boolean 
   return canJudge(judge, other) && judge.bootId === other.bootId && judge.namespace === other.namespace;
 }
 
-/** A member and where it lives, or lived. */
+/** A member and its process. */
 export interface MemberProcess {
   readonly rid: bigint;
   readonly process: ProcessRecord;

@@ -1,9 +1,9 @@
 /*
- * What members and the server say to each other, above sessions (docs/protocols/members.md).
+ * The messages between members and the server, on top of sessions (docs/protocols/members.md).
  *
- * A mutating request carries an operation number that rises with each of the member's operations, and the
- * greatest number below which it has seen all results. The result is committed together with the effect, so
- * "applied by one server, reply lost, sent again to the next" gives the first result.
+ * A mutating request carries a rising operation number, and the number up to which the member has seen all results. The result is committed
+ * with the effect. If one server applies a request and its reply is lost, the next server answers the repeated request with the same
+ * result.
  */
 import type { BlockExtent } from "@holdfast/environment";
 import { RELEASE_BYTES_MAX } from "./format-version.ts";
@@ -78,7 +78,7 @@ export interface JoinRequest {
   readonly isVoter: boolean;
   /** Its address, empty without one. */
   readonly address: string;
-  /** For people: host and process. */
+  /** Display name: host and process. */
   readonly name: string;
   /** Where it runs. */
   readonly process: ProcessRecord;
@@ -92,7 +92,7 @@ export const JoinRequest: MessageCodec<JoinRequest> = message("JoinRequest", {
   process: ProcessMessage,
 });
 
-/** What a member is given when it joins. */
+/** The answer to a join. */
 export interface JoinReply {
   /** Its number, never given twice on this volume: the upper part of its segments' ids. */
   readonly number: number;
@@ -112,7 +112,7 @@ export const JoinReply: MessageCodec<JoinReply> = message("JoinReply", {
   votes: uint,
 });
 
-/** A server's word that the asker is a member still. */
+/** A server's confirmation that the requester is still a member. */
 export interface Membership {
   /** Evictions so far, none of them the asker's. */
   readonly evictGeneration: bigint;
@@ -120,21 +120,21 @@ export interface Membership {
   readonly votes: number;
 }
 
-/** Codec of that word. */
+/** Codec of a confirmation. */
 export const Membership: MessageCodec<Membership> = message("Membership", {
   evictGeneration: uint64,
   votes: uint,
 });
 
-/** The last word of a member: it has drained, and asks for nothing more. */
+/** The last request of a member, sent when it has drained. */
 export interface FarewellRequest {
-  /** True if a write of it failed, or has not ended, so that it may still land: what the member holds goes into quarantine. */
+  /** True if one of its writes failed or is unfinished, and may still land. The member's blocks then go into quarantine. */
   readonly mayBeWritten: boolean;
   /** True if it serves, as far as it knows: it has records to write yet. */
   readonly isServing: boolean;
-  /** The newest term that it was counted in when it said so: of a reign of its own that began later this says nothing. */
+  /** The newest term in which the member was present when it made this request. The request does not cover a later reign of that member. */
   readonly saidTerm: bigint;
-  /** A voter waits so long for others to make it dispensable, then it leaves all the same; 0: it does not wait. */
+  /** How long a voter waits to become dispensable before it leaves anyway. 0: it does not wait. */
   readonly patienceMs: number;
 }
 
@@ -149,11 +149,11 @@ export const FarewellRequest: MessageCodec<FarewellRequest> = message("FarewellR
 /** A server tells its members that its reign is over. */
 export interface ServerLeaves {
   readonly term: bigint;
-  /** True if nobody is known to serve in its place. */
+  /** True if no successor is known. */
   readonly isVacant: boolean;
 }
 
-/** Codec of that. */
+/** Codec of {@link ServerLeaves}. */
 export const ServerLeaves: MessageCodec<ServerLeaves> = message("ServerLeaves", {
   term: uint64,
   isVacant: bool,
@@ -167,7 +167,7 @@ export interface TuneRequest {
   readonly isForced: boolean;
 }
 
-/** Codec of that. */
+/** Codec of {@link TuneRequest}. */
 export const TuneRequest: MessageCodec<TuneRequest> = message("TuneRequest", { votes: uint, isForced: bool });
 
 /** Names an operation of a member. */
@@ -193,7 +193,7 @@ export const TuneOperation: MessageCodec<TuneOperation> = message("TuneOperation
 export interface TakeExtentRequest extends Operation {
   /** Blocks wanted; fewer may be given. */
   readonly blocks: number;
-  /** Blocks of them that writing out needs what was acknowledged already; 0 if all are for what is to come. */
+  /** How many of them are needed to flush acknowledged writes; 0 if all are for future writes. */
   readonly leastBlocks: number;
   /** True if the member can do without: it is refused at once where free blocks are scarce. */
   readonly isOptional: boolean;
@@ -214,7 +214,7 @@ export const TakeExtentRequest: MessageCodec<TakeExtentRequest> = message("TakeE
 /** Gives blocks back. */
 export interface GiveExtentsRequest extends Operation {
   readonly extents: readonly ExtentMessage[];
-  /** True if a write there failed, so that it may still land: nobody gets the blocks before the member is confirmed dead. */
+  /** True if a failed write may still land there. The blocks then stay in quarantine until the member is confirmed dead. */
   readonly mayBeWritten: boolean;
 }
 
@@ -265,7 +265,7 @@ export interface ManifestReply {
   readonly root: Uint8Array;
 }
 
-/** Codec of the manifest's whereabouts. */
+/** Codec of {@link ManifestReply}. */
 export const ManifestReply: MessageCodec<ManifestReply> = message("ManifestReply", {
   version: uint64,
   root: binary(64),
@@ -286,23 +286,23 @@ export const CompactedRequest: MessageCodec<CompactedRequest> = message("Compact
   result: binary(64 * 1024),
 });
 
-/** An operator's word that a member can never write again. */
+/** An operator's assertion that a member can never write again. */
 export interface FenceRequest {
   readonly rid: bigint;
   /** True: also if it is connected; it is evicted then. */
   readonly isForced: boolean;
-  /** Who says so, for people. */
+  /** Display name of the operator. */
   readonly operator: string;
 }
 
-/** Codec of that word. */
+/** Codec of {@link FenceRequest}. */
 export const FenceRequest: MessageCodec<FenceRequest> = message("FenceRequest", {
   rid: uint64,
   isForced: bool,
   operator: string(NAME_BYTES_MAX),
 });
 
-/** What became of it. */
+/** The result of fencing a member. */
 export interface FenceReply {
   /** Blocks that come back. */
   readonly blocks: number;
@@ -320,7 +320,7 @@ export interface QuarantineStatus {
   readonly extentCount: number;
   /** True if it is a member still: nothing can be confirmed yet. */
   readonly isMember: boolean;
-  /** For people; empty when nobody knows any more. */
+  /** Display name; empty if unknown. */
   readonly name: string;
   readonly hostName: string;
   /** 0 when unknown. */
@@ -329,7 +329,7 @@ export interface QuarantineStatus {
   readonly sinceMs: bigint;
   /** How its end was confirmed: `farewell`, `process`, `agent`, `operator`; `none`: it was not. */
   readonly evidence: string;
-  /** What the fence agent said last; empty if it was not asked. */
+  /** The fence agent's latest message; empty if it was not asked. */
   readonly problem: string;
 }
 
@@ -356,7 +356,7 @@ export interface MemberStatus {
   readonly number: number;
   readonly isVoter: boolean;
   readonly isConnected: boolean;
-  /** True: it was evicted, and its locks wait until what it left behind is replayed. */
+  /** True if it was evicted, and its locks wait for the replay of its journal. */
   readonly isEvicted: boolean;
   readonly address: string;
   readonly name: string;
@@ -381,9 +381,9 @@ export interface StatusReply {
   readonly termsMax: number;
   /** Terms of these that are used up. */
   readonly termsUsed: number;
-  /** This, and what is used and in quarantine below, make up {@link StatusReply.totalBlocks}. */
+  /** Free, used and quarantined blocks add up to {@link StatusReply.totalBlocks}. */
   readonly freeBlocks: bigint;
-  /** Of the free ones, so many are kept for deletions and compaction: new data does not get them. */
+  /** Free blocks that are reserved for deletions and compaction, and unavailable for new data. */
   readonly reservedBlocks: bigint;
   /** Segments: items, their older versions, and what was deleted and not dropped yet. */
   readonly itemBlocks: bigint;
@@ -393,9 +393,9 @@ export interface StatusReply {
   /** The server's trees, and what is set aside for them. */
   readonly metadataBlocks: bigint;
   readonly quarantinedBlocks: bigint;
-  /** True if so much is in quarantine that somebody should look. */
+  /** True if the quarantine is large enough to need an operator's attention. */
   readonly isQuarantineAlarming: boolean;
-  /** Whose blocks are in quarantine. */
+  /** The owners of quarantined blocks. */
   readonly quarantine: readonly QuarantineStatus[];
   readonly totalBlocks: bigint;
   readonly manifestVersion: bigint;

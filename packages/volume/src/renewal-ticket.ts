@@ -1,17 +1,17 @@
 /*
- * Who renews the terms: one process at a time. There is no term left to elect it, so it takes a ticket.
+ * Ensures that one process at a time renews the terms. No term is left for an election, so the process takes a ticket.
  *
- * Tickets stand between the super block and the hints, for one renewal after the other the same ones. A ticket is taken as a term is: write X,
- * read Y, write Y, read X; at most one process finds its own X then. It signs the ticket before it does anything else.
+ * The tickets lie between the super block and the hints, and every renewal reuses them. A ticket is won like a term: write X, read Y, write
+ * Y, read X. At most one process finds its own X, and signs the ticket before it does anything else.
  *
- * Whoever finds a ticket signed by a process that is proven gone, or that gave it back, takes the next one; a ticket that nobody signs for
- * long is passed, too. Who passes writes the X of the next ticket before it looks at the signatures again; who signs looks at the next X
- * behind that. So one of the two sees the other, however long either was paused, and gives up.
+ * A process skips to the next ticket if the signer is proven dead or has given the ticket back, or if the ticket stays unsigned for long. A
+ * process that skips writes the next X and then reads the signatures again. A process that signs reads the next X afterwards. So one of the
+ * two sees the other and gives up, however long either was paused.
  *
- * A ticket with a block that cannot be read is never taken: it counts as used up. Where the signature is that block, who had claimed the
- * ticket counts as its signer.
+ * A ticket with an unreadable block counts as used up. If that block is the signature, the ticket's claimant counts as its signer.
  *
- * Whoever fails behind its signature takes it back. Where the device does not let it, at least its own process knows.
+ * A process that fails after signing withdraws its signature. If the device refuses that write, the process remembers the withdrawal in
+ * memory.
  */
 import {
   BLOCK_BYTES,
@@ -33,9 +33,9 @@ import {
 import { HINTS_BLOCK, SUPER_BLOCK } from "./layout.ts";
 import { type MemberProcess, ProcessRecord } from "./process-record.ts";
 
-/** What a block of a ticket says; who wrote it stands in the header, and for which generation as its `seq`. */
+/** The payload of a ticket's block. The block's header has the writer, and the generation as its `seq`. */
 export interface TicketMark {
-  /** True: whoever signed renews no more. */
+  /** True if the signer has stopped renewing. */
   readonly isOver: boolean;
   readonly process: ProcessRecord;
 }
@@ -49,7 +49,7 @@ export const TicketMark: StructCodec<TicketMark> = struct("TicketMark", {
 /** X, Y and the signature. */
 const BLOCKS_PER_TICKET = 3n;
 
-/** How often a block that is damaged, or cannot be read, is read before it counts as that. */
+/** Reads of a block before it counts as damaged or unreadable. */
 const READ_ATTEMPTS_MAX = 4;
 
 const FIRST_BLOCK = SUPER_BLOCK + 1n;
@@ -57,16 +57,16 @@ const FIRST_BLOCK = SUPER_BLOCK + 1n;
 /** As many as fit. Each that is used up was held by a process that died in the middle of a renewal, or cannot be read. */
 const TICKETS_COUNT: number = Number((HINTS_BLOCK - FIRST_BLOCK) / BLOCKS_PER_TICKET);
 
-/** Whoever is about to sign has done so by then, unless it was paused. */
+/** Time within which the winner of a ticket signs it, unless it is paused. */
 const SIGNING_MS = 1000;
 
 /** A volume has fifteen tickets, so this is more than all that one process can have left on many volumes. */
 const LEFT_SIGNED_MAX = 1024;
 
-/** Attempts of this process that are over, and whose signature says otherwise since the device failed. */
+/** Finished attempts of this process whose signatures could not be withdrawn because the device failed. */
 const leftSigned: Set<bigint> = new Set();
 
-/** Who wants to renew, and what it knows of others. */
+/** Options of {@link takeTicket}. */
 export interface TicketOptions {
   readonly device: BlockDevice;
   readonly clock: Clock;
@@ -76,15 +76,15 @@ export interface TicketOptions {
   /** Random, new for each attempt. */
   readonly rid: bigint;
   readonly process: ProcessRecord;
-  /** True if somebody can never write again, by whatever evidence there is. */
+  /** True if any evidence confirms that the process can never write again. */
   readonly isGone: (member: MemberProcess) => Promise<boolean>;
 }
 
-/** How it ends. */
+/** The result of {@link takeTicket}. */
 export type TicketOutcome =
-  /** Nobody else renews until it is given back, or this process is gone. Giving it back is no trouble where the device fails. */
+  /** No other process renews until the ticket is given back or this process dies. `giveBack` tolerates device errors. */
   | { readonly type: "taken"; readonly giveBack: () => Promise<void> }
-  /** Somebody renews, for all that is known. */
+  /** Another process may be renewing. */
   | { readonly type: "busy"; readonly holder: MemberProcess }
   /** All were used up by processes that died, or cannot be read. */
   | { readonly type: "none" };
@@ -93,7 +93,7 @@ type Mark = TicketMark & MemberProcess;
 
 type Part = "x" | "y" | "signature";
 
-/** What the blocks of one ticket say; undefined: nothing of this generation. */
+/** The marks in one ticket's blocks; undefined where a block has none of this generation. */
 interface Ticket extends Readonly<Record<Part, Mark | undefined>> {
   /** False if one of its blocks cannot be read. */
   readonly isReadable: boolean;
@@ -138,7 +138,7 @@ class Tickets {
     return claimed.isReadable && claimed.x?.rid === this.#options.rid;
   }
 
-  /** Signs, and takes the signature back unless nobody else renews. */
+  /** Signs the ticket, and withdraws the signature if another process may be renewing. */
   async #confirm(index: number): Promise<TicketOutcome> {
     const giveBack = (): Promise<void> => this.#giveBack(index);
     let holder: Mark | undefined;
@@ -165,7 +165,7 @@ class Tickets {
     }
   }
 
-  /** Who has passed this ticket, or signed one that was passed. */
+  /** Finds a process that has skipped this ticket, or has signed an earlier one. */
   async #otherThan(index: number): Promise<Mark | undefined> {
     for (let other = 0; other < TICKETS_COUNT; other += 1) {
       if (other === index) continue;
@@ -181,7 +181,7 @@ class Tickets {
     return !(await this.#options.isGone({ rid, process }));
   }
 
-  /** A block that is written at this moment may be read torn, so what looks damaged is read again; so is what cannot be read. */
+  /** Retries damaged and unreadable blocks: a concurrent write can make a block look torn. */
   async #read(index: number): Promise<Ticket> {
     const { clock } = this.#options;
     for (let attempt = 1; ; attempt += 1) {
@@ -241,7 +241,7 @@ class Tickets {
       if (header.seq !== BigInt(generation)) return undefined;
       return { ...TicketMark.decode(payload), rid: header.writer };
     } catch (error) {
-      // What stands there before the first renewal is not ours, and a write that was cut short is one of a process that lost power.
+      // Before the first renewal the blocks hold foreign data. A block that stays torn was written by a process that lost power.
       if (error instanceof BlockError)
         return error.code === "ERR_HOLDFAST_BLOCK_CHECKSUM" ? "damaged" : undefined;
       throw error;

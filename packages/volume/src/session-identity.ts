@@ -2,7 +2,7 @@ import type { SessionIdentity } from "@holdfast/net-reliable";
 import { MESSAGE_FORMAT_HASH } from "./formats.ts";
 import type { SuperBlock } from "./super-block.ts";
 
-/** What members of a volume must have in common to talk to each other: the volume, its key, and a release's messages. */
+/** The identity that members must share to open a session: the volume, its key, and the message formats. */
 export function sessionIdentityOf({ fsid, key }: Pick<SuperBlock, "fsid" | "key">): SessionIdentity {
   return { fsid, key, formatHash: MESSAGE_FORMAT_HASH };
 }

@@ -23,16 +23,20 @@ export interface VolumeSizes {
   readonly keptRunBlocks: number;
   /** Blocks of a full segment that compaction writes. */
   readonly segmentBlocks: number;
-  /** Free blocks that each use leaves to those that matter more. */
+  /** Free blocks that each use must leave for more important uses. */
   readonly kept: KeptBlocks;
   /** When a member's pool of blocks asks for more and gives back. */
   readonly pool: PoolMarks;
 }
 
 /**
- * Free blocks that stay when blocks are taken for a use. Metadata may take the last one, since nothing is freed without a commit.
- * Rewrites of segments come next: they are the step of compaction that is always possible. Then what was accepted already, that is
- * flushes and replays, and journals of members that join, who may be the ones to delete something. Then merges. New data gets the rest.
+ * Free blocks that must remain when blocks are taken for a use. The uses, by priority:
+ *
+ *   1. Metadata may take the last block, since nothing is freed without a commit.
+ *   2. Rewrites of segments: the step of compaction that is always possible.
+ *   3. Accepted writes (flushes and replays), and journals of joining members, which may have come to delete data.
+ *   4. Merges.
+ *   5. New data.
  */
 export interface KeptBlocks {
   readonly rewrite: number;
@@ -53,7 +57,7 @@ const GRANT_BLOCKS: Bounds = { least: 128, most: 1024, share: 512n };
 /** A half of 16 MiB holds a memtable; one of 1 MiB a group of transactions, and the largest value with room to spare. */
 const JOURNAL_HALF_BLOCKS: Bounds = { least: 256, most: 4096, share: 128n };
 
-/** From so many blocks on a volume has all its spares: one of 64 MiB has a few more. */
+/** Smallest volume, in blocks, that has all spares: slightly less than 64 MiB. */
 const FULL_SPARES_BLOCKS = 14_000n;
 
 /** Short on small volumes, where what is kept for compaction would take much of the volume otherwise. */
@@ -65,13 +69,13 @@ const POOL_REFILL_BLOCKS: Bounds = { least: 256, most: 16_384, share: 256n };
 /** Chunks kept for members that have no blocks of their own and must write deletions out. */
 const DELETION_CHUNKS = 4;
 
-/** Journals, deletions and merges together are kept one part in so many at most. */
+/** The reserves for journals, deletions and merges together take at most 1/n of the volume. */
 const MERGE_SHARE = 6n;
 
 interface Bounds {
   readonly least: number;
   readonly most: number;
-  /** One part in so many of the volume, between the two. */
+  /** The size is 1/n of the volume, clamped to the two bounds. */
   readonly share: bigint;
 }
 

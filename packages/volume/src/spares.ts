@@ -1,11 +1,11 @@
 /*
- * Spares for a volume that has none left, in a renewal: everybody who was granted an extent of the orphans is confirmed dead then,
- * or has drained, so what no tree reaches of them is anybody's. Nothing else changes, and no tree is written.
+ * Creates spares during a renewal, for a volume that has none left. At that time the owners of all orphans are confirmed dead or have
+ * drained, so an orphan that no tree reaches can be reused. Nothing else changes, and no tree is written.
  */
 import { BTree, type NodeReader } from "@holdfast/btree";
 import { type OrphanedGrant, SPARES_MAX, VolumeState } from "./volume-state.ts";
 
-/** What it takes. */
+/** Options of {@link withSpares}. */
 export interface SparesOptions {
   readonly nodes: NodeReader;
   /** Blocks of a spare. */

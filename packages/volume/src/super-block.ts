@@ -1,8 +1,8 @@
 /*
- * The super block: what mkfs decided and nobody changes while the volume is open. Only a renewal of the term slots does.
+ * The super block: the settings that mkfs chose. Only a renewal of the term slots and an upgrade of the format change it.
  *
- * It stands twice, at block 16 and in the last block, so that one damaged copy costs nothing. The format hash
- * stands in front of everything that a change of format could move, and outside the hash itself.
+ * It is stored twice, at block 16 and in the last block, so one damaged copy does no harm. The format hash precedes every field that a
+ * change of format could move, and is not itself hashed.
  */
 import {
   BLOCK_BYTES,
@@ -46,7 +46,7 @@ export interface SuperBlock extends FirstSuperBlock {
   readonly release: string;
 }
 
-/** What the super block says in every format version. */
+/** The fields that the super block has in every format version. */
 export interface FirstSuperBlock {
   /** {@link FORMAT_VERSION}, or an older one before the upgrade. */
   readonly formatVersion: number;
@@ -68,9 +68,9 @@ export interface FirstSuperBlock {
   readonly votes: number;
   /** Secret that members prove to know. */
   readonly key: Uint8Array;
-  /** For people. */
+  /** Display name. */
   readonly label: string;
-  /** Who renews the slots, or did so last: somebody as a member is, random; 0 since mkfs. */
+  /** The random rid of the current or latest renewal; 0 if there was none. */
   readonly renewer: bigint;
   /** Its process. */
   readonly renewerProcess: ProcessRecord;
@@ -119,13 +119,13 @@ export class VolumeError extends HoldfastError<VolumeErrorCode, { readonly devic
   }
 }
 
-/** A place without a block of ours was never a super block; anything else was one that is damaged. */
+/** Errors that mean that the block never was a super block. Any other error means a damaged one. */
 const NOT_OURS: ReadonlySet<BlockErrorCode> = new Set([
   "ERR_HOLDFAST_BLOCK_SIZE",
   "ERR_HOLDFAST_BLOCK_MAGIC",
 ]);
 
-/** What a super block says, and which of its copies were damaged. */
+/** A super block, and which of its copies were damaged. */
 export interface SuperReading {
   readonly superBlock: SuperBlock;
   /** Blocks whose copy could not be used; the other one served. */
@@ -166,7 +166,7 @@ export async function readSuper(
 }
 
 /**
- * The same for who renews: a volume that is half renewed will do.
+ * Like {@link readSuper}, but accepts a volume whose renewal is unfinished.
  *
  * @throws as {@link readSuper}, but for `ERR_HOLDFAST_RENEWAL_UNFINISHED`.
  */
@@ -189,7 +189,7 @@ export async function readSuperToRenew(
   return { superBlock, damagedCopies };
 }
 
-/** What a copy says, or why it says nothing. */
+/** Reads one copy; returns the error if it is unusable. */
 async function readCopy(device: BlockDevice, address: bigint): Promise<SuperBlock | Error> {
   try {
     return await openCopy(device, address);
@@ -208,7 +208,7 @@ async function openCopy(device: BlockDevice, address: bigint): Promise<SuperBloc
     });
   }
   await device.read(blockOffset(address), block);
-  // The identity is what we are about to learn, so the block's own is taken.
+  // The volume's identity is not known yet, so the block's own is used.
   const fsid = new DataView(block.buffer).getBigUint64(8, true);
   const { payload, header } = openBlock(block, { fsid, address, types: [BlockType.super] });
   const formatVersion = versionOf(payload);
@@ -227,7 +227,7 @@ function versionOf(payload: Uint8Array): number {
   return payload.length < 4 ? 0 : new DataView(payload.buffer, payload.byteOffset).getUint32(0, true);
 }
 
-/** Later versions only add to the super block, so the release that wrote it stands where it stands today. */
+/** Later versions only append to the super block, so the release keeps its offset. */
 function releaseOf(payload: Uint8Array): string {
   try {
     return SuperBlock.decode(payload.subarray(0, SuperBlock.sizeBytes)).release;
@@ -326,7 +326,7 @@ function check(superBlock: SuperBlock, device: BlockDevice, formatHash: bigint, 
   checkGeometry(superBlock, device);
 }
 
-/** Its checksum vouches for what was written, not for whoever wrote it. @throws {@link VolumeError} */
+/** A valid checksum does not prove that the writer was correct. @throws {@link VolumeError} */
 function checkGeometry({ blockCount, termsMax, votes }: SuperBlock, device: BlockDevice): void {
   try {
     layoutFor(blockOffset(blockCount), termsMax);

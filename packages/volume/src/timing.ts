@@ -12,25 +12,25 @@ import { checkQuorumTiming, DEFAULT_QUORUM_TIMING, type QuorumTiming } from "@ho
 export interface MemberTiming {
   readonly session: SessionTiming;
   readonly quorum: QuorumTiming;
-  /** A new server waits so long for members to report their locks. */
+  /** How long a new server waits for members to report their locks. */
   readonly recoveryMs: number;
-  /** A server waits so long for a member whose connection broke. */
+  /** How long a server waits for a member whose connection broke. */
   readonly memberTimeoutMs: number;
-  /** So long after it asked for a renewal that was granted, a member trusts its cached locks. */
+  /** How long a member trusts its cached locks, counted from when it requested the last granted renewal. */
   readonly leaseMs: number;
   /** The same for the server's own member: its successor waits no longer than this before it breaks that member's locks. */
   readonly ownLeaseMs: number;
-  /** An idle server looks so often whether it was superseded. */
+  /** Interval at which an idle server checks whether it was superseded. */
   readonly watchMs: number;
-  /** A voter that leaves waits so long for others to make it dispensable. */
+  /** How long a leaving voter waits to become dispensable. */
   readonly farewellMs: number;
-  /** Closing gives up after so long. */
+  /** Time limit for closing. */
   readonly closeMs: number;
 }
 
 /**
- * The defaults. Members and voters give a silent server up at the same time, so that members find the next one as soon as it is
- * there; its own locks go on a short lease later.
+ * The defaults. Members and voters give up on a silent server at the same time, so members find the next one as soon as it exists. The old
+ * server's own locks are released one short lease later.
  */
 export const DEFAULT_MEMBER_TIMING: MemberTiming = {
   session: { ...DEFAULT_SESSION_TIMING, peerTimeoutMs: 400, greetingTimeoutMs: 500, reconnectMaxMs: 200 },
@@ -45,7 +45,7 @@ export const DEFAULT_MEMBER_TIMING: MemberTiming = {
   closeMs: 30_000,
 };
 
-/** What clocks of two members may differ in rate, as a factor: far more than any clock that works. */
+/** Assumed bound on the ratio of two members' clock rates: far above that of any working clock. */
 const CLOCK_RATE_MARGIN = 1.01;
 
 const ms = numberIn(0, Infinity);
@@ -68,8 +68,7 @@ export function leaseIsOverMs(leaseMs: number): number {
 }
 
 /**
- * Checks the inequalities that keep healthy members from being evicted and silent ones from
- * reading what others have changed (reference: reliability L4).
+ * Checks the inequalities that keep healthy members from being evicted, and silent ones from reading stale data (L4 in ARCHITECTURE.md).
  *
  * @throws RangeError naming the one that does not hold.
  */

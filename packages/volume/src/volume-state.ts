@@ -1,11 +1,11 @@
 /*
- * What a commit record carries: the roots of everything and who may write where.
+ * The payload of a commit record: the roots of all trees, and the grants for metadata.
  *
- * The record is the only place that changes; all it names was written before it, to blocks that its writer
- * had been granted by an earlier record.
+ * The record is the only block that is updated in place. Everything that it references was written before it, to blocks that an earlier
+ * record had granted to the writer.
  *
- * The state only grows from one format version to the next, so each is known by its length, and a release reads what it
- * knows of a state that a later one wrote: enough to say which release that was.
+ * Format versions only append to the state, so its length identifies the version. An older release can read the known prefix of a newer
+ * state, which is enough to name the release that wrote it.
  */
 import type { BlockExtent } from "@holdfast/environment";
 import { FreeSpaceCounters, NO_FREE_SPACE, NO_QUARANTINE, QuarantineTotals } from "@holdfast/alloc-extent";
@@ -76,7 +76,7 @@ export interface VolumeState extends FirstVolumeState {
   readonly release: string;
 }
 
-/** What the state says in every format version. */
+/** The fields that the state has in every format version. */
 export interface FirstVolumeState {
   /** Rises with each eviction: a member that sees another value than it knows asks before it acknowledges. */
   readonly evictGeneration: bigint;
@@ -98,7 +98,7 @@ export interface FirstVolumeState {
   readonly free: FreeSpaceCounters;
   /** How much is in quarantine. */
   readonly quarantine: QuarantineTotals;
-  /** Blocks of former servers that nobody can write to any more, kept since trees reached them when that was found out. */
+  /** Blocks of former servers that can no longer be written, but that trees still reached when this was confirmed. */
   readonly retained: QuarantineTotals;
   /** The process that wrote this record. */
   readonly server: ProcessRecord;

@@ -10,7 +10,7 @@ interface OwnedRun extends StoredExtent {
   readonly owner: string;
 }
 
-/** What is wrong with the blocks of a server between two changes; mkfs's one node belongs to nobody. */
+/** Problems with a server's blocks between two changes. The one node that mkfs wrote has no owner. */
 export async function auditBlocks(
   world: ServerWorld,
   { committer, trees }: Pick<TestServer, "committer" | "trees">,

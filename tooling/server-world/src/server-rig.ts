@@ -1,6 +1,4 @@
-/*
- * The requests, compactions and evictions of one server over a volume in memory; its members are the test.
- */
+/* The requests, compactions and evictions of one server over a volume in memory. The test plays its members. */
 import { type CompactionJob, CompactionJob as JobCodec } from "@holdfast/compaction";
 import type { Logger } from "@holdfast/environment";
 import { userKey } from "@holdfast/item-store";
@@ -39,7 +37,7 @@ export interface SentJob {
   readonly answer: (error: number) => void;
 }
 
-/** What a member says that has ended all its writes. */
+/** The statement of a member whose writes have all completed. */
 export const DRAINED: LastWord = { mayBeWritten: false, isServing: false, saidTerm: 1n << 40n };
 
 const EMPTY = new Uint8Array(0);
@@ -188,7 +186,7 @@ export class ServerRig {
     return view.levels.map(({ length }) => length);
   }
 
-  /** Blocks that are nowhere: neither free, nor anybody's, nor in quarantine. mkfs's own node is the only one. */
+  /** Blocks that are neither free, owned nor quarantined. Only the node that mkfs wrote should be. */
   async missingBlocks(): Promise<number> {
     const { committer, trees } = this.server;
     const { metadataGrants, spares, orphans, quarantine, retained } = committer.committed;

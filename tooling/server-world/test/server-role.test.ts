@@ -172,7 +172,7 @@ test("a session is forgotten after its member's farewell, and that of a stranger
   member.session.close();
   stranger.session.close();
 
-  // A session that is remembered does not take somebody in who has forgotten it.
+  // The server would refuse this new session if it still remembered the old one.
   expect(await (await stage.peer(5n)).ask(Command.status)).toBe(0);
   expect((await stage.peer(6n)).refused).toEqual([REFUSAL.BAD_GREETING]);
   await stage.peer(OWN);

@@ -1,6 +1,4 @@
-/*
- * Dead members on a full volume: an operator is told who waits, and what to do.
- */
+/* Dead members on a full volume: the log names the waiting evictions and the remedy. */
 import { type Logger, MIB, SILENT_LOGGER } from "@holdfast/environment";
 import { Journal, userKey } from "@holdfast/item-store";
 import { ServerRig, ServerWorld } from "../src/index.ts";

@@ -1,11 +1,11 @@
 /*
- * Slips in what a caller passes that would delete, or visit, more than was meant.
+ * Detects mistakes in arguments that would delete or visit more than the caller intended.
  *
- * Only what the caller has put there itself can be a slip: a field without a value says nothing, and one that is inherited belongs to its class.
+ * Only own fields with a value count: an undefined field says nothing, and an inherited one belongs to the object's class.
  */
 import type { Change, ScanOptions } from "./dataset.ts";
 
-/** How other stores call bounds; to leave one out would visit everything. */
+/** Other stores' names for bounds. Ignoring one would scan everything. */
 const FOREIGN_OPTIONS: ReadonlyMap<string, keyof ScanOptions> = new Map([
   ...["gte", "gt", "start", "startKey", "begin", "min"].map((name) => [name, "from"] as const),
   ...["lte", "lt", "end", "endKey", "max"].map((name) => [name, "to"] as const),
@@ -20,10 +20,10 @@ export function refuseForeignBounds(options: object): void {
   }
 }
 
-/** What other stores call a deletion, in a field that says so. */
+/** Values of `type` with which other stores mark a deletion. */
 const DELETIONS: ReadonlySet<unknown> = new Set(["del", "delete"]);
 
-/** @throws TypeError when a change without a value has something else than its key: a value under a wrong name deletes nothing. */
+/** @throws TypeError when a change has no value but an unknown field: a misnamed value must not delete its key. */
 export function refuseMisnamedValue(name: string, change: Change): void {
   const isNamedDeletion = "type" in change && DELETIONS.has(change.type);
   for (const field of ownFields(change))

@@ -107,7 +107,7 @@ const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
 /** What a dataset needs of a store. */
 export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction">;
 
-/** What a scan is asked for, in keys of the store. */
+/** The request for a scan, in keys of the store. */
 interface ScanPlan {
   /** Undefined: no key can be in it. */
   readonly range: KeyRange | undefined;
@@ -119,8 +119,8 @@ interface ScanPlan {
 /**
  * A named map of items.
  *
- * What a caller does with an array that it passed in, or got back, changes nothing here. An argument that cannot be is refused by a
- * TypeError or a RangeError that names it; calls that return a promise reject with it.
+ * Callers may change the arrays that they passed in or got back. An invalid argument causes a TypeError or RangeError that names it; calls
+ * that return a promise reject with that error.
  */
 export class Dataset {
   readonly name: string;
@@ -155,8 +155,8 @@ export class Dataset {
   }
 
   /**
-   * What `read` makes of the value of a key, undefined if there is none: {@link get} without a copy, for long values that are
-   * only decoded.
+   * Passes the value of a key, or undefined, to `read` and returns the result. Unlike {@link get} it makes no copy, which suits long values
+   * that are only decoded.
    *
    * @param read - Is lent the value while it runs, and does not write to it or keep it.
    * @example
@@ -166,7 +166,7 @@ export class Dataset {
     return await this.#store.view(this.#keys.key(key), read, signal);
   }
 
-  /** What {@link get} would give, if it can be told at once from what is cached here; undefined if not. */
+  /** The result of {@link get} if it is available at once from the cache; otherwise undefined. */
   tryGet(key: Bytes): { readonly value: Uint8Array | undefined } | undefined {
     return this.#store.tryGet(this.#keys.key(key));
   }
@@ -185,7 +185,7 @@ export class Dataset {
   /** Makes all changes at once, or none. */
   async batch(changes: readonly Change[], signal?: AbortSignal): Promise<void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
-    // Not `map`, which passes over what is missing.
+    // Not `map`, which skips the holes of a sparse array.
     const operations = Array.from(changes, (change: Change, index) =>
       this.#operation(`changes[${index}]`, change),
     );
@@ -236,18 +236,18 @@ export class Dataset {
         const entries = this.#entries(page);
         leftOutCount += page.length - entries.length;
         missing -= entries.length;
-        // Before the page is given away: its keys are the consumer's then.
+        // Computed before the page is yielded: the consumer may change its keys.
         rest = behind(left, page.at(-1)?.key, isReverse);
         if (entries.length > 0) yield entries;
       }
-      // What is left out counted for the store, which may have stopped too early.
+      // The store counted omitted items against the limit, so it may have stopped too early.
       left = leftOutCount > 0 ? rest : undefined;
     }
   }
 
   /**
-   * Items as users see them. Release 0.1.0 took a number for a key and wrote an item whose key no user can name; it is left
-   * out, or nobody could read the others.
+   * Converts items to entries. Release 0.1.0 accepted a number as a key and wrote an item that no user key names. Such an item is omitted,
+   * since it would make the whole scan fail.
    */
   #entries(page: readonly ScanItem[]): readonly Entry[] {
     const entries: Entry[] = [];
@@ -310,7 +310,7 @@ function bytesOf(name: string, value: Bytes): Uint8Array {
   return value;
 }
 
-/** What is left of a range behind a key. */
+/** The rest of a range after a key. */
 function behind({ start, end }: KeyRange, key: Key | undefined, isReverse: boolean): KeyRange | undefined {
   if (key === undefined) return undefined;
   const next = isReverse ? keyBefore(key) : keyAfter(key);

@@ -1,6 +1,6 @@
 /*
- * Requests that change something, each applied once, whatever server it meets: its result is committed with it, under the member's
- * operation number.
+ * Operations: requests that change the volume. Each takes effect once, even if it is repeated at another server, because its result is
+ * committed with the change, under the member's operation number.
  */
 import { copyBytes, type Logger } from "@holdfast/environment";
 import type { Leadership } from "@holdfast/quorum";

@@ -1,34 +1,34 @@
 /*
- * Invalidations that found no room in the session with their member: so much is on its way to it already.
+ * Invalidations that could not be sent because the window of their member's session was full.
  *
- * They wait, and go again in their order, so many at a time, after a pause that doubles as long as nothing comes back from the
- * member. Its first answer makes room, and the pause short again. The order among them is of no concern: there
- * is one for each lock of a member at a time, and nothing else of that lock reaches the member before its answer.
+ * They are retried in order, in batches, after a pause that doubles while the member does not answer. The first answer makes room and
+ * resets the pause. Reordering them would be harmless: a member has at most one invalidation per lock, and receives nothing else about that
+ * lock before it answers.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 import type { LockServerEffect } from "@holdfast/lock-server";
 
-/** A lock to be called back from a member. */
+/** A request to a member to lower or give up a lock. */
 export type Invalidation = LockServerEffect & { readonly type: "invalidate" };
 
-/** The first pause, in milliseconds; */
+/** The first pause, in milliseconds. */
 export const PAUSE_MIN_MS = 5;
 
-/** and the longest: what somebody who waits for the lock may lose to it. */
+/** The longest pause, in milliseconds: the most that a retry delays a request for the lock. */
 export const PAUSE_MAX_MS = 160;
 
-/** Most invalidations that go again at a time: a turn of the event loop, when a member has a hundred thousand locks. */
+/** Largest batch of retries. It keeps a turn of the event loop short when a member has a hundred thousand locks. */
 export const AGAIN_MAX = 1024;
 
 interface FullWindow {
-  /** No more than the member has locks. */
+  /** Bounded by the number of the member's locks. */
   waiting: Invalidation[];
   pauseMs: number;
   /** Armed exactly while something waits. */
   cancelTimer: Cancel;
 }
 
-/** What waits for members with full windows. */
+/** The invalidations that wait, by member. */
 export class FullWindows {
   readonly #clock: Clock;
   readonly #again: (invalidations: readonly Invalidation[]) => void;
@@ -40,7 +40,7 @@ export class FullWindows {
     this.#again = again;
   }
 
-  /** There was no room for this one. */
+  /** Queues an invalidation that found the window full. */
   add(invalidation: Invalidation): void {
     const { rid } = invalidation;
     const window = this.#windows.get(rid) ?? { waiting: [], pauseMs: PAUSE_MIN_MS, cancelTimer: () => {} };
@@ -49,24 +49,24 @@ export class FullWindows {
     if (window.waiting.length === 1) this.#arm(window);
   }
 
-  /** An invalidation of a member has ended otherwise: there is room now. */
+  /** Reports that an invalidation was answered, so the member's window has room. */
   answered(rid: bigint): void {
     const window = this.#windows.get(rid);
     if (window === undefined) return;
     if (window.waiting.length === 0) this.#windows.delete(rid);
-    // Only a long pause is cut short: answers that follow each other closely would put a short one off for ever.
+    // Only a long pause is restarted: answers in quick succession would postpone a short one indefinitely.
     if (window.pauseMs === PAUSE_MIN_MS) return;
     window.pauseMs = PAUSE_MIN_MS;
     if (window.waiting.length > 0) this.#arm(window);
   }
 
-  /** A member has no locks any more. */
+  /** Drops the invalidations of a member that holds no locks any more. */
   forget(rid: bigint): void {
     this.#windows.get(rid)?.cancelTimer();
     this.#windows.delete(rid);
   }
 
-  /** Nothing goes any more. */
+  /** Drops all invalidations. */
   close(): void {
     for (const rid of this.#windows.keys()) this.forget(rid);
   }

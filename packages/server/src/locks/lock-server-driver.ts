@@ -1,9 +1,9 @@
 /*
- * Runs a lock server against the world: decodes requests, keeps whom to answer, and lets effects out.
+ * The driver of the lock server: decodes requests, keeps their responders, and performs effects.
  *
- * The rule of the gate: an effect leaves only after a gate that began after the effect arose, so a server that was
- * deposed meanwhile tells nobody anything. Effects leave in the order they arose; those of one turn of the event loop
- * share a gate. When a gate fails the server is deposed: nothing leaves any more, ever.
+ * An effect is performed only after passing a gate, a check that began after the effect arose. A server that was deposed in the meantime
+ * therefore sends nothing. Effects keep their order, and those of one turn of the event loop share a gate. A failed gate means that the
+ * server is deposed: the driver stops permanently.
  */
 import { type Cancel, type Clock, invariant, type Logger } from "@holdfast/environment";
 import {
@@ -53,7 +53,7 @@ export interface LockServerOptions {
   readonly log: Logger;
 }
 
-/** What became of a part of a member's report. */
+/** The result of handling one part of a member's report. */
 export interface ReclaimOutcome {
   /** 0, or a number of `LOCK_REFUSALS`. */
   readonly error: number;
@@ -67,15 +67,15 @@ export interface LockServerDriver {
   handleRequest(rid: bigint, body: Uint8Array, respond: Respond): void;
   /** Takes a RECLAIM request of an awaited member. */
   handleReclaim(rid: bigint, body: Uint8Array): ReclaimOutcome;
-  /** Names the members that may hold locks from earlier terms. Call it once, also with nobody; nothing is granted before. */
+  /** Names the members that may hold locks from earlier terms. Call it once, even with an empty list: no lock is granted before. */
   beginRecovery(members: readonly bigint[]): void;
   /** An awaited member has reported everything. Idempotent. */
   reclaimed(rid: bigint): void;
   /** A member left, or its eviction is committed and its journal replayed. Idempotent. */
   remove(rid: bigint): void;
-  /** The members that keep the recovery from ending; also those whose reports were false, until removed. */
+  /** The members that recovery still waits for. A member whose report was invalid is listed until it is removed. */
   pendingRecovery(): readonly bigint[];
-  /** Nothing leaves any more. */
+  /** Drops pending effects and sends nothing further. */
   stop(): void;
   stats(): LockServerCounts;
 }
@@ -207,7 +207,7 @@ class Driver implements LockServerDriver {
         this.#invalidate(effect);
         break;
       case "refuse-reclaim":
-        // Answered where it was asked.
+        // `handleReclaim` has already returned the refusal.
         break;
       case "reject-peer":
         this.#reject(effect.rid, effect.reason);
@@ -235,7 +235,7 @@ class Driver implements LockServerDriver {
       if (this.#isStopped) return;
       if (error === CALL_OVERLOADED) return this.#fullWindows.add(effect);
       this.#fullWindows.answered(rid);
-      // The session or the member is gone, and its locks go with `remove`; or a later server has it.
+      // Either the session or the member is gone, and `remove` will release its locks, or the member follows a later server.
       if (error >= SESSION_ERRORS_MIN) return;
       if (error === LOCK_REFUSALS.memberGone || error === LOCK_REFUSALS.staleTerm) return;
       const done = error === 0 ? decodeIfValid(InvalidateDone, answer) : undefined;
@@ -258,7 +258,7 @@ class Driver implements LockServerDriver {
   }
 }
 
-/** No client does: it asks only for more than it has, or gives back. */
+/** A correct client never does this: it asks for a higher mode, or returns the lock. */
 function asksForWhatItHolds({ mode, held }: LockRequest): boolean {
   return mode !== "null" && covers(held, mode);
 }

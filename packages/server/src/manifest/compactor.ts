@@ -1,18 +1,16 @@
 /*
- * Plans compactions and hands them to members in turn.
+ * Plans compactions and assigns them to members in turn.
  *
- * Jobs live in the server's memory only. What is durable is the grant of a job's output blocks to its worker, until
- * its result is taken: then they belong to segments. A worker whose result is not taken, for whatever reason, has the
- * blocks and gives them back itself, since it alone knows whether a write there may still land; if it dies, they go
- * with its eviction. Only a job that never reached its worker is taken back here. Nothing leaks.
+ * Jobs exist only in the server's memory. The durable part of a job is the grant of its output blocks to its worker. When the result is
+ * accepted, the blocks belong to segments. Otherwise the worker returns them, since only it knows whether a write may still land there; if
+ * it dies, its eviction recovers them. The compactor takes blocks back only from a job that never reached its worker. So no block leaks.
  *
- * Merges keep the levels in shape, and are tried with fewer inputs when there is no room for many. When free space runs short,
- * segments are written anew without what newer ones hide (rewrite.ts of the compaction package): for that there is always room. Who
- * is refused blocks asks here first, and waits for what a round of this brings: members write out what hides older items, and give
- * back what they do not need; then whatever is to be won is won.
+ * Merges keep the levels in shape, and are tried with fewer inputs when space is short. Rewrites free space by dropping the items that
+ * newer segments hide (rewrite.ts of the compaction package); a reserve guarantees room for them. A request that finds no blocks waits for
+ * one round of reclaiming: members flush the writes that hide older items and return unused blocks, then rewrites free as much as they can.
  *
- * A result is applied only while its job is known here and its inputs are what the manifest holds. The inputs of a job
- * that failed rest for a while: planned at once, it would most likely fail again, and at once.
+ * A result is applied only if its job is known and the manifest still holds its inputs. The inputs of a failed job rest for a while,
+ * because an immediate retry would most likely fail in a tight loop.
  */
 import {
   CompactionJob,
@@ -66,44 +64,44 @@ export interface CompactorOptions {
   readonly sizes: Pick<VolumeSizes, "segmentBlocks">;
   /** Blocks of the volume that belong to extents. */
   readonly dataBlocks: number;
-  /** True while blocks may come back from members that are gone; {@link Compactor.freed} is called when they did, or did not. */
+  /** True while blocks of former members may still be recovered. {@link Compactor.freed} is called when an attempt ends, successful or not. */
   readonly isSpaceComing: () => boolean;
   /** Called when planning cannot go on: the server must stop. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
 }
 
-/** The inputs of a job that failed are left alone for so long. */
+/** How long the inputs of a failed job are excluded from plans. */
 const REST_MS = 5000;
 
-/** Inputs of a merge at most: with no room for many, fewer are tried. */
+/** Limits on the inputs of a merge, tried in order until its outputs fit. */
 const INPUTS_MAX = [DEFAULT_COMPACTION_LIMITS.inputsMax, 16, 8, 4, 2];
 
-/** With less than one part in so many free for data, but not less than {@link SCARCE_BLOCKS_MAX}, segments are written anew. */
+/** Rewrites start when less than 1/n of the volume, and less than {@link SCARCE_BLOCKS_MAX}, is free for data. */
 const SCARCE_SHARE = 16;
 
-/** 64 MiB: on a large volume that is time enough. */
+/** 64 MiB: early enough, even on a large volume. */
 const SCARCE_BLOCKS_MAX = 16_384;
 
-/** Share of a rewrite's inputs that should come free while nobody waits for blocks. */
+/** Share of its inputs that a rewrite should free when no request waits for blocks. */
 const REWRITE_SHARE = 0.25;
 
 /** Full segments that one rewrite takes in at most. */
 const REWRITE_SEGMENTS = 4;
 
-/** Blocks come back from pools and from the quarantine, too: what there was no room for is planned again after so long. */
+/** Delay before a plan that lacked space is retried: blocks also return from pools and from the quarantine. */
 const LOOK_AGAIN_MS = 500;
 
-/** While free space is short, members are asked to make room once in so long. */
+/** Interval at which members are asked to make room while free space is short. */
 const ASK_AGAIN_MS = 3000;
 
-/** Who waits for blocks waits no longer than this for one round, whatever its members do. */
+/** Longest wait of a request for one round of reclaiming, regardless of the members. */
 const RECLAIM_MS = 10_000;
 
-/** For so long a round that brought nothing says that another one would not either. */
+/** How long after a round without gain another round is assumed to be useless. */
 const BARREN_MS = 3000;
 
-/** A member that is asked to make room and does not answer is not waited for longer than this. */
+/** Longest wait for a member that was asked to make room. */
 const MAKE_ROOM_MS = 3000;
 
 /** Limits of compaction. */
@@ -120,16 +118,16 @@ export const DEFAULT_COMPACTOR_LIMITS: CompactorLimits = { jobsPerMember: 2, lev
 interface RunningJob {
   readonly job: CompactionJob;
   readonly worker: bigint;
-  /** What a commit that is being made holds of it. */
+  /** Its result, once the commit in progress contains it. */
   result?: CompactionResult;
 }
 
-/** What became of a plan. */
+/** The outcome of trying to start a plan. */
 type Start = "started" | "no-worker" | "no-space";
 
 interface RestingJob {
   readonly job: CompactionJob;
-  /** True if its inputs failed before: nobody waits for what it may free. */
+  /** True if its inputs have failed before: requests then do not wait for the blocks that it might free. */
   readonly isRepeated: boolean;
   readonly cancel: Cancel;
 }
@@ -149,7 +147,7 @@ export class Compactor {
   #turn = 0;
   /** Times that blocks came free. */
   #gainCount = 0;
-  /** The last round that brought nothing: what {@link #gainCount} was, and until when that says anything. */
+  /** The last round without gain: {@link #gainCount} at that time, and when this finding expires. */
   #barren: { readonly gainCount: number; readonly untilMs: number } | undefined;
   /** Requests that wait for blocks. */
   #wantedCount = 0;
@@ -164,7 +162,7 @@ export class Compactor {
     this.#options = options;
   }
 
-  /** The manifest as these trees, which nobody changes meanwhile, hold it; read anew only when it is another one than was planned with. */
+  /** The manifest of `trees`, cached by version. The trees must not change during the call. */
   async viewOf(trees: VolumeTrees): Promise<ManifestView> {
     if (this.#view !== undefined && this.#viewVersion === trees.state.manifestVersion) return this.#view;
     const view = await trees.manifest.view();
@@ -174,8 +172,8 @@ export class Compactor {
   }
 
   /**
-   * Resolves when level 0 is below its limit, or no job is under way that could make it so: writers wait for
-   * compaction while there is any, and never for one that nobody does or that there is no space for.
+   * Resolves when level 0 is below its limit, or when no running job could reduce it. Writers thus wait for a running compaction, but never
+   * for one that lacks a worker or space.
    */
   async roomInLevelZero(): Promise<void> {
     const isUnderWay = (): boolean =>
@@ -186,15 +184,15 @@ export class Compactor {
   }
 
   /**
-   * For a request that found no free blocks: resolves with true when some have come free since, and with false when a round of
-   * everything that may free some brought nothing.
+   * Runs a round of reclaiming for a request that found no free blocks. Resolves with true as soon as blocks were freed, with false if the
+   * round freed none.
    *
-   * @param isForFlush - True if a member asks for what it is to write out: it cannot be waited for.
+   * @param isForFlush - True if a member needs the blocks for a flush. The round then must not wait for members to flush.
    */
   async reclaim(isForFlush: boolean): Promise<boolean> {
     const { clock, committer, isSpaceComing } = this.#options;
     const before = this.#gainCount;
-    // What the last changes freed can be had once it is committed.
+    // Blocks that the latest changes freed become available with their commit.
     if (await committer.settleFreed()) return true;
     const deadline = clock.now() + RECLAIM_MS;
     const cancel = clock.at(deadline, () => this.#wake());
@@ -205,7 +203,7 @@ export class Compactor {
       const isUnderWay = (): boolean =>
         this.#isPlanning ||
         this.#running.size > 0 ||
-        // A worker that was killed leaves its inputs resting, and they may be all that there is to win.
+        // The inputs of a killed worker are resting, and may be the only segments with space to gain.
         [...this.#resting.values()].some(({ isRepeated }) => !isRepeated) ||
         isSpaceComing();
       while (
@@ -232,14 +230,14 @@ export class Compactor {
     return gainCount === this.#gainCount && this.#options.clock.now() < untilMs;
   }
 
-  /** Blocks came free by other ways than compaction. */
+  /** Reports that blocks were freed by something other than compaction. */
   freed(): void {
     this.#gainCount += 1;
     this.lookForWork();
     this.#wake();
   }
 
-  /** The manifest is another one, or a worker came: looks for work. */
+  /** Plans new jobs. Call it when the manifest has changed or a worker has arrived. */
   lookForWork(): void {
     if (this.#failure !== undefined) return;
     if (this.#isPlanning) {
@@ -281,20 +279,20 @@ export class Compactor {
     this.lookForWork();
   }
 
-  /** A member's job came to nothing; its inputs may be planned again after a rest. */
+  /** Reports a failed job. Its inputs may be planned again after a rest. */
   failed(rid: bigint, id: bigint): void {
     const running = this.#running.get(id);
     if (running?.worker === rid) this.#rest(running.job);
     this.lookForWork();
   }
 
-  /** A member is gone: its jobs may be given to others. What it was granted is quarantined, or freed, with it. */
+  /** Forgets the jobs of a former member, so that others can take them. Their blocks are quarantined or freed with its other grants. */
   memberGone(rid: bigint): void {
     for (const [id, { worker }] of this.#running) if (worker === rid) this.#running.delete(id);
     this.lookForWork();
   }
 
-  /** Ends planning and fails who waits. */
+  /** Stops planning and fails the waiting requests. */
   stop(error: unknown): void {
     this.#failure ??= { error };
     this.#running.clear();
@@ -306,7 +304,7 @@ export class Compactor {
     this.#wake();
   }
 
-  /** With fewer blocks free for data, segments are written anew to free some. */
+  /** Rewrites start when fewer blocks than this are free for data. */
   get scarceBlocks(): number {
     return Math.min(this.#options.dataBlocks / SCARCE_SHARE, SCARCE_BLOCKS_MAX);
   }
@@ -344,7 +342,7 @@ export class Compactor {
     while (start === "started" && this.#failure === undefined) {
       const view = await this.#look();
       const worker = this.#nextWorker();
-      // One that is no member any more leaves the roster at once, and that brings planning back here.
+      // If the worker is no longer a member, it leaves the roster at once, which triggers planning again.
       start = worker === undefined ? "no-worker" : await this.#startNext(view, worker);
     }
     if (start === "no-space") this.#planSoon();
@@ -352,7 +350,7 @@ export class Compactor {
 
   /** Starts the first plan that there is room for. */
   async #startNext(view: ManifestView, worker: bigint): Promise<Start> {
-    // Who waits for blocks is helped first; merges that only keep levels in shape can wait.
+    // Requests that wait for blocks take priority over merges that only keep levels in shape.
     const isUrgent = this.#wantedCount > 0;
     const merged = isUrgent && !this.#isLevelZeroFull ? "no-worker" : await this.#merge(view, worker);
     if (merged === "started") return merged;
@@ -360,7 +358,7 @@ export class Compactor {
     return rewritten === "no-worker" ? merged : rewritten;
   }
 
-  /** Merges what a level has too much of, as much of it as there is room for. */
+  /** Merges as much of a level's excess as the free space allows. */
   async #merge(view: ManifestView, worker: bigint): Promise<Start> {
     const { committer, sizes, log } = this.#options;
     const roomBlocks = await committer.read((trees) => trees.roomFor("merge"));
@@ -381,7 +379,7 @@ export class Compactor {
     return outcome;
   }
 
-  /** Writes segments anew without what newer ones hide, when free space runs short. */
+  /** Rewrites segments without the items that newer ones hide, when free space is short. */
   async #rewrite(view: ManifestView, worker: bigint): Promise<Start> {
     const { committer, sizes } = this.#options;
     const { forData, forRewrite } = await committer.read(async (trees) => ({
@@ -391,12 +389,12 @@ export class Compactor {
     const isWanted = this.#wantedCount > 0;
     if (!isWanted && forData > this.scarceBlocks) return "no-worker";
     const spans = [...this.#running.values()].flatMap(({ job }) => spansOf(job));
-    // Volumes from before have longer segments than their size would give them now.
+    // Volumes of earlier releases have longer segments than this release would choose for their size.
     const inputsMax = Math.max(REWRITE_SEGMENTS * sizes.segmentBlocks, SEGMENT_BLOCKS);
     const mostBlocks = Math.min(forRewrite, inputsMax);
     const rooms = halvesOf(mostBlocks);
     const inRoom = rooms.map((blocksMax) => ({ blocksMax }));
-    // Of a longer segment newer ones may hide so much that what is left fits.
+    // A longer segment may fit too, if newer ones hide enough of it.
     const longer = [...rooms, 0].map((roomBlocks) => ({ blocksMax: inputsMax, roomBlocks }));
     let outcome: Start = "no-worker";
     for (const wishes of mostBlocks < inputsMax ? [inRoom, longer] : [inRoom]) {
@@ -415,7 +413,7 @@ export class Compactor {
     return outcome;
   }
 
-  /** While free space is short members are asked now and then, so that it is there before somebody waits for it. */
+  /** Asks members periodically to make room while space is short, so that requests need not wait for it. */
   #askSoon(): void {
     const { clock } = this.#options;
     if (this.#askAgain !== undefined || this.#failure !== undefined) return;
@@ -425,7 +423,7 @@ export class Compactor {
     });
   }
 
-  /** What there is no room for now may fit soon, and nobody tells. */
+  /** Plans again after a delay: space may become free without a notification. */
   #planSoon(): void {
     const { clock } = this.#options;
     if (this.#lookAgain !== undefined || this.#failure !== undefined) return;
@@ -443,7 +441,7 @@ export class Compactor {
       this.#gainCount += 1;
   }
 
-  /** Asks members to write out what hides older items, and to give back what they do not need; all who wait share one round. */
+  /** Asks members to flush the writes that hide older items and to return unused blocks. Concurrent callers share one round. */
   #makeRoom(): Promise<void> {
     if (this.#makingRoom !== undefined) return this.#makingRoom.done;
     const { clock, call, workers } = this.#options;
@@ -465,7 +463,7 @@ export class Compactor {
     return done;
   }
 
-  /** The manifest as it is now, what is not committed yet included: a job is sent after a commit that holds all of it. */
+  /** The current manifest, including uncommitted changes. A job is sent only after a commit that contains them. */
   #look(): Promise<ManifestView> {
     return this.#options.committer.read((trees) => this.viewOf(trees));
   }
@@ -489,7 +487,7 @@ export class Compactor {
     log.debug({ event: "compaction.started", worker, ...factsOf(job) }, "a compaction is given to a member");
     call(worker, Command.compact, CompactionJob.encode(job), (error) => {
       if (error === 0) return;
-      // Its member is gone, or this server ends; that is told elsewhere, too.
+      // The worker is gone or the reign is ending; both are reported separately.
       if (error === CALL_ABORTED) this.#running.delete(job.id);
       else this.#refused(job, worker, error);
     });
@@ -501,7 +499,7 @@ export class Compactor {
     const { log, onFatal } = this.#options;
     log.warn({ event: "compaction.refused", worker, job: job.id, refusal }, "a member refused a compaction");
     this.#rest(job);
-    // Without its answer it may have taken the job, and write; it gives the blocks back itself then.
+    // If the answer was lost, the worker may have taken the job and be writing. It then returns the blocks itself.
     const taking = refusal === CALL_ANSWER_DROPPED ? Promise.resolve() : this.#takeBack(job, worker);
     taking.then(
       () => this.lookForWork(),
@@ -512,9 +510,9 @@ export class Compactor {
   }
 
   /**
-   * Takes the blocks of a job from a member that did not take it: nothing was or will be written there. Where that cannot
-   * be, they stay the member's, and come back with everything else it holds: it has begun to leave, or has given
-   * them back by itself, or no commit has room for the change.
+   * Takes back the blocks of a job that its worker refused; nothing was or will be written there. This is impossible if the member has
+   * begun to leave, has returned the blocks itself, or no commit has room for the change. Blocks that stay granted are recovered with the
+   * member's other grants.
    */
   async #takeBack({ id, outputs }: CompactionJob, worker: bigint): Promise<void> {
     const { committer, log } = this.#options;
@@ -557,7 +555,10 @@ export class Compactor {
   }
 }
 
-/** So many blocks in whole chunks, half of them, and so on: where free space is in single chunks, ends of runs stay unused, and less fits. */
+/**
+ * `blocks`, half of it, a quarter and so on, rounded down to whole chunks. Less fits into fragmented space, where the ends of runs stay
+ * unused.
+ */
 function halvesOf(blocks: number): readonly number[] {
   const halves: number[] = [];
   for (let half = blocks; half >= CHUNK_BLOCKS; half /= 2) halves.push(half - (half % CHUNK_BLOCKS));
@@ -569,14 +570,14 @@ function occupiedBlocksOf(segments: readonly SegmentRef[]): number {
   return segments.reduce((blocks, { extent }) => blocks + occupiedBlocks(extent.lengthBlocks), 0);
 }
 
-/** What a line of the log says of a job. */
+/** The facts of a job for the log. */
 function factsOf({ id, upperLevel, upper, lower, newer, isRewrite }: CompactionJob): Facts {
   const [upperBlocks, lowerBlocks] = [occupiedBlocksOf(upper), occupiedBlocksOf(lower)];
   const facts = { job: id, level: upperLevel, upperBlocks, lowerBlocks, newerCount: newer.length };
   return { ...facts, what: isRewrite ? "rewrite" : "merge" };
 }
 
-/** Grants a job's blocks to its worker, in as many runs as it takes; undefined when that is no member any more. */
+/** Grants a job's blocks to its worker, in as many runs as necessary. Undefined if the worker is no longer a member. */
 async function grantJob(
   trees: VolumeTrees,
   plan: CompactionPlan,

@@ -1,8 +1,8 @@
 /*
- * Which segments the volume has: members record new ones, follow the manifest, and bring the results of compactions.
+ * The manifest service: members record new segments, read the manifest's root, and deliver results of compactions.
  *
- * Every answer stands behind the record that holds its effect, or, when there is no effect, behind a check that
- * began after the request arrived (E8).
+ * A request is answered after the commit that holds its effect or, if it has none, after a check that began after its arrival (E8 in
+ * docs/protocols/election.md).
  */
 import type { Leadership } from "@holdfast/quorum";
 import { SegmentRef } from "@holdfast/segment";
@@ -21,7 +21,7 @@ import type { Operations } from "../commits/operations.ts";
 import type { Handler, Service } from "../service.ts";
 import type { Compactor } from "./compactor.ts";
 
-/** What the service stands on. */
+/** Options of {@link ManifestService}. */
 export interface ManifestServiceOptions {
   readonly committer: Committer;
   readonly operations: Operations;
@@ -73,7 +73,7 @@ export class ManifestService implements Service {
     return result;
   }
 
-  /** Where the committed manifest stands. */
+  /** The version and root of the committed manifest. */
   async root(): Promise<Uint8Array> {
     const { committer, leadership } = this.#options;
     const { manifestVersion, manifestRoot } = committer.committed;
@@ -81,7 +81,7 @@ export class ManifestService implements Service {
     return ManifestReply.encode({ version: manifestVersion, root: BlockRef.encode(manifestRoot) });
   }
 
-  /** The end of a compaction. Whoever's result is not taken keeps the blocks it was granted, and returns them. */
+  /** Takes the result of a compaction. If the result is rejected, the worker keeps the granted blocks and returns them itself. */
   async compacted(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const request = CompactedRequest.decode(body);
     const { compactor } = this.#options;
@@ -100,7 +100,7 @@ export class ManifestService implements Service {
   }
 }
 
-/** What a faulty member may not bring into the manifest: others would fail on it. */
+/** Keeps an invalid segment of a faulty member out of the manifest, where it would make other members fail. */
 function checkNewSegment(
   { id, level, order, first, last, extent, footer }: SegmentRef,
   record: MemberRecord,

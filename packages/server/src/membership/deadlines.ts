@@ -1,6 +1,4 @@
-/*
- * Members that are waited for, each until its deadline.
- */
+/* Deadlines by member. */
 import type { Cancel, Clock } from "@holdfast/environment";
 
 /** One timer per member at most. */
@@ -15,7 +13,7 @@ export class Deadlines {
     this.#onPassed = onPassed;
   }
 
-  /** Waits `ms` for a member, unless it is waited for already. */
+  /** Sets a member's deadline to `ms` from now, unless it has one. */
   arm(rid: bigint, ms: number): void {
     if (this.#isClosed || this.#timers.has(rid)) return;
     const cancel = this.#clock.at(this.#clock.now() + ms, () => {
@@ -25,23 +23,23 @@ export class Deadlines {
     this.#timers.set(rid, cancel);
   }
 
-  /** True while a member is waited for. */
+  /** True if the member has a deadline. */
   isArmed(rid: bigint): boolean {
     return this.#timers.has(rid);
   }
 
-  /** True while nobody is waited for. */
+  /** True if no member has a deadline. */
   get isEmpty(): boolean {
     return this.#timers.size === 0;
   }
 
-  /** The member came. */
+  /** Cancels a member's deadline. */
   disarm(rid: bigint): void {
     this.#timers.get(rid)?.();
     this.#timers.delete(rid);
   }
 
-  /** Waits for nobody any more. */
+  /** Cancels all deadlines and accepts no new ones. */
   close(): void {
     this.#isClosed = true;
     for (const cancel of this.#timers.values()) cancel();

@@ -1,19 +1,19 @@
 /*
- * The unmount barrier: in which order members leave (F4 to F12 in docs/protocols/leaving.md).
+ * The unmount barrier: the order in which members leave (F4 to F12 in docs/protocols/leaving.md).
  *
- * Who does not vote may go at once. A voter may go while enough voters remain to elect a server without it, or when all
- * that remain are leaving; the server's own member goes last of those. A voter that has to wait is held, at most as long as
- * it said it would wait, so that no leaving hangs for ever. Its record is removed by the commit that the answer stands
- * behind: who gets no answer finds the record gone.
+ * A member that does not vote may leave at once. A voter may leave if enough voters remain to elect a server, or if all remaining voters
+ * are leaving; the server's own member is then the last. Any other voter is held, for at most the time given in its request, so every
+ * farewell ends. The server answers only after committing the removal of the member's record. A member that misses the answer finds its
+ * record gone.
  */
 import { type Clock, type Deferred, deferred, type Logger } from "@holdfast/environment";
 import type { FarewellRequest, MemberRecord } from "@holdfast/volume";
 import type { Committer } from "../commits/committer.ts";
 import { Deadlines } from "./deadlines.ts";
 
-/** Who leaves, and among whom. */
+/** The leaving members and the membership that they leave. */
 export interface Leaving {
-  /** Members that said farewell; true: it has waited long enough. */
+  /** Members that said farewell. `isForced`: the member's time limit has passed. */
   readonly leavers: ReadonlyMap<bigint, { readonly isForced: boolean }>;
   /** All recorded members. */
   readonly members: ReadonlyMap<bigint, Pick<MemberRecord, "isVoter" | "isEvicted">>;
@@ -21,7 +21,7 @@ export interface Leaving {
   readonly votes: number;
   /** The server's own member. */
   readonly own: bigint;
-  /** True if no election can follow before the terms are renewed: who stays would be without a server. */
+  /** True if no election is possible before the terms are renewed: the remaining members would have no server. */
   readonly isLastTerm?: boolean;
 }
 
@@ -54,7 +54,7 @@ export interface FarewellsOptions {
   readonly committer: Pick<Committer, "read" | "committed">;
   /** A member has to wait before it may go. */
   readonly onHeld: (rid: bigint, request: FarewellRequest) => void;
-  /** Commits that a member is none any more. */
+  /** Commits the removal of a member. */
   readonly forget: (rid: bigint, request: FarewellRequest) => Promise<void>;
   readonly log: Logger;
 }
@@ -102,7 +102,7 @@ export class Farewells {
     return held.done.promise;
   }
 
-  /** Voters came or went, or others are needed: who was held may go now. */
+  /** Checks again whether held members may leave. Call it when the voters or the required votes change. */
   review(): void {
     this.#isDue = true;
     if (this.#reviewing !== undefined || this.#failure !== undefined || this.#held.size === 0) return;
@@ -115,7 +115,7 @@ export class Farewells {
     );
   }
 
-  /** Nobody is answered any more: everyone says farewell to the next server (F7). */
+  /** Fails all pending farewells. Their members repeat them at the next server (F7). */
   close(error: unknown): void {
     this.#failure ??= { error };
     this.#deadlines.close();
@@ -147,7 +147,7 @@ export class Farewells {
         own,
         isLastTerm: isLastTerm(),
       });
-      // One record takes all of them; the server's own member ends the server.
+      // The others share one commit. The own member goes last, because its leaving ends the server.
       await Promise.all(going.filter((rid) => rid !== own).map((rid) => this.#release(rid)));
       if (going.includes(own)) await this.#release(own);
       if (going.length > 0) this.#isDue = true;

@@ -1,21 +1,21 @@
 /*
- * The member that served before, while nothing is known of it (docs/decisions/0019).
+ * The wait for the previous server's member while its fate is unknown (docs/decisions/0019).
  *
- * Its lease is short, and nobody renews it behind the announcement of this term: so it is over soon after this server has
- * adopted its last record. From then on it is out as soon as somebody waits for a lock on its account alone. Where
- * nobody does, it has as long as any member to come back.
+ * That member's lease is short and cannot be renewed after this term's announcement, so it expires soon after this server has adopted the
+ * last record. From then on the member is evicted as soon as it alone blocks a lock request. Otherwise it has as much time to return as any
+ * member.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 import { leaseIsOverMs } from "@holdfast/volume";
 
-/** What is to be known of a former server. */
+/** Options of {@link FormerServer}. */
 export interface FormerServerOptions {
   readonly clock: Clock;
-  /** Its lease, in milliseconds; none of it runs longer from now. */
+  /** Length of the former server's lease, in milliseconds: an upper bound on the time that remains of it. */
   readonly ownLeaseMs: number;
-  /** True if it alone keeps locks from being granted, and is not here. */
+  /** True if the former server is absent, and is the only member that keeps locks from being granted. */
   readonly isInTheWay: () => boolean;
-  /** Its lease is over, and somebody waits. Called once. */
+  /** Called once, when its lease has expired and it blocks a lock request. */
   readonly onInTheWay: () => void;
 }
 
@@ -28,14 +28,14 @@ export class FormerServer {
   #isAnybodyWaiting = false;
   #isDone = false;
 
-  /** Made when its last record is adopted, or later. */
+  /** Must not be called before the former server's last record is adopted. */
   constructor(options: FormerServerOptions) {
     const { clock, ownLeaseMs } = options;
     this.#options = options;
     this.#leaseEndsMs = clock.now() + leaseIsOverMs(ownLeaseMs);
   }
 
-  /** It is waited for from now on. */
+  /** Starts the wait. */
   await(): void {
     this.#cancelTimer = this.#options.clock.at(this.#leaseEndsMs, () => {
       this.#isLeaseOver = true;
@@ -43,20 +43,20 @@ export class FormerServer {
     });
   }
 
-  /** Somebody asked for a lock, and cannot have it yet. */
+  /** Reports that a lock request is waiting for the end of recovery. */
   lockIsAwaited(): void {
     this.#isAnybodyWaiting = true;
     this.look();
   }
 
-  /** Others came or went. */
+  /** Checks the conditions again. Call it when members arrive or leave. */
   look(): void {
     if (this.#isDone || !this.#isLeaseOver || !this.#isAnybodyWaiting || !this.#options.isInTheWay()) return;
     this.#isDone = true;
     this.#options.onInTheWay();
   }
 
-  /** It is waited for no more. */
+  /** Ends the wait. */
   close(): void {
     this.#isDone = true;
     this.#cancelTimer();

@@ -1,8 +1,8 @@
 /*
- * The records of members: made when they join, confirmed while they are there, removed when they have left.
+ * The records of members: created when they join, confirmed on request, removed when they leave.
  *
- * Every answer stands behind the record that holds its effect, or, when there is no effect, behind a check that
- * began after the request arrived (E8).
+ * A request is answered after the commit that holds its effect or, if it has none, after a check that began after its arrival (E8 in
+ * docs/protocols/election.md).
  */
 import type { Clock, Logger } from "@holdfast/environment";
 import { JOURNAL_HALF_BLOCKS_MIN } from "@holdfast/item-store";
@@ -37,7 +37,7 @@ import { RefusedError } from "../refusals.ts";
 import type { Handler, Service } from "../service.ts";
 import { withSpace } from "../space/with-space.ts";
 
-/** What the service stands on. */
+/** Options of {@link MemberService}. */
 export interface MemberServiceOptions {
   readonly committer: Committer;
   readonly operations: Operations;
@@ -50,7 +50,7 @@ export interface MemberServiceOptions {
   readonly log: Logger;
 }
 
-/** What a leaving member says of its writes. */
+/** A leaving member's statement about its writes in flight. */
 export type LastWord = Pick<FarewellRequest, "mayBeWritten" | "isServing" | "saidTerm">;
 
 /** The members of a volume, as its records name them. */
@@ -67,7 +67,7 @@ export class MemberService implements Service {
     this.#operations = options.operations;
   }
 
-  /** Makes a member of `rid`; a second time, it gives the same answer. */
+  /** Records `rid` as a member. A repeated request gets the same answer. */
   async join(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const request = JoinRequest.decode(body);
     const { committer, log } = this.#options;
@@ -86,20 +86,20 @@ export class MemberService implements Service {
     return JoinReply.encode({ number, journal: [journal.first, journal.second], ...membership });
   }
 
-  /** The server's word that `rid` is a member. */
+  /** Confirms that `rid` is a member. */
   async confirm(rid: bigint): Promise<Uint8Array> {
     return Membership.encode(await this.#membership(rid));
   }
 
-  /** A lease is granted by a server that no other has followed when it was asked (E8). */
+  /** Renews a lease, provided that this server had no successor when the request arrived (E8). */
   async renew(): Promise<Uint8Array> {
     await this.#options.leadership.check();
     return EMPTY_BODY;
   }
 
   /**
-   * Frees what a member that has drained holds beside its journal, but for what is `inUse`. Nothing comes of it where no commit has room for
-   * the change: it is freed with its member then.
+   * Frees the grants of a member that has drained, except those `inUse`; its journal stays. If no commit has room for the change, the
+   * grants are freed later, when the member is removed.
    */
   async takeHome(rid: bigint, word: LastWord, inUse: (extent: StoredExtent) => boolean): Promise<void> {
     const { committer, compactor } = this.#options;
@@ -121,7 +121,7 @@ export class MemberService implements Service {
     }
   }
 
-  /** A member leaves: it has drained, so all it held is free. One that is being evicted is not asked any more. */
+  /** Removes a member that has drained, and frees its blocks. Refused for a member under eviction. */
   async farewell(rid: bigint, word: LastWord): Promise<Uint8Array> {
     const { committer, clock, log, leadership, onOwner } = this.#options;
     const { term } = leadership;
@@ -131,7 +131,7 @@ export class MemberService implements Service {
         forgetSome(trees, rid, { ...word, term, wallMs: clock.wallMs() }),
       );
     onOwner(rid);
-    // Where it is unknown, an earlier server did it and its answer was lost.
+    // "unknown" means that an earlier server removed the member and its answer was lost.
     if (left === "nothing") log.info({ event: "member.left", rid, term }, "a member left");
     return EMPTY_BODY;
   }
@@ -220,7 +220,7 @@ async function forgetSome(
   rid: bigint,
   leaving: LastWord & { readonly term: bigint; readonly wallMs: number },
 ): Promise<"some" | "nothing" | "unknown"> {
-  // A reign that began when it had said so may be in the middle of a replay, which writes to its member's blocks.
+  // If the member began a reign after its farewell, a replay of that reign may still write to the member's blocks.
   const mayBeWritten = leaving.mayBeWritten || (await trees.isQuarantined(rid, leaving.saidTerm));
   const release = (extent: StoredExtent): Promise<void> =>
     mayBeWritten ? trees.quarantine(extent, rid, leaving.term) : trees.free.add(extent);
@@ -236,7 +236,7 @@ async function forgetSome(
   await release(record.journal.first);
   await release(record.journal.second);
   await trees.members.remove(rid);
-  // Where its blocks are in quarantine, or may come there when its reign ends badly, it is remembered whose they are.
+  // An owner record is needed if the member has blocks in quarantine, or would have after a failure of its reign.
   if (leaving.isServing || (await trees.isQuarantined(rid))) {
     const isEvidence = !mayBeWritten && !leaving.isServing;
     const evidence = isEvidence ? farewellOf(record, leaving.wallMs) : NO_EVIDENCE;

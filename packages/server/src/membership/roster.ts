@@ -1,13 +1,15 @@
 /*
- * Who is a member in the eyes of one server: counted in, connected, waited for, or barred.
+ * The state of each member at one server: present, connected, awaited or barred.
  *
- * A member is waited for while it has a record but is not connected, or has not reported; when its time is over it is
- * silent. Who broke the protocol is barred: it is not let in any more, and is silent when its time is over, since its
- * lease, which is not renewed any more, must be over before others get its locks.
+ * A recorded member is awaited while it is disconnected or has not reported. It counts as silent when its deadline passes. A member that
+ * broke the protocol is barred: it is refused at once, but counts as silent only at its deadline, because its lease must expire before
+ * others get its locks.
  *
- * Who is barred is known for this reign only, which suffices: whom a record has evicted the next server bars again, or, when it
- * is done with, finds no record of, and refuses its report; one that asks to join again was never told that it had joined, so it
- * has written nowhere and holds nothing; and whoever was barred without a record has lost no lock and no block yet, and is a member there as before.
+ * Bars last only for this reign. That is sufficient in each case:
+ *   - The member is marked as evicted: the next server bars it again.
+ *   - Its eviction is complete: the next server finds no record and refuses its report.
+ *   - It asks to join again: it never learned that it had joined, so it has written nothing and holds nothing.
+ *   - It was barred but not marked: it has lost no lock or block, and remains a member.
  */
 import type { Clock } from "@holdfast/environment";
 import { Deadlines } from "./deadlines.ts";
@@ -15,13 +17,13 @@ import { Deadlines } from "./deadlines.ts";
 /** What a roster needs. */
 export interface RosterOptions {
   readonly clock: Clock;
-  /** The server's own member: nobody waits for it, since it ends with the server. */
+  /** The server's own member. It is never awaited, since it ends with the server. */
   readonly own: bigint;
   /** How long a member whose connection broke is waited for. */
   readonly memberTimeoutMs: number;
-  /** A member's time is over. */
+  /** Called when a member's deadline has passed. */
   readonly onSilent: (rid: bigint) => void;
-  /** A member is waited for from now on. */
+  /** Called when the wait for a member begins. */
   readonly onAwaited: (rid: bigint) => void;
 }
 
@@ -48,7 +50,7 @@ export class Roster {
     return this.#connected.has(rid);
   }
 
-  /** True if the member is not to be let in. */
+  /** True if the member must be refused. */
   isBarred(rid: bigint): boolean {
     return this.#barred.has(rid);
   }
@@ -58,7 +60,7 @@ export class Roster {
     return [...this.#present].filter((rid) => this.#connected.has(rid));
   }
 
-  /** Whoever has a connection. */
+  /** The members that have a connection. */
   connectedMembers(): readonly bigint[] {
     return [...this.#connected];
   }
@@ -80,20 +82,20 @@ export class Roster {
     return !this.#deadlines.isEmpty;
   }
 
-  /** A member is counted in. One whose connection broke meanwhile is waited for. */
+  /** Marks a member as present. It is awaited if its connection has broken in the meantime. */
   enter(rid: bigint): void {
     this.#present.add(rid);
     if (this.#connected.has(rid)) this.#deadlines.disarm(rid);
     else this.expect(rid, this.#options.memberTimeoutMs);
   }
 
-  /** A member is none any more. */
+  /** Removes a member. */
   leave(rid: bigint): void {
     this.#present.delete(rid);
     this.#deadlines.disarm(rid);
   }
 
-  /** A member is not to be let in any more. */
+  /** Removes a member and refuses it from now on. */
   bar(rid: bigint): void {
     this.#barred.add(rid);
     this.leave(rid);
@@ -120,7 +122,7 @@ export class Roster {
     if (this.#present.has(rid)) this.expect(rid, this.#options.memberTimeoutMs);
   }
 
-  /** Nobody is waited for any more. */
+  /** Cancels all deadlines. */
   close(): void {
     this.#deadlines.close();
   }

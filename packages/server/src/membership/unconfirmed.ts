@@ -1,10 +1,10 @@
 /*
- * Of whom the volume does not say that he can never write again: members, those of them whose end nothing confirms, and servers that died
- * before their member had joined.
+ * The processes that the volume does not record as dead: members, former members without evidence of death, and servers that died before
+ * their own member had joined.
  */
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
-/** Everybody who may still write. */
+/** The rids of all processes that may still write. */
 export async function whoMayWrite(trees: VolumeTrees): Promise<ReadonlySet<bigint>> {
   const [members, owners] = [await trees.members.list(), await trees.members.owners()];
   const unconfirmed = [...owners].filter(([, { evidence }]) => evidence.kind === "none").map(([rid]) => rid);

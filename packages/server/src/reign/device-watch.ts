@@ -1,10 +1,10 @@
 /*
- * Notices that the device does not write any more.
+ * Detects a device that no longer completes writes.
  *
- * Reads are not counted: a sector that takes long to give up is slow for every server, and no reason to change it.
+ * Reads are not watched: a sector that is slow to fail is slow for every server, so a change of server would not help.
  *
- * Time is counted in ticks of whoever watches, not by a clock: a process that stood still finds its requests unanswered
- * when it wakes up, and that says nothing about the device. In each tick the process was awake, and could have heard.
+ * Time is counted in the caller's ticks instead of by a clock. A paused process finds its requests unanswered when it resumes, which says
+ * nothing about the device. Each tick proves that the process was running and could have received an answer.
  */
 import { type BlockDevice, deviceWith } from "@holdfast/environment";
 
@@ -33,7 +33,7 @@ export class DeviceWatch {
 
   /** How many ticks the oldest write waits; 0 when none does. */
   get waitingTicks(): number {
-    // In the order they were made.
+    // A set iterates in the order of insertion.
     const [oldest] = this.#pending;
     return oldest === undefined ? 0 : this.#tick - oldest.tick;
   }

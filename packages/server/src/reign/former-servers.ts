@@ -1,6 +1,6 @@
 /*
- * Who a former server was, whose own member had not joined when it died: its records name its process. They stay until its end is
- * confirmed, since nobody else wins a term in its slot before.
+ * Identifies a former server that died before its own member had joined. Its commit records name its process. They remain until its death
+ * is confirmed, because no other process can win a term in its slot before that.
  */
 import {
   countIds,
@@ -12,16 +12,16 @@ import {
 } from "@holdfast/quorum";
 import { type OrphanedGrant, VolumeState, type OwnerRecord } from "@holdfast/volume";
 
-/** What is known of a former server. */
+/** The process and address of a former server. */
 export type FormerServerFacts = Pick<OwnerRecord, "process" | "address">;
 
-/** What the records of its term say of the server that was granted this; undefined: nothing can be read. */
+/** Reads the facts about a grant's owner from the records of its term. Undefined if they cannot be read. */
 export async function factsOfServer(
   region: QuorumRegion,
   ports: IoPorts,
   { owner, term }: Pick<OrphanedGrant, "owner" | "term">,
 ): Promise<FormerServerFacts | undefined> {
-  // A renewal has begun its slot anew since.
+  // A renewal has reset the term's slot.
   if (term < firstTerm(region)) return undefined;
   const reading = new TermRecordReading(region, countIds(), term);
   await runReading(reading, ports);

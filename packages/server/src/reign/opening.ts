@@ -18,7 +18,7 @@ export class NoSpareError extends HoldfastError<"ERR_HOLDFAST_NO_SPARE", { reado
   }
 }
 
-/** Who opens. */
+/** The server that opens a term. */
 export interface OpeningServer {
   readonly term: bigint;
   readonly process: ProcessRecord;

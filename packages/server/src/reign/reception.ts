@@ -1,9 +1,9 @@
 /*
- * Where the requests of members arrive at a server and its answers leave.
+ * Routes the requests of members to the services of a server, and sends their answers.
  *
- * What arrives before the opening is recorded is kept and handled in its order. What goes wrong with one request is told
- * to who asked; a device that fails, or a successor, ends the reign, and then nobody is answered any more: an answer of a
- * server that has ended would be a lie, and the member asks the next one.
+ * Requests that arrive before the opening is recorded are queued, then handled in order. An error that concerns one request is sent to its
+ * member. A device failure or a successor ends the reign instead, and no request is answered after that: the answer could be wrong, and the
+ * member will ask the next server.
  */
 import { copyBytes, DeviceError, type Logger } from "@holdfast/environment";
 import { COMMAND_FAREWELL, type Respond } from "@holdfast/net-reliable";
@@ -14,7 +14,7 @@ import type { Attendance } from "../membership/attendance.ts";
 import { refusalFor } from "../refusals.ts";
 import type { Services } from "../service.ts";
 
-/** Who does what is asked for. */
+/** Options of {@link RequestRouter}. */
 export interface ReceptionOptions {
   readonly attendance: Attendance;
   readonly services: Services;
@@ -27,7 +27,7 @@ export interface ReceptionOptions {
   readonly log: Logger;
 }
 
-/** The reception of one server. */
+/** The router of one server. */
 export class Reception {
   readonly #options: ReceptionOptions;
   /** Calls that arrived before the opening was recorded. */
@@ -43,14 +43,14 @@ export class Reception {
     return this.#early === undefined;
   }
 
-  /** The opening is recorded: handles what has come, and whatever comes. */
+  /** Handles the queued requests, and later ones as they arrive. Call it when the opening is recorded. */
   open(): void {
     const early = this.#early ?? [];
     this.#early = undefined;
     for (const action of early) action();
   }
 
-  /** Answers nobody any more. */
+  /** Stops answering. */
   close(): void {
     this.#isClosed = true;
   }
@@ -107,7 +107,7 @@ export class Reception {
   }
 }
 
-/** True if it says nothing about the request, but that this server may answer none. */
+/** True if the error concerns the server rather than the request: this server may not answer any more. */
 function endsReign(error: unknown): boolean {
   return (
     error instanceof DeviceError ||

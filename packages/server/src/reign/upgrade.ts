@@ -1,13 +1,13 @@
 /*
- * Upgrades a volume to the format of this release. The first server of a newer release does so before it lets anybody in.
+ * Upgrades a volume to the format of this release. The first server of a newer release does this before it admits any member.
  *
- *   1. Its opening record stands, in the old format: from then on the volume names this server, and nobody renews the terms
- *      before its end is confirmed. So a late write of the super block below never falls on a newer one.
- *   2. The super block says that the volume needs this release: the copy at the end first, since the other one is read.
+ *   1. It commits its opening record in the old format. The volume now names this server, and the terms cannot be renewed until its death
+ *      is confirmed. A late write of step 2 therefore never overwrites a newer super block.
+ *   2. It marks the super block as needing this release. The copy at the end is written first, since readers use the other one.
  *   3. One commit writes the state in the new format.
  *
- * It may be interrupted at any write: the next server finds what is missing. An older server that was elected in between
- * goes on with the old format, which still holds; after the last step it cannot read the state, and stops.
+ * The upgrade may be interrupted at any write, and the next server completes it. An older server that is elected in between continues with
+ * the old format, which is still valid. After step 3 it cannot read the state, and stops.
  */
 import { type BlockDevice, blockOffset, type Logger } from "@holdfast/environment";
 import { firstLimits, type Leadership, type QuorumRegion } from "@holdfast/quorum";
@@ -24,7 +24,7 @@ export interface UpgradeOptions {
   readonly log: Logger;
 }
 
-/** Brings the volume to {@link FORMAT_VERSION}; does nothing when it is there. */
+/** Upgrades the volume to {@link FORMAT_VERSION}, unless it already has that version. */
 export async function upgradeVolume(options: UpgradeOptions): Promise<void> {
   const { device, committer, leadership, region, log } = options;
   const { formatVersion, release } = committer.committed;

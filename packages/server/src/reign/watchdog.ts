@@ -41,12 +41,12 @@ export class Watchdog {
     this.#options = options;
   }
 
-  /** Begins to look. */
+  /** Starts the periodic checks. */
   start(): void {
     this.#arm();
   }
 
-  /** Looks at nothing any more. */
+  /** Stops the checks. */
   stop(): void {
     this.#isStopped = true;
     this.#cancel();

@@ -1,7 +1,7 @@
 /*
- * Blocks of the volume for its members, and back from them.
+ * The space service: grants blocks to members and takes them back.
  *
- * Every answer stands behind the record that holds its effect.
+ * A request is answered after the commit that holds its effect.
  */
 import { MEMBER_GRANT_BLOCKS_MAX } from "@holdfast/alloc-extent";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "@holdfast/item-store";
@@ -25,10 +25,13 @@ import { RefusedError } from "../refusals.ts";
 import type { Handler, Service } from "../service.ts";
 import { withSpace } from "./with-space.ts";
 
-/** Extents of a member beside which free blocks are looked for: a volume where it has more is not small. */
+/**
+ * Most extents of a member whose neighbourhood is searched for free blocks. The search matters only on small volumes, where members have
+ * fewer.
+ */
 const NEIGHBOURS_MAX = 256;
 
-/** What the service stands on. */
+/** Options of {@link SpaceService}. */
 export interface SpaceServiceOptions {
   readonly operations: Operations;
   readonly leadership: Pick<Leadership, "term">;
@@ -50,7 +53,7 @@ export class SpaceService implements Service {
     this.#operations = options.operations;
   }
 
-  /** Blocks for a member, no more at a time than it may cost when it dies, whatever it asks for. */
+  /** Grants blocks to a member. Each grant is capped, to limit the space that the member's death puts into quarantine. */
   async take(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const request = TakeExtentRequest.decode(body);
     if (request.isOptional) return this.#takeOptional(rid, request);
@@ -66,7 +69,7 @@ export class SpaceService implements Service {
         return await this.#operations.once(rid, request, (trees) => this.#grantRest(trees, rid, error));
       }
     };
-    // Who needs several rests waits for one round, and not for one each.
+    // A member that needs the remainders of several chunks waits for one round of reclaiming in total.
     const taking = withSpace(compactor, request.leastBlocks > 0, () =>
       orRest(take(), () => compactor.isBarren),
     );
@@ -83,8 +86,8 @@ export class SpaceService implements Service {
   }
 
   /**
-   * When compaction brings no whole chunk any more: the rest of one that this member has a part of. What it keeps of segments that are gone
-   * would leave much of a small volume unused otherwise.
+   * Grants the free remainder of a chunk that the member partly holds, when compaction frees no whole chunk. Otherwise the member's
+   * leftovers from deleted segments would make much of a small volume unusable.
    *
    * @throws `shortage` when there is none.
    */
@@ -103,7 +106,7 @@ export class SpaceService implements Service {
     return ExtentMessage.encode(extent);
   }
 
-  /** Nobody is made to free anything for these, so they come from what is left when compaction need not hurry. */
+  /** An optional request triggers no reclaiming. It is served only from the space above the threshold at which rewrites start. */
   #takeOptional(rid: bigint, request: TakeExtentRequest): Promise<Uint8Array> {
     return this.#operations.once(rid, request, async (trees) => {
       const blocks = Math.min(request.blocks, MEMBER_GRANT_BLOCKS_MAX);
@@ -115,7 +118,7 @@ export class SpaceService implements Service {
     });
   }
 
-  /** Blocks from a member that is done with them: free, or in quarantine while a write of it may still land there. */
+  /** Takes blocks back from a member. They become free, or go into quarantine if a write may still land there. */
   async give(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const request = GiveExtentsRequest.decode(body);
     const { leadership, compactor } = this.#options;
@@ -132,7 +135,7 @@ export class SpaceService implements Service {
     return result;
   }
 
-  /** Another place for half a member's journal, in exchange for blocks that it holds; or the first part of it as the whole. */
+  /** Moves a journal half to blocks that the member holds, or shortens it in place. The member gets the vacated blocks. */
   async moveJournal(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const request = MoveJournalRequest.decode(body);
     const { from, to } = request;
@@ -152,7 +155,7 @@ export class SpaceService implements Service {
   }
 }
 
-/** What is left of an extent behind its first blocks. */
+/** An extent without its first `blocks` blocks. */
 function restOf({ start, lengthBlocks }: StoredExtent, blocks: number): StoredExtent {
   return { start: start + BigInt(blocks), lengthBlocks: lengthBlocks - blocks };
 }

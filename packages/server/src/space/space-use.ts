@@ -1,20 +1,21 @@
 /*
- * Who has each block of the extents' area that is not free.
+ * Accounts for every allocated block of the data area.
  *
- * Nothing is changed while this is looked at, and a large volume has many segments: so what is known in memory is not read.
+ * No change can be made during the count, and a large volume has many segments. So figures that are known in memory are not read from the
+ * device.
  */
 import { blocksOf, type ManifestView } from "@holdfast/compaction";
 import type { StoredExtent } from "@holdfast/volume";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
-/** What blocks are used for. */
+/** The uses of blocks. */
 export type SpaceUse = "items" | "journals" | "granted" | "metadata" | "quarantine";
 
 /** A run of blocks in use. */
 export interface UsedRun {
   readonly use: SpaceUse;
   readonly extent: StoredExtent;
-  /** Whose or which one, for messages. */
+  /** Describes the owner, for messages. */
   readonly owner: string;
 }
 
@@ -50,7 +51,7 @@ export async function spaceUse(
     items: blocksOf(view.levels.flat()),
     journals: 0,
     granted: 0,
-    // What is retained belongs to nobody: the server keeps it until no tree reaches it any more.
+    // Retained blocks count as metadata: the server keeps them until no tree reaches them.
     metadata: retained.blocks,
     quarantine: quarantine.blocks,
   };

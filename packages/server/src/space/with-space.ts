@@ -1,12 +1,12 @@
 import { NoSpaceError } from "@holdfast/volume";
 import type { Compactor } from "../manifest/compactor.ts";
 
-/** Times that a request for blocks is tried while others are faster. */
+/** Most attempts of a request that keeps losing freed blocks to other requests. */
 const SPACE_ATTEMPTS_MAX = 32;
 
 /**
- * Makes a change that takes blocks; without them, again when some have come free, until a whole round of compaction brings none.
- * Others may be faster each time, so there is an end to it.
+ * Makes a change that takes blocks. Without space it retries whenever blocks were freed, until a whole round of reclaiming frees none. The
+ * attempts are limited, because other requests may take the blocks first each time.
  */
 export async function withSpace<T>(
   compactor: Pick<Compactor, "reclaim">,

@@ -1,13 +1,13 @@
 /*
- * The members tree: what the server knows of each member, under keys that begin with its rid.
+ * The members tree: the server's data on each member, under keys that begin with its rid.
  *
  *   rid, 0                  the member's record
- *   rid, 1, first block     an extent it was granted and has not given back
+ *   rid, 1, first block     an extent that it was granted and has not returned
  *   rid, 2, operation       the result of a mutating operation, until the member has seen it
- *   rid, 3                  whose blocks in quarantine those of `rid` are; stays until there are none
+ *   rid, 3                  the owner record, until `rid` has no blocks in quarantine
  *
- * Everything of a member is found by one scan and goes away with its record, which goes last; but for what is known of a
- * member that is gone and may still write.
+ * One scan finds all entries of a member. They are removed together, the member's record last. Only the owner record outlives the
+ * membership, because a former member may still write.
  */
 import { JournalRegion } from "@holdfast/item-store";
 import { copyBytes, hexId, HoldfastError } from "@holdfast/environment";
@@ -18,13 +18,13 @@ import { ProcessRecord } from "../process-record.ts";
 import type { StoredExtent } from "../volume-state.ts";
 import { OwnerRecord } from "./owner-record.ts";
 
-/** What a commit knows of one member. */
+/** The committed record of one member. */
 export interface MemberRecord {
   /** Its number on this volume. */
   readonly number: number;
   /** True if it listens and votes. */
   readonly isVoter: boolean;
-  /** True once it was evicted: what is left of it is being reclaimed. */
+  /** True once it is evicted, while its journal and blocks are being recovered. */
   readonly isEvicted: boolean;
   /** Term in which it joined. */
   readonly joinedTerm: bigint;
@@ -34,7 +34,7 @@ export interface MemberRecord {
   readonly journal: JournalRegion;
   /** Its address, empty without one. */
   readonly address: string;
-  /** For people. */
+  /** Display name. */
   readonly name: string;
   /** Where it runs. */
   readonly process: ProcessRecord;
@@ -53,10 +53,10 @@ export const MemberRecord: StructCodec<MemberRecord> = struct("MemberRecord", {
   process: ProcessRecord,
 });
 
-/** Grants that one change touches at most when all of a member's are to go: each may change several leaves of other trees. */
+/** Most grants that one change revokes: each may change several leaves of other trees. */
 export const GRANTS_PER_COMMIT = 32;
 
-/** A member that gives, or records, what it was never granted. */
+/** A member returned or recorded blocks that it was not granted. */
 export class NotGrantedError extends HoldfastError<
   "ERR_HOLDFAST_NOT_GRANTED",
   { readonly rid: bigint; readonly start: bigint; readonly lengthBlocks: number }
@@ -110,13 +110,13 @@ export class MemberRecords {
     return members;
   }
 
-  /** What is known of the owner of blocks in quarantine. */
+  /** The record of an owner of quarantined blocks. */
   async owner(rid: bigint): Promise<OwnerRecord | undefined> {
     const value = await this.#tree.get(keyOf(rid, OWNER));
     return value === undefined ? undefined : OwnerRecord.decode(value);
   }
 
-  /** Writes it. */
+  /** Writes the record of an owner. */
   putOwner(rid: bigint, owner: OwnerRecord): Promise<void> {
     return this.#tree.put(keyOf(rid, OWNER), OwnerRecord.encode(owner));
   }

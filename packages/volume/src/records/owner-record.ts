@@ -1,33 +1,33 @@
 /*
- * Whose blocks are in quarantine, and how it is known that they can never be written again.
+ * Owners of quarantined blocks, and the evidence that they can never write again.
  *
- * Evidence is committed before the first block is released, and stays until the last one is: a server that dies in the
- * middle is followed by one that knows.
+ * Evidence is committed before the first block is released, and kept until the last one is. If the server dies in between, its successor
+ * still has the evidence.
  */
 import { type Field, type StructCodec, struct, text, u64, u8 } from "@holdfast/wire-format";
 import { NAME_BYTES_MAX } from "../protocol.ts";
 import { NO_PROCESS, ProcessRecord } from "../process-record.ts";
 
 /**
- * How the end of a member is confirmed. Silence is not among them.
+ * How the death of a member was confirmed. Silence is no evidence.
  *
- *   none      it is not
- *   farewell  it left when all it had written was done
- *   process   its process is gone, on the host of whoever looked, and its device is on that host
- *   agent     the fence agent said so
- *   operator  an operator said so
+ *   none      it is not confirmed
+ *   farewell  the member left after all its writes had completed
+ *   process   its process has exited on the observer's host, and its device is local to that host
+ *   agent     the fence agent confirmed it
+ *   operator  an operator confirmed it
  */
 export type EvidenceKind = "none" | "farewell" | "process" | "agent" | "operator";
 
 const KINDS: readonly EvidenceKind[] = ["none", "farewell", "process", "agent", "operator"];
 
-/** Longest word about evidence in bytes of UTF-8. */
+/** Longest {@link Evidence.by}, in bytes of UTF-8. */
 export const EVIDENCE_DETAIL_BYTES_MAX = 128;
 
 /** How the end of a member was confirmed. */
 export interface Evidence {
   readonly kind: EvidenceKind;
-  /** Who saw it or said so, for people. */
+  /** Display name of the member or operator that confirmed it. */
   readonly by: string;
   /** When, in milliseconds since 1970, for people; 0 when it was not. */
   readonly atMs: bigint;
@@ -55,9 +55,9 @@ export const Evidence: StructCodec<Evidence> = struct("Evidence", {
   atMs: u64,
 });
 
-/** What is known of the last owner of blocks in quarantine. */
+/** The last owner of quarantined blocks. */
 export interface OwnerRecord {
-  /** For people. */
+  /** Display name. */
   readonly name: string;
   /** Where it listened; empty without an address. */
   readonly address: string;
@@ -76,7 +76,7 @@ export const OwnerRecord: StructCodec<OwnerRecord> = struct("OwnerRecord", {
   evidence: Evidence,
 });
 
-/** An owner of whom nothing is known but the rid. */
+/** The record of an owner that is known only by its rid. */
 export const UNKNOWN_OWNER: OwnerRecord = {
   name: "",
   address: "",
@@ -85,7 +85,7 @@ export const UNKNOWN_OWNER: OwnerRecord = {
   evidence: NO_EVIDENCE,
 };
 
-/** What is kept of a member that is none any more. */
+/** The owner record of a former member. */
 export function ownerOf(
   { name, address, process }: Pick<OwnerRecord, "name" | "address" | "process">,
   { wallMs, evidence }: { readonly wallMs: number; readonly evidence: Evidence },

@@ -9,7 +9,7 @@ import * as fc from "fast-check";
 const FORMER = 1n;
 const NEXT = 2n;
 
-/** Somebody with so much in the trees that one server writes only some of their nodes. */
+/** A member with so many tree entries that one server rewrites only some of their nodes. */
 const ELSEWHERE = 500n;
 
 /** Writes the entries with these numbers, a few to a node. */
@@ -249,7 +249,7 @@ const steps: fc.Arbitrary<readonly Step[]> = fc.array(
   { maxLength: 25 },
 );
 
-/** Runs a history; members that are to do what they cannot are left alone. */
+/** Runs a history, skipping steps that are impossible for their member. */
 async function run(history: readonly Step[]): Promise<FencingRig> {
   let rig = await FencingRig.start(await ServerWorld.format(), FORMER);
   let server = FORMER;

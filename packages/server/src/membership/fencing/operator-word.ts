@@ -1,10 +1,10 @@
 /*
- * An operator says that a member can never write again.
+ * Fencing by hand: an operator asserts that a member can never write again.
  *
- * His word is taken, since nobody else may know; but not by mistake: the server's own member is never fenced, and one that
- * is connected only by force. A member is evicted first, as one that broke the protocol: it is barred at once, and its locks
- * go on when its lease must be over. The answer comes when all of it is done, so that a request that meets a new server
- * begins anew there.
+ * The server trusts the assertion, since it may have no other source. Two guards prevent mistakes: the server's own member is never fenced,
+ * and a connected member only by force. A current member is evicted first, like one that broke the protocol: it is barred at once, and its
+ * locks are released when its lease has expired. The server answers only when all steps are complete, so an interrupted request starts
+ * again at the next server.
  */
 import { type Deferred, deferred } from "@holdfast/environment";
 import { FenceReply, FenceRequest, Refusal, type Evidence, NO_EVIDENCE } from "@holdfast/volume";
@@ -14,7 +14,7 @@ import type { Roster } from "../roster.ts";
 import type { VolumeTrees } from "../../commits/volume-trees.ts";
 import type { Fencing } from "./fencing.ts";
 
-/** What an operator's word needs. */
+/** Options of {@link OperatorFencing}. */
 export interface OperatorWordOptions {
   /** The server's own member. */
   readonly own: bigint;
@@ -28,10 +28,10 @@ interface Promised {
   readonly evicted: Deferred<void>;
 }
 
-/** Takes an operator's word about members. */
+/** Handles operators' requests to fence members. */
 export class OperatorWord {
   readonly #options: OperatorWordOptions;
-  /** Members that are being evicted on his word. */
+  /** Members that are being evicted at an operator's request. */
   readonly #promised: Map<bigint, Promised> = new Map();
 
   constructor(options: OperatorWordOptions) {
@@ -56,7 +56,7 @@ export class OperatorWord {
     return FenceReply.encode({ blocks, wasMember: isMember });
   }
 
-  /** What an operator said of a member that is being evicted. */
+  /** The operator's evidence for a member under eviction. */
   evidenceOf(rid: bigint): Evidence {
     return this.#promised.get(rid)?.evidence ?? NO_EVIDENCE;
   }
@@ -67,7 +67,7 @@ export class OperatorWord {
     this.#promised.delete(rid);
   }
 
-  /** No eviction will be done any more. */
+  /** Fails the requests that wait for an eviction. */
   close(error: unknown): void {
     for (const { evicted } of this.#promised.values()) evicted.reject(error);
     this.#promised.clear();
@@ -82,7 +82,7 @@ export class OperatorWord {
       throw new RefusedError(Refusal.living, "the member is connected");
     const promised = this.#promised.get(rid) ?? { evidence, evicted: deferred() };
     this.#promised.set(rid, promised);
-    // One that is barred already is on its way out.
+    // Does nothing if the member is already barred; its eviction is then under way.
     roster.condemn(rid);
     await promised.evicted.promise;
   }

@@ -1,29 +1,29 @@
 /*
- * Members that a server waits for, and whose process it can look at: one that is gone is not waited for any longer.
+ * Watches the processes of awaited members, so that the server stops waiting for one that has exited.
  *
- * A process that was killed is gone a moment after its connections broke. So it is looked for at once, then again in
- * growing steps, as long as anybody waits for the member; after that its silence counts.
+ * A killed process disappears shortly after its connections break. The watch therefore checks at once, then at growing intervals while the
+ * member is awaited. If it proves nothing, the member's deadline decides.
  */
 import { type Clock, type Processes, sleep } from "@holdfast/environment";
 import { isProvenGone, type MemberProcess, type ProcessRecord } from "@holdfast/volume";
 
-/** The second look comes so soon, */
+/** Pause after the first check. */
 const FIRST_LOOK_MS = 5;
 
-/** and no look later than so long after the one before. */
+/** Longest pause between two checks. */
 const LOOKS_APART_MAX_MS = 160;
 
 /** What a watch needs. */
 export interface ProcessWatchOptions {
   readonly clock: Clock;
   readonly processes: Processes | undefined;
-  /** The process that looks. */
+  /** The server's process. */
   readonly own: ProcessRecord;
-  /** Who is waited for and where it runs; undefined when it is no member. */
+  /** The process of a member; undefined if there is no such member. */
   readonly memberOf: (id: bigint) => Promise<MemberProcess | undefined>;
   /** True while a member is waited for. */
   readonly isAwaited: (rid: bigint) => boolean;
-  /** A member that is waited for is gone. */
+  /** Called when the process of an awaited member has exited. */
   readonly onGone: (rid: bigint) => void;
 }
 
@@ -38,7 +38,7 @@ export class ProcessWatch {
   }
 
   /**
-   * Begins to look at a member that is waited for from now on.
+   * Watches a member for as long as it is awaited.
    *
    * @throws what reading its record throws.
    */
@@ -52,7 +52,7 @@ export class ProcessWatch {
     }
   }
 
-  /** Looks at nobody any more. */
+  /** Stops all watches. */
   close(): void {
     this.#isClosed = true;
   }

@@ -1,6 +1,4 @@
-/*
- * Tells once when much of a volume is in quarantine, and once when it is not any more (reference: reliability F8).
- */
+/* Logs once when much of a volume is in quarantine, and once when that ends (docs/operations/fencing.md). */
 import { isQuarantineAlarming, type QuarantineTotals } from "@holdfast/alloc-extent";
 import type { Logger } from "@holdfast/environment";
 
@@ -15,7 +13,7 @@ export class QuarantineAlarm {
     this.#log = log;
   }
 
-  /** A commit says that so much is in quarantine. */
+  /** Takes the quarantine's totals after a commit. */
   recorded(totals: QuarantineTotals): void {
     const isAlarming = isQuarantineAlarming(totals, this.#volumeBlocks);
     if (isAlarming === this.#isRaised) return;

@@ -1,11 +1,9 @@
-/*
- * Whose blocks are in quarantine, for people.
- */
+/* The owners of quarantined blocks, for `holdfast status`. */
 import { NO_QUARANTINE, type QuarantineTotals, quarantineWith } from "@holdfast/alloc-extent";
 import { QUARANTINE_OWNERS_MAX, type QuarantineStatus, UNKNOWN_OWNER } from "@holdfast/volume";
 import { NOBODY, type VolumeTrees } from "../../commits/volume-trees.ts";
 
-/** What each owner has in quarantine, by the totals that changed last with it: they are another object behind each change. */
+/** Cache of the totals by owner. The key is the quarantine's overall totals, which every change replaces with a new object. */
 const known: WeakMap<QuarantineTotals, ReadonlyMap<bigint, QuarantineTotals>> = new WeakMap();
 
 /** The owners with the most blocks, the greatest first; `problemOf` tells what the fence agent said of one. */

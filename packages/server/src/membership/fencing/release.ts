@@ -1,12 +1,12 @@
 /*
- * Blocks of an owner that is confirmed dead become free, but for nodes that trees still reach.
+ * Frees the blocks of an owner that is confirmed dead, except for nodes that trees still reach.
  *
- * Every step is one change of bounded size and leaves every block with one owner: free, or in quarantine under the dead
- * owner, or retained under nobody. So a release that a crash cut off is simply done again.
+ * Each step is one change of bounded size, and leaves every block in exactly one state: free, quarantined under the dead owner, or
+ * retained. A release that a crash interrupted can therefore be repeated.
  *
- * A retained block is a node of the trees. When a newer one replaces it nothing happens to it at once: the next sweep
- * finds that no tree reaches it. Since nodes are written to a server's own grants alone, a block elsewhere that is not
- * reached once is never reached again, so what a sweep has seen does not become wrong while it works.
+ * A retained block is a tree node. It is not freed when a newer node replaces it, but by the next sweep, which finds it unreachable. A
+ * server writes nodes only to its own grants, so an unreachable block elsewhere stays unreachable, and the findings of a sweep remain valid
+ * while it runs.
  */
 import { type Extent, extentBetween, extentEnd, type QuarantineEntry } from "@holdfast/alloc-extent";
 import { NOBODY, type VolumeTrees } from "../../commits/volume-trees.ts";
@@ -14,7 +14,7 @@ import { NOBODY, type VolumeTrees } from "../../commits/volume-trees.ts";
 /** Pieces of extents that one change moves at most: each may touch several leaves of several trees. */
 const PIECES_PER_CHANGE = 32;
 
-/** Entries that one change looks at: most retained blocks are reached still, and nothing is to be done with them. */
+/** Most entries that one change examines. Most retained blocks are still reached and need no work. */
 const ENTRIES_PER_CHANGE = 1024;
 
 /** One step of a release. */
@@ -26,7 +26,7 @@ export interface ReleaseStep {
   readonly from: bigint;
 }
 
-/** Releases some of what is in quarantine under one owner. Resolves with where to go on; undefined when that was all. */
+/** Releases a part of one owner's quarantine. Resolves with the block to continue from, or undefined at the end. */
 export async function releaseSome(
   trees: VolumeTrees,
   { owner, reached, from }: ReleaseStep,
@@ -62,7 +62,7 @@ interface Piece {
   readonly isReached: boolean;
 }
 
-/** An extent cut where trees reach into it. */
+/** Splits an extent into the pieces that trees reach and those that they do not. */
 function piecesOf(extent: Extent, reached: readonly bigint[]): readonly Piece[] {
   const pieces: Piece[] = [];
   const end = extentEnd(extent);
