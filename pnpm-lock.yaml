@@ -336,6 +336,9 @@ importers:
         specifier: workspace:^
         version: link:../wire-format
     devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -683,6 +686,9 @@ importers:
         specifier: workspace:^
         version: link:../wire-format
     devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig

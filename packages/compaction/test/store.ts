@@ -1,3 +1,4 @@
+import { SparseDevice } from "@holdfast/memory-ports";
 import { BTree } from "@holdfast/btree";
 import type { Clock } from "@holdfast/environment";
 import {
@@ -25,7 +26,6 @@ import {
   runCompaction,
   spansOf,
 } from "../src/index.ts";
-import { MemoryDevice } from "./memory-device.ts";
 
 export const FSID = 0xf51dn;
 
@@ -52,7 +52,7 @@ export interface Write {
 
 /** A store in miniature: a manifest, segments, compaction, and no locks. */
 export class Store {
-  readonly device: MemoryDevice = new MemoryDevice();
+  readonly device: SparseDevice = new SparseDevice();
   readonly manifest: Manifest = new Manifest(
     new BTree(NO_BLOCK, { read: () => Promise.reject(new Error("nothing was flushed")) }),
   );

@@ -1,12 +1,12 @@
+import { SparseDevice } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { BlockCache, KeyProbe, SegmentReader, noPosition, valueAt } from "../src/index.ts";
 import { EVERYTHING, FSID, collect, item, keyOf, linesOf, writeSegment } from "./items.ts";
-import { MemoryDevice } from "./memory-device.ts";
 
 const items = Array.from({ length: 6000 }, (_, index) => item(index));
 
-async function openedSegment(cache?: BlockCache): Promise<{ device: MemoryDevice; reader: SegmentReader }> {
-  const device = new MemoryDevice(400);
+async function openedSegment(cache?: BlockCache): Promise<{ device: SparseDevice; reader: SegmentReader }> {
+  const device = new SparseDevice(400);
   const ref = await writeSegment(device, items, { start: 0n, lengthBlocks: 400 });
   const reader = await SegmentReader.open(device, FSID, ref, cache);
   device.readCount = 0;
@@ -36,7 +36,7 @@ test("a lookup can point at the item instead of making objects", async () => {
 });
 
 test("keys outside the segment and about 99 of 100 absent keys inside cost no read", async () => {
-  const device = new MemoryDevice(400);
+  const device = new SparseDevice(400);
   const even = Array.from({ length: 6000 }, (_, index) => item(2 * index));
   const ref = await writeSegment(device, even, { start: 0n, lengthBlocks: 400 });
   const reader = await SegmentReader.open(device, FSID, ref);

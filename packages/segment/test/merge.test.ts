@@ -1,3 +1,4 @@
+import { SparseDevice } from "@holdfast/memory-ports";
 import { compareBytes, toHex } from "@holdfast/wire-format";
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
@@ -13,7 +14,6 @@ import {
   tombstone,
   writeSegment,
 } from "./items.ts";
-import { MemoryDevice } from "./memory-device.ts";
 
 /** A cursor without fast path, as another package may write one. */
 function plainCursor(items: readonly Item[]): ItemCursor {
@@ -65,7 +65,7 @@ test("a merge of any sources shows what a map of the newest versions holds, seq 
       fc.boolean(),
       fc.boolean(),
       async (made, dropTombstones, isReverse) => {
-        const device = new MemoryDevice(256);
+        const device = new SparseDevice(256);
         const sources = made.map(({ entries }, age) =>
           entries
             .toSorted((a, b) => a.number - b.number)
@@ -92,7 +92,7 @@ test("a merge of any sources shows what a map of the newest versions holds, seq 
 }, 60_000);
 
 test("steps need no promise while the data blocks are in the cache", async () => {
-  const device = new MemoryDevice(64);
+  const device = new SparseDevice(64);
   const [old, fresh] = [
     [item(1), item(2)],
     [tombstone(2, 2), item(3)],

@@ -1,3 +1,4 @@
+import { SparseDevice } from "@holdfast/memory-ports";
 import * as fc from "fast-check";
 import { toHex } from "@holdfast/wire-format";
 import { expect, test } from "vitest";
@@ -21,7 +22,6 @@ import {
   writeSegment,
   writerOn,
 } from "./items.ts";
-import { MemoryDevice } from "./memory-device.ts";
 
 /** Generous, for machines that are busy with other things. */
 const SLOW_MS = 60_000;
@@ -31,7 +31,7 @@ const numbers = (count: number): number[] => Array.from({ length: count }, (_, i
 test(
   "what was added is found again, in order and by key",
   async () => {
-    const device = new MemoryDevice(512);
+    const device = new SparseDevice(512);
     const items = numbers(5000).map((number) =>
       number % 7 === 0 ? tombstone(2 * number, 4) : item(2 * number, 3),
     );
@@ -53,7 +53,7 @@ test(
 );
 
 test("the reference tells counts, bounds and the greatest seq", async () => {
-  const device = new MemoryDevice(64);
+  const device = new SparseDevice(64);
   const late = item(2, 9);
 
   const ref = await writeSegment(device, [item(1, 2), { ...late, seq: 7n << 40n }, tombstone(8, 5)]);
@@ -77,10 +77,10 @@ test(
       }),
       { selector: ({ number }) => number, minLength: 1, maxLength: 12 },
     );
-    const device = new MemoryDevice(300);
+    const device = new SparseDevice(300);
     await fc.assert(
       fc.asyncProperty(mixture, fc.nat(60), fc.nat(60), async (parts, start, end) => {
-        device.bytes.fill(0);
+        device.erase();
         const items = parts
           .toSorted((a, b) => a.number - b.number)
           .map(({ number, length }) => item(number, 1, length));
@@ -102,7 +102,7 @@ test(
 );
 
 test("items whose keys differ only in the last byte or only in the first are told apart", async () => {
-  const device = new MemoryDevice(64);
+  const device = new SparseDevice(64);
   const keys = numbers(256).map((value) => new Uint8Array(32).fill(value));
   keys.push(...numbers(254).map((value) => new Uint8Array(32).fill(255).fill(value + 1, 31)));
   const unique = [...new Map(keys.map((key) => [key.join(), key])).values()].toSorted((a, b) =>
@@ -117,7 +117,7 @@ test("items whose keys differ only in the last byte or only in the first are tol
 });
 
 test("a full writer refuses the item and keeps all it has accepted", async () => {
-  const device = new MemoryDevice(64);
+  const device = new SparseDevice(64);
   const writer = writerOn(device, { start: 0n, lengthBlocks: 32 });
   const accepted: Item[] = [];
 
@@ -138,7 +138,7 @@ test("a full writer refuses the item and keeps all it has accepted", async () =>
 });
 
 test("the blocks that a segment does not need are named, to be given back", async () => {
-  const device = new MemoryDevice(64);
+  const device = new SparseDevice(64);
   const writer = writerOn(device, { start: 8n, lengthBlocks: 40 });
   writer.add(keyOf(1), 1n, undefined);
 
@@ -149,7 +149,7 @@ test("the blocks that a segment does not need are named, to be given back", asyn
 });
 
 test("writes are large, one flush follows them, and the footer comes last and durable", async () => {
-  const device = new MemoryDevice(1024);
+  const device = new SparseDevice(1024);
   const items = numbers(25_000).map((number) => item(number));
 
   await writeSegment(device, items, { start: 0n, lengthBlocks: 1024 });
@@ -165,7 +165,7 @@ test("writes are large, one flush follows them, and the footer comes last and du
 });
 
 test("a buffer may be used for one segment after another", async () => {
-  const device = new MemoryDevice(64);
+  const device = new SparseDevice(64);
   const buffer = new Uint8Array(32 * 4096).fill(0xee);
   const write = async (start: bigint, id: bigint, items: readonly Item[]): Promise<SegmentReader> => {
     const extent = { start, lengthBlocks: 32 };
@@ -191,7 +191,7 @@ test("a buffer may be used for one segment after another", async () => {
 });
 
 test("a failed write makes the segment fail, after all its writes have settled", async () => {
-  const device = new MemoryDevice(64);
+  const device = new SparseDevice(64);
   device.writeFailure = new Error("no device");
 
   await expect(writeSegment(device, [item(1)])).rejects.toThrow("no device");
@@ -200,7 +200,7 @@ test("a failed write makes the segment fail, after all its writes have settled",
 });
 
 test("an abandoned segment leaves no footer", async () => {
-  const device = new MemoryDevice(64);
+  const device = new SparseDevice(64);
   const writer = writerOn(device);
   writer.add(keyOf(1), 1n, undefined);
 
@@ -210,7 +210,7 @@ test("an abandoned segment leaves no footer", async () => {
 });
 
 test("keys that do not rise, values over 64 KiB, keys of a wrong length and empty segments are refused", async () => {
-  const writer = writerOn(new MemoryDevice(64));
+  const writer = writerOn(new SparseDevice(64));
 
   expect(() => writer.add(keyOf(1), 1n, new Uint8Array(VALUE_BYTES_MAX + 1))).toThrow(RangeError);
   expect(() => writer.add(new Uint8Array(31), 1n, undefined)).toThrow(RangeError);
@@ -222,7 +222,7 @@ test("keys that do not rise, values over 64 KiB, keys of a wrong length and empt
 test(
   "a flipped bit in any byte of a segment is detected, never read as data",
   async () => {
-    const device = new MemoryDevice(32);
+    const device = new SparseDevice(32);
     const items = [item(1, 1, 40), tombstone(2), item(3, 2, 5000)];
     const ref = await writeSegment(device, items);
     const readAll = async (): Promise<string[]> =>
@@ -232,10 +232,10 @@ test(
     const usedBytes = ref.extent.lengthBlocks * 4096;
     for (let offset = 0; offset < usedBytes; offset += 1) {
       const bit = 1 << (offset % 8);
-      device.bytes[offset] = (device.bytes[offset] as number) ^ bit;
+      device.flip(offset, bit);
       const outcome = await readAll().catch((error: unknown) => error);
       if (!(outcome instanceof StaleSegmentError)) undetected.push(offset);
-      device.bytes[offset] = (device.bytes[offset] as number) ^ bit;
+      device.flip(offset, bit);
     }
 
     expect(undetected).toEqual([]);
@@ -245,7 +245,7 @@ test(
 );
 
 test("an extent that was given to another segment is stale, whichever part of it was overwritten", async () => {
-  const device = new MemoryDevice(64);
+  const device = new SparseDevice(64);
   const old = await writeSegment(
     device,
     numbers(400).map((number) => item(number)),
@@ -269,7 +269,7 @@ test("an extent that was given to another segment is stale, whichever part of it
 });
 
 test("a segment of another volume, or one that the manifest describes otherwise, is stale", async () => {
-  const device = new MemoryDevice(64);
+  const device = new SparseDevice(64);
   const ref = await writeSegment(device, [item(1), item(2)]);
 
   await expect(SegmentReader.open(device, 1n, ref)).rejects.toThrow(StaleSegmentError);
