@@ -9,7 +9,7 @@
  *
  * Each time may leave blocks in quarantine until this process has ended, so it does this only so often.
  */
-import { deferred, DeviceError, type Logger, sleep } from "@holdfast/environment";
+import { deferred, DeviceError, doubledPause, type Logger, sleep } from "@holdfast/environment";
 import { FenceRefusedError } from "@holdfast/member";
 import { nodePorts } from "@holdfast/platform-node";
 import type { Volume } from "./open-volume.ts";
@@ -107,12 +107,12 @@ export class LastingMembership {
   async #openAgain(reason: Error, firstPauseMs: number): Promise<[Opened, number]> {
     const { log, signal } = this.#options;
     let error: unknown = reason;
-    for (let pauseMs = firstPauseMs; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MAX_MS)) {
+    for (let pauseMs = firstPauseMs; ; pauseMs = doubledPause(pauseMs, PAUSE_MAX_MS)) {
       if (!isOfDevice(error) || this.#quarantinedCount >= MEMBERSHIPS_MAX) throw error;
       log.warn({ event: "run.reopens", err: error, pauseMs }, "the volume is opened again");
       await sleep(nodePorts.clock, pauseMs, signal);
       try {
-        return [await openOnce(this.#options), Math.min(2 * pauseMs, PAUSE_MAX_MS)];
+        return [await openOnce(this.#options), doubledPause(pauseMs, PAUSE_MAX_MS)];
       } catch (cause) {
         error = cause;
       }

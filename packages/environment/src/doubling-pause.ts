@@ -6,3 +6,8 @@
 export function doublingPause(failuresCount: number, firstMs: number, maxMs: number): number {
   return Math.min(maxMs, firstMs * 2 ** (failuresCount - 1));
 }
+
+/** The pause that follows `pauseMs`, for callers that keep their last pause instead of counting failures. */
+export function doubledPause(pauseMs: number, maxMs: number): number {
+  return Math.min(maxMs, 2 * pauseMs);
+}

@@ -1,3 +1,4 @@
+import { doubledPause } from "@holdfast/environment";
 import type { SessionTiming } from "./timing.ts";
 
 /**
@@ -21,7 +22,7 @@ export class Backoff {
   /** Milliseconds to wait before the next attempt; `random` is uniform in 0 … 2^32−1. */
   next(random: number): number {
     const ms = this.#nextMs;
-    this.#nextMs = Math.min(ms * 2, this.#timing.reconnectMaxMs);
+    this.#nextMs = doubledPause(ms, this.#timing.reconnectMaxMs);
     return ms / 2 + (ms / 2) * (random / 2 ** 32);
   }
 }

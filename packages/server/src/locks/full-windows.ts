@@ -5,7 +5,7 @@
  * resets the pause. Reordering them would be harmless: a member has at most one invalidation per lock, and receives nothing else about that
  * lock before it answers.
  */
-import type { Cancel, Clock } from "@holdfast/environment";
+import { type Cancel, type Clock, doubledPause } from "@holdfast/environment";
 import type { LockServerEffect } from "@holdfast/lock-server";
 
 /** A request to a member to lower or give up a lock. */
@@ -75,7 +75,7 @@ export class FullWindows {
     window.cancelTimer();
     window.cancelTimer = this.#clock.at(this.#clock.now() + window.pauseMs, () => {
       const part = window.waiting.splice(0, AGAIN_MAX);
-      window.pauseMs = Math.min(2 * window.pauseMs, PAUSE_MAX_MS);
+      window.pauseMs = doubledPause(window.pauseMs, PAUSE_MAX_MS);
       if (window.waiting.length > 0) this.#arm(window);
       this.#again(part);
     });

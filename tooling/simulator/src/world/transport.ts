@@ -1,7 +1,7 @@
 /*
  * The transport of one simulated process: dials and listens on the world's network.
  */
-import { CancelledError, deferred, TransportError } from "@holdfast/environment";
+import { CancelledError, deferred, onAbort, TransportError } from "@holdfast/environment";
 import type { ByteStream, Listener, Transport } from "@holdfast/environment";
 import { parseAddress, type Endpoint, type SimulatedNetwork } from "./network.ts";
 import type { SimulatedProcess } from "./process.ts";
@@ -31,7 +31,7 @@ export class SimulatedTransport implements Transport {
     const done = deferred<ByteStream>();
     let isSettled = false;
     const timeout = network.world.after(network.dialTimeoutMs, () => refuse("nobody answered in time"));
-    signal?.addEventListener("abort", onAbort, { once: true });
+    const unwatch = onAbort(signal, cancel);
     network.world.after(network.delayMs(process.host, host), arrive);
     return done.promise;
 
@@ -69,11 +69,11 @@ export class SimulatedTransport implements Transport {
       if (isSettled) return;
       isSettled = true;
       network.world.cancel(timeout);
-      signal?.removeEventListener("abort", onAbort);
+      unwatch();
       process.deliver("completion", how);
     }
 
-    function onAbort(): void {
+    function cancel(): void {
       settle(() => done.reject(new CancelledError("the dial", { cause: signal?.reason })));
     }
   }

@@ -4,7 +4,7 @@
  * A killed process disappears shortly after its connections break. The watch therefore checks at once, then at growing intervals while the
  * member is awaited. If it proves nothing, the member's deadline decides.
  */
-import { type Clock, type Processes, sleep } from "@holdfast/environment";
+import { type Clock, doubledPause, type Processes, sleep } from "@holdfast/environment";
 import { isProvenGone, type MemberProcess, type ProcessRecord } from "@holdfast/volume";
 
 /** Pause after the first check. */
@@ -67,7 +67,7 @@ export class ProcessWatch {
       if (this.#isClosed || !isAwaited(rid)) return;
       if (isGone) return onGone(rid);
       await sleep(clock, waitMs);
-      waitMs = Math.min(2 * waitMs, LOOKS_APART_MAX_MS);
+      waitMs = doubledPause(waitMs, LOOKS_APART_MAX_MS);
     }
   }
 }
