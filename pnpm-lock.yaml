@@ -252,6 +252,9 @@ importers:
         specifier: workspace:^
         version: link:../wire-format
     devDependencies:
+      '@holdfast/mutants':
+        specifier: workspace:*
+        version: link:../../tooling/mutants
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -416,6 +419,9 @@ importers:
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../../tooling/memory-ports
+      '@holdfast/mutants':
+        specifier: workspace:*
+        version: link:../../tooling/mutants
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -444,6 +450,9 @@ importers:
         specifier: workspace:^
         version: link:../wire-format
     devDependencies:
+      '@holdfast/mutants':
+        specifier: workspace:*
+        version: link:../../tooling/mutants
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -558,6 +567,9 @@ importers:
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../../tooling/memory-ports
+      '@holdfast/mutants':
+        specifier: workspace:*
+        version: link:../../tooling/mutants
       '@holdfast/server-world':
         specifier: workspace:*
         version: link:../../tooling/server-world
@@ -633,6 +645,9 @@ importers:
         specifier: workspace:^
         version: link:../wire-format
     devDependencies:
+      '@holdfast/mutants':
+        specifier: workspace:*
+        version: link:../../tooling/mutants
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -1049,6 +1064,25 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
+  tooling/mutants:
+    dependencies:
+      rolldown:
+        specifier: 'catalog:'
+        version: 1.2.19
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
   tooling/public-calls:
     dependencies:
       '@holdfast/alloc-extent':
@@ -1210,6 +1244,9 @@ importers:
       '@holdfast/member':
         specifier: workspace:^
         version: link:../../packages/member
+      '@holdfast/mutants':
+        specifier: workspace:*
+        version: link:../mutants
       '@holdfast/net-reliable':
         specifier: workspace:^
         version: link:../../packages/net-reliable

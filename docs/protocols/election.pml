@@ -10,11 +10,11 @@
  *   -DUNREADABLE=n  up to n terms could not be read and are marked void (E1)
  *
  * Mutants, each of which must be caught:
- *   -DNO_CHECK         no check after the record              brokenRules "commit-check"
- *   -DCHECK_NEXT_ONLY  the check stops at the next term       brokenRules "check-next-term-only"
- *   -DNO_SPLITTER      Y is not looked at before it is set    brokenRules "splitter"
+ *   -DNO_CHECK         no check after the record              rule "commit-check"
+ *   -DCHECK_NEXT_ONLY  the check stops at the next term       rule "check-next-term-only"
+ *   -DNO_SPLITTER      Y is not looked at before it is set    rule "splitter"
  *   -DNO_VOID          what cannot be read is passed unmarked (with -DUNREADABLE)
- *   -DONE_HALF         records of a term share one block, and a crash may tear it   brokenRules "one-record-half"
+ *   -DONE_HALF         records of a term share one block, and a crash may tear it   rule "one-record-half"
  *   -DWRONG_HALF       adopts the record of half 0, newest or not
  *   -DREAD_FIRST       reads the records before it announces
  */

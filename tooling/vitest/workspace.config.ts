@@ -35,6 +35,7 @@ export default defineConfig({
       "tooling/examples",
       "tooling/file-systems",
       "tooling/memory-ports",
+      "tooling/mutants",
       "tooling/public-calls",
       "tooling/server-world",
       "tooling/simulator",

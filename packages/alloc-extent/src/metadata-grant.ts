@@ -9,15 +9,11 @@
  *
  * This is where the trees of the metadata get their blocks, the free-space tree included (see free-space.ts).
  */
-import { type BrokenRules, NO_BROKEN_RULES } from "@holdfast/environment";
+import { type BrokenRules, checkNoBrokenRules } from "@holdfast/environment";
 import { ExtentError, GrantExhaustedError } from "./errors.ts";
 import { type Extent, checkExtent } from "./extent.ts";
 import { ExtentSet } from "./extent-set.ts";
 import { UnsettledBlocks, type UnsettledSnapshot } from "./unsettled.ts";
-
-/** Name of the rule that a test run may break: metadata goes only to what a committed record grants. */
-const RULE = "metadata-outside-grant";
-const REUSE_RULE = "freed-nodes-wait";
 
 /** A grant at one moment within one commit, for {@link MetadataGrant.restore}; opaque. */
 export interface MetadataGrantSnapshot {
@@ -28,15 +24,13 @@ export interface MetadataGrantSnapshot {
 
 /** The grants of one server in one term. A new term begins with none. */
 export class MetadataGrant {
-  readonly #isRuleBroken: boolean;
-  readonly #isReuseHasty: boolean;
   readonly #unsettled: UnsettledBlocks = new UnsettledBlocks();
   #grants: ExtentSet = new ExtentSet();
   #available: ExtentSet = new ExtentSet();
 
-  constructor(brokenRules: BrokenRules = NO_BROKEN_RULES) {
-    this.#isRuleBroken = brokenRules.has(RULE);
-    this.#isReuseHasty = brokenRules.has(REUSE_RULE);
+  /** @param brokenRules - Retired: leave it out. Only an empty set is accepted. */
+  constructor(brokenRules?: BrokenRules) {
+    checkNoBrokenRules("brokenRules", brokenRules);
   }
 
   /** Blocks that can be allocated now. */
@@ -88,8 +82,7 @@ export class MetadataGrant {
   addGrant(extent: Extent): void {
     checkExtent(extent);
     this.#grants.add(extent);
-    if (this.#isRuleBroken) this.#available.add(extent);
-    else this.#unsettled.add(extent);
+    this.#unsettled.add(extent);
   }
 
   /**
@@ -115,8 +108,7 @@ export class MetadataGrant {
     const extent = { start: block, lengthBlocks: 1 };
     if (this.#available.has(block))
       throw new ExtentError("ERR_HOLDFAST_EXTENT_OVERLAP", extent, "is freed twice");
-    if (this.#isReuseHasty) this.#available.add(extent);
-    else this.#unsettled.add(extent);
+    this.#unsettled.add(extent);
     return true;
   }
 

@@ -1,3 +1,4 @@
+import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { type Extent, MetadataGrant } from "../src/index.ts";
 
@@ -126,8 +127,12 @@ test("what a commit in flight settles stays settled when the transaction beside 
   expect(grant.grants()).toEqual([GRANT]);
 });
 
-test("the simulator can break the rule that a grant is committed before it is used", () => {
-  const grant = new MetadataGrant(new Set(["metadata-outside-grant"]));
+test("the simulator can break the rule that a grant is committed before it is used", async () => {
+  const mutant = await importMutant<{ MetadataGrant: typeof MetadataGrant }>(
+    new URL("../src/metadata-grant.ts", import.meta.url),
+    ["metadata-outside-grant"],
+  );
+  const grant = new mutant.MetadataGrant();
   grant.addGrant(GRANT);
 
   expect(grant.allocate()).toBe(50n);

@@ -11,6 +11,7 @@ export * from "./on-abort.ts";
 export * from "./out-of-space.ts";
 export * from "./ports.ts";
 export * from "./release.ts";
+export * from "./retired-options.ts";
 export * from "./shell-words.ts";
 export * from "./signal-within.ts";
 export * from "./units.ts";

@@ -192,15 +192,6 @@ export interface Logger {
   error(facts: object, message: string): void;
 }
 
-/**
- * Names of safety rules that a test run disables on purpose, to prove that the checks would notice.
- * Empty everywhere but in the simulator.
- */
-export type BrokenRules = ReadonlySet<string>;
-
-/** No rule is broken: the only value outside the simulator. */
-export const NO_BROKEN_RULES: BrokenRules = new Set();
-
 /** A logger that drops everything. */
 export const SILENT_LOGGER: Logger = { debug: ignore, info: ignore, warn: ignore, error: ignore };
 

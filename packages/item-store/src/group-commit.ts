@@ -9,7 +9,7 @@
  * what queues behind it was certainly not written. A transaction that finds no room in the journal because the volume is
  * full is refused alone, before anything of it is written.
  */
-import type { BrokenRules, Mutex } from "@holdfast/environment";
+import type { Mutex } from "@holdfast/environment";
 import type { Key } from "@holdfast/wire-format";
 import { CommitQueueFullError } from "./errors.ts";
 import type { Journal } from "./journal.ts";
@@ -49,7 +49,6 @@ export interface GroupCommitOptions {
   /** Taken for each group; who takes it in between sees no group half done. */
   readonly turn: Mutex;
   readonly queueBytesMax: number;
-  readonly brokenRules: BrokenRules;
   checkCommitted(): Promise<void>;
   /** Told once when a group failed. */
   failed(error: unknown): void;
@@ -148,12 +147,12 @@ export class GroupCommit {
   }
 
   async #commitGroup(): Promise<void> {
-    const { journal, memtables, brokenRules } = this.#options;
+    const { journal, memtables } = this.#options;
     await this.#makeRoom();
     const group = this.#takeGroup();
     if (group.length === 0) return;
     await journal.append();
-    if (!brokenRules.has("journal-check")) await this.#check();
+    await this.#check();
     // While it waited the store may have failed, and then this group was told so already.
     if (this.#failure !== undefined) return;
     for (const { submission } of group)

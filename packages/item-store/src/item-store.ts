@@ -6,7 +6,15 @@
  * cache, segments. The lock client calls `invalidate` before it gives a lock away: what is dirty under it is recorded
  * first. Nothing is acknowledged that the replay of this member's journal would not find.
  */
-import { checkFunction, checkLive, copyBytes, keepOutcome, Mutex, wrongType } from "@holdfast/environment";
+import {
+  checkFunction,
+  checkLive,
+  checkRetiredOptions,
+  copyBytes,
+  keepOutcome,
+  Mutex,
+  wrongType,
+} from "@holdfast/environment";
 import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol";
 import { BLOCK_CACHE_BYTES } from "@holdfast/segment";
 import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format";
@@ -92,6 +100,7 @@ export class ItemStore {
 
   /** @throws RangeError when the journal's halves are too small or too great. */
   constructor(ports: StorePorts, options: ItemStoreOptions) {
+    checkRetiredOptions(ports);
     checkStoreOptions(options);
     const { device, fsid, rid } = ports;
     const turn = new Mutex();
@@ -136,7 +145,6 @@ export class ItemStore {
       memtables: this.#memtables,
       turn,
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
-      brokenRules: ports.brokenRules,
       checkCommitted: () => ports.checkCommitted(),
       failed,
     });

@@ -3,7 +3,7 @@
  * check after a journal write and the recording of segments.
  */
 import type { ManifestView } from "@holdfast/compaction";
-import type { BlockExtent, BlockDevice, BrokenRules, Clock, Random } from "@holdfast/environment";
+import type { BlockDevice, BlockExtent, Clock, Random, RetiredOptions } from "@holdfast/environment";
 import type { LockMode } from "@holdfast/lock-protocol";
 import type { SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
@@ -70,7 +70,7 @@ export interface StorePool extends StoreSpace {
 export type StoreManifestView = Pick<ManifestView, "sourcesFor" | "sourcesIn">;
 
 /** What the world gives an item store. */
-export interface StorePorts {
+export interface StorePorts extends RetiredOptions {
   readonly device: BlockDevice;
   readonly fsid: bigint;
   /** This member. */
@@ -111,5 +111,4 @@ export interface StorePorts {
   nextSegmentId(): bigint;
   /** The server's term, for the seals of what is written. */
   term(): bigint;
-  readonly brokenRules: BrokenRules;
 }

@@ -1,3 +1,4 @@
+import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { deferred } from "@holdfast/environment";
 import {
@@ -89,8 +90,12 @@ test("a member that was evicted acknowledges nothing, and its store ends with th
 });
 
 test("with the rule journal-check broken, an evicted member does acknowledge: the simulator must notice", async () => {
-  const server = new Server();
-  const member = openMember(server, 11n, { brokenRules: new Set(["journal-check"]) });
+  const mutant = await importMutant<{ Server: typeof Server; openMember: typeof openMember }>(
+    new URL("world.ts", import.meta.url),
+    ["journal-check"],
+  );
+  const server = new mutant.Server();
+  const member = mutant.openMember(server, 11n);
   server.evicted.add(11n);
 
   await member.store.transact([put("a", "2")]);

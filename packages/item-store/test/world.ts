@@ -3,14 +3,7 @@
  * conflicts between members. Everything is complete for what it is; nothing pretends.
  */
 import { MemoryDevice } from "@holdfast/memory-ports";
-import {
-  BLOCK_BYTES,
-  type BrokenRules,
-  type Clock,
-  HoldfastError,
-  NO_BROKEN_RULES,
-  blockOffset,
-} from "@holdfast/environment";
+import { BLOCK_BYTES, type Clock, HoldfastError, blockOffset } from "@holdfast/environment";
 import { ManifestView } from "@holdfast/compaction";
 import { SegmentReader, type SegmentRef, SegmentWriter, mergeCursors } from "@holdfast/segment";
 import { FIRST_KEY, type Key, type KeyRange, LAST_KEY } from "@holdfast/wire-format";
@@ -218,7 +211,6 @@ export function openMember(
   rid: bigint,
   options: Partial<ItemStoreOptions> & {
     halfBlocks?: number;
-    brokenRules?: BrokenRules;
     pledgedBlocks?: number;
   } = {},
 ): Member {
@@ -286,7 +278,6 @@ export function openMember(
     },
     nextSegmentId: () => server.nextSegmentId(),
     term: () => 1n,
-    brokenRules: options.brokenRules ?? NO_BROKEN_RULES,
   };
   /** What is left of the old place is used again at once. */
   const moveHalf = (half: JournalHalf, to: JournalHalf): JournalHalf => {

@@ -1,16 +1,14 @@
 /*
  * What a lock client is told, what it asks of its driver, and what it counts.
  */
-import type { BrokenRules } from "@holdfast/environment";
+import type { RetiredOptions } from "@holdfast/environment";
 import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 import type { LockState } from "./lock-state.ts";
 
 /** Settings of a lock client. */
-export interface LockClientConfig {
+export interface LockClientConfig extends RetiredOptions {
   /** Idle locks kept; above it each `shrink` gives the oldest back. */
   readonly idleLimit: number;
-  /** Rules to break in a test run: "invalidate-before-commit". */
-  readonly brokenRules: BrokenRules;
 }
 
 /** What a lock client may be told. */

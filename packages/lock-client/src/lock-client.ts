@@ -15,7 +15,13 @@
  * A cancelled wait leaves its request in flight; the grant then lies idle in the cache. Nothing here reads a clock, so
  * events carry no time; nothing allocates when a cached lock is taken or released.
  */
-import { invariant, checkFields, integerIn, objectWith, type OptionChecks } from "@holdfast/environment";
+import {
+  checkFields,
+  checkNoBrokenRules,
+  integerIn,
+  invariant,
+  type OptionChecks,
+} from "@holdfast/environment";
 import {
   covers,
   LOCK_REFUSALS,
@@ -37,7 +43,7 @@ const NO_EFFECTS: readonly LockClientEffect[] = [];
 
 const CONFIG: OptionChecks<LockClientConfig> = {
   idleLimit: integerIn(0, Infinity),
-  brokenRules: objectWith("has"),
+  brokenRules: checkNoBrokenRules,
 };
 
 /** The locks of one member. */
@@ -352,10 +358,6 @@ export class LockClient {
   }
 
   #flush(lock: LockState, to: LockMode, effects: LockClientEffect[]): void {
-    if (this.#config.brokenRules.has("invalidate-before-commit")) {
-      this.#lower(lock, to);
-      this.#answerDemands(lock, effects);
-    }
     lock.flushingTo = to;
     effects.push({ type: "flush", range: lock.range, to });
   }

@@ -11,18 +11,14 @@ export const TERM = 3n;
 /** The lock that most tests use. */
 export const range: LockRange = rangeOf(10, 19);
 
-export function newClient(idleLimit = 100, brokenRules: ReadonlySet<string> = new Set()): LockClient {
-  const client = new LockClient({ idleLimit, brokenRules });
+export function newClient(idleLimit = 100): LockClient {
+  const client = new LockClient({ idleLimit });
   client.handle({ type: "new-server", term: TERM });
   return client;
 }
 
-export function holding(
-  mode: "read" | "write",
-  brokenRules?: ReadonlySet<string>,
-  idleLimit?: number,
-): LockClient {
-  const client = newClient(idleLimit, brokenRules);
+export function holding(mode: "read" | "write", idleLimit?: number): LockClient {
+  const client = newClient(idleLimit);
   hold(client, range, mode);
   return client;
 }

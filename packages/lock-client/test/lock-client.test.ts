@@ -1,4 +1,5 @@
 import { LOCK_REFUSALS } from "@holdfast/lock-protocol";
+import { importMutant } from "@holdfast/mutants";
 import { describe, expect, test } from "vitest";
 import type { LockClientEffect } from "../src/index.ts";
 import {
@@ -139,8 +140,12 @@ describe("giving up on demand", () => {
     expect(client.counts().lockCount).toBe(0);
   });
 
-  test("with the rule invalidate-before-commit broken the answer goes out before the flush", () => {
-    const client = holding("write", new Set(["invalidate-before-commit"]));
+  test("with the rule invalidate-before-commit broken the answer goes out before the flush", async () => {
+    const mutant = await importMutant<{ holding: typeof holding }>(
+      new URL("client-fixture.ts", import.meta.url),
+      ["invalidate-before-commit"],
+    );
+    const client = mutant.holding("write");
 
     expect(invalidate(client, 1, "null")).toEqual([
       { type: "answer", invalidation: 1, mode: "null" },
@@ -280,7 +285,7 @@ describe("idle locks", () => {
   });
 
   test("a lock is given back after its flush, by a NULL request, and is reported until then", () => {
-    const client = holding("write", undefined, 0);
+    const client = holding("write", 0);
     client.handle({ type: "shrink" });
 
     expect(client.report()).toHaveLength(1);
@@ -291,7 +296,7 @@ describe("idle locks", () => {
   });
 
   test("a user that comes while a lock is given back has it asked for instead", () => {
-    const client = holding("write", undefined, 0);
+    const client = holding("write", 0);
     client.handle({ type: "shrink" });
 
     expect(acquire(client, 1, "read")).toEqual([]);
@@ -299,7 +304,7 @@ describe("idle locks", () => {
   });
 
   test("a user that comes after the NULL request waits for its answer and then asks", () => {
-    const client = holding("write", undefined, 0);
+    const client = holding("write", 0);
     client.handle({ type: "shrink" });
     flushed(client);
 
@@ -308,7 +313,7 @@ describe("idle locks", () => {
   });
 
   test("a demand that meets a lock being given back is its answer: no NULL request follows", () => {
-    const client = holding("write", undefined, 0);
+    const client = holding("write", 0);
     client.handle({ type: "shrink" });
 
     expect(invalidate(client, 1, "read")).toEqual([]);

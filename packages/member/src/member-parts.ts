@@ -8,12 +8,10 @@
 import { MemberPool } from "@holdfast/alloc-extent";
 import {
   type BlockDevice,
-  type BrokenRules,
   type Cancel,
   type Clock,
   DeviceError,
   type Logger,
-  NO_BROKEN_RULES,
   blockOffset,
   utf8,
 } from "@holdfast/environment";
@@ -141,7 +139,6 @@ export class MemberParts {
   readonly #termLook: TermLook;
   readonly #newestSeen: NewestSeen = new NewestSeen();
   readonly #recordedServer: RecordedServer = new RecordedServer();
-  readonly #brokenRules: BrokenRules;
   readonly #manifest: ManifestFollower;
   readonly #locks: LockClientDriver;
   /** The newest server, by its term. */
@@ -187,7 +184,6 @@ export class MemberParts {
     this.superBlock = superBlock;
     this.#region = quorumRegionOf(superBlock, layout);
     this.#termLook = new TermLook(this.#region, { device, clock });
-    this.#brokenRules = options.brokenRules ?? NO_BROKEN_RULES;
     this.rid = rid;
     this.link = this.#makeLink(timing);
     this.#manifest = new ManifestFollower(device, fsid, this.link);
@@ -227,7 +223,6 @@ export class MemberParts {
           nextSegment += 1n;
           return nextSegment;
         },
-        brokenRules: this.#brokenRules,
       },
       {
         journalHalfBlocksMax: this.#sizes.journalHalfBlocks,
@@ -306,7 +301,6 @@ export class MemberParts {
           process: ownProcess(this.#options.processes, device),
         },
         timing,
-        brokenRules: this.#brokenRules,
         findServer: (term) => this.#findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region: this.#region, rid: this.rid }, term),
         findBeacon: (id) => findBeacon(this.#region, device, id),
@@ -430,7 +424,6 @@ export class MemberParts {
       call: link.call,
       commandLock: Command.lock,
       idleLimit: IDLE_LOCKS_MAX,
-      brokenRules: this.#brokenRules,
       // Before there is a store there is no lock, and nothing to write back.
       flush: (range, to) => this.#store?.invalidate(range, to) ?? Promise.resolve(),
       onGrant: (_range, _mode, version) =>
@@ -471,7 +464,6 @@ export class MemberParts {
         listenAddress,
         timing,
         compactorLimits,
-        brokenRules: this.#brokenRules,
         name,
         process: ownProcess(processes, device),
         processes,
@@ -546,7 +538,6 @@ export class MemberParts {
       link: this.link,
       newestSeen: this.#newestSeen,
       readTermStatus: (term) => this.#termLook.read(term),
-      brokenRules: this.#brokenRules,
     });
     await Promise.all([committed, this.#checkName()]);
   }

@@ -2,13 +2,13 @@
  * A whole member: everything below put together over ports, its server role included.
  */
 import {
-  type BlockDevice,
-  type BrokenRules,
   bigintIn,
+  type BlockDevice,
   CancelledError,
   checkBoolean,
   checkFields,
   checkOptions,
+  checkRetiredOptions,
   checkSignal,
   type FenceAgent,
   makeAborter,
@@ -16,6 +16,7 @@ import {
   onAbort,
   type OptionChecks,
   type Processes,
+  type RetiredOptions,
   textUpTo,
   U64_MAX,
   unlessAborted,
@@ -54,7 +55,7 @@ import type { CompactorLimits } from "@holdfast/server";
 export const OPENINGS_MAX = 4;
 
 /** What a member needs, and how it is to behave. */
-export interface OpenMemberOptions extends Required<SessionPorts> {
+export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOptions {
   /** The volume; the member does not close it. */
   readonly device: BlockDevice;
   /** Knows of processes of this host: what they wrote ends with them. */
@@ -74,7 +75,6 @@ export interface OpenMemberOptions extends Required<SessionPorts> {
   readonly votes?: number;
   readonly storeLimits?: Omit<ItemStoreOptions, "journal">;
   readonly compactorLimits?: CompactorLimits;
-  readonly brokenRules?: BrokenRules;
   /** Gives up waiting for a server. */
   readonly signal?: AbortSignal;
   /** The same after so long, in milliseconds; default never. */
@@ -157,6 +157,7 @@ export class Member {
    * @throws RangeError when times do not fit each other, or a name or an address is too long.
    */
   static async open(options: OpenMemberOptions): Promise<Member> {
+    checkRetiredOptions(options);
     const timing = options.timing ?? DEFAULT_MEMBER_TIMING;
     checkTiming(timing);
     const { clock, signal, openTimeoutMs = Infinity } = options;

@@ -146,7 +146,7 @@ export class Reign {
 
   #vote(): Voter {
     const { server, region, votes, onWon, onHalted } = this.#options;
-    const { clock, random, log, rid, listenAddress, timing, brokenRules } = server;
+    const { clock, random, log, rid, listenAddress, timing } = server;
     const { device } = this.#outage;
     return startVoter(
       {
@@ -155,7 +155,6 @@ export class Reign {
         address: () => listenAddress,
         votes,
         timing: timing.quorum,
-        brokenRules,
         onElected: (leadership) => {
           onWon(leadership.term);
           this.#starting = this.#serve(leadership);

@@ -10,7 +10,13 @@
  * The session moves from an older connection to a newer one in one step (N2, N6), with everything owed, because
  * answers are given to the session and not to a connection (N1).
  */
-import { type BrokenRules, type Cancel, type Cryptography, invariant } from "@holdfast/environment";
+import {
+  type Cancel,
+  checkRetiredOptions,
+  type Cryptography,
+  invariant,
+  type RetiredOptions,
+} from "@holdfast/environment";
 import type { Frame } from "@holdfast/wire-format";
 import { type Beacon, isSighted } from "./beacon.ts";
 import { COMMAND_COME, REFUSAL } from "./codes.ts";
@@ -45,7 +51,7 @@ import { judgeStreamGreeting, streamWelcomeFrame } from "./streams/stream-greeti
 import type { SessionTiming } from "./timing.ts";
 
 /** What a server is. */
-export interface ServerMachineConfig {
+export interface ServerMachineConfig extends RetiredOptions {
   readonly identity: SessionIdentity;
   /** Term of this server, at least 1. */
   readonly term: bigint;
@@ -55,8 +61,6 @@ export interface ServerMachineConfig {
   readonly greetingConnectionsMax?: number;
   readonly greetingPerAddressMax?: number;
   readonly limits?: Partial<SessionLimits>;
-  /** Rules to break in a test run: "session-dedupe". */
-  readonly brokenRules?: BrokenRules;
 }
 
 /** A proven greeting, as far as it concerns the layer above. */
@@ -143,6 +147,7 @@ export class ServerMachine {
   #malformedRequestsCount = 0;
 
   constructor(config: ServerMachineConfig, events: ServerMachineEvents) {
+    checkRetiredOptions(config);
     if (config.term < 1n) throw new RangeError(`a server's term is at least 1, not ${config.term}`);
     this.#config = config;
     this.#events = events;
@@ -369,12 +374,11 @@ export class ServerMachine {
     const refusal = this.#judge(greeting);
     if (refusal !== 0) return this.#refuse(connection, greeting, refusal);
     const known = this.#peers.get(greeting.rid);
-    const { identity, term, cryptography, brokenRules } = this.#config;
+    const { identity, term, cryptography } = this.#config;
     const nonces = { client: greeting.nonce, server: connection.nonce };
     this.#greeting.delete(connection);
     const peer = known ?? this.#newPeer(greeting.rid);
     const isResumed = known !== undefined && greeting.term === term;
-    if (isResumed && brokenRules?.has("session-dedupe") === true) peer.session.forgetUnacknowledged();
     peer.session.connected(isResumed ? greeting.recvSeq : 0);
     peer.attempt = greeting.attempt;
     const welcome = {

@@ -164,9 +164,14 @@ export class Session {
     this.#acknowledged();
   }
 
-  /** Breaks the first rule on purpose: what the peer was not told to be received comes once more. */
+  /**
+   * @deprecated Retired together with the option `brokenRules`, its only use.
+   * @throws TypeError always.
+   */
   forgetUnacknowledged(): void {
-    this.#receivedSeq = this.#acknowledgingSeq;
+    throw new TypeError(
+      "forgetUnacknowledged is retired, like brokenRules: no safety rule can be switched off",
+    );
   }
 
   /**

@@ -6,19 +6,18 @@
  *
  * It crosses the seam to the next bank once that is ready, before anybody may go there (T4).
  */
-import type { BrokenRules } from "@holdfast/environment";
+import { checkRetiredOptions, type RetiredOptions } from "@holdfast/environment";
 import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
 import { lastTerm, type QuorumRegion, splitterBlock, useOf } from "./region.ts";
 import { termAfter, type TermLimits } from "./term-limits.ts";
 
 /** Settings of a check. */
-export interface CheckConfig {
+export interface CheckConfig extends RetiredOptions {
   readonly region: QuorumRegion;
   /** The term whose successors are looked for. */
   readonly term: bigint;
   /** How far terms may go; by default to the end of the first lap. */
   readonly terms?: TermLimits | undefined;
-  readonly brokenRules: BrokenRules;
 }
 
 /** How a check ends. */
@@ -47,14 +46,14 @@ export class Check {
   #reading: SlotReading | undefined;
 
   constructor(config: CheckConfig, nextId: NextId) {
+    checkRetiredOptions(config);
     this.#config = config;
     this.#nextId = nextId;
-    const { region, term, terms, brokenRules } = config;
+    const { region, term, terms } = config;
     this.#from = termAfter(region, terms, term);
     this.#to = this.#from;
     this.#terms = terms;
-    const ready = terms?.ready ?? lastTerm(region);
-    this.#ready = brokenRules.has("seam-check") ? lastTerm(useOf(region, term)) : ready;
+    this.#ready = terms?.ready ?? lastTerm(region);
     this.#use = config.region;
   }
 
@@ -90,8 +89,7 @@ export class Check {
       const address = splitterBlock(this.#use, term);
       const [x, y] = [reading.at(address), reading.at(address + 1n)];
       if (y.state !== "pristine" || x.state === "unreadable") return [{ type: "deposed", by: term }];
-      if (x.state === "pristine" || this.#config.brokenRules.has("check-next-term-only"))
-        return [{ type: "confirmed" }];
+      if (x.state === "pristine") return [{ type: "confirmed" }];
     }
     this.#from = termAfter(this.#config.region, this.#terms, this.#to);
     this.#to = this.#from + BigInt(NEXT_TERMS) - 1n;

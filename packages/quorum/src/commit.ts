@@ -14,7 +14,7 @@
  * commits that one; one that was deposed writes it, too, with what it had said last. Who has stopped before copy 1 of its first record
  * never touches that copy: it signs out in copy 0.
  */
-import { type BrokenRules, invariant } from "@holdfast/environment";
+import { checkRetiredOptions, invariant, type RetiredOptions } from "@holdfast/environment";
 import { type BlocksRead, countIds, type IoEffect, type IoEvent, type NextId } from "./block-reading.ts";
 import { Check, type CheckEffect } from "./check.ts";
 import { RecordWriteError } from "./errors.ts";
@@ -23,13 +23,12 @@ import { halfOf, type QuorumRegion, recordBlock, useOf } from "./region.ts";
 import type { TermLimits } from "./term-limits.ts";
 
 /** Settings of the commits of one term. */
-export interface CommitConfig {
+export interface CommitConfig extends RetiredOptions {
   readonly region: QuorumRegion;
   /** The term this member has won. */
   readonly term: bigint;
   /** This member. */
   readonly rid: bigint;
-  readonly brokenRules: BrokenRules;
   /** How far terms may go by the record that this term goes on from; absent where records do not say so. */
   readonly terms?: TermLimits | undefined;
 }
@@ -95,6 +94,7 @@ export class Commit {
   #step: Step = { type: "idle" };
 
   constructor(config: CommitConfig) {
+    checkRetiredOptions(config);
     this.#config = config;
     this.#terms = config.terms;
     this.#use = useOf(config.region, config.term);
@@ -129,14 +129,13 @@ export class Commit {
 
   /** E6: where a record goes, in order. */
   #placesOf(seq: bigint): readonly bigint[] {
-    const { term, brokenRules } = this.#config;
-    if (brokenRules.has("one-record-half")) return [recordBlock(this.#use, term, 0)];
+    const { term } = this.#config;
     const half = BigInt(halfOf(seq));
     return [recordBlock(this.#use, term, 0) + half, recordBlock(this.#use, term, 1) + half];
   }
 
   #afterWrite(blocksLeft: readonly bigint[], body: Body): readonly CommitEffect[] {
-    const isNamed = this.#seq > 1n || this.#config.brokenRules.has("commit-check");
+    const isNamed = this.#seq > 1n;
     if (isNamed || blocksLeft.length === 0) {
       this.#isNamedTwice = true;
       return this.#writeNext(blocksLeft, body);
@@ -183,13 +182,12 @@ export class Commit {
   #startCheck(): readonly CommitEffect[] {
     const check = this.#newCheck();
     this.#step = { type: "check", check };
-    if (this.#config.brokenRules.has("commit-check")) return this.#afterCheck([{ type: "confirmed" }]);
     return this.#afterCheck(check.handle({ type: "start" }));
   }
 
   #newCheck(): Check {
-    const { region, term, brokenRules } = this.#config;
-    return new Check({ region, term, terms: this.#terms, brokenRules }, this.#nextId);
+    const { region, term } = this.#config;
+    return new Check({ region, term, terms: this.#terms }, this.#nextId);
   }
 
   #afterRead(event: BlocksRead): readonly CommitEffect[] {

@@ -12,7 +12,7 @@
  *
  * The order of the effects is the proof. Do not change it without running docs/protocols/election.pml again.
  */
-import { type BrokenRules, invariant } from "@holdfast/environment";
+import { checkRetiredOptions, invariant, type RetiredOptions } from "@holdfast/environment";
 import {
   type BlocksRead,
   countIds,
@@ -30,7 +30,7 @@ import { isOfRenewedSlots } from "./term-limits.ts";
 import { TermWalk } from "./term-walk.ts";
 
 /** Settings of one attempt. */
-export interface ElectionConfig {
+export interface ElectionConfig extends RetiredOptions {
   readonly region: QuorumRegion;
   /** The candidate, not 0. */
   readonly rid: bigint;
@@ -43,7 +43,6 @@ export interface ElectionConfig {
    * on to the next free term. This is courtesy (E0), not safety.
    */
   readonly yieldAbove: bigint | undefined;
-  readonly brokenRules: BrokenRules;
 }
 
 /** What the driver may tell an election. */
@@ -90,6 +89,7 @@ export class Election {
   #term = 0n;
 
   constructor(config: ElectionConfig) {
+    checkRetiredOptions(config);
     this.#config = config;
     this.#use = config.region;
   }
@@ -262,7 +262,7 @@ export class Election {
   #afterLook(reading: SlotReading): readonly ElectionEffect[] {
     const y = splitterBlock(this.#use, this.#term) + 1n;
     const isSet = reading.at(y).state !== "pristine";
-    if (isSet && !this.#config.brokenRules.has("splitter")) return this.#lose();
+    if (isSet) return this.#lose();
     this.#step = { type: "announce" };
     return [this.#writeMark(y, false)];
   }
@@ -271,11 +271,10 @@ export class Election {
   #afterConfirm(reading: SlotReading): readonly ElectionEffect[] {
     const x = splitterBlock(this.#use, this.#term);
     const [xState, yState] = [reading.at(x), reading.at(x + 1n)];
-    const isReadBack = !this.#config.brokenRules.has("announcement-read-back");
-    if (yState.state === "pristine" && isReadBack) return this.#swallowed();
+    if (yState.state === "pristine") return this.#swallowed();
     const isMine = xState.state === "mark" && !xState.mark.isVoid && xState.mark.claim === this.#config.claim;
-    if (!isMine && !this.#config.brokenRules.has("claim-read-back")) return this.#lose();
-    if (yState.state !== "mark" && isReadBack) return this.#lose();
+    if (!isMine) return this.#lose();
+    if (yState.state !== "mark") return this.#lose();
     const search = new RecordSearch(this.#config, this.#nextId, this.#term - 1n);
     this.#step = { type: "adopt", search };
     return [search.request];

@@ -5,7 +5,7 @@
  * nobody can come back to it: its last winner has signed out or is known to have ended, or nobody has been named there. Any other slot
  * is left out: X says so, its records stay, and its term is never won.
  */
-import { type BrokenRules, invariant } from "@holdfast/environment";
+import { invariant } from "@holdfast/environment";
 import { BlockType, openBlock } from "@holdfast/wire-format";
 import {
   type BlockRange,
@@ -70,7 +70,6 @@ export interface PreparationConfig {
   readonly last: bigint;
   /** Winners of earlier terms may have named themselves nowhere, and write without a look. */
   readonly since: bigint;
-  readonly brokenRules: BrokenRules;
 }
 
 /** What stands in a record's block, of whatever lap. */
@@ -181,9 +180,8 @@ export class Preparation {
   }
 
   #decide(over: ReadonlySet<bigint>): readonly PreparationEffect[] {
-    const isNobodyAsked = this.#config.brokenRules.has("slots-wait-for-winners");
     const isFree = (verdict: Verdict): boolean =>
-      isNobodyAsked || verdict === "free" || (typeof verdict === "object" && over.has(verdict.winner.term));
+      verdict === "free" || (typeof verdict === "object" && over.has(verdict.winner.term));
     this.#free = this.#verdicts.filter(({ verdict }) => isFree(verdict)).map(({ term }) => term);
     const free = new Set(this.#free);
     const splitters = this.#verdicts.flatMap(({ term }) => this.#splitterOf(term, free.has(term)));

@@ -13,7 +13,7 @@
  *
  * A preparation may have stopped half-way, and its terms given up (T6). The slots that are prepared in part then hold no record.
  */
-import { type BrokenRules, NO_BROKEN_RULES } from "@holdfast/environment";
+import { checkRetiredOptions, type RetiredOptions } from "@holdfast/environment";
 import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
 import type { CommitRecord } from "./record.ts";
 import { firstTerm, type QuorumRegion, recordBlock, useOf } from "./region.ts";
@@ -33,10 +33,8 @@ export type RecordFinding =
 type HalfFinding = CommitRecord | "empty" | "corrupt";
 
 /** Where to look. */
-export interface RecordSearchConfig {
+export interface RecordSearchConfig extends RetiredOptions {
   readonly region: QuorumRegion;
-  /** None by default. */
-  readonly brokenRules?: BrokenRules;
 }
 
 /** Terms read at first; the newest record is nearly always in one of the terms just below. */
@@ -49,8 +47,6 @@ const NEXT_TERMS = 32;
 export class RecordSearch {
   readonly #region: QuorumRegion;
   readonly #nextId: NextId;
-  /** Copies of records that count. */
-  readonly #copies: readonly (0 | 1)[];
   /** The terms of one bank, {@link #top} among them. */
   #use: QuorumRegion;
   #top: bigint;
@@ -60,12 +56,11 @@ export class RecordSearch {
 
   /** @param top - The highest term to look at. */
   constructor(config: RecordSearchConfig, nextId: NextId, top: bigint) {
-    const { region, brokenRules = NO_BROKEN_RULES } = config;
+    checkRetiredOptions(config);
+    const { region } = config;
     this.#region = region;
     this.#nextId = nextId;
-    this.#copies = brokenRules.has("adopt-from-both-copies") ? [0] : [0, 1];
-    const isTopLeftOut = brokenRules.has("adopt-from-the-top") && top > firstTerm(region);
-    this.#top = isTopLeftOut ? top - 1n : top;
+    this.#top = top;
     this.#use = useOf(region, this.#top);
     this.#bottom = bottomOf(this.#use, this.#top, FIRST_TERMS);
     this.#reading = this.#readTerms();
@@ -85,7 +80,7 @@ export class RecordSearch {
   accept(event: BlocksRead): ReadBlocks | undefined {
     const again = this.#reading.accept(event);
     if (again !== undefined) return again;
-    const place = { top: this.#top, bottom: this.#bottom, copies: this.#copies };
+    const place = { top: this.#top, bottom: this.#bottom };
     this.#finding = this.#reading.isBlind
       ? { type: "blind", term: this.#top }
       : newestWithin(this.#use, this.#reading, place);

@@ -1,4 +1,3 @@
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   Check,
@@ -21,8 +20,8 @@ const X4 = splitterBlock(region, 4n);
 const PAYLOAD = new Uint8Array([1, 2, 3]);
 const ADDRESS = "tcp://127.0.0.1:4000";
 
-function newCommit(term = 3n, broken: ReadonlySet<string> = NO_BROKEN_RULES): Commit {
-  return new Commit({ region, term, rid: 42n, brokenRules: broken });
+function newCommit(term = 3n): Commit {
+  return new Commit({ region, term, rid: 42n });
 }
 
 function commitOnce(disk: Disk, commit: Commit): CommitOutcome {
@@ -30,7 +29,7 @@ function commitOnce(disk: Disk, commit: Commit): CommitOutcome {
 }
 
 function runCheck(disk: Disk, term: bigint): CheckOutcome {
-  const check = new Check({ region, term, brokenRules: NO_BROKEN_RULES }, countIds());
+  const check = new Check({ region, term }, countIds());
   const machine = { handle: (event: Parameters<Commit["handle"]>[0]) => check.handle(event as never) };
   return disk.run<CheckOutcome>(machine, check.handle({ type: "start" }));
 }

@@ -1,4 +1,3 @@
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   CorruptionError,
@@ -26,7 +25,6 @@ function newElection(fromTerm = 1n, claim = 5n): Election {
     claim,
     fromTerm,
     yieldAbove: undefined,
-    brokenRules: NO_BROKEN_RULES,
   });
 }
 
@@ -123,7 +121,6 @@ describe("an election on an idle device", () => {
       claim: 5n,
       fromTerm: 1n,
       yieldAbove: undefined,
-      brokenRules: NO_BROKEN_RULES,
     });
 
     expect(disk.run(election, election.handle({ type: "start" }))).toMatchObject({
@@ -151,7 +148,6 @@ test("a candidate yields to one that has taken a term it did not know of, withou
     claim: 5n,
     fromTerm: 2n,
     yieldAbove: 2n,
-    brokenRules: NO_BROKEN_RULES,
   });
 
   expect(disk.run(election, election.handle({ type: "start" }))).toEqual({ type: "lost", term: 3n });

@@ -1,4 +1,4 @@
-import { NO_BROKEN_RULES } from "@holdfast/environment";
+import { importMutant } from "@holdfast/mutants";
 import { array, assert, check, nat, property } from "fast-check";
 import { describe, expect, test } from "vitest";
 import { play, type Story } from "./interleaving.ts";
@@ -9,9 +9,12 @@ const TAPE = array(nat(0xffff), { minLength: 300, maxLength: 900, size: "max" })
 const SEED = process.env["SEED"] === undefined ? {} : { seed: Number(process.env["SEED"]) };
 
 /** What the search says when a rule is left out; the tapes are always the same, and found within `numRuns` of them. */
-function findingWithout(rule: string, numRuns: number): string {
+async function findingWithout(rule: string, numRuns: number): Promise<string> {
+  const mutant = await importMutant<{ play: typeof play }>(new URL("interleaving.ts", import.meta.url), [
+    rule,
+  ]);
   const search = property(TAPE, (tape) => {
-    play(tape, new Set([rule]));
+    mutant.play(tape);
   });
   const result = check(search, { seed: 20, numRuns, endOnFailure: true });
   return String(result.errorInstance);
@@ -31,7 +34,7 @@ describe("whatever is paused, torn, late or crashed", () => {
 
     assert(
       property(TAPE, (tape) => {
-        const story = play(tape, NO_BROKEN_RULES);
+        const story = play(tape);
         for (const key of Object.keys(total) as (keyof Story)[]) total[key] += story[key];
       }),
       { numRuns: 150, ...SEED },
@@ -44,19 +47,19 @@ describe("whatever is paused, torn, late or crashed", () => {
 });
 
 describe("the search notices each rule that is left out", () => {
-  test("the check behind a record", () => {
-    expect(findingWithout("commit-check", 400)).toContain("acknowledged logs fork");
+  test("the check behind a record", async () => {
+    expect(await findingWithout("commit-check", 400)).toContain("acknowledged logs fork");
   });
 
-  test("the check looks past a term that was only claimed", () => {
-    expect(findingWithout("check-next-term-only", 2000)).toContain("acknowledged logs fork");
+  test("the check looks past a term that was only claimed", async () => {
+    expect(await findingWithout("check-next-term-only", 2000)).toContain("acknowledged logs fork");
   });
 
-  test("the splitter looks at Y before it sets it", () => {
-    expect(findingWithout("splitter", 400)).toMatch(/term \d was won by \d+ and by \d+/);
+  test("the splitter looks at Y before it sets it", async () => {
+    expect(await findingWithout("splitter", 400)).toMatch(/term \d was won by \d+ and by \d+/);
   });
 
-  test("a record never overwrites the one before it", () => {
-    expect(findingWithout("one-record-half", 1000)).toMatch(/fork|adopted/);
+  test("a record never overwrites the one before it", async () => {
+    expect(await findingWithout("one-record-half", 1000)).toMatch(/fork|adopted/);
   });
 });

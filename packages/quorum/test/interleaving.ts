@@ -5,7 +5,6 @@
  * several blocks is not atomic, nor is a write of one. What must hold is asserted as it happens:
  * one winner per term, acknowledged commits form one chain, and no election fails on a disk that has only crashed.
  */
-import type { BrokenRules } from "@holdfast/environment";
 import {
   Commit,
   type CommitEffect,
@@ -47,13 +46,12 @@ interface Process {
 }
 
 /** Plays a tape to its end. @throws Error when a promise was broken. */
-export function play(tape: readonly number[], brokenRules: BrokenRules): Story {
-  return new World(tape, brokenRules).run();
+export function play(tape: readonly number[]): Story {
+  return new World(tape).run();
 }
 
 class World {
   readonly #tape: readonly number[];
-  readonly #brokenRules: BrokenRules;
   readonly #region: QuorumRegion = { ...regionOf(TERMS), hintsCount: 0 };
   readonly #disk: Disk = new Disk(this.#region);
   readonly #processes: Process[] = [];
@@ -73,9 +71,8 @@ class World {
   #names = 0;
   #commitNames = 10;
 
-  constructor(tape: readonly number[], brokenRules: BrokenRules) {
+  constructor(tape: readonly number[]) {
     this.#tape = tape;
-    this.#brokenRules = brokenRules;
   }
 
   run(): Story {
@@ -125,7 +122,6 @@ class World {
       claim,
       fromTerm: 1n,
       yieldAbove: undefined,
-      brokenRules: this.#brokenRules,
     });
   }
 
@@ -226,7 +222,6 @@ class World {
       region: this.#region,
       term,
       rid: BigInt(name),
-      brokenRules: this.#brokenRules,
     });
     this.#commit(process);
   }

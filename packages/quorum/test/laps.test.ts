@@ -1,3 +1,4 @@
+import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { playLaps } from "./laps.ts";
 
@@ -29,11 +30,15 @@ test(
   },
 );
 
-test.each(RULES)("the search notices when a rule is left out: %s (%s)", (rule) => {
+test.each(RULES)("the search notices when a rule is left out: %s (%s)", async (rule) => {
+  const mutant = await importMutant<{ playLaps: typeof playLaps }>(new URL("laps.ts", import.meta.url), [
+    rule,
+  ]);
+  const pausesPreparersOften = rule === "preparer-is-awaited";
   const found: unknown[] = [];
   for (let seed = 1; seed <= 60 && found.length === 0; seed += 1) {
     try {
-      playLaps({ seed, elections: 300, slots: 16, brokenRules: new Set([rule]) });
+      mutant.playLaps({ seed, elections: 300, slots: 16, pausesPreparersOften });
     } catch (error) {
       found.push(error);
     }

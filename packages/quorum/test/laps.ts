@@ -5,7 +5,6 @@
  * slot again, and then goes on. The same promises are asserted: one winner per term, acknowledged commits form one chain, and nobody
  * takes what is written late for damage.
  */
-import { type BrokenRules, NO_BROKEN_RULES } from "@holdfast/environment";
 import {
   banksCount,
   beginning,
@@ -53,7 +52,8 @@ export interface LapOptions {
   readonly seed: number;
   readonly elections: number;
   readonly slots: number;
-  readonly brokenRules?: BrokenRules;
+  /** True: a server that prepares slots is paused as often as any other process. */
+  readonly pausesPreparersOften?: boolean;
 }
 
 const VOTERS = 3;
@@ -93,7 +93,7 @@ export function playLaps(options: LapOptions): LapStory {
 }
 
 class World {
-  readonly #brokenRules: BrokenRules;
+  readonly #pausesPreparersOften: boolean;
   readonly #region: QuorumRegion;
   readonly #disk: Disk;
   readonly #processes: Process[] = [];
@@ -128,10 +128,10 @@ class World {
   readonly #parents: number[] = [0];
   #names = 0;
 
-  constructor({ seed, elections, slots, brokenRules = NO_BROKEN_RULES }: LapOptions) {
+  constructor({ seed, elections, slots, pausesPreparersOften = false }: LapOptions) {
     this.#random = seed * 2 + 1;
     this.#elections = elections;
-    this.#brokenRules = brokenRules;
+    this.#pausesPreparersOften = pausesPreparersOften;
     this.#region = { ...regionOf(slots), hintsCount: 0 };
     this.#disk = new Disk(this.#region, undefined, firstLimits(this.#region, 0n));
   }
@@ -149,7 +149,7 @@ class World {
       if (this.#draw(500) === 0) pace = PACES[this.#draw(PACES.length)] ?? 0;
       // Who sleeps while it prepares holds a bank, and there are few, so that happens rarely, unless somebody takes over all the same.
       const isPreparing =
-        !this.#brokenRules.has("preparer-is-awaited") &&
+        !this.#pausesPreparersOften &&
         this.#processes[current]?.terms?.preparer === this.#processes[current]?.term;
       if (this.#draw(isPreparing ? (banksCount(this.#region) > 2 ? 8 : 40) * pace : pace) === 0)
         current = this.#draw(this.#processes.length);
@@ -215,7 +215,6 @@ class World {
       claim: BigInt(name * 1_000_000 + this.#draw(1_000_000)),
       fromTerm: 1n,
       yieldAbove: undefined,
-      brokenRules: this.#brokenRules,
     });
   }
 
@@ -380,7 +379,6 @@ class World {
       region: this.#region,
       term,
       rid: BigInt(process.name),
-      brokenRules: this.#brokenRules,
       terms: adopted.terms,
     });
     this.#commit(process);
@@ -416,8 +414,7 @@ class World {
         if (step.terms.ready > terms.ready) this.story.preparedBanks += 1;
         return this.#commit(process);
       case "begin": {
-        const isAwaited = !this.#brokenRules.has("preparer-is-awaited");
-        const over = new Set(step.preparers.filter((preparer) => !isAwaited || this.#isOver(preparer)));
+        const over = new Set(step.preparers.filter((preparer) => this.#isOver(preparer)));
         const begun = beginning(this.#region, term, terms, over);
         if (begun === undefined) return this.#serve(process);
         if (heldBanks(begun) > heldBanks(terms)) this.story.heldBanks += 1;
@@ -431,7 +428,7 @@ class World {
       case "prepare": {
         const { first, last } = step;
         const config = { region: this.#region, rid: BigInt(process.name), first, last, since: terms.since };
-        process.machine = new Preparation({ ...config, brokenRules: this.#brokenRules }, countIds());
+        process.machine = new Preparation(config, countIds());
         process.preparing = { first, last };
         return this.#take(process, process.machine.handle({ type: "start" }));
       }

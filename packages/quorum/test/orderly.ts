@@ -2,7 +2,6 @@
  * Servers that follow one another in order and prepare slots for their next lap, until a term of the test's choice is over: what stands on a
  * disk whose slots are used again.
  */
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import {
   beginning,
   Commit,
@@ -42,15 +41,14 @@ export function diskAfter(region: QuorumRegion, lastWon: bigint): OrderlyDisk {
 
 function reignInOrder(disk: Disk, rid: bigint): { readonly term: bigint; readonly log: readonly number[] } {
   const { region } = disk;
-  const brokenRules = NO_BROKEN_RULES;
   const claim = rid * 1000n;
-  const election = new Election({ region, rid, claim, fromTerm: 1n, yieldAbove: undefined, brokenRules });
+  const election = new Election({ region, rid, claim, fromTerm: 1n, yieldAbove: undefined });
   const outcome = disk.run<ElectionOutcome>(election, election.handle({ type: "start" }));
   if (outcome.type !== "elected") throw new Error(`an undisturbed election ended with ${outcome.type}`);
   const { term, adopted } = outcome;
   if (adopted.terms === undefined) throw new Error("the record says nothing of the terms");
   let terms: TermLimits = adopted.terms;
-  const commit = new Commit({ region, term, rid, brokenRules, terms });
+  const commit = new Commit({ region, term, rid, terms });
   const log = [...adopted.payload, Number(rid)];
   const say = (address: string, limits: TermLimits): void => {
     const event = { type: "commit", payload: Uint8Array.from(log), address, terms: limits } as const;
@@ -84,7 +82,7 @@ function prepare(
   { first, last }: { readonly first: bigint; readonly last: bigint },
   terms: TermLimits,
 ): TermLimits {
-  const config = { region: disk.region, rid, first, last, since: terms.since, brokenRules: NO_BROKEN_RULES };
+  const config = { region: disk.region, rid, first, last, since: terms.since };
   const preparation = new Preparation(config, countIds());
   let [effect] = preparation.handle({ type: "start" });
   for (;;) {

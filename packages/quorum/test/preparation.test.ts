@@ -1,7 +1,6 @@
 /*
  * Slots that begin another lap: which of them are free, and what a crash in the middle leaves.
  */
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   Commit,
@@ -47,7 +46,7 @@ function prepare(
   disk: Disk,
   { since = 0n, ended = [], writes = Number.POSITIVE_INFINITY }: Run = {},
 ): number | undefined {
-  const config = { region: REGION, rid: 95n, first: FIRST, last: LAST, since, brokenRules: NO_BROKEN_RULES };
+  const config = { region: REGION, rid: 95n, first: FIRST, last: LAST, since };
   const preparation = new Preparation(config, countIds());
   let [effect] = preparation.handle({ type: "start" });
   let writesLeft = writes;
@@ -147,7 +146,7 @@ test("whatever write a preparation ends at, the next one comes to the same end, 
     const open = { ...firstLimits(REGION, 0n), open: LAST, ready: LAST, prepared: LAST };
     for (const term of [6n, 7n, 8n]) disk.touch(term);
     disk.putRecord({ ...recordOf(8n, 1n), terms: open }, { half: 0n, copies: [0, 1] });
-    const config = { region: REGION, rid: 7n, brokenRules: NO_BROKEN_RULES };
+    const config = { region: REGION, rid: 7n };
     const election = new Election({ ...config, claim: 1n, fromTerm: 1n, yieldAbove: undefined });
     const outcome = disk.run(election, election.handle({ type: "start" }));
     expect(outcome).toMatchObject({ type: "elected", term: 9n, adopted: { term: 8n } });
@@ -171,7 +170,7 @@ describe("a bank that is ready, and not known to be open", () => {
 
   function elect(disk: Disk): unknown {
     const config = { region: REGION, rid: 7n, claim: 1n, fromTerm: 8n, yieldAbove: undefined };
-    const election = new Election({ ...config, brokenRules: NO_BROKEN_RULES });
+    const election = new Election(config);
     return disk.run(election, election.handle({ type: "start" }));
   }
 

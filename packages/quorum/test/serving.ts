@@ -1,7 +1,6 @@
 /*
  * A process that is elected and commits, as far as its writes reach: the fate of one of them is the test's to decide.
  */
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import {
   Commit,
   type CommitOutcome,
@@ -53,16 +52,15 @@ export function serve(
   const writes: WriteBlock[] = [];
   const { region } = disk;
   const { rid } = plan;
-  const brokenRules = NO_BROKEN_RULES;
   const yieldAbove = undefined;
-  const election = new Election({ region, rid, claim: rid * 1000n, fromTerm: 1n, yieldAbove, brokenRules });
+  const election = new Election({ region, rid, claim: rid * 1000n, fromTerm: 1n, yieldAbove });
   const outcome = run<ElectionOutcome>(election, election.handle({ type: "start" }));
   let reign: Reign = { election: outcome, commit: undefined, acknowledged, writes };
   if (outcome?.type !== "elected") return reign;
   let log = [...outcome.adopted.payload];
   const { terms } = outcome.adopted;
   const limits = terms === undefined ? {} : { terms };
-  const commit = new Commit({ region, term: outcome.term, rid, brokenRules, ...limits });
+  const commit = new Commit({ region, term: outcome.term, rid, ...limits });
   for (const [index, entry] of plan.commits.entries()) {
     plan.between?.(index);
     log = [...log, entry];

@@ -1,4 +1,3 @@
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   Commit,
@@ -23,7 +22,6 @@ function newElection(fromTerm = 1n): Election {
     claim: 5n,
     fromTerm,
     yieldAbove,
-    brokenRules: NO_BROKEN_RULES,
   });
 }
 
@@ -162,7 +160,7 @@ test("a mark that the device swallowed ends elections: a server below would not 
   const disk = new Disk(region);
   const x3 = splitterBlock(region, 3n);
   disk.touch(2n);
-  const server = new Commit({ region, term: 2n, rid: 7n, brokenRules: NO_BROKEN_RULES });
+  const server = new Commit({ region, term: 2n, rid: 7n });
   const commit = (): CommitOutcome =>
     disk.run<CommitOutcome>(
       server,

@@ -28,10 +28,9 @@ afterAll(() => stranger.remove());
 const SURROUNDINGS: Partial<Record<PackageName, string>> = {
   "platform-node": "declare const secretOfBothSides: Uint8Array;",
   quorum: [
-    'import type { BrokenRules } from "@holdfast/environment";',
     'import { nodeRandom as random } from "@holdfast/platform-node";',
     'import type { ElectionEffect, ElectionEvent, QuorumRegion } from "@holdfast/quorum";',
-    "declare const region: QuorumRegion, firstState: Uint8Array, rid: bigint, brokenRules: BrokenRules;",
+    "declare const region: QuorumRegion, firstState: Uint8Array, rid: bigint;",
     "declare function write(address: bigint, block: Uint8Array): Promise<void>;",
     "declare function perform(effect: ElectionEffect): Promise<ElectionEvent>;",
   ].join("\n"),

@@ -2,7 +2,7 @@
  * Fencing at one server over a volume in memory; its members, their processes and its fence agent are the test.
  */
 import { processOf, type TestAgent, type TestProcesses } from "@holdfast/memory-ports";
-import { NO_BROKEN_RULES, SILENT_LOGGER } from "@holdfast/environment";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { Evictions, Fencing } from "@holdfast/server";
 import type { ProcessRecord } from "@holdfast/volume";
 import { auditBlocks } from "./block-audit.ts";
@@ -36,7 +36,6 @@ export class FencingRig {
       processes,
       agent,
       sockets: undefined,
-      brokenRules: NO_BROKEN_RULES,
       clock,
       committer,
       onFatal,

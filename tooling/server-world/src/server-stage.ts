@@ -1,7 +1,7 @@
 /*
  * Servers over a volume in memory, and peers that speak to them in frames of their own.
  */
-import { type Cryptography, NO_BROKEN_RULES, SILENT_LOGGER } from "@holdfast/environment";
+import { type Cryptography, SILENT_LOGGER } from "@holdfast/environment";
 import { ReclaimRequest } from "@holdfast/lock-protocol";
 import { MemoryNetwork } from "@holdfast/memory-ports";
 import {
@@ -118,7 +118,6 @@ export class Stage {
         listenAddress: "memory:server",
         timing: DEFAULT_MEMBER_TIMING,
         compactorLimits: DEFAULT_COMPACTOR_LIMITS,
-        brokenRules: NO_BROKEN_RULES,
         name: "server",
         process,
         processes: undefined,

@@ -1,7 +1,7 @@
 /*
  * A formatted volume in memory and the servers that win terms on it, one election after another, over the real quorum.
  */
-import { MIB, NO_BROKEN_RULES, SILENT_LOGGER } from "@holdfast/environment";
+import { MIB, SILENT_LOGGER } from "@holdfast/environment";
 import { ManualClock, SeededRandom, MemoryDevice } from "@holdfast/memory-ports";
 import {
   Election,
@@ -74,17 +74,16 @@ export class ServerWorld {
       claim: this.random.u64(),
       fromTerm: 1n,
       yieldAbove: undefined,
-      brokenRules: NO_BROKEN_RULES,
     });
     const ports = { device, clock };
     const outcome = await driveToOutcome(election, { first: election.handle({ type: "start" }) }, ports);
     if (outcome.type !== "elected") throw new Error(`the election ended with ${outcome.type}`);
     const { term, adopted } = outcome;
-    return startLeadership({ region, rid, term, adopted, brokenRules: NO_BROKEN_RULES }, ports);
+    return startLeadership({ region, rid, term, adopted }, ports);
   }
 
   /** Wins the next term and makes its opening commit. */
-  async serve(rid: bigint, brokenRules: ReadonlySet<string> = NO_BROKEN_RULES): Promise<TestServer> {
+  async serve(rid: bigint): Promise<TestServer> {
     const leadership = await this.elect(rid);
     const { term, adopted } = leadership;
     const opening = openingState(VolumeState.decode(adopted.payload), adopted, {
@@ -98,7 +97,6 @@ export class ServerWorld {
         trees,
         leadership,
         address: `memory:${rid}`,
-        brokenRules,
         log: SILENT_LOGGER,
         onFatal: (error) => fatal.push(error),
       },
@@ -113,6 +111,6 @@ export class ServerWorld {
     const { device, fsid, layout } = this;
     const data = { start: layout.dataBlock, lengthBlocks: Number(layout.dataCount) };
     const sizes = sizesFor(layout.dataCount);
-    return new VolumeTrees({ device, fsid, rid, term, data, sizes, brokenRules: NO_BROKEN_RULES }, state);
+    return new VolumeTrees({ device, fsid, rid, term, data, sizes }, state);
   }
 }

@@ -1,4 +1,4 @@
-import { NO_BROKEN_RULES, SILENT_LOGGER } from "@holdfast/environment";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { MemoryNetwork } from "@holdfast/memory-ports";
 import { startClientSession } from "@holdfast/net-reliable";
 import { DeposedError, findBeacon } from "@holdfast/quorum";
@@ -38,7 +38,6 @@ test("a request that finds a server superseded is not refused, but left to the s
       listenAddress: "memory:server",
       timing: DEFAULT_MEMBER_TIMING,
       compactorLimits: DEFAULT_COMPACTOR_LIMITS,
-      brokenRules: NO_BROKEN_RULES,
       name: "server",
       process: NO_PROCESS,
       processes: undefined,

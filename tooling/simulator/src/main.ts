@@ -6,8 +6,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { mutationOf } from "@holdfast/mutants";
 import { countCoverage, missingPoints } from "./coverage/points.ts";
 import { formatHistory } from "./judge/history-text.ts";
+import { loadSimulator } from "./load-simulator.ts";
 import { formatPlan, parsePlan } from "./plan/plan-text.ts";
 import { BREAKABLE_RULES } from "./scenario/broken-rules.ts";
 import { MemberCluster } from "./scenario/cluster-member.ts";
@@ -19,7 +21,7 @@ import {
 } from "./scenario/command-line.ts";
 import type { ScenarioResult } from "./scenario/run-scenario.ts";
 import { runSeeds, type SeedsResult } from "./scenario/run-seeds.ts";
-import { describePlan, shrinkRun } from "./scenario/shrink-run.ts";
+import { describePlan } from "./scenario/shrink-run.ts";
 import { readPlans } from "./scenario/kept-plans.ts";
 import { runSeedsInParallel } from "./scenario/seed-pool.ts";
 import { describeFacts, type LogLine } from "./world/ports.ts";
@@ -37,7 +39,7 @@ async function main(args: readonly string[]): Promise<number> {
     const parsed = parseSimulateArguments(args);
     if (parsed.isHelpWanted) return print(USAGE);
     if (parsed.isListWanted) {
-      return print(BREAKABLE_RULES.map(({ name, omission }) => `${name}: ${omission}\n`).join(""));
+      return print(BREAKABLE_RULES.map(({ name }) => `${name}: ${mutationOf(name).omission}\n`).join(""));
     }
     return await simulate(withPlan(parsed), args);
   } catch (error) {
@@ -65,7 +67,7 @@ function print(text: string): number {
 }
 
 /** Runs the seeds: in processes of their own, if there is more than one and nobody wants to hear each line of a log. */
-function run(
+async function run(
   parsed: SimulateArguments,
   args: readonly string[],
   onProgress: (seedCount: number, eventCount: number) => void,
@@ -80,9 +82,10 @@ function run(
       onProgress,
     });
   }
-  return runSeeds({
+  const simulator = await loadSimulator(parsed.brokenRules);
+  return simulator.runSeeds({
     arguments: parsed,
-    makeCluster: () => new MemberCluster(),
+    makeCluster: () => new simulator.MemberCluster(),
     onLog: isVerbose ? printLog : undefined,
     onProgress,
   });
@@ -112,10 +115,10 @@ async function runKeptPlans(parsed: SimulateArguments): Promise<number> {
 /** Cuts the plan of a bad run down; the result takes the place of what ran. */
 async function shrink(last: ScenarioResult, parsed: SimulateArguments): Promise<ScenarioResult> {
   const { brokenRules, eventsMax } = parsed;
-  const { plan, runCount } = await shrinkRun(last, {
-    brokenRules,
+  const simulator = await loadSimulator(brokenRules);
+  const { plan, runCount } = await simulator.shrinkRun(last, {
     eventsMax,
-    makeCluster: () => new MemberCluster(),
+    makeCluster: () => new simulator.MemberCluster(),
     onSmaller: ({ faults, config }, count) =>
       process.stderr.write(`run ${count}: ${faults.length} faults, ${config.hostCount} members\n`),
   });

@@ -1,3 +1,4 @@
+import { mutationOf } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { BREAKABLE_RULES, parseSimulateArguments, UsageError } from "../src/index.ts";
 
@@ -46,7 +47,8 @@ test("one number of members means exactly so many", () => {
 
 test("the rules can be listed, and each has a name and an omission", () => {
   expect(parseSimulateArguments(["--break", "list"]).isListWanted).toBe(true);
-  for (const { name, omission } of BREAKABLE_RULES) expect(name.length * omission.length).toBeGreaterThan(0);
+  for (const { name } of BREAKABLE_RULES)
+    expect(name.length * mutationOf(name).omission.length).toBeGreaterThan(0);
 });
 
 test.each([

@@ -1,4 +1,3 @@
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { KeySpace, planRun, runPlan } from "../src/index.ts";
 import { ToyCluster } from "./toy-cluster.ts";
@@ -20,7 +19,7 @@ test("a transaction that is seen in parts is found out: not-atomic", async () =>
 
   const { violations } = await runPlan(
     { ...plan, config: { ...plan.config, load } },
-    { cluster: new ToyCluster("late-key"), brokenRules: NO_BROKEN_RULES, livenessMs: 20_000 },
+    { cluster: new ToyCluster("late-key"), livenessMs: 20_000 },
   );
 
   expect(violations.map(({ type }) => type)).toContain("not-atomic");
@@ -28,8 +27,7 @@ test("a transaction that is seen in parts is found out: not-atomic", async () =>
 
 test("a plan that is run again comes to the same, and without one of its faults the others strike alike", async () => {
   const plan = planRun(5n, { membersMin: 3, membersMax: 3, faults: ["crash", "pause", "flapping"] });
-  const run = (faults = plan.faults) =>
-    runPlan({ ...plan, faults }, { cluster: new ToyCluster(), brokenRules: NO_BROKEN_RULES });
+  const run = (faults = plan.faults) => runPlan({ ...plan, faults }, { cluster: new ToyCluster() });
 
   const [first, again, less] = [await run(), await run(), await run(plan.faults.slice(1))];
 

@@ -1,4 +1,3 @@
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import {
   checkHistory,
@@ -17,7 +16,6 @@ function run(seed: bigint, fault?: ToyFault): Promise<ScenarioResult> {
     cluster: new ToyCluster(fault),
     membersMin: 2,
     membersMax: 5,
-    brokenRules: NO_BROKEN_RULES,
     chaosMs: 8000,
     livenessMs: 20_000,
     // What a toy does wrong shows under faults that leave its processes alone.
@@ -69,20 +67,11 @@ test("the history of a run can be written, read by an outside checker, and judge
 
 test("seeds run until one is bad, and that one is told", async () => {
   const progress: number[] = [];
-  const broken = parseSimulateArguments([
-    "--seeds",
-    "5",
-    "--seed",
-    "40",
-    "--break",
-    "commit-check",
-    "--chaos",
-    "8000",
-  ]);
+  const parsed = parseSimulateArguments(["--seeds", "5", "--seed", "40", "--chaos", "8000"]);
 
   const result = await runSeeds({
-    arguments: broken,
-    makeCluster: () => new ToyCluster(),
+    arguments: parsed,
+    makeCluster: () => new ToyCluster("lost-write"),
     onProgress: (seedCount) => progress.push(seedCount),
   });
 

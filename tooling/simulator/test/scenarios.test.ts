@@ -2,7 +2,6 @@
  * Scenarios of faults and abuse that need a whole cluster, each with its own schedule. docs/protocols/scenarios.md says where
  * each number is tested.
  */
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import {
   drawConfig,
@@ -234,7 +233,7 @@ test.each(SCENARIOS)(
   async ({ faults, happened, reigns, config, seed = 7n }) => {
     const result = await runPlan(
       { seed, config: configOf(config), faults: [...faults].sort((a, b) => a.atMs - b.atMs) },
-      { cluster: new MemberCluster(), brokenRules: NO_BROKEN_RULES },
+      { cluster: new MemberCluster() },
     );
     const counters = new Map(result.counters);
 

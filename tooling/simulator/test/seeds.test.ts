@@ -9,17 +9,18 @@ import { expect, test } from "vitest";
 import {
   checkHistory,
   formatHistory,
-  MemberCluster,
   parseHistory,
   parseSimulateArguments,
-  runSeeds,
   runSeedsInParallel,
   type SeedsResult,
 } from "../src/index.ts";
+import { loadSimulator } from "../src/load-simulator.ts";
 
-function simulate(...args: readonly string[]): Promise<SeedsResult> {
+async function simulate(...args: readonly string[]): Promise<SeedsResult> {
+  const parsed = parseSimulateArguments(args);
+  const { MemberCluster, runSeeds } = await loadSimulator(parsed.brokenRules);
   return runSeeds({
-    arguments: parseSimulateArguments(args),
+    arguments: parsed,
     makeCluster: () => new MemberCluster(),
     onProgress: () => {},
   });

@@ -7,12 +7,10 @@ import {
   readPlans,
   runPlan,
   type RunPlan,
-  runScenario,
   shrinkPlan,
-  shrinkRun,
 } from "../src/index.ts";
+import { loadSimulator } from "../src/load-simulator.ts";
 import { fileURLToPath } from "node:url";
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 
 const PLANS_FOLDER = fileURLToPath(new URL("../plans", import.meta.url));
 const A_WHILE = { timeout: 120_000 };
@@ -65,7 +63,10 @@ test(
   "the plan of a run without a rule is shrunk to a few faults, and fails in the same way",
   A_WHILE,
   async () => {
-    const run = { brokenRules: new Set(["adopt-from-the-top"]), makeCluster: () => new MemberCluster() };
+    const { MemberCluster, runPlan, runScenario, shrinkRun } = await loadSimulator(
+      new Set(["adopt-from-the-top"]),
+    );
+    const run = { makeCluster: () => new MemberCluster() };
     const wishes = { membersMin: 3, membersMax: 3, faults: ["crash-server", "slow-links"] as const };
     const found = await runScenario({
       ...run,
@@ -91,7 +92,6 @@ test.each(readPlans(PLANS_FOLDER).map(({ name, plan }) => [name, plan] as const)
   async (_name, plan) => {
     const { violations } = await runPlan(plan, {
       cluster: new MemberCluster(),
-      brokenRules: NO_BROKEN_RULES,
     });
 
     expect(violations).toEqual([]);

@@ -42,10 +42,10 @@ export class ToyCluster implements Cluster {
   judgeLanding = (write: { readonly firstBlock: bigint }): string | undefined =>
     write.firstBlock === FORBIDDEN_BLOCK ? "nobody may write there" : undefined;
 
-  async open({ ports, process, brokenRules }: OpenOptions): Promise<ClusterMember> {
+  async open({ ports, process }: OpenOptions): Promise<ClusterMember> {
     const { clock, device, random } = ports;
     await device.read(0n, new Uint8Array(4096));
-    const fault = brokenRules.has("commit-check") ? "lost-write" : this.#fault;
+    const fault = this.#fault;
     const { number } = process;
     const cache = new Map<string, string | undefined>();
     let writeCount = 0;

@@ -1,7 +1,6 @@
 /*
  * A lock client that holds one lock, without a server: what a use of a cached lock costs.
  */
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { LockClient } from "@holdfast/lock-client";
 import { lockRange, type LockRange } from "@holdfast/lock-protocol";
 import { FIRST_KEY } from "@holdfast/wire-format";
@@ -14,7 +13,7 @@ export interface CachedLock {
 
 /** Takes the machine to where a grant is cached. */
 export function makeCachedLock(): CachedLock {
-  const client = new LockClient({ idleLimit: 1, brokenRules: NO_BROKEN_RULES });
+  const client = new LockClient({ idleLimit: 1 });
   const range = lockRange({ start: FIRST_KEY, end: FIRST_KEY });
   client.handle({ type: "acquire", waiter: 1, range, mode: "write" });
   client.handle({ type: "granted", range, mode: "write", writeSeq: 1n, term: 1n, manifestVersion: 0n });

@@ -10,7 +10,6 @@
  *
  * A device that shows less than it has shown before ends the membership: what was acknowledged is gone from it.
  */
-import type { BrokenRules } from "@holdfast/environment";
 import type { CommitRecord, TermStatus } from "@holdfast/quorum";
 import { evictGenerationOf } from "@holdfast/volume";
 import { DeviceRolledBackError, type NewestSeen } from "./newest-seen.ts";
@@ -23,7 +22,6 @@ export interface CommitCheckOptions {
   readonly newestSeen: NewestSeen;
   /** Reads the term's slots and newest record, now. */
   readonly readTermStatus: (term: bigint) => Promise<TermStatus>;
-  readonly brokenRules: BrokenRules;
 }
 
 /**
@@ -39,7 +37,7 @@ export async function checkCommitted(options: CommitCheckOptions): Promise<void>
     const { isSuperseded, record, isDamaged } = await options.readTermStatus(term);
     if (link.failure !== undefined) throw link.failure;
     if (!isDamaged) takeSeen(options, term, record);
-    if (isSuperseded && !options.brokenRules.has("superseded-term-waits")) {
+    if (isSuperseded) {
       await link.termAfter(term);
       continue;
     }

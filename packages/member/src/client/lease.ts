@@ -32,8 +32,6 @@ export interface LeaseOptions {
   readonly ownLeaseMs: number;
   /** Asks the server; `answered` is called once with what it said, however late. */
   readonly ask: (answered: (isGranted: boolean) => void) => void;
-  /** True: the rule is broken that a lease ends. */
-  readonly isEndless?: boolean;
 }
 
 /** The lease of one member. */
@@ -126,8 +124,7 @@ export class Lease {
   }
 
   #isRunningAt(now: number): boolean {
-    const { isEndless = false } = this.#options;
-    return now < this.#untilMs || (isEndless && this.#untilMs > Number.NEGATIVE_INFINITY);
+    return now < this.#untilMs;
   }
 
   get #isShort(): boolean {

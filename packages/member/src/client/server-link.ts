@@ -4,7 +4,6 @@
  */
 import {
   copyBytes,
-  type BrokenRules,
   type Cancel,
   type Clock,
   type Deferred,
@@ -51,8 +50,6 @@ export interface ServerLinkOptions {
   readonly rid: bigint;
   readonly join: JoinRequest;
   readonly timing: MemberTiming;
-  /** None by default. */
-  readonly brokenRules?: BrokenRules;
   /** Where the newest record says the server is; `term` is the newest this member was counted in. */
   readonly findServer: (term: bigint) => Promise<string | undefined>;
   /** True if the volume says that this member is none any more; `term` as above. May throw {@link DeviceError}. */
@@ -105,11 +102,7 @@ export class ServerLink {
     this.lease = new Lease({
       clock: ports.clock,
       leaseMs: options.timing.leaseMs,
-      ownLeaseMs:
-        options.brokenRules?.has("own-lease-is-short") === true
-          ? options.timing.leaseMs
-          : options.timing.ownLeaseMs,
-      isEndless: options.brokenRules?.has("lease-ends") === true,
+      ownLeaseMs: options.timing.ownLeaseMs,
       ask: (answered) => this.#renew(answered),
     });
     this.#session = startClientSession(
@@ -119,7 +112,7 @@ export class ServerLink {
         isVoter: options.join.isVoter,
         timing: options.timing.session,
         findServer: () => options.findServer(this.#term),
-        ...(options.brokenRules?.has("shared-device") === true ? {} : { findBeacon: options.findBeacon }),
+        findBeacon: options.findBeacon,
         onOtherDevice: options.onOtherDevice,
         handle: options.handle,
         onServer: (contact) => this.#meet(contact),

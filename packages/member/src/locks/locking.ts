@@ -1,7 +1,7 @@
 /*
  * What the locks of a member offer, and what they need of the world.
  */
-import type { BrokenRules, Cancel, Clock, Logger } from "@holdfast/environment";
+import type { Cancel, Clock, Logger } from "@holdfast/environment";
 import type { LockClientCounts } from "@holdfast/lock-client";
 import type { LockMode, LockReport } from "@holdfast/lock-protocol";
 import type { Respond } from "@holdfast/volume";
@@ -35,7 +35,6 @@ export interface LockClientOptions {
   readonly commandLock: number;
   /** Idle locks kept before the oldest is given back, one per acquire. */
   readonly idleLimit: number;
-  readonly brokenRules: BrokenRules;
   /**
    * Writes back what is dirty under the range and has it recorded; drops caches of the range when `to` is "null".
    * Called before a demand is answered. It never waits for a lock. A rejection goes to {@link onError}.

@@ -6,7 +6,7 @@
  */
 import { BTree } from "@holdfast/btree";
 import { Manifest } from "@holdfast/compaction";
-import { type BlockDevice, type Clock, HoldfastError, NO_BROKEN_RULES } from "@holdfast/environment";
+import { type BlockDevice, type Clock, HoldfastError } from "@holdfast/environment";
 import { ItemsAtRest, Catalog, type Dataset } from "@holdfast/item-store";
 import { type CommitRecord, isStillResting, type QuorumRegion, readRestingRecord } from "@holdfast/quorum";
 import {
@@ -102,7 +102,6 @@ export class VolumeAtRest {
         term,
         data: { start: dataBlock, lengthBlocks: Number(dataCount) },
         sizes: sizesFor(dataCount),
-        brokenRules: NO_BROKEN_RULES,
       },
       this.#state,
     );

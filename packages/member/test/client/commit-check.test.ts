@@ -1,4 +1,3 @@
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { readSlot } from "@holdfast/quorum";
 import { ServerWorld, type TestServer } from "@holdfast/server-world";
 import { VolumeState } from "@holdfast/volume";
@@ -48,7 +47,6 @@ async function fixture(): Promise<{
   const newestSeen = new NewestSeen();
   const check = (): Promise<void> =>
     checkCommitted({
-      brokenRules: NO_BROKEN_RULES,
       link,
       newestSeen,
       readTermStatus: (term) => look.read(term),

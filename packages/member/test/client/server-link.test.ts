@@ -1,4 +1,4 @@
-import { NO_BROKEN_RULES, SILENT_LOGGER } from "@holdfast/environment";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { RECLAIM_LOCKS_MAX, ReclaimRequest } from "@holdfast/lock-protocol";
 import { COMMAND_FAREWELL, startServerSessions } from "@holdfast/net-reliable";
 import {
@@ -72,7 +72,6 @@ function begin(): Fixture {
     call: link.call,
     commandLock: Command.lock,
     idleLimit: 10_000,
-    brokenRules: NO_BROKEN_RULES,
     flush: () => Promise.resolve(),
     onError: (error) => losses.push(error as Error),
     clock,

@@ -1,7 +1,7 @@
 /*
  * Lock drivers joined in memory: calls and answers travel in order, one microtask later, and a gate that a test holds.
  */
-import { type Cancel, type Clock, NO_BROKEN_RULES, SILENT_LOGGER } from "@holdfast/environment";
+import { type Cancel, type Clock, SILENT_LOGGER } from "@holdfast/environment";
 import { createLockServer, type LockServerDriver, type LockServerOptions } from "@holdfast/server";
 import { createLockClient } from "../../src/locks/lock-client-driver.ts";
 import type { LockClientDriver, LockClientOptions } from "../../src/locks/locking.ts";
@@ -78,7 +78,6 @@ export class Wiring {
       },
       commandLock: LOCK,
       idleLimit: 100,
-      brokenRules: NO_BROKEN_RULES,
       flush: () => Promise.resolve(),
       onError: (error) => this.errors.push(error),
       clock: this.clock,

@@ -1,3 +1,4 @@
+import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { LockWorld, type Sightings } from "./lock-world.ts";
 
@@ -23,10 +24,13 @@ test("under deaths, fail-overs, cancels and delays locks never conflict, nobody 
   expect(unseen).toEqual([]);
 });
 
-test("the check would notice: with the rule invalidate-before-commit broken a write is missed", () => {
-  const broken = new Set(["invalidate-before-commit"]);
+test("the check would notice: with the rule invalidate-before-commit broken a write is missed", async () => {
+  const mutant = await importMutant<{ LockWorld: typeof LockWorld }>(
+    new URL("lock-world.ts", import.meta.url),
+    ["invalidate-before-commit"],
+  );
 
   expect(() => {
-    for (let seed = 1; seed <= 50; seed += 1) new LockWorld(seed, broken).run(STEPS);
+    for (let seed = 1; seed <= 50; seed += 1) new mutant.LockWorld(seed).run(STEPS);
   }).toThrow(/sees \d+ additions of \d+/);
 });

@@ -66,7 +66,6 @@ export class LockWorld {
     admitted: 0,
   };
   readonly #random: SeededRandom;
-  readonly #brokenRules: ReadonlySet<string>;
   readonly #members: Member[] = [];
   /** Dead, not yet evicted. */
   readonly #dead: Member[] = [];
@@ -78,9 +77,8 @@ export class LockWorld {
   #lastName = 0;
   #lastRid = 0n;
 
-  constructor(seed: number, brokenRules: ReadonlySet<string> = new Set()) {
+  constructor(seed: number) {
     this.#random = new SeededRandom(seed);
-    this.#brokenRules = brokenRules;
     this.#server = new LockServer({ term: this.#term, locksMax: 10 });
     this.#server.handle({ type: "begin-recovery", members: [] });
     for (let count = 0; count < 3; count += 1) this.#join();
@@ -130,7 +128,7 @@ export class LockWorld {
 
   #join(): void {
     this.#lastRid += 1n;
-    const client = new LockClient({ idleLimit: Number(this.#lastRid % 2n), brokenRules: this.#brokenRules });
+    const client = new LockClient({ idleLimit: Number(this.#lastRid % 2n) });
     client.handle({ type: "new-server", term: this.#term });
     this.#members.push({
       rid: this.#lastRid,

@@ -3,6 +3,7 @@
  */
 import { DeviceError } from "@holdfast/environment";
 import { MemoryDevice } from "@holdfast/memory-ports";
+import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
@@ -38,11 +39,14 @@ test("what is written to a copy stays there, and the original is none the worse"
 });
 
 test("without that rule a member of the copy joins the original's server", async () => {
-  const brokenRules = new Set(["shared-device"]);
-  const world = await MemberWorld.format();
-  const original = await world.open({ brokenRules });
+  const mutant = await importMutant<{ MemberWorld: typeof MemberWorld }>(
+    new URL("../world/member-world.ts", import.meta.url),
+    ["shared-device"],
+  );
+  const world = await mutant.MemberWorld.format();
+  const original = await world.open();
 
-  const copied = await world.open({ device: copyOf(world.device), brokenRules });
+  const copied = await world.open({ device: copyOf(world.device) });
 
   expect(copied.member.report()).toMatchObject({ isServing: false, isConnected: true });
   expect(original.host.events.filter((event) => event === "member.joined")).toHaveLength(2);

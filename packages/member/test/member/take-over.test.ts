@@ -1,4 +1,5 @@
-import { type BrokenRules, CancelledError, deviceWith, NO_BROKEN_RULES } from "@holdfast/environment";
+import { CancelledError, deviceWith } from "@holdfast/environment";
+import { importMutant } from "@holdfast/mutants";
 import { describe, expect, test } from "vitest";
 import { DEFAULT_MEMBER_TIMING } from "../../src/index.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
@@ -32,9 +33,9 @@ interface Outcome {
 }
 
 /** A member reads without pause while it serves, is cut off, and another one writes what it reads. */
-async function readWhileReplaced(brokenRules: BrokenRules = NO_BROKEN_RULES): Promise<Outcome> {
-  const world = await MemberWorld.format();
-  const server = await world.open({ brokenRules });
+async function readWhileReplaced(World: typeof MemberWorld = MemberWorld): Promise<Outcome> {
+  const world = await World.format();
+  const server = await world.open();
   const others = [await world.open(), await world.open()];
   const data = await server.member.dataset();
   await world.finish(data.put("k", "old"));
@@ -53,7 +54,8 @@ async function readWhileReplaced(brokenRules: BrokenRules = NO_BROKEN_RULES): Pr
     }
   };
   const reading = readOn().catch((error: unknown) => {
-    if (!(error instanceof CancelledError)) throw error;
+    // A mutant has its own error classes.
+    if (!(error instanceof Error && error.name === CancelledError.name)) throw error;
   });
   await world.clock.advance(1000);
   readsCount = 0;
@@ -86,7 +88,12 @@ describe("a server that was cut off", () => {
   });
 
   test("would see it, were its lease as long as others'", async () => {
-    const { staleCount } = await readWhileReplaced(new Set(["own-lease-is-short"]));
+    const mutant = await importMutant<{ MemberWorld: typeof MemberWorld }>(
+      new URL("../world/member-world.ts", import.meta.url),
+      ["own-lease-is-short"],
+    );
+
+    const { staleCount } = await readWhileReplaced(mutant.MemberWorld);
 
     expect(staleCount).toBeGreaterThan(0);
   });

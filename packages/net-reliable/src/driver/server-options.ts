@@ -1,4 +1,4 @@
-import type { BrokenRules, Cancel } from "@holdfast/environment";
+import type { Cancel, RetiredOptions } from "@holdfast/environment";
 import type { Beacon } from "../beacon.ts";
 import type { CutReason } from "../errors.ts";
 import type { IdentityOptions } from "../greeting.ts";
@@ -11,7 +11,7 @@ import type { RequestHandler } from "./client-options.ts";
 import type { ReceivedStream, StreamHandler, StreamRequestOptions, StreamStats } from "./stream-ports.ts";
 
 /** What a server's sessions are made of. */
-export interface ServerSessionsOptions {
+export interface ServerSessionsOptions extends RetiredOptions {
   /** What both sides must agree on, the key at least. */
   readonly identity: IdentityOptions;
   /** Where to listen; port 0 picks a free one. */
@@ -25,8 +25,6 @@ export interface ServerSessionsOptions {
   readonly timing?: SessionTiming;
   /** `DEFAULT_SESSION_LIMITS` where not given. */
   readonly limits?: Partial<SessionLimits>;
-  /** Rules to break in a test run: "session-dedupe". */
-  readonly brokenRules?: BrokenRules;
   /**
    * Leaves a beacon on the server's device, in a write that begins after the call; one may serve all who have called before that. Whoever greets must find it
    * there (`findBeacon` of the client), so members of a copy, which know the key too, stay out. When it rejects, the client comes again.

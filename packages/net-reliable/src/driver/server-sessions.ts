@@ -6,16 +6,17 @@
  */
 import {
   bigintIn,
-  checkFunction,
-  checkOptions,
-  checkText,
-  objectWith,
-  type OptionChecks,
-  U64_MAX,
   type ByteStream,
   type ByteStreamHandlers,
   type Cancel,
+  checkFunction,
+  checkNoBrokenRules,
+  checkOptions,
+  checkText,
   type Listener,
+  objectWith,
+  type OptionChecks,
+  U64_MAX,
 } from "@holdfast/environment";
 import type { Beacon } from "../beacon.ts";
 import {
@@ -45,7 +46,7 @@ const OPTIONS: OptionChecks<ServerSessionsOptions> = {
   term: bigintIn(0n, U64_MAX),
   timing: objectWith(),
   limits: objectWith(),
-  brokenRules: objectWith("has"),
+  brokenRules: checkNoBrokenRules,
   leaveBeacon: checkFunction,
   admit: checkFunction,
   handle: checkFunction,
@@ -117,7 +118,7 @@ class ServerDriver implements ServerSessions {
   };
 
   constructor(options: ServerSessionsOptions, ports: SessionPorts) {
-    const { handle = refuseUnknown, limits, timing = DEFAULT_SESSION_TIMING, brokenRules } = options;
+    const { handle = refuseUnknown, limits, timing = DEFAULT_SESSION_TIMING } = options;
     const leaveBeacon = options.leaveBeacon?.bind(options);
     const term = options.term ?? BigInt(Math.max(1, Math.floor(ports.clock.wallMs())));
     this.term = term;
@@ -140,7 +141,6 @@ class ServerDriver implements ServerSessions {
         timing,
         cryptography: ports.cryptography,
         ...(limits === undefined ? {} : { limits }),
-        ...(brokenRules === undefined ? {} : { brokenRules }),
       },
       {
         admit: (greeting) => options.admit?.(greeting) ?? 0,

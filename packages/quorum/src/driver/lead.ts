@@ -12,7 +12,6 @@ import {
   type Clock,
   type Logger,
   Mutex,
-  NO_BROKEN_RULES,
   type Random,
   SILENT_LOGGER,
   deferred,
@@ -115,7 +114,6 @@ export async function lead(options: LeadOptions): Promise<Leader> {
       address: () => name,
       votes: () => 1,
       timing,
-      brokenRules: NO_BROKEN_RULES,
       hearsByHints: true,
       onElected: (leadership) => {
         const leader = new ElectedLeader({ leadership, voter, clock, name, timing });

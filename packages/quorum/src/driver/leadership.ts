@@ -4,7 +4,7 @@
  * The first error is the last word: whatever is asked afterwards is refused with it, and nothing more is written. A device
  * that does not answer in time is such an error; what it completes later changes nothing.
  */
-import { type BrokenRules, invariant } from "@holdfast/environment";
+import { checkRetiredOptions, invariant, type RetiredOptions } from "@holdfast/environment";
 import { countIds } from "../block-reading.ts";
 import { Check } from "../check.ts";
 import { Commit, type CommitOutcome } from "../commit.ts";
@@ -21,12 +21,11 @@ import { unlessStalled } from "./stall.ts";
 export type { Leadership };
 
 /** Settings of a won term. */
-export interface LeadershipOptions {
+export interface LeadershipOptions extends RetiredOptions {
   readonly region: QuorumRegion;
   readonly rid: bigint;
   readonly term: bigint;
   readonly adopted: CommitRecord;
-  readonly brokenRules: BrokenRules;
   /** A commit or a check that takes longer ends the role; in milliseconds, `DEFAULT_QUORUM_TIMING` says the default. */
   readonly deviceStallMs?: number;
 }
@@ -57,6 +56,7 @@ class LeadershipDriver implements Leadership {
   #lastCheck: Promise<unknown> = Promise.resolve();
 
   constructor(options: LeadershipOptions, ports: IoPorts) {
+    checkRetiredOptions(options);
     this.#options = options;
     this.#ports = ports;
     this.term = options.term;
@@ -132,8 +132,8 @@ class LeadershipDriver implements Leadership {
 
   async #readCheck(): Promise<void> {
     this.#throwIfOver();
-    const { region, term, brokenRules } = this.#options;
-    const check = new Check({ region, term, terms: this.#saidTerms, brokenRules }, countIds());
+    const { region, term } = this.#options;
+    const check = new Check({ region, term, terms: this.#saidTerms }, countIds());
     const outcome = await this.#inTime(runCheck(check, this.#ports));
     this.#throwIfOver();
     if (outcome.type === "deposed") throw this.#finish(new DeposedError(term, outcome.by));

@@ -1,7 +1,7 @@
 /*
  * Prepares the slots that terms will be won in next, while a server serves: so terms never run out.
  */
-import { blockOffset, type BrokenRules, invariant } from "@holdfast/environment";
+import { blockOffset, invariant } from "@holdfast/environment";
 import { countIds } from "../block-reading.ts";
 import type { Leadership } from "../leadership.ts";
 import {
@@ -26,7 +26,6 @@ export interface TermKeeperOptions {
   readonly commit: () => Promise<void>;
   /** The terms of those of these winners whose end is confirmed: no write of them is under way, or ever will be. */
   readonly endsOf: (winners: readonly Winner[]) => Promise<ReadonlySet<bigint>>;
-  readonly brokenRules: BrokenRules;
   /** Called before each write to slots; what it throws ends the step with nothing more written. */
   readonly beforeWrite?: () => void;
 }
@@ -111,8 +110,7 @@ export class TermKeeper {
   }
 
   async #isOver(term: bigint): Promise<boolean> {
-    const { region, endsOf, brokenRules } = this.#options;
-    if (brokenRules.has("preparer-is-awaited")) return true;
+    const { region, endsOf } = this.#options;
     const ranges = recordRanges(region, term);
     const { blocks } = await performRead({ type: "read-blocks", id: 1, ranges, attempt: 1 }, this.#ports);
     const end = endIn(region, term, blocks);
@@ -120,13 +118,10 @@ export class TermKeeper {
   }
 
   async #prepare(first: bigint, last: bigint): Promise<void> {
-    const { region, rid, leadership, brokenRules } = this.#options;
+    const { region, rid, leadership } = this.#options;
     const { terms } = leadership;
     invariant(terms !== undefined, "the record says how far terms may go");
-    const preparation = new Preparation(
-      { region, rid, first, last, since: terms.since, brokenRules },
-      countIds(),
-    );
+    const preparation = new Preparation({ region, rid, first, last, since: terms.since }, countIds());
     let event: PreparationEvent = { type: "start" };
     for (;;) {
       const [effect]: readonly PreparationEffect[] = preparation.handle(event);

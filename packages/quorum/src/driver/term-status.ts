@@ -1,7 +1,6 @@
 /*
  * Whether a term is over, and what its server said last: what a member reads behind each of its journal writes.
  */
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { countIds } from "../block-reading.ts";
 import { Check } from "../check.ts";
 import type { CommitRecord } from "../record.ts";
@@ -30,7 +29,7 @@ export async function readTermStatus(
   // The first lap is ready from the beginning.
   const last = ends.reduce((a, b) => (a > b ? a : b));
   const isThere = async (from: bigint, terms: TermLimits): Promise<boolean> => {
-    const check = new Check({ region, term: from, terms, brokenRules: NO_BROKEN_RULES }, countIds());
+    const check = new Check({ region, term: from, terms }, countIds());
     return (await runCheck(check, ports)).type === "deposed";
   };
   const reading = new TermRecordReading(region, countIds(), term);

@@ -3,7 +3,14 @@
  *
  * Elections and hints are independent of sessions and of the server: nothing here waits for either.
  */
-import { BLOCK_BYTES, type BrokenRules, type Cancel, DeviceError, blockOffset } from "@holdfast/environment";
+import {
+  BLOCK_BYTES,
+  blockOffset,
+  type Cancel,
+  checkRetiredOptions,
+  DeviceError,
+  type RetiredOptions,
+} from "@holdfast/environment";
 import { countIds } from "../block-reading.ts";
 import { Campaign, type CampaignEffect, type CampaignEvent } from "../campaign.ts";
 import type { QuorumTiming } from "../quorum-timing.ts";
@@ -19,7 +26,7 @@ import { unlessStalled } from "./stall.ts";
 import { SteadyWarning } from "./steady-warning.ts";
 
 /** Settings of a voter. */
-export interface VoterOptions {
+export interface VoterOptions extends RetiredOptions {
   readonly region: QuorumRegion;
   /** This member, not 0. */
   readonly rid: bigint;
@@ -28,7 +35,6 @@ export interface VoterOptions {
   /** Voters, this one included, that must miss the server before it is replaced; asked at each decision. */
   readonly votes: () => number;
   readonly timing: QuorumTiming;
-  readonly brokenRules: BrokenRules;
   /** True: nobody calls {@link Voter.heard}, the server's hints on the device stand for its frames. Default false. */
   readonly hearsByHints?: boolean;
   /** This member has won a term and is the server until it calls {@link Voter.serving} with false. */
@@ -103,6 +109,7 @@ class VoterDriver implements Voter {
   #nextHint: Omit<Hint, "address"> | undefined;
 
   constructor(options: VoterOptions, ports: QuorumPorts) {
+    checkRetiredOptions(options);
     const { rid, votes, timing, region, hearsByHints = false } = options;
     this.#options = options;
     this.#ports = ports;
@@ -264,13 +271,13 @@ class VoterDriver implements Voter {
   }
 
   async #attempt({ fromTerm, yieldAbove }: Extract<CampaignEffect, { type: "attempt" }>): Promise<void> {
-    const { region, rid, brokenRules } = this.#options;
+    const { region, rid } = this.#options;
     this.#ports.log.info(
       { event: "election.started", rid, fromTerm },
       "there is no server, running for its role",
     );
     const claim = this.#ports.random.u64();
-    const election = new Election({ region, rid, claim, fromTerm, yieldAbove, brokenRules });
+    const election = new Election({ region, rid, claim, fromTerm, yieldAbove });
     const first = election.handle({ type: "start" });
     const beforeWrite = (): void => {
       if (this.#isStopped) throw new StoppedSignal();
@@ -318,7 +325,7 @@ class VoterDriver implements Voter {
   }
 
   #takeTerm({ term, adopted }: Extract<ElectionOutcome, { type: "elected" }>): void {
-    const { region, rid, brokenRules, timing, onElected } = this.#options;
+    const { region, rid, timing, onElected } = this.#options;
     const { log } = this.#ports;
     log.info(
       { event: "election.won", rid, term, adoptedTerm: adopted.term, adoptedSeq: adopted.seq },
@@ -327,7 +334,7 @@ class VoterDriver implements Voter {
     this.#warnOfUsage(term, termUsage(region, term, adopted.terms));
     this.#endAttempt("elected", term);
     const { deviceStallMs } = timing;
-    onElected(startLeadership({ region, rid, term, adopted, brokenRules, deviceStallMs }, this.#ports));
+    onElected(startLeadership({ region, rid, term, adopted, deviceStallMs }, this.#ports));
   }
 
   #warnOfUsage(term: bigint, { used, max, level }: TermUsage): void {

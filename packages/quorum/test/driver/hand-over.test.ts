@@ -1,4 +1,3 @@
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   DEFAULT_QUORUM_TIMING,
@@ -30,7 +29,6 @@ function join(world: World, rid: bigint, options: Partial<VoterOptions> = {}): M
       address: () => `unix:/member-${rid}`,
       votes: () => 2,
       timing: DEFAULT_QUORUM_TIMING,
-      brokenRules: NO_BROKEN_RULES,
       onElected: (leadership) => won.push(leadership),
       onError: (error) => errors.push(error),
       ...options,

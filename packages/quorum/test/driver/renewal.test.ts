@@ -86,7 +86,6 @@ function putLate(disk: CrashDevice, address: bigint): void {
 }
 
 function elect(disk: CrashDevice, region: QuorumRegion): Promise<ElectionOutcome> {
-  const brokenRules = new Set<string>();
   const fromTerm = firstTerm(region);
   const election = new Election({
     region,
@@ -94,7 +93,6 @@ function elect(disk: CrashDevice, region: QuorumRegion): Promise<ElectionOutcome
     claim: 77n,
     fromTerm,
     yieldAbove: undefined,
-    brokenRules,
   });
   const ports = { device: disk.open(), clock: IMPATIENT_CLOCK };
   return driveToOutcome<ElectionOutcome>(election, { first: election.handle({ type: "start" }) }, ports);
@@ -376,7 +374,7 @@ describe("two generations of one area", () => {
   test("do not mix: a server of the older one that lives on is deposed by its next check", async () => {
     const disk = new CrashDevice(await usedUp({ term: 2n, seq: 1n }));
     await renew(disk);
-    const check = new Check({ region: REGION, term: 2n, brokenRules: new Set() }, () => 1);
+    const check = new Check({ region: REGION, term: 2n }, () => 1);
 
     let [effect] = check.handle({ type: "start" });
     while (effect?.type === "read-blocks") {
@@ -397,7 +395,7 @@ function at(disk: CrashDevice, block: bigint): Uint8Array {
 
 test("a winner that was paused before its first record harms no record of the terms that its slot stands for by now", async () => {
   const disk = new CrashDevice(await usedUp({ term: 3n, seq: 1n }));
-  const paused = new Commit({ region: REGION, term: 2n, rid: 5n, brokenRules: new Set() });
+  const paused = new Commit({ region: REGION, term: 2n, rid: 5n });
   await renew(disk);
   const region = nextGeneration(REGION);
   const successor = { payload: new Uint8Array([8]), region };

@@ -1,4 +1,3 @@
-import { NO_BROKEN_RULES } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   DEFAULT_QUORUM_TIMING,
@@ -19,7 +18,7 @@ const PAYLOAD = new Uint8Array([9, 9]);
 
 async function elect(world: World, rid: bigint): Promise<Leadership> {
   const config = { region: REGION, rid, claim: rid, fromTerm: 1n, yieldAbove: undefined };
-  const election = new Election({ ...config, brokenRules: NO_BROKEN_RULES });
+  const election = new Election(config);
   const running = driveToOutcome<ElectionOutcome>(
     election,
     { first: election.handle({ type: "start" }) },
@@ -29,7 +28,7 @@ async function elect(world: World, rid: bigint): Promise<Leadership> {
   const outcome = await running;
   if (outcome.type !== "elected") throw new Error(`the election ended ${outcome.type}`);
   const { term, adopted } = outcome;
-  return startLeadership({ region: REGION, rid, term, adopted, brokenRules: NO_BROKEN_RULES }, world.ports());
+  return startLeadership({ region: REGION, rid, term, adopted }, world.ports());
 }
 
 /** How a promise ended, once it has. */
@@ -135,7 +134,6 @@ describe("a voter whose device stands still", () => {
         address: () => "unix:/seven",
         votes: () => 1,
         timing: DEFAULT_QUORUM_TIMING,
-        brokenRules: NO_BROKEN_RULES,
         onElected: () => {},
         onError: (error) => errors.push(error),
       },
@@ -202,7 +200,6 @@ describe("a voter whose device stands still", () => {
         address: () => "unix:/seven",
         votes: () => 1,
         timing: DEFAULT_QUORUM_TIMING,
-        brokenRules: NO_BROKEN_RULES,
         onElected: (leadership) => leaders.push(leadership.term),
         onError: () => {},
       },

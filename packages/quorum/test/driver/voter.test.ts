@@ -1,4 +1,4 @@
-import { BLOCK_BYTES, NO_BROKEN_RULES } from "@holdfast/environment";
+import { BLOCK_BYTES } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   DEFAULT_QUORUM_TIMING,
@@ -29,7 +29,6 @@ function startMember(world: World, rid: bigint, votes = 1): Member {
       address: () => `unix:/member-${rid}`,
       votes: () => votes,
       timing: DEFAULT_QUORUM_TIMING,
-      brokenRules: NO_BROKEN_RULES,
       onElected: (leadership) => won.push(leadership),
       onError: (error) => errors.push(error),
     },

@@ -6,7 +6,7 @@
  * A change that fails is undone and fails alone; so does one that no commit could hold. A commit that fails ends the
  * server's role for good: its outcome is unknown, and only the next server can say.
  */
-import { type BrokenRules, type Deferred, deferred, type Logger, Mutex } from "@holdfast/environment";
+import { type Deferred, deferred, type Logger, Mutex } from "@holdfast/environment";
 import type { Leadership } from "@holdfast/quorum";
 import { VolumeState } from "@holdfast/volume";
 import type { VolumeTrees } from "./volume-trees.ts";
@@ -18,7 +18,6 @@ export interface CommitterOptions {
   readonly leadership: Pick<Leadership, "term" | "commit" | "check" | "hasNews">;
   /** Address that the records publish. */
   readonly address: string;
-  readonly brokenRules: BrokenRules;
   readonly log: Logger;
   /** Called once, when a commit failed: the server must stop. */
   readonly onFatal: (error: unknown) => void;
@@ -60,7 +59,7 @@ export class Committer {
    * ended the server's role.
    */
   async mutate<T>(change: (trees: VolumeTrees) => Promise<T>): Promise<T> {
-    const { trees, brokenRules } = this.#options;
+    const { trees } = this.#options;
     const value = await this.#mutex.run(async () => {
       this.#assertAlive();
       if (trees.isCrowded) await this.#commit();
@@ -74,9 +73,7 @@ export class Committer {
         throw error;
       }
     });
-    const recorded = this.#nextCommit();
-    if (brokenRules.has("answer-before-commit")) recorded.catch(() => {});
-    else await recorded;
+    await this.#nextCommit();
     return value;
   }
 

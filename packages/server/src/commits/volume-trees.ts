@@ -23,7 +23,7 @@ import {
 } from "@holdfast/alloc-extent";
 import { BTree, NodeCache, type TreeSnapshot } from "@holdfast/btree";
 import { Manifest } from "@holdfast/compaction";
-import { type BlockDevice, type BrokenRules, invariant } from "@holdfast/environment";
+import { type BlockDevice, invariant } from "@holdfast/environment";
 import { CHUNK_BLOCKS, SEGMENT_BLOCKS_MIN } from "@holdfast/segment";
 import type { BlockRef } from "@holdfast/wire-format";
 import {
@@ -56,7 +56,6 @@ export interface VolumeTreesOptions {
     VolumeSizes,
     "grantBlocks" | "sparesCount" | "kept" | "keptRunBlocks" | "segmentBlocks"
   >;
-  readonly brokenRules: BrokenRules;
 }
 
 /** Everything a failed change puts back. */
@@ -107,7 +106,7 @@ export class VolumeTrees {
   #droppedElsewhere = 0;
 
   constructor(options: VolumeTreesOptions, opened: VolumeState) {
-    const { device, fsid, data, brokenRules } = options;
+    const { device, fsid, data } = options;
     this.#options = options;
     this.#state = opened;
     const reader = new NodeStore(device, fsid);
@@ -122,7 +121,7 @@ export class VolumeTrees {
     this.members = new MemberRecords(this.#trees.members);
     this.manifest = new Manifest(this.#trees.manifest);
     this.free = new FreeSpace(this.#trees.free, data, opened.free, CHUNK_BLOCKS);
-    this.#metadata = new MetadataGrant(brokenRules);
+    this.#metadata = new MetadataGrant();
     for (const extent of opened.metadataGrants) this.#metadata.addGrant(extent);
     this.#metadata.commitStarted();
     this.#metadata.commitDone();
@@ -263,7 +262,6 @@ export class VolumeTrees {
 
   /** Puts an extent where nobody allocates until its owner is confirmed dead; under {@link NOBODY}, until no tree reaches it. */
   async quarantine(extent: Extent, owner: bigint, term: bigint): Promise<void> {
-    if (owner !== NOBODY && this.#options.brokenRules.has("quarantine")) return this.free.add(extent);
     await this.#trees.quarantine.put(
       quarantineKey(owner, extent.start),
       quarantineValue({ extent, owner, term }),
@@ -299,7 +297,6 @@ export class VolumeTrees {
    */
   async reachedElsewhere(): Promise<readonly bigint[]> {
     const blocks: bigint[] = [];
-    if (this.#options.brokenRules.has("retain-reached-nodes")) return blocks;
     for (const tree of Object.values(this.#trees)) {
       for await (const block of tree.reachedBlocks()) if (!this.#metadata.holds(block)) blocks.push(block);
     }

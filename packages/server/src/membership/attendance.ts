@@ -6,7 +6,7 @@
  * that nobody gives back (F4 in docs/protocols/leaving.md). So a farewell waits for the reports that came before it, and there is
  * none behind it. A member that said farewell has drained: its locks go on at once, also while it is held.
  */
-import { copyBytes, type BrokenRules, type Clock, type Deferred, type Logger } from "@holdfast/environment";
+import { copyBytes, type Clock, type Deferred, type Logger } from "@holdfast/environment";
 import type { LockServerDriver } from "../locks/lock-server-driver.ts";
 import {
   EMPTY_BODY,
@@ -42,7 +42,6 @@ export interface AttendanceOptions {
   readonly members: MemberService;
   readonly services: Services;
   readonly locks: LockServerDriver;
-  readonly brokenRules: BrokenRules;
   readonly evictions: Evictions;
   readonly compactor: Compactor;
   /** Resolves when nothing is being written any more of former reigns of the server's process. */
@@ -109,11 +108,11 @@ export class Attendance {
 
   /** Expects the recorded members and gives back those of them whose eviction is to be finished. */
   open(members: ReadonlyMap<bigint, MemberRecord>): readonly bigint[] {
-    const { former, isBehindOutage, locks, timing, brokenRules } = this.#options;
+    const { former, isBehindOutage, locks, timing } = this.#options;
     const evicted = [...members].filter(([, record]) => record.isEvicted).map(([rid]) => rid);
     for (const rid of evicted) this.roster.bar(rid);
     // Those who are being evicted have locks that go on when that is done, and not before.
-    locks.beginRecovery(brokenRules.has("locks-wait-for-recovery") ? [] : [...members.keys()]);
+    locks.beginRecovery([...members.keys()]);
     for (const [rid, { isEvicted }] of members) if (!isEvicted) this.roster.expect(rid, timing.recoveryMs);
     if (this.roster.isAwaited(former) && !isBehindOutage) this.#formerServer.await();
     return evicted;

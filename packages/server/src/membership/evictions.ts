@@ -12,13 +12,7 @@
  * server steps 2 and 3 of a member run once at a time, and the blocks they write to are the server's own member's:
  * it does not leave before they are done.
  */
-import {
-  type BlockDevice,
-  type BrokenRules,
-  type Clock,
-  type Logger,
-  NO_BROKEN_RULES,
-} from "@holdfast/environment";
+import { type BlockDevice, type Clock, type Logger } from "@holdfast/environment";
 import { replayJournal, SpaceFragmentedError, type StoreSpace, writeSegments } from "@holdfast/item-store";
 import type { SegmentRef } from "@holdfast/segment";
 import {
@@ -50,8 +44,6 @@ export interface EvictionsOptions {
   /** An eviction that was tried again failed. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
-  /** None by default. */
-  readonly brokenRules?: BrokenRules;
 }
 
 /** An eviction that lacked space is tried again after so long. */
@@ -71,7 +63,6 @@ interface Replayed {
 /** Evicts members. */
 export class Evictions {
   readonly #options: EvictionsOptions;
-  readonly #brokenRules: BrokenRules;
   readonly #running: Map<bigint, Promise<void>> = new Map();
   /** What replays write to, by the members whose journals they are. */
   readonly #written: Map<bigint, StoredExtent[]> = new Map();
@@ -82,7 +73,6 @@ export class Evictions {
 
   constructor(options: EvictionsOptions) {
     this.#options = options;
-    this.#brokenRules = options.brokenRules ?? NO_BROKEN_RULES;
     this.#retries = new Deadlines(options.clock, (rid) => {
       this.finish(rid).catch((error: unknown) => options.onFatal(error));
     });
@@ -106,7 +96,6 @@ export class Evictions {
     return committer.mutate(async (trees) => {
       const record = await trees.members.get(rid);
       if (record === undefined || record.isEvicted) return false;
-      if (this.#brokenRules.has("mark-before-replay")) return true;
       await trees.members.putOwner(rid, ownerOf(record, { wallMs: clock.wallMs(), evidence }));
       await trees.members.put(rid, { ...record, isEvicted: true });
       trees.amend({ evictGeneration: trees.state.evictGeneration + 1n });
@@ -162,7 +151,7 @@ export class Evictions {
       fsid,
       rid,
       region: record.journal,
-      sinceEpoch: record.journalEpoch + (this.#brokenRules.has("replay-every-epoch") ? 1n : 0n),
+      sinceEpoch: record.journalEpoch,
     });
     const taken: StoredExtent[] = [];
     const written: StoredExtent[] = [];

@@ -32,9 +32,6 @@ import { TermSupply } from "./term-supply.ts";
 import { VolumeTrees } from "../commits/volume-trees.ts";
 import { Watchdog } from "./watchdog.ts";
 
-/** Where the rule is broken that a silent member's lease ends before it is evicted: how soon it is evicted then. */
-const HASTY_MS = 1;
-
 /** What the parts stand on. */
 export interface ServerPartsOptions extends Omit<ServerRoleOptions, "onEnded"> {
   readonly leadership: Leadership;
@@ -139,8 +136,7 @@ export class ServerParts {
   }
 
   #makeCommitter({ device }: DeviceWatch): Committer {
-    const { superBlock, layout, rid, brokenRules, log, leadership, sessions, process, onFatal } =
-      this.#options;
+    const { superBlock, layout, rid, log, leadership, sessions, process, onFatal } = this.#options;
     const { term, adopted } = leadership;
     const former = VolumeState.decode(adopted.payload);
     if (former.formatVersion > FORMAT_VERSION) throw newerFormatError(former, device.url);
@@ -148,15 +144,14 @@ export class ServerParts {
     const { fsid } = superBlock;
     const data = { start: layout.dataBlock, lengthBlocks: Number(layout.dataCount) };
     const sizes = this.#sizes;
-    const trees = new VolumeTrees({ device, fsid, rid, term, data, sizes, brokenRules }, opening);
+    const trees = new VolumeTrees({ device, fsid, rid, term, data, sizes }, opening);
     const onRecorded = (written: VolumeTrees): void => this.departures.recorded(written);
     const { address } = sessions;
-    return new Committer({ trees, leadership, address, brokenRules, log, onFatal, onRecorded }, opening);
+    return new Committer({ trees, leadership, address, log, onFatal, onRecorded }, opening);
   }
 
   #makeDepartures(): Departures {
-    const { rid, name, process, processes, fenceAgent, sockets, layout, brokenRules, clock, onFatal, log } =
-      this.#options;
+    const { rid, name, process, processes, fenceAgent, sockets, layout, clock, onFatal, log } = this.#options;
     return new Departures({
       own: rid,
       name,
@@ -165,7 +160,6 @@ export class ServerParts {
       agent: fenceAgent,
       sockets,
       volumeBlocks: Number(layout.dataCount),
-      brokenRules,
       clock,
       committer: this.committer,
       roster: () => this.attendance.roster,
@@ -219,9 +213,8 @@ export class ServerParts {
   }
 
   #makeEvictions({ device }: DeviceWatch): Evictions {
-    const { superBlock, rid, leadership, clock, onFatal, log, brokenRules } = this.#options;
+    const { superBlock, rid, leadership, clock, onFatal, log } = this.#options;
     return new Evictions({
-      brokenRules,
       device,
       fsid: superBlock.fsid,
       rid,
@@ -254,19 +247,8 @@ export class ServerParts {
   }
 
   #makeAttendance(): Attendance {
-    const {
-      rid,
-      leadership,
-      clock,
-      timing,
-      sessions,
-      formerQuiet,
-      isBehindOutage,
-      onFatal,
-      log,
-      brokenRules,
-    } = this.#options;
-    const isHasty = brokenRules.has("eviction-waits-for-lease");
+    const { rid, leadership, clock, timing, sessions, formerQuiet, isBehindOutage, onFatal, log } =
+      this.#options;
     return new Attendance(
       {
         own: rid,
@@ -274,8 +256,7 @@ export class ServerParts {
         former: leadership.adopted.writer,
         isBehindOutage,
         clock,
-        timing: isHasty ? { ...timing, recoveryMs: HASTY_MS, memberTimeoutMs: HASTY_MS } : timing,
-        brokenRules,
+        timing,
         committer: this.committer,
         members: this.#members,
         services: this.services,

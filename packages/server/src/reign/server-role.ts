@@ -12,7 +12,6 @@
 import {
   copyBytes,
   type BlockDevice,
-  type BrokenRules,
   type FenceAgent,
   HoldfastError,
   type MemberSockets,
@@ -48,7 +47,6 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly listenAddress: string;
   readonly timing: MemberTiming;
   readonly compactorLimits: CompactorLimits;
-  readonly brokenRules: BrokenRules;
   /** The server's own member, for people. */
   readonly name: string;
   readonly process: ProcessRecord;
@@ -102,7 +100,7 @@ export class ServerRole {
    * @throws when listening or the opening commit fails; the term is lost then.
    */
   static async start(options: ServerRoleOptions, leadership: Leadership): Promise<ServerRole> {
-    const { superBlock, listenAddress, timing, brokenRules } = options;
+    const { superBlock, listenAddress, timing } = options;
     let role: ServerRole | undefined;
     const waiting: (() => void)[] = [];
     const whenBuilt = (action: (built: ServerRole) => void): void => {
@@ -115,16 +113,11 @@ export class ServerRole {
         listenAddress,
         term: leadership.term,
         timing: timing.session,
-        brokenRules,
         // The key, and this address, are on every copy of the device too.
-        ...(brokenRules.has("shared-device")
-          ? {}
-          : {
-              leaveBeacon: () =>
-                new Promise((resolve, reject) => {
-                  whenBuilt((built) => built.#leaveBeacon().then(resolve, reject));
-                }),
-            }),
+        leaveBeacon: () =>
+          new Promise((resolve, reject) => {
+            whenBuilt((built) => built.#leaveBeacon().then(resolve, reject));
+          }),
         admit: ({ rid }) => (role === undefined ? 0 : role.#admit(rid)),
         handle: (rid, command, body, respond) => {
           const kept = role === undefined ? copyBytes(body) : body;

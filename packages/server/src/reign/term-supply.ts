@@ -4,7 +4,7 @@
  * A server that stays does it in the background. Commands that open the volume for one write come and go: each leaves it to the next, until
  * half of the bank is used; from then on nobody waits, and each does a share of it before it leaves.
  */
-import type { BlockDevice, BrokenRules, Cancel, Clock, Logger } from "@holdfast/environment";
+import type { BlockDevice, Cancel, Clock, Logger } from "@holdfast/environment";
 import { lastTerm, type Leadership, type QuorumRegion, TermKeeper, useOf } from "@holdfast/quorum";
 import type { Committer } from "../commits/committer.ts";
 import { NoSpaceError } from "@holdfast/volume";
@@ -19,7 +19,6 @@ export interface TermSupplyOptions {
   readonly committer: Committer;
   readonly device: BlockDevice;
   readonly clock: Clock;
-  readonly brokenRules: BrokenRules;
   /** Slots could not be written, and may be at any later time: the reign is over. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
@@ -42,14 +41,13 @@ export class TermSupply {
   #isLeaving = false;
 
   constructor(options: TermSupplyOptions) {
-    const { region, rid, leadership, committer, device, clock, brokenRules } = options;
+    const { region, rid, leadership, committer, device, clock } = options;
     this.#options = options;
     this.#keeper = new TermKeeper(
       {
         region,
         rid,
         leadership,
-        brokenRules,
         beforeWrite: () => {
           if (this.#isStopped) throw new Error("the reign is over");
         },

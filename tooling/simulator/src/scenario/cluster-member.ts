@@ -134,7 +134,7 @@ export class MemberCluster implements Cluster {
   }
 
   async open(options: OpenOptions): Promise<ClusterMember> {
-    const { process, listenAddress, brokenRules, onLost } = options;
+    const { process, listenAddress, onLost } = options;
     const { fenceAgent, ...ports } = options.ports;
     const volume = this.#world?.config.volume;
     this.#judges?.members.watch(process);
@@ -149,7 +149,6 @@ export class MemberCluster implements Cluster {
         readCacheBytesMax: volume?.readCacheBytes,
         blockCacheBytesMax: volume?.blockCacheBytes,
       },
-      brokenRules,
       onLost,
     });
     process.rid = member.rid;

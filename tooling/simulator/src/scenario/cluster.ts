@@ -1,7 +1,6 @@
 /*
  * What the scenario knows of the thing it tests: a cluster of members that store text under text.
  */
-import type { BrokenRules } from "@holdfast/environment";
 import type { Anatomy } from "../atlas/anatomy.ts";
 import type { FaultAtlas } from "../atlas/fault-atlas.ts";
 import type { RunConfig } from "../plan/run-config.ts";
@@ -54,7 +53,6 @@ export interface OpenOptions {
   readonly process: SimulatedProcess;
   /** Where it listens; a member without an address never votes. */
   readonly listenAddress: string | undefined;
-  readonly brokenRules: BrokenRules;
   /** Told when the membership ended by itself; the process is replaced then. */
   readonly onLost: (error: unknown) => void;
 }

@@ -5,7 +5,7 @@
  * member answers or when its process dies.
  */
 import type { FaultAtlas } from "../atlas/fault-atlas.ts";
-import { HoldfastError, InvariantError, type BrokenRules } from "@holdfast/environment";
+import { HoldfastError, InvariantError } from "@holdfast/environment";
 import type { SimulatedDisk } from "../world/disk.ts";
 import type { SimulatedNetwork } from "../world/network.ts";
 import { portsOf, type LogLine } from "../world/ports.ts";
@@ -35,7 +35,6 @@ export interface FleetOptions {
   /** Hosts beside them, whose members come for one operation at a time. */
   readonly visitorCount: number;
   readonly atlas: FaultAtlas;
-  readonly brokenRules: BrokenRules;
   readonly counters: Counters;
   readonly onViolation: (violation: Violation) => void;
   readonly onLog?: ((line: LogLine) => void) | undefined;
@@ -97,7 +96,7 @@ export class Fleet {
   /** Starts a process on a host and opens a member in it. */
   start(host: Host): void {
     if (host.process !== undefined) return;
-    const { world, cluster, brokenRules, counters } = this.#options;
+    const { world, cluster, counters } = this.#options;
     const process = world.startProcess(host.name);
     const calls = new Set<() => void>();
     this.#calls.set(process, calls);
@@ -119,7 +118,7 @@ export class Fleet {
     const onLost = (error: unknown): void => this.#judgeError(host, process, error);
     process.post("message", () => {
       void Promise.resolve()
-        .then(() => cluster.open({ ports, process, listenAddress, brokenRules, onLost }))
+        .then(() => cluster.open({ ports, process, listenAddress, onLost }))
         .then(
           (member) => {
             if (host.process === process) host.member = member;

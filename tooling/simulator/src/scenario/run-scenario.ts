@@ -6,7 +6,6 @@
  *
  * Nothing but the plan and the code decides what happens, so a plan that fails fails again.
  */
-import type { BrokenRules } from "@holdfast/environment";
 import { UNKNOWN_ANATOMY } from "../atlas/anatomy.ts";
 import { FaultAtlas } from "../atlas/fault-atlas.ts";
 import type { History } from "../judge/history.ts";
@@ -32,7 +31,6 @@ import { Workload } from "./workload.ts";
 export interface PlanOptions {
   /** Fresh for each run. */
   readonly cluster: Cluster;
-  readonly brokenRules: BrokenRules;
   /** Events after which the run is given up. Default 3 million. */
   readonly eventsMax?: number | undefined;
   /** Time that everything has to finish after the faults, virtual milliseconds. Default 60 000. */
@@ -102,7 +100,7 @@ class Scenario {
   readonly #violations: Violation[] = [];
 
   constructor(plan: RunPlan, options: PlanOptions) {
-    const { cluster, brokenRules, onLog, traceLinesMax } = options;
+    const { cluster, onLog, traceLinesMax } = options;
     const { seed, config } = plan;
     const { hostCount, voterCount, load, device, driftPpmMax } = config;
     this.#plan = plan;
@@ -145,7 +143,7 @@ class Scenario {
     const base = { world, network, disk, counters, atlas };
     const { visitorCount } = load;
     const crew = { hostCount, voterCount, visitorCount };
-    const fleet = new Fleet({ ...base, ...crew, cluster, brokenRules, onLog, onViolation });
+    const fleet = new Fleet({ ...base, ...crew, cluster, onLog, onViolation });
     this.#recorder = new Recorder(world, `seed ${seed}, ${hostCount} members`);
     const keys = new KeySpace(load);
     this.#workload = new Workload({
@@ -158,7 +156,7 @@ class Scenario {
       onViolation,
     });
     this.#nemesis = new Nemesis({ ...base, fleet });
-    const sessions = { world, network, disk, counters, brokenRules, onViolation };
+    const sessions = { world, network, disk, counters, onViolation };
     this.#sessions = new SessionLoad({ ...sessions, config: config.sessions });
     this.#world = world;
     this.#network = network;

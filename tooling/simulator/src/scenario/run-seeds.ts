@@ -21,7 +21,8 @@ export interface SeedsResult {
 
 /** What {@link runSeeds} works with. */
 export interface SeedsOptions {
-  readonly arguments: SimulateArguments;
+  /** Rules are broken by `loadSimulator`, not here. */
+  readonly arguments: Omit<SimulateArguments, "brokenRules">;
   /** Makes the cluster for one run. */
   readonly makeCluster: () => Cluster;
   /** Told after each run. */
@@ -57,9 +58,8 @@ export async function runSeed(
 }
 
 function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
-  const { membersMin, membersMax, brokenRules, eventsMax, chaosMs, faults, plan, traceLinesMax } =
-    options.arguments;
-  const run = { cluster: options.makeCluster(), brokenRules, onLog: options.onLog, eventsMax, traceLinesMax };
+  const { membersMin, membersMax, eventsMax, chaosMs, faults, plan, traceLinesMax } = options.arguments;
+  const run = { cluster: options.makeCluster(), onLog: options.onLog, eventsMax, traceLinesMax };
   if (plan !== undefined) return runPlan(plan, run);
   return runScenario({ ...run, seed, membersMin, membersMax, faults, chaosMs });
 }

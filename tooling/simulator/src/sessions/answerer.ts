@@ -44,7 +44,7 @@ export class Answerer {
   #stolenCount = 0;
 
   constructor(options: SessionWorld, term: bigint) {
-    const { world, config, brokenRules } = options;
+    const { world, config } = options;
     this.#options = options;
     this.#term = term;
     this.process = world.startProcess(ANSWERER_HOST);
@@ -59,7 +59,6 @@ export class Answerer {
           term,
           timing: SESSION_TIMING,
           limits: limitsOf(config),
-          brokenRules,
           handle: this.#handle,
         },
         this.#ports,

@@ -1,7 +1,6 @@
 /*
  * What callers and the server that they call have in common.
  */
-import type { BrokenRules } from "@holdfast/environment";
 import type { SessionLimits, SessionTiming } from "@holdfast/net-reliable";
 import type { SessionsConfig } from "../plan/run-config.ts";
 import type { Counters } from "../scenario/counters.ts";
@@ -20,7 +19,6 @@ export interface SessionWorld {
   readonly disk: SimulatedDisk;
   readonly counters: Counters;
   readonly config: SessionsConfig;
-  readonly brokenRules: BrokenRules;
   readonly onViolation: (violation: Violation) => void;
 }
 

@@ -1,7 +1,7 @@
 /*
  * What follows when members are gone: the parts of fencing at one server, and the wires between them.
  */
-import type { BrokenRules, Clock, FenceAgent, Logger, MemberSockets, Processes } from "@holdfast/environment";
+import type { Clock, FenceAgent, Logger, MemberSockets, Processes } from "@holdfast/environment";
 import type { ProcessRecord, Evidence } from "@holdfast/volume";
 import type { Committer } from "../../commits/committer.ts";
 import type { Roster } from "../roster.ts";
@@ -22,7 +22,6 @@ export interface DeparturesOptions {
   readonly sockets: MemberSockets | undefined;
   /** Blocks of the volume that belong to extents. */
   readonly volumeBlocks: number;
-  readonly brokenRules: BrokenRules;
   readonly clock: Clock;
   readonly committer: Committer;
   readonly roster: () => Pick<Roster, "isConnected" | "condemn" | "isAwaited">;

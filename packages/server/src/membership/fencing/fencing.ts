@@ -11,7 +11,6 @@
  */
 import {
   doublingPause,
-  type BrokenRules,
   type Clock,
   type Fence,
   type FenceAgent,
@@ -44,7 +43,6 @@ export interface FencingOptions {
   readonly processes: Processes | undefined;
   readonly agent: FenceAgent | undefined;
   readonly sockets: MemberSockets | undefined;
-  readonly brokenRules: BrokenRules;
   readonly clock: Clock;
   readonly committer: Committer;
   /** An owner was looked at, and its blocks released if they could be. */
@@ -169,8 +167,7 @@ export class Fencing {
   }
 
   async #find(rid: bigint, owner: OwnerRecord): Promise<EvidenceKind | "busy"> {
-    const { processes, process, agent, brokenRules } = this.#options;
-    if (brokenRules.has("evidence-before-release")) return "process";
+    const { processes, process, agent } = this.#options;
     if (await isProvenGone(processes, process, { rid, process: owner.process })) return "process";
     if (agent === undefined || this.#isClosed) return "none";
     // Who could not be asked about has not been refused: its turn comes soon.

@@ -1,0 +1,78 @@
+/*
+ * Builds and loads a changed copy of the code.
+ *
+ * The copy is one bundle of a module and of all workspace code that it imports, made from the TypeScript sources. It shares no class and no
+ * state with the unchanged code, so `instanceof` fails between the two. Third-party packages are not copied.
+ */
+import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { isAbsolute, join } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import type { Plugin } from "rolldown";
+import { applyEdit, type Edit } from "./mutation.ts";
+import { mutationOf } from "./mutations.ts";
+
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+
+/**
+ * Imports a copy of a module in which these rules are broken. `Module` describes the exports that the caller uses.
+ *
+ * @param entry - A TypeScript source file of this repository.
+ * @throws RangeError if a rule is unknown.
+ * @throws Error if a mutation does not match its file, or the module does not import that file.
+ */
+export async function importMutant<Module>(entry: URL, rules: Iterable<string>): Promise<Module> {
+  const edits = [...rules].flatMap((rule) => mutationOf(rule).edits);
+  // Loaded on demand: most runs of the simulator break no rule.
+  const { build } = await import("rolldown");
+  const folder = await mkdtemp(join(tmpdir(), "holdfast-mutant-"));
+  try {
+    const file = join(folder, "mutant.mjs");
+    await build({
+      input: fileURLToPath(entry),
+      platform: "node",
+      tsconfig: false,
+      plugins: [workspaceSources(), editing(edits)],
+      // Errors take their names from their classes.
+      output: { file, keepNames: true, codeSplitting: false },
+    });
+    // The copy has the exports of the entry, which the caller knows.
+    return (await import(pathToFileURL(file).href)) as Module;
+  } finally {
+    await rm(folder, { recursive: true });
+  }
+}
+
+/** Resolves workspace packages to their sources, and leaves other packages where they are installed. */
+function workspaceSources(): Plugin {
+  return {
+    name: "workspace-sources",
+    resolveId: {
+      filter: { id: /^[@a-z]/ },
+      async handler(specifier, importer) {
+        const resolved = await this.resolve(specifier, importer);
+        if (resolved === null || !isAbsolute(resolved.id)) return resolved;
+        if (!specifier.startsWith("@holdfast/"))
+          return { id: pathToFileURL(resolved.id).href, external: true };
+        return { ...resolved, id: resolved.id.replace(/^(.*)\/dist\/(.*)\.js$/, "$1/src/$2.ts") };
+      },
+    },
+  };
+}
+
+function editing(edits: readonly Edit[]): Plugin {
+  const pending = new Set(edits);
+  return {
+    name: "editing",
+    async load(path) {
+      const own = edits.filter(({ file }) => join(ROOT, file) === path);
+      if (own.length === 0) return undefined;
+      for (const edit of own) pending.delete(edit);
+      return own.reduce(applyEdit, await readFile(path, "utf8"));
+    },
+    renderStart() {
+      const [missed] = pending;
+      if (missed !== undefined) throw new Error(`the module does not import ${missed.file}`);
+    },
+  };
+}

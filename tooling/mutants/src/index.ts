@@ -1,0 +1,3 @@
+export * from "./import-mutant.ts";
+export * from "./mutation.ts";
+export * from "./mutations.ts";

@@ -1,0 +1,42 @@
+/*
+ * The `mutants` command: breaks one safety rule after the other, and fails unless the simulator notices each.
+ */
+import { loadSimulator } from "./load-simulator.ts";
+import { BREAKABLE_RULES, type BreakableRule } from "./scenario/broken-rules.ts";
+import { parseSimulateArguments } from "./scenario/command-line.ts";
+
+/** Several times the seeds that the best hidden rule needs: any change of the code gives each seed another run. */
+const SEEDS_MAX = 200;
+
+process.exitCode = await main(process.argv.slice(2));
+
+async function main(names: readonly string[]): Promise<number> {
+  const unknown = names.find((name) => !BREAKABLE_RULES.some((rule) => rule.name === name));
+  if (unknown !== undefined) {
+    process.stderr.write(`there is no rule ${unknown}: simulate --break list names them\n`);
+    return 2;
+  }
+  const rules = BREAKABLE_RULES.filter(({ name }) => names.length === 0 || names.includes(name));
+  let caughtCount = 0;
+  for (const rule of rules) {
+    const finding = await findViolation(rule);
+    if (finding !== undefined) caughtCount += 1;
+    process.stdout.write(`${rule.name}: ${finding ?? `NOT CAUGHT in ${SEEDS_MAX} seeds`}\n`);
+  }
+  process.stdout.write(`${caughtCount} of ${rules.length} broken rules caught\n`);
+  return caughtCount === rules.length ? 0 : 1;
+}
+
+/** Describes the first violation without the rule, and the arguments that repeat it. */
+async function findViolation({ name, aim = [] }: BreakableRule): Promise<string | undefined> {
+  const { MemberCluster, runSeeds } = await loadSimulator(new Set([name]));
+  const { last } = await runSeeds({
+    arguments: parseSimulateArguments(["--seeds", String(SEEDS_MAX), ...aim]),
+    makeCluster: () => new MemberCluster(),
+    onProgress: () => {},
+  });
+  const violation = last?.violations[0];
+  if (last === undefined || violation === undefined) return undefined;
+  const [summary] = violation.message.split("\n");
+  return `${["--seed", last.seed, ...aim].join(" ")}\n  ${violation.type}: ${summary}`;
+}
