@@ -191,7 +191,7 @@ test("closing on a full volume ends with that error, and a replay of the journal
   expect(await names(openMember(server, 12n).store)).toEqual(written.toSorted());
 });
 
-test("a store that ends while its flush waits for space tells everybody who waits", async () => {
+test("a store that ends while its flush waits for space fails all waiting calls", async () => {
   const server = new Server();
   const { store } = openMember(server, 11n);
   await store.transact([put("a", "1")]);

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { SegmentRef } from "@holdfast/segment";
 import { ManifestRenewal } from "../src/manifest-renewal.ts";
 
-test("who walks over many deletions looks for a newer manifest, once a second at most", () => {
+test("a scan over many deletions looks for a newer manifest, once a second at most", () => {
   let [now, lookCount] = [0, 0];
   const renewal = new ManifestRenewal({
     clock: { now: () => now, wallMs: () => 0, at: () => () => {}, yield: async () => {} },

@@ -86,7 +86,7 @@ describe("a new server", () => {
     expect(flushed(client)).toEqual([{ type: "answer", invalidation: 2, mode: "null" }]);
   });
 
-  test("L1: a grant of an earlier term is ignored and asked for again", () => {
+  test("C1: a grant of an earlier term is ignored and asked for again", () => {
     const client = newClient();
     acquire(client, 1, "write");
     newServer(client);
@@ -95,7 +95,7 @@ describe("a new server", () => {
     expect(client.report()).toEqual([]);
   });
 
-  test("L1: a demand of an earlier term is declined and changes nothing", () => {
+  test("C1: a demand of an earlier term is declined and changes nothing", () => {
     const client = holding("write");
     newServer(client);
 

@@ -20,13 +20,13 @@ function leavers(...rids: readonly bigint[]): Leaving["leavers"] {
   return new Map(rids.map((rid) => [rid, { isForced: false }]));
 }
 
-test("who does not vote may go at once, whatever becomes of the voters", () => {
+test("a member that does not vote may go at once, whatever becomes of the voters", () => {
   const all = members({ 1: "v", 2: "n", 3: "n" });
 
   expect(whoMayGo({ leavers: leavers(2n, 3n), members: all, votes: 1, own: OWN })).toEqual([2n, 3n]);
 });
 
-test("F5: who does not vote is let go before the voters that leave with it", () => {
+test("F5: a member that does not vote is let go before the voters that leave with it", () => {
   const all = members({ 1: "v", 2: "v", 3: "n" });
 
   expect(whoMayGo({ leavers: leavers(1n, 2n, 3n), members: all, votes: 2, own: OWN })).toEqual([3n, 2n, 1n]);
@@ -65,7 +65,7 @@ test("a voter whose patience is over goes, and nobody else because of it", () =>
   expect(whoMayGo({ leavers: forced, members: all, votes: 3, own: OWN })).toEqual([2n]);
 });
 
-test("who is no member any more may go: an earlier server has forgotten it", () => {
+test("a member without a record may go: an earlier server has forgotten it", () => {
   expect(whoMayGo({ leavers: leavers(9n), members: members({ 1: "v" }), votes: 1, own: OWN })).toEqual([9n]);
 });
 

@@ -18,7 +18,7 @@ function fixture(): {
   return { clock, former, state };
 }
 
-test("who waits for a former server waits until its lease is over by any clock, and no longer", async () => {
+test("a request that a former server blocks waits until its lease is over by any clock, and no longer", async () => {
   const { clock, former, state } = fixture();
   await clock.advance(20);
   former.await();
@@ -31,7 +31,7 @@ test("who waits for a former server waits until its lease is over by any clock, 
   expect(state.toldAtMs).toEqual([101]);
 });
 
-test("a former server is in the way once somebody waits, and once nobody else is", async () => {
+test("a former server is in the way once a request waits, and no other member blocks it", async () => {
   const { clock, former, state } = fixture();
   former.await();
   await clock.advance(200);

@@ -91,7 +91,7 @@ test("a member that left is not waited for", async () => {
   expect(roster.isPresent(MEMBER)).toBe(false);
 });
 
-test("who is condemned is silent after one time-out, however often it comes back", async () => {
+test("a condemned member is silent after one time-out, however often it comes back", async () => {
   const { clock, silent, roster } = fixture();
   roster.connected(MEMBER);
   roster.enter(MEMBER);

@@ -68,7 +68,7 @@ export function leaseIsOverMs(leaseMs: number): number {
 }
 
 /**
- * Checks the inequalities that keep healthy members from being evicted, and silent ones from reading stale data (L4 in ARCHITECTURE.md).
+ * Checks the inequalities that keep healthy members from being evicted, and silent ones from reading stale data (G4 in ARCHITECTURE.md).
  *
  * @throws RangeError naming the one that does not hold.
  */

@@ -173,7 +173,7 @@ describe("on a device that fails", () => {
     }
   });
 
-  test("a ticket of which one sector goes bad while somebody renews stays held", async () => {
+  test("a ticket of which one sector goes bad during a renewal stays held", async () => {
     for (const offset of [0n, 1n, 2n]) {
       const device = new MemoryDevice(64 * 4096);
       await take(device, 1n);

@@ -7,7 +7,7 @@ import {
   segmentsOfReplay,
 } from "../src/index.ts";
 
-test("ids of segments say who gave them, and never meet", () => {
+test("ids of segments name their origin, and never collide", () => {
   const last = segmentsOfMember(MEMBER_NUMBER_MAX) + 2n ** 40n - 1n;
   const replayed = segmentsOfReplay(7) + 1n;
 

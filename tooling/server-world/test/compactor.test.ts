@@ -209,7 +209,7 @@ test("the job of a member that is gone is given to another one at once", async (
   expect(server.jobs[1]?.job.upper.map(({ id }) => id)).toEqual(sent.job.upper.map(({ id }) => id));
 });
 
-test("nobody is granted blocks who is no member any more", async () => {
+test("a former member is granted no blocks", async () => {
   const server = await rig();
   await server.members.farewell(B, DRAINED);
   server.workers = [B];
@@ -308,7 +308,7 @@ test("a manifest that cannot be read ends the reign, and does not stop compactio
   expect(next.server.fatal).toMatchObject([{ category: "corruption" }]);
 });
 
-test("stopped, it fails who waits, plans nothing more and keeps no timer", async () => {
+test("stopped, it fails waiting requests, plans nothing more and keeps no timer", async () => {
   const server = await rig();
   const sent = await firstJob(server);
   await fill(server, 1);

@@ -113,7 +113,7 @@ test("a member that had written nothing leaves no segment", async () => {
   expect(server.done).toEqual([DEAD]);
 });
 
-test("who was evicted before it heard that it had joined joins anew: another number, a journal of its own, nothing of before", async () => {
+test("a member that was evicted before it heard that it had joined joins anew: another number, a journal of its own, nothing of before", async () => {
   const server = await start();
   const before = await server.server.join(DEAD);
   await server.evictions.mark(DEAD);
@@ -133,7 +133,7 @@ test("who was evicted before it heard that it had joined joins anew: another num
   expect(await server.server.missingBlocks()).toBe(1);
 });
 
-test("one who is gone already is done at once", async () => {
+test("the eviction of a member without a record is done at once", async () => {
   const server = await start();
 
   await server.evictions.finish(DEAD);

@@ -82,7 +82,7 @@ test("a server that cannot read the members does not start, hangs up, and leaves
   await expect(stage.network.dial("memory:server")).rejects.toMatchObject({ code: "ERR_HOLDFAST_DIAL" });
 });
 
-test("who is no member may ask for the status, and for nothing else", async () => {
+test("a peer that is no member may ask for the status, and for nothing else", async () => {
   const stage = await Stage.make();
   await stage.serve();
   const peer = await stage.peer(5n);
@@ -111,7 +111,7 @@ test("a report that is repeated after it was counted changes nothing, and costs 
   expect(await peer.ask(Command.renew)).toBe(0);
 });
 
-test("whoever reports without having joined is no member", async () => {
+test("a peer that reports without having joined is no member", async () => {
   const stage = await Stage.make();
   await stage.serve();
   const peer = await stage.peer(5n);

@@ -295,7 +295,7 @@ test.each([
   await expect(server.record(A, [segment])).resolves.toBeDefined();
 });
 
-test("a segment in blocks of somebody else, or an epoch that falls, is refused and changes nothing", async () => {
+test("a segment in blocks of another member, or an epoch that falls, is refused and changes nothing", async () => {
   const server = await rig();
   await server.join(A);
   await server.join(B);
@@ -311,7 +311,7 @@ test("a segment in blocks of somebody else, or an epoch that falls, is refused a
   expect((await server.server.trees.members.get(A))?.journalEpoch).toBe(5n);
 });
 
-test("whoever is no member, or is being evicted, has nothing done for it", async () => {
+test("requests of a peer that is no member, or is being evicted, are refused", async () => {
   const server = await rig();
   await server.join(A);
   const extent = await server.take(A, 10);

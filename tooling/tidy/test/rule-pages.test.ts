@@ -1,11 +1,12 @@
 /*
- * Rules of farewells and of fences are both called F: each of them has a test named by it, where its page says.
+ * Each rule of farewells (F) and of fences (B) has a test that carries its name, where its page says.
  */
 import { expect, test } from "vitest";
 import { readTree } from "../src/index.ts";
 
 const SESSIONS = "docs/protocols/sessions.md";
 const LEAVING = "docs/protocols/leaving.md";
+const RULES = "docs/protocols/rules.md";
 const MEMBERS = "docs/protocols/members.md";
 
 const texts = new Map(readTree().map(({ path, text }) => [path, text]));
@@ -20,18 +21,18 @@ interface Row {
 function rowsOf(page: string): readonly Row[] {
   const rows: Row[] = [];
   for (const [, left = "", right = ""] of (texts.get(page) ?? "").matchAll(
-    /^\| (F\d[^|]*) \| ([^|]+) \|$/gm,
+    /^\| ([BF]\d[^|]*) \| ([^|]+) \|$/gm,
   )) {
     const named = [...right.matchAll(/[\w/-]+\.test\.ts/g)].map(([file]) => file);
     const before = right.includes("the same") ? (rows.at(-1)?.files ?? []) : [];
-    rows.push({ rules: left.match(/\bF\d+\b/g) ?? [], files: [...before, ...named] });
+    rows.push({ rules: left.match(/\b[BF]\d+\b/g) ?? [], files: [...before, ...named] });
   }
   return rows;
 }
 
 /** True if a test in one of the files has the rule at the head of its name. */
 function isTested(rule: string, files: readonly string[]): boolean {
-  const named = new RegExp(String.raw`["(](?:F\d+, )*${rule}(?:, F\d+)*: `);
+  const named = new RegExp(String.raw`["(](?:[BF]\d+, )*${rule}(?:, [BF]\d+)*: `);
   return [...texts].some(
     ([path, text]) => files.some((file) => path.endsWith(`/${file}`)) && named.test(text),
   );
@@ -41,21 +42,31 @@ function untestedOf(page: string): readonly string[] {
   return rowsOf(page).flatMap(({ rules, files }) => rules.filter((rule) => !isTested(rule, files)));
 }
 
-function wanted(count: number): readonly string[] {
-  return Array.from({ length: count }, (_, index) => `F${index + 1}`);
+function wanted(letter: string, count: number): readonly string[] {
+  return Array.from({ length: count }, (_, index) => `${letter}${index + 1}`);
 }
 
 test("each rule of greetings and farewells is tested, on the side of the sessions or of the server", () => {
   const rows = [...rowsOf(SESSIONS), ...rowsOf(LEAVING)];
   const named = new Set(rows.filter(({ files }) => files.length > 0).flatMap(({ rules }) => rules));
 
-  expect(wanted(12).filter((rule) => !named.has(rule))).toEqual([]);
+  expect(wanted("F", 12).filter((rule) => !named.has(rule))).toEqual([]);
   expect([untestedOf(SESSIONS), untestedOf(LEAVING)]).toEqual([[], []]);
 });
 
 test("each rule of fences is tested where the page of members says", () => {
   const named = new Set(rowsOf(MEMBERS).flatMap(({ rules }) => rules));
 
-  expect(wanted(8).filter((rule) => !named.has(rule))).toEqual([]);
+  expect(wanted("B", 8).filter((rule) => !named.has(rule))).toEqual([]);
   expect(untestedOf(MEMBERS)).toEqual([]);
+});
+
+test("the rules of locks and voters that tests cite are exactly those that the page of rules defines", () => {
+  const defined = texts.get(RULES)?.match(/(?<=^\| )[CLQ]\d+/gm) ?? [];
+  const cited = [...texts]
+    .filter(([path]) => path.endsWith(".test.ts"))
+    .flatMap(([, text]) => text.match(/\btest\(".*/g) ?? [])
+    .flatMap((name) => name.match(/\b[CLQ]\d+\b/g) ?? []);
+
+  expect([...new Set(cited)].toSorted()).toEqual(defined.toSorted());
 });

@@ -1,5 +1,5 @@
 /*
- * A member's lease on its cached locks (reference: reliability L4).
+ * A member's lease on its cached locks (G4 and W5 in ARCHITECTURE.md).
  *
  * It runs from the moment a renewal was asked for, not from the moment it was granted: whatever happened to the answer on
  * its way, the server that gave it had not yet begun to count this member as silent. A reader looks at it after it has

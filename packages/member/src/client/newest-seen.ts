@@ -18,7 +18,7 @@ export class DeviceRolledBackError extends HoldfastError<
 
 /**
  * The newest commit that this member has read of its servers. A process that starts afresh cannot know that a whole
- * device went back to an earlier state; one that runs can, and must not go on (reliability 2.5 I7, scenario 23).
+ * device went back to an earlier state; one that runs can, and must not go on (scenario 23 in docs/protocols/scenarios.md).
  */
 export class NewestSeen {
   #term = 0n;

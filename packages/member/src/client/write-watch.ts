@@ -1,5 +1,5 @@
 /*
- * Whether a write of this member may still land where it was granted blocks (reference: reliability F3).
+ * Whether a write of this member may still land where it was granted blocks (B3 in docs/protocols/members.md).
  *
  * A write that failed, or timed out, or was sent again after a connection had ended, may reach the device at any later time: its
  * blocks must go to nobody else before this process is confirmed dead. So a member that leaves says whether there was

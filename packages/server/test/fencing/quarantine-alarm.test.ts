@@ -2,7 +2,7 @@ import type { Logger } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { QuarantineAlarm } from "../../src/index.ts";
 
-test("F8: more than a tenth of the volume in quarantine is told once, and once when it is over", () => {
+test("B8: more than a tenth of the volume in quarantine is told once, and once when it is over", () => {
   const lines: unknown[] = [];
   const keep = (facts: { readonly event?: string; readonly blocks?: number }): void => {
     lines.push([facts.event, facts.blocks]);

@@ -12,7 +12,7 @@ async function ownerOf(
   return rig.server.server.trees.members.owner(rid);
 }
 
-test("F4: what a dead member could write to stays in quarantine while nothing confirms its end", async () => {
+test("B4: what a dead member could write to stays in quarantine while nothing confirms its end", async () => {
   const rig = await FencingRig.start();
   await rig.loses(DEAD);
   const { quarantined } = rig;
@@ -26,7 +26,7 @@ test("F4: what a dead member could write to stays in quarantine while nothing co
   expect(rig.world.clock.timersCount).toBe(0);
 });
 
-test("F4: once its end is confirmed all of it is free, and its owner forgotten", async () => {
+test("B4: once its end is confirmed all of it is free, and its owner forgotten", async () => {
   const rig = await FencingRig.start();
   const { freeBlocks } = rig.server.server.trees.free;
   await rig.loses(DEAD);
@@ -41,7 +41,7 @@ test("F4: once its end is confirmed all of it is free, and its owner forgotten",
   expect(rig.server.events).toContain("quarantine.released");
 });
 
-test("F7: evidence says who, how and when, and is committed before the first block comes back", async () => {
+test("B7: evidence has a source, a kind and a time, and is committed before the first block comes back", async () => {
   const rig = await FencingRig.start();
   await rig.loses(DEAD);
   const { trees, committer } = rig.server.server;
@@ -59,7 +59,7 @@ test("F7: evidence says who, how and when, and is committed before the first blo
   expect(seen).toEqual([[{ kind: "operator", by: "ada", atMs }, quarantined]]);
 });
 
-test("F7: a member whose end is confirmed twice is released once", async () => {
+test("B7: a member whose end is confirmed twice is released once", async () => {
   const rig = await FencingRig.start();
   await rig.loses(DEAD);
   const { freeBlocks } = rig.server.server.trees.free;
@@ -76,7 +76,7 @@ test("F7: a member whose end is confirmed twice is released once", async () => {
   expect(rig.server.events.filter((event) => event === "quarantine.released")).toHaveLength(1);
 });
 
-test("F7: a member that is not evicted yet keeps its blocks, whatever is said of it", async () => {
+test("B7: a member that is not evicted yet keeps its blocks, whatever is said of it", async () => {
   const rig = await FencingRig.start();
   await rig.server.join(DEAD);
   await rig.server.take(DEAD, 50);
@@ -116,7 +116,7 @@ test.each([
   expect(rig.quarantined).toBeGreaterThan(0);
 });
 
-test("the fence agent is told who it is about, and its word releases the blocks", async () => {
+test("the fence agent is told which member to fence, and its confirmation releases the blocks", async () => {
   const agent = new TestAgent();
   const rig = await FencingRig.start(undefined, 1n, { agent });
   await rig.loses(DEAD, processOf(11, { bootId: "boot-2", hostName: "host-2" }));
@@ -154,7 +154,7 @@ test("an agent that fails is asked again, later each time, and told of", async (
   rig.fencing.close();
 });
 
-test("an agent that answers for somebody else confirms nobody's end", async () => {
+test("an agent that answers for another member confirms nothing", async () => {
   const agent = new TestAgent();
   const rig = await FencingRig.start(undefined, 1n, { agent });
   await rig.loses(DEAD);

@@ -1,5 +1,5 @@
 /*
- * What must have happened sometimes, or runs without violations prove little (reference: reliability 3.8).
+ * What must have happened sometimes, or runs without violations prove little.
  *
  * A point is counted by its name, or by the name of another counter of the runs. A common one is met by any hundred seeds, a
  * rare one by any thousand, a seldom one by five thousand.

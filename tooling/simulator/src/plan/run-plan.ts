@@ -1,7 +1,7 @@
 /*
  * A run as data: a seed for everything small, the shape of the world, and each fault with its time.
  *
- * `planRun` draws one from a seed; `runPlan` (scenario/run-plan.ts) runs one, and nothing but the plan and the code
+ * `planRun` draws one from a seed; `runPlan` (scenario/run-scenario.ts) runs one, and nothing but the plan and the code
  * decides what happens. So a plan can be kept in a file, cut down, and run again.
  */
 import { RandomStream } from "../world/random-stream.ts";
