@@ -1,13 +1,12 @@
 /*
- * Group commit: transactions queue, and whatever waits when the journal is free becomes one entry.
+ * Group commit: transactions queue, and all that are waiting when the journal becomes free form one entry.
  *
- * For each group, in this order: write the journal entry durably; check that this member was not evicted before the
- * write was done; put the items into the memtable; tell the transactions. The order of the queue is the order in
- * the journal and the order of effect, and nobody reads what was not acknowledged.
+ * Each group goes through these steps: write the journal entry durably; check that this member was not evicted before the write completed;
+ * put the items into the memtable; answer the transactions. Queue order, journal order and order of effect are the same, and no reader sees
+ * an unacknowledged write.
  *
- * The first failure of a write or a check is the last thing that happens here: the outcome of that group is unknown, and
- * what queues behind it was certainly not written. A transaction that finds no room in the journal because the volume is
- * full is refused alone, before anything of it is written.
+ * A failed write or check ends the commit permanently. The outcome of that group is unknown, and later transactions were certainly not
+ * written. If the journal has no room because the volume is full, only the affected transaction is refused, before any of it is written.
  */
 import type { Mutex } from "@holdfast/environment";
 import type { Key } from "@holdfast/wire-format";
@@ -36,7 +35,7 @@ export interface Submission {
   readonly seqs: readonly bigint[];
   /** Bytes that the operations take in a journal entry. */
   readonly itemsBytes: number;
-  /** True if no operation has a value: then it may use what is kept for deletions. */
+  /** True if all operations are deletions, which may use the reserve for deletions. */
   readonly isDeletesOnly: boolean;
   /** Called once: without an error when the transaction is durable, checked and applied. */
   done(error?: unknown): void;
@@ -46,7 +45,7 @@ export interface Submission {
 export interface GroupCommitOptions {
   readonly journal: Journal;
   readonly memtables: Memtables;
-  /** Taken for each group; who takes it in between sees no group half done. */
+  /** Held for each group, so that other holders never see a group half applied. */
   readonly turn: Mutex;
   readonly queueBytesMax: number;
   checkCommitted(): Promise<void>;
@@ -103,8 +102,8 @@ export class GroupCommit {
   }
 
   /**
-   * Takes nothing any more; what is in the queue goes on. A transaction that still waits for its locks when the store is
-   * closed must not reach a journal that nobody will replay.
+   * Refuses new transactions; queued ones continue. A transaction that is still waiting for its locks when the store closes must not reach
+   * a journal that will never be replayed.
    */
   close(error: Error): void {
     this.#closed ??= error;
@@ -135,7 +134,7 @@ export class GroupCommit {
   }
 
   async #pump(): Promise<void> {
-    // One turn of the microtask queue: whoever submits in the same breath joins the first group.
+    // Wait one microtask, so that transactions submitted in the same turn join the first group.
     await Promise.resolve();
     try {
       while (this.#queue.length > 0) await this.#options.turn.run(() => this.#commitGroup());
@@ -153,7 +152,7 @@ export class GroupCommit {
     if (group.length === 0) return;
     await journal.append();
     await this.#check();
-    // While it waited the store may have failed, and then this group was told so already.
+    // The store may have failed during the wait; this group has then been rejected already.
     if (this.#failure !== undefined) return;
     for (const { submission } of group)
       submission.operations.forEach(({ key, value }, index) =>
@@ -167,7 +166,7 @@ export class GroupCommit {
 
   async #check(): Promise<void> {
     const before = this.#options.journal.checkBefore();
-    // Whoever was evicted is told that first: its journal may be others' by now.
+    // An eviction is reported first: it would explain an overwritten journal, whose blocks may have been reused.
     before.catch(() => {});
     await this.#options.checkCommitted();
     await before;
@@ -181,7 +180,7 @@ export class GroupCommit {
       await this.#options.memtables.makeRoom(submission.itemsBytes, submission.isDeletesOnly);
     } catch (error) {
       if (!isShortOfSpace(error)) throw error;
-      // Those behind it that need as much and waited as long would hear the same, one after the other.
+      // Also refuse queued transactions that need as much space. They have waited as long, and would fail one by one.
       const refused = this.#queue
         .map((queued) => queued.submission)
         .filter(
@@ -213,13 +212,13 @@ export class GroupCommit {
     return this.#group;
   }
 
-  /** The groups and the queue are in order, so the first that is left tells what lies behind. */
+  /** Group and queue are ordered, so everything before their first entry is settled. */
   #settledPosition(): number {
     const first = this.#group[0] ?? this.#queue[0];
     return first === undefined ? this.#position : first.position - 1;
   }
 
-  /** Counts transactions that have left group and queue, and wakes who waited for them. */
+  /** Accounts for transactions that have left the group or the queue, and wakes their waiters. */
   #finish(finished: readonly Queued[]): void {
     for (const { submission } of finished) this.#queuedBytes -= submission.itemsBytes;
     if (this.#waiters.length === 0) return;

@@ -58,13 +58,13 @@ export interface ItemStoreOptions {
   /** Bytes of transactions that may wait for the journal; default {@link COMMIT_QUEUE_BYTES_MAX}. */
   readonly queueBytesMax?: number | undefined;
   /**
-   * Told once when the store has ended by itself: a write, or the check behind it, failed. Nothing can be written by this
-   * member any more, so who owns the store leaves the volume, and gives {@link ItemStore.fail} the reason.
+   * Called once when the store has ended because a write or its check failed. This member cannot write any more, so the store's owner must
+   * leave the volume and pass the reason to {@link ItemStore.fail}.
    */
   readonly onFailed?: ((error: unknown) => void) | undefined;
 }
 
-/** What a store uses now. */
+/** The current resource use of a store. */
 export interface ItemStoreStats {
   /** Bytes of items that are in no manifest yet. */
   readonly memtableBytes: number;
@@ -75,10 +75,9 @@ export interface ItemStoreStats {
 }
 
 /**
- * An ordered, transactional item store. Every call rejects with what ended the store once that has happened.
+ * An ordered, transactional item store. Once it has ended, every call rejects with the error that ended it.
  *
- * Arrays are copied on the way in, before the call returns, and on the way out: whatever a caller does with its own
- * changes nothing here.
+ * Arguments are copied before a call returns, and results are copies, so callers may change their arrays.
  */
 export class ItemStore {
   readonly #ports: StorePorts;
@@ -162,7 +161,7 @@ export class ItemStore {
   }
 
   /**
-   * What `read` makes of the value of `key`: {@link get} without a copy.
+   * Passes the value of `key` to `read` and returns the result: {@link get} without a copy.
    *
    * @param read - Is lent the value, undefined if there is none, while it runs. It does not write to it or keep it.
    * @throws as {@link get}, and what `read` throws.
@@ -180,7 +179,7 @@ export class ItemStore {
     return read(await this.#get(copyBytes(key), signal));
   }
 
-  /** The same without waiting: undefined if that takes a lock or a block that is not here. For warm paths. */
+  /** Like {@link get}, but synchronous: undefined if the lock or a block is not cached. For warm paths. */
   tryGet(key: Key): { readonly value: Uint8Array | undefined } | undefined {
     checkKey("key", key);
     this.#check();
@@ -207,7 +206,7 @@ export class ItemStore {
     }
   }
 
-  /** What memory says, if the lock is here and the lease runs. */
+  /** Looks a key up in memory, if its lock is cached and the lease is valid. */
   #known(key: Key): Lookup {
     const range = this.#ranges.of(key);
     const hold = this.#ports.locks.tryAcquire(range.range, "read");
@@ -310,9 +309,9 @@ export class ItemStore {
   }
 
   /**
-   * Somebody needs blocks: resolves when what may hide older items is in a committed manifest, so that compaction can free them.
+   * Helps to free space: commits the writes that may hide older items to the manifest, so that compaction can drop those items.
    *
-   * @returns Free blocks that this store needs at hand; what is more may be given back.
+   * @returns Free blocks that this store needs in its pool. The rest may be returned.
    */
   async makeRoom(): Promise<number> {
     this.#checkFailure();
@@ -320,8 +319,8 @@ export class ItemStore {
   }
 
   /**
-   * Makes ready for a lock to fall to mode `to`: resolves when what is dirty under `range` is recorded; if `to` is NULL
-   * nothing of the range is remembered any more. Nobody at this member holds the lock meanwhile.
+   * Prepares for lowering a lock to mode `to`. Resolves when the dirty items of `range` are recorded; for NULL the range is also dropped
+   * from the cache. The lock has no local holder during the call.
    */
   async invalidate(given: KeyRange, to: LockMode): Promise<void> {
     const range = copyRange("range", given);
@@ -344,8 +343,8 @@ export class ItemStore {
   }
 
   /**
-   * Ends the store at once with `error`: everything that waits, and every later call, rejects with it. A store that has ended
-   * by itself has told so to what was under way; `error` says then what the owner made of it.
+   * Ends the store at once: waiting and later calls reject with `error`. If the store has already ended by itself, its pending calls got
+   * the original error, and `error` replaces that for later calls.
    */
   fail(error: Error): void {
     this.#fail(error);
@@ -369,7 +368,7 @@ export class ItemStore {
     try {
       await this.#memtables.close();
     } catch (error) {
-      // Of a full volume nobody may write to it after the answer: what is left is in the journal.
+      // Stop retrying: nothing may be written after `close` has failed on a full volume. The remaining items are in the journal.
       this.#fail(error);
       throw error;
     }
@@ -398,10 +397,7 @@ export class ItemStore {
     return this.#failure !== undefined || this.#closing !== undefined;
   }
 
-  /**
-   * Refuses a call when others have had their turn: a caller that tries again and again would keep its process from closing this
-   * store, and from everything else.
-   */
+  /** Refuses a call after yielding. Otherwise a caller that retries in a loop would starve the event loop, and this store could never close. */
   async #refuse(): Promise<never> {
     await this.#ports.clock.yield();
     this.#checkFailure();
@@ -413,7 +409,7 @@ export class ItemStore {
     if (this.#closing !== undefined) throw new StoreClosedError();
   }
 
-  /** For what goes on in the background: it does so until a close is done. */
+  /** The check for background work, which continues until closing is complete. */
   #checkEnded(): void {
     this.#checkFailure();
     if (this.#isClosed) throw new StoreClosedError();

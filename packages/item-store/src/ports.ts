@@ -45,16 +45,13 @@ export interface StoreSpace {
   take(blocks: number): Promise<StoreExtent>;
   /** Gives blocks back that nothing refers to and no write is in flight to. */
   put(extent: StoreExtent): void;
-  /**
-   * Gives blocks back of which some are in doubt: a write there failed, and may still land. Where it is missing, such blocks
-   * are left to whoever granted them.
-   */
+  /** Returns blocks where a failed write may still land. Without this method such blocks are left for their grantor to recover. */
   abandon?(extent: StoreExtent): void;
 }
 
-/** The same, with blocks asked for ahead. */
+/** Free blocks that can also be requested in advance. */
 export interface StorePool extends StoreSpace {
-  /** Blocks at hand: {@link take} gives them without asking anybody. */
+  /** Blocks that {@link take} can give without a request to the server. */
   readonly freeBlocks: number;
   /**
    * Resolves when at least so many blocks were at hand.
@@ -62,7 +59,7 @@ export interface StorePool extends StoreSpace {
    * @throws an error with code `ERR_HOLDFAST_NO_SPACE` when the volume has too few.
    */
   ensure(blocks: number): Promise<void>;
-  /** Gives back what is more than `keptBlocks`: the store writes little. */
+  /** Returns all blocks beyond `keptBlocks`. Called when the store writes little. */
   release?(keptBlocks: number): Promise<void>;
 }
 

@@ -56,7 +56,7 @@ export class Server {
   readonly recordedEpochs: Map<bigint, bigint> = new Map();
   readonly evicted: Set<bigint> = new Set();
   readonly locks: Locks = new Locks();
-  /** True: nobody gets a block. */
+  /** True: every request for blocks is refused. */
   isFull = false;
   fullCode: FullCode = "ERR_HOLDFAST_NO_SPACE";
   /** No run of blocks that is given out is longer. */
@@ -72,7 +72,7 @@ export class Server {
     this.#free = [{ start: 1n, lengthBlocks: sizeBytes / BLOCK_BYTES - 1 }];
   }
 
-  /** Blocks that nobody has. */
+  /** Unallocated blocks. */
   get freeBlocks(): number {
     return this.#free.reduce((sum, { lengthBlocks }) => sum + lengthBlocks, 0);
   }
@@ -193,7 +193,7 @@ export interface Member {
   refreshCount: number;
 }
 
-/** What a server says that has no blocks left. */
+/** The error of a server without free blocks. */
 export class FullForTest extends HoldfastError<FullCode, Record<string, never>> {
   constructor(code: FullCode) {
     super(code, "retry", "the test's device is full", {});

@@ -1,6 +1,4 @@
-/*
- * Fencing at one server over a volume in memory; its members, their processes and its fence agent are the test.
- */
+/* Fencing at one server over a volume in memory. The test plays its members, their processes and the fence agent. */
 import { processOf, type TestAgent, type TestProcesses } from "@holdfast/memory-ports";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { Evictions, Fencing } from "@holdfast/server";
@@ -9,7 +7,7 @@ import { auditBlocks } from "./block-audit.ts";
 import { ServerRig } from "./server-rig.ts";
 import { ServerWorld } from "./server-world.ts";
 
-/** What a test of fencing may want otherwise. */
+/** Optional ports of a fencing test. */
 export interface FencingRigOptions {
   readonly processes?: TestProcesses;
   readonly agent?: TestAgent;
@@ -82,7 +80,7 @@ export class FencingRig {
     await this.evictions.finish(rid);
   }
 
-  /** Lets everything that is under way come to its end, and time pass. */
+  /** Advances the clock and lets pending work finish. */
   async pass(ms = 1): Promise<void> {
     await this.world.clock.advance(ms);
   }

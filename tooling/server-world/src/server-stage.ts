@@ -28,14 +28,14 @@ import { ServerWorld } from "./server-world.ts";
 
 /** The server's own member. */
 export const OWN = 1n;
-/** What a stranger asks to become a member. */
+/** The body of a join request. */
 export const JOIN: Uint8Array = JoinRequest.encode({
   isVoter: false,
   address: "",
   name: "raw",
   process: NO_PROCESS,
 });
-/** What a member says that has ended all its writes. */
+/** The farewell of a member whose writes have all completed. */
 export const FAREWELL: Uint8Array = FarewellRequest.encode({
   mayBeWritten: false,
   isServing: false,
@@ -49,7 +49,7 @@ const cryptography: Cryptography = {
   hmacSha256: (key, message) => createHmac("sha256", key).update(message).digest(),
 };
 
-/** One who speaks to servers without being a member's program. */
+/** A bare session that sends hand-made requests to servers. */
 export class Peer {
   readonly session: ClientSession;
   readonly refused: number[] = [];
@@ -141,7 +141,7 @@ export class Stage {
   }
 }
 
-/** What the server says of the volume. */
+/** Asks the server for the volume's status. */
 export async function statusOf(stage: Stage, peer: Peer): Promise<StatusReply> {
   const answer = peer.session.request(Command.status, EMPTY_BODY);
   await stage.world.clock.advance(30);

@@ -65,7 +65,7 @@ export class ServerWorld {
     return quorumRegionOf(this.superBlock, this.layout);
   }
 
-  /** Wins the next term for `rid`; whoever served before is deposed. */
+  /** Wins the next term for `rid`, which deposes the previous server. */
   async elect(rid: bigint): Promise<Leadership> {
     const { region, device, clock } = this;
     const election = new Election({

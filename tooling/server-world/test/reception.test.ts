@@ -12,7 +12,7 @@ const OWN = 1n;
 const PEER = 5n;
 const SUCCESSOR = 2n;
 
-// A member takes a refusal for the last word, and gives itself up when it cannot write back; the server it should ask is another one.
+// A member treats a refusal as final, and leaves if it cannot write back. It should ask the next server instead.
 test("a request that finds a server superseded is not refused, but left to the successor, and ends the reign", async () => {
   const world = await ServerWorld.format();
   const network = new MemoryNetwork(world.clock);

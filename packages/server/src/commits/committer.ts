@@ -1,10 +1,9 @@
 /*
- * Group commit: changes are made one after another in memory, and all that were asked for while a record was in
- * flight are made together behind it and become durable with the next one. Nobody is answered before the record that
- * holds his change has passed its check (E5 in ARCHITECTURE.md).
+ * Group commit. Changes are applied in memory, one after another. All changes requested while a record is being written become durable
+ * together, with the next record. A request is answered only after the record with its change has passed its check (S2 in ARCHITECTURE.md).
  *
- * A change that fails is undone and fails alone; so does one that no commit could hold. A commit that fails ends the
- * server's role for good: its outcome is unknown, and only the next server can say.
+ * A change that fails, or that no commit could hold, is undone and affects no other change. A failed commit ends the reign: its outcome is
+ * unknown, and only the next server can determine it.
  */
 import { type Deferred, deferred, type Logger, Mutex } from "@holdfast/environment";
 import type { Leadership } from "@holdfast/quorum";
@@ -14,7 +13,7 @@ import type { VolumeTrees } from "./volume-trees.ts";
 /** What a committer needs. */
 export interface CommitterOptions {
   readonly trees: VolumeTrees;
-  /** Records and checks; only what the election's driver hands out can. */
+  /** Writes records and runs checks. Only the election's driver can create one. */
   readonly leadership: Pick<Leadership, "term" | "commit" | "check" | "hasNews">;
   /** Address that the records publish. */
   readonly address: string;
@@ -53,10 +52,9 @@ export class Committer {
   }
 
   /**
-   * Makes a change and resolves when it is committed.
+   * Applies a change and resolves when it is committed.
    *
-   * @throws what `change` throws, or {@link VolumeTrees.checkFits} after it, with the change undone; or the error that
-   * ended the server's role.
+   * @throws the error of `change` or of {@link VolumeTrees.checkFits}, after undoing the change; or the error that ended the reign.
    */
   async mutate<T>(change: (trees: VolumeTrees) => Promise<T>): Promise<T> {
     const { trees } = this.#options;
@@ -77,7 +75,7 @@ export class Committer {
     return value;
   }
 
-  /** Commits what is free but waits for a commit; false when there is nothing such. */
+  /** Commits so that freed blocks can be allocated again. False if no freed block was waiting for a commit. */
   async settleFreed(): Promise<boolean> {
     const isWaiting = await this.read(async (trees) => trees.free.unsettledBlocks > 0);
     if (isWaiting) await this.#nextCommit();
@@ -89,14 +87,11 @@ export class Committer {
     return this.#mutex.run(() => look(this.#options.trees));
   }
 
-  /**
-   * The last commit of a server that leaves in order: publishes no address and gives unused blocks back. Everything fails
-   * from here on with `error`.
-   */
+  /** Makes the last commit of a resigning server, which publishes no address and returns unused blocks. Later changes fail with `error`. */
   resign(error: unknown): Promise<void> {
     return this.#mutex.run(async () => {
       this.#assertAlive();
-      // What the commits so far have freed is settled by one more.
+      // Blocks freed so far need one more commit before they are settled.
       if (this.#options.trees.isDirty) await this.#commit();
       await this.#options.trees.giveUpGrants();
       await this.#commit(RESIGNED_ADDRESS);

@@ -1,10 +1,9 @@
 /*
- * The metadata of a volume in the hands of its server: four trees, the free space, and the blocks that the
- * server may write metadata to.
+ * The server's working copy of the volume's metadata: four trees, the free space, and the blocks granted for metadata.
  *
- * The rule (E3 in ARCHITECTURE.md): a node is written only to a block that an earlier committed record granted to this
- * server. So an extent taken for metadata in one commit is used from the next on, and enough of it is always
- * taken ahead. The opening commit touches no tree: it takes one of the spares that former commits set aside.
+ * A node is written only to a block that an earlier committed record granted to this server (S1 in ARCHITECTURE.md). An extent taken in one
+ * commit is therefore usable from the next commit on, and the server always takes enough in advance. The opening commit changes no tree: it
+ * takes one of the spares that earlier commits reserved.
  */
 import {
   type Extent,
@@ -42,7 +41,7 @@ import {
 } from "@holdfast/volume";
 import type { FormerServerFacts } from "../reign/former-servers.ts";
 
-/** What the trees stand on. */
+/** Options of {@link VolumeTrees}. */
 export interface VolumeTreesOptions {
   readonly device: BlockDevice;
   readonly fsid: bigint;
@@ -51,14 +50,14 @@ export interface VolumeTreesOptions {
   readonly term: bigint;
   /** The blocks of the volume that belong to extents. */
   readonly data: Extent;
-  /** How much is granted and set aside at a time, and what data does not get. */
+  /** Sizes of grants and spares, and the reserves that data may not use. */
   readonly sizes: Pick<
     VolumeSizes,
     "grantBlocks" | "sparesCount" | "kept" | "keptRunBlocks" | "segmentBlocks"
   >;
 }
 
-/** Everything a failed change puts back. */
+/** The state to restore when a change fails. */
 export interface VolumeTreesSnapshot {
   readonly trees: readonly TreeSnapshot[];
   readonly free: FreeSpaceSnapshot;
@@ -66,8 +65,8 @@ export interface VolumeTreesSnapshot {
 }
 
 /**
- * In the quarantine, the owner of blocks that nobody can write to any more, but that trees reached when that was found
- * out. No member has this rid.
+ * The owner of retained blocks in the quarantine: no process can write to them any more, but trees still reached them when that was
+ * confirmed. No member has this rid.
  */
 export const NOBODY = 0n;
 
@@ -77,13 +76,13 @@ const NODE_CACHE_COUNT = 4096;
 /** Nodes that taking the next grant may change, beside those that have changed already. */
 const GRANT_AHEAD_NODES = 8;
 
-/** With more than two parts in so many free, one part is taken for splinters, and nothing is counted. */
+/** With more than 2/n of the volume free, 1/n is assumed to be splinters, and whole chunks are not counted. */
 const PLENTY_SHARE = 8;
 
-/** Blocks kept for the last commit of a server: more than what giving extents back can dirty. */
+/** Blocks reserved for a server's last commit: more than returning its extents can dirty. */
 const RESIGNING_BLOCKS = 24;
 
-/** Runs of unused blocks below which giving them back is not worth an entry. */
+/** Shortest run of unused blocks that is worth an entry in the free space. */
 const GIVEN_BACK_BLOCKS_MIN = 16;
 
 /** The trees of one server. */
@@ -132,7 +131,7 @@ export class VolumeTrees {
     return this.#options.rid;
   }
 
-  /** The state as it would be committed, but for roots of trees that have changed. */
+  /** The state that the next commit will record, except for the roots of changed trees. */
   get state(): VolumeState {
     return this.#state;
   }
@@ -160,12 +159,12 @@ export class VolumeTrees {
     return this.#isStateDirty || Object.values(this.#trees).some((tree) => tree.isChanged);
   }
 
-  /** True if the next change should wait for a commit, since half of the granted blocks are spoken for. */
+  /** True if the next change should wait for a commit: dirty nodes already need half of the granted blocks. */
   get isCrowded(): boolean {
     return this.#dirtyNodes * 2 > this.#metadata.availableBlocks;
   }
 
-  /** What {@link restore} goes back to. */
+  /** Captures the state for {@link restore}. */
   snapshot(): VolumeTreesSnapshot {
     const { free, manifest, members, quarantine } = this.#trees;
     return {
@@ -199,7 +198,7 @@ export class VolumeTrees {
   }
 
   /**
-   * Takes one run of exactly so many blocks, for what was accepted.
+   * Takes one run of exactly `blocks` blocks, for writes that were already accepted.
    *
    * @throws {@link NoSpaceError} as {@link takeFor}; also when no run is as long.
    */
@@ -212,11 +211,11 @@ export class VolumeTrees {
   }
 
   /**
-   * Takes free blocks for a use, and leaves what matters more than it: a volume that is full of data can still be opened,
-   * read, and made emptier.
+   * Takes free blocks for a use, and leaves the reserves of more important uses. A volume that is full of data can therefore still be
+   * opened, read and emptied.
    *
-   * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE` when only that is free, `ERR_HOLDFAST_SPACE_QUARANTINED`
-   * when besides so much is in quarantine that fencing would help.
+   * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE` when only those reserves are free; `ERR_HOLDFAST_SPACE_QUARANTINED` instead when
+   *   so much is in quarantine that fencing would help.
    */
   async takeFor(use: BlockUse, blocks: number, what: string): Promise<Extent> {
     const roomBlocks = await this.roomFor(use);
@@ -231,8 +230,8 @@ export class VolumeTrees {
   }
 
   /**
-   * The same for what brings back the blocks of the dead: their journals, and the server's own, without which it replays none. With
-   * nothing left for it a chunk of what rewrites are kept is enough to go on with, and without that a splinter.
+   * Takes blocks for recovering dead members: for the replay of a journal, or for the journal of the server's own member, without which no
+   * replay runs. If that reserve is empty, it takes one chunk of the reserve for rewrites, or else a splinter.
    *
    * @throws {@link NoSpaceError} as {@link takeFor}.
    */
@@ -241,8 +240,8 @@ export class VolumeTrees {
   }
 
   /**
-   * More for a replay that was given some already: a full segment can still be written anew when it has that. What brings space on a full
-   * volume is not used up by one journal.
+   * Takes further blocks for a replay, but leaves enough to rewrite one full segment. One journal must not exhaust the reserve that frees
+   * space on a full volume.
    *
    * @throws {@link NoSpaceError} as {@link takeFor}.
    */
@@ -250,7 +249,7 @@ export class VolumeTrees {
     return await this.#takeBesideRewrites(blocks, what, this.#options.sizes.segmentBlocks);
   }
 
-  /** Blocks that a use may take now; on a volume with much free space at least so many. */
+  /** Blocks that a use may take now. On a volume with much free space, a lower bound. */
   async roomFor(use: BlockUse): Promise<number> {
     const { freeBlocks } = this.free;
     const keptBlocks = this.#options.sizes.kept[use];
@@ -260,7 +259,7 @@ export class VolumeTrees {
     return Math.max(0, (await this.free.wholeBlocks()) - keptBlocks);
   }
 
-  /** Puts an extent where nobody allocates until its owner is confirmed dead; under {@link NOBODY}, until no tree reaches it. */
+  /** Keeps an extent from allocation until its owner is confirmed dead or, under {@link NOBODY}, until no tree reaches it. */
   async quarantine(extent: Extent, owner: bigint, term: bigint): Promise<void> {
     await this.#trees.quarantine.put(
       quarantineKey(owner, extent.start),
@@ -270,7 +269,7 @@ export class VolumeTrees {
     else this.amend({ quarantine: quarantineWith(this.#state.quarantine, extent) });
   }
 
-  /** Takes an entry out of the quarantine; its blocks are the caller's to account for. */
+  /** Removes an entry from the quarantine. The caller must account for its blocks. */
   async unquarantine({ extent, owner }: QuarantineEntry): Promise<void> {
     await this.#trees.quarantine.delete(quarantineKey(owner, extent.start));
     if (owner === NOBODY) this.amend({ retained: quarantineWithout(this.#state.retained, extent) });
@@ -283,7 +282,7 @@ export class VolumeTrees {
     for await (const entry of this.#trees.quarantine.scan(range)) yield quarantineEntry(entry);
   }
 
-  /** True if blocks of an owner are in quarantine, or on their way there; of terms above `sinceTerm` alone, if it is given. */
+  /** True if an owner has blocks in quarantine, or orphans that will go there. Only terms above `sinceTerm` count. */
   async isQuarantined(owner: bigint, sinceTerm = -1n): Promise<boolean> {
     for (const orphan of this.#state.orphans)
       if (orphan.owner === owner && orphan.term > sinceTerm && !orphan.isDrained) return true;
@@ -292,8 +291,8 @@ export class VolumeTrees {
   }
 
   /**
-   * The blocks that trees reach outside this server's own grants, in order. Such a block is never reached again once it is not:
-   * nodes are written to own grants alone.
+   * The blocks outside this server's grants that trees reach, sorted. The set only shrinks, because a server writes nodes only to its own
+   * grants.
    */
   async reachedElsewhere(): Promise<readonly bigint[]> {
     const blocks: bigint[] = [];
@@ -323,13 +322,13 @@ export class VolumeTrees {
     }
     const { grantBlocks, sparesCount } = this.#options.sizes;
     const spares = this.#state.spares.slice(0, sparesCount);
-    // A small volume that was made with more gets the others back: who is elected later begins from this commit.
+    // A small volume that was formatted with more spares gets the surplus back. This is safe: later servers start from this commit.
     for (const extent of this.#state.spares.slice(sparesCount)) await this.free.add(extent);
     while (spares.length < sparesCount) {
       const extent = await this.free.allocate(grantBlocks);
       if (extent === undefined) break;
       if (extent.lengthBlocks * 2 < grantBlocks) {
-        // A server could not make its second commit in it: better none than one that ends its reign.
+        // Too short for a server's second commit. Such a spare would end that server's reign, so it is worse than none.
         await this.free.add(extent);
         break;
       }
@@ -339,8 +338,8 @@ export class VolumeTrees {
   }
 
   /**
-   * Gives unused metadata blocks back to free space, since nothing of this server is on its way to them: the next
-   * server would have to quarantine them. A few stay for the commit that says so.
+   * Frees unused metadata blocks, which the next server would otherwise have to quarantine. No write to them is in flight. A few blocks
+   * remain for the commit that records this.
    */
   async giveUpGrants(): Promise<void> {
     this.#isResigning = true;
@@ -360,7 +359,7 @@ export class VolumeTrees {
   }
 
   /**
-   * Writes every changed node and gives the state that names them. The record is the caller's.
+   * Writes every changed node and returns the state with the new roots. The caller writes the record.
    *
    * @throws {@link NoSpaceError} when the granted blocks do not suffice; the server must stop then.
    */
@@ -376,7 +375,7 @@ export class VolumeTrees {
         if (!this.#metadata.free(ref.address)) this.#droppedElsewhere += 1;
       },
     };
-    // The term above the commit's number: no two nodes ever written share a seq.
+    // The term is in the high bits, the commit's number in the low bits: nodes of different commits never share a seq.
     const seq = (term << 40n) | this.#seq;
     this.#seq += 1n;
     const { free, manifest, members, quarantine } = this.#trees;
@@ -392,7 +391,7 @@ export class VolumeTrees {
       metadataGrants: this.#metadata.grants(),
       free: this.free.counters,
     };
-    // What this commit frees and grants is settled by its record: from here on, no await before it is marked.
+    // This commit's record settles exactly the blocks freed and granted so far: no await may come before these two calls.
     this.#metadata.commitStarted();
     this.free.commitStarted();
     await batch.write();
@@ -408,19 +407,19 @@ export class VolumeTrees {
   }
 
   /**
-   * A former server's blocks are in quarantine from now on. That it said farewell proves nothing about a reign that ended later;
-   * every other evidence does.
+   * Records a former server as an owner of quarantined blocks. A farewell is no evidence about a reign that ended after it; all other
+   * evidence remains valid.
    */
   async #knowOwner(rid: bigint, facts: () => Promise<FormerServerFacts | undefined>): Promise<void> {
     const known = await this.members.owner(rid);
     if (known?.evidence.kind === "farewell")
       return this.members.putOwner(rid, { ...known, evidence: NO_EVIDENCE });
-    // Who is a member is known as one, and becomes an owner when it is none any more.
+    // A member needs no owner record yet: it gets one when its membership ends.
     if (known === undefined && (await this.members.get(rid)) === undefined)
       await this.members.putOwner(rid, { ...UNKNOWN_OWNER, ...(await facts()) });
   }
 
-  /** A server that resigns leaves its name behind, in case it does not get that far. */
+  /** Removes the owner record that a resigning server wrote in case its resignation failed, unless it has blocks in quarantine. */
   async #forgetDrained(rid: bigint): Promise<void> {
     const first = await this.quarantined(rid).next();
     if (first.done === true) await this.members.removeOwner(rid);

@@ -1,10 +1,9 @@
 /*
- * Who comes and goes at one server: members that join, report their locks, say farewell, fall silent, or break the
- * protocol.
+ * The membership service: members join, report their locks, say farewell, fall silent, or break the protocol.
  *
- * A report of locks and a farewell of one member never overlap: what is reported while its member leaves would hold locks
- * that nobody gives back (F4 in docs/protocols/leaving.md). So a farewell waits for the reports that came before it, and there is
- * none behind it. A member that said farewell has drained: its locks go on at once, also while it is held.
+ * A member's report of locks never overlaps its farewell, because locks reported during the farewell would never be released (F4 in
+ * docs/protocols/leaving.md). A farewell therefore waits for earlier reports, and later reports are refused. A member that says farewell
+ * has drained, so its locks are released at once, even while its farewell is held.
  */
 import { copyBytes, type Clock, type Deferred, type Logger } from "@holdfast/environment";
 import type { LockServerDriver } from "../locks/lock-server-driver.ts";
@@ -26,7 +25,7 @@ import type { MemberService } from "./member-service.ts";
 import type { Services } from "../service.ts";
 import { Roster } from "./roster.ts";
 
-/** What the attendance of a server stands on. */
+/** Options of {@link Membership}. */
 export interface AttendanceOptions {
   /** The server's own member. */
   readonly own: bigint;
@@ -34,7 +33,7 @@ export interface AttendanceOptions {
   readonly isLastTerm: () => boolean;
   /** The member that served last. */
   readonly former: bigint;
-  /** True: the device was away for others too, so the former server's silence says nothing. */
+  /** True if other members had lost the device too. The former server's silence then proves nothing. */
   readonly isBehindOutage: boolean;
   readonly clock: Clock;
   readonly timing: Pick<MemberTiming, "recoveryMs" | "memberTimeoutMs" | "ownLeaseMs">;
@@ -44,7 +43,7 @@ export interface AttendanceOptions {
   readonly locks: LockServerDriver;
   readonly evictions: Evictions;
   readonly compactor: Compactor;
-  /** Resolves when nothing is being written any more of former reigns of the server's process. */
+  /** Resolves when earlier reigns of this process have no write in flight. */
   readonly formerQuiet: () => Promise<void>;
   /** What confirms the end of a member that is to be evicted. */
   readonly evidenceOf: (rid: bigint) => Evidence;
@@ -52,7 +51,7 @@ export interface AttendanceOptions {
   readonly onAwaited: (rid: bigint) => void;
   /** Refuses a member's session from now on. */
   readonly bar: (rid: bigint) => void;
-  /** Work that nobody waits for failed. */
+  /** Called when background work fails. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
 }
@@ -106,19 +105,19 @@ export class Attendance {
     });
   }
 
-  /** Expects the recorded members and gives back those of them whose eviction is to be finished. */
+  /** Starts waiting for the recorded members. Returns those whose eviction is unfinished. */
   open(members: ReadonlyMap<bigint, MemberRecord>): readonly bigint[] {
     const { former, isBehindOutage, locks, timing } = this.#options;
     const evicted = [...members].filter(([, record]) => record.isEvicted).map(([rid]) => rid);
     for (const rid of evicted) this.roster.bar(rid);
-    // Those who are being evicted have locks that go on when that is done, and not before.
+    // Members under eviction are awaited too: their locks are released only when the eviction is complete.
     locks.beginRecovery([...members.keys()]);
     for (const [rid, { isEvicted }] of members) if (!isEvicted) this.roster.expect(rid, timing.recoveryMs);
     if (this.roster.isAwaited(former) && !isBehindOutage) this.#formerServer.await();
     return evicted;
   }
 
-  /** Somebody asked for a lock that nobody gets before all have reported. */
+  /** Reports that a lock request is waiting for the end of recovery. */
   lockIsAwaited(): void {
     this.#formerServer.lockIsAwaited();
   }
@@ -126,19 +125,19 @@ export class Attendance {
   /** A member's connection is gone. */
   disconnected(rid: bigint): void {
     this.roster.disconnected(rid);
-    // A former server may have been about to report until now.
+    // If this is the former server, its report is no longer imminent.
     this.#formerServer.look();
   }
 
-  /** Makes a member of who asks. */
+  /** Admits a new member. */
   async join(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     this.#assertWelcome(rid);
     const reply = await this.#options.members.join(rid, body);
     this.#assertWelcome(rid);
-    // Who asks to join holds nothing, whatever a former server recorded of it: there is no report to wait for.
+    // A joining member holds no locks, even if a former server recorded it, so it has nothing to report.
     this.#options.locks.reclaimed(rid);
     this.#enter(rid);
-    // A new voter may let another one go.
+    // A new voter may allow a held voter to leave.
     this.#farewells.review();
     return reply;
   }
@@ -159,11 +158,11 @@ export class Attendance {
     return report;
   }
 
-  /** Lets a member go, when it may. */
+  /** Takes a farewell, and resolves when the member has left. */
   async farewell(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const request = FarewellRequest.decode(body);
     await this.#reports.get(rid);
-    // The locks of one who is being evicted go on behind the replay of its journal, and not before.
+    // The locks of a member under eviction are released only after the replay of its journal.
     this.#assertWelcome(rid);
     const gone = this.#farewells.farewell(rid, request);
     this.#leave(rid);
@@ -192,13 +191,13 @@ export class Attendance {
     if (this.roster.isAwaited(rid)) this.#evict(rid).catch(this.#options.onFatal);
   }
 
-  /** A member broke the protocol. */
+  /** Bars a member that broke the protocol. It is evicted when its lease has expired. */
   expel(rid: bigint, reason: string): void {
     if (!this.roster.condemn(rid)) return;
     this.#options.log.warn({ event: "member.expelled", rid, reason }, "a member broke the protocol");
   }
 
-  /** Nobody comes or goes any more. */
+  /** Stops all waiting and fails pending farewells. */
   close(error: unknown): void {
     this.roster.close();
     this.#formerServer.close();
@@ -210,7 +209,7 @@ export class Attendance {
     if (this.#farewells.isLeaving(rid)) throw new RefusedError(Refusal.evicted, "the asker said farewell");
     const reply = await members.confirm(rid);
     this.#assertWelcome(rid);
-    // It was counted in, and only the answer was lost.
+    // The member is already present: only the answer was lost.
     if (this.roster.isPresent(rid)) return reply;
     const { error, isLast } = locks.handleReclaim(rid, body);
     if (error !== 0) {
@@ -239,18 +238,18 @@ export class Attendance {
   async #forget(rid: bigint, request: FarewellRequest): Promise<void> {
     const { own, evictions, formerQuiet, members } = this.#options;
     if (rid === own && evictions.isRunning) await this.#takeHome(rid, request);
-    // Replays write to blocks of the server's own member: it does not leave in the middle of one.
+    // Replays write to blocks of the server's own member, so that member must not leave during one.
     if (rid === own) await Promise.all([evictions.close(), formerQuiet()]);
-    // One that served when it said so has been succeeded since: nobody waited for the replays of its reign.
+    // A member that was serving at its farewell has been deposed since, and the replays of its reign may still be writing.
     const mayBeWritten = request.mayBeWritten || (request.isServing && rid !== own);
-    // Whoever said so before it was elected serves now.
+    // The own member may have said farewell before it was elected.
     const isServing = request.isServing || rid === own;
     await members.farewell(rid, { ...request, mayBeWritten, isServing });
   }
 
   /**
-   * Who has said farewell needs no blocks but its journal. While it waits it may die, or its server be succeeded, and all that it held
-   * then would stay in quarantine.
+   * Frees all blocks of a leaving member except its journal. It no longer needs them, and they would stay in quarantine if it died, or its
+   * server were deposed, while it waits.
    */
   async #takeHome(rid: bigint, request: FarewellRequest): Promise<void> {
     const { own, evictions, formerQuiet, members } = this.#options;
@@ -266,7 +265,7 @@ export class Attendance {
     this.#options.services.memberGone(rid);
   }
 
-  /** Whoever is connected is about to report; who is barred is being evicted. */
+  /** True if recovery waits only for this absent member. A connected member is about to report, and a barred one is being evicted. */
   #isAloneInTheWay(rid: bigint): boolean {
     const { roster } = this;
     if (!roster.isAwaited(rid) || roster.isConnected(rid) || roster.isBarred(rid)) return false;
@@ -276,11 +275,11 @@ export class Attendance {
 
   async #evict(rid: bigint): Promise<void> {
     const { evictions, bar, evidenceOf, services } = this.#options;
-    // From here on it is not let in: a reclaim that is on its way meets the mark or this.
+    // Bar it first: a report of locks that is in flight is then refused, by the roster or by the mark.
     this.roster.bar(rid);
     await evictions.mark(rid, evidenceOf(rid));
     bar(rid);
-    // No result of it is taken any more; its replay may have to wait for the space that others' compactions make.
+    // Reassign its compactions now: its results are no longer accepted, and the replay may need the space that they free.
     services.memberGone(rid);
     await evictions.finish(rid);
   }

@@ -1,16 +1,15 @@
 /*
- * The end of a member that did not say farewell.
+ * Eviction ends the membership of a member that did not say farewell.
  *
- *   1. A record says that it is evicted, who it was, and what confirms its end if anything does (fencing/). From here on no journal write of it can be acknowledged: its check
- *      reads that record, or its write was on the device before the journal is read below.
- *   2. Its journal is read, and what no segment holds yet is written as level-0 segments.
- *   3. Every block it could write to goes into quarantine; the commit that ends this records those segments, and
- *      removes the member.
- *   4. Its locks go on.
+ *   1. A commit marks the member as evicted, and records its identity and any evidence of its death (fencing/). No later journal write can
+ *      be acknowledged: either its check finds the mark, or the write was on the device before step 2.
+ *   2. The server reads the journal, and writes the items that no segment holds yet as level-0 segments.
+ *   3. Every block that the member could write to goes into quarantine. The last commit of this step records the segments and removes the
+ *      member.
+ *   4. The member's locks are released.
  *
- * Each step may be repeated by another server after any death: step 1 leaves the mark that step 2 starts from. At one
- * server steps 2 and 3 of a member run once at a time, and the blocks they write to are the server's own member's:
- * it does not leave before they are done.
+ * If the server dies, its successor can repeat any step, starting from the mark. A server runs steps 2 and 3 at most once at a time for
+ * each member. They write to blocks of the server's own member, which therefore does not leave before they end.
  */
 import { type BlockDevice, type Clock, type Logger } from "@holdfast/environment";
 import { replayJournal, SpaceFragmentedError, type StoreSpace, writeSegments } from "@holdfast/item-store";
@@ -37,22 +36,22 @@ export interface EvictionsOptions {
   readonly term: bigint;
   readonly clock: Clock;
   readonly committer: Committer;
-  /** Resolves when the server's own member is counted in: it holds the blocks that replays write to. */
+  /** Resolves when the server's own member is present. Replays write to blocks granted to that member. */
   readonly ownMember: Promise<void>;
-  /** Nothing of a member is left: its locks may go on. */
+  /** Step 4: called when the member is removed and its locks may be released. */
   readonly onDone: (rid: bigint) => void;
-  /** An eviction that was tried again failed. */
+  /** Called when a retried eviction fails. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
 }
 
-/** An eviction that lacked space is tried again after so long. */
+/** Delay before an eviction that lacked space is retried. */
 const RETRY_MS = 1000;
 
 /** Members that one line of the log names. */
 const WAITING_TOLD_MAX = 64;
 
-/** What a replay made, none of it in a record yet but the grants of its blocks. */
+/** The output of a replay. Only the grants of its blocks are committed so far. */
 interface Replayed {
   readonly itemCount: number;
   readonly segments: readonly SegmentRef[];
@@ -64,7 +63,7 @@ interface Replayed {
 export class Evictions {
   readonly #options: EvictionsOptions;
   readonly #running: Map<bigint, Promise<void>> = new Map();
-  /** What replays write to, by the members whose journals they are. */
+  /** The extents that running replays write to, by evicted member. */
   readonly #written: Map<bigint, StoredExtent[]> = new Map();
   /** Evictions that wait for space, those that wait longest first. */
   readonly #waiting: Set<bigint> = new Set();
@@ -90,7 +89,7 @@ export class Evictions {
       .some((extent) => start >= extent.start && start < extent.start + BigInt(extent.lengthBlocks));
   }
 
-  /** Step 1, with what confirms its end, if anything does. False when there is no such member, or it was marked before. */
+  /** Step 1. False if there is no such member, or it is already marked. */
   mark(rid: bigint, evidence: Evidence = NO_EVIDENCE): Promise<boolean> {
     const { committer, clock } = this.#options;
     return committer.mutate(async (trees) => {
@@ -103,7 +102,7 @@ export class Evictions {
     });
   }
 
-  /** Steps 2 to 4 for a marked member, at once or, without space, later; who asks while they run waits for the same. */
+  /** Steps 2 to 4 for a marked member. Without space they are retried later. Concurrent calls share one run. */
   async finish(rid: bigint): Promise<void> {
     await this.#options.ownMember;
     const running = this.#running.get(rid);
@@ -117,7 +116,7 @@ export class Evictions {
     await started;
   }
 
-  /** Begins no evictions any more and resolves when none runs. */
+  /** Starts no further eviction, and resolves when the running ones have ended. */
   async close(): Promise<void> {
     this.#isClosing = true;
     this.#retries.close();
@@ -138,7 +137,7 @@ export class Evictions {
         "a member was evicted",
       );
     }
-    // Whoever is gone by other ways, too: the one that waits longest tells of all.
+    // Also when the record was already gone: only the first entry of this set logs for all, so it must not be stale.
     this.#waiting.delete(rid);
     onDone(rid);
   }
@@ -176,14 +175,14 @@ export class Evictions {
       return { itemCount: table.rowCount, segments, unused };
     } catch (error) {
       if (!(error instanceof NoSpaceError) && !(error instanceof SpaceFragmentedError)) throw error;
-      // Every write so far is done, so these blocks are quiet.
+      // All writes to these blocks have completed.
       await this.#giveBack(taken);
       this.#tellOfWait(rid, error);
       return undefined;
     }
   }
 
-  /** One line names all who wait, and what an operator can do: not each of a hundred dead members once a second. */
+  /** Logs one line with all waiting evictions and the remedy, instead of one line per dead member and second. */
   #tellOfWait(rid: bigint, error: NoSpaceError | SpaceFragmentedError): void {
     const { committer, log } = this.#options;
     this.#waiting.add(rid);
@@ -204,7 +203,7 @@ export class Evictions {
     );
   }
 
-  /** Blocks that a committed record grants to this server's member; `written` are those that were granted for the same journal. */
+  /** Commits a grant of blocks to the server's own member. `written` lists the earlier grants for the same replay. */
   #take(blocks: number, written: StoredExtent[]): Promise<StoredExtent> {
     const { committer, rid } = this.#options;
     const what = "the replay of a journal";

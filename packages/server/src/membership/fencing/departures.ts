@@ -1,6 +1,4 @@
-/*
- * What follows when members are gone: the parts of fencing at one server, and the wires between them.
- */
+/* The fencing service: collects evidence that members are dead, from their processes and from operators, and has their blocks released. */
 import type { Clock, FenceAgent, Logger, MemberSockets, Processes } from "@holdfast/environment";
 import type { ProcessRecord, Evidence } from "@holdfast/volume";
 import type { Committer } from "../../commits/committer.ts";
@@ -11,9 +9,9 @@ import { OperatorWord } from "./operator-word.ts";
 import { ProcessWatch } from "./process-watch.ts";
 import { QuarantineAlarm } from "./quarantine-alarm.ts";
 
-/** What the fencing of one server stands on. */
+/** Options of {@link FencingService}. */
 export interface DeparturesOptions {
-  /** The server's own member: its rid, its name for people, its process. */
+  /** The server's own member: its rid, display name and process. */
   readonly own: bigint;
   readonly name: string;
   readonly process: ProcessRecord;
@@ -25,11 +23,11 @@ export interface DeparturesOptions {
   readonly clock: Clock;
   readonly committer: Committer;
   readonly roster: () => Pick<Roster, "isConnected" | "condemn" | "isAwaited">;
-  /** Blocks of somebody who is no member any more were released, if they could be. */
+  /** Called after each attempt to release a former member's blocks. */
   readonly onLooked: () => void;
   /** A member that is waited for is gone for certain. */
   readonly onGone: (rid: bigint) => void;
-  /** Work that nobody waits for failed. */
+  /** Called when background work fails. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
 }
@@ -64,27 +62,27 @@ export class Departures {
     this.#alarm = new QuarantineAlarm(options.volumeBlocks, log);
   }
 
-  /** Takes up what former servers left. @throws what a commit throws. */
+  /** Resumes the work of former servers. @throws the error of a failed commit. */
   open(): Promise<void> {
     return this.#fencing.open();
   }
 
-  /** True while blocks of members that are gone may come back by themselves. */
+  /** True while blocks of former members may be released without an operator. */
   get isLooking(): boolean {
     return this.#fencing.isLooking;
   }
 
-  /** Fences a member on an operator's word; see {@link OperatorWord.fence}. */
+  /** Fences a member at an operator's request. */
   fence(body: Uint8Array): Promise<Uint8Array> {
     return this.#operator.fence(body);
   }
 
-  /** A member is waited for: not for long if its process is gone. */
+  /** Watches the process of an awaited member, to end the wait early if it has exited. */
   awaited(rid: bigint): void {
     this.#watch.watch(rid).catch((error: unknown) => this.#options.onFatal(error));
   }
 
-  /** What confirms the end of a member that is to be evicted. */
+  /** The evidence, if any, that a member about to be evicted is dead. */
   evidenceOf(rid: bigint): Evidence {
     return this.#gone.get(rid) ?? this.#operator.evidenceOf(rid);
   }
@@ -101,7 +99,7 @@ export class Departures {
     this.#fencing.look(rid);
   }
 
-  /** What the fence agent said of an owner that it did not confirm. */
+  /** The fence agent's reason for not confirming an owner's death. */
   problemOf(rid: bigint): string {
     return this.#fencing.problemOf(rid);
   }
@@ -112,7 +110,7 @@ export class Departures {
     this.#fencing.recorded(trees.droppedElsewhere);
   }
 
-  /** Begins nothing any more; what is under way is left to the next server. */
+  /** Starts no further work. The next server finishes the work in progress. */
   stop(): void {
     this.#watch.close();
     this.#fencing.close();

@@ -1,13 +1,13 @@
 /*
- * What becomes of the blocks of members that are no members any more (docs/operations/fencing.md).
+ * Recovers the blocks of former members (docs/operations/fencing.md).
  *
- *   1. Evidence is looked for: the process is gone on this host, or the fence agent says so, or an operator does. Nobody waits
- *      for it but whoever wants the blocks; without an answer it is looked for again, at growing intervals.
- *   2. Evidence is committed.
- *   3. What the quarantine holds of that owner is released; at last the owner is forgotten, evidence and all.
+ *   1. The server looks for evidence of death: the process has exited on this host, or the fence agent or an operator confirms it. Only
+ *      requests that need the blocks wait for this. A search without a result is repeated at growing intervals.
+ *   2. It commits the evidence.
+ *   3. It releases the owner's quarantined blocks, then removes the owner's record with the evidence.
  *
- * One search and one release per owner at a time. A server that ends in the middle is followed by one that finds the owner
- * still there, and goes on where the committed state is.
+ * Each owner has at most one search and one release at a time. If the server ends midway, its successor finds the owner's record and
+ * continues from the committed state.
  */
 import {
   doublingPause,
@@ -37,7 +37,7 @@ import { type ReleaseStep, releaseSome } from "./release.ts";
 
 /** What fencing needs. */
 export interface FencingOptions {
-  /** The server's own member, for people. */
+  /** Display name of the server's own member. */
   readonly name: string;
   readonly process: ProcessRecord;
   readonly processes: Processes | undefined;
@@ -45,20 +45,20 @@ export interface FencingOptions {
   readonly sockets: MemberSockets | undefined;
   readonly clock: Clock;
   readonly committer: Committer;
-  /** An owner was looked at, and its blocks released if they could be. */
+  /** Called after each attempt to release an owner's blocks. */
   readonly onLooked: () => void;
-  /** Work that nobody waits for failed. */
+  /** Called when background work fails. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
 }
 
-/** First wait before evidence is looked for again, */
+/** First pause before a search for evidence is repeated. */
 const RETRY_MS = 500;
 
-/** the longest one while an agent must be asked, */
+/** Longest pause when the search runs a fence agent. */
 const AGENT_RETRY_MAX_MS = 300_000;
 
-/** and the longest one while a look at a process suffices. */
+/** Longest pause when the search only inspects a process. */
 const PROCESS_RETRY_MAX_MS = 10_000;
 
 /** Agents that run at a time: each is a process of its own, for half a minute at worst. */
@@ -74,7 +74,7 @@ export class Fencing {
   readonly #searching: Set<bigint> = new Set();
   /** Searches without a result, by owner. */
   readonly #attempts: Map<bigint, number> = new Map();
-  /** What the agent said last, where it did not confirm. */
+  /** The agent's latest reason for not confirming, by owner. */
   readonly #problems: Map<bigint, string> = new Map();
   readonly #retries: Deadlines;
   readonly #releasing: Mutex = new Mutex();
@@ -88,12 +88,12 @@ export class Fencing {
     this.#retries = new Deadlines(options.clock, (rid) => this.look(rid));
   }
 
-  /** True while an owner is looked at, or its blocks are released. */
+  /** True while a search for evidence, or the release after it, is running. */
   get isLooking(): boolean {
     return this.#searching.size > 0;
   }
 
-  /** Takes up what former servers left: looks at each owner, and sweeps what trees may have dropped. */
+  /** Resumes the work of former servers: searches evidence for each owner, and sweeps the retained nodes. */
   async open(): Promise<void> {
     await this.#whileOpen(async () => {
       const owners = await this.#options.committer.read((trees) => trees.members.owners());
@@ -103,12 +103,12 @@ export class Fencing {
     });
   }
 
-  /** Somebody is no member any more: looks for evidence, in the background. */
+  /** Starts a background search for evidence that a former member is dead. */
   look(rid: bigint): void {
     if (!this.#searching.has(rid) && !this.#isClosed) this.#inBackground(this.#search(rid));
   }
 
-  /** Commits evidence, unless there is some, and releases the owner's blocks if it is no member. False when it is no owner. */
+  /** Commits evidence unless some exists, and releases the owner's blocks unless it is still a member. False if `rid` is not an owner. */
   async confirm(rid: bigint, evidence: Evidence): Promise<boolean> {
     const { committer, log } = this.#options;
     const owner = await committer.mutate(async (trees) => {
@@ -128,18 +128,18 @@ export class Fencing {
     return { kind, by, atMs: wallTime(this.#options.clock.wallMs()) };
   }
 
-  /** What the agent said last of an owner; empty when it confirmed, or was not asked. */
+  /** The agent's latest reason for not confirming an owner's death. Empty if it confirmed or was not asked. */
   problemOf(rid: bigint): string {
     return this.#problems.get(rid) ?? "";
   }
 
-  /** A commit is recorded, after which trees have dropped so many nodes elsewhere. */
+  /** Called after each commit, with the number of nodes that trees have dropped outside this server's grants. */
   recorded(droppedNodes: number): void {
     if (droppedNodes >= SWEEP_AFTER_NODES && !this.#isSweeping && !this.#isClosed)
       this.#inBackground(this.#sweep());
   }
 
-  /** Looks for nothing any more; agents that run are ended. */
+  /** Stops searching and cancels the running agents. */
   close(): void {
     this.#isClosed = true;
     this.#retries.close();
@@ -152,7 +152,7 @@ export class Fencing {
       const owner = await this.#options.committer.read(async (trees) =>
         (await trees.members.get(rid)) === undefined ? trees.members.owner(rid) : undefined,
       );
-      // A member that is being evicted is looked at when that is done.
+      // For a member under eviction, the search starts when the eviction is complete.
       if (owner === undefined || this.#isClosed) return;
       if (owner.evidence.kind !== "none") return await this.#release(rid);
       const kind = await this.#find(rid, owner);
@@ -170,7 +170,7 @@ export class Fencing {
     const { processes, process, agent } = this.#options;
     if (await isProvenGone(processes, process, { rid, process: owner.process })) return "process";
     if (agent === undefined || this.#isClosed) return "none";
-    // Who could not be asked about has not been refused: its turn comes soon.
+    // The agent was not asked, so this is not a failed attempt: retry soon.
     if (this.#agents.size === AGENTS_MAX) return "busy";
     const { rid: named, isConfirmed, detail } = await this.#ask(agent, rid, owner);
     if (isConfirmed && named === rid) return "agent";
@@ -205,7 +205,7 @@ export class Fencing {
     this.#retries.arm(rid, doublingPause(attempts + 1, RETRY_MS, maxMs));
   }
 
-  /** Frees what nobody can write to any more, and forgets the owner. */
+  /** Frees the blocks of an owner that is confirmed dead, and removes its record. */
   async #release(rid: bigint): Promise<void> {
     await this.#releasing.run(async () => {
       const { committer, log } = this.#options;
@@ -232,7 +232,7 @@ export class Fencing {
     await this.#tidy();
   }
 
-  /** Sockets of the dead prove their end until their blocks are released. */
+  /** Removes stale sockets. A dead member's socket is evidence, so it stays until the member's blocks are released. */
   async #tidy(): Promise<void> {
     const { sockets, committer } = this.#options;
     if (sockets === undefined) return;
@@ -267,7 +267,7 @@ export class Fencing {
     this.#whileOpen(() => work).catch((error: unknown) => this.#options.onFatal(error));
   }
 
-  /** What fails because the reign is over has not failed: the next server does it. */
+  /** Ignores failures after the end of the reign: the next server repeats the work. */
   async #whileOpen(work: () => Promise<void>): Promise<void> {
     try {
       await work();
@@ -277,8 +277,8 @@ export class Fencing {
   }
 }
 
-/** What an agent is told. */
+/** The reason passed to a fence agent. */
 const FENCE_REASON = "it left without farewell, and may still write";
 
-/** Longest word of an agent that a status carries, in characters. */
+/** Longest message of an agent in a status, in characters. */
 const PROBLEM_LENGTH_MAX = 255;
