@@ -12,6 +12,7 @@ import {
   type Clock,
   DeviceError,
   type Logger,
+  type Transport,
   blockOffset,
   utf8,
 } from "@holdfast/environment";
@@ -71,7 +72,7 @@ import { createLockClient } from "./locks/lock-client-driver.ts";
 import type { LockClientDriver } from "./locks/locking.ts";
 import type { OpenMemberOptions } from "./member.ts";
 import { Reign } from "./reign.ts";
-import { DEFAULT_COMPACTOR_LIMITS, Doorway, ProcessWatch } from "@holdfast/server";
+import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch } from "@holdfast/server";
 
 /** Idle locks kept before the oldest is given back, one per acquire. */
 const IDLE_LOCKS_MAX = 4096;
@@ -93,14 +94,15 @@ export async function openParts(options: OpenMemberOptions, timing: MemberTiming
   const { superBlock, damagedCopies } = await readSuper(device, VOLUME_FORMAT_HASH, expectedFsid);
   for (const block of damagedCopies)
     log.warn({ event: "super.damaged", block }, "one super block is damaged, the other one serves");
-  const doorway = listenAddress === undefined ? undefined : await Doorway.open(transport, listenAddress);
+  const listener =
+    listenAddress === undefined ? undefined : await SharedListener.open(transport, listenAddress);
   try {
-    checkLength("an address", doorway?.address ?? "", RECORD_ADDRESS_BYTES_MAX);
+    checkLength("an address", listener?.address ?? "", RECORD_ADDRESS_BYTES_MAX);
     const rid = random.u64() | 1n;
-    if (sockets !== undefined) await doorway?.openSocket(sockets, rid);
-    return new MemberParts(options, { rid, timing, superBlock, doorway });
+    if (sockets !== undefined) await listener?.openSocket(sockets, rid);
+    return new MemberParts(options, { rid, timing, superBlock, listener });
   } catch (error) {
-    await doorway?.close();
+    await listener?.close();
     throw error;
   }
 }
@@ -116,7 +118,7 @@ interface Found {
   readonly timing: MemberTiming;
   readonly superBlock: SuperBlock;
   /** Where this member listens; undefined when it does not vote. */
-  readonly doorway: Doorway | undefined;
+  readonly listener: SharedListener | undefined;
 }
 
 /** The parts of one member. */
@@ -133,7 +135,7 @@ export class MemberParts {
   readonly #options: OpenMemberOptions;
   /** As it was given. */
   readonly #device: BlockDevice;
-  readonly #doorway: Doorway | undefined;
+  readonly #listener: SharedListener | undefined;
   readonly #region: QuorumRegion;
   readonly #sizes: VolumeSizes;
   readonly #termLook: TermLook;
@@ -157,7 +159,7 @@ export class MemberParts {
   #isForgotten = false;
   #journal: MemberJournal | undefined;
 
-  constructor(given: OpenMemberOptions, { rid, timing, superBlock, doorway }: Found) {
+  constructor(given: OpenMemberOptions, { rid, timing, superBlock, listener }: Found) {
     const { fsid, termsMax } = superBlock;
     const layout = layoutFor(blockOffset(superBlock.blockCount), termsMax);
     this.#writes = new WriteWatch(given.device, {
@@ -180,7 +182,7 @@ export class MemberParts {
     this.clock = clock;
     this.log = log;
     this.#votes = superBlock.votes;
-    this.#doorway = doorway;
+    this.#listener = listener;
     this.superBlock = superBlock;
     this.#region = quorumRegionOf(superBlock, layout);
     this.#termLook = new TermLook(this.#region, { device, clock });
@@ -245,7 +247,7 @@ export class MemberParts {
       isInOrder = (await this.reign?.resign()) ?? true;
     } finally {
       await this.#end();
-      await (isInOrder && this.#isForgotten ? this.#doorway?.close() : this.#doorway?.abandon());
+      await (isInOrder && this.#isForgotten ? this.#listener?.close() : this.#listener?.abandon());
     }
   }
 
@@ -275,7 +277,7 @@ export class MemberParts {
   /** Leaves without a word. */
   async abandon(): Promise<void> {
     await this.#end();
-    await (this.link.hasJoined ? this.#doorway?.abandon() : this.#doorway?.close());
+    await (this.link.hasJoined ? this.#listener?.abandon() : this.#listener?.close());
   }
 
   async #end(): Promise<void> {
@@ -286,17 +288,14 @@ export class MemberParts {
   }
 
   #makeLink(timing: MemberTiming): ServerLink {
-    const { name = "", clock, device, transport, sockets } = this.#options;
-    // A server dials itself by its address, since that is how it finds out that nobody reaches it.
-    const ridAt = (address: string): bigint | undefined =>
-      this.#serverAt?.address === address && this.#serverAt.rid !== this.rid ? this.#serverAt.rid : undefined;
+    const { name = "", clock, device } = this.#options;
     return new ServerLink(
       {
         superBlock: this.superBlock,
         rid: this.rid,
         join: {
-          isVoter: this.#doorway !== undefined,
-          address: this.#doorway?.address ?? "",
+          isVoter: this.#listener !== undefined,
+          address: this.#listener?.address ?? "",
           name,
           process: ownProcess(this.#options.processes, device),
         },
@@ -317,9 +316,25 @@ export class MemberParts {
       () => this.#locks,
       {
         ...this.#options,
-        transport: sockets === undefined ? transport : nearTransport(transport, sockets, ridAt),
+        transport: this.#transportToServers(),
       },
     );
+  }
+
+  /** Reaches this process's own server in memory, and any other server by its socket or its address. */
+  #transportToServers(): Transport {
+    const { clock, transport, sockets } = this.#options;
+    const ridAt = (address: string): bigint | undefined =>
+      this.#serverAt?.address === address ? this.#serverAt.rid : undefined;
+    const remote = sockets === undefined ? transport : nearTransport(transport, sockets, ridAt);
+    const listener = this.#listener;
+    if (listener === undefined) return remote;
+    return {
+      // The rid decides: servers in two containers may have the same address.
+      dial: (address, signal) =>
+        ridAt(address) === this.rid ? listener.connectInMemory(clock, signal) : remote.dial(address, signal),
+      listen: (address, accept) => remote.listen(address, accept),
+    };
   }
 
   /** Where the newest record says the server is. It says too how many votes it takes to replace it. */
@@ -436,8 +451,9 @@ export class MemberParts {
 
   #makeReign(timing: MemberTiming, layout: VolumeLayout): Reign | undefined {
     const { compactorLimits = DEFAULT_COMPACTOR_LIMITS } = this.#options;
-    if (this.#doorway === undefined) return undefined;
-    const { transport, address: listenAddress } = this.#doorway;
+    const listener = this.#listener;
+    if (listener === undefined) return undefined;
+    const { transport, address: listenAddress } = listener;
     const {
       device,
       clock,
@@ -462,6 +478,7 @@ export class MemberParts {
         layout,
         rid,
         listenAddress,
+        checkAddress: (signal) => listener.checkAddress(signal),
         timing,
         compactorLimits,
         name,

@@ -6,7 +6,7 @@
  * while and then runs again: the failed write may still land, but in a term that is over, where nobody looks. Where this process
  * does not reach itself it rests until it does (voter-rest.ts). After anything else, damage above all, it never runs again.
  */
-import { DeviceError } from "@holdfast/environment";
+import { type Cancel, DeviceError } from "@holdfast/environment";
 import {
   DeposedError,
   DeviceStalledError,
@@ -27,6 +27,9 @@ const OWN_ADDRESS_PAUSE_MS = 10_000;
 
 /** The first pause after a device refused a record, in milliseconds: storage that was full has often been extended by then. */
 const DEVICE_PAUSE_MS = 1000;
+
+/** The head start of other voters after this process has stepped down. A hand-over takes no longer. */
+const HEAD_START_HEARTBEATS = 2;
 
 /** What a voter needs. */
 export interface ReignOptions {
@@ -53,12 +56,14 @@ export class Reign {
   #role: ServerRole | undefined;
   #starting: Promise<void> = Promise.resolve();
   #isStopping = false;
+  #wonTerm = 0n;
+  #cancelHeadStart: Cancel = () => {};
   /** Resolves when nothing of former reigns is being written any more. */
   #quiet: Promise<void> = Promise.resolve();
 
   private constructor(options: ReignOptions) {
     this.#options = options;
-    const { clock, transport, listenAddress, timing, device } = options.server;
+    const { clock, checkAddress, timing, device } = options.server;
     const { ownLeaseMs, recoveryMs } = timing;
     this.#outage = new DeviceOutage(device, clock, { slowMs: ownLeaseMs, memoryMs: recoveryMs });
     this.#voter = this.#vote();
@@ -66,8 +71,7 @@ export class Reign {
     this.#addressRest = new VoterRest({
       ...common,
       pauseMs: OWN_ADDRESS_PAUSE_MS,
-      // Its doorway shows whoever comes the door.
-      look: async (signal) => (await transport.dial(listenAddress, signal)).destroy(),
+      look: checkAddress,
     });
     this.#deviceRest = new VoterRest({
       ...common,
@@ -109,7 +113,13 @@ export class Reign {
 
   /** The server of this term has said that its reign is over, and that it knows of no other one. */
   vacated(term: bigint): void {
-    this.#voter.over(term);
+    if (term !== this.#wonTerm) return this.#voter.over(term);
+    if (this.#isStopping) return;
+    // This process hears its own server first, in memory. Without a delay it would win back each role that it gives up.
+    const { clock, timing } = this.#options.server;
+    const dueMs = clock.now() + HEAD_START_HEARTBEATS * timing.quorum.heartbeatMs;
+    this.#cancelHeadStart();
+    this.#cancelHeadStart = clock.at(dueMs, () => this.#voter.over(term));
   }
 
   /** The newest record of this term says that its server has resigned, to a process that has just come. */
@@ -156,6 +166,7 @@ export class Reign {
         votes,
         timing: timing.quorum,
         onElected: (leadership) => {
+          this.#wonTerm = leadership.term;
           onWon(leadership.term);
           this.#starting = this.#serve(leadership);
         },
@@ -184,6 +195,7 @@ export class Reign {
 
   async #retire(): Promise<void> {
     this.#isStopping = true;
+    this.#cancelHeadStart();
     this.#addressRest.close();
     this.#deviceRest.close();
     await this.#within(this.#voter.stop());

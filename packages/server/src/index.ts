@@ -1,6 +1,5 @@
 export * from "./commits/committer.ts";
 export * from "./commits/volume-trees.ts";
-export * from "./doorway.ts";
 export * from "./locks/full-windows.ts";
 export * from "./locks/lock-server-driver.ts";
 export * from "./manifest/compactor.ts";
@@ -29,6 +28,7 @@ export * from "./reign/term-supply.ts";
 export * from "./reign/upgrade.ts";
 export * from "./reign/watchdog.ts";
 export * from "./service.ts";
+export * from "./shared-listener.ts";
 export * from "./commits/operations.ts";
 export * from "./membership/member-service.ts";
 export * from "./manifest/manifest-service.ts";

@@ -73,18 +73,19 @@ export class OperationRefusedError extends HoldfastError<
   }
 }
 
-/** A server's own member did not reach it: what waits for that member would wait without end. */
+/** A server could not reach its own address, and has stepped down. */
 export class OwnAddressError extends HoldfastError<
   "ERR_HOLDFAST_OWN_ADDRESS",
   { readonly term: bigint; readonly address: string }
 > {
-  /** @param waitedMs - How long the member had no connection, in milliseconds. */
-  constructor(term: bigint, address: string, waitedMs: number) {
+  /** @param waitedMs - How long it tried, in milliseconds. */
+  constructor(term: bigint, address: string, waitedMs: number, options?: ErrorOptions) {
     super(
       "ERR_HOLDFAST_OWN_ADDRESS",
       "io",
       `the server of term ${term} makes room for another one: for ${waitedMs} ms its own process did not reach it at ${address}; see that this host can dial that address, it serves again then; or open the volume again and listen at another one`,
       { term, address },
+      options,
     );
   }
 }

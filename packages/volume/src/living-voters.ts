@@ -4,7 +4,7 @@
  * The result proves no voter dead: a paused voter, or one with a stalled device, is not found.
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset, type Clock, sleep } from "@holdfast/environment";
-import { type QuorumRegion, readHint } from "@holdfast/quorum";
+import { type Hint, type QuorumRegion, readHint } from "@holdfast/quorum";
 
 /** A voter as its hints show it. */
 export interface LivingVoter {
@@ -16,9 +16,6 @@ export interface LivingVoter {
 /** Ten hints of every living voter at default times: enough for each to land where no other one overwrote it. */
 const WATCH_MS = 1000;
 
-/** The greatest number a hint was seen with, and the hint itself. */
-type Sighting = LivingVoter & { readonly counter: number };
-
 /**
  * The voters whose hints change within `watchMs`, by default one second.
  *
@@ -29,18 +26,26 @@ export async function livingVoters(
   { device, clock }: { readonly device: BlockDevice; readonly clock: Clock },
   watchMs: number = WATCH_MS,
 ): Promise<readonly LivingVoter[]> {
-  const before = await sightings(region, device);
+  const before = await readNewestHints(region, device);
   await sleep(clock, watchMs);
-  const after = await sightings(region, device);
+  const after = await readNewestHints(region, device);
   return [...after.values()]
     .filter(({ rid, counter }) => counter !== before.get(rid)?.counter)
     .map(({ rid, address, isServing }) => ({ rid, address, isServing }));
 }
 
-async function sightings(region: QuorumRegion, device: BlockDevice): Promise<ReadonlyMap<bigint, Sighting>> {
+/**
+ * Reads the newest hint of each voter, dead or alive, by rid.
+ *
+ * @throws {@link DeviceError} when the hints cannot be read.
+ */
+export async function readNewestHints(
+  region: QuorumRegion,
+  device: BlockDevice,
+): Promise<ReadonlyMap<bigint, Hint>> {
   const bytes = new Uint8Array(region.hintsCount * BLOCK_BYTES);
   await device.read(blockOffset(region.hintsBlock), bytes);
-  const seen = new Map<bigint, Sighting>();
+  const seen = new Map<bigint, Hint>();
   for (let index = 0; index < region.hintsCount; index += 1) {
     const block = bytes.subarray(index * BLOCK_BYTES, (index + 1) * BLOCK_BYTES);
     const hint = readHint(region, region.hintsBlock + BigInt(index), block);

@@ -5,9 +5,13 @@ interface Timer {
   readonly action: () => void;
 }
 
+/** Turns of the event loop at one instant. A loop that yields for ever must not stop the clock. */
+const YIELD_TURNS_MAX = 32;
+
 /** Time stands still until {@link advance}. */
 export class ManualClock implements Clock {
   #now = 0;
+  #yieldsCount = 0;
   readonly #timers: Set<Timer> = new Set();
 
   now(): number {
@@ -27,7 +31,10 @@ export class ManualClock implements Clock {
   }
 
   yield(): Promise<void> {
-    return settle();
+    this.#yieldsCount += 1;
+    return settle().then(() => {
+      this.#yieldsCount -= 1;
+    });
   }
 
   get timersCount(): number {
@@ -37,7 +44,7 @@ export class ManualClock implements Clock {
   /** Moves time, fires what falls due in order, and lets promises settle in between. */
   async advance(ms: number): Promise<void> {
     const until = this.#now + ms;
-    await settle();
+    await this.#settleYields();
     for (;;) {
       let next: Timer | undefined;
       for (const timer of this.#timers)
@@ -46,9 +53,15 @@ export class ManualClock implements Clock {
       this.#timers.delete(next);
       this.#now = Math.max(this.#now, next.deadlineMs);
       next.action();
-      await settle();
+      await this.#settleYields();
     }
     this.#now = until;
+  }
+
+  /** A yield takes no time, so work that has yielded goes on before the clock moves. */
+  async #settleYields(): Promise<void> {
+    await settle();
+    for (let turn = 0; this.#yieldsCount > 0 && turn < YIELD_TURNS_MAX; turn += 1) await settle();
   }
 }
 

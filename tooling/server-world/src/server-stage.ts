@@ -116,6 +116,7 @@ export class Stage {
         layout,
         rid,
         listenAddress: "memory:server",
+        checkAddress: () => Promise.resolve(),
         timing: DEFAULT_MEMBER_TIMING,
         compactorLimits: DEFAULT_COMPACTOR_LIMITS,
         name: "server",

@@ -36,6 +36,7 @@ test("a request that finds a server superseded is not refused, but left to the s
       layout,
       rid: OWN,
       listenAddress: "memory:server",
+      checkAddress: () => Promise.resolve(),
       timing: DEFAULT_MEMBER_TIMING,
       compactorLimits: DEFAULT_COMPACTOR_LIMITS,
       name: "server",

@@ -223,7 +223,8 @@ test("a server whose reign ended in the middle of a replay says farewell when no
   });
   dying.host.kill();
   await world.until(() => second.member.report().isServing);
-  // It may have been elected again meanwhile, and begun anew.
+  // The other voter has a head start, so the stalled server is not elected again.
+  expect(server.host.events.filter((event) => event === "election.won")).toHaveLength(1);
   expect(held).not.toHaveLength(0);
 
   const closing = world.finish(server.member.close());

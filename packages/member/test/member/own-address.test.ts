@@ -1,5 +1,5 @@
 /*
- * A server whose own member cannot dial it: its locks are not reported, and what its predecessors left cannot be replayed.
+ * A server's own member connects in memory. The server checks its address when it opens, and when a voter cannot reach it.
  */
 import { TransportError } from "@holdfast/environment";
 import { expect, test } from "vitest";
@@ -50,4 +50,61 @@ test("a server that cannot dial itself makes room for another one, and the locks
   });
   expect(sound.host.events).toContain("server.opened");
   expect(hidden.losses).toEqual([]);
+});
+
+test("the server's own member needs no network once the address is checked", async () => {
+  const world = await MemberWorld.format();
+  const server = await world.open();
+  const data = await server.member.dataset();
+  await world.clock.advance(100);
+  expect(world.network.streams.size).toBe(0);
+
+  hide(server, "memory:1");
+  await world.clock.advance(20_000);
+  await world.finish(data.put("k", "1"));
+
+  expect(server.host.events).not.toContain("server.ended");
+  expect(server.host.events.filter((event) => event === "session.greeted")).toHaveLength(1);
+});
+
+test("a server whose address fails later steps down when a voter cannot reach it", async () => {
+  const world = await MemberWorld.format();
+  const server = await world.open();
+  await world.finish((await server.member.dataset()).put("k", "1"));
+  const newcomer = world.begin();
+  hide(server, "memory:1");
+  hide(newcomer, "memory:1");
+
+  const member = await world.finish(newcomer.opening);
+
+  expect(member.report().isServing).toBe(true);
+  expect(textOf(await world.finish((await member.dataset()).get("k")))).toBe("1");
+  expect(server.host.lines.find(({ facts }) => facts.event === "server.ended")?.facts).toMatchObject({
+    err: { code: "ERR_HOLDFAST_OWN_ADDRESS", cause: { code: "ERR_HOLDFAST_DIAL" } },
+  });
+  expect(server.losses).toEqual([]);
+});
+
+test("a server that reaches its address stays, although a voter does not reach it", async () => {
+  const world = await MemberWorld.format();
+  const server = await world.open();
+
+  hide(world.begin(), "memory:1");
+  await world.clock.advance(20_000);
+
+  expect(server.host.events).not.toContain("server.ended");
+});
+
+test("the hint of a dead voter does not make a server step down", async () => {
+  const world = await MemberWorld.format();
+  const server = await world.open();
+  const newcomer = world.begin();
+  hide(newcomer, "memory:1");
+  await world.clock.advance(3000);
+
+  newcomer.host.kill();
+  hide(server, "memory:1");
+  await world.clock.advance(20_000);
+
+  expect(server.host.events).not.toContain("server.ended");
 });

@@ -21,6 +21,7 @@ import { REFUSAL, type ServerSessions, type SessionPorts, startServerSessions } 
 import { type DeviceBeacon, DeposedError, type Leadership } from "@holdfast/quorum";
 import {
   Command,
+  readNewestHints,
   ServerLeaves,
   StatusReply,
   sessionIdentityOf,
@@ -31,6 +32,7 @@ import {
   VolumeState,
 } from "@holdfast/volume";
 import type { CompactorLimits } from "../manifest/compactor.ts";
+import { AddressWatch } from "./address-watch.ts";
 import { factsOfServer } from "./former-servers.ts";
 import { ServerParts } from "./server-parts.ts";
 import { statusOf } from "../status.ts";
@@ -45,6 +47,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly rid: bigint;
   /** Where to listen; port 0 picks one. */
   readonly listenAddress: string;
+  /** Resolves if the address leads to this server. */
+  readonly checkAddress: (signal: AbortSignal) => Promise<void>;
   readonly timing: MemberTiming;
   readonly compactorLimits: CompactorLimits;
   /** The server's own member, for people. */
@@ -77,6 +81,7 @@ export class ServerRole {
   readonly #leadership: Leadership;
   readonly #sessions: ServerSessions;
   readonly #parts: ServerParts;
+  readonly #addressWatch: AddressWatch;
   #isEnded = false;
   /** Resolves when a server that was deposed has written its last word. */
   #signedOut: Promise<void> = Promise.resolve();
@@ -91,6 +96,13 @@ export class ServerRole {
       sessions,
       status: () => this.#status(),
       onFatal: (error) => this.#end(error),
+    });
+    this.#addressWatch = new AddressWatch({
+      ...options,
+      term: leadership.term,
+      address: sessions.address,
+      readHints: () => readNewestHints(this.#parts.region, options.device),
+      onEnd: (error) => this.#end(error),
     });
   }
 
@@ -185,6 +197,7 @@ export class ServerRole {
 
   async #open(): Promise<void> {
     this.#parts.watchdog.start();
+    this.#addressWatch.start();
     // Not through the committer: this record grants the first blocks, so no tree may be written for it.
     await this.#leadership.commit(VolumeState.encode(this.#parts.committer.committed), this.address);
     const { device, log } = this.#options;
@@ -278,6 +291,7 @@ export class ServerRole {
     if (this.#isEnded) return;
     this.#isEnded = true;
     this.#parts.watchdog.stop();
+    this.#addressWatch.stop();
     this.#parts.terms.stop();
     if (error instanceof DeposedError) this.#signedOut = this.#signOut();
     this.#parts.reception.close();

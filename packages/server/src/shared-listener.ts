@@ -1,0 +1,146 @@
+/*
+ * A voter's listener, open from the moment the voter opens the volume until it leaves.
+ *
+ * A voter may first serve years after it was started, but an address that is taken or malformed must fail at the start. So the voter
+ * listens all the time. While it does not serve, the listener closes each connection at once.
+ *
+ * The server's own member connects in memory, which does not show that the address works. So its first connection of each reign waits for
+ * a check of the address. If no check passes, the member stays away and the watchdog ends the reign.
+ */
+import {
+  type ByteStream,
+  CancelledError,
+  type Clock,
+  type Deferred,
+  deferred,
+  invariant,
+  type Listener,
+  type MemberSocket,
+  type MemberSockets,
+  type Transport,
+  unlessAborted,
+} from "@holdfast/environment";
+import { streamPair } from "./stream-pair.ts";
+
+/** A listener that the successive servers of one process share. */
+export class SharedListener {
+  /** The address that other members dial. */
+  readonly address: string;
+  /** The transport for servers: they listen here, whichever address they ask for. */
+  readonly transport: Transport;
+  readonly #listener: Listener;
+  readonly #routing: Routing;
+  #socket: MemberSocket | undefined;
+
+  private constructor(transport: Transport, listener: Listener, routing: Routing) {
+    this.address = listener.address;
+    this.#listener = listener;
+    this.#routing = routing;
+    this.transport = {
+      dial: (address, signal) => transport.dial(address, signal),
+      listen: async (_, accept) => this.#attach({ accept, isAddressChecked: false }),
+    };
+  }
+
+  /**
+   * Listens at an address.
+   *
+   * @throws {@link TransportError} `ERR_HOLDFAST_ADDRESS_IN_USE`, `ERR_HOLDFAST_ADDRESS_INVALID`, `ERR_HOLDFAST_LISTEN`.
+   */
+  static async open(transport: Transport, address: string): Promise<SharedListener> {
+    const routing: Routing = { server: undefined, checks: new Set() };
+    const listener = await transport.listen(address, (stream) => {
+      for (const check of routing.checks) check.resolve();
+      route(routing.server, stream);
+    });
+    return new SharedListener(transport, listener, routing);
+  }
+
+  /** Also listens at a socket beside the volume, for members that share the volume but not the network. */
+  async openSocket(sockets: MemberSockets, rid: bigint): Promise<void> {
+    this.#socket = await sockets.listen(rid, (stream) => route(this.#routing.server, stream));
+  }
+
+  /**
+   * Connects to the server of this process without a socket. If the process does not serve, the stream closes at once.
+   *
+   * @throws as {@link checkAddress}, until one check of this reign has passed.
+   */
+  async connectInMemory(clock: Clock, signal?: AbortSignal): Promise<ByteStream> {
+    const { server } = this.#routing;
+    if (server?.isAddressChecked === false) {
+      await this.checkAddress(signal);
+      server.isAddressChecked = true;
+    }
+    const [near, far] = streamPair(clock);
+    // The reign may have ended during the check.
+    route(server === this.#routing.server ? server : undefined, far);
+    return near;
+  }
+
+  /**
+   * Dials the address and waits until a connection arrives here. A successful dial is not enough: another program may have answered.
+   *
+   * @throws {@link TransportError} when the dial fails; {@link CancelledError} when `signal` aborts.
+   */
+  async checkAddress(signal?: AbortSignal): Promise<void> {
+    const arrival = deferred<void>();
+    const cancelled = (): Error =>
+      new CancelledError(`the check of ${this.address}`, { cause: signal?.reason });
+    let stream: ByteStream | undefined;
+    this.#routing.checks.add(arrival);
+    try {
+      stream = await this.transport.dial(this.address, signal);
+      await unlessAborted(arrival.promise, signal, cancelled);
+    } finally {
+      this.#routing.checks.delete(arrival);
+      stream?.destroy();
+    }
+  }
+
+  /** Releases the address and the socket. */
+  async close(): Promise<void> {
+    await this.#socket?.close();
+    await this.#closeListener();
+  }
+
+  /** Releases the address. The socket stays until this process ends, and then proves that it has ended. */
+  abandon(): Promise<void> {
+    this.#socket?.leaveBehind();
+    return this.#closeListener();
+  }
+
+  #closeListener(): Promise<void> {
+    this.#routing.server = undefined;
+    return this.#listener.close();
+  }
+
+  #attach(server: AttachedServer): Listener {
+    invariant(this.#routing.server === undefined, "one server answers at a time");
+    this.#routing.server = server;
+    return {
+      address: this.address,
+      close: () => {
+        if (this.#routing.server === server) this.#routing.server = undefined;
+        return Promise.resolve();
+      },
+    };
+  }
+}
+
+interface AttachedServer {
+  readonly accept: (stream: ByteStream) => void;
+  isAddressChecked: boolean;
+}
+
+interface Routing {
+  /** Undefined while this process does not serve. */
+  server: AttachedServer | undefined;
+  /** Checks of the address that wait for a connection. */
+  readonly checks: Set<Deferred<void>>;
+}
+
+function route(server: AttachedServer | undefined, stream: ByteStream): void {
+  if (server === undefined) stream.destroy();
+  else server.accept(stream);
+}

@@ -1,0 +1,103 @@
+/*
+ * A connection within one process.
+ *
+ * A write copies its bytes, so the two ends share no memory. The bytes arrive in a later turn of the event loop, as a socket's do: no
+ * handler runs inside a call of the other end, and a busy pair cannot starve timers or other connections.
+ */
+import {
+  type ByteStream,
+  type ByteStreamHandlers,
+  type Clock,
+  copyBytes,
+  invariant,
+  MIB,
+} from "@holdfast/environment";
+
+/** A writer is told to stop when more than this is undelivered; sockets have the same limit. */
+const QUEUE_HIGH_BYTES = MIB;
+
+/** Returns the two ends of a new connection. */
+export function streamPair(clock: Pick<Clock, "yield">): readonly [ByteStream, ByteStream] {
+  const near = new PairedStream(clock);
+  return [near, near.other];
+}
+
+class PairedStream implements ByteStream {
+  readonly peer = "this process";
+  readonly other: PairedStream;
+  readonly #clock: Pick<Clock, "yield">;
+  readonly #inbox: Uint8Array[] = [];
+  #inboxBytes = 0;
+  #handlers: ByteStreamHandlers | undefined;
+  /** `ending`: the other end has closed, and its last bytes are still to be delivered. `closing`: only `closed` is still to be called. */
+  #state: "open" | "ending" | "closing" | "closed" = "open";
+  #isFull = false;
+  #isScheduled = false;
+
+  constructor(clock: Pick<Clock, "yield">, other?: PairedStream) {
+    this.#clock = clock;
+    this.other = other ?? new PairedStream(clock, this);
+  }
+
+  get queuedBytes(): number {
+    return this.other.#inboxBytes;
+  }
+
+  start(handlers: ByteStreamHandlers): void {
+    invariant(this.#handlers === undefined, "a stream is started once");
+    this.#handlers = handlers;
+    this.#schedule();
+  }
+
+  write(bytes: Uint8Array): boolean {
+    if (this.#state !== "open") return false;
+    if (bytes.length > 0) this.other.#enqueue(copyBytes(bytes));
+    this.#isFull ||= this.queuedBytes > QUEUE_HIGH_BYTES;
+    return !this.#isFull;
+  }
+
+  close(): void {
+    if (this.#state === "closed") return;
+    this.#state = "closing";
+    this.#schedule();
+    if (this.other.#state !== "open") return;
+    this.other.#state = "ending";
+    this.other.#schedule();
+  }
+
+  /** Written bytes are at the other end already, so there is nothing to cut off. */
+  destroy(): void {
+    this.close();
+  }
+
+  #enqueue(bytes: Uint8Array): void {
+    this.#inbox.push(bytes);
+    this.#inboxBytes += bytes.length;
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    const handlers = this.#handlers;
+    if (this.#isScheduled || handlers === undefined) return;
+    this.#isScheduled = true;
+    // An error of a handler is a defect. It stays unhandled, as in a socket's callback.
+    void this.#clock.yield().then(() => this.#deliver(handlers));
+  }
+
+  #deliver(handlers: ByteStreamHandlers): void {
+    this.#isScheduled = false;
+    this.#inboxBytes = 0;
+    for (const bytes of this.#inbox.splice(0)) if (this.#state !== "closing") handlers.data(bytes);
+    if (this.#state === "open") return this.other.#resume();
+    // If a handler has closed an end just now, the next turn reports that.
+    if (this.#isScheduled) return;
+    this.#state = "closed";
+    handlers.closed();
+  }
+
+  #resume(): void {
+    if (!this.#isFull) return;
+    this.#isFull = false;
+    this.#handlers?.drained();
+  }
+}
