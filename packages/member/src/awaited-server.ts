@@ -1,9 +1,9 @@
 /*
- * What an opening waits for, in the words of its own log: who gives it up, or sets it a limit, need not read that log.
+ * Derives from the log what an opening is waiting for, so that a timeout or a cancellation can give the reason.
  */
 import type { Logger } from "@holdfast/environment";
 
-/** What is known of this process as a voter. */
+/** The part that this process has in elections. */
 export interface OwnVote {
   readonly isVoter: boolean;
   /** Voters that must agree before one serves. */
@@ -12,7 +12,7 @@ export interface OwnVote {
 
 type Facts = Readonly<Record<string, unknown>>;
 
-/** Hands a log on, and keeps of it what stands between this process and a server. */
+/** Forwards log lines, and remembers the latest reason why this process has no server. */
 export class AwaitedServer implements Logger {
   readonly #log: Logger;
   #server = "a server, none being known";
@@ -24,26 +24,26 @@ export class AwaitedServer implements Logger {
   }
 
   debug(facts: object, message: string): void {
-    this.#look(facts as Facts);
+    this.#observe(facts as Facts);
     this.#log.debug(facts, message);
   }
 
   info(facts: object, message: string): void {
-    this.#look(facts as Facts);
+    this.#observe(facts as Facts);
     this.#log.info(facts, message);
   }
 
   warn(facts: object, message: string): void {
-    this.#look(facts as Facts);
+    this.#observe(facts as Facts);
     this.#log.warn(facts, message);
   }
 
   error(facts: object, message: string): void {
-    this.#look(facts as Facts);
+    this.#observe(facts as Facts);
     this.#log.error(facts, message);
   }
 
-  /** For a sentence that begins with "it waited for". */
+  /** Completes a sentence that begins with "it waited for". */
   describe({ isVoter, votes }: OwnVote): string {
     if (this.#hasGreeted) return this.#server;
     const others = isVoter
@@ -52,18 +52,22 @@ export class AwaitedServer implements Logger {
     return `${this.#server}; ${others}`;
   }
 
-  #look({ event, address, term, err, refusal, missing, votes }: Facts): void {
+  #observe({ event, address, term, err, refusal, missing, votes }: Facts): void {
     switch (event) {
       case "session.dial-failed":
-        return this.#meet(`the server at ${String(address)}, which cannot be reached (${messageOf(err)})`);
+        return this.#setServer(
+          `the server at ${String(address)}, which cannot be reached (${messageOf(err)})`,
+        );
       case "session.greeting-timed-out":
-        return this.#meet(`the server at ${String(address)}, which answers and does not greet`);
+        return this.#setServer(`the server at ${String(address)}, which answers and does not greet`);
       case "session.find-failed":
-        return this.#meet(`the device to tell where the server is (${messageOf(err)})`);
+        return this.#setServer(`the device to tell where the server is (${messageOf(err)})`);
       case "session.refused":
-        return this.#meet(`a server that lets this process in: the last one refused it (${String(refusal)})`);
+        return this.#setServer(
+          `a server that lets this process in: the last one refused it (${String(refusal)})`,
+        );
       case "session.greeted":
-        this.#meet(
+        this.#setServer(
           `the server of term ${String(term)}, which knows this process and has not made it a member yet: its device is slow, or full`,
         );
         this.#hasGreeted = true;
@@ -76,7 +80,7 @@ export class AwaitedServer implements Logger {
     }
   }
 
-  #meet(server: string): void {
+  #setServer(server: string): void {
     this.#server = server;
     this.#hasGreeted = false;
   }

@@ -1,33 +1,33 @@
 /*
- * Whether the device was away lately, as a voter saw it.
+ * Tracks whether a voter has recently seen an outage of the device.
  *
- * Who was cut off with everybody else is not to blame for its silence: a server that is elected behind such an outage gives
- * its predecessor's member as much time as any.
+ * An outage silences all members, so it says nothing about the previous server. A server elected after an outage waits for its
+ * predecessor's member as long as for any other.
  *
- * One bad sector is no outage, however often it is read: the device was away only if no request worked for a while, and one does again.
+ * A bad sector is not an outage, however often it is read. An outage is a period in which no request succeeds, followed by a success.
  */
 import { type BlockDevice, type Clock, deviceWith } from "@holdfast/environment";
 
-/** What counts as an outage, in milliseconds. */
+/** The times that define an outage, in milliseconds. */
 export interface OutageLimits {
-  /** A device on which nothing works for longer is away. */
+  /** A longer period without a successful request is an outage. */
   readonly slowMs: number;
-  /** An outage is forgotten so long after its end. */
+  /** How long an outage counts as recent after its end. */
   readonly memoryMs: number;
 }
 
-/** Watches what a voter asks of a device. */
+/** Watches a voter's requests to a device. */
 export class DeviceOutage {
-  /** The device, watched. */
+  /** The device that the voter must use. */
   readonly device: BlockDevice;
   readonly #original: BlockDevice;
   readonly #clock: Clock;
   readonly #limits: OutageLimits;
   #seenCount: number;
   #lastMs: number = Number.NEGATIVE_INFINITY;
-  /** When a request worked last. */
+  /** When a request last succeeded. */
   #workedMs: number = Number.NEGATIVE_INFINITY;
-  /** When the first of the requests was made that have failed since. */
+  /** The start of the first request that has failed since then. */
   #failingSinceMs: number | undefined;
 
   constructor(device: BlockDevice, clock: Clock, limits: OutageLimits) {
@@ -42,9 +42,9 @@ export class DeviceOutage {
     });
   }
 
-  /** True if the device was away a moment ago. */
+  /** True if an outage ended within `memoryMs`. */
   get isRecent(): boolean {
-    this.#look(false);
+    this.#update(false);
     return this.#clock.now() - this.#lastMs < this.#limits.memoryMs;
   }
 
@@ -56,16 +56,16 @@ export class DeviceOutage {
       this.#failingSinceMs ??= sinceMs;
       throw error;
     }
-    // While others worked, a request that took long says nothing of the device.
+    // A slow request is not an outage if other requests succeeded meanwhile.
     const goneMs = Math.max(this.#workedMs, Math.min(sinceMs, this.#failingSinceMs ?? sinceMs));
-    this.#look(this.#clock.now() - goneMs > this.#limits.slowMs);
+    this.#update(this.#clock.now() - goneMs > this.#limits.slowMs);
     this.#workedMs = this.#clock.now();
     this.#failingSinceMs = undefined;
   }
 
-  #look(wasAway: boolean): void {
+  #update(wasUnavailable: boolean): void {
     const count = this.#original.outagesCount ?? 0;
-    if (wasAway || count !== this.#seenCount) this.#lastMs = this.#clock.now();
+    if (wasUnavailable || count !== this.#seenCount) this.#lastMs = this.#clock.now();
     this.#seenCount = count;
   }
 }

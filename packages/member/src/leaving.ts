@@ -1,6 +1,6 @@
 /*
- * Leaving takes steps that wait for others. Each is named, so that whoever waits is told for what, and all together have a
- * limit, so that nobody waits for ever (F10 in docs/protocols/leaving.md).
+ * Runs the steps of leaving, which wait for other processes. Each step has a name, so that logs and errors can say what is awaited.
+ * One time limit covers all steps (F10 in docs/protocols/leaving.md).
  */
 import {
   CancelledError,
@@ -11,7 +11,7 @@ import {
   onAbort,
 } from "@holdfast/environment";
 
-/** Closing took longer than it may. */
+/** Closing exceeded its time limit. */
 export class CloseTimeoutError extends HoldfastError<
   "ERR_HOLDFAST_CLOSE_TIMEOUT",
   { readonly step: string; readonly waitedMs: number }
@@ -26,32 +26,33 @@ export class CloseTimeoutError extends HoldfastError<
   }
 }
 
-/** A part of leaving. */
+/** One step of leaving. */
 export interface LeavingStep {
-  /** What is waited for; stands in the log. */
+  /** Names the wait in the log. */
   readonly name: string;
   readonly run: () => Promise<void>;
 }
 
-/** How long leaving may take, and who is told. */
+/** The time limit of leaving, and its log. */
 export interface LeavingLimits {
   readonly clock: Clock;
   readonly log: Logger;
   readonly waitMs: number;
-  /** Gives up. */
+  /** Cancels the wait. */
   readonly signal?: AbortSignal | undefined;
-  /** Facts for the log: whom this member waits for. */
+  /** Facts for the log about the server that this member waits for. */
   readonly facts: () => object;
 }
 
-/** A wait is reported so often. */
+/** The time between log lines about a wait. */
 const REPORT_MS = 2000;
 
 /**
- * Does one step after another.
+ * Runs the steps in order.
  *
- * @throws {@link CloseTimeoutError} after `waitMs`; {@link CancelledError} when `signal` aborts; what a step throws. A step
- *   that is under way goes on then, and nobody hears of it.
+ * @throws {@link CloseTimeoutError} after `waitMs`; {@link CancelledError} when `signal` aborts. A running step then continues, and
+ *   its outcome is ignored.
+ * @throws the error of a step.
  */
 export async function leaveInOrder(steps: readonly LeavingStep[], limits: LeavingLimits): Promise<void> {
   const { clock, log, waitMs, signal, facts } = limits;

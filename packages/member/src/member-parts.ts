@@ -1,9 +1,8 @@
 /*
- * The parts of one member and the wires between them.
+ * Creates the parts of one member and connects them.
  *
- * Two circles are tied here: locks need the link to ask the server and the link needs the locks to report them; a lock
- * that is called in needs the store to write back, and the store needs the locks. Whoever is made first gets the other
- * when it asks.
+ * There are two cycles. The locks call the server through the link, and the link reports the locks. A revoked lock makes the store
+ * write back, and the store takes locks. In each cycle, the part that is created first reaches the other through a callback.
  */
 import { MemberPool } from "@holdfast/alloc-extent";
 import {
@@ -33,13 +32,13 @@ import { nearTransport } from "./client/near-transport.ts";
 import { NewestSeen } from "./client/newest-seen.ts";
 import { RecordedServer } from "./client/recorded-server.ts";
 import { foreignVolume } from "./client/same-volume.ts";
-import { isForgotten } from "./client/farewell-sign.ts";
+import { isForgotten } from "./client/farewell-check.ts";
 import { CompactionWorker } from "./client/compaction-worker.ts";
 import { ManifestFollower } from "./client/manifest-follower.ts";
 import { MemberJournal } from "./client/member-journal.ts";
 import { MemberSpace } from "./client/member-space.ts";
 import { ServerLink } from "./client/server-link.ts";
-import { TermLook } from "./client/term-look.ts";
+import { TermStatusReader } from "./client/term-status-reader.ts";
 import { WriteWatch } from "./client/write-watch.ts";
 import {
   segmentsOfMember,
@@ -77,16 +76,16 @@ import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch } from "@holdfas
 /** Idle locks kept before the oldest is given back, one per acquire. */
 const IDLE_LOCKS_MAX = 4096;
 
-/** A server that lives writes so many hints while its device is watched. */
+/** The device is watched for the time in which a live server writes this many hints. */
 const HINTS_WATCHED = 3;
 
-/** What people are told who open a copy beside its original. */
+/** The warning for a copy that is opened while its original is in use. */
 const COPY_MESSAGE = "this is a copy of a volume that is in use; it goes on as a volume of its own";
 
 /**
- * Reads the super block, listens if the member is to vote, and makes its parts; they begin to look for a server at once.
+ * Reads the super block, listens if the member votes, and creates the parts. They search for a server at once.
  *
- * @throws as {@link Member.open}; nothing is left behind then.
+ * @throws as {@link Member.open}, after releasing everything.
  */
 export async function openParts(options: OpenMemberOptions, timing: MemberTiming): Promise<MemberParts> {
   const { device, transport, log, random, sockets, expectedFsid, listenAddress, name = "" } = options;
@@ -112,8 +111,8 @@ function checkLength(what: string, text: string, bytesMax: number): void {
   if (length > bytesMax) throw new RangeError(`${what} has at most ${bytesMax} bytes, not ${length}`);
 }
 
-/** What {@link openParts} found out. */
-interface Found {
+/** The values that {@link openParts} prepares. */
+interface Prepared {
   readonly rid: bigint;
   readonly timing: MemberTiming;
   readonly superBlock: SuperBlock;
@@ -133,33 +132,33 @@ export class MemberParts {
   readonly clock: Clock;
   readonly log: Logger;
   readonly #options: OpenMemberOptions;
-  /** As it was given. */
+  /** The caller's device, without the {@link WriteWatch}. */
   readonly #device: BlockDevice;
   readonly #listener: SharedListener | undefined;
   readonly #region: QuorumRegion;
   readonly #sizes: VolumeSizes;
-  readonly #termLook: TermLook;
+  readonly #termStatus: TermStatusReader;
   readonly #newestSeen: NewestSeen = new NewestSeen();
   readonly #recordedServer: RecordedServer = new RecordedServer();
   readonly #manifest: ManifestFollower;
   readonly #locks: LockClientDriver;
   /** The newest server, by its term. */
   readonly #servers: Map<bigint, MemberProcess> = new Map();
-  /** Who listens at the address that was found last. */
+  /** The last server found. */
   #serverAt: { readonly address: string; readonly rid: bigint } | undefined;
   readonly #serverWatch: ProcessWatch;
   readonly #writes: WriteWatch;
   /** Votes that a campaign needs, as far as this member knows. */
   #votes: number;
   #serverRelease: string | undefined;
-  #isCopyTold = false;
+  #hasWarnedOfCopy = false;
   #store: ItemStore | undefined;
-  #cancelLook: Cancel = () => {};
-  /** True when a farewell was answered and nothing of this member can be written any more. */
+  #cancelCheck: Cancel = () => {};
+  /** True once the farewell was answered and no write of this member can still land. */
   #isForgotten = false;
   #journal: MemberJournal | undefined;
 
-  constructor(given: OpenMemberOptions, { rid, timing, superBlock, listener }: Found) {
+  constructor(given: OpenMemberOptions, { rid, timing, superBlock, listener }: Prepared) {
     const { fsid, termsMax } = superBlock;
     const layout = layoutFor(blockOffset(superBlock.blockCount), termsMax);
     this.#writes = new WriteWatch(given.device, {
@@ -185,7 +184,7 @@ export class MemberParts {
     this.#listener = listener;
     this.superBlock = superBlock;
     this.#region = quorumRegionOf(superBlock, layout);
-    this.#termLook = new TermLook(this.#region, { device, clock });
+    this.#termStatus = new TermStatusReader(this.#region, { device, clock });
     this.rid = rid;
     this.link = this.#makeLink(timing);
     this.#manifest = new ManifestFollower(device, fsid, this.link);
@@ -197,7 +196,7 @@ export class MemberParts {
     this.reign = this.#makeReign(timing, layout);
   }
 
-  /** The store of a member that has joined. */
+  /** Creates the store after the member has joined. */
   makeStore(reply: JoinReply): ItemStore {
     const { device, clock, random, storeLimits } = this.#options;
     const { link, rid, space, log } = this;
@@ -230,8 +229,8 @@ export class MemberParts {
         journalHalfBlocksMax: this.#sizes.journalHalfBlocks,
         ...storeLimits,
         journal: journal.region,
-        // A member that cannot write would keep its locks from everybody, and look as if it were well.
-        // Where its journal is gone nobody can replay it, as the other error would promise.
+        // A member that cannot write must leave: it would check healthy and keep its locks. A lost journal keeps its own error, because
+        // `FlushFailedError` promises a replay.
         onFailed: (cause) =>
           link.close(cause instanceof JournalLostError ? cause : new FlushFailedError(rid, { cause })),
       },
@@ -240,7 +239,7 @@ export class MemberParts {
     return store;
   }
 
-  /** Hands the server role on, hangs up and listens no more. */
+  /** Hands over the server role, disconnects and stops listening. */
   async leave(): Promise<void> {
     let isInOrder = false;
     try {
@@ -264,7 +263,7 @@ export class MemberParts {
   /** Says farewell; see {@link ServerLink.farewell}. */
   async farewell(): Promise<void> {
     const isServing = (await this.reign?.quiet()) ?? false;
-    // What a server has under way belongs to its reign.
+    // A server's writes in flight belong to its reign.
     const mayBeWritten = this.#writes.hasFailed || (this.#writes.isWriting && !isServing);
     if (mayBeWritten) {
       await this.#journal?.shrink();
@@ -274,7 +273,7 @@ export class MemberParts {
     this.#isForgotten = !mayBeWritten;
   }
 
-  /** Leaves without a word. */
+  /** Leaves without a farewell. */
   async abandon(): Promise<void> {
     await this.#end();
     await (this.link.hasJoined ? this.#listener?.abandon() : this.#listener?.close());
@@ -282,7 +281,7 @@ export class MemberParts {
 
   async #end(): Promise<void> {
     this.#serverWatch.close();
-    this.#cancelLook();
+    this.#cancelCheck();
     this.link.close(new ClosedError());
     await this.reign?.stop();
   }
@@ -303,7 +302,7 @@ export class MemberParts {
         findServer: (term) => this.#findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region: this.#region, rid: this.rid }, term),
         findBeacon: (id) => findBeacon(this.#region, device, id),
-        onOtherDevice: (address) => this.#turnedAway(address),
+        onOtherDevice: (address) => this.#foundOtherDevice(address),
         isServerHere: () => this.#isServerHere(),
         onVotes: (votes) => {
           this.#votes = votes;
@@ -337,10 +336,10 @@ export class MemberParts {
     };
   }
 
-  /** Where the newest record says the server is. It says too how many votes it takes to replace it. */
+  /** Reads the server's address from the newest record, and notes how many votes replace that server. */
   async #findServer(term: bigint): Promise<string | undefined> {
     const { device, clock } = this.#options;
-    // A file that was cut off or replaced may be why there is none.
+    // The server may be missing because the file was truncated or replaced.
     await this.#checkName();
     const record = await readNewestRecord(this.#region, { device, clock }, term);
     if (record === undefined) {
@@ -362,43 +361,43 @@ export class MemberParts {
     }
     this.#recordedServer.found(record);
     if (this.#recordedServer.isElsewhere) return undefined;
-    this.#lookAtServer(record.term, { rid: record.writer, process: server });
+    this.#watchServer(record.term, { rid: record.writer, process: server });
     this.#serverAt = { address: record.address, rid: record.writer };
     return record.address;
   }
 
-  /** Only where one vote is enough: with more of them, those who are alive are to be told from those who have left by their silence. */
+  /** Campaigns at once, but only if one vote is enough. With more votes, it takes time to tell live voters from departed ones. */
   #foundVacant({ term, writer }: CommitRecord): void {
     if (this.link.term === 0n && (this.#options.votes ?? this.#votes) <= 1) this.reign?.vacant(term, writer);
   }
 
-  /** The server that our device names serves another one: nobody serves this one, so a voter need not wait for its silence. */
-  #turnedAway(address: string): void {
-    if (!this.#recordedServer.turnedAway(address)) return;
-    this.#tellOfCopy(address);
+  /** The recorded server serves another device. This device has no server, so a voter need not wait for a timeout. */
+  #foundOtherDevice(address: string): void {
+    if (!this.#recordedServer.refused(address)) return;
+    this.#warnOfCopy(address);
     this.reign?.vacated(this.#recordedServer.record.term);
   }
 
-  /** A server of another release leaves no beacons that we know, but on its own device its hints change. */
+  /** Recognizes a server of this device by its changing hints. The beacons of another release may be unreadable. */
   async #isServerHere(): Promise<boolean> {
     const { device, clock } = this.#options;
     const { writer, address } = this.#recordedServer.record;
     const watchMs = HINTS_WATCHED * this.timing.quorum.heartbeatMs;
     const voters = await livingVoters(this.#region, { device, clock }, watchMs);
     const isHere = voters.some(({ rid }) => rid === writer);
-    if (!isHere) this.#tellOfCopy(address);
+    if (!isHere) this.#warnOfCopy(address);
     return isHere;
   }
 
-  #tellOfCopy(address: string): void {
-    if (this.#isCopyTold) return;
-    this.#isCopyTold = true;
+  #warnOfCopy(address: string): void {
+    if (this.#hasWarnedOfCopy) return;
+    this.#hasWarnedOfCopy = true;
     const { log, device } = this.#options;
     log.warn({ event: "volume.is-copy", device: device.url, address }, COPY_MESSAGE);
   }
 
-  /** A server that is looked for, and whose process is gone on this host, need not be given up by its silence. */
-  #lookAtServer(term: bigint, server: MemberProcess): void {
+  /** Watches the process of a missing server. If it has ended on this host, the election need not wait for a timeout. */
+  #watchServer(term: bigint, server: MemberProcess): void {
     if (this.reign === undefined) return;
     const { log } = this.#options;
     this.#servers.clear();
@@ -411,11 +410,11 @@ export class MemberParts {
     });
   }
 
-  /** A process that is no member cannot serve either: its own locks could not be called back, nor its blocks reclaimed. */
+  /** Also stops the server role: without a membership, this process's locks could not be revoked, nor its blocks reclaimed. */
   #lost(error: Error): void {
     const { log, onLost } = this.#options;
-    const isOwnWish = error instanceof ClosedError;
-    if (this.link.hasJoined && !isOwnWish)
+    const isDeliberate = error instanceof ClosedError;
+    if (this.link.hasJoined && !isDeliberate)
       log.error(
         { event: "member.lost", rid: this.rid, err: error },
         "this process is no member of the volume any more",
@@ -427,8 +426,8 @@ export class MemberParts {
       .catch((cause: unknown) =>
         log.error({ event: "server.stop-failed", rid: this.rid, err: cause }, "the server did not stop"),
       );
-    // Who opens is told by that.
-    if (this.link.hasJoined && !isOwnWish) onLost?.(error);
+    // Before the member has joined, the opening rejects with the error instead.
+    if (this.link.hasJoined && !isDeliberate) onLost?.(error);
   }
 
   #makeLocks(): LockClientDriver {
@@ -495,11 +494,11 @@ export class MemberParts {
     });
   }
 
-  /** Who cannot be elected, and finds nobody who was, need not wait: opening fails with the reason, and a member leaves. */
+  /** This process cannot be elected. If no other server appears, the opening fails with the reason, or the member leaves. */
   #halted(error: unknown, isForGood: boolean): void {
     const { link } = this;
     if (!(error instanceof Error)) return;
-    // Nobody will ever serve a volume that is not there any more.
+    // The volume is gone, so no server will ever appear.
     if (error instanceof CorruptionError && error.code === "ERR_HOLDFAST_TERMS_FOREIGN") link.close(error);
     if (isForGood) this.#leaveIfAlone(error, false);
     else
@@ -508,7 +507,7 @@ export class MemberParts {
       });
   }
 
-  /** @param wasAlone - There was no server either when this was looked at last: who joined before gives others time to be elected. */
+  /** @param wasAlone - The previous check found no server either. A member that has joined waits twice, to leave time for an election. */
   #leaveIfAlone(error: Error, wasAlone: boolean): void {
     const { link } = this;
     this.#afterRecovery(() => {
@@ -518,10 +517,10 @@ export class MemberParts {
     });
   }
 
-  #afterRecovery(look: () => void): void {
+  #afterRecovery(check: () => void): void {
     const { clock, timing, link } = this;
-    this.#cancelLook = clock.at(clock.now() + timing.recoveryMs, () => {
-      if (link.failure === undefined) look();
+    this.#cancelCheck = clock.at(clock.now() + timing.recoveryMs, () => {
+      if (link.failure === undefined) check();
     });
   }
 
@@ -533,19 +532,19 @@ export class MemberParts {
     else respond(Refusal.unknownCommand, EMPTY_BODY);
   }
 
-  /** It hangs up behind this, and then the next one is looked for; a voter need not wait for silence. */
+  /** The server disconnects after this message, and the search for the next one begins. A voter need not wait for a timeout. */
   #serverLeaves(body: Uint8Array, respond: Respond): void {
     const { term, isVacant } = ServerLeaves.decode(body);
     respond(0, EMPTY_BODY);
     if (isVacant) this.reign?.vacated(term);
   }
 
-  /** Others need blocks. Whoever asked goes on when it has the answer, or after a while without. */
+  /** Returns blocks that other members need. The server goes on after the answer, or after a timeout. */
   #makeRoom(respond: Respond): void {
     const made = async (): Promise<void> => this.space.release((await this.#store?.makeRoom()) ?? 0);
     made().then(
       () => respond(0, EMPTY_BODY),
-      // Its store or its membership has ended; both are told elsewhere.
+      // The store or the membership has ended. Both are reported elsewhere.
       () => respond(Refusal.busy, EMPTY_BODY),
     );
   }
@@ -554,12 +553,12 @@ export class MemberParts {
     const committed = checkCommitted({
       link: this.link,
       newestSeen: this.#newestSeen,
-      readTermStatus: (term) => this.#termLook.read(term),
+      readTermStatus: (term) => this.#termStatus.read(term),
     });
     await Promise.all([committed, this.#checkName()]);
   }
 
-  /** Who writes to a file that nobody finds any more must not say that anything is stored. */
+  /** Writes to a file that was removed or replaced must not be acknowledged. */
   async #checkName(): Promise<void> {
     try {
       await this.#device.checkName?.();

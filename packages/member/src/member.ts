@@ -1,5 +1,5 @@
 /*
- * A whole member: everything below put together over ports, its server role included.
+ * A whole member, including its server role, built on ports.
  */
 import {
   bigintIn,
@@ -49,16 +49,16 @@ import { type MemberParts, openParts } from "./member-parts.ts";
 import type { CompactorLimits } from "@holdfast/server";
 
 /**
- * An opening that was cut off for so long that the server forgot it, or evicted it, begins again, so often in all: each time may leave
- * a journal in quarantine, and one that is cut off each time is cut off for another reason.
+ * The most attempts to open. An opening starts again if it was disconnected until the server forgot or evicted it. Each attempt may
+ * leave a journal in quarantine, and repeated failures point to a lasting cause.
  */
 export const OPENINGS_MAX = 4;
 
-/** What a member needs, and how it is to behave. */
+/** The ports and settings of a member. */
 export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOptions {
   /** The volume; the member does not close it. */
   readonly device: BlockDevice;
-  /** Knows of processes of this host: what they wrote ends with them. */
+  /** Detects that a process of this host has ended, and so can write no more. */
   readonly processes?: Processes;
   /** Cuts dead members off from the volume, when this member serves. */
   readonly fenceAgent?: FenceAgent;
@@ -66,36 +66,36 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly sockets?: MemberSockets;
   /** Where this member listens, so that it can serve; a member without one never votes. */
   readonly listenAddress?: string;
-  /** Refuse any other volume than this. */
+  /** Refuses a volume with another fsid. */
   readonly expectedFsid?: bigint;
-  /** For people: host and process; at most 128 bytes of UTF-8. */
+  /** A name for display, such as host and process; at most 128 bytes of UTF-8. */
   readonly name?: string;
   readonly timing?: MemberTiming;
-  /** Campaigns with so many votes, whatever the volume asks for: for tools that take the only voter's place. */
+  /** Overrides the volume's number of votes for this member's campaigns; for tools that replace the only voter. */
   readonly votes?: number;
   readonly storeLimits?: Omit<ItemStoreOptions, "journal">;
   readonly compactorLimits?: CompactorLimits;
-  /** Gives up waiting for a server. */
+  /** Cancels the wait for a server. */
   readonly signal?: AbortSignal;
-  /** The same after so long, in milliseconds; default never. */
+  /** Limits the wait for a server, in milliseconds; no limit by default. */
   readonly openTimeoutMs?: number;
-  /** Told once when the membership ended by itself, e.g. by eviction. */
+  /** Called once if the membership ends without a call to close it, for example by eviction. */
   readonly onLost?: (error: Error) => void;
 }
 
 /** How to fence a member. */
 export interface FenceOptions {
-  /** Also if it is connected. */
+  /** Fences the member even if it is connected. */
   readonly isForced?: boolean;
-  /** Who says so, for people; at most 128 bytes of UTF-8. */
+  /** The operator's name, for display; at most 128 bytes of UTF-8. */
   readonly operator: string;
-  /** Gives up waiting. */
+  /** Cancels the wait. */
   readonly signal?: AbortSignal;
 }
 
 /** How to close. */
 export interface CloseOptions {
-  /** Gives up waiting. */
+  /** Cancels the wait. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -112,12 +112,12 @@ const TUNE_REQUEST: OptionChecks<TuneRequest> = {
 
 const checkRid = bigintIn(0n, U64_MAX);
 
-/** @throws TypeError when it is no such thing. */
+/** @throws TypeError when the options are malformed. */
 function checkCloseOptions(options: unknown): void {
   checkOptions<CloseOptions>("options", options, { signal: checkSignal });
 }
 
-/** This process as a member, for people. */
+/** The state of this member, for display. */
 export interface MemberReport {
   readonly rid: bigint;
   readonly fsid: bigint;
@@ -147,14 +147,15 @@ export class Member {
   }
 
   /**
-   * Opens a volume and resolves once this process is a member of it; waits for a server as long as it takes. Where it was cut off
-   * in the middle for longer than a server waits, it begins again under another rid: it has done nothing yet.
+   * Opens a volume and resolves once this process is a member. By default it waits for a server without limit. If the server gives up
+   * on the process during the opening, the process starts again under a new rid. That is safe because it has written nothing yet.
    *
    * @throws {@link EvictedError} when that happened {@link OPENINGS_MAX} times.
-   * @throws {@link VolumeError} when the device is not the volume that was meant; {@link TransportError} when this process
-   * cannot listen; {@link NoSpaceError} when there is no room for its journal; {@link CancelledError} when `signal` aborts, and
-   * {@link OpenTimeoutError} after `openTimeoutMs`, which both say what it waited for.
-   * @throws RangeError when times do not fit each other, or a name or an address is too long.
+   * @throws {@link VolumeError} when the device does not hold the expected volume.
+   * @throws {@link TransportError} when this process cannot listen.
+   * @throws {@link NoSpaceError} when there is no room for its journal.
+   * @throws {@link CancelledError} when `signal` aborts; {@link OpenTimeoutError} after `openTimeoutMs`. Both say what was awaited.
+   * @throws RangeError when the timing is inconsistent, or a name or an address is too long.
    */
   static async open(options: OpenMemberOptions): Promise<Member> {
     checkRetiredOptions(options);
@@ -191,8 +192,8 @@ export class Member {
   }
 
   /**
-   * True while a write of this member may still reach the device. False behind the closing of the device means: it can never write
-   * again, and what it held may be given to others ({@link fence}).
+   * True while a write of this member may still reach the device. If it is false after the device is closed, the member can never
+   * write again, and its blocks may be reassigned ({@link fence}).
    */
   get mayStillWrite(): boolean {
     return this.#parts.mayStillWrite;
@@ -213,7 +214,7 @@ export class Member {
     return this.#catalog.list(signal);
   }
 
-  /** What this process knows without asking. */
+  /** Returns the local state, without a request to the server. */
   report(): MemberReport {
     const { link, reign } = this.#parts;
     return {
@@ -226,19 +227,19 @@ export class Member {
     };
   }
 
-  /** What the server says of the volume; waits until there is one. @throws {@link CancelledError} when `signal` aborts. */
+  /** Asks the server for the volume's status; waits until there is a server. @throws {@link CancelledError} when `signal` aborts. */
   async status(signal?: AbortSignal): Promise<StatusReply> {
     checkSignal("signal", signal);
     return StatusReply.decode(await this.#parts.link.request(Command.status, EMPTY_BODY, signal));
   }
 
   /**
-   * Changes how many voters must agree before one campaigns. Members learn it from the next server they look for.
+   * Changes how many voters must agree before one campaigns. Members learn the number when they next search for a server.
    *
-   * @param change.votes - 1 … 64; more than half of the voters is what keeps two halves of a network from electing in turn.
-   * @param change.isForced - Also if fewer voters than that are members.
+   * @param change.votes - 1 … 64. A majority of the voters keeps the two sides of a partition from electing servers in turn.
+   * @param change.isForced - Applies the change even if fewer voters are members.
    * @throws {@link TooFewVotersError} `ERR_HOLDFAST_TOO_FEW_VOTERS`; {@link CancelledError} when `signal` aborts.
-   * @throws RangeError when so many cannot be asked to agree.
+   * @throws RangeError when `votes` is out of range.
    */
   async tune(change: TuneRequest, signal?: AbortSignal): Promise<void> {
     checkFields<TuneRequest>("change", change, TUNE_REQUEST);
@@ -258,9 +259,9 @@ export class Member {
   }
 
   /**
-   * Says that a member can never write again: it is evicted if it is a member still, and its blocks come back.
+   * Declares that a member can never write again. The server evicts it if necessary, and frees its blocks.
    *
-   * @throws {@link FenceRefusedError} when it is connected (unless `isForced`), serves, or is unknown.
+   * @throws {@link FenceRefusedError} when the member is connected (unless `isForced`), serves, or is unknown.
    */
   async fence(rid: bigint, options: FenceOptions): Promise<FenceReply> {
     checkRid("rid", rid);
@@ -277,13 +278,14 @@ export class Member {
   }
 
   /**
-   * Writes back, gives everything home, says farewell, hands the server role on. Idempotent: the first call's options count.
+   * Writes back, returns locks and blocks, says farewell and hands over the server role. Idempotent: the first call's options count.
    *
-   * Waits for a server, and as a voter for others to come or to leave too when too few would remain without it, but not for
-   * ever; the log says for what. However it ends, nothing acknowledged is lost.
+   * The call waits for a server. If too few voters would remain, a voter also waits for others to join or to leave. Both waits are
+   * limited and logged. Acknowledged writes survive every outcome.
    *
    * @throws {@link CloseTimeoutError} `ERR_HOLDFAST_CLOSE_TIMEOUT` after `timing.closeMs`; {@link CancelledError} when `signal`
-   *   aborts: this member leaves without a word then, as a crash would. What ended the membership before.
+   *   aborts. The member then leaves without a farewell, as in a crash.
+   * @throws the error that ended the membership earlier.
    */
   close(options: CloseOptions = {}): Promise<void> {
     try {
@@ -295,7 +297,7 @@ export class Member {
     return this.#closing;
   }
 
-  /** Leaves without a word, as a crash would: everything that waits fails. */
+  /** Leaves without a farewell, as in a crash. All pending calls fail. */
   async abandon(): Promise<void> {
     await this.#parts.abandon();
   }

@@ -1,10 +1,12 @@
 /*
- * A voter's life: campaigns, serves the terms it wins, campaigns again.
+ * Runs a voter: it campaigns, serves each term that it wins, and campaigns again.
  *
- * What ends a reign need not end the voter. Where the device did not answer, no election of this voter comes to an end either
- * while that lasts, and when it is over the voter is as good as any. Where the device refused a record, the voter rests for a
- * while and then runs again: the failed write may still land, but in a term that is over, where nobody looks. Where this process
- * does not reach itself it rests until it does (voter-rest.ts). After anything else, damage above all, it never runs again.
+ * The error that ends a reign decides what the voter does next:
+ *
+ * - The server was deposed, or the device stalled: the voter goes on. It cannot finish an election while a stall lasts.
+ * - The device refused a record: the voter pauses. The failed write may still land, but in a finished term, where it is ignored.
+ * - The process cannot reach its own address: the voter pauses until it can (voter-pause.ts).
+ * - Any other error, especially damage: the voter stops for good.
  */
 import { type Cancel, DeviceError } from "@holdfast/environment";
 import {
@@ -19,10 +21,10 @@ import {
 import { DeviceOutage } from "./device-outage.ts";
 import { OwnAddressError } from "@holdfast/volume";
 import { ServerRole, type ServerRoleOptions } from "@holdfast/server";
-import { VoterRest } from "./voter-rest.ts";
+import { VoterPause } from "./voter-pause.ts";
 import { withinTime } from "./within-time.ts";
 
-/** The first pause of a process that does not reach itself, in milliseconds. */
+/** The first pause of a process that cannot reach its own address, in milliseconds. */
 const OWN_ADDRESS_PAUSE_MS = 10_000;
 
 /** The first pause after a device refused a record, in milliseconds: storage that was full has often been extended by then. */
@@ -31,25 +33,25 @@ const DEVICE_PAUSE_MS = 1000;
 /** The head start of other voters after this process has stepped down. A hand-over takes no longer. */
 const HEAD_START_HEARTBEATS = 2;
 
-/** What a voter needs. */
+/** The settings and callbacks of a {@link Reign}. */
 export interface ReignOptions {
   readonly server: Omit<ServerRoleOptions, "onEnded" | "formerQuiet" | "isBehindOutage">;
   readonly region: QuorumRegion;
   /** Voters that must agree before one campaigns; asked each time. */
   readonly votes: () => number;
-  /** This process serves: it is to be found in the newest record. */
+  /** Called when this process serves and the newest record names it. */
   readonly onServing: () => void;
-  /** A term is won, and nothing of it is recorded yet. */
+  /** Called when a term is won, before its first record is written. */
   readonly onWon: (term: bigint) => void;
-  /** This process takes part in no election any more, or not for a while. */
+  /** Called when this process stops voting, for good or for a pause. */
   readonly onHalted: (error: unknown, isForGood: boolean) => void;
 }
 
 /** Runs a voter and the servers it becomes. */
 export class Reign {
   readonly #options: ReignOptions;
-  readonly #addressRest: VoterRest;
-  readonly #deviceRest: VoterRest;
+  readonly #addressPause: VoterPause;
+  readonly #devicePause: VoterPause;
   readonly #outage: DeviceOutage;
   #voter: Voter;
   #voterStopped: Promise<void> = Promise.resolve();
@@ -58,7 +60,7 @@ export class Reign {
   #isStopping = false;
   #wonTerm = 0n;
   #cancelHeadStart: Cancel = () => {};
-  /** Resolves when nothing of former reigns is being written any more. */
+  /** Resolves when all writes of former reigns have ended. */
   #quiet: Promise<void> = Promise.resolve();
 
   private constructor(options: ReignOptions) {
@@ -67,17 +69,17 @@ export class Reign {
     const { ownLeaseMs, recoveryMs } = timing;
     this.#outage = new DeviceOutage(device, clock, { slowMs: ownLeaseMs, memoryMs: recoveryMs });
     this.#voter = this.#vote();
-    const common = { clock, lookMs: timing.session.greetingTimeoutMs, onOver: () => void this.#voteAgain() };
-    this.#addressRest = new VoterRest({
+    const common = { clock, probeMs: timing.session.greetingTimeoutMs, onOver: () => void this.#voteAgain() };
+    this.#addressPause = new VoterPause({
       ...common,
       pauseMs: OWN_ADDRESS_PAUSE_MS,
-      look: checkAddress,
+      probe: checkAddress,
     });
-    this.#deviceRest = new VoterRest({
+    this.#devicePause = new VoterPause({
       ...common,
       pauseMs: DEVICE_PAUSE_MS,
-      // Only a write could tell; the claim on the next term is one, and where it fails no term is used up.
-      look: () => Promise.resolve(),
+      // Only a write can test the device. The claim of the next term is such a write, and uses up no term if it fails.
+      probe: () => Promise.resolve(),
     });
   }
 
@@ -92,13 +94,13 @@ export class Reign {
   }
 
   /**
-   * Resolves when nothing of reigns that are over is being written any more: what a farewell says is true from then on.
+   * Resolves when all writes of finished reigns have ended. A farewell is accurate only after that.
    *
-   * @returns True if a reign is not over.
+   * @returns True if this process still serves.
    */
   async quiet(): Promise<boolean> {
     let awaited: Promise<void> | undefined;
-    // Another one may have begun, and ended, meanwhile.
+    // Another reign may have begun and ended meanwhile.
     while (awaited !== this.#quiet) {
       awaited = this.#quiet;
       await awaited;
@@ -111,7 +113,7 @@ export class Reign {
     this.#voter.heard(term);
   }
 
-  /** The server of this term has said that its reign is over, and that it knows of no other one. */
+  /** The server of this term has reported that its reign is over and that it knows no successor. */
   vacated(term: bigint): void {
     if (term !== this.#wonTerm) return this.#voter.over(term);
     if (this.#isStopping) return;
@@ -122,16 +124,16 @@ export class Reign {
     this.#cancelHeadStart = clock.at(dueMs, () => this.#voter.over(term));
   }
 
-  /** The newest record of this term says that its server has resigned, to a process that has just come. */
+  /** This process has just started, and the newest record says that the server of this term has resigned. */
   vacant(term: bigint, server: bigint): void {
     this.#voter.vacant(term, server);
   }
 
   /**
-   * Votes no more and hands the server role on in order. If that cannot be recorded, the role is over all the same:
-   * the next server finds out as it would after a death.
+   * Stops voting and hands over the server role in order. The role ends even if the resignation cannot be recorded. The next server
+   * then recovers as after a crash.
    *
-   * @returns False if that is so.
+   * @returns False if the resignation was not recorded.
    */
   async resign(): Promise<boolean> {
     await this.#retire();
@@ -148,7 +150,7 @@ export class Reign {
     return isRecorded;
   }
 
-  /** Votes no more and stops serving at once. */
+  /** Stops voting and serving at once. */
   async stop(): Promise<void> {
     await this.#retire();
     if (this.#role !== undefined) await this.#end(this.#role);
@@ -180,7 +182,7 @@ export class Reign {
   }
 
   async #voteAgain(): Promise<void> {
-    // Its device may still be busy with the last write of the voter before.
+    // The last write of the previous voter may still be in flight.
     await this.#voterStopped;
     if (this.#isStopping) return;
     const { log, rid, listenAddress } = this.#options.server;
@@ -196,13 +198,13 @@ export class Reign {
   async #retire(): Promise<void> {
     this.#isStopping = true;
     this.#cancelHeadStart();
-    this.#addressRest.close();
-    this.#deviceRest.close();
+    this.#addressPause.close();
+    this.#devicePause.close();
     await this.#within(this.#voter.stop());
     await this.#within(this.#starting);
   }
 
-  /** A device that does not answer keeps nobody from leaving: nothing that is under way then counts any more. */
+  /** Limits a wait, so that a stalled device cannot prevent leaving. Work that is still in flight then no longer counts. */
   async #within(work: Promise<unknown>): Promise<boolean> {
     const { clock, timing, log, rid } = this.#options.server;
     if (await withinTime(clock, timing.quorum.deviceStallMs, work)) return true;
@@ -221,7 +223,7 @@ export class Reign {
       if (isOver) return;
       isOver = true;
       if (this.#role === role) this.#role = undefined;
-      this.#follow(role);
+      this.#trackWrites(role);
       this.#ended(error);
     };
     this.#voter.serving(true);
@@ -230,7 +232,7 @@ export class Reign {
       const isBehindOutage = this.#outage.isRecent;
       const options = { ...this.#options.server, onEnded: end, formerQuiet, isBehindOutage };
       role = await ServerRole.start(options, leadership);
-      if (role.isEnded) return this.#follow(role);
+      if (role.isEnded) return this.#trackWrites(role);
       this.#role = role;
       log.info({ event: "server.elected", rid, term: leadership.term }, "this member was elected");
       this.#options.onServing();
@@ -240,12 +242,12 @@ export class Reign {
     }
   }
 
-  #restAfter(error: unknown): VoterRest | undefined {
-    if (error instanceof OwnAddressError) return this.#addressRest;
-    return error instanceof RecordWriteError || error instanceof DeviceError ? this.#deviceRest : undefined;
+  #pauseAfter(error: unknown): VoterPause | undefined {
+    if (error instanceof OwnAddressError) return this.#addressPause;
+    return error instanceof RecordWriteError || error instanceof DeviceError ? this.#devicePause : undefined;
   }
 
-  #follow(role: ServerRole | undefined): void {
+  #trackWrites(role: ServerRole | undefined): void {
     if (role === undefined) return;
     const quiet = Promise.all([this.#quiet, role.quiet()]);
     this.#quiet = quiet.then(() => {});
@@ -258,10 +260,10 @@ export class Reign {
     if (error instanceof DeposedError) return log.warn(facts, "this server was superseded");
     if (error instanceof DeviceStalledError)
       return log.error(facts, "this server stopped until its device answers again");
-    const rest = this.#restAfter(error);
-    if (rest === undefined) log.error(facts, "this server stopped, and does not run again");
-    else log.error({ ...facts, pauseMs: rest.begin() }, "this server stopped, and runs again after a pause");
-    this.#options.onHalted(error, rest === undefined);
+    const pause = this.#pauseAfter(error);
+    if (pause === undefined) log.error(facts, "this server stopped, and does not run again");
+    else log.error({ ...facts, pauseMs: pause.begin() }, "this server stopped, and runs again after a pause");
+    this.#options.onHalted(error, pause === undefined);
     if (!this.#isStopping) {
       this.#voterStopped = this.#voter
         .stop()

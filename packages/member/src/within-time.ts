@@ -1,6 +1,6 @@
 import { type Clock, deferred } from "@holdfast/environment";
 
-/** Waits for `work`, but no longer than `ms`; false: it had not ended then, and goes on. Its error is passed on. */
+/** Waits at most `ms` for `work`, and passes its error on. Returns false if the work is still running then. */
 export async function withinTime(clock: Clock, ms: number, work: Promise<unknown>): Promise<boolean> {
   const isDone = deferred<boolean>();
   const cancel = clock.at(clock.now() + ms, () => isDone.resolve(false));

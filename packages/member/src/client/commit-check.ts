@@ -1,33 +1,35 @@
 /*
- * The check behind every journal write (W1 in ARCHITECTURE.md): announce-then-read once more.
+ * The check after every journal write (W1 in ARCHITECTURE.md): announce, then read.
  *
- * A read that began when the write was done shows the term this member is counted in, no later one announced, and
- * no eviction of it. Then whoever comes later and reads the journal sees the write. Two things may stand in the way:
+ * The member reads the device after its write has completed. The read must show the term in which the member was counted in, no
+ * announcement of a later term, and no eviction of the member. Any later replay of the journal then sees the write.
  *
- *   - A later term: the write waits until its server has counted this member in, and looks again.
- *   - A record that tells of evictions unknown here, or damage that may hide a newer one: the server is asked. Its word, given
- *     after a check that began when it was asked, is as good as the look: whoever evicts this member does so later.
+ * If a later term is announced, the write waits until that term's server has counted the member in. The check is then repeated.
  *
- * A device that shows less than it has shown before ends the membership: what was acknowledged is gone from it.
+ * If the record counts evictions that the member does not know, or damage may hide a newer record, the member asks the server. The
+ * server answers after a check that began after the request, so the answer is as good as the read: any eviction of this member comes
+ * later.
+ *
+ * A device that shows an older state than before has lost acknowledged writes. That ends the membership.
  */
 import type { CommitRecord, TermStatus } from "@holdfast/quorum";
 import { evictGenerationOf } from "@holdfast/volume";
 import { DeviceRolledBackError, type NewestSeen } from "./newest-seen.ts";
 import type { ServerLink } from "./server-link.ts";
 
-/** What the check looks at. */
+/** The inputs of the check. */
 export interface CommitCheckOptions {
   readonly link: Pick<ServerLink, "term" | "evictGeneration" | "failure" | "confirm" | "termAfter" | "fail">;
-  /** What the device has shown before. */
+  /** The newest commit that the device has shown so far. */
   readonly newestSeen: NewestSeen;
   /** Reads the term's slots and newest record, now. */
   readonly readTermStatus: (term: bigint) => Promise<TermStatus>;
 }
 
 /**
- * Resolves when what this member wrote before the call is committed.
+ * Resolves when all earlier writes of this member are committed.
  *
- * @throws {@link EvictedError} when it never will be by this member's word; {@link DeviceRolledBackError}.
+ * @throws {@link EvictedError} when this member can never acknowledge them; {@link DeviceRolledBackError}.
  */
 export async function checkCommitted(options: CommitCheckOptions): Promise<void> {
   const { link } = options;

@@ -1,13 +1,14 @@
 /*
- * Does the compactions that the server hands to this member.
+ * Runs the compaction jobs that the server assigns to this member.
  *
- * Blocks that were granted for a job become segments only when the server takes the result. Otherwise they are this
- * member's, and it gives them back, whatever the reason: the job failed, the result was refused, the server that
- * planned it is gone. If a write failed it may still land, whatever error ended the job, and the server is told where; that
- * member does no more jobs for a while, which grows.
+ * The blocks granted for a job become segments only when the server accepts the result. Otherwise the member still owns them and
+ * returns them: when the job failed, the result was refused, or the server that planned the job is gone.
+ *
+ * A failed write may still land, whichever error ended the job, so the member reports its blocks to the server. The member then
+ * refuses jobs for a pause that grows with each failure.
  */
 import { CompactionJob, CompactionResult, runCompaction } from "@holdfast/compaction";
-import type { BlockDevice, Clock, Logger } from "@holdfast/environment";
+import { type BlockDevice, type Clock, doubledPause, type Logger } from "@holdfast/environment";
 import type { Respond } from "@holdfast/net-reliable";
 import { Command, CompactedRequest, EMPTY_BODY, Refusal, OperationRefusedError } from "@holdfast/volume";
 import type { DoubtfulBlocks } from "./doubtful-blocks.ts";
@@ -15,16 +16,16 @@ import { giveBack } from "./give-back.ts";
 import type { ServerLink } from "./server-link.ts";
 import { WriteWatch } from "./write-watch.ts";
 
-/** Jobs that run at a time: those of one server, and of servers before it that are not done yet. */
+/** The most jobs that run at a time, including unfinished jobs of earlier servers. */
 export const JOBS_MAX = 8;
 
-/** The first rest after a write that failed, in milliseconds; twice as long each time, */
-export const REST_MS_MIN = 5000;
+/** The first pause after a failed write, in milliseconds. Each further failure doubles it. */
+export const PAUSE_MS_MIN = 5000;
 
-/** up to this: what such jobs cost stays in quarantine. */
-export const REST_MS_MAX = 3_600_000;
+/** The longest pause. It is long because the blocks of each failed write stay in quarantine. */
+export const PAUSE_MS_MAX = 3_600_000;
 
-/** What the worker stands on. */
+/** The dependencies of a {@link CompactionWorker}. */
 export interface CompactionWorkerOptions {
   readonly device: BlockDevice;
   readonly fsid: bigint;
@@ -39,17 +40,17 @@ export class CompactionWorker {
   readonly #options: CompactionWorkerOptions;
   readonly #running: Set<Promise<void>> = new Set();
   #isStopping = false;
-  #restMs = REST_MS_MIN;
-  #restsUntilMs: number = Number.NEGATIVE_INFINITY;
+  #pauseMs = PAUSE_MS_MIN;
+  #pausedUntilMs: number = Number.NEGATIVE_INFINITY;
 
   constructor(options: CompactionWorkerOptions) {
     this.#options = options;
   }
 
-  /** Accepts a job at once; its end is reported by a request of its own. */
+  /** Answers at once. A separate request reports the result of the job. */
   accept(body: Uint8Array, respond: Respond): void {
-    const isResting = this.#options.clock.now() < this.#restsUntilMs;
-    if (this.#isStopping || isResting || this.#running.size >= JOBS_MAX)
+    const isPaused = this.#options.clock.now() < this.#pausedUntilMs;
+    if (this.#isStopping || isPaused || this.#running.size >= JOBS_MAX)
       return respond(Refusal.busy, EMPTY_BODY);
     const job = CompactionJob.decode(body);
     respond(0, EMPTY_BODY);
@@ -80,7 +81,7 @@ export class CompactionWorker {
     await giveBack(link, { extents: parts.flatMap((part) => part.doubtful), mayBeWritten: true });
   }
 
-  /** The encoded result, empty when the job could not be done, and where a write of it may still land. */
+  /** Returns the encoded result, which is empty if the job failed, and the blocks where a write of the job may still land. */
   async #merge(
     job: CompactionJob,
   ): Promise<{ readonly result: Uint8Array; readonly doubtful: DoubtfulBlocks }> {
@@ -91,18 +92,18 @@ export class CompactionWorker {
       return { result: CompactionResult.encode(result), doubtful: writes.doubtful };
     } catch (error) {
       log.warn({ event: "compaction.failed", job: job.id, err: error }, "a compaction failed");
-      if (writes.hasFailed) this.#rest();
+      if (writes.hasFailed) this.#pause();
       return { result: EMPTY_BODY, doubtful: writes.doubtful };
     }
   }
 
-  /** Each job would cost blocks until this member is confirmed dead. */
-  #rest(): void {
-    this.#restsUntilMs = this.#options.clock.now() + this.#restMs;
-    this.#restMs = Math.min(2 * this.#restMs, REST_MS_MAX);
+  /** Refuses jobs for a while: each failed job would tie up blocks until this member is confirmed dead. */
+  #pause(): void {
+    this.#pausedUntilMs = this.#options.clock.now() + this.#pauseMs;
+    this.#pauseMs = doubledPause(this.#pauseMs, PAUSE_MS_MAX);
   }
 
-  /** True if the result stands in the manifest: its blocks are segments now. */
+  /** Returns true if the manifest now holds the result, so that its blocks are segments. */
   async #report(job: CompactionJob, result: Uint8Array): Promise<boolean> {
     try {
       await this.#options.link.operation(Command.compacted, (operation) =>

@@ -1,16 +1,16 @@
 /*
- * Blocks where a write of this process may still land: one that failed, or that a device sent a second time.
+ * Blocks where a write of this process may still land, because the write failed or the device sent it twice.
  *
- * Whoever has such a block next could find old bytes over new ones. So they are told to the server as such when they are given
- * back, and it keeps them in quarantine, while their neighbours stay in use.
+ * A late write could overwrite the data of the next owner. So the member marks these blocks when it returns them. The server
+ * quarantines them, and their neighbours stay in use.
  */
 import { type Extent, extentBetween, extentEnd, extentsOverlap } from "@holdfast/alloc-extent";
 import { BLOCK_BYTES } from "@holdfast/environment";
 
-/** Runs that are told apart; beyond them everything in between counts as doubtful, too. */
+/** The most separate runs. Beyond this number they merge into one run, which includes the gaps. */
 export const DOUBTFUL_RUNS_MAX = 1024;
 
-/** A set of such blocks. */
+/** A set of doubtful blocks. */
 export class DoubtfulBlocks {
   #runs: readonly Extent[] = [];
 
@@ -21,29 +21,29 @@ export class DoubtfulBlocks {
     this.#addRun(extentBetween(offsetBytes / size, end));
   }
 
-  /** Adds all of another set. */
+  /** Adds all blocks of another set. */
   addAll(others: DoubtfulBlocks): void {
     for (const run of others.#runs) this.#addRun(run);
   }
 
   #addRun(added: Extent): void {
-    const [before, behind]: [Extent[], Extent[]] = [[], []];
+    const [before, after]: [Extent[], Extent[]] = [[], []];
     let [start, end] = [added.start, extentEnd(added)];
     for (const run of this.#runs) {
       if (extentEnd(run) < start) before.push(run);
-      else if (run.start > end) behind.push(run);
+      else if (run.start > end) after.push(run);
       else {
         if (run.start < start) start = run.start;
         if (extentEnd(run) > end) end = extentEnd(run);
       }
     }
-    const runs = [...before, extentBetween(start, end), ...behind];
+    const runs = [...before, extentBetween(start, end), ...after];
     const [first, last] = [runs[0], runs.at(-1)];
     if (runs.length <= DOUBTFUL_RUNS_MAX || first === undefined || last === undefined) this.#runs = runs;
     else this.#runs = [extentBetween(first.start, extentEnd(last))];
   }
 
-  /** Takes an extent apart into runs of doubtful blocks, and of others. */
+  /** Splits an extent into its doubtful runs and the remaining runs. */
   split(extent: Extent): { readonly doubtful: readonly Extent[]; readonly quiet: readonly Extent[] } {
     const [doubtful, quiet]: [Extent[], Extent[]] = [[], []];
     let from = extent.start;

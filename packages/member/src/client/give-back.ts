@@ -1,18 +1,18 @@
 /*
- * Blocks that a member is done with go back to its server, in as many messages as it takes.
+ * Returns unused blocks to the server, in as many messages as needed.
  */
 import type { Extent } from "@holdfast/alloc-extent";
 import { Command, EXTENTS_PER_MESSAGE, GiveExtentsRequest } from "@holdfast/volume";
 import type { ServerLink } from "./server-link.ts";
 
-/** What is given back. */
+/** The blocks to return. */
 export interface GivenBack {
   readonly extents: readonly Extent[];
-  /** True if a write of this member may still land there: the server keeps them from everybody then. */
+  /** True if a write of this member may still land there. The server then quarantines the blocks. */
   readonly mayBeWritten: boolean;
 }
 
-/** Gives blocks back. @throws what ended the membership. */
+/** Returns blocks to the server. @throws the error that ended the membership. */
 export async function giveBack(
   link: Pick<ServerLink, "operation">,
   { extents, mayBeWritten }: GivenBack,

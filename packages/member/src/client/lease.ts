@@ -1,16 +1,17 @@
 /*
  * A member's lease on its cached locks (G4 and W5 in ARCHITECTURE.md).
  *
- * It runs from the moment a renewal was asked for, not from the moment it was granted: whatever happened to the answer on
- * its way, the server that gave it had not yet begun to count this member as silent. A reader looks at it after it has
- * its data, so that a pause in the middle is noticed. It is measured by `Clock.elapsed`: whoever suspends a machine stops its other
- * clocks, and not the server that gives the locks away.
+ * The lease runs from the request of a renewal, not from the answer. However late the answer arrives, the server had not begun to
+ * count the member as silent at the time of the request. A reader checks the lease after it has fetched its data, so that it notices a
+ * pause in between. `Clock.elapsed` measures the lease: suspending a machine stops its other clocks, but not the server that reassigns
+ * the locks.
  *
- * The member that serves has a shorter one, so that its successor need not wait long before it breaks that member's locks
- * (docs/decisions/0019). It is short before the first record of the reign is written, whoever granted it: the successor
- * that adopts that record knows no other. It is as long as others' again when a later server has counted the member in.
- * The short one is renewed only while somebody looks at it, and for a long one's time behind that: who looks at it when a
- * slow read is done finds it valid, and a server that reads nothing need not look at the device for it.
+ * The server's own member has a shorter lease, so that a successor can break its locks soon (docs/decisions/0019). The lease becomes
+ * short before the first record of the reign is written, whichever server granted it: a successor that adopts this record assumes the
+ * short lease. The normal length returns when a later server counts the member in.
+ *
+ * The short lease is renewed only while it is used, and for one normal lease after that. So it is still valid at the end of a slow
+ * read, and an idle server does not read the device to renew it.
  */
 import {
   type Cancel,
@@ -21,16 +22,16 @@ import {
   onAbort,
 } from "@holdfast/environment";
 
-/** Renewals asked for within one lease: one that is late or lost costs nothing. */
+/** Renewals requested within one lease, so that one late or lost renewal does no harm. */
 const RENEWALS_PER_LEASE = 4;
 
-/** What a lease needs. */
+/** The settings and ports of a {@link Lease}. */
 export interface LeaseOptions {
   readonly clock: Clock;
   readonly leaseMs: number;
-  /** The same while this member serves. */
+  /** The length of the lease while this member serves. */
   readonly ownLeaseMs: number;
-  /** Asks the server; `answered` is called once with what it said, however late. */
+  /** Requests a renewal. `answered` is called once with the server's answer, however late. */
   readonly ask: (answered: (isGranted: boolean) => void) => void;
 }
 
@@ -38,15 +39,15 @@ export interface LeaseOptions {
 export class Lease {
   readonly #options: LeaseOptions;
   #untilMs: number = Number.NEGATIVE_INFINITY;
-  /** The latest term that this member won, and the latest whose server counted it in. */
+  /** The latest term that this member won, and the latest term whose server counted it in. */
   #wonTerm = 0n;
   #countedTerm = 0n;
   #cancelTimer: Cancel = () => {};
   #isAsking = false;
-  /** When somebody looked at it last. */
+  /** When the lease was last checked. */
   #usedMs: number = Number.NEGATIVE_INFINITY;
-  /** Nobody did for long, so it is renewed when somebody does. */
-  #isResting = false;
+  /** True while renewals are suspended for lack of use. The next check resumes them. */
+  #isSuspended = false;
   #failure: { readonly error: Error } | undefined;
   readonly #waiters: Set<Deferred<void>> = new Set();
 
@@ -58,12 +59,12 @@ export class Lease {
   get isValid(): boolean {
     const now = this.time();
     this.#usedMs = now;
-    // Who never waits, but looks again, finds it the next time.
-    if (this.#isResting) this.#renew();
+    // A caller that polls instead of waiting finds the lease renewed at a later check.
+    if (this.#isSuspended) this.#renew();
     return this.#isRunningAt(now);
   }
 
-  /** This member has won a term: from here on no server knows more of its lease than that it is short. */
+  /** Shortens the lease when this member has won a term: later servers assume the short lease. */
   won(term: bigint): void {
     this.#wonTerm = term;
     this.#untilMs = Math.min(this.#untilMs, this.time() + this.#options.ownLeaseMs);
@@ -75,7 +76,10 @@ export class Lease {
     return clock.elapsed?.() ?? clock.now();
   }
 
-  /** The server of a term was asked at `askedMs`, by {@link time}, to count this member in, and did; begins to renew. */
+  /**
+   * Starts the lease and its renewals. The server of `term` has counted this member in, on a request sent at `askedMs` of
+   * {@link time}.
+   */
   countedIn(term: bigint, askedMs: number): void {
     this.#countedTerm = term;
     this.#extend(askedMs);
@@ -84,7 +88,7 @@ export class Lease {
   /**
    * Resolves when the lease is valid.
    *
-   * @throws what ended it, or {@link CancelledError}.
+   * @throws the error that ended the lease, or {@link CancelledError}.
    */
   async valid(signal?: AbortSignal): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure.error;
@@ -103,12 +107,12 @@ export class Lease {
     }
   }
 
-  /** No renewal will come any more. */
+  /** Ends the lease for good. */
   end(error: Error): void {
     this.#failure ??= { error };
     this.#untilMs = Number.NEGATIVE_INFINITY;
     this.#cancelTimer();
-    this.#isResting = false;
+    this.#isSuspended = false;
     for (const waiter of this.#waiters) waiter.reject(error);
     this.#waiters.clear();
   }
@@ -131,7 +135,7 @@ export class Lease {
     return this.#countedTerm <= this.#wonTerm;
   }
 
-  /** A server of an earlier term than the own one has been succeeded, whatever it granted before. */
+  /** A grant from a term before the one that this member won is short too: that server has been superseded. */
   get #lengthMs(): number {
     const { leaseMs, ownLeaseMs } = this.#options;
     return this.#isShort ? ownLeaseMs : leaseMs;
@@ -143,15 +147,15 @@ export class Lease {
     this.#cancelTimer();
     this.#cancelTimer = clock.at(clock.now() + this.#lengthMs / RENEWALS_PER_LEASE, () => {
       const isUnused = this.time() - this.#usedMs > leaseMs;
-      this.#isResting = this.#isShort && isUnused && this.#waiters.size === 0;
-      if (!this.#isResting) this.#renew();
+      this.#isSuspended = this.#isShort && isUnused && this.#waiters.size === 0;
+      if (!this.#isSuspended) this.#renew();
     });
   }
 
   #renew(): void {
     if (this.#isAsking) return;
     this.#isAsking = true;
-    this.#isResting = false;
+    this.#isSuspended = false;
     const askedMs = this.time();
     this.#options.ask((isGranted) => {
       this.#isAsking = false;

@@ -1,8 +1,8 @@
 /*
  * The committed manifest as this member last saw it.
  *
- * The server says where the tree stands; the member reads it from the device itself. A node that was reused
- * meanwhile is found by its hash and a newer root is asked for; the same root twice is damage.
+ * The server names the root, and the member reads the tree from the device. If a node was reused meanwhile, its hash does not match
+ * and the member asks for a newer root. A second failure with the same root means damage.
  */
 import { BTree, NodeCache } from "@holdfast/btree";
 import { Manifest, ManifestView } from "@holdfast/compaction";
@@ -35,7 +35,7 @@ export class ManifestFollower {
     return this.#current;
   }
 
-  /** Resolves when {@link current} is at least of `version`; many who wait for one version share one look. */
+  /** Resolves when {@link current} has at least this version. Callers that wait for the same version share one read. */
   async reach(version: bigint): Promise<void> {
     await this.#mutex.run(async () => {
       if (this.#current.version < version) await this.#follow();

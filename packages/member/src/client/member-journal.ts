@@ -1,9 +1,8 @@
 /*
- * Where this member's journal is.
+ * The location of this member's journal.
  *
- * A half moves when a write to it may still land though it was answered: the next epoch there would not be safe from the old
- * bytes. It moves too when it grows, and is cut where it is when it shrinks. What is left of its old place comes back as blocks
- * like any others, but for those in doubt.
+ * A half moves when a completed write to it may land once more: the old bytes could overwrite the next epoch. A half also moves when
+ * it grows. It shrinks in place. The blocks that it leaves return to the pool, except doubtful ones.
  */
 import { JOURNAL_HALF_BLOCKS_MIN, type JournalHalf, type JournalRegion } from "@holdfast/item-store";
 import type { Logger } from "@holdfast/environment";
@@ -11,14 +10,14 @@ import { Command, MoveJournalRequest, NoSpaceError } from "@holdfast/volume";
 import type { MemberSpace } from "./member-space.ts";
 import type { ServerLink } from "./server-link.ts";
 
-/** What it takes to move a journal. */
+/** The dependencies of a {@link MemberJournal}. */
 export interface MemberJournalOptions {
   readonly space: Pick<MemberSpace, "takeRun" | "takeOptional" | "put">;
   readonly link: Pick<ServerLink, "operation">;
   readonly log: Logger;
 }
 
-/** The place of one member's journal. */
+/** Moves and resizes the halves of one member's journal. */
 export class MemberJournal {
   readonly #options: MemberJournalOptions;
   #region: JournalRegion;
@@ -28,21 +27,21 @@ export class MemberJournal {
     this.#options = options;
   }
 
-  /** Where it is now. */
+  /** The current location. */
   get region(): JournalRegion {
     return this.#region;
   }
 
   /**
-   * Moves a half of which no item is needed to another place.
+   * Moves a half whose items are no longer needed.
    *
-   * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE` when there is no run of so many blocks.
+   * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE` when no free run is long enough.
    */
   async move(half: JournalHalf, lengthBlocks: number = half.lengthBlocks): Promise<JournalHalf> {
     return await this.#moveTo(half, await this.#options.space.takeRun(lengthBlocks));
   }
 
-  /** Gives such a half another length; where blocks are scarce it does not grow, or by less. */
+  /** Resizes a half whose items are no longer needed. If blocks are scarce, it grows less or not at all. */
   async resize(half: JournalHalf, lengthBlocks: number): Promise<JournalHalf> {
     const { space } = this.#options;
     if (lengthBlocks < half.lengthBlocks)
@@ -55,8 +54,8 @@ export class MemberJournal {
   }
 
   /**
-   * Gives up all but the least, for leaving: what a member holds that may still write stays in quarantine. Nothing is written
-   * to the journal any more.
+   * Shrinks the journal to its minimum before the member leaves: the blocks of a member whose writes may still land stay in
+   * quarantine. The journal is not written afterwards.
    */
   async shrink(): Promise<void> {
     const { log } = this.#options;
@@ -87,7 +86,7 @@ export class MemberJournal {
   }
 }
 
-/** What is left of a half behind its first blocks. */
+/** The part of a half after its first `blocks` blocks. */
 function restOf({ start, lengthBlocks }: JournalHalf, blocks: number): JournalHalf {
   return { start: start + BigInt(blocks), lengthBlocks: lengthBlocks - blocks };
 }

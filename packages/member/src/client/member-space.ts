@@ -1,6 +1,6 @@
 /*
- * Blocks of this member: taken from the server a few MiB at a time, given back when too many lie idle, or when a write of
- * this member may still land there.
+ * The free blocks of this member. It takes them from the server a few MiB at a time. It returns them when too many are idle, or when
+ * one of its writes may still land there.
  */
 import type { Extent, MemberPool } from "@holdfast/alloc-extent";
 import { type Logger, Mutex } from "@holdfast/environment";
@@ -17,13 +17,13 @@ import { DoubtfulBlocks } from "./doubtful-blocks.ts";
 import { giveBack } from "./give-back.ts";
 import type { ServerLink } from "./server-link.ts";
 
-/** Blocks asked for at least when there is to be more at hand: 1 MiB. */
+/** The smallest request that fills the pool in advance: 1 MiB. */
 const LEAST_ASKED_BLOCKS = 256;
 
-/** A run of the pool that is shorter than wanted, but not than this, is used before the server is asked. */
+/** A pooled run of at least this length is used before the server is asked, even if it is shorter than wanted. */
 const USEFUL_BLOCKS = SEGMENT_BLOCKS_MIN;
 
-/** What the server is asked for: the number of blocks, and what is not as usual. */
+/** A request for blocks: their number, and the fields that differ from the defaults. */
 type Wanted = Pick<TakeExtentRequest, "blocks"> & Partial<Omit<TakeExtentRequest, keyof Operation>>;
 
 /** The pool of blocks that a member may write to. */
@@ -33,14 +33,14 @@ export class MemberSpace {
   readonly #log: Logger;
   readonly #doubtful: DoubtfulBlocks;
   #returning: Promise<void> = Promise.resolve();
-  /** What the server said last when it had nothing. */
+  /** The reason that the server gave for its latest refusal. */
   #shortage: NoSpaceErrorCode = "ERR_HOLDFAST_NO_SPACE";
-  /** One asks at a time, so that none gets what another one asked for. */
+  /** Serializes requests, so that no caller takes the blocks that another one requested. */
   readonly #taking: Mutex = new Mutex();
-  /** Apart from those: who asks for what is to come may wait for what is being written out. */
+  /** A separate queue for filling in advance: such a request may wait for a write-back, which takes blocks itself. */
   readonly #filling: Mutex = new Mutex();
 
-  /** @param doubtful - Where a write may still land: such blocks are not used again. */
+  /** @param doubtful - Blocks where a write may still land. They are not reused. */
   constructor(
     pool: MemberPool,
     link: Pick<ServerLink, "operation">,
@@ -53,7 +53,7 @@ export class MemberSpace {
     this.#doubtful = doubtful;
   }
 
-  /** Free blocks at hand, in runs that any item fits. */
+  /** Free blocks in the pool, in runs that are long enough for any item. */
   get freeBlocks(): number {
     return this.#pool.blocksInRuns(USEFUL_BLOCKS);
   }
@@ -88,16 +88,16 @@ export class MemberSpace {
   }
 
   /**
-   * One run of at most `blocks` that this member can do without; undefined where blocks are scarce. It does not come from the
-   * pool: what is there is meant for what was accepted.
+   * One run of at most `blocks` that this member can do without; undefined if blocks are scarce. The run does not come from the pool,
+   * which is reserved for accepted writes.
    */
   async takeOptional(blocks: number): Promise<Extent | undefined> {
     return await this.#ask({ blocks, isOptional: true });
   }
 
   /**
-   * Resolves when at least `blocks` blocks were at hand, in runs of any length. Asks for as many again, so that a need that
-   * grows bit by bit asks seldom, and for less than a refill, which is much of a small volume.
+   * Resolves once the pool has held at least `blocks` blocks, in any number of runs. It requests as many again, so that a slowly
+   * growing need causes few requests. It does not request a whole refill by default, because that is a large part of a small volume.
    *
    * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE`.
    */
@@ -105,7 +105,7 @@ export class MemberSpace {
     if (this.freeBlocks < blocks) await this.#filling.run(() => this.#fillUp(blocks));
   }
 
-  /** Puts blocks back that no write of this member is under way to. */
+  /** Puts blocks back into the pool. No write to them may be in flight. */
   put(extent: Extent): void {
     if (extent.lengthBlocks === 0) return;
     const { doubtful, quiet } = this.#doubtful.split(extent);
@@ -115,12 +115,12 @@ export class MemberSpace {
     if (surplus !== undefined) this.#return([surplus], false);
   }
 
-  /** Puts blocks back to which a write failed: those where it may still land go to the server, which keeps them. */
+  /** Puts blocks back after a failed write. The server quarantines those where the write may still land. */
   abandon(extent: Extent): void {
     this.put(extent);
   }
 
-  /** Gives back what is more than `keptBlocks`: somebody else needs it. */
+  /** Returns all but `keptBlocks` to the server, because another member needs space. */
   async release(keptBlocks: number): Promise<void> {
     const surplus: Extent[] = [];
     for (let extent = this.#pool.giveBack(keptBlocks); extent !== undefined;) {
@@ -130,12 +130,12 @@ export class MemberSpace {
     await giveBack(this.#link, { extents: surplus, mayBeWritten: false });
   }
 
-  /** Resolves when nothing is being given back; for leaving, since a farewell frees all that is left. */
+  /** Resolves when no return is in flight. A leaving member waits for this, because its farewell frees all remaining blocks. */
   async settled(): Promise<void> {
     await this.#returning;
   }
 
-  /** Gives everything back: what a farewell is not to put into quarantine. */
+  /** Returns the whole pool, so that a farewell does not quarantine it. */
   async drain(): Promise<void> {
     await this.settled();
     await giveBack(this.#link, { extents: this.#pool.drain(), mayBeWritten: false });
@@ -145,7 +145,7 @@ export class MemberSpace {
     this.#returning = this.#returning
       .then(() => giveBack(this.#link, { extents, mayBeWritten }))
       .catch((error: unknown) => {
-        // Only the end of the membership gets here, and it is told to everybody else; the blocks go with it.
+        // This fails only when the membership has ended. That is reported elsewhere, and the member loses the blocks anyway.
         this.#log.debug({ event: "extents.not-returned", err: error }, "extents could not be given back");
       });
   }
@@ -159,9 +159,9 @@ export class MemberSpace {
     return undefined;
   }
 
-  /** Asks the server for one extent; when it has less, what there is must do. */
+  /** Asks the server for one extent, and accepts a shorter one. */
   async #askFor(blocks: number): Promise<Extent> {
-    // Who asked before may have left enough.
+    // An earlier request may have left enough.
     const pooled = this.#takeWhole(blocks);
     if (pooled !== undefined) return pooled;
     const taken = await this.#refill(blocks);
@@ -169,7 +169,7 @@ export class MemberSpace {
     return taken;
   }
 
-  /** Resolves with what was wanted, or the best there is; no await between the answer and that. */
+  /** Resolves with the wanted extent or the best available one, taken from the pool directly after the answer. */
   async #refill(wantedBlocks: number): Promise<Extent | undefined> {
     await this.#request(Math.max(this.#pool.refillBlocks, wantedBlocks), wantedBlocks);
     return this.#pool.take(wantedBlocks);
@@ -184,7 +184,7 @@ export class MemberSpace {
     }
   }
 
-  /** Asks the server, and puts what it gives into the pool; undefined when it has nothing. */
+  /** Requests an extent and adds it to the pool. Returns undefined if the server has no space. */
   async #request(blocks: number, leastBlocks = 0): Promise<Extent | undefined> {
     const extent = await this.#ask({ blocks, leastBlocks });
     if (extent !== undefined) this.#pool.put(extent);

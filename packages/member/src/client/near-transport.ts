@@ -1,8 +1,8 @@
 /*
- * The way to a server: its socket beside the volume, and else its address.
+ * Dials a server by its socket beside the volume first, then by its address.
  *
- * An address of loopback means another host in another container. Who sees the volume's folder finds the socket there, and its
- * name says whose it is.
+ * A loopback address means a different host in each container. The socket is visible to every process that sees the volume's folder,
+ * and its name identifies the member.
  */
 import { type ByteStream, type MemberSockets, type Transport, TransportError } from "@holdfast/environment";
 
@@ -30,7 +30,7 @@ export function nearTransport(
     }
   }
 
-  /** Tells of both attempts if the second one fails too. */
+  /** Reports both errors if the second attempt fails too. */
   async function dialAfter(
     first: TransportError,
     address: string,

@@ -1,7 +1,7 @@
 import { HoldfastError } from "@holdfast/environment";
 import type { CommitRecord } from "@holdfast/quorum";
 
-/** The device shows what it held before: somebody restored a copy under a running member. */
+/** The device shows an earlier state: a copy was restored under a running member. */
 export class DeviceRolledBackError extends HoldfastError<
   "ERR_HOLDFAST_DEVICE_ROLLED_BACK",
   { readonly term: bigint; readonly seen: bigint; readonly found: bigint }
@@ -17,23 +17,23 @@ export class DeviceRolledBackError extends HoldfastError<
 }
 
 /**
- * The newest commit that this member has read of its servers. A process that starts afresh cannot know that a whole
- * device went back to an earlier state; one that runs can, and must not go on (scenario 23 in docs/protocols/scenarios.md).
+ * The newest commit that this member has read. A new process cannot know that a whole device was rolled back. A running process can,
+ * and must stop (scenario 23 in docs/protocols/scenarios.md).
  */
 export class NewestSeen {
   #term = 0n;
   #seq = 0n;
 
   /**
-   * Takes what the device shows now of the commits of a term whose server has counted this member in, undefined if that is none.
+   * Notes the newest record that the device shows for a term whose server has counted this member in; undefined if it shows none.
    *
-   * @throws {@link DeviceRolledBackError} when it must have held more before.
+   * @throws {@link DeviceRolledBackError} when the device must have held a later record before.
    */
   take(term: bigint, record: Pick<CommitRecord, "seq"> | undefined): void {
     const seq = record?.seq ?? 0n;
     const seen = term === this.#term ? this.#seq : 0n;
-    // A record proves the one before it, and to be counted in the first one. Itself it may not be there the next time: one in
-    // flight may be on one side of a mirror only, and of one whose first copy was damaged since the other may not be written.
+    // A record proves its predecessor, and being counted in proves the first record. The newest record itself may vanish: a write in
+    // flight may have reached only one side of a mirror, or its first copy may be damaged before the second is written.
     const proven = seen > 1n ? seen - 1n : 1n;
     if (seq < proven) throw new DeviceRolledBackError(term, proven, seq);
     if (term < this.#term || seq <= seen) return;

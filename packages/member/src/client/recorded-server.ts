@@ -1,17 +1,19 @@
 /*
- * Whether the server that the device names serves this very device.
+ * Tracks whether the server that the device names serves this same device.
  *
- * A copy of a volume that is in use names the original's server, which answers, knows the key, and turns away whoever does not see its
- * beacon (docs/protocols/sessions.md). On the copy that record stays the newest one until somebody is elected here. So whoever was turned away
- * dials no more where the same record leads, and gives its server up at once: it is over as far as this device is concerned. One that lives here
- * after all, and whose beacon was overwritten again and again, shows it by its next record; deposed it does no harm.
+ * A copy of a volume in use names the original's server. That server answers and knows the key, but refuses a member that cannot see
+ * its beacon (docs/protocols/sessions.md). On the copy, its record stays the newest until a server is elected there. So a refused
+ * member stops dialling for that record, and treats the reign as over on this device.
+ *
+ * The server may use this device after all, if its beacon was overwritten repeatedly. Its next record shows that, and deposing it is
+ * safe.
  */
 import type { CommitRecord } from "@holdfast/quorum";
 
-/** What tells a record from all others of this device, and whose it is. */
+/** The fields that identify a record and its server. */
 type RecordName = Pick<CommitRecord, "term" | "seq" | "address" | "writer">;
 
-/** A beacon may be overwritten before it is read: so many greetings in a row must fail before that counts. */
+/** Consecutive greetings that must fail. One is not enough, because a beacon may be overwritten before it is read. */
 export const UNSEEN_BEACONS_MIN = 2;
 
 /** The server of the newest record, as one member finds it. */
@@ -29,7 +31,7 @@ export class RecordedServer {
     return this.#record;
   }
 
-  /** The newest record was read. */
+  /** Notes the newest record. */
   found({ term, seq, address, writer }: RecordName): void {
     const { term: knownTerm, seq: knownSeq } = this.#record;
     if (term === knownTerm && seq === knownSeq) return;
@@ -37,8 +39,8 @@ export class RecordedServer {
     this.#unseenCount = 0;
   }
 
-  /** Whoever listens there turned this member away, since it does not see its beacon. True when that settles it: once for a record. */
-  turnedAway(address: string): boolean {
+  /** Notes a refusal for an unseen beacon. Returns true once per record, when {@link isElsewhere} becomes true. */
+  refused(address: string): boolean {
     if (address !== this.#record.address) return false;
     this.#unseenCount += 1;
     return this.#unseenCount === UNSEEN_BEACONS_MIN;

@@ -1,8 +1,8 @@
 /*
- * Whether the device still holds the volume that this member has opened.
+ * Checks that the device still holds the volume that this member opened.
  *
- * A voter finds out in its elections. Whoever does not vote only finds no server any more, and would look for one for ever: its
- * volume's identity and key are those of a super block that was read when it was opened.
+ * A voter notices a change in its elections. Any other member would search for a server for ever, with the identity and key that it
+ * read when it opened the volume.
  */
 import { type BlockDevice, DeviceError } from "@holdfast/environment";
 import { CorruptionError } from "@holdfast/quorum";
@@ -14,15 +14,15 @@ import {
   type VolumeErrorCode,
 } from "@holdfast/volume";
 
-/** A sound super block, and not ours: ours was of this build. */
+/** Errors that mean a valid super block of another build. The volume that this member opened was of this build. */
 const OF_ANOTHER_BUILD: ReadonlySet<VolumeErrorCode> = new Set([
   "ERR_HOLDFAST_FORMAT_HASH",
   "ERR_HOLDFAST_FORMAT_VERSION",
 ]);
 
 /**
- * Why this member will never find a server here: a sound super block names another volume, another key, or another generation of
- * the terms. Undefined if it is the same volume, and also if that cannot be seen: damage is no word.
+ * Returns an error if a valid super block names another volume, key or generation of terms: this member will never find a server then.
+ * Returns undefined if the volume is the same, or if damage leaves the question open.
  */
 export async function foreignVolume(
   device: BlockDevice,

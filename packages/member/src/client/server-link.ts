@@ -1,6 +1,6 @@
 /*
- * A member's tie to whoever serves: joins once, reports its locks to each new server before anything else, numbers
- * its operations, and knows in which term, and up to which eviction, it is a member.
+ * A member's link to the current server. The link joins once, reports the member's locks to each new server before any other request,
+ * and numbers operations. It tracks the term and the eviction generation up to which the membership is confirmed.
  */
 import {
   copyBytes,
@@ -44,38 +44,38 @@ import {
 import type { LockClientDriver } from "../locks/locking.ts";
 import { Lease } from "./lease.ts";
 
-/** What a link needs. */
+/** The settings and callbacks of a {@link ServerLink}. */
 export interface ServerLinkOptions {
   readonly superBlock: SuperBlock;
   readonly rid: bigint;
   readonly join: JoinRequest;
   readonly timing: MemberTiming;
-  /** Where the newest record says the server is; `term` is the newest this member was counted in. */
+  /** Reads the server's address from the newest record. `term` is the newest term in which this member was counted in. */
   readonly findServer: (term: bigint) => Promise<string | undefined>;
-  /** True if the volume says that this member is none any more; `term` as above. May throw {@link DeviceError}. */
+  /** True if the volume no longer records this member; `term` as above. May throw {@link DeviceError}. */
   readonly isForgotten: (term: bigint) => Promise<boolean>;
   /** The secret of a beacon on this member's device; see `ClientSessionOptions.findBeacon`. */
   readonly findBeacon: (id: bigint) => Promise<Uint8Array | undefined>;
-  /** Who listens at this address serves this volume on another device. */
+  /** Called when the server at this address serves the volume on another device. */
   readonly onOtherDevice: (address: string) => void;
-  /** True if the server that was found last is seen to live on this member's device. May throw {@link DeviceError}. */
+  /** True if the last server found shows activity on this member's device. May throw {@link DeviceError}. */
   readonly isServerHere: () => Promise<boolean>;
-  /** A server has said how many votes a campaign needs. */
+  /** Called when a server reports how many votes a campaign needs. */
   readonly onVotes: (votes: number) => void;
-  /** Requests of the server. */
+  /** Handles requests from the server. */
   readonly handle: RequestHandler;
   /** A frame came from the server of this term. */
   readonly onHeard: (term: bigint) => void;
-  /** Release of the server that was found last, as the volume says; undefined before. */
+  /** The release that the volume records for the last server found; undefined until one is found. */
   readonly serverRelease: () => string | undefined;
-  /** The end: evicted, or refused. Called at most once. */
+  /** Called at most once, when the membership ends, for example by eviction or refusal. */
   readonly onLost: (error: Error) => void;
 }
 
-/** A member that has said farewell, and has no server, looks so often at the volume. */
-const SIGN_MS = 500;
+/** How often a member without a server reads the volume after its farewell. */
+const REMOVAL_POLL_MS = 500;
 
-/** The tie between a member and its servers. */
+/** The link between a member and its successive servers. */
 export class ServerLink {
   /** How long cached locks may be trusted. */
   readonly lease: Lease;
@@ -86,7 +86,7 @@ export class ServerLink {
   readonly #joined: Deferred<JoinReply> = deferred();
   #hasJoined = false;
   #isLeaving = false;
-  #isDoubting = false;
+  #isVerifyingRefusal = false;
   #term = 0n;
   #evictGeneration = 0n;
   #failure: Error | undefined;
@@ -115,10 +115,10 @@ export class ServerLink {
         findBeacon: options.findBeacon,
         onOtherDevice: options.onOtherDevice,
         handle: options.handle,
-        onServer: (contact) => this.#meet(contact),
+        onServer: (contact) => this.#register(contact),
         onHeard: options.onHeard,
         onRefused: (code) => this.#refused(code),
-        onDoubtfulRefusal: (code) => void this.#doubt(code),
+        onDoubtfulRefusal: (code) => void this.#verifyRefusal(code),
         onDisconnected: () => {},
       },
       ports,
@@ -145,12 +145,12 @@ export class ServerLink {
     return this.#session.isConnected;
   }
 
-  /** Evictions that this member knows not to be its own. */
+  /** The number of evictions that are known not to concern this member. */
   get evictGeneration(): bigint {
     return this.#evictGeneration;
   }
 
-  /** Why this member is none any more. */
+  /** The error that ended the membership. */
   get failure(): Error | undefined {
     return this.#failure;
   }
@@ -159,9 +159,9 @@ export class ServerLink {
   readonly call: ClientSession["call"] = (command, body, done) => this.#session.call(command, body, done);
 
   /**
-   * Asks the server something that changes nothing.
+   * Sends a request that changes nothing.
    *
-   * @throws {@link OperationRefusedError}, or what ended the membership.
+   * @throws {@link OperationRefusedError}, or the error that ended the membership.
    */
   async request(command: number, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
     if (this.#failure !== undefined) throw this.#failure;
@@ -172,7 +172,7 @@ export class ServerLink {
     }
   }
 
-  /** Has the server do something exactly once, across any number of servers. */
+  /** Sends a request that takes effect exactly once, across any number of servers. */
   async operation(
     command: number,
     encode: (operation: Operation) => Uint8Array,
@@ -188,12 +188,12 @@ export class ServerLink {
     }
   }
 
-  /** There is a server now: looks for it without waiting any longer. */
+  /** Searches for the server at once, because one is known to exist now. */
   seek(): void {
     this.#session.seek();
   }
 
-  /** Resolves when a server of a later term than `term` counted this member in. */
+  /** Resolves when a server of a later term than `term` has counted this member in. */
   termAfter(term: bigint): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
     if (this.#term > term) return Promise.resolve();
@@ -202,60 +202,60 @@ export class ServerLink {
     return done.promise;
   }
 
-  /** Asks whether this member is one still, and learns the present generation. */
+  /** Confirms the membership with the server, and learns the current eviction generation. */
   async confirm(): Promise<void> {
     const { evictGeneration } = Membership.decode(await this.request(Command.confirm, EMPTY_BODY));
     this.#evictGeneration = evictGeneration;
   }
 
   /**
-   * Leaves in order; resolves when a server has forgotten this member, or the volume says that one has. It reports to no new
-   * server any more: one that knows it still forgets it, whatever it held.
+   * Leaves in order. Resolves when a server's answer or the volume shows that this member is removed. The member reports no locks to a
+   * new server from now on: a server that still knows the member removes it regardless of its locks.
    *
-   * @throws what ended the membership before.
+   * @throws the error that ended the membership earlier.
    */
-  async farewell(word: Pick<FarewellRequest, "mayBeWritten" | "isServing">): Promise<void> {
+  async farewell(state: Pick<FarewellRequest, "mayBeWritten" | "isServing">): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
     this.#isLeaving = true;
     this.lease.end(new ClosedError());
     const body = FarewellRequest.encode({
-      ...word,
+      ...state,
       saidTerm: this.#term,
       patienceMs: this.#options.timing.farewellMs,
     });
     const answered = this.#asked(COMMAND_FAREWELL, this.#session.farewell(body));
     const isGone = deferred<void>();
-    const cancel = this.#lookForSign(isGone);
+    const cancel = this.#pollForRemoval(isGone);
     try {
       await Promise.race([answered, isGone.promise]);
     } finally {
       cancel();
-      // Where the sign came first, the answer does not come any more.
+      // If the volume showed the removal first, the answer never comes.
       answered.catch(() => {});
     }
   }
 
-  /** Hangs up. Everything that waits fails with `error`. */
+  /** Disconnects. All pending calls fail with `error`. */
   close(error: Error): void {
     this.fail(error);
   }
 
-  /** Looks for the sign now and then, until what is returned is called. */
-  #lookForSign(isGone: Deferred<void>): Cancel {
+  /** Polls the volume for this member's removal until the returned function is called. */
+  #pollForRemoval(isGone: Deferred<void>): Cancel {
     let isOver = false;
     let cancelTimer: Cancel | undefined;
-    const lookLater = (): void => {
-      cancelTimer = this.#clock.at(this.#clock.now() + SIGN_MS, () => {
-        look().catch((error: unknown) => isGone.reject(error));
+    const pollLater = (): void => {
+      cancelTimer = this.#clock.at(this.#clock.now() + REMOVAL_POLL_MS, () => {
+        poll().catch((error: unknown) => isGone.reject(error));
       });
     };
-    const look = async (): Promise<void> => {
+    const poll = async (): Promise<void> => {
       const isSeen = !this.#session.isConnected && (await this.#isForgotten());
       if (isOver) return;
       if (isSeen) isGone.resolve();
-      else lookLater();
+      else pollLater();
     };
-    lookLater();
+    pollLater();
     return () => {
       isOver = true;
       cancelTimer?.();
@@ -266,13 +266,13 @@ export class ServerLink {
     try {
       return await this.#options.isForgotten(this.#term);
     } catch (error) {
-      // A device that cannot be read says nothing; how long to wait is for who closes to say.
+      // An unreadable device proves nothing. The caller of `close` limits the wait.
       if (error instanceof DeviceError) return false;
       throw error;
     }
   }
 
-  async #meet({ term, call }: ServerContact): Promise<void> {
+  async #register({ term, call }: ServerContact): Promise<void> {
     if (this.#isLeaving) return;
     const ask = (command: number, body: Uint8Array): Promise<Uint8Array> =>
       this.#asked(command, promised(call, command, body));
@@ -285,7 +285,7 @@ export class ServerLink {
     for (const { done } of woken) done.resolve();
   }
 
-  /** Becomes a member. Resolves with the time at which this server was asked. */
+  /** Joins the volume. Resolves with the time of the request. */
   async #join(ask: (command: number, body: Uint8Array) => Promise<Uint8Array>): Promise<number> {
     const askedMs = this.lease.time();
     try {
@@ -295,14 +295,14 @@ export class ServerLink {
       this.#hasJoined = true;
       this.#joined.resolve(reply);
     } catch (error) {
-      // What a server says to one who is no member yet is final; only a broken connection is not its word.
+      // A server's refusal to let a process join is final. A broken connection is not a refusal.
       if (error instanceof Error && !isUnanswered(error)) this.fail(error);
       throw error;
     }
     return askedMs;
   }
 
-  /** Reports the locks held here. Resolves with the time at which this server was asked for the last time. */
+  /** Reports this member's locks. Resolves with the time of the last request. */
   async #report(ask: (command: number, body: Uint8Array) => Promise<Uint8Array>): Promise<number> {
     const reports = this.#locks().report();
     for (let from = 0; ; from += RECLAIM_LOCKS_MAX) {
@@ -317,11 +317,11 @@ export class ServerLink {
     }
   }
 
-  /** An unanswered renewal is asked again at the next server, and still counts from when it was first asked. */
+  /** An unanswered renewal is repeated at the next server, and still counts from its first request. */
   #renew(answered: (isGranted: boolean) => void): void {
     this.#session.call(Command.renew, EMPTY_BODY, (error) => {
       answered(error === 0);
-      // A new server that was told nothing of a leaving member does not know it.
+      // A leaving member does not report to a new server, so that server does not know it.
       if (error === Refusal.evicted && !this.#isLeaving) this.fail(new EvictedError(this.#options.rid));
     });
   }
@@ -341,7 +341,7 @@ export class ServerLink {
     if (refusal === Refusal.noSpace) return new NoSpaceError(0, "this operation");
     if (refusal === Refusal.quarantined)
       return new NoSpaceError(0, "this operation", "ERR_HOLDFAST_SPACE_QUARANTINED");
-    // Who has said farewell is none any more in everybody's eyes: only the answer to that says how it ended.
+    // After a farewell, servers treat the member as gone. Only the answer to the farewell tells how the membership ended.
     const isOver = refusal === Refusal.evicted || refusal === CALL_ABORTED;
     if (isOver && this.#isLeaving && command !== COMMAND_FAREWELL) return new ClosedError();
     if (refusal !== Refusal.evicted) return new OperationRefusedError(command, refusal, { cause: error });
@@ -349,18 +349,18 @@ export class ServerLink {
     return this.#failure;
   }
 
-  /** The server of a copy's original may be of another release, and what it says concerns the original. */
-  async #doubt(code: number): Promise<void> {
-    if (this.#isDoubting) return;
-    this.#isDoubting = true;
+  /** Accepts a refusal only from a server of this device. On a copy it may come from the original's server, of another release. */
+  async #verifyRefusal(code: number): Promise<void> {
+    if (this.#isVerifyingRefusal) return;
+    this.#isVerifyingRefusal = true;
     try {
       if (await this.#options.isServerHere()) this.#refused(code);
     } catch (error) {
-      // A device that cannot be read says nothing; the session goes on looking, and is refused again.
+      // An unreadable device proves nothing. The session goes on searching and is refused again.
       if (!(error instanceof DeviceError))
         this.fail(error instanceof Error ? error : new Error(String(error)));
     } finally {
-      this.#isDoubting = false;
+      this.#isVerifyingRefusal = false;
     }
   }
 
@@ -383,7 +383,7 @@ export class ServerLink {
     this.lease.end(error);
     this.#joined.reject(error);
     for (const { done } of this.#waiters.splice(0)) done.reject(error);
-    // Who waits for a lock is told why before the session, which knows only that it is closed, ends those requests.
+    // Lock waiters get the real error first. The session would fail their requests only as closed.
     try {
       this.#options.onLost(error);
     } finally {
@@ -391,7 +391,7 @@ export class ServerLink {
     }
   }
 
-  /** Every operation up to the one this gives has its result here. */
+  /** The highest number up to which this member has the results of all operations. */
   #seen(before: bigint): bigint {
     let oldest = before;
     for (const operation of this.#unseen) if (operation < oldest) oldest = operation;
@@ -399,7 +399,7 @@ export class ServerLink {
   }
 }
 
-/** True if no server answered: the connection broke, or too much waits here. */
+/** True if no server answered: the connection broke, or too many calls are pending here. */
 function isUnanswered(error: Error): boolean {
   if (!(error instanceof OperationRefusedError)) return false;
   return error.facts.refusal === CALL_ABORTED || error.facts.refusal === CALL_OVERLOADED;

@@ -1,9 +1,9 @@
 /*
- * Whether a write of this member may still land where it was granted blocks (B3 in docs/protocols/members.md).
+ * Tracks whether a write of this member may still land in its granted blocks.
  *
- * A write that failed, or timed out, or was sent again after a connection had ended, may reach the device at any later time: its
- * blocks must go to nobody else before this process is confirmed dead. So a member that leaves says whether there was
- * one, or one is under way.
+ * A write that failed, timed out or was resent after a lost connection may reach the device at any later time. Its blocks must not be
+ * reassigned until this process is confirmed dead (B3 in docs/protocols/members.md). So a leaving member reports whether it had such a
+ * write, or has a write in flight.
  */
 import { type BlockDevice, deviceWith, isOutOfSpace } from "@holdfast/environment";
 import { DoubtfulBlocks } from "./doubtful-blocks.ts";
@@ -14,19 +14,19 @@ export interface WatchedBytes {
   readonly endBytes: bigint;
 }
 
-/** A device, and what became of the writes to it. */
+/** Wraps a device and tracks the outcome of its writes. */
 export class WriteWatch {
   /** The device to write to. */
   readonly device: BlockDevice;
-  /** Where a write may still land. */
+  /** The blocks where a write may still land. */
   readonly doubtful: DoubtfulBlocks = new DoubtfulBlocks();
   #inFlightCount = 0;
   #hasFailed = false;
   #isUncertain = false;
-  /** What was written, or is being written, and needs a flush. */
+  /** The blocks of completed and pending writes that need a flush. */
   #unflushed: DoubtfulBlocks = new DoubtfulBlocks();
 
-  /** @param watched - Where blocks are granted; what is written elsewhere has its place for ever. */
+  /** @param watched - The area of granted blocks. Blocks outside it never change their purpose. */
   constructor(device: BlockDevice, watched: WatchedBytes) {
     this.device = deviceWith(device, {
       write: (offsetBytes, bytes, options) => {
@@ -46,7 +46,7 @@ export class WriteWatch {
         };
         return this.#follow(device.write(offsetBytes, bytes, { ...options, repeated: tell }), failed);
       },
-      // It fails for writes that were thought to be done, whatever it says.
+      // A failed flush puts the writes that it covers in doubt, whatever the error.
       flush: () => {
         const covered = this.#unflushed;
         this.#unflushed = new DoubtfulBlocks();
@@ -55,17 +55,17 @@ export class WriteWatch {
     });
   }
 
-  /** True once a write failed, or a flush, or a write was sent again. */
+  /** True once a write or a flush has failed, or a write was resent. */
   get hasFailed(): boolean {
     return this.#hasFailed;
   }
 
-  /** True while a write may still land: one is under way, or failed without an answer that says that it is over. */
+  /** True while a write is in flight, or after one has failed without proof that it is over. */
   get mayStillLand(): boolean {
     return this.isWriting || this.#isUncertain;
   }
 
-  /** True while a write is under way, or a flush. */
+  /** True while a write or a flush is in flight. */
   get isWriting(): boolean {
     return this.#inFlightCount > 0;
   }

@@ -1,8 +1,8 @@
 /*
- * Runs a lock client against the world: promises for its users, calls to the server, flushes of the owner.
+ * Drives the lock client machine: promises for its users, calls to the server, flushes by the owner of the data.
  *
- * Effects are done strictly in their order. An effect may cause an event synchronously (a call that is refused on the
- * spot, an owner that settles at once); its effects queue up behind those before it.
+ * Effects are performed strictly in order. An effect may cause an event synchronously, for example when a call is refused or a grant
+ * is settled at once. The effects of that event go to the end of the queue.
  */
 import { CancelledError, type Deferred, deferred, invariant, onAbort } from "@holdfast/environment";
 import { LockClient, type LockClientEffect, type LockState } from "@holdfast/lock-client";
@@ -26,12 +26,12 @@ import type { LockClientDriver, LockClientOptions, LockClientStats, LockHold } f
 import { type Respond, SESSION_ERRORS_MIN, decodeIfValid } from "@holdfast/volume";
 import { TurnBudget } from "./turn-budget.ts";
 
-/** Makes the locks of one member. */
+/** Creates the lock client of one member. */
 export function createLockClient(options: LockClientOptions): LockClientDriver {
   return new Driver(options);
 }
 
-/** A user that waits. */
+/** A pending acquire. */
 interface Wait {
   readonly done: Deferred<LockHold>;
   stopListening(): void;
@@ -44,11 +44,11 @@ class Driver implements LockClientDriver {
   readonly #machine: LockClient;
   readonly #budget: TurnBudget;
   readonly #waits: Map<number, Wait> = new Map();
-  readonly #demands: Map<number, { readonly start: Uint8Array; readonly respond: Respond }> = new Map();
+  readonly #invalidations: Map<number, { readonly start: Uint8Array; readonly respond: Respond }> = new Map();
   readonly #effects: LockClientEffect[] = [];
   #isRunning = false;
   #lostError: Error | undefined = undefined;
-  #lastName = 0;
+  #lastId = 0;
   #cachedTotal = 0;
   #requestsTotal = 0;
   #invalidationsTotal = 0;
@@ -89,9 +89,9 @@ class Driver implements LockClientDriver {
       return;
     }
     const { start, to, term } = message;
-    const invalidation = this.#nextName();
+    const invalidation = this.#nextId();
     this.#invalidationsTotal += 1;
-    this.#demands.set(invalidation, { start, respond });
+    this.#invalidations.set(invalidation, { start, respond });
     const id = lockIdOf({ start, end: start });
     this.#run(this.#machine.handle({ type: "invalidate", invalidation, id, to, term }));
   }
@@ -122,14 +122,14 @@ class Driver implements LockClientDriver {
     };
   }
 
-  /** Ends one use; for holds only. */
+  /** Ends one use. Only a {@link Hold} calls this from outside. */
   release(lock: LockState, mode: LockMode): void {
     const effects = this.#machine.release(lock, mode);
     if (effects.length > 0) this.#run(effects);
   }
 
   #wait(range: LockRange, mode: LockMode, signal: AbortSignal | undefined): Promise<LockHold> {
-    const waiter = this.#nextName();
+    const waiter = this.#nextId();
     const done = deferred<LockHold>();
     const stopListening = onAbort(signal, () => {
       if (signal === undefined || !this.#waits.delete(waiter)) return;
@@ -216,7 +216,7 @@ class Driver implements LockClientDriver {
     this.#options.flush(range, to).then(
       () => this.#run(this.#machine.handle({ type: "flushed", range })),
       (error: unknown) => {
-        // Who was evicted has nothing left to give up.
+        // An evicted member has no lock left to give up.
         if (this.#lostError !== undefined) return;
         this.#options.log.error(
           { event: "lock.flush-failed", err: error, to },
@@ -228,15 +228,15 @@ class Driver implements LockClientDriver {
   }
 
   #answer(invalidation: number, error: number, mode: LockMode): void {
-    const demand = this.#demands.get(invalidation);
-    if (demand === undefined) return;
-    this.#demands.delete(invalidation);
-    demand.respond(error, error === 0 ? InvalidateDone.encode({ start: demand.start, to: mode }) : NOTHING);
+    const pending = this.#invalidations.get(invalidation);
+    if (pending === undefined) return;
+    this.#invalidations.delete(invalidation);
+    pending.respond(error, error === 0 ? InvalidateDone.encode({ start: pending.start, to: mode }) : NOTHING);
   }
 
   #admit(waiter: number, lock: LockState, mode: LockMode): void {
     const wait = this.#takeWait(waiter);
-    // Cancelled while this effect stood in the queue.
+    // The acquire was cancelled while this effect was queued.
     if (wait === undefined) this.release(lock, mode);
     else wait.done.resolve(new Hold(this, lock, mode));
   }
@@ -265,9 +265,9 @@ class Driver implements LockClientDriver {
     }
   }
 
-  #nextName(): number {
-    this.#lastName += 1;
-    return this.#lastName;
+  #nextId(): number {
+    this.#lastId += 1;
+    return this.#lastId;
   }
 }
 

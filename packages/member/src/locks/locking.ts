@@ -1,5 +1,5 @@
 /*
- * What the locks of a member offer, and what they need of the world.
+ * The interface of a member's lock client, and its ports.
  */
 import type { Cancel, Clock, Logger } from "@holdfast/environment";
 import type { LockClientCounts } from "@holdfast/lock-client";
@@ -23,11 +23,11 @@ export interface LockClientStats extends LockClientCounts {
   readonly cachedTotal: number;
   /** Requests sent. */
   readonly requestsTotal: number;
-  /** Demands of a server received. */
+  /** Invalidations received from servers. */
   readonly invalidationsTotal: number;
 }
 
-/** What a lock client needs of the world. */
+/** The settings and ports of a lock client. */
 export interface LockClientOptions {
   /** Sends a request to the server; `done` is called exactly once, also on a new server, as `ClientSession.call`. */
   call(command: number, body: Uint8Array, done: (error: number, body: Uint8Array) => void): Cancel;
@@ -36,16 +36,16 @@ export interface LockClientOptions {
   /** Idle locks kept before the oldest is given back, one per acquire. */
   readonly idleLimit: number;
   /**
-   * Writes back what is dirty under the range and has it recorded; drops caches of the range when `to` is "null".
-   * Called before a demand is answered. It never waits for a lock. A rejection goes to {@link onError}.
+   * Writes back and records the dirty items of the range; also drops its caches when `to` is "null". Called before an invalidation is
+   * answered. It never waits for a lock. A rejection goes to {@link onError}.
    */
   flush(range: KeyRange, to: LockMode): Promise<void>;
   /**
-   * A grant came. Its waiters run when this has returned, or its promise has resolved; if it fails, they fail with
-   * the same error and the lock is given back.
+   * Called for each grant. The waiters run after it has returned or resolved. If it fails, they fail with the same error and the lock
+   * is given back.
    */
   onGrant?(range: KeyRange, mode: LockMode, manifestVersion: bigint): Promise<void> | void;
-  /** A flush failed: the demand stays unanswered, and the member must stop or be evicted. */
+  /** Called when a flush fails. The invalidation stays unanswered, and the member must stop or be evicted. */
   onError(error: unknown): void;
   readonly clock: Clock;
   readonly log: Logger;
@@ -54,25 +54,24 @@ export interface LockClientOptions {
 /** The locks of one member, for its users. */
 export interface LockClientDriver {
   /**
-   * A cached lock at once, or undefined when it must be acquired. Synchronous; cheapest with a prepared `LockRange`.
-   *
-   * It never yields: a long loop of it must let the event loop have its turn by itself, as {@link acquire} does.
+   * Returns a cached lock synchronously, or undefined if the lock must be acquired. Cheapest with a prepared `LockRange`. Unlike
+   * {@link acquire} it never yields, so a long loop of calls must yield to the event loop itself.
    */
   tryAcquire(range: KeyRange, mode: LockMode): LockHold | undefined;
   /**
-   * Waits for a lock. Several locks are acquired in the order of their keys, and none while one waits on its own.
+   * Waits for a lock. A caller acquires several locks in key order, and must not wait for a lock that it holds itself.
    *
    * @throws `LockError` `ERR_HOLDFAST_LOCK_*`
-   * @throws `CancelledError` when `signal` aborts first; the grant may still come and lies idle then.
+   * @throws `CancelledError` when `signal` aborts first. The grant may still arrive, and is then cached.
    */
   acquire(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold>;
-  /** Takes an INVALIDATE of the server; `respond` is called once, when the mode is given up. */
+  /** Handles an INVALIDATE from the server. `respond` is called once, when the mode is given up. */
   handleInvalidate(body: Uint8Array, respond: Respond): void;
-  /** What this member holds, for a new server. Take it after {@link onNewServer}, with no await in between. */
+  /** Lists the held locks for a new server. Call it after {@link onNewServer}, with no await in between. */
   report(): LockReport[];
-  /** The member met the server of this term; demands of earlier ones are declined, their grants ignored. */
+  /** Switches to the server of this term. Invalidations from earlier servers are declined, and their grants ignored. */
   onNewServer(term: bigint): void;
-  /** Ends all acquires, waiting and future, with `ERR_HOLDFAST_LOCK_CLOSED`; demands are still served. */
+  /** Fails all pending and future acquires with `ERR_HOLDFAST_LOCK_CLOSED`. Invalidations are still handled. */
   shutDown(): void;
   /** The member was evicted: it holds nothing, and every acquire, waiting and future, fails with `error`. */
   loseAll(error: Error): void;

@@ -1,8 +1,8 @@
 /*
- * How long a loop of cached acquires may keep the event loop from its turn.
+ * Limits how long a loop of cached acquires blocks the event loop.
  *
- * A loop that awaits nothing but cached locks never lets a message in, so a demand for one of them would wait for the
- * whole loop (measured: 1.4 s). The budget counts and now and then looks at the clock; once spent, the acquire yields.
+ * A loop that awaits only cached locks lets no message in, so an invalidation would wait for the whole loop (measured: 1.4 s). The
+ * budget counts acquires and reads the clock at intervals. When it is spent, the acquire yields.
  */
 import type { Clock } from "@holdfast/environment";
 
@@ -12,8 +12,8 @@ export const CACHED_ACQUIRES_MAX = 1000;
 /** Longest time between two turns in milliseconds, as far as the acquires themselves can tell. */
 export const TURN_MS_MAX = 1;
 
-// A look at the clock costs as much as an acquire; every 64th keeps it under 2 %.
-const ACQUIRES_PER_LOOK = 64;
+// Reading the clock costs as much as an acquire. Doing so every 64th time keeps the overhead under 2 %.
+const ACQUIRES_PER_CLOCK_READ = 64;
 
 /** Counts cached acquires since the event loop had its last turn. */
 export class TurnBudget {
@@ -30,7 +30,7 @@ export class TurnBudget {
   spend(): boolean {
     this.#count += 1;
     if (this.#count >= CACHED_ACQUIRES_MAX) return true;
-    return this.#count % ACQUIRES_PER_LOOK === 0 && this.#clock.now() - this.#turnMs >= TURN_MS_MAX;
+    return this.#count % ACQUIRES_PER_CLOCK_READ === 0 && this.#clock.now() - this.#turnMs >= TURN_MS_MAX;
   }
 
   /** Lets other events have their turn and starts afresh. */

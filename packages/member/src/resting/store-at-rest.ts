@@ -1,11 +1,11 @@
 /*
- * A store for datasets that are only read.
+ * A read-only store for datasets.
  */
 import { checkLive, HoldfastError } from "@holdfast/environment";
 import type { ItemsAtRest, ScanItem, ScanOptions, DatasetStore } from "@holdfast/item-store";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 
-/** A volume at rest was asked to change. */
+/** A write was attempted on a volume at rest. */
 export class ReadOnlyError extends HoldfastError<"ERR_HOLDFAST_READ_ONLY", Record<string, never>> {
   constructor() {
     super(
@@ -34,7 +34,7 @@ export class StoreAtRest implements DatasetStore {
     return read(await this.get(key, signal));
   }
 
-  /** Nothing is told without a look at the device. */
+  /** Always misses: every answer needs a check of the device. */
   tryGet(): undefined {
     return undefined;
   }

@@ -1,8 +1,9 @@
 /*
- * A volume that nobody has open, for who only reads: no election, no membership, nothing is written.
+ * Reads a volume that no process has open, without an election, a membership or any write.
  *
- * Its last server has resigned and no member is recorded, so the newest record names all there is, and no journal holds more. Whoever
- * begins to serve announces it before anything changes: each answer is given only after a look that found no announcement.
+ * The last server has resigned and no member is recorded. So the newest record reaches all data, and no journal holds more. A new
+ * server announces its term before it changes anything. Each answer is therefore returned only after a check that finds no
+ * announcement.
  */
 import { BTree } from "@holdfast/btree";
 import { Manifest } from "@holdfast/compaction";
@@ -27,20 +28,20 @@ import { StoreAtRest } from "./store-at-rest.ts";
 
 export { ReadOnlyError } from "./store-at-rest.ts";
 
-/** Somebody has opened a volume that was at rest: what was asked for is to be read again, through a server. */
+/** A process has opened the volume that was at rest. Repeat the read through a server. */
 export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<string, never>> {
   constructor() {
     super("ERR_HOLDFAST_NO_REST", "retry", "somebody has begun to serve the volume: read it as a member", {});
   }
 }
 
-/** What reading needs. The device is opened for reading, and stays the caller's. */
+/** The ports for reading. The device is open for reading, and the caller closes it. */
 export interface RestingPorts {
   readonly device: BlockDevice;
   readonly clock: Clock;
 }
 
-/** Reads a volume that is at rest. Every call rejects with {@link NoRestError} once somebody has begun to serve it. */
+/** Reads a volume at rest. Every call rejects with {@link NoRestError} once a process has begun to serve the volume. */
 export class VolumeAtRest {
   readonly #ports: RestingPorts;
   readonly #layout: VolumeLayout;
@@ -63,7 +64,7 @@ export class VolumeAtRest {
   }
 
   /**
-   * The volume, if nobody has it open; undefined when somebody serves it, stands for that role, or has not left in order.
+   * Returns the volume if it is at rest; undefined if it has a server, a candidate, or a member that did not leave in order.
    *
    * @throws {@link VolumeError} `ERR_HOLDFAST_FORMAT_VERSION`; {@link DeviceError}.
    */
@@ -79,7 +80,7 @@ export class VolumeAtRest {
     return state.isResigned && (await rest.#hasNoMembers()) ? rest : undefined;
   }
 
-  /** An existing dataset, to be read. @throws {@link DatasetError} */
+  /** Opens an existing dataset for reading. @throws {@link DatasetError} */
   async dataset(name = "main"): Promise<Dataset> {
     return (await this.#openCatalog()).open(name);
   }
@@ -89,7 +90,7 @@ export class VolumeAtRest {
     return (await this.#openCatalog()).list();
   }
 
-  /** What the volume says of itself; its server is 0, since there is none. */
+  /** Reads the volume's status. `server` is 0, because there is none. */
   async status(): Promise<StatusReply> {
     const { device } = this.#ports;
     const { dataBlock, dataCount } = this.#layout;
@@ -120,7 +121,7 @@ export class VolumeAtRest {
     if (this.#catalog !== undefined) return this.#catalog;
     const made = this.#makeCatalog();
     this.#catalog = made;
-    // The next one who asks reads again: it may have been one request that failed.
+    // The failure may be transient, so the next call reads again.
     made.catch(() => {
       this.#catalog = undefined;
     });
@@ -154,7 +155,10 @@ export class VolumeAtRest {
     }
   }
 
-  /** What `read` gives, unless somebody has begun meanwhile: what looks like damage may be what he wrote. */
+  /**
+   * Runs `read`, then confirms that the volume is still at rest. It confirms after an error too: a new server's writes can look like
+   * damage.
+   */
   async #read<T>(read: () => Promise<T>): Promise<T> {
     let result: T;
     try {

@@ -4,7 +4,7 @@ import { VolumeState } from "@holdfast/volume";
 import { expect, test } from "vitest";
 import { type CommitCheckOptions, checkCommitted } from "../../src/client/commit-check.ts";
 import { NewestSeen } from "../../src/client/newest-seen.ts";
-import { TermLook } from "../../src/client/term-look.ts";
+import { TermStatusReader } from "../../src/client/term-status-reader.ts";
 
 const EVICTED = new Error("evicted");
 
@@ -43,7 +43,7 @@ async function fixture(): Promise<{
   const server = await world.serve(1n);
   const link = new Membership();
   link.term = server.leadership.term;
-  const look = new TermLook(world.region, world);
+  const look = new TermStatusReader(world.region, world);
   const newestSeen = new NewestSeen();
   const check = (): Promise<void> =>
     checkCommitted({

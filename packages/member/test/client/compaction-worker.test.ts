@@ -11,7 +11,7 @@ import {
 } from "@holdfast/volume";
 import { MessageError } from "@holdfast/wire-format";
 import { expect, test } from "vitest";
-import { CompactionWorker, JOBS_MAX, REST_MS_MIN } from "../../src/client/compaction-worker.ts";
+import { CompactionWorker, JOBS_MAX, PAUSE_MS_MIN } from "../../src/client/compaction-worker.ts";
 import { EvictedError, OperationRefusedError } from "../../src/index.ts";
 
 const A = 11n;
@@ -124,9 +124,9 @@ test("a write that failed may still land: its blocks go back as such, and that w
   expect(answers.given.reduce((sum, given) => sum + blocksOf(given), 0)).toBe(granted);
   expect(answers.given.filter(({ mayBeWritten }) => mayBeWritten).map(blocksOf)[0]).toBeLessThan(10);
   expect(accept(sent.job)).toBe(Refusal.busy);
-  await world.clock.advance(REST_MS_MIN);
+  await world.clock.advance(PAUSE_MS_MIN);
   expect(accept(sent.job)).toBe(0);
-  await world.clock.advance(REST_MS_MIN + 10);
+  await world.clock.advance(PAUSE_MS_MIN + 10);
   expect(accept(sent.job)).toBe(Refusal.busy);
   await worker.stop();
 });

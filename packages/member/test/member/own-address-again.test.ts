@@ -4,7 +4,7 @@
 import { TransportError } from "@holdfast/environment";
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import { REST_MS_MAX, VoterRest } from "../../src/voter-rest.ts";
+import { PAUSE_MS_MAX, VoterPause } from "../../src/voter-pause.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
 /** From here on this process does not reach that address, until what is returned is called; others do. */
@@ -67,25 +67,25 @@ test("one that is closed meanwhile keeps no timer, and does not come back", asyn
   await world.close(sound);
 });
 
-/** A rest whose looks are counted, by time. */
-function rest(look: (signal: AbortSignal) => Promise<void>): {
+/** A rest whose probes are counted, by time. */
+function rest(probe: (signal: AbortSignal) => Promise<void>): {
   readonly clock: ManualClock;
-  readonly rest: VoterRest;
-  readonly lookedMs: number[];
+  readonly rest: VoterPause;
+  readonly probedMs: number[];
 } {
   const clock = new ManualClock();
-  const lookedMs: number[] = [];
-  const resting = new VoterRest({
+  const probedMs: number[] = [];
+  const resting = new VoterPause({
     clock,
     pauseMs: 10_000,
-    lookMs: 500,
-    look: (signal) => {
-      lookedMs.push(clock.now());
-      return look(signal);
+    probeMs: 500,
+    probe: (signal) => {
+      probedMs.push(clock.now());
+      return probe(signal);
     },
     onOver: () => {},
   });
-  return { clock, rest: resting, lookedMs };
+  return { clock, rest: resting, probedMs };
 }
 
 function aborted(signal: AbortSignal): Promise<void> {
@@ -94,17 +94,17 @@ function aborted(signal: AbortSignal): Promise<void> {
   });
 }
 
-test("a rest looks after a pause that doubles, up to ten minutes; a look that hangs is given up", async () => {
-  const { clock, rest: resting, lookedMs } = rest(aborted);
+test("a rest probes after a pause that doubles, up to ten minutes; a probe that hangs is given up", async () => {
+  const { clock, rest: resting, probedMs } = rest(aborted);
 
   resting.begin();
   await clock.advance(2 * 3_600_000);
 
-  const pauses = lookedMs.map((atMs, index) => atMs - (lookedMs[index - 1] ?? 0) - (index === 0 ? 0 : 500));
+  const pauses = probedMs.map((atMs, index) => atMs - (probedMs[index - 1] ?? 0) - (index === 0 ? 0 : 500));
   expect(pauses.slice(0, 9)).toEqual([
     10_000, 20_000, 40_000, 80_000, 160_000, 320_000, 600_000, 600_000, 600_000,
   ]);
-  expect(Math.max(...pauses)).toBe(REST_MS_MAX);
+  expect(Math.max(...pauses)).toBe(PAUSE_MS_MAX);
 });
 
 test("the pause is short again for who was not in need of one for half an hour", async () => {

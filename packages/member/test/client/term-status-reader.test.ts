@@ -1,19 +1,19 @@
 import { recordBlock } from "@holdfast/quorum";
 import { ServerWorld, type TestServer } from "@holdfast/server-world";
 import { expect, test } from "vitest";
-import { TermLook } from "../../src/client/term-look.ts";
+import { TermStatusReader } from "../../src/client/term-status-reader.ts";
 
 async function fixture(): Promise<{
   world: ServerWorld;
   server: TestServer;
-  look: TermLook;
+  look: TermStatusReader;
   reads: bigint[];
 }> {
   const world = await ServerWorld.format();
   const server = await world.serve(1n);
   const reads: bigint[] = [];
   world.device.onRead = (block) => void reads.push(block);
-  return { world, server, look: new TermLook(world.region, world), reads };
+  return { world, server, look: new TermStatusReader(world.region, world), reads };
 }
 
 const commit = ({ committer }: TestServer): Promise<void> =>

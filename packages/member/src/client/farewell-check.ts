@@ -1,9 +1,9 @@
 /*
- * The durable sign that a member may go: its record is gone (F6 and F12 in docs/protocols/leaving.md).
+ * Reads from the volume whether a farewell has taken effect: the member's record is gone (F6 and F12 in docs/protocols/leaving.md).
  *
- * The server's answer to a farewell may be lost with the server, and the last voters may leave before another one is
- * elected. What the answer would have said stands on the volume. The record is taken for committed only if nobody has
- * announced a later term once it was read: whoever does so afterwards reads it too.
+ * The server may die before it answers a farewell, and the last voters may leave before another server is elected. The volume still
+ * shows the outcome. A commit record counts as committed only if no later term is announced after it was read: a candidate that
+ * announces later reads the same record.
  */
 import { BTree } from "@holdfast/btree";
 import type { BlockDevice, Clock } from "@holdfast/environment";
@@ -11,8 +11,8 @@ import { type QuorumRegion, readNewestRecord, readTermStatus } from "@holdfast/q
 import { BlockError } from "@holdfast/wire-format";
 import { MemberRecords, NodeStore, VolumeState } from "@holdfast/volume";
 
-/** Who looks, and where. */
-export interface FarewellSignOptions {
+/** The member and its volume. */
+export interface FarewellCheckOptions {
   readonly device: BlockDevice;
   readonly clock: Clock;
   readonly region: QuorumRegion;
@@ -20,12 +20,12 @@ export interface FarewellSignOptions {
 }
 
 /**
- * True if the volume says that this member is none any more; false also when that cannot be seen now.
+ * Returns true if the volume no longer records this member; false if it does, or if that cannot be determined now.
  *
  * @param fromTerm - A term known to have been used.
  * @throws {@link DeviceError} when the device cannot be read.
  */
-export async function isForgotten(options: FarewellSignOptions, fromTerm: bigint): Promise<boolean> {
+export async function isForgotten(options: FarewellCheckOptions, fromTerm: bigint): Promise<boolean> {
   const { device, clock, region, rid } = options;
   const record = await readNewestRecord(region, { device, clock }, fromTerm);
   if (record === undefined) return false;
@@ -34,7 +34,7 @@ export async function isForgotten(options: FarewellSignOptions, fromTerm: bigint
     const tree = new BTree(membersRoot, new NodeStore(device, region.fsid));
     if ((await new MemberRecords(tree).get(rid)) !== undefined) return false;
   } catch (error) {
-    // Its blocks were used again: there are newer records.
+    // The tree's blocks were reused, so a newer record exists.
     if (error instanceof BlockError) return false;
     throw error;
   }
