@@ -7,7 +7,7 @@
  * block alone: parents keep {address, seq, hash} of their children for that ({@link BlockRef}).
  */
 import { BLOCK_BYTES, checkBytes, objectWith } from "@holdfast/environment";
-import { crc32c } from "./crc32c.ts";
+import { crc32cOfView, crc32cOfZeroRuns, ZERO_RUN_BYTES } from "./crc32c.ts";
 import { BlockError } from "./errors.ts";
 import { bytes, u16, u32, u64 } from "./fields.ts";
 import { HASH128_BYTES, hash128 } from "./hash128.ts";
@@ -141,7 +141,7 @@ export function resealBlock(identity: BlockIdentity, length: number, block: Uint
   block.fill(0, BlockHeader.sizeBytes + length);
   const view = new DataView(block.buffer, block.byteOffset, BLOCK_BYTES);
   BlockHeader.write(view, 0, { checksum: 0, magic: BLOCK_MAGIC, ...identity, length, reserved: RESERVED });
-  view.setUint32(0, crc32c(block, 4), true);
+  view.setUint32(0, checksumOf(view, BlockHeader.sizeBytes + length), true);
 }
 
 const RESERVED = new Uint8Array(12);
@@ -176,7 +176,9 @@ export function openBlock(block: Uint8Array, expected: BlockExpectation): Opened
       { block: address, magic },
     );
   }
-  const [checksum, computed] = [view.getUint32(0, true), crc32c(block, 4)];
+  const zerosStart = startOfFinalZeros(view);
+  const checksum = view.getUint32(0, true);
+  const computed = checksumOf(view, zerosStart);
   if (checksum !== computed) {
     throw new BlockError("ERR_HOLDFAST_BLOCK_CHECKSUM", `block ${address} does not match its checksum`, {
       block: address,
@@ -190,7 +192,7 @@ export function openBlock(block: Uint8Array, expected: BlockExpectation): Opened
   if (
     header.length > BLOCK_PAYLOAD_BYTES ||
     header.reserved.some((value) => value !== 0) ||
-    !isZeroFrom(view, payloadEnd)
+    zerosStart > payloadEnd
   ) {
     throw new BlockError(
       "ERR_HOLDFAST_BLOCK_CONTENT",
@@ -253,11 +255,23 @@ function checkIdentity(header: BlockHeader, expected: BlockExpectation): void {
   }
 }
 
-/** Four bytes at a time: most blocks are mostly empty, and each that is read comes through here. */
-function isZeroFrom(view: DataView, start: number): boolean {
-  let offset = start;
-  let seen = 0;
-  for (; offset % 4 !== 0; offset += 1) seen |= view.getUint8(offset);
-  for (; offset < BLOCK_BYTES; offset += 4) seen |= view.getInt32(offset, true);
-  return seen === 0;
+/** CRC-32C of all bytes behind the checksum. Most blocks of the quorum are nearly empty, and their zeros need not be read for it. */
+function checksumOf(view: DataView, zerosStart: number): number {
+  const runCount = Math.floor((BLOCK_BYTES - zerosStart) / ZERO_RUN_BYTES);
+  return crc32cOfZeroRuns(runCount, crc32cOfView(view, 4, BLOCK_BYTES - runCount * ZERO_RUN_BYTES));
+}
+
+/** The offset behind the last byte that is not zero. The block has its magic, so there is such a byte. */
+function startOfFinalZeros(view: DataView): number {
+  let end = BLOCK_BYTES;
+  while (
+    (view.getInt32(end - 4, true) |
+      view.getInt32(end - 8, true) |
+      view.getInt32(end - 12, true) |
+      view.getInt32(end - 16, true)) ===
+    0
+  )
+    end -= 16;
+  while (view.getUint8(end - 1) === 0) end -= 1;
+  return end;
 }

@@ -13,6 +13,12 @@ const LONG_BYTES = 128;
 /** Slice s, value v at s * 256 + v: what byte v contributes to the register s bytes later. */
 const TABLE: Int32Array = makeTable();
 
+/** {@link crc32cOfZeroRuns} passes over so many zeros in one step. */
+export const ZERO_RUN_BYTES = 128;
+
+/** Byte b of the register, value v at b * 256 + v: what it contributes to the register one run of zeros later. */
+const ZERO_RUN_TABLE: Int32Array = makeZeroRunTable();
+
 /** Checksum of `bytes[start..end)`, 0 … 2^32−1; `previous` continues an earlier checksum. */
 export function crc32c(bytes: Uint8Array, start = 0, end: number = bytes.length, previous = 0): number {
   if (end - start >= LONG_BYTES) {
@@ -37,6 +43,20 @@ export function crc32cOfView(view: DataView, start: number, end: number, previou
   for (const stop = end - 3; index < stop; index += 4) crc = four(crc, view, index);
   for (; index < end; index += 1) {
     crc = (TABLE[(crc ^ view.getUint8(index)) & 0xff] as number) ^ (crc >>> 8);
+  }
+  return ~crc >>> 0;
+}
+
+/** Continues the checksum `previous` over `runCount` times {@link ZERO_RUN_BYTES} zeros. */
+export function crc32cOfZeroRuns(runCount: number, previous: number): number {
+  const t = ZERO_RUN_TABLE;
+  let crc = ~previous;
+  for (let run = 0; run < runCount; run += 1) {
+    crc =
+      (t[crc & 0xff] as number) ^
+      (t[256 + ((crc >>> 8) & 0xff)] as number) ^
+      (t[512 + ((crc >>> 16) & 0xff)] as number) ^
+      (t[768 + (crc >>> 24)] as number);
   }
   return ~crc >>> 0;
 }
@@ -107,6 +127,20 @@ function makeTable(): Int32Array {
   for (let index = 256; index < table.length; index += 1) {
     const crc = table[index - 256] as number;
     table[index] = (crc >>> 8) ^ (table[crc & 0xff] as number);
+  }
+  return table;
+}
+
+/** Zeros change the register linearly, so the entry of a value is the XOR of the entries of its bits. */
+function makeZeroRunTable(): Int32Array {
+  const zeros = new DataView(new ArrayBuffer(ZERO_RUN_BYTES));
+  const table = new Int32Array(4 * 256);
+  for (let bit = 0; bit < 32; bit += 1) {
+    const entry = ~crc32cOfView(zeros, 0, ZERO_RUN_BYTES, ~(1 << bit));
+    const row = (bit >>> 3) * 256;
+    const value = 1 << (bit & 7);
+    for (let lower = 0; lower < value; lower += 1)
+      table[row + value + lower] = entry ^ (table[row + lower] as number);
   }
   return table;
 }

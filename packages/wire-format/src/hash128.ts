@@ -42,12 +42,15 @@ function finish(w1: number, w2: number, w3: number, w4: number): Uint8Array {
   let [h2, h3, h4] = [(w2 + h1) | 0, (w3 + h1) | 0, (w4 + h1) | 0];
   [h1, h2, h3, h4] = [mix(h1), mix(h2), mix(h3), mix(h4)];
   h1 = (h1 + h2 + h3 + h4) | 0;
-  const out = new DataView(new ArrayBuffer(HASH128_BYTES));
-  out.setInt32(0, h1, true);
-  out.setInt32(4, h2 + h1, true);
-  out.setInt32(8, h3 + h1, true);
-  out.setInt32(12, h4 + h1, true);
-  return new Uint8Array(out.buffer);
+  // No view: asking a short array for its buffer moves it out of the heap, which costs more than a short hash.
+  const out = new Uint8Array(HASH128_BYTES);
+  for (let byte = 0; byte < 4; byte += 1) {
+    out[byte] = h1 >>> (8 * byte);
+    out[4 + byte] = (h2 + h1) >>> (8 * byte);
+    out[8 + byte] = (h3 + h1) >>> (8 * byte);
+    out[12 + byte] = (h4 + h1) >>> (8 * byte);
+  }
+  return out;
 }
 
 function rotate(value: number, bits: number): number {

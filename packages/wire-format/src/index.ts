@@ -1,6 +1,6 @@
 export * from "./batch.ts";
 export * from "./block.ts";
-export * from "./crc32c.ts";
+export { crc32c, crc32cOfView } from "./crc32c.ts";
 export * from "./errors.ts";
 export * from "./fields.ts";
 export * from "./format-hash.ts";

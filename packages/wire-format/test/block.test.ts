@@ -213,3 +213,12 @@ function codeOf(action: () => unknown): string {
   // Every refusal of a block is a BlockError; anything else shows as a code that no test expects.
   return (errorOf(action) as BlockError | undefined)?.code ?? "accepted";
 }
+
+test("the checksum of a block is the CRC-32C of all its other bytes, however many zeros end it", () => {
+  for (let length = 0; length <= BLOCK_PAYLOAD_BYTES; length += 1) {
+    const block = sealBlock(IDENTITY, new Uint8Array(length).fill(length));
+
+    expect(new DataView(block.buffer).getUint32(0, true)).toBe(crc32c(block, 4));
+    expect(openBlock(block, EXPECTED).header.length).toBe(length);
+  }
+});
