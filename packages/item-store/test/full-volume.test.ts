@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import {
   FLUSH_FAILURES_MAX,
   ItemStore,
@@ -20,11 +20,18 @@ import {
   contents,
   fromText,
   key,
-  openMember,
+  openMember as openEndlessMember,
   text,
 } from "./world.ts";
 
 const BLOCK = "x".repeat(4000);
+
+/** A store retries a flush for as long as the volume is full, and this clock never pauses: the store must end with its test. */
+const openMember: typeof openEndlessMember = (...args) => {
+  const member = openEndlessMember(...args);
+  onTestFinished(() => member.store.fail(new EvictedForTest("the test has ended")));
+  return member;
+};
 
 function put(name: string, value: string): { key: Uint8Array; value: Uint8Array } {
   return { key: key(name), value: text(value) };
