@@ -6,6 +6,11 @@
 export interface MessagingSizes {
   /** Length of one contestant's run. */
   readonly durationMs: number;
+  /**
+   * How long requests go before a rate counts them. Linux wakes a process where the one runs that wakes it: after a pause
+   * both share one processor until it moves one of them, which takes it 20 to 60 ms.
+   */
+  readonly rampMs: number;
   /** Counted runs of each contestant: short and many, because a noisy machine changes its pace within seconds. */
   readonly rounds: number;
   /** Resets of the connection in a run of their own. */
@@ -65,6 +70,7 @@ export interface SessionsSizes {
 export interface FailoverSizes {
   /** Faults of each kind. */
   readonly runs: number;
+  readonly volumeBytes: bigint;
 }
 
 /** Work of the replication suite. */
@@ -98,12 +104,12 @@ const MIB = 1024n * 1024n;
 /** Figures worth quoting. */
 export const FULL_SIZES: Sizes = {
   runs: 5,
-  messaging: { durationMs: 300, rounds: 15, resets: 15 },
+  messaging: { durationMs: 300, rampMs: 100, rounds: 15, resets: 15 },
   streams: { totalBytes: 512 << 20, rounds: 31 },
   items: { items: 200_000, batchItems: 1000, gets: 200_000, singlePuts: 2000, volumeBytes: 512n * MIB },
   locks: { cachedUses: 1_000_000, firstUses: 256, handovers: 200, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 200_000 },
-  failover: { runs: 30 },
+  failover: { runs: 30, volumeBytes: 1024n * MIB },
   sessions: { counts: [100, 1000], windows: 5, windowMs: 4000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 5, largeBytes: 512 << 20 },
 };
@@ -111,12 +117,12 @@ export const FULL_SIZES: Sizes = {
 /** Enough to see a row move by half. */
 export const QUICK_SIZES: Sizes = {
   runs: 3,
-  messaging: { durationMs: 100, rounds: 5, resets: 5 },
+  messaging: { durationMs: 100, rampMs: 100, rounds: 5, resets: 5 },
   streams: { totalBytes: 256 << 20, rounds: 5 },
   items: { items: 50_000, batchItems: 1000, gets: 50_000, singlePuts: 500, volumeBytes: 256n * MIB },
   locks: { cachedUses: 300_000, firstUses: 256, handovers: 50, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 50_000 },
-  failover: { runs: 3 },
+  failover: { runs: 3, volumeBytes: 1024n * MIB },
   sessions: { counts: [100, 1000], windows: 1, windowMs: 2000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 3, largeBytes: 128 << 20 },
 };

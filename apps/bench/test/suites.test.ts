@@ -9,12 +9,12 @@ const MIB = 1024n * 1024n;
 /** Enough to go through every line, too little to say anything. */
 const TINY: Sizes = {
   runs: 1,
-  messaging: { durationMs: 5, rounds: 1, resets: 1 },
+  messaging: { durationMs: 5, rampMs: 5, rounds: 1, resets: 1 },
   streams: { totalBytes: 8 << 20, rounds: 1 },
   items: { items: 300, batchItems: 100, gets: 300, singlePuts: 10, volumeBytes: 64n * MIB },
   locks: { cachedUses: 1000, firstUses: 4, handovers: 2, volumeBytes: 160n * MIB },
   segments: { itemsPerSegment: 500, gets: 500 },
-  failover: { runs: 1 },
+  failover: { runs: 1, volumeBytes: 160n * MIB },
   sessions: { counts: [20], windows: 1, windowMs: 50, settleMs: 10, volumeBytes: 160n * MIB },
   // ZFS takes its time here, and its rows come about in the same way.
   replication: { fileSystems: ["btrfs"], datasets: 2, rounds: 1, largeBytes: 4 << 20 },

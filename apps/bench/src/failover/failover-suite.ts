@@ -1,7 +1,9 @@
 /*
  * How long writes stand still when the server fails, beside three nodes of etcd whose leader is killed.
  */
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { makeVolume } from "holdfast";
 import { median, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
 import type { FailoverSizes } from "../sizes.ts";
@@ -36,24 +38,30 @@ interface FaultReport {
 }
 
 /** Measures each fault; etcd's runs are spread between them, since a machine changes its pace. */
-export async function measureFailover({ runs }: FailoverSizes): Promise<readonly Row[]> {
+export async function measureFailover(sizes: FailoverSizes): Promise<readonly Row[]> {
   const etcdMs: number[] = [];
   const reports: FaultReport[] = [];
   for (const [index, fault] of FAULTS.entries()) {
-    const dueCount = Math.ceil((runs * (index + 1)) / FAULTS.length) - etcdMs.length;
+    const dueCount = Math.ceil((sizes.runs * (index + 1)) / FAULTS.length) - etcdMs.length;
     if (dueCount > 0 && hasEtcd())
       etcdMs.push(...(await withDirectory((directory) => measureEtcd(directory, dueCount))));
     const reason = fault.missing();
     if (reason === undefined)
-      reports.push(await withDirectory((directory) => measureFault(fault, directory, runs)));
+      reports.push(await withDirectory((directory) => measureFault(fault, directory, sizes)));
     else process.stderr.write(`${fault.name} is not measured: ${reason}\n`);
   }
   if (etcdMs.length === 0) process.stderr.write("no peer: etcd is not installed (Debian: etcd-server)\n");
   return reports.flatMap((report) => rowsOfFault(report, etcdMs));
 }
 
-async function measureFault(fault: Fault, directory: string, runs: number): Promise<FaultReport> {
-  const prepared = await fault.prepare(directory);
+async function measureFault(
+  fault: Fault,
+  directory: string,
+  { runs, volumeBytes }: FailoverSizes,
+): Promise<FaultReport> {
+  const path = join(directory, "volume.hf");
+  await makeVolume(path, { sizeBytes: volumeBytes, label: "failover" });
+  const prepared = await fault.prepare(path);
   try {
     const cluster = await Cluster.start(prepared.places);
     try {

@@ -1,8 +1,6 @@
 /*
  * What happens to the server, and how each kind of it is set up and undone.
  */
-import { join } from "node:path";
-import { makeVolume } from "holdfast";
 import { canMakeNamespaces, FaultyDisk, hasNbdkit, NamespaceNetwork } from "@holdfast/real-faults";
 import type { MemberProcess, Place } from "./cluster.ts";
 
@@ -11,8 +9,8 @@ export interface Fault {
   readonly name: string;
   /** Why it cannot be measured here; undefined if it can. */
   missing(): string | undefined;
-  /** Makes a place for each of three members, on a volume in `directory`. */
-  prepare(directory: string): Promise<PreparedFault>;
+  /** Makes a place for each of three members, on the volume at `path`. */
+  prepare(path: string): Promise<PreparedFault>;
 }
 
 /** A fault that is ready to happen. */
@@ -27,7 +25,6 @@ export interface PreparedFault {
 }
 
 const MEMBERS = 3;
-const VOLUME_BYTES = 1024n * 1024n * 1024n;
 const LOOPBACK = "tcp://127.0.0.1:0";
 
 /** The faults in the order of their rows. */
@@ -46,8 +43,7 @@ function onLoopback(name: string, strike: (server: MemberProcess) => void): Faul
   return {
     name,
     missing: () => undefined,
-    prepare: async (directory) => {
-      const url = await freshVolume(directory);
+    prepare: async (url) => {
       return {
         places: Array.from({ length: MEMBERS }, () => ({ url, listen: LOOPBACK, prefix: [] })),
         strike: (server) => {
@@ -66,8 +62,7 @@ function networkCut(): Fault {
   return {
     name: "network cut",
     missing: () => (canMakeNamespaces() ? undefined : "this process may not make network namespaces"),
-    prepare: async (directory) => {
-      const url = await freshVolume(directory);
+    prepare: async (url) => {
       const network = await NamespaceNetwork.make(MEMBERS);
       const places = network.hosts.map(({ address, prefix }) => ({
         url,
@@ -97,8 +92,7 @@ function deviceErrors(): Fault {
   return {
     name: "device errors",
     missing: () => (hasNbdkit() ? undefined : "nbdkit is not installed"),
-    prepare: async (directory) => {
-      const path = await freshVolume(directory);
+    prepare: async (path) => {
       const disks: FaultyDisk[] = [];
       const remove = async (): Promise<void> => {
         await Promise.all(disks.map((disk) => disk.stop()));
@@ -125,12 +119,6 @@ function deviceErrors(): Fault {
       };
     },
   };
-}
-
-async function freshVolume(directory: string): Promise<string> {
-  const path = join(directory, "volume.hf");
-  await makeVolume(path, { sizeBytes: VOLUME_BYTES, label: "failover", isForced: true });
-  return path;
 }
 
 function nothing(): Promise<void> {

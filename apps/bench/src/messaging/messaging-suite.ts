@@ -14,12 +14,6 @@ import { measureResets } from "./resets.ts";
 /** Length of the first run of each contestant, in those that count; it is not counted. V8 goes on compiling for seconds. */
 const WARM_RUNS = 10;
 
-/**
- * How long requests go before a rate counts them. Linux wakes a process where the one runs that wakes it: after a pause
- * both share one processor until it moves one of them, which takes it 20 to 60 ms.
- */
-const RAMP_MS = 100;
-
 /** Contestants that meet each other, and the least ratios that are aimed at. */
 interface Heat {
   readonly title: string;
@@ -82,7 +76,7 @@ export async function measureMessaging(sizes: MessagingSizes): Promise<readonly 
 async function measureHeat(
   heat: Heat,
   directory: string,
-  { durationMs, rounds: runs }: MessagingSizes,
+  { durationMs, rampMs, rounds: runs }: MessagingSizes,
 ): Promise<readonly Row[]> {
   const pairs = new Map<ContestantName, Pair>();
   try {
@@ -93,7 +87,7 @@ async function measureHeat(
     const rows: Row[] = [];
     for (const { outstanding, goals } of heat.rows) {
       const figureOf = (name: ContestantName) => async (): Promise<number> =>
-        Number(await pairs.get(name)?.load.ask(`${outstanding} ${durationMs} ${RAMP_MS}`));
+        Number(await pairs.get(name)?.load.ask(`${outstanding} ${durationMs} ${rampMs}`));
       const contest = (
         row: string,
         name: ContestantName,
