@@ -1,3 +1,10 @@
 import { defineConfig } from "vitest/config";
 
-export default defineConfig({ test: { globalSetup: "./test/bundle-command.ts" } });
+export default defineConfig({
+  test: {
+    globalSetup: "./test/bundle-command.ts",
+    // A busy machine may take seconds to start a process.
+    testTimeout: 60_000,
+    hookTimeout: 60_000,
+  },
+});

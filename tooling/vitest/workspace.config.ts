@@ -1,50 +1,64 @@
-import { readdirSync } from "node:fs";
-import { availableParallelism } from "node:os";
-import { configDefaults, defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
-import { ClosingLine } from "./closing-line.ts";
-import { ProcessesFirst } from "./processes-first.ts";
-
-/** Measures the heap, so nothing else may have run in its process. */
-const MEASURES_HEAP = { root: "packages/net-reliable", file: "test/memory.test.ts" };
-
-/**
- * Tests of packages share processes, which load the packages once: that takes half of the processor time. A module that test files share must
- * therefore not set up anything when it loads (hooks, timeouts), as those of applications do.
+/*
+ * All tests of `npm test` and `npm run check`.
+ *
+ * Test files share processes, so that each package is loaded and optimised once. A test must restore what it changes in its process, and a module that
+ * test files share must not set up anything when it loads (hooks, timeouts).
  */
-const packages: TestProjectInlineConfiguration[] = readdirSync(
-  new URL("../../packages", import.meta.url),
-).map((name) => {
-  const root = `packages/${name}`;
-  const exclude = [...configDefaults.exclude, ...(root === MEASURES_HEAP.root ? [MEASURES_HEAP.file] : [])];
-  return { test: { name: `@holdfast/${name}`, root, exclude, isolate: false } };
-});
+import { availableParallelism } from "node:os";
+import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
+import { ClosingLine } from "./closing-line.ts";
+import { COMPILED, compiledSources } from "./compiled-sources.ts";
+
+/** These start processes. They have workers of their own, because a fork takes longer the more memory its parent has. */
+const REAL = [
+  "apps/*/test/**/*.test.ts",
+  "packages/{block-device,dataset-endpoints,platform-node}/test/**/*.test.ts",
+  "tooling/{examples,file-systems,surface}/test/**/*.test.ts",
+];
+
+/** These compute, on simulated ports. */
+const SIMULATED = [
+  "packages/*/test/**/*.test.ts",
+  "tooling/{conformance,memory-ports,mutants,public-calls,server-world,simulator,tidy}/test/**/*.test.ts",
+];
+
+/** These measure the heap, so nothing else may have run in their process. */
+const ISOLATED = ["packages/net-reliable/test/memory.test.ts"];
+
+// Node.js parses these certificates whenever it starts, which can double the time of a start. Tests make their own certificates.
+delete process.env["NODE_EXTRA_CA_CERTS"];
 
 export default defineConfig({
   test: {
     projects: [
-      ...packages,
-      {
-        test: {
-          name: "@holdfast/net-reliable, heap",
-          root: MEASURES_HEAP.root,
-          include: [MEASURES_HEAP.file],
-        },
-      },
-      "apps/*",
-      "tooling/conformance",
-      "tooling/examples",
-      "tooling/file-systems",
-      "tooling/memory-ports",
-      "tooling/mutants",
-      "tooling/public-calls",
-      "tooling/server-world",
-      "tooling/simulator",
-      "tooling/surface",
-      "tooling/tidy",
+      project({ name: "real", include: REAL, globalSetup: "apps/node/test/bundle-command.ts" }),
+      project({
+        name: "simulated",
+        include: SIMULATED,
+        exclude: [...REAL, ...ISOLATED],
+        // Most objects of a simulation die young, and no processor is free for the collector's threads.
+        execArgv: ["--min-semi-space-size=64", "--max-semi-space-size=64", "--single-threaded-gc"],
+      }),
+      project({ name: "isolated", include: ISOLATED, isolate: true }),
     ],
     // Vitest leaves one processor idle by default, and tests of real processes wait half of the time.
-    maxWorkers: availableParallelism() + 1,
-    sequence: { sequencer: ProcessesFirst },
+    maxWorkers: availableParallelism() + 2,
     reporters: ["default", new ClosingLine()],
   },
 });
+
+function project(test: TestProjectInlineConfiguration["test"]): TestProjectInlineConfiguration {
+  return {
+    // `--changed` finds tests by the sources that they import.
+    plugins: process.argv.includes("--changed") ? [] : [compiledSources],
+    test: {
+      isolate: false,
+      testTimeout: 60_000,
+      hookTimeout: 60_000,
+      setupFiles: ["tooling/vitest/before-each-file.ts"],
+      // Node.js loads these itself. Transformed by Vitest, each use of an imported name would be the call of a getter.
+      server: { deps: { external: [COMPILED] } },
+      ...test,
+    },
+  };
+}

@@ -1,12 +1,15 @@
 /*
  * The tests start the compiled command many hundred times, and loading its 300 modules takes longer than most of what it then does. They
- * start a bundle of the same modules instead. Tests of packages and installations run what users get, file by file.
+ * start a bundle of the same modules instead, compiled to bytecode beforehand. Node.js 20 takes bytecode for scripts only, so the bundle is
+ * CommonJS. Tests of packages and installations run what users get, file by file.
  */
-import { chmod, mkdtemp, rm } from "node:fs/promises";
+import { chmod, copyFile, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { rolldown } from "rolldown";
+import { setFlagsFromString } from "node:v8";
+import { Script } from "node:vm";
+import { type Plugin, rolldown } from "rolldown";
 import type { TestProject } from "vitest/node";
 
 declare module "vitest" {
@@ -16,17 +19,49 @@ declare module "vitest" {
   }
 }
 
+const MAIN = fileURLToPath(new URL("../dist/main.js", import.meta.url));
+
+/** A script cannot await at its top level. 13 is the exit code of a module whose await never ends. */
+const mainAsScript: Plugin = {
+  name: "main-as-script",
+  transform: (code, path) =>
+    path === MAIN
+      ? code
+          .replace(/^#!.*/, "")
+          .replace(/^\w.*\bawait .*;$/m, "process.exitCode = 13; (async () => { $& })();")
+      : undefined,
+};
+
 /** Bundles the command before the first test, and gives what removes the bundle after the last one. */
 export default async function bundleCommand(project: TestProject): Promise<() => Promise<void>> {
   const folder = await mkdtemp(join(tmpdir(), "holdfast-command-"));
   // Some tests run it as another user.
   await chmod(folder, 0o755);
-  const bundle = await rolldown({
-    input: { main: fileURLToPath(new URL("../dist/main.js", import.meta.url)) },
-    platform: "node",
+  const bundle = await rolldown({ input: { main: MAIN }, platform: "node", plugins: [mainAsScript] });
+  const { output } = await bundle.generate({
+    format: "cjs",
+    strict: true,
+    comments: false,
+    dynamicImportInCjs: false,
   });
-  await bundle.write({ dir: folder, entryFileNames: "[name].mjs", chunkFileNames: "[name]-[hash].mjs" });
   await bundle.close();
-  project.provide("command", join(folder, "main.mjs"));
+  for (const chunk of output.filter((file) => file.type === "chunk")) {
+    const path = join(folder, chunk.fileName);
+    const source = `(function (exports, require, module) {${chunk.code}\n})`;
+    await writeFile(path, source);
+    await writeFile(`${path}.bytecode`, compileWhole({ source, path }));
+  }
+  const command = join(folder, "main.cjs");
+  await copyFile(new URL("cached-command.cjs", import.meta.url), command);
+  project.provide("command", command);
   return () => rm(folder, { recursive: true });
+}
+
+/** Bytecode of all functions of a script. By default V8 compiles a function when it is first called. */
+function compileWhole({ source, path }: { readonly source: string; readonly path: string }): Buffer {
+  setFlagsFromString("--no-lazy");
+  const script = new Script(source, { filename: path });
+  // The bytecode records the flags, and a process with other flags ignores it.
+  setFlagsFromString("--lazy");
+  return script.createCachedData();
 }

@@ -4,12 +4,11 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { chmod, mkdir, writeFile } from "node:fs/promises";
-import { fileURLToPath } from "node:url";
-import { expect, test } from "vitest";
+import { expect, inject, test } from "vitest";
 import { useWorkplace } from "./holdfast-process.ts";
 
 const place = useWorkplace();
-const COMMAND = fileURLToPath(new URL("../dist/main.js", import.meta.url));
+const COMMAND = inject("command");
 const PAGE = new URL("../../../docs/operations/first-five-minutes.md", import.meta.url);
 const MARK = "-- next --";
 

@@ -1,6 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { removeMemoryDevice } from "@holdfast/block-device";
 import { type Dataset, HoldfastError, type Volume, makeVolume, openVolume } from "holdfast";
 import { afterEach, expect, test } from "vitest";
 
@@ -15,15 +16,27 @@ afterEach(async () => {
   for (const end of ends.splice(0).toReversed()) await end();
 });
 
-/** Opens a new volume `memberCount` times. */
-async function members(mebibytes: number, memberCount: number): Promise<readonly Dataset[]> {
+async function inFile(mebibytes: number): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), "holdfast-full-"));
   ends.push(() => rm(folder, { recursive: true, force: true }));
   const path = join(folder, "volume.hf");
   await makeVolume(path, { sizeBytes: BigInt(mebibytes) << 20n });
+  return path;
+}
+
+/** For tests that fill a volume more than once: a file takes several times as long. */
+async function inMemory(mebibytes: number): Promise<string> {
+  const url = `memory:full?size=${mebibytes}M`;
+  ends.push(async () => void removeMemoryDevice("full"));
+  await makeVolume(url);
+  return url;
+}
+
+/** Opens a volume `memberCount` times. */
+async function members(url: string, memberCount: number): Promise<readonly Dataset[]> {
   const datasets: Dataset[] = [];
   for (let count = 0; count < memberCount; count += 1) {
-    const volume: Volume = await openVolume(path);
+    const volume: Volume = await openVolume(url);
     ends.push(() => volume.close());
     datasets.push(await volume.dataset());
   }
@@ -59,7 +72,7 @@ async function empty(dataset: Dataset, prefix: string, count: number): Promise<v
 test.each([16, 32, 64])(
   "a volume of %d MiB that refused a write takes as much again at once when everything is deleted",
   async (mebibytes) => {
-    const [dataset] = (await members(mebibytes, 1)) as [Dataset];
+    const [dataset] = (await members(await inMemory(mebibytes), 1)) as [Dataset];
     const first = await fill(dataset, "a");
     await empty(dataset, "a", first);
 
@@ -74,7 +87,7 @@ test.each([16, 32, 64])(
 test(
   "a small volume that is filled and emptied without a pause takes no less each time",
   async () => {
-    const [dataset] = (await members(16, 1)) as [Dataset];
+    const [dataset] = (await members(await inMemory(16), 1)) as [Dataset];
     const counts: number[] = [];
 
     for (let round = 0; round < 16; round += 1) {
@@ -92,7 +105,7 @@ test(
 test(
   "the same items written again and again never fill a volume",
   async () => {
-    const [dataset] = (await members(32, 1)) as [Dataset];
+    const [dataset] = (await members(await inMemory(32), 1)) as [Dataset];
     const changes = Array.from({ length: 32 }, (_, index) => ({ key: `k${index}`, value: VALUE }));
 
     for (let round = 0; round < 120; round += 1) await dataset.batch(changes);
@@ -105,7 +118,7 @@ test(
 test(
   "what one member deletes on a full volume another one can write at once",
   async () => {
-    const [one, two] = (await members(64, 2)) as [Dataset, Dataset];
+    const [one, two] = (await members(await inFile(64), 2)) as [Dataset, Dataset];
     const count = await fill(one, "a");
 
     await empty(two, "a", Math.floor(count / 8));
@@ -119,7 +132,7 @@ test(
 test(
   "a small volume that was full of small items is not full for ever once they are deleted",
   async () => {
-    const [dataset] = (await members(16, 1)) as [Dataset];
+    const [dataset] = (await members(await inMemory(16), 1)) as [Dataset];
     const part = (from: number, value?: string): { key: string; value?: string }[] =>
       Array.from({ length: 2000 }, (_, index) => ({
         key: `${from + index}`,
@@ -144,7 +157,7 @@ test(
 );
 
 test("who is refused although blocks are free is told what they are kept for, and what helps", async () => {
-  const [dataset] = (await members(16, 3)) as [Dataset];
+  const [dataset] = (await members(await inFile(16), 3)) as [Dataset];
   await fill(dataset, "a");
 
   await expect(dataset.batch([{ key: "b", value: new Uint8Array(65_536) }])).rejects.toThrow(

@@ -8,11 +8,9 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { afterAll, beforeAll, expect, inject, vi } from "vitest";
+import { createVolumeFile } from "@holdfast/block-device";
+import { afterAll, beforeAll, expect, inject } from "vitest";
 import { makeVolume } from "../src/index.ts";
-
-/** A busy machine may take seconds to start a process; nothing here waits for time to pass. */
-vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
 
 const COMMAND = inject("command");
 
@@ -54,6 +52,8 @@ export class Workplace {
   /** Makes a volume and gives its path. */
   async volume(name: string, sizeBytes: bigint = VOLUME_BYTES): Promise<string> {
     const url = this.path(name);
+    // Writing zeros all over would take longer than formatting.
+    await createVolumeFile(url, sizeBytes, { isSparse: true });
     await makeVolume(url, { sizeBytes, label: name });
     return url;
   }

@@ -4,16 +4,15 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { obstacleToBtrfs, startBtrfsWorld } from "@holdfast/file-systems";
 import { Command } from "commander";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, inject, test } from "vitest";
 import { addReplicateCommands } from "../../src/cli/commands/replicate-options.ts";
 import { UsageError } from "../../src/cli/exit-codes.ts";
 import { readJobFile } from "../../src/replication/job-file.ts";
 import { JOB_FIELDS, readJob } from "../../src/replication/job.ts";
 
-const COMMAND = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
+const COMMAND = inject("command");
 const page = await readFile(new URL("../../../../docs/operations/replication.md", import.meta.url), "utf8");
 
 let folder = "";

@@ -6,11 +6,10 @@ import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { text } from "node:stream/consumers";
-import { fileURLToPath } from "node:url";
 import { obstacleToBtrfs, obstacleToZfs, startBtrfsWorld, startZfsWorld } from "@holdfast/file-systems";
-import { expect, test } from "vitest";
+import { expect, inject, test } from "vitest";
 
-const COMMAND = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
+const COMMAND = inject("command");
 /** Each list takes seconds where other work runs. */
 const TIME_MS = 300_000;
 const page = await readFile(new URL("../../../../docs/operations/restoring.md", import.meta.url), "utf8");

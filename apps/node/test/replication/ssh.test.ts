@@ -4,12 +4,11 @@ import { createServer } from "node:net";
 import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { type BtrfsWorld, obstacleToBtrfs, startBtrfsWorld } from "@holdfast/file-systems";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 
-const HOLDFAST = fileURLToPath(new URL("../../dist/main.js", import.meta.url));
+const HOLDFAST = inject("command");
 const SSHD = "/usr/sbin/sshd";
 const obstacle =
   obstacleToBtrfs() ??

@@ -1,0 +1,18 @@
+import { dirname, resolve } from "node:path";
+import type { Plugin } from "vitest/config";
+
+const SOURCE = /^(.*\/(?:apps|packages|tooling)\/[^/]+)\/src\/(.+)\.ts$/;
+
+/** The compiler's output in the packages of the workspace. */
+export const COMPILED: RegExp = /\/(?:apps|packages|tooling)\/[^/]+\/dist\//;
+
+/** Gives a test that imports `src/a.ts` the compiled `dist/a.js`. `tsc -b` must have run since the last edit. */
+export const compiledSources: Plugin = {
+  name: "compiled-sources",
+  enforce: "pre",
+  resolveId(specifier, importer) {
+    if (importer === undefined || !specifier.startsWith(".")) return undefined;
+    const path = resolve(dirname(importer), specifier);
+    return SOURCE.test(path) ? path.replace(SOURCE, "$1/dist/$2.js") : undefined;
+  },
+};
