@@ -45,16 +45,22 @@
  *                use" (T3). If there is no other, it waits. The use of t is skipped: candidates and checks go over it, while the search for the
  *                newest record (E5) goes through its slots. Every record names the holders. A server that begins a preparation drops those
  *                that are over. A holder whose slot is used again is over as well: T2 has judged it.
+ *   T7 move      A server in the last ready use may replace all banks by a new extent. A commit gives it the extent. It writes all slots there,
+ *                and then says "ready" and "open" of the first bank (T4). The terms of the extent begin above every use that may have been
+ *                prepared, and E5 goes from there straight to the seam. The banks that were left are never prepared again: their newest record
+ *                is the way to the extent. The code moves only when it can prepare no bank; the model may move at any time.
  *
  * Asserted       A term has one winner at most. Acknowledged commits form one chain. After every write the newest acknowledged one can be
  *                read, and no half of its term has lost both copies. No candidate takes what is written late, or was prepared in part, for a
- *                damaged record. Who finds itself late is late: a later term has been won.
+ *                damaged record. Who finds itself late is late: a later term has been won. The newest record in the first banks names the
+ *                extent in which commits are acknowledged.
  *
  * Simplified     A process that is not scheduled any more is paused or has crashed, and a write that lands late is a pause before it.
  *                X and Y of a slot are written one after the other here, in one write by the code: the other order holds as well.
  *                Reading a slot is one step. A candidate finds its term in one step, and voters are numbered in the order in which they do so
  *                first. Damage never hits the other copy of a record that a late write has hit, or the other way round: T1 spends
  *                the second copy, and both together halt elections as two damaged copies do today.
+ *                Terms move once, from the last use of the first lap. Each extent has term numbers of its own here.
  *
  *   -DVOTERS=n   candidates            -DLIVES=n    terms that each may try to win      -DT=n  slots in a bank      -DTERMS=n  terms in all
  *   -DBANKS=n    banks, 2 to 4; with 2 no bank is ever held: the server waits
@@ -63,6 +69,7 @@
  *   -DHELD       the last slot of use 0 was left out: its winner of the lap before lives, and writes another record and signs out
  *   -DSLEEPER=b  bank b is held from the beginning, by a server that begins to write there at any time, and signs out
  *                (BANKS above 2; neither the bank of term START nor that of the next term)
+ *   -DEXTENTS    T7: each server of use BANKS-1 may take an extent; the first begins with use 2 * BANKS, the second with 4 * BANKS (BANKS=3)
  *   -DLATE_MARKS=n  -DLATE_NAMES=n  n late writes of an older lap to any X or Y, or to copy 0 of any first record
  *   -DDAMAGE=n   n blocks are damaged  -DUNREADABLE=n  n pristine terms could not be read and are marked void (E1)
  *   -DCOVER=t -DCOVER_NUMBER=n  must fail: record n of term t is acknowledged; with -DCOVER_HOLDER=h it also names h as a holder
@@ -97,6 +104,12 @@
  *   T6  -DCHECK_SKIPPED     checks go on there                                                       (the same)
  *   T6  -DONWARD            the use to prepare is behind the skipped one, also if one before is free (B -DTERMS=13 -DCOMMITS=1 -DSLEEPER=0)
  *   T6  -DONLY_NAMED        a holder whose slot was used again is never over                         (B -DTERMS=13 -DCOMMITS=1 -DVOTERS=4; not in the script, for it takes long)
+ * and with C = -DEXTENTS -DBANKS=3 -DT=2 -DSTART=4 -DTERMS=25 -DDEATHS=0 -DCOMMITS=1
+ *   T7  -DNO_GRANT          an extent is written before a commit gives it, so the next server takes the same one   (C)
+ *   T7  -DREADY_UNWRITTEN   an extent is ready before its records are written                                      (C)
+ *   T7  -DWAY_REUSED        a server in the extent prepares the bank that leads there                              (C)
+ *   T7  -DCHECK_STAYS       checks do not cross into an extent                                                     (C)
+ *   T7  -DENTER_READY       candidates enter an extent at "ready"                                                  (C)
  *
  * Complete searches without an error (spin FLAGS -a turns.pml; gcc -O2 -DSAFETY -DCOLLAPSE -DMEMLIM=4800 -o pan pan.c; ./pan -E -m3000000):
  *   -DTERMS=4                                                     0.9 million states
@@ -153,7 +166,14 @@
 /* Where a term stands. The first lap has the number 2, so that 1 is an older one; a damaged block is of no lap. */
 #define SLOTS (BANKS * T)
 #define FIRST_LAP 2
-#define SLOT(t) (((t) - 1) % SLOTS)
+#ifdef EXTENTS
+#define AREA(t) (((t) - 1) / (2 * SLOTS))   /* 0: the first banks; above: an extent */
+#define LEFT_USE (BANKS - 1)
+#else
+#define AREA(t) 0
+#endif
+#define ALL_SLOTS ((AREA(TERMS) + 1) * SLOTS)
+#define SLOT(t) (AREA(t) * SLOTS + ((t) - 1) % SLOTS)
 #define LAP(t) (((t) - 1) / SLOTS + FIRST_LAP)
 #define USE(t) (((t) - 1) / T)
 #define FIRST(u) ((u) * T + 1)
@@ -198,11 +218,11 @@
 #endif
 
 /* What the device holds, by slot; records by half * 2 + copy. */
-byte x[SLOTS]; byte y[SLOTS];
-short records[4 * SLOTS];
+byte x[ALL_SLOTS]; byte y[ALL_SLOTS];
+short records[4 * ALL_SLOTS];
 #define block(t, i) records[4 * SLOT(t) + (i)]
 #if BANKS > 2
-int plans[4 * SLOTS];
+int plans[4 * ALL_SLOTS];
 #define planOf(t, i) plans[4 * SLOT(t) + (i)]
 #endif
 
@@ -300,6 +320,8 @@ inline findPristine() {
 /* E7, T4: from the next term on, over the seam if the next use is ready. */
 #ifdef NO_SEAM
 #define isSeamCrossed false
+#elif defined(CHECK_STAYS)
+#define isSeamCrossed ((next == READY || next == OPEN) && AREA(FIRST(NEXT_USE)) == AREA(term))
 #else
 #define isSeamCrossed (next == READY || next == OPEN)
 #endif
@@ -343,7 +365,7 @@ inline judge(c) {
 #ifdef OLD_IS_NOBODY
   if :: newest < LAP(c) -> newest = LAP(c) - 1 :: else -> skip fi;
 #endif
-  i = (newest < FIRST_LAP -> 0 : (newest - FIRST_LAP) * SLOTS + SLOT(c) + 1);   /* the term of that lap */
+  i = (newest < FIRST_LAP -> 0 : (newest - FIRST_LAP) * SLOTS + SLOT(c) % SLOTS + 1);   /* the term of that lap */
   if
   :: newest == LAP(c) -> isFree = true
   :: newest != LAP(c) && anyOf(c, isRecord, newest, 1) -> isFree = (dead[i] || hasSignedOut(c, newest))
@@ -387,7 +409,7 @@ inline begin() {
   do :: i < u + BANKS && (HOLDER(i) != 0 || (next != NONE && i == NEXT_USE)) -> i++ :: else -> break od;
 #endif
   if
-  :: i % BANKS != u % BANKS && i <= LAST_USE ->
+  :: i % BANKS != u % BANKS && i <= LAST_USE && AREA(FIRST(i)) == AREA(term) ->
      plan = plan - plan % 16 + i + (next == NONE -> 0 : HOLDS(NEXT_USE, next - OPEN));
      next = PREPARED_BY(term)
   :: else -> skip
@@ -396,6 +418,40 @@ inline begin() {
 }
 #else
 #define begin() next = PREPARED_BY(term)
+#endif
+
+/* E5, T7: the term below c that may have a record. */
+#ifdef EXTENTS
+#define before(c) (AREA(c) > AREA((c) - 1) -> LAST(LEFT_USE) : (c) - 1)
+#else
+#define before(c) ((c) - 1)
+#endif
+
+#ifdef EXTENTS
+/* T7: the first use in the extent of a server. */
+#ifdef NO_GRANT
+#define OWN_EXTENT (2 * BANKS)
+#else
+#define OWN_EXTENT (2 * BANKS * (term - FIRST(LEFT_USE) + 1))
+#endif
+
+/* A process that knows only the first banks finds the extent, at any time. */
+proctype newcomer() {
+  byte cursor; byte i; short newest; int plan;
+  do
+  :: d_step {
+       AREA(acknowledged / 8) > 0;
+       cursor = LAST(LEFT_USE);
+       do :: cursor < FIRST(LEFT_USE) || newest != 0 -> break :: else -> findNewest(cursor); cursor-- od;
+       assert((NEXT(newest) == READY || NEXT(newest) == OPEN) && AREA(FIRST(plan % 16)) == AREA(acknowledged / 8));
+       cursor = 0; newest = 0; plan = 0
+     }
+  od
+}
+
+/* Writes the same to `count` blocks of the device. */
+#define fill(blocks, first, count, value) \
+  d_step { !dead[term]; do :: i < (count) -> blocks[(first) + i] = value; i++ :: else -> break od; i = 0; assert(isKept) }
 #endif
 
 /* Who finds a newer lap is late: somebody has won a later term. */
@@ -445,6 +501,9 @@ walk:
 #ifdef ONE_STEP
          if :: next == READY -> next = OPEN :: else -> skip fi;
 #endif
+#ifdef ENTER_READY
+         if :: next == READY && AREA(FIRST(NEXT_USE)) > 0 -> next = OPEN :: else -> skip fi;
+#endif
 #ifdef EARLY
          if :: next != NONE -> next = OPEN :: else -> skip fi;
 #endif
@@ -482,19 +541,19 @@ walk:
   d_step { assert(!won[term]); won[term] = true }
 
   /* E5: the newest record, in this use or the one that terms came from. */
-  cursor = term - 1;
+  cursor = before(term);
   do
   :: cursor == 0 || (BANKS == 2 && USE(cursor) + 1 < u) -> assert(u < BANKS); break   /* only a new volume has none */
   :: else ->
      atomic {
        if
        :: isLate(cursor) -> d_step { assertLate() }; goto again
-       :: !isLate(cursor) && isEmpty(cursor) -> cursor--
+       :: !isLate(cursor) && isEmpty(cursor) -> cursor = before(cursor)
        :: else ->
           assert(isWhole(cursor, 0) && isWhole(cursor, 1));   /* ERR_HOLDFAST_RECORD_CORRUPT */
           d_step { findNewest(cursor) }
           if
-          :: newest == 0 -> cursor--
+          :: newest == 0 -> cursor = before(cursor)
           :: else -> next = (USE(cursor) == u -> NEXT(newest) : NONE); from[term] = cursor * 8 + NUMBER(newest); break
           fi
        fi
@@ -553,6 +612,20 @@ serve:
     i = 0; k = 0
   }
   if
+#ifdef EXTENTS
+  /* T7: the commit before has given it the extent. */
+  :: u == LEFT_USE && next != READY && next != OPEN && OWN_EXTENT <= LAST_USE ->
+     cursor = FIRST(OWN_EXTENT);
+     fill(x, SLOT(cursor), SLOTS, MARK(LAP(cursor), 0));
+     fill(y, SLOT(cursor), SLOTS, MARK(LAP(cursor), 0));
+#ifndef READY_UNWRITTEN
+     fill(records, 4 * SLOT(cursor), 4 * SLOTS, RECORD(LAP(cursor), 0, 0, 0));
+#endif
+     cursor = 0; plan = OWN_EXTENT; next = READY; goto serve
+#ifdef WAY_REUSED
+  :: AREA(term) > 0 -> fill(records, 4 * SLOT(FIRST(LEFT_USE)), 4 * T, RECORD(FIRST_LAP + 1, 0, 0, 0)); goto leave
+#endif
+#endif
   :: next == PREPARED_BY(term) -> skip
   :: next == READY -> next = OPEN; goto serve
   :: next > OPEN && next != PREPARED_BY(term) ->
@@ -667,7 +740,7 @@ proctype damage() {
   :: left == 0 -> break
   :: else ->
      atomic {
-       choose(4 * SLOTS, (i % 4 == 0 || (records[i ^ 1] != DAMAGED && LAP_OF(records[i ^ 1]) >= LAP_OF(records[i]))));
+       choose(4 * ALL_SLOTS, (i % 4 == 0 || (records[i ^ 1] != DAMAGED && LAP_OF(records[i ^ 1]) >= LAP_OF(records[i]))));
        if
        :: i % 4 == 0 -> x[i / 4] = DAMAGED
        :: i % 4 == 0 -> y[i / 4] = DAMAGED
@@ -748,6 +821,9 @@ init {
     i = 1;
     do :: i > VOTERS -> break :: else -> run voter(i); i++ od;
     run deaths();
+#ifdef EXTENTS
+    run newcomer();
+#endif
 #ifdef SLEEPER
     won[0] = true;
     run sleeper();

@@ -41,6 +41,8 @@ const SKIPPED = ["BANKS=3", "T=2", "START=4", "DEATHS=0"];
 // The same with a bank that is held from the beginning, by a server that may write at any time.
 const SLEEPER = ["BANKS=3", "START=2", "SLEEPER=0", "DEATHS=0", "COMMITS=1"];
 const SLEEPER_OF_FOUR = ["BANKS=4", "START=3", "SLEEPER=1", "DEATHS=0", "COMMITS=1"];
+// Each of the two servers of the first lap's last bank may move the terms to an extent of its own.
+const MOVED = [...SKIPPED, "EXTENTS", "TERMS=25", "COMMITS=1"];
 const TURNS_HOLDS = [
   { name: "3 voters, 4 terms in 2 slots", defines: ["TERMS=4"] },
   { name: "3 voters, 5 terms in 4 slots", defines: SEAM },
@@ -56,6 +58,7 @@ const TURNS_HOLDS = [
     defines: [...SLEEPER, "TERMS=5", "VOTERS=2", "LATE_MARKS=1", "LATE_NAMES=1"],
   },
   { name: "a held bank, and a damaged block", defines: [...SLEEPER, "TERMS=5", "VOTERS=2", "DAMAGE=1"] },
+  { name: "the terms move to an extent", defines: MOVED },
 ];
 const TURNS_MUTANTS = [
   { name: "no look before the first record", defines: ["NO_LOOK"] },
@@ -92,6 +95,11 @@ const TURNS_MUTANTS = [
     name: "prepares no use before a skipped one",
     defines: [...SKIPPED, "TERMS=13", "COMMITS=1", "SLEEPER=0", "ONWARD"],
   },
+  { name: "writes an extent that no commit has granted", defines: [...MOVED, "NO_GRANT"] },
+  { name: "an extent is ready before it is written", defines: [...MOVED, "READY_UNWRITTEN"] },
+  { name: "prepares the bank that leads to the extent", defines: [...MOVED, "WAY_REUSED"] },
+  { name: "checks do not cross into an extent", defines: [...MOVED, "CHECK_STAYS"] },
+  { name: "candidates enter an extent when it is ready", defines: [...MOVED, "ENTER_READY"] },
   { name: "no splitter", defines: ["NO_SPLITTER"] },
   { name: "no check", defines: ["NO_CHECK"] },
 ];
