@@ -9,7 +9,7 @@
 import { checkRetiredOptions, type RetiredOptions } from "@holdfast/environment";
 import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
 import { lastTerm, type QuorumRegion, splitterBlock, useOf } from "./region.ts";
-import { termAfter, type TermLimits } from "./term-limits.ts";
+import { termAfter, type TermLimits, withExtents } from "./term-limits.ts";
 
 /** Settings of a check. */
 export interface CheckConfig extends RetiredOptions {
@@ -57,6 +57,11 @@ export class Check {
     this.#use = config.region;
   }
 
+  /** True if it met no pristine term: all terms up to the last ready one are touched. */
+  get hasReachedEnd(): boolean {
+    return this.#from > this.#ready;
+  }
+
   /** Takes one event and returns the effects it causes. */
   handle(event: { readonly type: "start" } | BlocksRead): readonly CheckEffect[] {
     switch (event.type) {
@@ -68,8 +73,8 @@ export class Check {
   }
 
   #read(): readonly CheckEffect[] {
-    if (this.#from > this.#ready) return [{ type: "confirmed" }];
-    this.#use = useOf(this.#config.region, this.#from);
+    if (this.hasReachedEnd) return [{ type: "confirmed" }];
+    this.#use = useOf(withExtents(this.#config.region, this.#terms), this.#from);
     const last = lastTerm(this.#use);
     if (this.#to > last) this.#to = last;
     const range = {

@@ -20,7 +20,7 @@ import { Check, type CheckEffect } from "./check.ts";
 import { RecordWriteError } from "./errors.ts";
 import { checkRecordFits, sealRecord } from "./record.ts";
 import { halfOf, type QuorumRegion, recordBlock, useOf } from "./region.ts";
-import type { TermLimits } from "./term-limits.ts";
+import { type TermLimits, withExtents } from "./term-limits.ts";
 
 /** Settings of the commits of one term. */
 export interface CommitConfig extends RetiredOptions {
@@ -97,7 +97,7 @@ export class Commit {
     checkRetiredOptions(config);
     this.#config = config;
     this.#terms = config.terms;
-    this.#use = useOf(config.region, config.term);
+    this.#use = useOf(withExtents(config.region, config.terms), config.term);
   }
 
   /**

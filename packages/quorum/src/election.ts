@@ -84,6 +84,8 @@ export class Election {
   readonly #nextId: NextId = countIds();
   #step: Step = { type: "idle" };
   #marks: bigint[] = [];
+  /** With the extents that the walk has entered. */
+  #region: QuorumRegion;
   /** The terms of the bank that the walk has come to. */
   #use: QuorumRegion;
   #term = 0n;
@@ -91,6 +93,7 @@ export class Election {
   constructor(config: ElectionConfig) {
     checkRetiredOptions(config);
     this.#config = config;
+    this.#region = config.region;
     this.#use = config.region;
   }
 
@@ -111,7 +114,7 @@ export class Election {
 
   /** E1: to the first pristine term. */
   #walk(from: bigint, markedUpTo = 0n): readonly ElectionEffect[] {
-    const search = new TermWalk({ region: this.#config.region, from, markedUpTo }, this.#nextId);
+    const search = new TermWalk({ region: this.#region, from, markedUpTo }, this.#nextId);
     this.#step = { type: "walk", search };
     return [search.request];
   }
@@ -180,11 +183,12 @@ export class Election {
   }
 
   #afterWalk(search: TermWalk): readonly ElectionEffect[] {
-    const { last, isBlind, isOfAnotherLap, obstacle, unmarked, isFirstMarked, use } = search.end;
+    const { last, isBlind, isOfAnotherLap, obstacle, unmarked, isFirstMarked, region, use } = search.end;
     // To mark every term that a broken path hides would use up all of them.
     if (isBlind) return this.#end({ type: "failed", error: new SplitterReadError(last) });
     if (isOfAnotherLap) return this.#end({ type: "lost", term: last });
     if (obstacle !== undefined) return this.#halt(obstacle);
+    this.#region = region;
     this.#use = use;
     this.#marks = [...unmarked];
     if (unmarked.length === 0 && isFirstMarked) return this.#foresee(search);
@@ -220,7 +224,7 @@ export class Election {
     if (newest.type === "found" && this.#isForeign(newest.record))
       return this.#endForeign(newest.record.term);
     if (free === undefined || newest.type === "found") return this.#markOrClaim(search);
-    const records = new RecordSearch({ region: this.#config.region }, this.#nextId, free - 1n);
+    const records = new RecordSearch({ region: this.#region }, this.#nextId, free - 1n);
     this.#step = { type: "foresee", records, search };
     return [records.request];
   }
@@ -275,7 +279,7 @@ export class Election {
     const isMine = xState.state === "mark" && !xState.mark.isVoid && xState.mark.claim === this.#config.claim;
     if (!isMine) return this.#lose();
     if (yState.state !== "mark") return this.#lose();
-    const search = new RecordSearch(this.#config, this.#nextId, this.#term - 1n);
+    const search = new RecordSearch({ region: this.#region }, this.#nextId, this.#term - 1n);
     this.#step = { type: "adopt", search };
     return [search.request];
   }

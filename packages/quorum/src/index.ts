@@ -39,6 +39,7 @@ export * from "./slot.ts";
 export * from "./term-usage.ts";
 export * from "./term-keeping.ts";
 export * from "./term-limits.ts";
+export * from "./term-move.ts";
 export * from "./term-record.ts";
 export * from "./term-search.ts";
 export * from "./term-walk.ts";

@@ -62,6 +62,7 @@ export type PreparationEvent =
 
 /** What is to be prepared. */
 export interface PreparationConfig {
+  /** The area that the slots are in. */
   readonly region: QuorumRegion;
   /** The member that prepares. */
   readonly rid: bigint;

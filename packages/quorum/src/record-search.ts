@@ -16,7 +16,7 @@
 import { checkRetiredOptions, type RetiredOptions } from "@holdfast/environment";
 import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
 import type { CommitRecord } from "./record.ts";
-import { firstTerm, type QuorumRegion, recordBlock, useOf } from "./region.ts";
+import { firstTerm, type QuorumRegion, recordBlock, termAtOrBelow, useOf } from "./region.ts";
 import type { SlotState } from "./slot.ts";
 
 /** What a search found. */
@@ -60,7 +60,7 @@ export class RecordSearch {
     const { region } = config;
     this.#region = region;
     this.#nextId = nextId;
-    this.#top = top;
+    this.#top = termAtOrBelow(region, top);
     this.#use = useOf(region, this.#top);
     this.#bottom = bottomOf(this.#use, this.#top, FIRST_TERMS);
     this.#reading = this.#readTerms();
@@ -86,7 +86,7 @@ export class RecordSearch {
       : newestWithin(this.#use, this.#reading, place);
     if (this.#finding.type !== "none") return undefined;
     if (this.#bottom === firstTerm(this.#region)) return undefined;
-    this.#top = this.#bottom - 1n;
+    this.#top = termAtOrBelow(this.#region, this.#bottom - 1n);
     this.#use = useOf(this.#region, this.#top);
     this.#bottom = bottomOf(this.#use, this.#top, NEXT_TERMS);
     this.#reading = this.#readTerms();

@@ -32,7 +32,7 @@ export interface CommitRecord {
   /** Where the server listens, at most {@link RECORD_ADDRESS_BYTES_MAX} bytes; empty: it has resigned. */
   readonly address: string;
   /**
-   * What is committed, at most {@link RECORD_PAYLOAD_BYTES_MAX} bytes, 48 less beside {@link terms}; this package does not look inside.
+   * What is committed, at most {@link RECORD_PAYLOAD_BYTES_MAX} bytes, less the size of {@link terms}; this package does not look inside.
    */
   readonly payload: Uint8Array;
   /** How far terms may go; absent where slots are used once until they are renewed. */
@@ -125,9 +125,11 @@ export function readRecord({ header, payload }: OpenedBlock): CommitRecord | und
 
 const NO_HASH = new Uint8Array(HASH128_BYTES);
 const IDENTITY_BYTES = 24;
+/** Used again for each hash: a walk reads dozens of records, and new memory costs as much as hashing it. */
+const HASHED = new Uint8Array(IDENTITY_BYTES + BLOCK_PAYLOAD_BYTES);
 
 function hashOf(identity: Pick<CommitRecord, "term" | "seq" | "writer">, body: Uint8Array): Uint8Array {
-  const hashed = new Uint8Array(IDENTITY_BYTES + body.length - HASH128_BYTES);
+  const hashed = HASHED.subarray(0, IDENTITY_BYTES + body.length - HASH128_BYTES);
   const view = new DataView(hashed.buffer);
   view.setBigUint64(0, identity.term, true);
   view.setBigUint64(8, identity.seq, true);

@@ -7,6 +7,8 @@
  * The slots are used lap after lap, in banks that take turns, so that one can be prepared for the next lap while terms of another
  * one are won. A region describes the first lap since mkfs or a renewal; {@link useOf} gives the same blocks as a later term
  * sees them: each stretch of terms in one bank is a region of its own, with a generation of its own.
+ *
+ * When no bank can be prepared, the terms move to an extent with banks of its own (rule T7). The first slots and each such extent are an area.
  */
 import { invariant } from "@holdfast/environment";
 
@@ -30,6 +32,20 @@ export interface QuorumRegion {
   readonly recordsBlock: bigint;
   /** Copy 1, the same shape, far away. */
   readonly recordsCopyBlock: bigint;
+  /** The extents that later terms are known to have moved to, oldest first. Records name them. */
+  readonly extents?: readonly TermExtent[];
+}
+
+/** Slots in an extent of the volume: copy 0 of all records, then the splitters, then copy 1. */
+export interface TermExtent {
+  /** First block. */
+  readonly start: bigint;
+  /** Number of slots. */
+  readonly termsMax: number;
+  /** The last term of the area before this one. */
+  readonly seam: bigint;
+  /** The term before the first one here. The terms above `seam` up to this one do not exist. */
+  readonly termBase: bigint;
 }
 
 /** Which of the two places of a term a record stands in; they alternate. */
@@ -72,7 +88,7 @@ export function lastTerm(region: Pick<QuorumRegion, "termBase" | "termsMax">): b
 export const BANKS_MAX = 4;
 
 /** From so many slots on there are {@link BANKS_MAX} banks, below it two: a bank should bear some elections. */
-const SLOTS_FOR_ALL_BANKS = 16;
+export const SLOTS_FOR_ALL_BANKS = 16;
 
 /** How many banks the slots of a region are divided into. */
 export function banksCount({ termsMax }: Pick<QuorumRegion, "termsMax">): number {
@@ -84,25 +100,46 @@ function bankStart(region: Pick<QuorumRegion, "termsMax">, bank: number): number
   return Math.ceil((bank * region.termsMax) / banksCount(region));
 }
 
-/** Which bank the slot of a term is in. */
+/** The first lap of the area that `term` stands in, as a region of its own. */
+export function areaOf(region: QuorumRegion, term: bigint): QuorumRegion {
+  const extent = region.extents?.findLast(({ termBase }) => term > termBase);
+  return extent === undefined ? region : extentArea(region, extent);
+}
+
+/** The first lap of an extent, as a region of its own. */
+export function extentArea(region: QuorumRegion, { start, termsMax, termBase }: TermExtent): QuorumRegion {
+  const blocks = 2n * BigInt(termsMax);
+  const places = { recordsBlock: start, slotsBlock: start + blocks, recordsCopyBlock: start + 2n * blocks };
+  return { ...region, ...places, termsMax, termBase, generation: 0, extents: [] };
+}
+
+/** `term` if it exists, else the last term before the move that skipped it. */
+export function termAtOrBelow(region: QuorumRegion, term: bigint): bigint {
+  return region.extents?.find(({ seam, termBase }) => term > seam && term <= termBase)?.seam ?? term;
+}
+
+/** Which bank of its area the slot of a term is in. */
 export function bankNumber(region: QuorumRegion, term: bigint): number {
-  const slot = Number((term - firstTerm(region)) % BigInt(region.termsMax));
-  return Math.floor((slot * banksCount(region)) / region.termsMax);
+  const area = areaOf(region, term);
+  const slot = Number((term - firstTerm(area)) % BigInt(area.termsMax));
+  return Math.floor((slot * banksCount(area)) / area.termsMax);
 }
 
 /** The stretch of terms in one bank that `term` is one of, as a region of its own. */
 export function useOf(region: QuorumRegion, term: bigint): QuorumRegion {
-  const index = term - firstTerm(region);
+  const area = areaOf(region, term);
+  const index = term - firstTerm(area);
   invariant(index >= 0n, `term ${term} is one of this region`);
-  return bankOf(region, Number(index / BigInt(region.termsMax)), bankNumber(region, term));
+  return bankOf(area, Number(index / BigInt(area.termsMax)), bankNumber(area, term));
 }
 
 /** The generation that a term's slot has in its lap, also of a lap before the region's own. */
 export function generationOf(region: QuorumRegion, term: bigint): number {
-  const terms = BigInt(region.termsMax);
-  const index = term - firstTerm(region);
+  const area = areaOf(region, term);
+  const terms = BigInt(area.termsMax);
+  const index = term - firstTerm(area);
   const laps = index >= 0n ? index / terms : (index - terms + 1n) / terms;
-  return region.generation + Number(laps);
+  return area.generation + Number(laps);
 }
 
 /** One bank in one lap, counted from the region's own. */

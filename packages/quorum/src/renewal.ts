@@ -14,9 +14,9 @@
  * generations are never equal, so what is left of the old one can be taken for nothing. A record behind the first of the
  * next generation says that all was done before: running again would bring an older state back, so nothing is written.
  */
-import { invariant } from "@holdfast/environment";
+import { BLOCK_BYTES, invariant } from "@holdfast/environment";
 import { firstRecords, formatHintsAndSlots, formatRecordsBehind, type FormattedBlock } from "./format.ts";
-import { lastTerm, type QuorumRegion } from "./region.ts";
+import { extentArea, lastTerm, type QuorumRegion, type TermExtent } from "./region.ts";
 import { firstLimits } from "./term-limits.ts";
 
 /** The region of the next generation: the same blocks, terms from where those of this one end. */
@@ -56,5 +56,18 @@ export function* renewalBlocks(
       yield* formatRecordsBehind(region, 0);
       yield* formatRecordsBehind(region, 1);
       return;
+  }
+}
+
+/** Unreadable splitters for extents that terms have moved to: every check there fails from then on. */
+export function* closedExtents(
+  region: QuorumRegion,
+  extents: readonly TermExtent[],
+): Generator<FormattedBlock> {
+  const block = new Uint8Array(BLOCK_BYTES);
+  for (const extent of extents) {
+    const { slotsBlock, termsMax } = extentArea(region, extent);
+    for (let index = 0; index < 2 * termsMax; index += 1)
+      yield { address: slotsBlock + BigInt(index), block };
   }
 }

@@ -1,11 +1,11 @@
 /*
- * What a server does so that terms never run out: the order of rules T2 to T4 and T6 (docs/protocols/election.md).
+ * What a server does so that terms never run out: the order of rules T2 to T4, T6 and T7 (docs/protocols/election.md).
  *
  * Only the server of a term in the last ready bank prepares another one: then the newest record that counts stands in its own.
  */
 import { invariant } from "@holdfast/environment";
-import { bankNumber, banksCount, firstTerm, lastTerm, type QuorumRegion, useOf } from "./region.ts";
-import type { TermLimits } from "./term-limits.ts";
+import { areaOf, bankNumber, banksCount, firstTerm, lastTerm, type QuorumRegion, useOf } from "./region.ts";
+import { type TermLimits, withExtents } from "./term-limits.ts";
 
 /** The next step of a server. */
 export type KeepingStep =
@@ -17,8 +17,14 @@ export type KeepingStep =
   | { readonly type: "begin"; readonly preparers: readonly bigint[] }
   /** Prepare the slots of these terms, then go on with {@link prepared}. */
   | { readonly type: "prepare"; readonly first: bigint; readonly last: bigint }
-  /** No slot was free. Begin again with these limits, after a while. */
-  | { readonly type: "retry"; readonly terms: TermLimits };
+  /**
+   * The prepared bank has few free slots: move to an extent. Without one, go on with these limits. If the bank is usable, commit them;
+   * otherwise the preparation begins again after a while.
+   */
+  | { readonly type: "worn"; readonly isUsable: boolean; readonly terms: TermLimits };
+
+/** A bank is worn when fewer than one in this many of its slots are free. */
+const WORN_SHARE = 4;
 
 /** What the server of `term` does next, by what its newest record says. */
 export function keepingStep(
@@ -29,7 +35,7 @@ export function keepingStep(
 ): KeepingStep {
   const { open, ready, preparer, prepared, freeCount, holders } = terms;
   if (open < ready) return { type: "say", terms: { ...terms, open: ready } };
-  if (term < firstTerm(useOf(region, ready))) return { type: "done" };
+  if (term < firstTerm(useOf(readyArea(region, terms), ready))) return { type: "done" };
   if (preparer !== term) {
     const preparers = [preparer, ...holders].filter((other) => other !== 0n);
     return { type: "begin", preparers: [...new Set(preparers)] };
@@ -41,12 +47,28 @@ export function keepingStep(
     const end = prepared + BigInt(slotsAtOnce);
     return { type: "prepare", first: prepared + 1n, last: end < last ? end : last };
   }
-  if (freeCount === 0) return { type: "retry", terms: { ...terms, prepared: firstTerm(next) - 1n } };
-  return { type: "say", terms: { ...terms, seam: ready, ready: last, preparer: 0n, freeCount: 0 } };
+  if (freeCount === 0)
+    return { type: "worn", isUsable: false, terms: { ...terms, prepared: firstTerm(next) - 1n } };
+  const leftOutCount = next.termsMax - freeCount;
+  const readied = { ...terms, seam: ready, ready: last, preparer: 0n, freeCount: 0, leftOutCount };
+  if (freeCount * WORN_SHARE < next.termsMax) return { type: "worn", isUsable: true, terms: readied };
+  return { type: "say", terms: readied };
+}
+
+/** True if less than half a bank of terms may be left behind `term` in its bank. Slots that were left out count as used, wherever they are. */
+export function isRunningShort(region: QuorumRegion, term: bigint, terms: TermLimits): boolean {
+  const use = useOf(withExtents(region, terms), term);
+  const leftOutCount = lastTerm(use) === terms.ready ? terms.leftOutCount : 0;
+  return 2 * (Number(lastTerm(use) - term) - leftOutCount) < use.termsMax;
+}
+
+/** The area of the last ready bank: the only one in which slots are prepared. */
+export function readyArea(region: QuorumRegion, terms: TermLimits): QuorumRegion {
+  return areaOf(withExtents(region, terms), terms.ready);
 }
 
 /**
- * The limits that the server of `term` commits before it prepares slots; undefined: every other bank is held, look again later.
+ * The limits that the server of `term` commits before it prepares slots; undefined: every other bank is held.
  *
  * If an earlier preparer is over, this server continues where that one stopped. If not, writes of the earlier one may land at any time: it
  * holds the bank, whose terms are left out.
@@ -61,8 +83,8 @@ export function beginning(
   const begun = preparer === 0n ? undefined : nextUse(region, terms);
   if (begun !== undefined && over.has(preparer)) return { ...terms, preparer: term };
   const holders = terms.holders.map((holder) => (over.has(holder) ? 0n : holder));
-  if (begun !== undefined) holders[bankNumber(region, firstTerm(begun))] = preparer;
-  const next = nextUse(region, { ready: terms.ready, holders });
+  if (begun !== undefined) holders[bankNumber(readyArea(region, terms), firstTerm(begun))] = preparer;
+  const next = nextUse(region, { ...terms, holders });
   if (next === undefined) return undefined;
   return { ...terms, preparer: term, prepared: firstTerm(next) - 1n, freeCount: 0, holders };
 }
@@ -73,14 +95,12 @@ export function prepared(terms: TermLimits, last: bigint, freeCount: number): Te
 }
 
 /** The next terms whose bank is not held; undefined: all other banks are held. */
-function nextUse(
-  region: QuorumRegion,
-  { ready, holders }: Pick<TermLimits, "ready" | "holders">,
-): QuorumRegion | undefined {
-  let use = useOf(region, ready);
-  for (let count = 1; count < banksCount(region); count += 1) {
-    use = useOf(region, lastTerm(use) + 1n);
-    if ((holders[bankNumber(region, firstTerm(use))] ?? 0n) === 0n) return use;
+function nextUse(region: QuorumRegion, terms: TermLimits): QuorumRegion | undefined {
+  const area = readyArea(region, terms);
+  let use = useOf(area, terms.ready);
+  for (let count = 1; count < banksCount(area); count += 1) {
+    use = useOf(area, lastTerm(use) + 1n);
+    if ((terms.holders[bankNumber(area, firstTerm(use))] ?? 0n) === 0n) return use;
   }
   return undefined;
 }

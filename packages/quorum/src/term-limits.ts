@@ -3,11 +3,22 @@
  *
  * A server prepares the next bank. Its record says so before the first block changes, says "ready" when all
  * of them are durable, and behind that "open". Candidates go no further than to the last open term; checks look up to the last
- * ready one, so that nobody is announced where no check would see it (docs/protocols/election.md, rules T1 to T6).
+ * ready one, so that nobody is announced where no check would see it (docs/protocols/election.md, rules T1 to T7).
  */
 import { list, type StructCodec, struct, u32, u64 } from "@holdfast/wire-format";
 import type { CommitRecord } from "./record.ts";
-import { BANKS_MAX, banksCount, firstTerm, lastTerm, type QuorumRegion, useOf } from "./region.ts";
+import {
+  BANKS_MAX,
+  banksCount,
+  firstTerm,
+  lastTerm,
+  type QuorumRegion,
+  type TermExtent,
+  useOf,
+} from "./region.ts";
+
+/** Moves between two renewals: every record lists them, and a process that opens the volume follows each. */
+export const TERM_EXTENTS_MAX = 12;
 
 /** How far terms may go. */
 export interface TermLimits {
@@ -23,13 +34,24 @@ export interface TermLimits {
   readonly prepared: bigint;
   /** How many of those in the next bank can be won. */
   readonly freeCount: number;
+  /** How many slots were left out in the bank that `ready` is in. */
+  readonly leftOutCount: number;
   /** For each bank, the term whose server may still prepare it for terms that were given up since; 0: none does. */
   readonly holders: readonly bigint[];
   /** Generation of the slots since mkfs or the last renewal: whoever knows another one has another volume before him. */
   readonly generation: number;
   /** Winners of earlier terms do not follow these rules: a slot that one may have won without a word is left out until the terms are renewed. */
   readonly since: bigint;
+  /** The extents that terms have moved to since mkfs or the last renewal; `ready` is in the last one. */
+  readonly extents: readonly TermExtent[];
 }
+
+const EXTENT: StructCodec<TermExtent> = struct("TermExtent", {
+  start: u64,
+  termsMax: u32,
+  seam: u64,
+  termBase: u64,
+});
 
 /** Layout of the limits in a record. */
 export const TermLimits: StructCodec<TermLimits> = struct("TermLimits", {
@@ -39,9 +61,11 @@ export const TermLimits: StructCodec<TermLimits> = struct("TermLimits", {
   preparer: u64,
   prepared: u64,
   freeCount: u32,
+  leftOutCount: u32,
   holders: list(u64, BANKS_MAX),
   generation: u32,
   since: u64,
+  extents: list(EXTENT, TERM_EXTENTS_MAX),
 });
 
 /** The limits of slots that nobody prepares: those of the first lap. */
@@ -56,16 +80,23 @@ export function firstLimits(region: QuorumRegion, since: bigint): TermLimits {
     preparer: 0n,
     prepared: last,
     freeCount: 0,
+    leftOutCount: 0,
     holders,
     generation,
     since,
+    extents: [],
   };
+}
+
+/** The region with the extents that these limits name. */
+export function withExtents(region: QuorumRegion, terms: TermLimits | undefined): QuorumRegion {
+  return terms === undefined || terms.extents.length === 0 ? region : { ...region, extents: terms.extents };
 }
 
 /** The term behind `term`, over the seam; it exists if it is not above {@link TermLimits.ready}. */
 export function termAfter(region: QuorumRegion, terms: TermLimits | undefined, term: bigint): bigint {
   if (terms === undefined || term !== terms.seam || terms.ready === terms.seam) return term + 1n;
-  return firstTerm(useOf(region, terms.ready));
+  return firstTerm(useOf(withExtents(region, terms), terms.ready));
 }
 
 /** How many terms can still be won behind this one, as things stand. */
@@ -73,7 +104,7 @@ export function termsLeft(region: QuorumRegion, terms: TermLimits | undefined, t
   if (terms === undefined) return Number(lastTerm(region) - term);
   const { open, seam } = terms;
   if (term >= seam || open <= seam) return Number(open - term);
-  return Number(seam - term + open - firstTerm(useOf(region, open)) + 1n);
+  return Number(seam - term + open - firstTerm(useOf(withExtents(region, terms), open)) + 1n);
 }
 
 /** How far terms may go by a record; one that says nothing of it knows of no second lap. */

@@ -139,12 +139,16 @@ export class TermSearch {
     return this.#readNext();
   }
 
-  /** The first slot of a bank is the first to begin a lap. A single block of an earlier one is somebody late. */
+  /**
+   * The first slot of a bank is the first to begin a lap. A single block of an earlier lap is a late write, unless no splitter of the window is
+   * of this lap: the first slot may be damaged.
+   */
   #isOfAnotherLap(): boolean {
-    const first = this.#splitterStates(firstTerm(this.#region));
-    return (
-      this.#reading.isLate || first.every((slot) => slot.state === "unreadable" && slot.lap === "earlier")
-    );
+    const splitters = [...this.#splitterStates(firstTerm(this.#region))];
+    if (this.#reading.isLate || splitters.every(isOfEarlierLap)) return true;
+    for (let term = this.#low; term <= this.#windowEnd(); term += 1n)
+      splitters.push(...this.#splitterStates(term));
+    return splitters.every(({ state }) => state === "unreadable") && splitters.some(isOfEarlierLap);
   }
 
   #newestBelow(free: bigint | undefined): RecordFinding {
@@ -223,4 +227,8 @@ export class TermSearch {
     const last = lastTerm(this.#region);
     return end < last ? end : last;
   }
+}
+
+function isOfEarlierLap(slot: SlotState): boolean {
+  return slot.state === "unreadable" && slot.lap === "earlier";
 }

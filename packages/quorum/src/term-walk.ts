@@ -4,17 +4,21 @@
  * A candidate that knows no term begins at the region's first. If that slot has begun another lap by now, the splitters at the start of the banks
  * tell how far the laps are. Behind a bank without a pristine term the walk goes on in the next one if the newest record has opened it, or
  * if somebody has come there: the winner of a bank's last term may have adopted a record from before it was opened.
+ *
+ * The next bank may be in an extent (T7). The walk learns of it from that record, and looks for the newest lap there.
  */
 import { invariant } from "@holdfast/environment";
 import type { BlocksRead, NextId, ReadBlocks } from "./block-reading.ts";
 import { type RecordFinding, RecordSearch } from "./record-search.ts";
-import { bankOf, banksCount, firstTerm, lastTerm, type QuorumRegion, useOf } from "./region.ts";
+import { areaOf, bankOf, banksCount, firstTerm, lastTerm, type QuorumRegion, useOf } from "./region.ts";
 import { splitterLap } from "./slot.ts";
-import { limitsBy, termAfter } from "./term-limits.ts";
+import { limitsBy, termAfter, withExtents } from "./term-limits.ts";
 import { TermSearch, type TermWindow } from "./term-search.ts";
 
 /** Where a walk has come to. */
 export interface WalkEnd extends TermWindow {
+  /** The region with the extents that the walk has entered. */
+  readonly region: QuorumRegion;
   /** The terms of the bank that it ended in. */
   readonly use: QuorumRegion;
   /** True: no term is pristine, and no other bank is open. */
@@ -37,6 +41,12 @@ type Step =
   | { readonly type: "locate"; readonly request: ReadBlocks }
   | { readonly type: "follow"; readonly records: RecordSearch; readonly window: TermWindow };
 
+/** Where a walk stood before it looked into a bank that is not known to be open. */
+interface ClosedSeam {
+  readonly window: TermWindow;
+  readonly region: QuorumRegion;
+}
+
 /** Slots at the start of each bank that tell its lap; as they may all have been left out, each later look is at so many times as many. */
 const LOCATED_TERMS = 8;
 const LOCATED_GROWTH = 16;
@@ -51,13 +61,14 @@ const LOCATIONS_MAX = 3;
 export class TermWalk {
   readonly #options: WalkOptions;
   readonly #nextId: NextId;
+  #region: QuorumRegion;
   #use: QuorumRegion;
   #locations = 0;
   #marked: bigint | undefined;
   /** True once it has gone over a seam. */
   #hasCrossed = false;
   /** The end of a bank behind which the next one is ready, and is not known to be open. */
-  #closed: TermWindow | undefined;
+  #closed: ClosedSeam | undefined;
   #step: Step;
   #end: WalkEnd | undefined;
 
@@ -65,6 +76,7 @@ export class TermWalk {
     this.#options = options;
     this.#nextId = nextId;
     const { region, from } = options;
+    this.#region = region;
     this.#use = useOf(region, from);
     const isFar = from === firstTerm(region) && region.termsMax >= FAR_TERMS;
     this.#step = isFar
@@ -138,7 +150,7 @@ export class TermWalk {
 
   /** E1, T4: over the seam, if somebody has opened the next bank. All are open in the first lap. */
   #follow(window: TermWindow): ReadBlocks | undefined {
-    const { region } = this.#options;
+    const region = this.#region;
     if (window.last < lastTerm(region)) return this.#cross(useOf(region, window.last + 1n));
     const records = new RecordSearch({ region }, this.#nextId, window.last);
     this.#step = { type: "follow", records, window };
@@ -146,12 +158,14 @@ export class TermWalk {
   }
 
   #afterFollow(window: TermWindow, finding: RecordFinding): ReadBlocks | undefined {
-    const { region } = this.#options;
+    const region = this.#region;
     if (finding.type !== "found") return this.#finish(window, { obstacle: finding });
     const terms = limitsBy(region, finding.record);
     if (terms.ready <= window.last) return this.#finish(window, { isExhausted: true });
-    if (terms.open <= window.last) this.#closed = window;
-    return this.#cross(useOf(region, termAfter(region, terms, window.last)));
+    if (terms.open <= window.last) this.#closed = { window, region };
+    if (terms.extents.length > (region.extents?.length ?? 0)) this.#region = withExtents(region, terms);
+    if (terms.extents.at(-1)?.seam === window.last) this.#locations = 0;
+    return this.#cross(useOf(this.#region, termAfter(region, terms, window.last)));
   }
 
   #cross(use: QuorumRegion): ReadBlocks {
@@ -159,17 +173,22 @@ export class TermWalk {
     return this.#search(use);
   }
 
-  #goBack(window: TermWindow): undefined {
-    this.#use = useOf(this.#options.region, window.last);
+  #goBack({ window, region }: ClosedSeam): undefined {
+    this.#region = region;
+    this.#use = useOf(region, window.last);
     return this.#finish(window, { isExhausted: true });
   }
 
+  get #area(): QuorumRegion {
+    return areaOf(this.#region, firstTerm(this.#use));
+  }
+
   #locate(): ReadBlocks {
-    const { region } = this.#options;
+    const area = this.#area;
     const terms = LOCATED_TERMS * LOCATED_GROWTH ** this.#locations;
     this.#locations += 1;
-    const ranges = Array.from({ length: banksCount(region) }, (_, bank) => {
-      const { slotsBlock, termsMax } = bankOf(region, 0, bank);
+    const ranges = Array.from({ length: banksCount(area) }, (_, bank) => {
+      const { slotsBlock, termsMax } = bankOf(area, 0, bank);
       return { address: slotsBlock, count: 2 * Math.min(terms, termsMax) };
     });
     const request = { type: "read-blocks", id: this.#nextId(), ranges, attempt: 1 } as const;
@@ -178,16 +197,18 @@ export class TermWalk {
 
   /** Goes on in the last bank with a claimed term. Later banks may be prepared, in part or for terms that were given up. */
   #afterLocate({ ranges }: ReadBlocks, { blocks }: BlocksRead): ReadBlocks {
-    const { region } = this.#options;
-    let newest = bankOf(region, 0, 0);
+    const area = this.#area;
+    let newest = bankOf(area, 0, 0);
     let index = 0;
     for (const [bank, range] of ranges.entries()) {
       for (let offset = 0; offset < range.count; offset += 1) {
-        const lap = splitterLap(region, range.address + BigInt(offset), blocks[index]);
+        const lap = splitterLap(area, range.address + BigInt(offset), blocks[index]);
         index += 1;
-        if (lap === undefined || !lap.isClaimed || lap.generation < region.generation) continue;
-        const use = bankOf(region, lap.generation - region.generation, bank);
+        if (lap === undefined || !lap.isClaimed || lap.generation < area.generation) continue;
+        const use = bankOf(area, lap.generation - area.generation, bank);
         if (use.termBase > newest.termBase) newest = use;
+        // A claim behind the seam proves that it was opened.
+        if (this.#closed !== undefined && use.termBase >= this.#closed.window.last) this.#closed = undefined;
       }
     }
     return this.#search(newest);
@@ -204,6 +225,7 @@ export class TermWalk {
     this.#end = {
       ...window,
       marked: this.#marked,
+      region: this.#region,
       use: this.#use,
       isExhausted: false,
       obstacle: undefined,

@@ -24,7 +24,7 @@ test(
       for (const [key, count] of Object.entries(story)) total[key] = (total[key] ?? 0) + Number(count);
     }
 
-    const { exhausted: _, ...counts } = total;
+    const { exhausted: _, moves: _moves, electionsInExtents: _won, ...counts } = total;
     expect(Object.entries(counts).filter(([, count]) => count <= 20)).toEqual([]);
     if (ELECTIONS > 1500) console.log(JSON.stringify(total));
   },
@@ -45,4 +45,36 @@ test.each(RULES)("the search notices when a rule is left out: %s (%s)", async (r
   }
 
   expect(String(found)).toMatch(/fork|damaged|do not go on|was adopted|was won by/);
+});
+
+test(
+  "T7: where no death is confirmed, terms move from extent to extent, and no commit is lost or forks",
+  { timeout: 60_000 + ELECTIONS * 20 },
+  () => {
+    const total = { elections: 0, electionsInExtents: 0, moves: 0, mostMoves: 0 };
+
+    for (let seed = 1; total.elections < ELECTIONS / 2; seed += 1) {
+      const story = playLaps({ seed, elections: 400, slots: seed % 2 === 0 ? 32 : 48, isUnfenced: true });
+      for (const key of ["elections", "electionsInExtents", "moves"] as const) total[key] += story[key];
+      total.mostMoves = Math.max(total.mostMoves, story.moves);
+    }
+
+    if (ELECTIONS > 1500) console.log(JSON.stringify(total));
+    expect(total.electionsInExtents).toBeGreaterThan(100);
+    expect(total.mostMoves).toBeGreaterThan(2);
+  },
+);
+
+test.each([
+  ["check-enters-extent", /fork|was adopted/],
+  ["extent-is-written", /not this volume's|damaged/],
+])("the search notices when a rule of moves is left out: %s", async (rule, complaint) => {
+  const mutant = await importMutant<{ playLaps: typeof playLaps }>(new URL("laps.ts", import.meta.url), [
+    rule,
+  ]);
+
+  expect(() => {
+    for (let seed = 1; seed <= 200; seed += 1)
+      mutant.playLaps({ seed, elections: 300, slots: 16, isUnfenced: true });
+  }).toThrow(complaint);
 });

@@ -5,7 +5,9 @@
  * slot again, and then goes on. The same promises are asserted: one winner per term, acknowledged commits form one chain, and nobody
  * takes what is written late for damage.
  */
+import { BLOCK_BYTES, type BlockExtent } from "@holdfast/environment";
 import {
+  areaOf,
   banksCount,
   beginning,
   Commit,
@@ -14,17 +16,22 @@ import {
   Election,
   type ElectionEffect,
   endIn,
+  extentWish,
   firstLimits,
   type IoEvent,
+  isRunningShort,
   keepingStep,
+  moveTo,
   prepared,
   Preparation,
   type PreparationEffect,
   type PreparationEvent,
   type QuorumRegion,
   type ReadBlocks,
+  readyArea,
   recordRanges,
   type TermLimits,
+  withExtents,
   type WriteBlock,
 } from "../src/index.ts";
 import { Disk, regionOf } from "./disk.ts";
@@ -45,6 +52,8 @@ export interface LapStory {
   leftOut: number;
   heldBanks: number;
   releasedBanks: number;
+  moves: number;
+  electionsInExtents: number;
 }
 
 /** How a story goes. */
@@ -54,6 +63,8 @@ export interface LapOptions {
   readonly slots: number;
   /** True: a server that prepares slots is paused as often as any other process. */
   readonly pausesPreparersOften?: boolean;
+  /** True: no death is ever confirmed, and preparers die often, so banks stay held and the terms must move. */
+  readonly isUnfenced?: boolean;
 }
 
 const VOTERS = 3;
@@ -85,6 +96,10 @@ interface Process {
   commitsLeft: number;
   isLeaving: boolean;
   preparing: { readonly first: bigint; readonly last: bigint } | undefined;
+  /** Blocks that its commit under way takes for slots. */
+  extent?: BlockExtent | undefined;
+  /** What it commits when those slots are written. */
+  moved?: TermLimits | undefined;
 }
 
 /** Plays a story to its end. @throws Error when a promise was broken. */
@@ -94,7 +109,11 @@ export function playLaps(options: LapOptions): LapStory {
 
 class World {
   readonly #pausesPreparersOften: boolean;
+  readonly #isUnfenced: boolean;
   readonly #region: QuorumRegion;
+  /** With the extents that commits have made ready; no process is told. */
+  #known: QuorumRegion;
+  #freeBlock = 200_000n;
   readonly #disk: Disk;
   readonly #processes: Process[] = [];
   /** Writes of the dead that may still land, by process. */
@@ -117,6 +136,8 @@ class World {
     leftOut: 0,
     heldBanks: 0,
     releasedBanks: 0,
+    moves: 0,
+    electionsInExtents: 0,
   };
   #random: number;
   readonly #elections: number;
@@ -127,12 +148,15 @@ class World {
   /** What each commit goes on from. They count up, so a greater one never comes before a smaller one. */
   readonly #parents: number[] = [0];
   #names = 0;
+  #lastWon = 1n;
 
-  constructor({ seed, elections, slots, pausesPreparersOften = false }: LapOptions) {
+  constructor({ seed, elections, slots, pausesPreparersOften = false, isUnfenced = false }: LapOptions) {
     this.#random = seed * 2 + 1;
     this.#elections = elections;
     this.#pausesPreparersOften = pausesPreparersOften;
     this.#region = { ...regionOf(slots), hintsCount: 0 };
+    this.#isUnfenced = isUnfenced;
+    this.#known = this.#region;
     this.#disk = new Disk(this.#region, undefined, firstLimits(this.#region, 0n));
   }
 
@@ -156,7 +180,8 @@ class World {
       const process = this.#processes[current % this.#processes.length];
       if (process === undefined) break;
       if (this.#orphans.length > 0 && this.#draw(8) === 0) this.#landOrphan();
-      else if (this.#draw(600) === 0) this.#crash(process);
+      else if (this.#draw(this.#isUnfenced && process.machine instanceof Preparation ? 80 : 600) === 0)
+        this.#crash(process);
       else this.#step(process);
     }
     this.#judgeEnd();
@@ -213,7 +238,8 @@ class World {
       region: this.#region,
       rid: BigInt(name),
       claim: BigInt(name * 1_000_000 + this.#draw(1_000_000)),
-      fromTerm: 1n,
+      // A voter knows the last term from hints, but not where its slot is.
+      fromTerm: name % 2 === 0 ? this.#lastWon : 1n,
       yieldAbove: undefined,
     });
   }
@@ -240,7 +266,7 @@ class World {
 
   /** Its end is confirmed when nothing of it is under way any more. */
   #hasEnded(name: number): boolean {
-    return this.#dead.has(name) && !this.#orphans.some((orphan) => orphan.name === name);
+    return !this.#isUnfenced && this.#dead.has(name) && !this.#orphans.some((orphan) => orphan.name === name);
   }
 
   #landOrphan(): void {
@@ -264,8 +290,10 @@ class World {
       case "write-runs": {
         const [write, ...left] = process.runs;
         if (write !== undefined && this.#landsWhole(process, write)) process.runs = left;
-        if (process.runs.length === 0) this.#answer(process, { type: "runs-written", id: io.id });
-        return;
+        if (process.runs.length > 0) return;
+        if (process.moved === undefined) return this.#answer(process, { type: "runs-written", id: io.id });
+        [process.terms, process.moved] = [process.moved, undefined];
+        return this.#commit(process);
       }
       case "read-blocks":
         this.#readSome(process, io);
@@ -322,13 +350,14 @@ class World {
 
   /** Any splitter; of records only such as nobody goes on from, since the copies of the others pay for crashes. */
   #damage(): void {
-    const { slotsBlock, termsMax } = this.#region;
-    const newest = [...this.#winners.keys()].at(-1) ?? 1n;
-    const term = newest - BigInt(this.#draw(termsMax / 2));
+    const newest = this.#lastWon;
+    const area = areaOf(this.#known, newest);
+    const { slotsBlock, termsMax, termBase } = area;
+    const term = newest - BigInt(this.#draw(termsMax >> 1));
     this.story.damagedBlocks += 1;
-    if (this.#draw(2) === 0 || term < 1n || term > newest - 4n)
+    if (this.#draw(2) === 0 || term <= termBase || term > newest - 4n)
       return this.#disk.damage(slotsBlock + BigInt(this.#draw(2 * termsMax)));
-    const [copy] = recordRanges(this.#region, term);
+    const [copy] = recordRanges(area, term);
     this.#disk.damage((copy?.address ?? 0n) + BigInt(this.#draw(2)));
   }
 
@@ -370,6 +399,8 @@ class World {
     const other = this.#winners.get(term);
     if (other !== undefined) throw new Error(`term ${term} was won by ${other} and by ${process.name}`);
     this.#winners.set(term, process.name);
+    this.#lastWon = term;
+    if (areaOf(this.#known, term) !== this.#known) this.story.electionsInExtents += 1;
     process.term = term;
     process.head = headOf(adopted.payload);
     process.terms = adopted.terms;
@@ -399,6 +430,10 @@ class World {
     if (!this.#isChain(process.head, this.#acknowledged))
       throw new Error(`acknowledged commits fork in term ${process.term}: ${this.#situation()}`);
     this.#acknowledged = Math.max(process.head, this.#acknowledged);
+    if ((process.terms?.extents.length ?? 0) > this.story.moves) {
+      this.story.moves += 1;
+      this.#known = withExtents(this.#region, process.terms);
+    }
     if (process.isLeaving) return this.#replace(process, false);
     this.#keep(process);
   }
@@ -407,6 +442,11 @@ class World {
   #keep(process: Process): void {
     const { terms, term } = process;
     if (terms === undefined) throw new Error("the record says how far terms may go");
+    if (process.extent !== undefined) {
+      const move = moveTo(this.#region, terms, process.extent);
+      [process.extent, process.moved] = [undefined, move.terms];
+      return this.#take(process, [{ type: "write-runs", id: 0, runs: [...move.runs] }]);
+    }
     const step = keepingStep(this.#region, term, terms, 4);
     switch (step.type) {
       case "say":
@@ -416,18 +456,31 @@ class World {
       case "begin": {
         const over = new Set(step.preparers.filter((preparer) => this.#isOver(preparer)));
         const begun = beginning(this.#region, term, terms, over);
+        if (
+          begun === undefined &&
+          isRunningShort(this.#region, term, terms) &&
+          this.#takesExtent(process, terms)
+        )
+          return this.#commit(process);
         if (begun === undefined) return this.#serve(process);
         if (heldBanks(begun) > heldBanks(terms)) this.story.heldBanks += 1;
         if (heldBanks(begun) < heldBanks(terms)) this.story.releasedBanks += 1;
         process.terms = begun;
         return this.#commit(process);
       }
-      case "retry":
+      case "worn":
+        if (this.#takesExtent(process, terms)) return this.#commit(process);
         process.terms = step.terms;
         return this.#serve(process);
       case "prepare": {
         const { first, last } = step;
-        const config = { region: this.#region, rid: BigInt(process.name), first, last, since: terms.since };
+        const config = {
+          region: readyArea(this.#region, terms),
+          rid: BigInt(process.name),
+          first,
+          last,
+          since: terms.since,
+        };
         process.machine = new Preparation(config, countIds());
         process.preparing = { first, last };
         return this.#take(process, process.machine.handle({ type: "start" }));
@@ -435,6 +488,16 @@ class World {
       case "done":
         return this.#serve(process);
     }
+  }
+
+  #takesExtent(process: Process, terms: TermLimits): boolean {
+    const wish = extentWish(this.#region, terms);
+    if (wish === undefined) return false;
+    const lengthBlocks = wish.leastBlocks + this.#draw(wish.mostBlocks - wish.leastBlocks + 1);
+    process.extent = { start: this.#freeBlock, lengthBlocks };
+    const zeros = new Uint8Array(BLOCK_BYTES);
+    for (let count = 0; count < lengthBlocks; count += 1) this.#disk.blocks.set(this.#freeBlock++, zeros);
+    return true;
   }
 
   #afterPreparation(process: Process, freeCount: number): void {
@@ -452,11 +515,11 @@ class World {
 
   #isOver(term: bigint): boolean {
     if (this.#hasEnded(this.#winners.get(term) ?? 0)) return true;
-    const blocks = recordRanges(this.#region, term).flatMap(({ address }) => [
+    const blocks = recordRanges(this.#known, term).flatMap(({ address }) => [
       this.#disk.at(address),
       this.#disk.at(address + 1n),
     ]);
-    return endIn(this.#region, term, blocks) === "over";
+    return endIn(this.#known, term, blocks) === "over";
   }
 
   /** Whoever comes next, undisturbed, finds everything that was acknowledged, or no term is left. */

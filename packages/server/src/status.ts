@@ -67,11 +67,12 @@ export async function volumeStatusOf(
   }: Pick<StatusSources, "term" | "terms" | "layout" | "region" | "problemOf">,
 ): Promise<Omit<StatusReply, "server" | "commits" | "members">> {
   const used = await spaceUse(trees, view, layout.dataBlock);
+  const usage = termUsage(region, term, terms);
   return {
     term,
-    termsMax: layout.termsMax,
+    termsMax: usage.max,
     levels: view.levels.map(({ length }) => length),
-    termsUsed: termUsage(region, term, terms).used,
+    termsUsed: usage.used,
     freeBlocks: BigInt(trees.free.freeBlocks),
     reservedBlocks: BigInt(Math.min(trees.free.freeBlocks, sizesFor(layout.dataCount).kept.data)),
     itemBlocks: BigInt(used.items),

@@ -49,9 +49,9 @@ export const MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/quorum/src/election.ts",
-        text: "new RecordSearch(this.#config, this.#nextId, this.#term - 1n)",
+        text: "this.#nextId, this.#term - 1n)",
         replacement:
-          "new RecordSearch(this.#config, this.#nextId, this.#term - (this.#term - 1n > firstTerm(this.#config.region) ? 2n : 1n))",
+          "this.#nextId, this.#term - (this.#term - 1n > firstTerm(this.#config.region) ? 2n : 1n))",
       },
     ],
   },
@@ -112,7 +112,7 @@ export const MUTATIONS: readonly Mutation[] = [
       {
         file: "packages/quorum/src/check.ts",
         text: "terms?.ready ?? lastTerm(region)",
-        replacement: "lastTerm(useOf(region, term))",
+        replacement: "lastTerm(useOf(withExtents(region, terms), term))",
       },
     ],
   },
@@ -140,6 +140,29 @@ export const MUTATIONS: readonly Mutation[] = [
         file: "packages/quorum/src/term-keeping.ts",
         text: "over.has(holder)",
         replacement: "true",
+      },
+    ],
+  },
+  {
+    rule: "check-enters-extent",
+    omission: "the check for a successor ends with the bank once an extent is ready",
+    edits: [
+      {
+        file: "packages/quorum/src/check.ts",
+        text: "terms?.ready ?? lastTerm(region)",
+        replacement:
+          "withExtents(region, terms) === region ? (terms?.ready ?? lastTerm(region)) : lastTerm(useOf(withExtents(region, terms), term))",
+      },
+    ],
+  },
+  {
+    rule: "extent-is-written",
+    omission: "an extent is ready although its slots were never written",
+    edits: [
+      {
+        file: "packages/quorum/src/term-move.ts",
+        text: "runs: pristineRuns(area, start),",
+        replacement: "runs: [],",
       },
     ],
   },

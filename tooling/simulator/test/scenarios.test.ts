@@ -225,6 +225,20 @@ const SCENARIOS: readonly Scenario[] = [
     happened: ["fault power-loss"],
     reigns: [2, Infinity],
   },
+  {
+    title:
+      "T7: one server after the other stands still with a record queued, and elections go on in an extent",
+    config: {
+      hostCount: 10,
+      volume: { ...configOf().volume, termsMax: 8 },
+      load: { ...PLAIN.load, clientCount: 1, visitorCount: 0, thinkMaxMs: 400 },
+      chaosMs: 27_000,
+    },
+    faults: Array.from({ length: 9 }, (_, index) =>
+      fault("hold-server", 1500 + 2500 * index, 25_000 - 2500 * index, index),
+    ),
+    happened: ["term won in an extent"],
+  },
 ];
 
 test.each(SCENARIOS)(

@@ -19,7 +19,8 @@ interface CachedRead {
 
 /** Reads the status of a member's term repeatedly. */
 export class TermStatusReader {
-  readonly #region: QuorumRegion;
+  /** Learns of the extents that terms move to, so that each is searched once. */
+  #region: QuorumRegion;
   readonly #ports: ReadPorts;
   /** Undefined while a reading uses its buffers. A concurrent reading does without the cache. */
   #last:
@@ -70,6 +71,9 @@ export class TermStatusReader {
       },
     };
     const status = await readTermStatus(this.#region, { device: recording, clock }, term);
+    // An extent ahead of the record's own term may never be committed.
+    const extents = status.record?.terms?.extents.filter(({ termBase }) => termBase < term);
+    if (extents !== undefined) this.#region = { ...this.#region, extents };
     // Further reads depend on the results of the first ones, so they cannot simply be repeated.
     const isSound = !status.isSuperseded && !status.isDamaged && reads.length <= SOUND_READS_MAX;
     this.#last = isSound ? { term, status, reads } : undefined;

@@ -77,6 +77,17 @@ test("servers that die while they prepare slots, and whose end nothing confirms,
   expect(await read(guest, "k")).toBe("69");
 });
 
+test("a volume in ordinary use does not warn that its terms run out", async () => {
+  world = await MemberWorld.format({ termsMax: 32 });
+
+  for (let count = 0; count < 42; count += 1) {
+    const only = await world.open();
+    await world.close(only);
+
+    expect(only.host.events).not.toContain("terms.low");
+  }
+});
+
 test("however often the server has changed, a voter that saw it all runs for the role within seconds", () => {
   const hold = new FlapHold(DEFAULT_MEMBER_TIMING.quorum.flapHoldMaxMs, 0);
 

@@ -14,7 +14,7 @@ import type { Leadership } from "../leadership.ts";
 import type { CommitRecord } from "../record.ts";
 import type { QuorumRegion } from "../region.ts";
 import { type IoPorts, driveToOutcome, runCheck, runReading } from "./block-io.ts";
-import type { TermLimits } from "../term-limits.ts";
+import { type TermLimits, withExtents } from "../term-limits.ts";
 import { TermRecordReading } from "../term-record.ts";
 import { unlessStalled } from "./stall.ts";
 
@@ -125,7 +125,7 @@ class LeadershipDriver implements Leadership {
   /** Whoever formatted the device meanwhile has other records here by now. */
   async #isStillNamed(): Promise<boolean> {
     const { region, rid } = this.#options;
-    const reading = new TermRecordReading(region, countIds(), this.term);
+    const reading = new TermRecordReading(withExtents(region, this.#terms), countIds(), this.term);
     await runReading(reading, this.#ports);
     return reading.record?.writer === rid;
   }

@@ -7,7 +7,7 @@ import { type RecordFinding, RecordSearch } from "../record-search.ts";
 import type { CommitRecord } from "../record.ts";
 import { type QuorumRegion, firstTerm } from "../region.ts";
 import { TermWalk } from "../term-walk.ts";
-import { type IoPorts, runReading } from "./block-io.ts";
+import { type IoPorts, type ReadPorts, runReading } from "./block-io.ts";
 
 /**
  * The newest record that can be read; undefined: none can.
@@ -21,11 +21,11 @@ export async function readNewestRecord(
 ): Promise<CommitRecord | undefined> {
   const from = fromTerm >= firstTerm(region) ? fromTerm : firstTerm(region);
   const newest = await findNewest({ region, nextId: countIds(), from }, ports);
-  let top = newest?.type === "corrupt" ? newest.term - 1n : undefined;
-  if (newest?.type === "found") return newest.record;
+  if (newest?.type !== "corrupt") return newest?.type === "found" ? newest.record : undefined;
+  let top: bigint | undefined = newest.term - 1n;
   // An election stops here. For a hint an older address does no harm.
   while (top !== undefined && top >= firstTerm(region)) {
-    const search = new RecordSearch({ region }, countIds(), top);
+    const search: RecordSearch = new RecordSearch({ region: newest.region }, countIds(), top);
     await runReading(search, ports);
     const { finding } = search;
     if (finding.type === "found") return finding.record;
@@ -36,6 +36,8 @@ export async function readNewestRecord(
 
 /** How far the terms are used, at the time of the call or later. */
 export interface TermSurvey {
+  /** The region with the extents that terms have moved to. */
+  readonly region: QuorumRegion;
   /** No term above this one has a record. */
   readonly top: bigint;
   /** The highest term that is touched for certain: what could not be read may be pristine, and be read again later. */
@@ -55,28 +57,31 @@ export interface SurveyStart {
 /** Looks how far the terms are used; undefined: nothing can be read. */
 export async function surveyTerms(
   { region, nextId, from }: SurveyStart,
-  ports: IoPorts,
+  ports: ReadPorts,
 ): Promise<TermSurvey | undefined> {
   const walk = new TermWalk({ region, from, markedUpTo: undefined }, nextId);
   await runReading(walk, ports);
   const { free, last, isBlind, isOfAnotherLap, isExhausted, marked } = walk.end;
   if (isBlind || isOfAnotherLap) return undefined;
   const top = free === undefined ? last : free - 1n;
-  return { top, touched: marked ?? firstTerm(region), isExhausted };
+  return { region: walk.end.region, top, touched: marked ?? firstTerm(region), isExhausted };
 }
 
 /** Slots may begin another lap between two reads; more often than this within one search they do not. */
 const SEARCHES_MAX = 4;
 
+/** What a search found, and in which region. */
+export type NewestFinding = RecordFinding & Pick<TermSurvey, "region">;
+
 /** The newest record; undefined: nothing can be read. */
-export async function findNewest(start: SurveyStart, ports: IoPorts): Promise<RecordFinding | undefined> {
-  let finding: RecordFinding | undefined;
+export async function findNewest(start: SurveyStart, ports: IoPorts): Promise<NewestFinding | undefined> {
+  let finding: NewestFinding | undefined;
   for (let searches = 0; searches < SEARCHES_MAX; searches += 1) {
     const survey = await surveyTerms(start, ports);
     if (survey === undefined) return undefined;
-    const search = new RecordSearch({ region: start.region }, start.nextId, survey.top);
+    const search = new RecordSearch({ region: survey.region }, start.nextId, survey.top);
     await runReading(search, ports);
-    finding = search.finding;
+    finding = { ...search.finding, region: survey.region };
     if (finding.type !== "late") return finding;
   }
   return finding;

@@ -3,21 +3,17 @@
  * a term is confirmed dead, and that the super block says durably that a renewal is under way.
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset, DeviceError } from "@holdfast/environment";
-import { countIds } from "../block-reading.ts";
 import { CorruptionError } from "../errors.ts";
 import { firstRecordHalf } from "../format.ts";
 import type { CommitRecord } from "../record.ts";
-import { RecordSearch } from "../record-search.ts";
-import { firstTerm, generationOf, lastTerm, type QuorumRegion, recordBlock, useOf } from "../region.ts";
-import { nextGeneration, renewalBlocks } from "../renewal.ts";
+import { firstTerm, generationOf, type QuorumRegion, recordBlock, useOf } from "../region.ts";
+import { closedExtents, nextGeneration, renewalBlocks } from "../renewal.ts";
 import { limitsBy } from "../term-limits.ts";
 import { readSlot } from "../slot.ts";
-import { type IoPorts, performRead, runReading } from "./block-io.ts";
+import { type IoPorts, performRead } from "./block-io.ts";
 import { readNewestRecord } from "./newest-record.ts";
+import { SCAN_BLOCKS, searchForRenewal } from "./renewal-search.ts";
 import { writeBlocks } from "./write-blocks.ts";
-
-/** Blocks of records that are read at once: 1 MiB. */
-const SCAN_BLOCKS = 256;
 
 /**
  * The record that a renewal would go on from. Run it before anything is written: a volume whose newest record is damaged
@@ -27,11 +23,7 @@ const SCAN_BLOCKS = 256;
  * @throws DeviceError `ERR_HOLDFAST_DEVICE_READ`: the device gives out no record at all.
  */
 export async function readRecordToRenew(region: QuorumRegion, ports: IoPorts): Promise<CommitRecord> {
-  // In a lap that has just begun the newest record may stand in the other bank, of the lap before.
-  const laps = withLapBefore(region);
-  const search = new RecordSearch({ region: laps }, countIds(), lastTerm(region));
-  await runReading(search, ports);
-  const { finding } = search;
+  const finding = await searchForRenewal(region, ports);
   switch (finding.type) {
     case "found":
       return finding.record;
@@ -43,7 +35,7 @@ export async function readRecordToRenew(region: QuorumRegion, ports: IoPorts): P
         `device ${ports.device.url} gives out no record of term ${finding.term}, which a renewal has to go on from`,
         {
           device: ports.device.url,
-          offsetBytes: blockOffset(recordBlock(useOf(laps, finding.term), finding.term, 0)),
+          offsetBytes: blockOffset(recordBlock(useOf(finding.region, finding.term), finding.term, 0)),
           lengthBytes: BLOCK_BYTES,
         },
       );
@@ -62,12 +54,6 @@ export async function newestLap(region: QuorumRegion, ports: IoPorts): Promise<Q
   const generation = generationOf(region, preparer === 0n ? prepared : prepared + 1n);
   const laps = BigInt(generation - region.generation);
   return { ...region, generation, termBase: region.termBase + laps * BigInt(region.termsMax) };
-}
-
-function withLapBefore(region: QuorumRegion): QuorumRegion {
-  const { generation, termBase, termsMax } = region;
-  if (generation === 0) return region;
-  return { ...region, generation: generation - 1, termBase: termBase - BigInt(termsMax) };
 }
 
 /**
@@ -90,12 +76,23 @@ export async function renewQuorum(
   if (await isInUse(region, next, ports)) return readRecordToRenew(await newestLap(next, ports), ports);
   await writeBlocks(renewalBlocks(next, "announce", new Uint8Array(0)), ports.device);
   const begun = await readFirstRecord(next, ports);
-  const payload = begun?.payload ?? (await renewed((await readRecordToRenew(region, ports)).payload));
+  const payload = begun?.payload ?? (await renewed((await readLastRecord(region, ports)).payload));
   for (const step of ["record", "record-copy", "rest"] as const)
     await writeBlocks(renewalBlocks(next, step, payload, isEndless), ports.device);
   const record = await readFirstRecord(next, ports);
   if (record === undefined) throw corrupt(firstTerm(next), "the record that the renewal wrote is missing");
   return record;
+}
+
+/** Announce, then read, in the extents too: a server that still runs there does not look at the first slots. */
+async function readLastRecord(region: QuorumRegion, ports: IoPorts): Promise<CommitRecord> {
+  for (let closedCount = 0; ;) {
+    const record = await readRecordToRenew(region, ports);
+    const extents = record.terms?.extents.slice(closedCount) ?? [];
+    if (extents.length === 0) return record;
+    await writeBlocks(closedExtents(region, extents), ports.device);
+    closedCount += extents.length;
+  }
 }
 
 /**

@@ -8,6 +8,7 @@
 import { countIds } from "../block-reading.ts";
 import type { CommitRecord } from "../record.ts";
 import { firstTerm, type QuorumRegion } from "../region.ts";
+import { withExtents } from "../term-limits.ts";
 import type { IoPorts } from "./block-io.ts";
 import { findNewest } from "./newest-record.ts";
 import { readTermStatus } from "./term-status.ts";
@@ -26,8 +27,8 @@ export async function readRestingRecord(
 export async function isStillResting(
   region: QuorumRegion,
   ports: IoPorts,
-  { term, seq }: Pick<CommitRecord, "term" | "seq">,
+  { term, seq, terms }: Pick<CommitRecord, "term" | "seq" | "terms">,
 ): Promise<boolean> {
-  const { isSuperseded, isDamaged, record } = await readTermStatus(region, ports, term);
+  const { isSuperseded, isDamaged, record } = await readTermStatus(withExtents(region, terms), ports, term);
   return !isSuperseded && !isDamaged && record?.seq === seq;
 }

@@ -1,21 +1,38 @@
 /*
  * Prepares the slots that terms will be won in next, while a server serves: so terms never run out.
  */
-import { blockOffset, invariant } from "@holdfast/environment";
+import { type BlockExtent, blockOffset, invariant } from "@holdfast/environment";
 import { countIds } from "../block-reading.ts";
 import type { Leadership } from "../leadership.ts";
 import {
+  type BlockRun,
   endIn,
   Preparation,
   type PreparationEffect,
   type PreparationEvent,
   recordRanges,
   type Winner,
-  type WriteRuns,
 } from "../preparation.ts";
 import type { QuorumRegion } from "../region.ts";
-import { beginning, type KeepingStep, keepingStep, prepared } from "../term-keeping.ts";
+import {
+  beginning,
+  isRunningShort,
+  type KeepingStep,
+  keepingStep,
+  prepared,
+  readyArea,
+} from "../term-keeping.ts";
+import type { TermLimits } from "../term-limits.ts";
+import { type ExtentWish, extentWish, moveTo } from "../term-move.ts";
 import { type IoPorts, performRead } from "./block-io.ts";
+
+/** Where new extents for terms come from. */
+export interface TermSpace {
+  /** Resolves when a commit has granted the blocks to this server; undefined: there is no room. */
+  take(wish: ExtentWish): Promise<BlockExtent | undefined>;
+  /** Commits these limits, and in the same record that the blocks hold slots for good. */
+  keep(terms: TermLimits): Promise<void>;
+}
 
 /** What keeping terms needs. */
 export interface TermKeeperOptions {
@@ -26,6 +43,7 @@ export interface TermKeeperOptions {
   readonly commit: () => Promise<void>;
   /** The terms of those of these winners whose end is confirmed: no write of them is under way, or ever will be. */
   readonly endsOf: (winners: readonly Winner[]) => Promise<ReadonlySet<bigint>>;
+  readonly space: TermSpace;
   /** Called before each write to slots; what it throws ends the step with nothing more written. */
   readonly beforeWrite?: () => void;
 }
@@ -34,7 +52,7 @@ export interface TermKeeperOptions {
 export type KeepingState =
   /** The next step may follow at once. */
   | "more"
-  /** All other banks are held, or no slot is free: look again later. */
+  /** All other banks are held, or no slot is free, and the terms have not moved: look again later. */
   | "waits"
   /** Nothing is to be done in this term any more. */
   | "done";
@@ -47,6 +65,8 @@ export class TermKeeper {
   readonly #options: TermKeeperOptions;
   readonly #ports: IoPorts;
   #mayStillLand = false;
+  /** True if a commit of limits was refused: no step may rest on them yet. */
+  #isUnsaid = false;
 
   constructor(options: TermKeeperOptions, ports: IoPorts) {
     this.#options = options;
@@ -59,6 +79,7 @@ export class TermKeeper {
    * @throws what a commit throws; DeviceError when slots could not be written, see {@link mayStillLand}.
    */
   async step(): Promise<KeepingState> {
+    if (this.#isUnsaid) return this.#say(this.#terms);
     const step = this.#next();
     switch (step?.type) {
       case undefined:
@@ -71,7 +92,9 @@ export class TermKeeper {
       case "prepare":
         await this.#prepare(step.first, step.last);
         return "more";
-      case "retry":
+      case "worn":
+        if (await this.#move()) return "more";
+        if (step.isUsable) return this.#say(step.terms);
         this.#options.leadership.limit(step.terms);
         return "waits";
     }
@@ -93,34 +116,57 @@ export class TermKeeper {
     return terms === undefined ? undefined : keepingStep(region, term, terms, SLOTS_AT_ONCE);
   }
 
-  async #say(terms: NonNullable<Leadership["terms"]>): Promise<KeepingState> {
+  get #terms(): TermLimits {
+    const { terms } = this.#options.leadership;
+    invariant(terms !== undefined, "the record says how far terms may go");
+    return terms;
+  }
+
+  async #say(terms: TermLimits): Promise<KeepingState> {
+    this.#isUnsaid = true;
     this.#options.leadership.limit(terms);
     await this.#options.commit();
+    this.#isUnsaid = false;
     return "more";
   }
 
   async #begin(preparers: readonly bigint[]): Promise<KeepingState> {
     const { region, leadership } = this.#options;
-    const { term, terms } = leadership;
-    invariant(terms !== undefined, "the record says how far terms may go");
+    const { term } = leadership;
+    const terms = this.#terms;
     const over = new Set<bigint>();
     for (const preparer of preparers) if (await this.#isOver(preparer)) over.add(preparer);
     const begun = beginning(region, term, terms, over);
-    return begun === undefined ? "waits" : this.#say(begun);
+    if (begun !== undefined) return this.#say(begun);
+    // A holder's end may be confirmed at any moment, and an extent is taken for good.
+    return isRunningShort(region, term, terms) && (await this.#move()) ? "more" : "waits";
+  }
+
+  /** T7. Resolves with false if no extent can be had. */
+  async #move(): Promise<boolean> {
+    const { region, space } = this.#options;
+    const wish = extentWish(region, this.#terms);
+    const extent = wish === undefined ? undefined : await space.take(wish);
+    if (extent === undefined) return false;
+    const { runs, terms } = moveTo(region, this.#terms, extent);
+    for (const run of runs) await this.#write([run]);
+    await space.keep(terms);
+    return true;
   }
 
   async #isOver(term: bigint): Promise<boolean> {
     const { region, endsOf } = this.#options;
-    const ranges = recordRanges(region, term);
+    const area = readyArea(region, this.#terms);
+    const ranges = recordRanges(area, term);
     const { blocks } = await performRead({ type: "read-blocks", id: 1, ranges, attempt: 1 }, this.#ports);
-    const end = endIn(region, term, blocks);
+    const end = endIn(area, term, blocks);
     return typeof end === "object" ? (await endsOf([end])).has(term) : end === "over";
   }
 
   async #prepare(first: bigint, last: bigint): Promise<void> {
-    const { region, rid, leadership } = this.#options;
-    const { terms } = leadership;
-    invariant(terms !== undefined, "the record says how far terms may go");
+    const { rid, leadership } = this.#options;
+    const terms = this.#terms;
+    const region = readyArea(this.#options.region, terms);
     const preparation = new Preparation({ region, rid, first, last, since: terms.since }, countIds());
     let event: PreparationEvent = { type: "start" };
     for (;;) {
@@ -139,14 +185,14 @@ export class TermKeeper {
       case "read-blocks":
         return performRead(effect, this.#ports);
       case "write-runs":
-        await this.#write(effect);
+        await this.#write(effect.runs);
         return { type: "runs-written", id: effect.id };
       case "ask-for-ends":
         return { type: "ends", terms: await this.#options.endsOf(effect.winners) };
     }
   }
 
-  async #write({ runs }: WriteRuns): Promise<void> {
+  async #write(runs: readonly BlockRun[]): Promise<void> {
     const { device } = this.#ports;
     this.#options.beforeWrite?.();
     const writes = runs.map(({ address, blocks }) =>

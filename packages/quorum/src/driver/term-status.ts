@@ -4,10 +4,11 @@
 import { countIds } from "../block-reading.ts";
 import { Check } from "../check.ts";
 import type { CommitRecord } from "../record.ts";
-import { lastTerm, type QuorumRegion, useOf } from "../region.ts";
-import { firstLimits, limitsBy, type TermLimits } from "../term-limits.ts";
+import { firstTerm, lastTerm, type QuorumRegion, useOf } from "../region.ts";
+import { firstLimits, limitsBy } from "../term-limits.ts";
 import { TermRecordReading } from "../term-record.ts";
 import { type ReadPorts, runCheck, runReading } from "./block-io.ts";
+import { surveyTerms } from "./newest-record.ts";
 
 /** What is known of a term. */
 export interface TermStatus {
@@ -19,27 +20,36 @@ export interface TermStatus {
   readonly isDamaged: boolean;
 }
 
-/** Reads a term's status, all of it after the call: three reads at once when nothing is damaged. */
+/**
+ * Reads a term's status, all of it after the call: three reads at once when nothing is damaged. If the term is in an extent that `region` does
+ * not name, that is searched first.
+ */
 export async function readTermStatus(
   region: QuorumRegion,
   ports: ReadPorts,
   term: bigint,
 ): Promise<TermStatus> {
-  const ends = [lastTerm(useOf(region, term)), lastTerm(region)];
+  const status = await readInPlace(region, ports, term);
+  const mayHaveMoved = status.isDamaged && status.record === undefined && term > lastTerm(region);
+  if (!mayHaveMoved) return status;
+  const survey = await surveyTerms({ region, nextId: countIds(), from: firstTerm(region) }, ports);
+  return survey === undefined || survey.region === region ? status : readInPlace(survey.region, ports, term);
+}
+
+async function readInPlace(region: QuorumRegion, ports: ReadPorts, term: bigint): Promise<TermStatus> {
   // The first lap is ready from the beginning.
-  const last = ends.reduce((a, b) => (a > b ? a : b));
-  const isThere = async (from: bigint, terms: TermLimits): Promise<boolean> => {
-    const check = new Check({ region, term: from, terms }, countIds());
-    return (await runCheck(check, ports)).type === "deposed";
-  };
+  const last = lastTerm(term > lastTerm(region) ? useOf(region, term) : region);
+  const near = new Check(
+    { region, term, terms: { ...firstLimits(region, 0n), ready: last, seam: last } },
+    countIds(),
+  );
   const reading = new TermRecordReading(region, countIds(), term);
-  const [isSuperseded] = await Promise.all([
-    isThere(term, { ...firstLimits(region, 0n), ready: last, seam: last }),
-    runReading(reading, ports),
-  ]);
+  let [outcome] = await Promise.all([runCheck(near, ports), runReading(reading, ports)]);
   const { record, isDamaged } = reading;
-  const terms = limitsBy(region, record);
-  // Nobody is past the seam before a record of this term, or of one above it, has opened the next bank.
-  const isOver = isSuperseded || (terms.ready > last && (await isThere(last, terms)));
-  return { isSuperseded: isOver, record, isDamaged };
+  // No candidate is past the seam before a record of this term, or of one above it, has opened the next bank.
+  if (near.hasReachedEnd) {
+    const far = new Check({ region, term: last, terms: limitsBy(region, record) }, countIds());
+    outcome = await runCheck(far, ports);
+  }
+  return { isSuperseded: outcome.type === "deposed", record, isDamaged };
 }

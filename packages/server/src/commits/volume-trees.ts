@@ -23,6 +23,7 @@ import {
 import { BTree, NodeCache, type TreeSnapshot } from "@holdfast/btree";
 import { Manifest } from "@holdfast/compaction";
 import { type BlockDevice, invariant } from "@holdfast/environment";
+import type { ExtentWish } from "@holdfast/quorum";
 import { CHUNK_BLOCKS, SEGMENT_BLOCKS_MIN } from "@holdfast/segment";
 import type { BlockRef } from "@holdfast/wire-format";
 import {
@@ -62,6 +63,7 @@ export interface VolumeTreesSnapshot {
   readonly trees: readonly TreeSnapshot[];
   readonly free: FreeSpaceSnapshot;
   readonly state: VolumeState;
+  readonly newSlots: Extent | undefined;
 }
 
 /**
@@ -99,6 +101,8 @@ export class VolumeTrees {
   };
   readonly #metadata: MetadataGrant;
   #state: VolumeState;
+  /** Blocks that this server is turning into term slots. Records list them among its grants, but no node goes there. */
+  #newSlots: Extent | undefined;
   #isStateDirty = false;
   #seq = 1n;
   #isResigning = false;
@@ -171,6 +175,7 @@ export class VolumeTrees {
       trees: [free, manifest, members, quarantine].map((tree) => tree.snapshot()),
       free: this.free.snapshot(),
       state: this.#state,
+      newSlots: this.#newSlots,
     };
   }
 
@@ -184,6 +189,7 @@ export class VolumeTrees {
     });
     this.free.restore(snapshot.free);
     this.#state = snapshot.state;
+    this.#newSlots = snapshot.newSlots;
   }
 
   /**
@@ -247,6 +253,28 @@ export class VolumeTrees {
    */
   async takeMoreForRecovery(blocks: number, what: string): Promise<Extent> {
     return await this.#takeBesideRewrites(blocks, what, this.#options.sizes.segmentBlocks);
+  }
+
+  /**
+   * Grants this server one run of blocks for term slots; the same run again until {@link keepForSlots}.
+   *
+   * @throws {@link NoSpaceError} as {@link takeFor}; also when no run is long enough.
+   */
+  async takeForSlots({ leastBlocks, mostBlocks }: ExtentWish): Promise<Extent> {
+    if (this.#newSlots !== undefined) return this.#newSlots;
+    // The blocks never come back, so they must not be those that a full volume needs to become emptier.
+    const extent = await this.takeFor("data", mostBlocks, "term slots");
+    if (extent.lengthBlocks < leastBlocks || this.#grants.length >= METADATA_GRANTS_MAX)
+      throw new NoSpaceError(leastBlocks, "term slots", this.#shortage);
+    this.#newSlots = extent;
+    return extent;
+  }
+
+  /** Records the blocks of {@link takeForSlots} as a grant of {@link NOBODY}, which is never given back. */
+  async keepForSlots(): Promise<void> {
+    invariant(this.#newSlots !== undefined, "blocks were taken for term slots");
+    await this.members.grant(NOBODY, this.#newSlots);
+    this.#newSlots = undefined;
   }
 
   /** Blocks that a use may take now. On a volume with much free space, a lower bound. */
@@ -352,7 +380,7 @@ export class VolumeTrees {
       const given = { start: unused.start + BigInt(kept), lengthBlocks: unused.lengthBlocks - kept };
       // Small pieces would make the list of grants too long.
       if (given.lengthBlocks < GIVEN_BACK_BLOCKS_MIN) continue;
-      if (this.#metadata.grants().length + 2 > METADATA_GRANTS_MAX) break;
+      if (this.#grants.length + 2 > METADATA_GRANTS_MAX) break;
       this.#metadata.giveUp(given);
       await this.free.add(given);
     }
@@ -388,7 +416,7 @@ export class VolumeTrees {
     const state = {
       ...this.#state,
       ...roots,
-      metadataGrants: this.#metadata.grants(),
+      metadataGrants: this.#grants,
       free: this.free.counters,
     };
     // This commit's record settles exactly the blocks freed and granted so far: no await may come before these two calls.
@@ -432,6 +460,11 @@ export class VolumeTrees {
     return await this.takeFor("accepted", blocks, what);
   }
 
+  get #grants(): readonly Extent[] {
+    const grants = this.#metadata.grants();
+    return this.#newSlots === undefined ? grants : [...grants, this.#newSlots];
+  }
+
   get #shortage(): NoSpaceErrorCode {
     const isMuch = isQuarantineAlarming(this.#state.quarantine, this.#options.data.lengthBlocks);
     return isMuch ? "ERR_HOLDFAST_SPACE_QUARANTINED" : "ERR_HOLDFAST_NO_SPACE";
@@ -447,7 +480,7 @@ export class VolumeTrees {
     if (this.#isResigning) return;
     const { grantBlocks } = this.#options.sizes;
     const lowBlocks = grantBlocks / 2;
-    const grants = this.#metadata.grants().length;
+    const grants = this.#grants.length;
     if (this.#metadata.availableBlocks - this.#dirtyNodes < lowBlocks && grants < METADATA_GRANTS_MAX) {
       // Later grants are larger, so that the list in the record never fills up.
       const wanted = Math.min(grantBlocks << Math.floor(grants / 8), SERVER_GRANT_BLOCKS_MAX);

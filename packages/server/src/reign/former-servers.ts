@@ -2,14 +2,7 @@
  * Identifies a former server that died before its own member had joined. Its commit records name its process. They remain until its death
  * is confirmed, because no other process can win a term in its slot before that.
  */
-import {
-  countIds,
-  firstTerm,
-  type IoPorts,
-  type QuorumRegion,
-  runReading,
-  TermRecordReading,
-} from "@holdfast/quorum";
+import { firstTerm, type IoPorts, type QuorumRegion, readTermStatus } from "@holdfast/quorum";
 import { type OrphanedGrant, VolumeState, type OwnerRecord } from "@holdfast/volume";
 
 /** The process and address of a former server. */
@@ -23,9 +16,7 @@ export async function factsOfServer(
 ): Promise<FormerServerFacts | undefined> {
   // A renewal has reset the term's slot.
   if (term < firstTerm(region)) return undefined;
-  const reading = new TermRecordReading(region, countIds(), term);
-  await runReading(reading, ports);
-  const { record } = reading;
+  const { record } = await readTermStatus(region, ports, term);
   if (record?.writer !== owner) return undefined;
   return { process: VolumeState.decode(record.payload).server, address: record.address };
 }

@@ -2,13 +2,14 @@
  * Keeps terms from running out while this server serves.
  *
  * A server that stays does it in the background. Commands that open the volume for one write come and go: each leaves it to the next, until
- * half of the bank is used; from then on nobody waits, and each does a share of it before it leaves.
+ * half of the bank is used; from then on each does a share of it before it leaves.
  */
 import type { BlockDevice, Cancel, Clock, Logger } from "@holdfast/environment";
-import { lastTerm, type Leadership, type QuorumRegion, TermKeeper, useOf } from "@holdfast/quorum";
+import { isRunningShort, type Leadership, type QuorumRegion, TermKeeper } from "@holdfast/quorum";
 import type { Committer } from "../commits/committer.ts";
 import { NoSpaceError } from "@holdfast/volume";
 import { whoMayWrite } from "../membership/unconfirmed.ts";
+import { termSpace } from "./term-space.ts";
 
 /** What a supply of terms needs. */
 export interface TermSupplyOptions {
@@ -24,10 +25,10 @@ export interface TermSupplyOptions {
   readonly log: Logger;
 }
 
-/** Whoever serves for so long does it in the background, in milliseconds. */
+/** A server starts the work in the background after this many milliseconds. */
 const BACKGROUND_AFTER_MS = 1000;
 
-/** Where somebody stands in the way, it is looked at again after so long. */
+/** Milliseconds until the next attempt when no bank can be prepared. */
 const LOOK_AGAIN_MS = 10_000;
 
 /** The terms to come, at one server. */
@@ -48,13 +49,14 @@ export class TermSupply {
         region,
         rid,
         leadership,
+        space: termSpace(options),
         beforeWrite: () => {
           if (this.#isStopped) throw new Error("the reign is over");
         },
         commit: () => committer.mutate(() => Promise.resolve()),
         endsOf: async (winners) => {
           const alive = await committer.read((trees) => whoMayWrite(trees));
-          // What an earlier reign of this process has under way, nobody here knows.
+          // An earlier reign of this process may still have a write under way.
           const over = winners.filter(({ writer }) => writer !== rid && !alive.has(writer));
           return new Set(over.map(({ term }) => term));
         },
@@ -65,7 +67,7 @@ export class TermSupply {
 
   /** The opening is recorded. */
   open(): void {
-    this.#arm(this.#isHalfUsed() ? 0 : BACKGROUND_AFTER_MS);
+    this.#arm(this.#isRunningShort() ? 0 : BACKGROUND_AFTER_MS);
   }
 
   /**
@@ -77,7 +79,7 @@ export class TermSupply {
     this.#isLeaving = true;
     this.#cancelTimer();
     await this.#running;
-    if (this.#isHalfUsed() && !this.#isStopped) {
+    if (this.#isRunningShort() && !this.#isStopped) {
       this.#running = this.#guard(() => this.#doShare());
       await this.#running;
     }
@@ -125,15 +127,13 @@ export class TermSupply {
     }
   }
 
-  #isHalfUsed(): boolean {
+  #isRunningShort(): boolean {
     const { region, leadership } = this.#options;
     const { term, terms } = leadership;
-    if (terms === undefined) return false;
-    const use = useOf(region, term);
-    return 2n * (lastTerm(use) - term) < BigInt(use.termsMax);
+    return terms !== undefined && isRunningShort(region, term, terms);
   }
 
-  /** As much as goes in one write of each kind, and what has to be said of it. */
+  /** Prepares one batch of slots, with the commits that it needs. */
   async #doShare(): Promise<void> {
     const before = this.#options.leadership.terms?.prepared;
     for (;;) {

@@ -6,7 +6,7 @@
  */
 import { blocksOf, type ManifestView } from "@holdfast/compaction";
 import type { StoredExtent } from "@holdfast/volume";
-import type { VolumeTrees } from "../commits/volume-trees.ts";
+import { NOBODY, type VolumeTrees } from "../commits/volume-trees.ts";
 
 /** The uses of blocks. */
 export type SpaceUse = "items" | "journals" | "granted" | "metadata" | "quarantine";
@@ -32,6 +32,8 @@ export async function* grantedRuns(
   for (const extent of metadataGrants) yield { use: "metadata", extent, owner: "metadata of the server" };
   for (const extent of spares) yield { use: "metadata", extent, owner: "a spare" };
   for (const extent of orphans) yield { use: "metadata", extent, owner: "metadata of an orphan" };
+  for (const extent of await trees.members.grants(NOBODY))
+    yield { use: "metadata", extent, owner: "term slots" };
   for (const [rid, { journal }] of await trees.members.list()) {
     for (const extent of [journal.first, journal.second])
       yield { use: "journals", extent, owner: `journal of ${rid}` };

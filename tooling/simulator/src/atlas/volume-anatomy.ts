@@ -5,7 +5,7 @@ import { BLOCK_BYTES } from "@holdfast/environment";
 import { entrySizeBlocks, JournalEntryHeader } from "@holdfast/item-store";
 import type { VolumeLayout } from "@holdfast/member";
 import { placeOf, type QuorumRegion, readSlot, recordBlock, splitterBlock, useOf } from "@holdfast/quorum";
-import { isSlotBlock, termsAround } from "../scenario/term-slots.ts";
+import { areaAt, termsAround } from "../scenario/term-slots.ts";
 import { BlockType } from "@holdfast/wire-format";
 import { isJournalEntry, sealedHeader } from "../scenario/write-kinds.ts";
 import { type BlockRun, endOf } from "../shadow/block-runs.ts";
@@ -43,18 +43,19 @@ export class VolumeAnatomy implements Anatomy {
     const { layout, region } = this.#options;
     if (block === SUPER_BLOCK) return { kind: "super", copy: 0 };
     if (block === layout.superCopyBlock) return { kind: "super", copy: 1 };
-    if (block >= layout.dataBlock && block < layout.dataBlock + layout.dataCount)
-      return this.#dataPlace(block);
-    if (!this.#isSlot(block)) return undefined;
-    const place = placeOf(region, block);
+    const area = areaAt(region, block);
+    const isData = block >= layout.dataBlock && block < layout.dataBlock + layout.dataCount;
+    if (area === undefined) return isData ? this.#dataPlace(block) : undefined;
+    const place = placeOf(area, block);
     return place.kind === "record" ? { kind: "record", copy: place.copy } : { kind: "mark", copy: 0 };
   }
 
   recordTwin(block: bigint): bigint | undefined {
-    const { region } = this.#options;
-    const place = this.#isSlot(block) ? placeOf(region, block) : undefined;
-    if (place?.kind !== "record") return undefined;
-    return recordBlock(region, place.term, place.copy === 0 ? 1 : 0) + BigInt(place.half);
+    const area = areaAt(this.#options.region, block);
+    if (area === undefined) return undefined;
+    const place = placeOf(area, block);
+    if (place.kind !== "record") return undefined;
+    return recordBlock(area, place.term, place.copy === 0 ? 1 : 0) + BigInt(place.half);
   }
 
   blocksOf(kind: PlaceKind): readonly bigint[] {
@@ -90,10 +91,6 @@ export class VolumeAnatomy implements Anatomy {
     medium.read(Number(block) * BLOCK_BYTES, bytes);
     const { state } = readSlot(use, block, bytes);
     return state === "unreadable" || state === "misplaced";
-  }
-
-  #isSlot(block: bigint): boolean {
-    return isSlotBlock(this.#options.region, block);
   }
 
   #terms({ term }: CommittedVolume, ahead: bigint): readonly bigint[] {

@@ -3,6 +3,7 @@
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import {
+  areaOf,
   DeposedError,
   halfOf,
   lastTerm,
@@ -11,7 +12,7 @@ import {
   recordBlock,
   useOf,
 } from "@holdfast/quorum";
-import { isSlotBlock, slotWriteAt } from "../scenario/term-slots.ts";
+import { areaAt, slotWriteAt } from "../scenario/term-slots.ts";
 import type { Counters } from "../scenario/counters.ts";
 import type { LandingWrite } from "../world/landings.ts";
 import type { Medium } from "../world/medium.ts";
@@ -45,8 +46,9 @@ export class ElectionWatch {
   /** A write lands among the slots. */
   landed({ firstBlock, bytes }: LandingWrite): void {
     const { region, counters } = this.#options;
-    if (!isSlotBlock(region, firstBlock)) return;
-    const { place, isPreparation, slot } = slotWriteAt(region, firstBlock, bytes);
+    const area = areaAt(region, firstBlock);
+    if (area === undefined) return;
+    const { place, isPreparation, slot } = slotWriteAt(area, firstBlock, bytes);
     if (isPreparation) return counters.add("slots-prepared");
     const { kind, term } = place;
     const seen = this.#term(term);
@@ -66,6 +68,7 @@ export class ElectionWatch {
     if (term === undefined || adoptedTerm === undefined || adoptedSeq === undefined) return;
     const { counters, region } = this.#options;
     if (term > lastTerm(region)) counters.add("later-lap-won");
+    if (areaOf(region, term) !== region) counters.add("term won in an extent");
     const former = this.#term(adoptedTerm);
     if (adoptedSeq > former.confirmedSeq && former.winner !== undefined)
       counters.add("unconfirmed-record-adopted");

@@ -15,7 +15,7 @@ import {
   type Member,
   type VolumeLayout,
 } from "@holdfast/member";
-import { type CommitRecord, CorruptionError, type QuorumRegion } from "@holdfast/quorum";
+import { type CommitRecord, CorruptionError, type QuorumRegion, type TermExtent } from "@holdfast/quorum";
 import type { Anatomy } from "../atlas/anatomy.ts";
 import { VolumeAnatomy } from "../atlas/volume-anatomy.ts";
 import { ElectionWatch } from "../coverage/election-watch.ts";
@@ -237,7 +237,15 @@ interface JudgesOptions {
 }
 
 /** The judges of one generation of term slots. */
-function makeJudges({ world, layout, mkfs, region, onCommitted }: JudgesOptions): Judges {
+function makeJudges(options: JudgesOptions): Judges {
+  const { world, layout, mkfs } = options;
+  // All judges share this list, which grows with the commits.
+  const extents: TermExtent[] = [];
+  const region = { ...options.region, extents };
+  const onCommitted = (record: CommitRecord): void => {
+    extents.push(...(record.terms?.extents.slice(extents.length) ?? []));
+    options.onCommitted(record);
+  };
   const { counters, medium, watched, complain, note } = world;
   const shadow = new ShadowMap({ medium, layout, region, counters });
   const newest = (): CommittedVolume | undefined => shadow.newest;

@@ -10,7 +10,7 @@ import { hash128 } from "@holdfast/wire-format";
 import { CommitChain } from "../judge/commit-chain.ts";
 import type { LandingWrite } from "../world/landings.ts";
 import type { Counters } from "./counters.ts";
-import { isSlotBlock, slotWriteAt } from "./term-slots.ts";
+import { areaAt, slotWriteAt } from "./term-slots.ts";
 
 /** What a watch works with. */
 export interface RecordWatchOptions {
@@ -41,9 +41,9 @@ export class RecordWatch {
 
   /** Judges one landing write; pieces of torn records are nobody's record. */
   judge(write: LandingWrite): string | undefined {
-    const { region } = this.#options;
-    if (!isSlotBlock(region, write.firstBlock)) return undefined;
-    const { place, isPreparation, slot } = slotWriteAt(region, write.firstBlock, write.bytes);
+    const area = areaAt(this.#options.region, write.firstBlock);
+    if (area === undefined) return undefined;
+    const { place, isPreparation, slot } = slotWriteAt(area, write.firstBlock, write.bytes);
     if (isPreparation) {
       this.#options.note(write.processId, () => `the slot of term ${place.term} is prepared`);
       return undefined;

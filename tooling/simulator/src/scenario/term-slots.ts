@@ -3,6 +3,7 @@
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import {
+  extentArea,
   firstTerm,
   placeOf,
   type QuorumRegion,
@@ -24,8 +25,13 @@ export interface SlotWrite {
   readonly slot: SlotState | undefined;
 }
 
-/** True if a block belongs to the slots or to their records. */
-export function isSlotBlock(
+/** The area whose slots or records a block belongs to: the first one, or an extent that the terms have moved to. */
+export function areaAt(region: QuorumRegion, block: bigint): QuorumRegion | undefined {
+  if (isSlotBlock(region, block)) return region;
+  return region.extents?.map((extent) => extentArea(region, extent)).find((area) => isSlotBlock(area, block));
+}
+
+function isSlotBlock(
   { slotsBlock, recordsBlock, recordsCopyBlock, termsMax }: QuorumRegion,
   block: bigint,
 ): boolean {
@@ -35,7 +41,7 @@ export function isSlotBlock(
   );
 }
 
-/** What a write at `block`, one of the slots', is. */
+/** What a write at `block`, one of the slots' of this area, is. */
 export function slotWriteAt(region: QuorumRegion, block: bigint, bytes: Uint8Array): SlotWrite {
   const place = placeOf(region, block);
   if (bytes.length < BLOCK_BYTES) return { place, isPreparation: false, slot: undefined };

@@ -6,6 +6,7 @@
  *   hints             anybody, hints
  *   X, Y of a term    anybody, marks of that term
  *   records           see record-watch.ts
+ *   new term slots    a server, in what its committed records grant
  *   tree nodes        the winner of the term that the node names, in what that term's committed records grant; never
  *                     where the newest committed record reaches a node
  *   journal entries   their member, in its own journal; the epoch two before must be recorded
@@ -22,6 +23,7 @@ import { type BlockHeader, BlockType } from "@holdfast/wire-format";
 import type { LandingWrite } from "../world/landings.ts";
 import type { Medium } from "../world/medium.ts";
 import { isJournalEntry, sealedHeader } from "../scenario/write-kinds.ts";
+import { areaAt } from "../scenario/term-slots.ts";
 import type { Counters } from "../scenario/counters.ts";
 import { type BlockRun, endOf, firstOutside, overlap } from "./block-runs.ts";
 import { LateEntries } from "./late-entries.ts";
@@ -107,31 +109,21 @@ export class ShadowMap {
     const run = { start: firstBlock, lengthBlocks: blockCount };
     const header = sealedHeader(write.bytes, Number(write.offsetBytes));
     const rid = this.#ridOf(write, header);
+    const area = areaAt(this.#region, firstBlock);
+    if (area !== undefined) return judgeSlot(area, firstBlock, header);
     if (firstBlock >= layout.dataBlock && endOf(run) <= layout.dataBlock + layout.dataCount)
       return this.#judgeData(write, { run, header, rid });
     return this.#judgeFixed(firstBlock, header);
   }
 
-  /** Supers, hints and slots. Records have a judge of their own, pieces of torn writes say nothing of themselves. */
+  /** Supers and hints. Pieces of torn writes say nothing of themselves. */
   #judgeFixed(block: bigint, header: BlockHeader | undefined): string | undefined {
-    const { hintsBlock, hintsCount, slotsBlock, termsMax } = this.#region;
+    const { hintsBlock, hintsCount } = this.#region;
     if (block >= hintsBlock && block < hintsBlock + BigInt(hintsCount))
       return header === undefined || header.type === BlockType.hint
         ? undefined
         : "no hint, but in their place";
-    if (block >= slotsBlock && block < slotsBlock + 2n * BigInt(termsMax)) {
-      const { kind, term } = placeOf(this.#region, block);
-      const type = kind === "x" ? BlockType.splitterX : BlockType.splitterY;
-      const isOfSlot = header !== undefined && (header.term - term) % BigInt(termsMax) === 0n;
-      if (header === undefined || header.type === BlockType.pristine || (header.type === type && isOfSlot))
-        return undefined;
-      return `no mark of term ${term}, but in the place of its ${kind}`;
-    }
-    const { superCopyBlock, dataBlock, dataCount } = this.#options.layout;
-    const isRecord = (block > hintsBlock && block < dataBlock) || block >= dataBlock + dataCount;
-    return isRecord && block !== superCopyBlock
-      ? undefined
-      : "nobody writes here once the volume is formatted";
+    return "nobody writes here once the volume is formatted";
   }
 
   #judgeData(write: LandingWrite, what: DataWrite): string | undefined {
@@ -145,6 +137,8 @@ export class ShadowMap {
     const hit = newest.image.segments.find(({ extent }) => overlap(extent, run));
     if (hit !== undefined) return `segment ${hit.id} of ${nameOf(newest)} stands there`;
     if (header?.type === BlockType.treeNode) return this.#judgeNode(run, header);
+    if (header?.type === BlockType.pristine)
+      return outside(run, this.#metadataOf(rid), () => `server ${rid} was granted`);
     if (isJournalEntry(write.bytes)) return this.#judgeJournal(write, run, rid);
     const own = this.#ownRuns(newest, rid);
     const isPiece = write.bytes.length < BLOCK_BYTES;
@@ -201,6 +195,17 @@ interface DataWrite {
   readonly run: BlockRun;
   readonly header: BlockHeader | undefined;
   readonly rid: bigint | undefined;
+}
+
+/** Records have a judge of their own. */
+function judgeSlot(area: QuorumRegion, block: bigint, header: BlockHeader | undefined): string | undefined {
+  const { kind, term } = placeOf(area, block);
+  if (kind === "record" || header === undefined || header.type === BlockType.pristine) return undefined;
+  const type = kind === "x" ? BlockType.splitterX : BlockType.splitterY;
+  const isOfSlot = (header.term - term) % BigInt(area.termsMax) === 0n;
+  return header.type === type && isOfSlot
+    ? undefined
+    : `no mark of term ${term}, but in the place of its ${kind}`;
 }
 
 function nameOf({ term, seq }: CommittedVolume): string {

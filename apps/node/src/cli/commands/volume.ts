@@ -123,14 +123,14 @@ export function runDatasetList(url: string, isJson: boolean, reach: ReachOptions
   });
 }
 
-/** How far the terms are used up; from half of them on, what to do if somebody always has the volume open. */
+/** How far the terms are used up; with advice from 95 % on, since up to 88 % are normal before a bank is prepared. */
 function termsText({
   server,
   termsUsed,
   termsMax,
 }: Pick<StatusReply, "server" | "termsUsed" | "termsMax">): string {
-  const isPlenty = server === 0n || 2 * termsUsed < termsMax;
-  const advice = isPlenty ? "" : "; they start afresh when all members are stopped for a moment: plan that";
+  const isPlenty = server === 0n || 100 * termsUsed < 95 * termsMax;
+  const advice = isPlenty ? "" : "; fence the servers that died, or stop all members for a moment";
   return `${termsUsed} of ${termsMax} used (${Math.floor((100 * termsUsed) / termsMax)} %)${advice}`;
 }
 
