@@ -2,7 +2,7 @@
  * Renewal of the term slots, off line: what `holdfast renew` does.
  *
  * Nothing here is safe beside a process that may still write to the slots: a late write of it would fall on blocks of the new
- * generation. So it is refused while a voter is alive, and while somebody is recorded whose end is not confirmed. Silence
+ * generation. So it is refused while a voter is alive, and while a process is recorded whose end is not confirmed. Silence
  * confirms nothing: evidence is what the volume already holds, a process of this host that is gone, the fence agent's word,
  * or the operator's.
  *
@@ -48,12 +48,12 @@ import { readSuperToRenew, sealSuper, type SuperBlock } from "./super-block.ts";
 import { withSpares } from "./spares.ts";
 import { VolumeState } from "./volume-state.ts";
 
-/** Who renews, and what is known of the others. */
+/** The renewing process, and what it knows of the others. */
 export interface RenewOptions {
   /** The volume; nobody else on this host should have it open. */
   readonly device: BlockDevice;
   readonly clock: Clock;
-  /** Who renews: random, not 0, new each time. */
+  /** Identity of the renewer: random, not 0, new each time. */
   readonly rid: bigint;
   /** Knows of processes of this host. */
   readonly processes?: Processes;
@@ -80,7 +80,7 @@ export interface RenewReport {
   readonly strangers: readonly bigint[];
 }
 
-/** Somebody who may still write to the term slots. */
+/** A process that may still write to the term slots. */
 export interface Suspect {
   readonly rid: bigint;
   /** For people. */
@@ -104,7 +104,7 @@ export class RenewRefusedError extends HoldfastError<
   "ERR_HOLDFAST_RENEW_REFUSED",
   { readonly members: string }
 > {
-  /** Who stands in the way. */
+  /** The processes that prevent the renewal. */
   readonly suspects: readonly Suspect[];
   /** True if one of them is about to do what was asked for. */
   readonly isUnderWay: boolean;
@@ -144,7 +144,7 @@ export async function renewVolume(options: RenewOptions): Promise<RenewReport> {
   for (let superBlock = first; ;) {
     const done = await renewOnce(options, superBlock);
     if (done !== undefined) return done;
-    // Somebody was faster.
+    // Another renewer was faster.
     ({ superBlock } = await readSuperToRenew(device, VOLUME_FORMAT_HASH));
     if (superBlock.generation > first.generation && !superBlock.isRenewing)
       return reportOf(superBlock, { wasResumed: false, strangers: [] });
@@ -169,7 +169,7 @@ async function renewOnce(options: RenewOptions, superBlock: SuperBlock): Promise
   }
   const ticket = await takeTicketFor(options, superBlock);
   try {
-    // Somebody may have been faster between the look and the ticket.
+    // Another renewer may have been faster between the look and the ticket.
     return (await isUnchanged(device, clock, before))
       ? await renewSlots(
           options,
@@ -230,7 +230,7 @@ async function isSameSuper(device: BlockDevice, before: SuperBlock): Promise<boo
 /** The right to renew. */
 interface HeldTicket {
   readonly giveBack: () => Promise<void>;
-  /** Who began to renew before, and is gone. */
+  /** Earlier renewers that are gone. */
   readonly passed: ReadonlySet<bigint>;
 }
 
@@ -271,7 +271,7 @@ async function renewSlots(
   superBlock: SuperBlock,
   strangers: readonly bigint[],
 ): Promise<RenewReport> {
-  // Whoever has to go on with this finds the same slots in the super block.
+  // A process that resumes this renewal finds the same slots in the super block.
   const region = await regionToRenew(superBlock, { device, clock });
   const { generation: former, termBase: formerBase } = region;
   const renewing = {
@@ -316,12 +316,12 @@ async function readNewest(superBlock: SuperBlock, ports: IoPorts): Promise<Commi
   return readRecordToRenew(await regionToRenew(superBlock, ports), ports);
 }
 
-/** Who began and did not end: a late write of it would fall on what stands then, like that of any other. */
+/** The process of an interrupted renewal. Its late writes would damage the new generation. */
 function formerRenewer({ renewer, renewerProcess }: SuperBlock): Suspect {
   return { rid: renewer, name: "an interrupted renewal", address: "", process: renewerProcess };
 }
 
-/** Everybody of whom the volume does not say that he is gone, and those of whom it does. */
+/** The processes that the volume records, divided by whether their end is confirmed. */
 async function suspectsOf(
   record: CommitRecord,
   device: BlockDevice,
@@ -349,7 +349,7 @@ async function suspectsOf(
   return { possible: [...suspects.values()], confirmed };
 }
 
-/** Those of whom nothing confirms that they can never write again. */
+/** The suspects that may still write. */
 async function unconfirmed(
   suspects: readonly Suspect[],
   { device, processes, fenceAgent, fenced, signal }: RenewOptions,
