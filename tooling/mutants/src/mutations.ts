@@ -276,9 +276,13 @@ export const MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/server/src/membership/attendance.ts",
-        text: "this.#options = options;",
-        replacement:
-          "options = { ...options, timing: { ...options.timing, recoveryMs: 1, memberTimeoutMs: 1 } }; this.#options = options;",
+        text: "timing.memberTimeoutMs",
+        replacement: "1",
+      },
+      {
+        file: "packages/server/src/membership/attendance.ts",
+        text: "timing.recoveryMs",
+        replacement: "1",
       },
     ],
   },
