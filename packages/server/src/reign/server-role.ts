@@ -1,13 +1,14 @@
 /*
  * One reign: from a won election to the end of the term.
  *
- * Order of a start: listen, so that whoever finds the address is answered; record the opening, which publishes
- * the address; rebuild the lock table from members that report what they hold; settle what former servers left.
- * Whatever arrives before that is kept and handled in its order. Members with a record that do not report in
- * time are evicted (docs/decisions/0007).
+ * A server starts in this order:
+ *   1. It listens, so that the address works as soon as it is published.
+ *   2. It records the opening, which publishes the address. Earlier requests are queued.
+ *   3. It rebuilds the lock table from the members' reports. Recorded members that do not report in time are evicted (docs/decisions/0007).
+ *   4. It finishes the work that former servers left.
  *
- * What goes wrong with one request is told to who asked. A device that fails, and work that nobody waits for, end the
- * reign: requests that were not answered go to the next server, whose path to the device may be sound.
+ * An error that concerns one request is sent to its member. A failure of the device or of background work ends the reign. Unanswered
+ * requests then go to the next server, whose path to the device may be working.
  */
 import {
   copyBytes,
@@ -51,21 +52,21 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly checkAddress: (signal: AbortSignal) => Promise<void>;
   readonly timing: MemberTiming;
   readonly compactorLimits: CompactorLimits;
-  /** The server's own member, for people. */
+  /** Display name of the server's own member. */
   readonly name: string;
   readonly process: ProcessRecord;
   readonly processes: Processes | undefined;
   readonly fenceAgent: FenceAgent | undefined;
   readonly sockets: MemberSockets | undefined;
-  /** True if the device was away just before the election. */
+  /** True if the device was unreachable just before the election. */
   readonly isBehindOutage: boolean;
-  /** Resolves when nothing is being written any more of reigns of this process that are over. */
+  /** Resolves when earlier reigns of this process have no write in flight. */
   readonly formerQuiet: () => Promise<void>;
   /** Called once, when the reign ended by itself: deposed, or a commit failed. */
   readonly onEnded: (error: unknown) => void;
 }
 
-/** The server left; who waits for it will find the next one. */
+/** The server has stopped. Pending requests go to the next one. */
 export class ServerStoppedError extends HoldfastError<
   "ERR_HOLDFAST_SERVER_STOPPED",
   { readonly term: bigint }
@@ -83,7 +84,7 @@ export class ServerRole {
   readonly #parts: ServerParts;
   readonly #addressWatch: AddressWatch;
   #isEnded = false;
-  /** Resolves when a server that was deposed has written its last word. */
+  /** Resolves when a deposed server has signed out of its term. */
   #signedOut: Promise<void> = Promise.resolve();
 
   private constructor(options: ServerRoleOptions, leadership: Leadership, sessions: ServerSessions) {
@@ -125,7 +126,7 @@ export class ServerRole {
         listenAddress,
         term: leadership.term,
         timing: timing.session,
-        // The key, and this address, are on every copy of the device too.
+        // The key and this address do not prove a shared device: every copy of the device has them too.
         leaveBeacon: () =>
           new Promise((resolve, reject) => {
             whenBuilt((built) => built.#leaveBeacon().then(resolve, reject));
@@ -168,11 +169,11 @@ export class ServerRole {
     return this.#sessions.address;
   }
 
-  /** Ends the reign in order: records that this server has drained and left, then hangs up. */
+  /** Ends the reign in order: records that this server has drained and left, then closes its sessions. */
   async resign(): Promise<void> {
     if (this.#isEnded) return;
     const stopped = new ServerStoppedError(this.term);
-    // A release that is under way is the next server's to finish.
+    // The next server finishes any release in progress.
     this.#parts.departures.stop();
     try {
       await this.#parts.terms.finish();
@@ -182,7 +183,7 @@ export class ServerRole {
     }
   }
 
-  /** Resolves when nothing is being written any more of a reign that is over: replays, and the nodes of a last commit. */
+  /** Resolves when this ended reign has no write in flight, neither of a replay nor of a last commit. */
   async quiet(): Promise<void> {
     const { evictions, committer } = this.#parts;
     await evictions.close();
@@ -220,14 +221,14 @@ export class ServerRole {
     this.#inBackground(this.#settle(evicted));
   }
 
-  /** What may take long, and needs the server's own member to be there. */
+  /** Finishes the work that former servers left. This may take long, and needs the server's own member. */
   async #settle(evicted: readonly bigint[]): Promise<void> {
     const { device, clock } = this.#options;
     const { region } = this.#parts;
     await this.#parts.committer.mutate((trees) =>
       trees.settle((grant) => factsOfServer(region, { device, clock }, grant)),
     );
-    // At once, since its own member may find no room for its journal before what the dead held comes back.
+    // Fencing starts at once: the own member may have no room for its journal until dead members' blocks are released.
     const opened = this.#parts.departures.open();
     const recover = async (): Promise<void> => {
       await this.#parts.ownMember.promise;
@@ -238,7 +239,7 @@ export class ServerRole {
     this.#parts.settled();
   }
 
-  /** A server whose device takes none is of no use to whoever comes: the next one's path to it may be sound. */
+  /** A server that cannot write a beacon can admit no member, so it ends. The next server's path to the device may be working. */
   async #leaveBeacon(): Promise<DeviceBeacon> {
     try {
       return await this.#parts.beacons.leave();
@@ -252,12 +253,12 @@ export class ServerRole {
     return this.#parts.attendance.roster.isBarred(rid) ? REFUSAL.EVICTED : 0;
   }
 
-  /** The session of somebody who is no member, and has been away for long, is of no use. */
+  /** Drops an expired session unless it belongs to a present member. */
   #forgetStranger(rid: bigint): void {
     if (!this.#parts.attendance.roster.isPresent(rid)) this.#sessions.forget(rid);
   }
 
-  /** Work that nobody waits for: its failure ends the reign, since the next server starts it again. */
+  /** A failure of background work ends the reign; the next server starts the work again. */
   #inBackground(work: Promise<unknown>): void {
     work.catch((error: unknown) => this.#end(error));
   }
@@ -306,7 +307,7 @@ export class ServerRole {
     await this.#sessions.close();
   }
 
-  /** So that its slot is used again, though this process lives on. */
+  /** Signs out of the term, so that its slot can be reused while this process is alive. */
   async #signOut(): Promise<void> {
     const { log, rid } = this.#options;
     try {
@@ -317,7 +318,7 @@ export class ServerRole {
     }
   }
 
-  /** Who is connected looks for the next server at once; the others find out by silence. */
+  /** Tells connected members to look for the next server at once. The others notice the silence. */
   #sayGoodbye(isVacant: boolean): void {
     const body = ServerLeaves.encode({ term: this.term, isVacant });
     for (const rid of this.#parts.attendance.roster.connectedMembers())

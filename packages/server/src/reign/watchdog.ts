@@ -1,12 +1,13 @@
 /*
- * What a server looks at by itself: whether it was superseded, since nobody may talk to it, and whether its device
- * answers. The heartbeats of its sessions are not its device's: without this a server whose device stands still would look
- * alive for ever, and no member would look for another one. The leadership notices records and checks that do not end; here
- * are the other requests, on a device that reads but does not write any more.
+ * The periodic checks of a server:
  *
- * And whether its own member comes. Without it what the dead left cannot be replayed, and where it held locks before nobody
- * gets one: a server that others reach, but its own process does not, would keep everybody waiting without end. All
- * times are counted in looks, so that a process that stood still is not taken for one that waited.
+ *   - Is it superseded? An idle server would not find out otherwise.
+ *   - Does its device complete writes? Heartbeats of sessions do not depend on the device, so a stalled server would look alive
+ *     indefinitely. The leadership detects stalled records and checks; this covers the other writes.
+ *   - Has its own member arrived? Without that member no journal can be replayed, and its earlier locks block all grants. A server that
+ *     others can reach, but its own process cannot, would keep all members waiting.
+ *
+ * Times are counted in checks, so that a pause of the process is not mistaken for a wait.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 import { DeviceStalledError, type Leadership } from "@holdfast/quorum";
@@ -17,7 +18,7 @@ import type { DeviceWatch } from "./device-watch.ts";
 export interface WatchdogOptions {
   readonly clock: Clock;
   readonly timing: Pick<MemberTiming, "watchMs" | "memberTimeoutMs" | "quorum">;
-  /** Sees what this server writes beside its records. */
+  /** Watches the server's writes other than records. */
   readonly watch: DeviceWatch;
   readonly leadership: Pick<Leadership, "term" | "check">;
   /** Where members, this server's own one too, dial it. */
@@ -34,7 +35,7 @@ export class Watchdog {
   #cancel: Cancel = () => {};
   #isChecking = false;
   #isStopped = false;
-  /** Looks in a row that found the own member missing. */
+  /** Consecutive checks that found the own member missing. */
   #missingTicks = 0;
 
   constructor(options: WatchdogOptions) {
@@ -65,7 +66,7 @@ export class Watchdog {
     if (stallMs >= timing.quorum.deviceStallMs)
       return onEnd(new DeviceStalledError(leadership.term, timing.quorum.deviceStallMs));
     this.#missingTicks = isOwnMissing() ? this.#missingTicks + 1 : 0;
-    // It reads the device to find the address: one that stands still is told as such first.
+    // The member reads the device to find the address, so a stalled device must be reported first.
     const patienceMs = timing.memberTimeoutMs + timing.quorum.deviceStallMs;
     if (this.#missingTicks * timing.watchMs >= patienceMs)
       return onEnd(new OwnAddressError(leadership.term, address, patienceMs));
