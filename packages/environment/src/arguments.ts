@@ -190,7 +190,9 @@ export function checkOptions<T>(name: string, value: unknown, checks: OptionChec
     }
     // Inherited properties were not written for this call.
     if (!Object.hasOwn(value, option)) continue;
-    const meant = Object.keys(checks).find((known) => value[known] === undefined && isSlip(option, known));
+    const meant = Object.keys(checks).find(
+      (known) => value[known] === undefined && isMisspelling(option, known),
+    );
     if (meant !== undefined) throw new TypeError(`${name} has no "${option}": "${meant}" is meant, it seems`);
   }
 }
@@ -273,7 +275,7 @@ function rangeText(min: number | bigint, max: number | bigint): string {
 }
 
 /** True for another spelling, a part of the words (`size` for `sizeBytes`), or one letter wrong, missing or too many. */
-function isSlip(given: string, known: string): boolean {
+function isMisspelling(given: string, known: string): boolean {
   const [a, b] = [plainName(given), plainName(known)];
   if (a === b || (known.startsWith(given) && /^[A-Z]/.test(known.slice(given.length)))) return true;
   return Math.min(a.length, b.length) >= GUESSED_LENGTH_MIN && differsByOne(a, b);

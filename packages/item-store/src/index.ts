@@ -78,7 +78,7 @@ export {
 } from "./user-key.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./write-segments.ts";
 export * from "./datasets/catalog.ts";
-export * from "./datasets/costly-slips.ts";
+export * from "./datasets/misnamed-fields.ts";
 export {
   type Bytes,
   type Change,

@@ -24,7 +24,7 @@ import type { StoreExtent, StorePorts, StoreSpace } from "./ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
 import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
 import { blocksToWrite, itemsBytesOf } from "./write-segments.ts";
-import { writeSomewhere } from "./write-somewhere.ts";
+import { writeWithRetries } from "./write-with-retries.ts";
 
 /** Default bytes of items in the active table from which on it is written out: 16 MiB. */
 export const MEMTABLE_BYTES_MAX: number = 16 * 1024 * 1024;
@@ -146,9 +146,9 @@ export class Memtables {
    * @throws what a full volume says, after {@link FLUSH_FAILURES_MAX} attempts; the flush goes on all the same.
    */
   async flush(): Promise<void> {
-    this.#shortage.hurry();
+    this.#shortage.retryNow();
     const wait = (recorded: Promise<void>): Promise<void> =>
-      this.#shortage.patiently(recorded, FLUSH_FAILURES_MAX);
+      this.#shortage.awaitFlush(recorded, FLUSH_FAILURES_MAX);
     if (this.#active.rowCount > 0) await this.#flushThrough(this.#options.journal.epoch, wait);
     else if (this.#frozen !== undefined) await wait(this.#frozen.recorded);
   }
@@ -160,7 +160,7 @@ export class Memtables {
   async flushRange(range: KeyRange): Promise<void> {
     const isInActive = this.#active.hasIn(range);
     if (!isInActive && this.#frozen?.table.hasIn(range) !== true) return;
-    this.#shortage.hurry();
+    this.#shortage.retryNow();
     if (isInActive) await this.#flushThrough(this.#options.journal.epoch, (recorded) => recorded);
     else await this.#frozen?.recorded;
   }
@@ -195,7 +195,7 @@ export class Memtables {
 
   /** Ends timers and waits for space, once the store has ended. */
   ended(): void {
-    this.#shortage.hurry();
+    this.#shortage.retryNow();
     this.#cancelDeletions?.();
     this.#cancelRest?.();
   }
@@ -222,7 +222,7 @@ export class Memtables {
     while (!this.hasRoom(itemsBytes, isDeletesOnly)) {
       if (this.#hasJournalRoom(itemsBytes, isDeletesOnly))
         await this.#awaitBlocks(() => this.#admission.admit(() => this.#neededBlocks(itemsBytes)));
-      else if (this.#frozen !== undefined) await this.#shortage.briefly(this.#frozen.recorded);
+      else if (this.#frozen !== undefined) await this.#shortage.awaitFlushBriefly(this.#frozen.recorded);
       else if (this.#active.rowCount === 0)
         await this.#awaitBlocks(() => this.#options.size.growFor(itemsBytes));
       else this.#freeze();
@@ -342,9 +342,9 @@ export class Memtables {
 
   async #record(table: ItemTable, epoch: bigint, space: StoreSpace): Promise<void> {
     const { ports, journal, cache } = this.#options;
-    const segments = await this.#shortage.overcome(() => writeSomewhere(table, { ...ports, space }));
+    const segments = await this.#shortage.retry(() => writeWithRetries(table, { ...ports, space }));
     // Tried again with the same segments: blocks that a server was told of are not given back.
-    await this.#shortage.overcome(() => ports.recordSegments(segments, epoch));
+    await this.#shortage.retry(() => ports.recordSegments(segments, epoch));
     await this.#leaveDoubtfulHalf(epoch);
     await this.#options.size.growIfBusy(epoch);
     // No await from here on: a reader sees the items in the frozen table, or in cache and manifest.
@@ -358,7 +358,7 @@ export class Memtables {
     const { ports, journal } = this.#options;
     const half = journal.doubtfulHalf(epoch);
     if (half === undefined) return;
-    const moved = await this.#shortage.overcome(async () => ports.moveJournal?.(half));
+    const moved = await this.#shortage.retry(async () => ports.moveJournal?.(half));
     invariant(moved !== undefined, "only a journal that can move has doubtful halves");
     journal.moved(epoch, moved);
   }

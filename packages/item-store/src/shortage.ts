@@ -52,7 +52,7 @@ export class Shortage {
   }
 
   /** Repeats `task` while it fails for lack of space. Other errors are thrown. One task may run at a time. */
-  async overcome<T>(task: () => Promise<T>): Promise<T> {
+  async retry<T>(task: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         const result = await task();
@@ -69,12 +69,12 @@ export class Shortage {
   }
 
   /** Ends a pause: the next attempt begins at once. */
-  hurry(): void {
+  retryNow(): void {
     this.#wake?.();
   }
 
-  /** Settles like `flush`, or rejects with the last error once {@link overcome} has failed `failuresMax` more times. */
-  async patiently(flush: Promise<void>, failuresMax: number): Promise<void> {
+  /** Settles like `flush`, or rejects with the last error once {@link retry} has failed `failuresMax` more times. */
+  async awaitFlush(flush: Promise<void>, failuresMax: number): Promise<void> {
     const wait: Wait = { failuresLeft: failuresMax, done: deferred<never>() };
     this.#waits.add(wait);
     try {
@@ -85,9 +85,9 @@ export class Shortage {
   }
 
   /** The same for transactions, which share {@link SHORTAGE_PATIENCE}: once it is used up they are told at once. */
-  async briefly(flush: Promise<void>): Promise<void> {
+  async awaitFlushBriefly(flush: Promise<void>): Promise<void> {
     if (this.#failureCount >= SHORTAGE_PATIENCE) throw this.#error;
-    await this.patiently(flush, SHORTAGE_PATIENCE - this.#failureCount);
+    await this.awaitFlush(flush, SHORTAGE_PATIENCE - this.#failureCount);
   }
 
   #failed(error: unknown): void {

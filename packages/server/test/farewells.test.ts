@@ -2,7 +2,7 @@ import { SILENT_LOGGER } from "@holdfast/environment";
 import { ManualClock } from "@holdfast/memory-ports";
 import { EMPTY_STATE, type VolumeState } from "@holdfast/volume";
 import { expect, test } from "vitest";
-import { Farewells, type Leaving, whoMayGo } from "../src/index.ts";
+import { Farewells, type Leaving, allowedToLeave } from "../src/index.ts";
 
 const PATIENT = { mayBeWritten: false, isServing: false, saidTerm: 9n, patienceMs: 1000 };
 const OWN = 1n;
@@ -23,36 +23,40 @@ function leavers(...rids: readonly bigint[]): Leaving["leavers"] {
 test("a member that does not vote may go at once, whatever becomes of the voters", () => {
   const all = members({ 1: "v", 2: "n", 3: "n" });
 
-  expect(whoMayGo({ leavers: leavers(2n, 3n), members: all, votes: 1, own: OWN })).toEqual([2n, 3n]);
+  expect(allowedToLeave({ leavers: leavers(2n, 3n), members: all, votes: 1, own: OWN })).toEqual([2n, 3n]);
 });
 
 test("F5: a member that does not vote is let go before the voters that leave with it", () => {
   const all = members({ 1: "v", 2: "v", 3: "n" });
 
-  expect(whoMayGo({ leavers: leavers(1n, 2n, 3n), members: all, votes: 2, own: OWN })).toEqual([3n, 2n, 1n]);
+  expect(allowedToLeave({ leavers: leavers(1n, 2n, 3n), members: all, votes: 2, own: OWN })).toEqual([
+    3n,
+    2n,
+    1n,
+  ]);
 });
 
 test("a voter may go while enough voters remain to elect a server", () => {
   const all = members({ 1: "v", 2: "v", 3: "v" });
 
-  expect(whoMayGo({ leavers: leavers(2n), members: all, votes: 2, own: OWN })).toEqual([2n]);
-  expect(whoMayGo({ leavers: leavers(2n, 3n), members: all, votes: 2, own: OWN })).toEqual([2n]);
-  expect(whoMayGo({ leavers: leavers(2n), members: all, votes: 3, own: OWN })).toEqual([]);
+  expect(allowedToLeave({ leavers: leavers(2n), members: all, votes: 2, own: OWN })).toEqual([2n]);
+  expect(allowedToLeave({ leavers: leavers(2n, 3n), members: all, votes: 2, own: OWN })).toEqual([2n]);
+  expect(allowedToLeave({ leavers: leavers(2n), members: all, votes: 3, own: OWN })).toEqual([]);
 });
 
 test("when all voters that remain are leaving they all may go, the server's own member last", () => {
   const all = members({ 1: "v", 2: "v", 3: "n", 4: "e" });
 
-  expect(whoMayGo({ leavers: leavers(1n, 2n), members: all, votes: 2, own: OWN })).toEqual([2n, 1n]);
+  expect(allowedToLeave({ leavers: leavers(1n, 2n), members: all, votes: 2, own: OWN })).toEqual([2n, 1n]);
 });
 
 test("behind the last term nobody can be elected: its server goes last of all", () => {
   const all = members({ 1: "v", 2: "v", 3: "v" });
   const last = { members: all, votes: 1, own: OWN, isLastTerm: true };
 
-  expect(whoMayGo({ ...last, leavers: leavers(1n) })).toEqual([]);
-  expect(whoMayGo({ ...last, leavers: leavers(2n) })).toEqual([2n]);
-  expect(whoMayGo({ ...last, leavers: leavers(1n, 2n, 3n) })).toEqual([2n, 3n, 1n]);
+  expect(allowedToLeave({ ...last, leavers: leavers(1n) })).toEqual([]);
+  expect(allowedToLeave({ ...last, leavers: leavers(2n) })).toEqual([2n]);
+  expect(allowedToLeave({ ...last, leavers: leavers(1n, 2n, 3n) })).toEqual([2n, 3n, 1n]);
 });
 
 test("a voter whose patience is over goes, and nobody else because of it", () => {
@@ -62,11 +66,13 @@ test("a voter whose patience is over goes, and nobody else because of it", () =>
     [3n, { isForced: false }],
   ]);
 
-  expect(whoMayGo({ leavers: forced, members: all, votes: 3, own: OWN })).toEqual([2n]);
+  expect(allowedToLeave({ leavers: forced, members: all, votes: 3, own: OWN })).toEqual([2n]);
 });
 
 test("a member without a record may go: an earlier server has forgotten it", () => {
-  expect(whoMayGo({ leavers: leavers(9n), members: members({ 1: "v" }), votes: 1, own: OWN })).toEqual([9n]);
+  expect(allowedToLeave({ leavers: leavers(9n), members: members({ 1: "v" }), votes: 1, own: OWN })).toEqual([
+    9n,
+  ]);
 });
 
 test("unless all are leaving, farewells never leave fewer voters than are needed: all cases of five members", () => {
@@ -81,7 +87,7 @@ test("unless all are leaving, farewells never leave fewer voters than are needed
         const all = new Map(
           rids.map((rid) => [rid, { isVoter: voters.includes(rid), isEvicted: false }] as const),
         );
-        const going = whoMayGo({ leavers: leavers(...leaving), members: all, votes, own: OWN });
+        const going = allowedToLeave({ leavers: leavers(...leaving), members: all, votes, own: OWN });
 
         const remaining = voters.filter((rid) => !going.includes(rid)).length;
         const areAllLeaving = voters.every((rid) => leaving.includes(rid));

@@ -5,15 +5,15 @@ import { FormerServer } from "../src/index.ts";
 function fixture(): {
   clock: ManualClock;
   former: FormerServer;
-  state: { isInTheWay: boolean; toldAtMs: number[] };
+  state: { isBlocking: boolean; toldAtMs: number[] };
 } {
   const clock = new ManualClock();
-  const state = { isInTheWay: true, toldAtMs: [] as number[] };
+  const state = { isBlocking: true, toldAtMs: [] as number[] };
   const former = new FormerServer({
     clock,
     ownLeaseMs: 100,
-    isInTheWay: () => state.isInTheWay,
-    onInTheWay: () => state.toldAtMs.push(clock.now()),
+    isBlocking: () => state.isBlocking,
+    onBlocking: () => state.toldAtMs.push(clock.now()),
   });
   return { clock, former, state };
 }
@@ -36,11 +36,11 @@ test("a former server is in the way once a request waits, and no other member bl
   former.await();
   await clock.advance(200);
   expect(state.toldAtMs).toEqual([]);
-  state.isInTheWay = false;
+  state.isBlocking = false;
   former.lockIsAwaited();
   expect(state.toldAtMs).toEqual([]);
 
-  state.isInTheWay = true;
+  state.isBlocking = true;
   former.look();
   former.look();
 

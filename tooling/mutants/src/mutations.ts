@@ -264,7 +264,7 @@ export const MUTATIONS: readonly Mutation[] = [
     omission: "a new server grants locks before the members have reported theirs",
     edits: [
       {
-        file: "packages/server/src/membership/attendance.ts",
+        file: "packages/server/src/membership/membership.ts",
         text: "beginRecovery([...members.keys()])",
         replacement: "beginRecovery([])",
       },
@@ -275,12 +275,12 @@ export const MUTATIONS: readonly Mutation[] = [
     omission: "a silent member is evicted at once, while its lease runs",
     edits: [
       {
-        file: "packages/server/src/membership/attendance.ts",
+        file: "packages/server/src/membership/membership.ts",
         text: "timing.memberTimeoutMs",
         replacement: "1",
       },
       {
-        file: "packages/server/src/membership/attendance.ts",
+        file: "packages/server/src/membership/membership.ts",
         text: "timing.recoveryMs",
         replacement: "1",
       },

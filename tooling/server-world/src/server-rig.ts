@@ -6,7 +6,7 @@ import { SegmentRef, SegmentWriter } from "@holdfast/segment";
 import {
   Compactor,
   type CompactorLimits,
-  type LastWord,
+  type DrainReport,
   ManifestService,
   MemberService,
   Operations,
@@ -38,7 +38,7 @@ export interface SentJob {
 }
 
 /** The statement of a member whose writes have all completed. */
-export const DRAINED: LastWord = { mayBeWritten: false, isServing: false, saidTerm: 1n << 40n };
+export const DRAINED: DrainReport = { mayBeWritten: false, isServing: false, saidTerm: 1n << 40n };
 
 const EMPTY = new Uint8Array(0);
 

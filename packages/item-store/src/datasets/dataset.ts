@@ -29,7 +29,7 @@ import {
   wrongType,
 } from "@holdfast/environment";
 import { compareBytes, type Key, type KeyRange, keyAfter, keyBefore } from "@holdfast/wire-format";
-import { refuseForeignBounds, refuseMisnamedValue } from "./costly-slips.ts";
+import { refuseForeignBounds, refuseMisnamedValue } from "./misnamed-fields.ts";
 
 /** A key or a value: bytes, or text that stands for its UTF-8. */
 export type Bytes = Uint8Array | string;

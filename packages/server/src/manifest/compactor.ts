@@ -99,7 +99,7 @@ const ASK_AGAIN_MS = 3000;
 const RECLAIM_MS = 10_000;
 
 /** How long after a round without gain another round is assumed to be useless. */
-const BARREN_MS = 3000;
+const FUTILE_MS = 3000;
 
 /** Longest wait for a member that was asked to make room. */
 const MAKE_ROOM_MS = 3000;
@@ -148,7 +148,7 @@ export class Compactor {
   /** Times that blocks came free. */
   #gainCount = 0;
   /** The last round without gain: {@link #gainCount} at that time, and when this finding expires. */
-  #barren: { readonly gainCount: number; readonly untilMs: number } | undefined;
+  #futileRound: { readonly gainCount: number; readonly untilMs: number } | undefined;
   /** Requests that wait for blocks. */
   #wantedCount = 0;
   #makingRoom: { readonly asked: Deferred<void>; readonly done: Promise<void> } | undefined;
@@ -219,14 +219,14 @@ export class Compactor {
     }
     if (this.#failure !== undefined) throw this.#failure.error;
     const isGain = this.#gainCount !== before;
-    if (!isGain && !isForFlush) this.#barren = { gainCount: before, untilMs: clock.now() + BARREN_MS };
+    if (!isGain && !isForFlush) this.#futileRound = { gainCount: before, untilMs: clock.now() + FUTILE_MS };
     return isGain;
   }
 
   /** True if a whole round has brought nothing a moment ago, and nothing has come free since. */
-  get isBarren(): boolean {
-    if (this.#barren === undefined) return false;
-    const { gainCount, untilMs } = this.#barren;
+  get isReclaimFutile(): boolean {
+    if (this.#futileRound === undefined) return false;
+    const { gainCount, untilMs } = this.#futileRound;
     return gainCount === this.#gainCount && this.#options.clock.now() < untilMs;
   }
 

@@ -49,7 +49,7 @@ export interface EvictionsOptions {
 const RETRY_MS = 1000;
 
 /** Members that one line of the log names. */
-const WAITING_TOLD_MAX = 64;
+const WAITING_LOGGED_MAX = 64;
 
 /** The output of a replay. Only the grants of its blocks are committed so far. */
 interface Replayed {
@@ -177,13 +177,13 @@ export class Evictions {
       if (!(error instanceof NoSpaceError) && !(error instanceof SpaceFragmentedError)) throw error;
       // All writes to these blocks have completed.
       await this.#giveBack(taken);
-      this.#tellOfWait(rid, error);
+      this.#logWaiting(rid, error);
       return undefined;
     }
   }
 
   /** Logs one line with all waiting evictions and the remedy, instead of one line per dead member and second. */
-  #tellOfWait(rid: bigint, error: NoSpaceError | SpaceFragmentedError): void {
+  #logWaiting(rid: bigint, error: NoSpaceError | SpaceFragmentedError): void {
     const { committer, log } = this.#options;
     this.#waiting.add(rid);
     const [longest] = this.#waiting;
@@ -194,7 +194,7 @@ export class Evictions {
         event: "member.eviction-waits",
         rid,
         waitingCount: this.#waiting.size,
-        waiting: [...this.#waiting].slice(0, WAITING_TOLD_MAX),
+        waiting: [...this.#waiting].slice(0, WAITING_LOGGED_MAX),
         quarantinedBlocks,
         remedy: quarantinedBlocks > 0 ? "holdfast fence" : "delete items",
         err: error,

@@ -26,7 +26,13 @@ export interface Leaving {
 }
 
 /** The leavers that may go now, the server's own member last. */
-export function whoMayGo({ leavers, members, votes, own, isLastTerm = false }: Leaving): readonly bigint[] {
+export function allowedToLeave({
+  leavers,
+  members,
+  votes,
+  own,
+  isLastTerm = false,
+}: Leaving): readonly bigint[] {
   const isVoter = (rid: bigint): boolean => {
     const record = members.get(rid);
     return record !== undefined && record.isVoter && !record.isEvicted;
@@ -140,7 +146,7 @@ export class Farewells {
     while (this.#isDue && this.#failure === undefined && this.#held.size > 0) {
       this.#isDue = false;
       const members = await committer.read((trees) => trees.members.list());
-      const going = whoMayGo({
+      const going = allowedToLeave({
         leavers: this.#held,
         members,
         votes: committer.committed.votes,

@@ -14,9 +14,9 @@ export interface FormerServerOptions {
   /** Length of the former server's lease, in milliseconds: an upper bound on the time that remains of it. */
   readonly ownLeaseMs: number;
   /** True if the former server is absent, and is the only member that keeps locks from being granted. */
-  readonly isInTheWay: () => boolean;
+  readonly isBlocking: () => boolean;
   /** Called once, when its lease has expired and it blocks a lock request. */
-  readonly onInTheWay: () => void;
+  readonly onBlocking: () => void;
 }
 
 /** The wait for a former server. */
@@ -25,7 +25,7 @@ export class FormerServer {
   readonly #leaseEndsMs: number;
   #cancelTimer: Cancel = () => {};
   #isLeaseOver = false;
-  #isAnybodyWaiting = false;
+  #hasWaitingRequest = false;
   #isDone = false;
 
   /** Must not be called before the former server's last record is adopted. */
@@ -45,15 +45,15 @@ export class FormerServer {
 
   /** Reports that a lock request is waiting for the end of recovery. */
   lockIsAwaited(): void {
-    this.#isAnybodyWaiting = true;
+    this.#hasWaitingRequest = true;
     this.look();
   }
 
   /** Checks the conditions again. Call it when members arrive or leave. */
   look(): void {
-    if (this.#isDone || !this.#isLeaseOver || !this.#isAnybodyWaiting || !this.#options.isInTheWay()) return;
+    if (this.#isDone || !this.#isLeaseOver || !this.#hasWaitingRequest || !this.#options.isBlocking()) return;
     this.#isDone = true;
-    this.#options.onInTheWay();
+    this.#options.onBlocking();
   }
 
   /** Ends the wait. */

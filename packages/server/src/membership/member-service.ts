@@ -51,7 +51,7 @@ export interface MemberServiceOptions {
 }
 
 /** A leaving member's statement about its writes in flight. */
-export type LastWord = Pick<FarewellRequest, "mayBeWritten" | "isServing" | "saidTerm">;
+export type DrainReport = Pick<FarewellRequest, "mayBeWritten" | "isServing" | "saidTerm">;
 
 /** The members of a volume, as its records name them. */
 export class MemberService implements Service {
@@ -101,11 +101,15 @@ export class MemberService implements Service {
    * Frees the grants of a member that has drained, except those `inUse`; its journal stays. If no commit has room for the change, the
    * grants are freed later, when the member is removed.
    */
-  async takeHome(rid: bigint, word: LastWord, inUse: (extent: StoredExtent) => boolean): Promise<void> {
+  async freeGrants(
+    rid: bigint,
+    report: DrainReport,
+    inUse: (extent: StoredExtent) => boolean,
+  ): Promise<void> {
     const { committer, compactor } = this.#options;
     const takeSome = async (trees: VolumeTrees): Promise<number> => {
       const record = await trees.members.living(rid);
-      if (record === undefined || (await trees.isQuarantined(rid, word.saidTerm))) return 0;
+      if (record === undefined || (await trees.isQuarantined(rid, report.saidTerm))) return 0;
       const held = (await trees.members.grants(rid)).filter((extent) => !inUse(extent));
       const some = held.slice(0, GRANTS_PER_COMMIT);
       for (const extent of some) {
@@ -122,13 +126,13 @@ export class MemberService implements Service {
   }
 
   /** Removes a member that has drained, and frees its blocks. Refused for a member under eviction. */
-  async farewell(rid: bigint, word: LastWord): Promise<Uint8Array> {
+  async farewell(rid: bigint, report: DrainReport): Promise<Uint8Array> {
     const { committer, clock, log, leadership, onOwner } = this.#options;
     const { term } = leadership;
     let left: "some" | "nothing" | "unknown" = "some";
     while (left === "some")
       left = await committer.mutate((trees) =>
-        forgetSome(trees, rid, { ...word, term, wallMs: clock.wallMs() }),
+        forgetSome(trees, rid, { ...report, term, wallMs: clock.wallMs() }),
       );
     onOwner(rid);
     // "unknown" means that an earlier server removed the member and its answer was lost.
@@ -218,7 +222,7 @@ export class MemberService implements Service {
 async function forgetSome(
   trees: VolumeTrees,
   rid: bigint,
-  leaving: LastWord & { readonly term: bigint; readonly wallMs: number },
+  leaving: DrainReport & { readonly term: bigint; readonly wallMs: number },
 ): Promise<"some" | "nothing" | "unknown"> {
   // If the member began a reign after its farewell, a replay of that reign may still write to the member's blocks.
   const mayBeWritten = leaving.mayBeWritten || (await trees.isQuarantined(rid, leaving.saidTerm));

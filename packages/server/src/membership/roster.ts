@@ -78,7 +78,7 @@ export class Roster {
   }
 
   /** True while any member is waited for. */
-  get isAnybodyAwaited(): boolean {
+  get hasAwaitedMembers(): boolean {
     return !this.#deadlines.isEmpty;
   }
 

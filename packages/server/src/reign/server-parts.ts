@@ -14,14 +14,14 @@ import {
   newerFormatError,
   VolumeState,
 } from "@holdfast/volume";
-import { Attendance } from "../membership/attendance.ts";
+import { Membership } from "../membership/membership.ts";
 import { Committer } from "../commits/committer.ts";
 import { Compactor } from "../manifest/compactor.ts";
 import { DeviceWatch } from "./device-watch.ts";
 import { Evictions } from "../membership/evictions.ts";
-import { Departures } from "../membership/fencing/departures.ts";
+import { FencingService } from "../membership/fencing/fencing-service.ts";
 import { openingState } from "./opening.ts";
-import { Reception } from "./reception.ts";
+import { RequestRouter } from "./request-router.ts";
 import { Operations } from "../commits/operations.ts";
 import { ManifestService } from "../manifest/manifest-service.ts";
 import { MemberService } from "../membership/member-service.ts";
@@ -45,13 +45,13 @@ export interface ServerPartsOptions extends Omit<ServerRoleOptions, "onEnded"> {
 /** The parts of one server. */
 export class ServerParts {
   readonly committer: Committer;
-  readonly departures: Departures;
+  readonly fencing: FencingService;
   readonly compactor: Compactor;
   readonly services: Services;
   readonly evictions: Evictions;
   readonly locks: LockServerDriver;
-  readonly attendance: Attendance;
-  readonly reception: Reception;
+  readonly membership: Membership;
+  readonly router: RequestRouter;
   /** Where elections take place. */
   readonly region: QuorumRegion;
   readonly terms: TermSupply;
@@ -92,14 +92,14 @@ export class ServerParts {
     this.committer = this.#makeCommitter(watch);
     const { committer } = this;
     this.#operations = new Operations({ committer, leadership, log: options.log });
-    this.departures = this.#makeDepartures();
+    this.fencing = this.#makeFencingService();
     this.compactor = this.#makeCompactor();
     this.#members = this.#makeMembers();
     this.services = this.#makeServices();
     this.evictions = this.#makeEvictions(watch);
     this.locks = this.#makeLocks();
-    this.attendance = this.#makeAttendance();
-    this.reception = this.#makeReception();
+    this.membership = this.#makeMembership();
+    this.router = this.#makeRequestRouter();
     this.terms = new TermSupply({
       ...options,
       region: this.region,
@@ -123,16 +123,14 @@ export class ServerParts {
 
   /** A member that was killed held blocks, which come back when its journal is replayed and its end confirmed. */
   get #isSpaceComing(): boolean {
-    const { roster } = this.attendance;
-    return (
-      !this.#isSettled || roster.isAnybodyAwaited || this.evictions.isRunning || this.departures.isLooking
-    );
+    const { roster } = this.membership;
+    return !this.#isSettled || roster.hasAwaitedMembers || this.evictions.isRunning || this.fencing.isLooking;
   }
 
   /** Before the opening is recorded, nobody can find the address. */
   get #isOwnMissing(): boolean {
-    const isAwaited = this.reception.isOpen && !this.#isOwnCountedIn;
-    return isAwaited && !this.attendance.roster.isConnected(this.#options.rid);
+    const isAwaited = this.router.isOpen && !this.#isOwnCountedIn;
+    return isAwaited && !this.membership.roster.isConnected(this.#options.rid);
   }
 
   #makeCommitter({ device }: DeviceWatch): Committer {
@@ -145,14 +143,14 @@ export class ServerParts {
     const data = { start: layout.dataBlock, lengthBlocks: Number(layout.dataCount) };
     const sizes = this.#sizes;
     const trees = new VolumeTrees({ device, fsid, rid, term, data, sizes }, opening);
-    const onRecorded = (written: VolumeTrees): void => this.departures.recorded(written);
+    const onRecorded = (written: VolumeTrees): void => this.fencing.recorded(written);
     const { address } = sessions;
     return new Committer({ trees, leadership, address, log, onFatal, onRecorded }, opening);
   }
 
-  #makeDepartures(): Departures {
+  #makeFencingService(): FencingService {
     const { rid, name, process, processes, fenceAgent, sockets, layout, clock, onFatal, log } = this.#options;
-    return new Departures({
+    return new FencingService({
       own: rid,
       name,
       process,
@@ -162,9 +160,9 @@ export class ServerParts {
       volumeBlocks: Number(layout.dataCount),
       clock,
       committer: this.committer,
-      roster: () => this.attendance.roster,
+      roster: () => this.membership.roster,
       onLooked: () => this.compactor.freed(),
-      onGone: (member) => this.attendance.gone(member),
+      onGone: (member) => this.membership.gone(member),
       onFatal,
       log,
     });
@@ -178,7 +176,7 @@ export class ServerParts {
       committer: this.committer,
       clock,
       call: this.#call,
-      workers: () => this.attendance.roster.workers(),
+      workers: () => this.membership.roster.workers(),
       limits: compactorLimits,
       isSpaceComing: () => this.#isSpaceComing,
       onFatal,
@@ -195,7 +193,7 @@ export class ServerParts {
       compactor: this.compactor,
       sizes: this.#sizes,
       clock,
-      onOwner: (member) => this.departures.left(member),
+      onOwner: (member) => this.fencing.left(member),
       log,
     });
   }
@@ -223,8 +221,8 @@ export class ServerParts {
       committer: this.committer,
       ownMember: this.ownMember.promise,
       onDone: (member) => {
-        this.attendance.evicted(member);
-        this.departures.evicted(member);
+        this.membership.evicted(member);
+        this.fencing.evicted(member);
       },
       onFatal,
       log,
@@ -239,17 +237,17 @@ export class ServerParts {
       call: this.#call,
       gate: () => leadership.check(),
       manifestVersion: () => this.committer.committed.manifestVersion,
-      onBadPeer: (member, reason) => this.attendance.expel(member, reason),
-      onAwaited: () => this.attendance.lockIsAwaited(),
+      onBadPeer: (member, reason) => this.membership.expel(member, reason),
+      onAwaited: () => this.membership.lockIsAwaited(),
       clock,
       log,
     });
   }
 
-  #makeAttendance(): Attendance {
+  #makeMembership(): Membership {
     const { rid, leadership, clock, timing, sessions, formerQuiet, isBehindOutage, onFatal, log } =
       this.#options;
-    return new Attendance(
+    return new Membership(
       {
         own: rid,
         isLastTerm: () => isLastTerm(this.region, leadership),
@@ -264,8 +262,8 @@ export class ServerParts {
         evictions: this.evictions,
         compactor: this.compactor,
         formerQuiet,
-        evidenceOf: (member) => this.departures.evidenceOf(member),
-        onAwaited: (member) => this.departures.awaited(member),
+        evidenceOf: (member) => this.fencing.evidenceOf(member),
+        onAwaited: (member) => this.fencing.awaited(member),
         bar: (member) => sessions.evict(member),
         onFatal,
         log,
@@ -274,14 +272,14 @@ export class ServerParts {
     );
   }
 
-  #makeReception(): Reception {
+  #makeRequestRouter(): RequestRouter {
     const { status, sessions, onFatal, log } = this.#options;
-    return new Reception({
-      attendance: this.attendance,
+    return new RequestRouter({
+      membership: this.membership,
       services: this.services,
       locks: this.locks,
       status,
-      fence: (body) => this.departures.fence(body),
+      fence: (body) => this.fencing.fence(body),
       forgetSession: (member) => sessions.forget(member),
       onFatal,
       log,

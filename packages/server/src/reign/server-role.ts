@@ -134,11 +134,11 @@ export class ServerRole {
         admit: ({ rid }) => (role === undefined ? 0 : role.#admit(rid)),
         handle: (rid, command, body, respond) => {
           const kept = role === undefined ? copyBytes(body) : body;
-          whenBuilt((built) => built.#parts.reception.receive(rid, command, kept, respond));
+          whenBuilt((built) => built.#parts.router.receive(rid, command, kept, respond));
         },
-        onPeerUp: (rid) => whenBuilt((built) => built.#parts.attendance.roster.connected(rid)),
-        onPeerDown: (rid) => whenBuilt((built) => built.#parts.attendance.disconnected(rid)),
-        onPeerExpired: (rid) => whenBuilt((built) => built.#forgetStranger(rid)),
+        onPeerUp: (rid) => whenBuilt((built) => built.#parts.membership.roster.connected(rid)),
+        onPeerDown: (rid) => whenBuilt((built) => built.#parts.membership.disconnected(rid)),
+        onPeerExpired: (rid) => whenBuilt((built) => built.#forgetExpiredSession(rid)),
       },
       options,
     );
@@ -174,7 +174,7 @@ export class ServerRole {
     if (this.#isEnded) return;
     const stopped = new ServerStoppedError(this.term);
     // The next server finishes any release in progress.
-    this.#parts.departures.stop();
+    this.#parts.fencing.stop();
     try {
       await this.#parts.terms.finish();
       await this.#parts.committer.resign(stopped);
@@ -206,7 +206,7 @@ export class ServerRole {
     await upgradeVolume({ device, committer, leadership: this.#leadership, region, log });
     const members = await this.#parts.committer.read((trees) => trees.members.list());
     if (this.#isEnded) return;
-    const evicted = this.#parts.attendance.open(members);
+    const evicted = this.#parts.membership.open(members);
     log.info(
       {
         event: "server.opened",
@@ -216,7 +216,7 @@ export class ServerRole {
       },
       "this member serves",
     );
-    this.#parts.reception.open();
+    this.#parts.router.open();
     this.#parts.terms.open();
     this.#inBackground(this.#settle(evicted));
   }
@@ -229,7 +229,7 @@ export class ServerRole {
       trees.settle((grant) => factsOfServer(region, { device, clock }, grant)),
     );
     // Fencing starts at once: the own member may have no room for its journal until dead members' blocks are released.
-    const opened = this.#parts.departures.open();
+    const opened = this.#parts.fencing.open();
     const recover = async (): Promise<void> => {
       await this.#parts.ownMember.promise;
       for (const rid of evicted) await this.#parts.evictions.finish(rid);
@@ -250,12 +250,12 @@ export class ServerRole {
   }
 
   #admit(rid: bigint): number {
-    return this.#parts.attendance.roster.isBarred(rid) ? REFUSAL.EVICTED : 0;
+    return this.#parts.membership.roster.isBarred(rid) ? REFUSAL.EVICTED : 0;
   }
 
   /** Drops an expired session unless it belongs to a present member. */
-  #forgetStranger(rid: bigint): void {
-    if (!this.#parts.attendance.roster.isPresent(rid)) this.#sessions.forget(rid);
+  #forgetExpiredSession(rid: bigint): void {
+    if (!this.#parts.membership.roster.isPresent(rid)) this.#sessions.forget(rid);
   }
 
   /** A failure of background work ends the reign; the next server starts the work again. */
@@ -273,8 +273,8 @@ export class ServerRole {
       region: this.#parts.region,
       committer: this.#parts.committer,
       compactor: this.#parts.compactor,
-      roster: this.#parts.attendance.roster,
-      problemOf: (member) => this.#parts.departures.problemOf(member),
+      roster: this.#parts.membership.roster,
+      problemOf: (member) => this.#parts.fencing.problemOf(member),
     });
     await this.#leadership.check();
     return StatusReply.encode(status);
@@ -295,15 +295,15 @@ export class ServerRole {
     this.#addressWatch.stop();
     this.#parts.terms.stop();
     if (error instanceof DeposedError) this.#signedOut = this.#signOut();
-    this.#parts.reception.close();
-    this.#parts.attendance.close(error);
-    this.#parts.departures.close(error);
+    this.#parts.router.close();
+    this.#parts.membership.close(error);
+    this.#parts.fencing.close(error);
     this.#inBackground(this.#parts.evictions.close());
     this.#parts.ownMember.reject(error);
     this.#parts.committer.stop(error);
     this.#parts.services.close(error);
     this.#parts.locks.stop();
-    this.#sayGoodbye(!(error instanceof DeposedError));
+    this.#announceEnd(!(error instanceof DeposedError));
     await this.#sessions.close();
   }
 
@@ -319,9 +319,9 @@ export class ServerRole {
   }
 
   /** Tells connected members to look for the next server at once. The others notice the silence. */
-  #sayGoodbye(isVacant: boolean): void {
+  #announceEnd(isVacant: boolean): void {
     const body = ServerLeaves.encode({ term: this.term, isVacant });
-    for (const rid of this.#parts.attendance.roster.connectedMembers())
+    for (const rid of this.#parts.membership.roster.connectedMembers())
       this.#sessions.call(rid, Command.serverLeaves, body, () => {});
   }
 }

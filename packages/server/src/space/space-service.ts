@@ -71,7 +71,7 @@ export class SpaceService implements Service {
     };
     // A member that needs the remainders of several chunks waits for one round of reclaiming in total.
     const taking = withSpace(compactor, request.leastBlocks > 0, () =>
-      orRest(take(), () => compactor.isBarren),
+      orRest(take(), () => compactor.isReclaimFutile),
     );
     return await orRest(taking, () => true);
   }

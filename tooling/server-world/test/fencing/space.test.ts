@@ -4,7 +4,7 @@ import { FencingRig, DRAINED, ServerWorld } from "../../src/index.ts";
 import { processOf } from "@holdfast/memory-ports";
 import { layoutFor, sizesFor } from "@holdfast/volume";
 import { expect, test } from "vitest";
-import type { LastWord } from "@holdfast/server";
+import type { DrainReport } from "@holdfast/server";
 
 const MEMBER = 11n;
 
@@ -64,7 +64,7 @@ test("a volume that is full of data says so, and nothing of the quarantine", asy
   expect(refused).toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
 });
 
-const FAILED: LastWord = { mayBeWritten: true, isServing: false, saidTerm: 9n };
+const FAILED: DrainReport = { mayBeWritten: true, isServing: false, saidTerm: 9n };
 
 test("B3: what a member still holds is not free when it leaves after a write failed; its end must be confirmed", async () => {
   const rig = await FencingRig.start();

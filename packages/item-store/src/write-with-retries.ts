@@ -20,7 +20,7 @@ const PLAIN_ATTEMPTS = 2;
 const PAUSE_MS = 250;
 
 /** As {@link writeSegments}, which it calls again when the device fails. */
-export async function writeSomewhere(
+export async function writeWithRetries(
   table: ItemTable,
   target: SegmentTarget,
 ): Promise<readonly SegmentRef[]> {

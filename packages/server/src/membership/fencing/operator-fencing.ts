@@ -15,7 +15,7 @@ import type { VolumeTrees } from "../../commits/volume-trees.ts";
 import type { Fencing } from "./fencing.ts";
 
 /** Options of {@link OperatorFencing}. */
-export interface OperatorWordOptions {
+export interface OperatorFencingOptions {
   /** The server's own member. */
   readonly own: bigint;
   readonly committer: Committer;
@@ -23,18 +23,18 @@ export interface OperatorWordOptions {
   readonly roster: () => Pick<Roster, "isConnected" | "condemn">;
 }
 
-interface Promised {
+interface PendingFence {
   readonly evidence: Evidence;
   readonly evicted: Deferred<void>;
 }
 
 /** Handles operators' requests to fence members. */
-export class OperatorWord {
-  readonly #options: OperatorWordOptions;
+export class OperatorFencing {
+  readonly #options: OperatorFencingOptions;
   /** Members that are being evicted at an operator's request. */
-  readonly #promised: Map<bigint, Promised> = new Map();
+  readonly #pending: Map<bigint, PendingFence> = new Map();
 
-  constructor(options: OperatorWordOptions) {
+  constructor(options: OperatorFencingOptions) {
     this.#options = options;
   }
 
@@ -58,19 +58,19 @@ export class OperatorWord {
 
   /** The operator's evidence for a member under eviction. */
   evidenceOf(rid: bigint): Evidence {
-    return this.#promised.get(rid)?.evidence ?? NO_EVIDENCE;
+    return this.#pending.get(rid)?.evidence ?? NO_EVIDENCE;
   }
 
   /** A member's eviction is done. */
   evicted(rid: bigint): void {
-    this.#promised.get(rid)?.evicted.resolve();
-    this.#promised.delete(rid);
+    this.#pending.get(rid)?.evicted.resolve();
+    this.#pending.delete(rid);
   }
 
   /** Fails the requests that wait for an eviction. */
   close(error: unknown): void {
-    for (const { evicted } of this.#promised.values()) evicted.reject(error);
-    this.#promised.clear();
+    for (const { evicted } of this.#pending.values()) evicted.reject(error);
+    this.#pending.clear();
   }
 
   async #evict(
@@ -80,11 +80,11 @@ export class OperatorWord {
     const roster = this.#options.roster();
     if (roster.isConnected(rid) && !isForced)
       throw new RefusedError(Refusal.living, "the member is connected");
-    const promised = this.#promised.get(rid) ?? { evidence, evicted: deferred() };
-    this.#promised.set(rid, promised);
+    const pending = this.#pending.get(rid) ?? { evidence, evicted: deferred() };
+    this.#pending.set(rid, pending);
     // Does nothing if the member is already barred; its eviction is then under way.
     roster.condemn(rid);
-    await promised.evicted.promise;
+    await pending.evicted.promise;
   }
 }
 

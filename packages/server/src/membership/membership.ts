@@ -26,7 +26,7 @@ import type { Services } from "../service.ts";
 import { Roster } from "./roster.ts";
 
 /** Options of {@link Membership}. */
-export interface AttendanceOptions {
+export interface MembershipOptions {
   /** The server's own member. */
   readonly own: bigint;
   /** True if the server's term is the last one before a renewal. */
@@ -57,9 +57,9 @@ export interface AttendanceOptions {
 }
 
 /** The members of one server. */
-export class Attendance {
+export class Membership {
   readonly roster: Roster;
-  readonly #options: AttendanceOptions;
+  readonly #options: MembershipOptions;
   readonly #farewells: Farewells;
   readonly #formerServer: FormerServer;
   /** Reports of locks that are under way, by member. */
@@ -67,7 +67,7 @@ export class Attendance {
   readonly #ownMember: Deferred<void>;
 
   /** @param ownMember - Resolved when the server's own member is counted in. */
-  constructor(options: AttendanceOptions, ownMember: Deferred<void>) {
+  constructor(options: MembershipOptions, ownMember: Deferred<void>) {
     const { own, isLastTerm, former, clock, timing, committer, log } = options;
     this.#options = options;
     this.#ownMember = ownMember;
@@ -86,7 +86,7 @@ export class Attendance {
       clock,
       committer,
       onHeld: (rid, request) => {
-        this.#takeHome(rid, request).catch(options.onFatal);
+        this.#freeGrants(rid, request).catch(options.onFatal);
       },
       forget: (rid, request) => this.#forget(rid, request),
       log,
@@ -94,8 +94,8 @@ export class Attendance {
     this.#formerServer = new FormerServer({
       clock,
       ownLeaseMs: timing.ownLeaseMs,
-      isInTheWay: () => this.#isAloneInTheWay(former),
-      onInTheWay: () => {
+      isBlocking: () => this.#isSoleBlocker(former),
+      onBlocking: () => {
         log.info(
           { event: "server.not-waited-for", rid: former },
           "somebody waits for the former server's locks",
@@ -131,9 +131,9 @@ export class Attendance {
 
   /** Admits a new member. */
   async join(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
-    this.#assertWelcome(rid);
+    this.#assertNotBarred(rid);
     const reply = await this.#options.members.join(rid, body);
-    this.#assertWelcome(rid);
+    this.#assertNotBarred(rid);
     // A joining member holds no locks, even if a former server recorded it, so it has nothing to report.
     this.#options.locks.reclaimed(rid);
     this.#enter(rid);
@@ -163,7 +163,7 @@ export class Attendance {
     const request = FarewellRequest.decode(body);
     await this.#reports.get(rid);
     // The locks of a member under eviction are released only after the replay of its journal.
-    this.#assertWelcome(rid);
+    this.#assertNotBarred(rid);
     const gone = this.#farewells.farewell(rid, request);
     this.#leave(rid);
     await gone;
@@ -208,7 +208,7 @@ export class Attendance {
     const { members, locks } = this.#options;
     if (this.#farewells.isLeaving(rid)) throw new RefusedError(Refusal.evicted, "the asker said farewell");
     const reply = await members.confirm(rid);
-    this.#assertWelcome(rid);
+    this.#assertNotBarred(rid);
     // The member is already present: only the answer was lost.
     if (this.roster.isPresent(rid)) return reply;
     const { error, isLast } = locks.handleReclaim(rid, body);
@@ -216,7 +216,7 @@ export class Attendance {
       this.expel(rid, "its report of locks was refused");
       throw new RefusedError(Refusal.evicted, "the report of locks was refused");
     }
-    this.#assertWelcome(rid);
+    this.#assertNotBarred(rid);
     if (isLast) {
       locks.reclaimed(rid);
       this.#enter(rid);
@@ -224,7 +224,7 @@ export class Attendance {
     return reply;
   }
 
-  #assertWelcome(rid: bigint): void {
+  #assertNotBarred(rid: bigint): void {
     if (this.roster.isBarred(rid)) throw new RefusedError(Refusal.evicted, "the asker was evicted");
   }
 
@@ -237,7 +237,7 @@ export class Attendance {
 
   async #forget(rid: bigint, request: FarewellRequest): Promise<void> {
     const { own, evictions, formerQuiet, members } = this.#options;
-    if (rid === own && evictions.isRunning) await this.#takeHome(rid, request);
+    if (rid === own && evictions.isRunning) await this.#freeGrants(rid, request);
     // Replays write to blocks of the server's own member, so that member must not leave during one.
     if (rid === own) await Promise.all([evictions.close(), formerQuiet()]);
     // A member that was serving at its farewell has been deposed since, and the replays of its reign may still be writing.
@@ -251,11 +251,11 @@ export class Attendance {
    * Frees all blocks of a leaving member except its journal. It no longer needs them, and they would stay in quarantine if it died, or its
    * server were deposed, while it waits.
    */
-  async #takeHome(rid: bigint, request: FarewellRequest): Promise<void> {
+  async #freeGrants(rid: bigint, request: FarewellRequest): Promise<void> {
     const { own, evictions, formerQuiet, members } = this.#options;
     if (request.mayBeWritten || (request.isServing && rid !== own)) return;
     if (rid === own) await formerQuiet();
-    await members.takeHome(rid, request, (extent) => rid === own && evictions.isWritingTo(extent));
+    await members.freeGrants(rid, request, (extent) => rid === own && evictions.isWritingTo(extent));
   }
 
   #leave(rid: bigint): void {
@@ -266,7 +266,7 @@ export class Attendance {
   }
 
   /** True if recovery waits only for this absent member. A connected member is about to report, and a barred one is being evicted. */
-  #isAloneInTheWay(rid: bigint): boolean {
+  #isSoleBlocker(rid: bigint): boolean {
     const { roster } = this;
     if (!roster.isAwaited(rid) || roster.isConnected(rid) || roster.isBarred(rid)) return false;
     const awaited = this.#options.locks.pendingRecovery();

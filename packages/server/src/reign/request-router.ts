@@ -10,13 +10,13 @@ import { COMMAND_FAREWELL, type Respond } from "@holdfast/net-reliable";
 import { DeposedError, DeviceStalledError, RecordWriteError } from "@holdfast/quorum";
 import type { LockServerDriver } from "../locks/lock-server-driver.ts";
 import { Command, EMPTY_BODY, Refusal } from "@holdfast/volume";
-import type { Attendance } from "../membership/attendance.ts";
+import type { Membership } from "../membership/membership.ts";
 import { refusalFor } from "../refusals.ts";
 import type { Services } from "../service.ts";
 
 /** Options of {@link RequestRouter}. */
-export interface ReceptionOptions {
-  readonly attendance: Attendance;
+export interface RequestRouterOptions {
+  readonly membership: Membership;
   readonly services: Services;
   readonly locks: LockServerDriver;
   readonly status: () => Promise<Uint8Array>;
@@ -28,13 +28,13 @@ export interface ReceptionOptions {
 }
 
 /** The router of one server. */
-export class Reception {
-  readonly #options: ReceptionOptions;
+export class RequestRouter {
+  readonly #options: RequestRouterOptions;
   /** Calls that arrived before the opening was recorded. */
   #early: (() => void)[] | undefined = [];
   #isClosed = false;
 
-  constructor(options: ReceptionOptions) {
+  constructor(options: RequestRouterOptions) {
     this.#options = options;
   }
 
@@ -63,25 +63,25 @@ export class Reception {
   }
 
   #dispatch(rid: bigint, command: number, body: Uint8Array, respond: Respond): void {
-    const { attendance, services, locks, status, forgetSession } = this.#options;
+    const { membership, services, locks, status, forgetSession } = this.#options;
     switch (command) {
       case Command.join:
-        return this.#answer(respond, attendance.join(rid, body));
+        return this.#answer(respond, membership.join(rid, body));
       case Command.reclaim:
-        return this.#answer(respond, attendance.reclaim(rid, body));
+        return this.#answer(respond, membership.reclaim(rid, body));
       case COMMAND_FAREWELL:
         return this.#answer(
           (error, reply) => {
             respond(error, reply);
             if (error === 0) forgetSession(rid);
           },
-          attendance.farewell(rid, body),
+          membership.farewell(rid, body),
         );
       case Command.status:
         return this.#answer(respond, status());
       default:
-        if (!attendance.roster.isPresent(rid)) return respond(Refusal.evicted, EMPTY_BODY);
-        if (command === Command.tune) return this.#answer(respond, attendance.tune(rid, body));
+        if (!membership.roster.isPresent(rid)) return respond(Refusal.evicted, EMPTY_BODY);
+        if (command === Command.tune) return this.#answer(respond, membership.tune(rid, body));
         if (command === Command.fence) return this.#answer(respond, this.#options.fence(copyBytes(body)));
         if (command === Command.lock) return locks.handleRequest(rid, body, respond);
         return this.#answer(respond, services.handle(rid, command, body));

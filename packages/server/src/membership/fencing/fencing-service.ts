@@ -5,12 +5,12 @@ import type { Committer } from "../../commits/committer.ts";
 import type { Roster } from "../roster.ts";
 import type { VolumeTrees } from "../../commits/volume-trees.ts";
 import { Fencing } from "./fencing.ts";
-import { OperatorWord } from "./operator-word.ts";
+import { OperatorFencing } from "./operator-fencing.ts";
 import { ProcessWatch } from "./process-watch.ts";
 import { QuarantineAlarm } from "./quarantine-alarm.ts";
 
 /** Options of {@link FencingService}. */
-export interface DeparturesOptions {
+export interface FencingServiceOptions {
   /** The server's own member: its rid, display name and process. */
   readonly own: bigint;
   readonly name: string;
@@ -33,20 +33,20 @@ export interface DeparturesOptions {
 }
 
 /** Fencing at one server. */
-export class Departures {
-  readonly #options: DeparturesOptions;
+export class FencingService {
+  readonly #options: FencingServiceOptions;
   readonly #fencing: Fencing;
-  readonly #operator: OperatorWord;
+  readonly #operator: OperatorFencing;
   readonly #watch: ProcessWatch;
   readonly #alarm: QuarantineAlarm;
   /** Members whose process is gone, until their eviction is done. */
   readonly #gone: Map<bigint, Evidence> = new Map();
 
-  constructor(options: DeparturesOptions) {
+  constructor(options: FencingServiceOptions) {
     const { own, process, processes, clock, committer, roster, log } = options;
     this.#options = options;
     this.#fencing = new Fencing(options);
-    this.#operator = new OperatorWord({ own, committer, fencing: this.#fencing, roster });
+    this.#operator = new OperatorFencing({ own, committer, fencing: this.#fencing, roster });
     this.#watch = new ProcessWatch({
       clock,
       processes,
