@@ -1,32 +1,36 @@
 /*
  * The membership service: members join, report their locks, say farewell, fall silent, or break the protocol.
  *
+ * Three watches start an eviction: the roster (a deadline has passed), the process watch (the process has exited) and the wait for the
+ * former server. Each calls `#evict`, at the end of this file, which has the steps in their order.
+ *
  * A member's report of locks never overlaps its farewell, because locks reported during the farewell would never be released (F4 in
  * docs/protocols/leaving.md). A farewell therefore waits for earlier reports, and later reports are refused. A member that says farewell
  * has drained, so its locks are released at once, even while its farewell is held.
  */
-import { copyBytes, type Clock, type Deferred, type Logger } from "@holdfast/environment";
+import { copyBytes, type Deferred, deferred } from "@holdfast/environment";
 import type { LockServerDriver } from "../locks/lock-server-driver.ts";
 import {
+  Command,
   EMPTY_BODY,
   FarewellRequest,
   Refusal,
   type MemberTiming,
-  type Evidence,
   type MemberRecord,
 } from "@holdfast/volume";
-import type { Committer } from "../commits/committer.ts";
-import type { Compactor } from "../manifest/compactor.ts";
-import type { Evictions } from "./evictions.ts";
+import { Evictions } from "./evictions.ts";
 import { Farewells } from "./farewells.ts";
+import { FencingService, type FencingServiceOptions } from "./fencing/fencing-service.ts";
+import { ProcessWatch } from "./fencing/process-watch.ts";
 import { FormerServer } from "./former-server.ts";
 import { RefusedError } from "../refusals.ts";
-import type { MemberService } from "./member-service.ts";
-import type { Services } from "../service.ts";
+import { MemberService } from "./member-service.ts";
+import type { Handler, Service, ServiceContext, Services } from "../service.ts";
 import { Roster } from "./roster.ts";
 
 /** Options of {@link Membership}. */
-export interface MembershipOptions {
+export interface MembershipOptions
+  extends ServiceContext, Omit<FencingServiceOptions, "roster" | "onLooked"> {
   /** The server's own member. */
   readonly own: bigint;
   /** True if the server's term is the last one before a renewal. */
@@ -35,42 +39,37 @@ export interface MembershipOptions {
   readonly former: bigint;
   /** True if other members had lost the device too. The former server's silence then proves nothing. */
   readonly isBehindOutage: boolean;
-  readonly clock: Clock;
   readonly timing: Pick<MemberTiming, "recoveryMs" | "memberTimeoutMs" | "ownLeaseMs">;
-  readonly committer: Committer;
-  readonly members: MemberService;
   readonly services: Services;
   readonly locks: LockServerDriver;
-  readonly evictions: Evictions;
-  readonly compactor: Compactor;
   /** Resolves when earlier reigns of this process have no write in flight. */
   readonly formerQuiet: () => Promise<void>;
-  /** What confirms the end of a member that is to be evicted. */
-  readonly evidenceOf: (rid: bigint) => Evidence;
-  /** A member is waited for from now on. */
-  readonly onAwaited: (rid: bigint) => void;
-  /** Refuses a member's session from now on. */
-  readonly bar: (rid: bigint) => void;
-  /** Called when background work fails. */
-  readonly onFatal: (error: unknown) => void;
-  readonly log: Logger;
 }
 
 /** The members of one server. */
-export class Membership {
+export class Membership implements Service {
+  /** The requests of present members. Joins, reports and farewells have methods of their own. */
+  readonly commands: ReadonlyMap<number, Handler>;
   readonly roster: Roster;
+  readonly fencing: FencingService;
   readonly #options: MembershipOptions;
+  readonly #members: MemberService;
+  readonly #evictions: Evictions;
+  readonly #processWatch: ProcessWatch;
   readonly #farewells: Farewells;
   readonly #formerServer: FormerServer;
   /** Reports of locks that are under way, by member. */
   readonly #reports: Map<bigint, Promise<unknown>> = new Map();
-  readonly #ownMember: Deferred<void>;
+  /** Resolves when the server's own member is present. */
+  readonly #ownMember: Deferred<void> = deferred();
+  #hasOwnArrived = false;
+  #isSettled = false;
 
-  /** @param ownMember - Resolved when the server's own member is counted in. */
-  constructor(options: MembershipOptions, ownMember: Deferred<void>) {
-    const { own, isLastTerm, former, clock, timing, committer, log } = options;
+  constructor(options: MembershipOptions) {
     this.#options = options;
-    this.#ownMember = ownMember;
+    const { own, isLastTerm, former, clock, timing, committer, log } = options;
+    // The end of the reign rejects it, possibly without a waiter.
+    this.#ownMember.promise.catch(() => {});
     this.roster = new Roster({
       clock,
       own,
@@ -78,7 +77,38 @@ export class Membership {
       onSilent: (rid) => {
         this.#evict(rid).catch(options.onFatal);
       },
-      onAwaited: options.onAwaited,
+      onAwaited: (rid) => {
+        this.#processWatch.watch(rid).catch(options.onFatal);
+      },
+    });
+    this.fencing = new FencingService({
+      ...options,
+      roster: this.roster,
+      onLooked: () => options.compactor.freed(),
+    });
+    this.#members = new MemberService({ ...options, onOwner: (rid) => this.fencing.left(rid) });
+    this.#evictions = new Evictions({
+      ...options,
+      rid: own,
+      term: options.leadership.term,
+      ownMember: this.#ownMember.promise,
+      onDone: (rid) => this.#evicted(rid),
+    });
+    this.#processWatch = new ProcessWatch({
+      clock,
+      processes: options.processes,
+      own: options.process,
+      memberOf: (rid) =>
+        committer.read(async (trees) => {
+          const member = await trees.members.get(rid);
+          return member === undefined ? undefined : { rid, process: member.process };
+        }),
+      isAwaited: (rid) => this.roster.isAwaited(rid),
+      onGone: (rid) => {
+        this.fencing.processExited(rid);
+        // A dead process reads nothing, so its lease need not expire first.
+        this.#evict(rid).catch(options.onFatal);
+      },
     });
     this.#farewells = new Farewells({
       own,
@@ -103,6 +133,23 @@ export class Membership {
         this.#evict(former).catch(options.onFatal);
       },
     });
+    this.commands = new Map<number, Handler>([
+      ...this.#members.commands,
+      [Command.tune, (rid, body) => this.tune(rid, body)],
+      [Command.fence, (_, body) => this.fencing.fence(copyBytes(body))],
+    ]);
+  }
+
+  /** True while the server's own member has never been present and has no connection. */
+  get isOwnMissing(): boolean {
+    return !this.#hasOwnArrived && !this.roster.isConnected(this.#options.own);
+  }
+
+  /** True while blocks of dead members may still come back: after the replay of their journals and the evidence of their death. */
+  get isSpaceComing(): boolean {
+    return (
+      !this.#isSettled || this.roster.hasAwaitedMembers || this.#evictions.isRunning || this.fencing.isLooking
+    );
   }
 
   /** Starts waiting for the recorded members. Returns those whose eviction is unfinished. */
@@ -115,6 +162,21 @@ export class Membership {
     for (const [rid, { isEvicted }] of members) if (!isEvicted) this.roster.expect(rid, timing.recoveryMs);
     if (this.roster.isAwaited(former) && !isBehindOutage) this.#formerServer.await();
     return evicted;
+  }
+
+  /** Finishes the fencing and the evictions that former servers began. `evicted` is the result of {@link open}. */
+  async settle(evicted: readonly bigint[]): Promise<void> {
+    const { compactor } = this.#options;
+    // Fencing starts at once: the own member may have no room for its journal until dead members' blocks are released.
+    const opened = this.fencing.open();
+    const recover = async (): Promise<void> => {
+      await this.#ownMember.promise;
+      for (const rid of evicted) await this.#evictions.finish(rid);
+      compactor.lookForWork();
+    };
+    await Promise.all([opened, recover()]);
+    this.#isSettled = true;
+    compactor.freed();
   }
 
   /** Reports that a lock request is waiting for the end of recovery. */
@@ -132,7 +194,7 @@ export class Membership {
   /** Admits a new member. */
   async join(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     this.#assertNotBarred(rid);
-    const reply = await this.#options.members.join(rid, body);
+    const reply = await this.#members.join(rid, body);
     this.#assertNotBarred(rid);
     // A joining member holds no locks, even if a former server recorded it, so it has nothing to report.
     this.#options.locks.reclaimed(rid);
@@ -172,23 +234,12 @@ export class Membership {
 
   /** Changes how the volume is run. */
   async tune(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
-    const reply = await this.#options.members.tune(rid, body, async (trees) => {
+    const reply = await this.#members.tune(rid, body, async (trees) => {
       const members = [...(await trees.members.list())];
       return members.filter(([other, { isVoter }]) => isVoter && this.roster.isConnected(other)).length;
     });
     this.#farewells.review();
     return reply;
-  }
-
-  /** Nothing of a member that was evicted is left. */
-  evicted(rid: bigint): void {
-    this.#leave(rid);
-    this.#farewells.review();
-  }
-
-  /** A member that is waited for is gone for certain: it reads nothing any more, so its lease need not end first. */
-  gone(rid: bigint): void {
-    if (this.roster.isAwaited(rid)) this.#evict(rid).catch(this.#options.onFatal);
   }
 
   /** Bars a member that broke the protocol. It is evicted when its lease has expired. */
@@ -197,17 +248,32 @@ export class Membership {
     this.#options.log.warn({ event: "member.expelled", rid, reason }, "a member broke the protocol");
   }
 
-  /** Stops all waiting and fails pending farewells. */
+  /** Stops looking for evidence. The next server finishes any release in progress. */
+  stopFencing(): void {
+    this.#processWatch.close();
+    this.fencing.stop();
+  }
+
+  /** Starts no further replay, and resolves when the running ones have ended. */
+  quiet(): Promise<void> {
+    return this.#evictions.close();
+  }
+
+  /** Stops all waiting and fails pending requests. */
   close(error: unknown): void {
     this.roster.close();
     this.#formerServer.close();
     this.#farewells.close(error);
+    this.#processWatch.close();
+    this.fencing.close(error);
+    this.#evictions.close().catch(this.#options.onFatal);
+    this.#ownMember.reject(error);
   }
 
   async #reclaim(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
-    const { members, locks } = this.#options;
+    const { locks } = this.#options;
     if (this.#farewells.isLeaving(rid)) throw new RefusedError(Refusal.evicted, "the asker said farewell");
-    const reply = await members.confirm(rid);
+    const reply = await this.#members.confirm(rid);
     this.#assertNotBarred(rid);
     // The member is already present: only the answer was lost.
     if (this.roster.isPresent(rid)) return reply;
@@ -230,21 +296,24 @@ export class Membership {
 
   #enter(rid: bigint): void {
     this.roster.enter(rid);
-    if (rid === this.#options.own) this.#ownMember.resolve();
+    if (rid === this.#options.own) {
+      this.#hasOwnArrived = true;
+      this.#ownMember.resolve();
+    }
     this.#formerServer.look();
     this.#options.compactor.lookForWork();
   }
 
   async #forget(rid: bigint, request: FarewellRequest): Promise<void> {
-    const { own, evictions, formerQuiet, members } = this.#options;
-    if (rid === own && evictions.isRunning) await this.#freeGrants(rid, request);
+    const { own, formerQuiet } = this.#options;
+    if (rid === own && this.#evictions.isRunning) await this.#freeGrants(rid, request);
     // Replays write to blocks of the server's own member, so that member must not leave during one.
-    if (rid === own) await Promise.all([evictions.close(), formerQuiet()]);
+    if (rid === own) await Promise.all([this.#evictions.close(), formerQuiet()]);
     // A member that was serving at its farewell has been deposed since, and the replays of its reign may still be writing.
     const mayBeWritten = request.mayBeWritten || (request.isServing && rid !== own);
     // The own member may have said farewell before it was elected.
     const isServing = request.isServing || rid === own;
-    await members.farewell(rid, { ...request, mayBeWritten, isServing });
+    await this.#members.farewell(rid, { ...request, mayBeWritten, isServing });
   }
 
   /**
@@ -252,10 +321,14 @@ export class Membership {
    * server were deposed, while it waits.
    */
   async #freeGrants(rid: bigint, request: FarewellRequest): Promise<void> {
-    const { own, evictions, formerQuiet, members } = this.#options;
+    const { own, formerQuiet } = this.#options;
     if (request.mayBeWritten || (request.isServing && rid !== own)) return;
     if (rid === own) await formerQuiet();
-    await members.freeGrants(rid, request, (extent) => rid === own && evictions.isWritingTo(extent));
+    await this.#members.freeGrants(
+      rid,
+      request,
+      (extent) => rid === own && this.#evictions.isWritingTo(extent),
+    );
   }
 
   #leave(rid: bigint): void {
@@ -273,14 +346,22 @@ export class Membership {
     return awaited.includes(rid) && awaited.every((other) => other === rid || roster.isBarred(other));
   }
 
+  /** Step 1 of an eviction (evictions.ts), then steps 2 and 3, which end in `#evicted`. */
   async #evict(rid: bigint): Promise<void> {
-    const { evictions, bar, evidenceOf, services } = this.#options;
+    const { sessions, services } = this.#options;
     // Bar it first: a report of locks that is in flight is then refused, by the roster or by the mark.
     this.roster.bar(rid);
-    await evictions.mark(rid, evidenceOf(rid));
-    bar(rid);
+    await this.#evictions.mark(rid, this.fencing.evidenceOf(rid));
+    sessions.evict(rid);
     // Reassign its compactions now: its results are no longer accepted, and the replay may need the space that they free.
     services.memberGone(rid);
-    await evictions.finish(rid);
+    await this.#evictions.finish(rid);
+  }
+
+  /** Step 4: releases the member's locks, then its blocks. It is separate because a replay that lacks space ends in a later retry. */
+  #evicted(rid: bigint): void {
+    this.#leave(rid);
+    this.#farewells.review();
+    this.fencing.evicted(rid);
   }
 }

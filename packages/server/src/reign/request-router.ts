@@ -12,7 +12,7 @@ import type { LockServerDriver } from "../locks/lock-server-driver.ts";
 import { Command, EMPTY_BODY, Refusal } from "@holdfast/volume";
 import type { Membership } from "../membership/membership.ts";
 import { refusalFor } from "../refusals.ts";
-import type { Services } from "../service.ts";
+import { Services } from "../service.ts";
 
 /** Options of {@link RequestRouter}. */
 export interface RequestRouterOptions {
@@ -20,7 +20,6 @@ export interface RequestRouterOptions {
   readonly services: Services;
   readonly locks: LockServerDriver;
   readonly status: () => Promise<Uint8Array>;
-  readonly fence: (body: Uint8Array) => Promise<Uint8Array>;
   /** Ends the session of a member that has left. */
   readonly forgetSession: (rid: bigint) => void;
   readonly onFatal: (error: unknown) => void;
@@ -30,12 +29,15 @@ export interface RequestRouterOptions {
 /** The router of one server. */
 export class RequestRouter {
   readonly #options: RequestRouterOptions;
+  /** The commands of membership and of all other services. */
+  readonly #handlers: Pick<Services, "handle">;
   /** Calls that arrived before the opening was recorded. */
   #early: (() => void)[] | undefined = [];
   #isClosed = false;
 
   constructor(options: RequestRouterOptions) {
     this.#options = options;
+    this.#handlers = new Services([options.membership, options.services]);
   }
 
   /** True once the opening is recorded. */
@@ -63,7 +65,7 @@ export class RequestRouter {
   }
 
   #dispatch(rid: bigint, command: number, body: Uint8Array, respond: Respond): void {
-    const { membership, services, locks, status, forgetSession } = this.#options;
+    const { membership, locks, status, forgetSession } = this.#options;
     switch (command) {
       case Command.join:
         return this.#answer(respond, membership.join(rid, body));
@@ -81,10 +83,9 @@ export class RequestRouter {
         return this.#answer(respond, status());
       default:
         if (!membership.roster.isPresent(rid)) return respond(Refusal.evicted, EMPTY_BODY);
-        if (command === Command.tune) return this.#answer(respond, membership.tune(rid, body));
-        if (command === Command.fence) return this.#answer(respond, this.#options.fence(copyBytes(body)));
+        // Not a promise: a grant must be sent before the invalidation that follows it in the same turn.
         if (command === Command.lock) return locks.handleRequest(rid, body, respond);
-        return this.#answer(respond, services.handle(rid, command, body));
+        return this.#answer(respond, this.#handlers.handle(rid, command, body));
     }
   }
 

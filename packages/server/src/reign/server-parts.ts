@@ -1,7 +1,8 @@
 /*
- * The parts of one server and the wires between them. Whoever needs a part that is made later gets it when it asks.
+ * Builds the parts of one server, from the bottom up: commits, compactor, services, locks, membership, router.
+ *
+ * A part calls only parts that were built before it. The exceptions are the callbacks to `membership` in this file, and the watchdog's query.
  */
-import { type Deferred, deferred } from "@holdfast/environment";
 import type { ServerSessions } from "@holdfast/net-reliable";
 import { Beacons, isLastTerm, type Leadership, type QuorumRegion } from "@holdfast/quorum";
 import { type LockServerDriver, createLockServer } from "../locks/lock-server-driver.ts";
@@ -18,21 +19,17 @@ import { Membership } from "../membership/membership.ts";
 import { Committer } from "../commits/committer.ts";
 import { Compactor } from "../manifest/compactor.ts";
 import { DeviceWatch } from "./device-watch.ts";
-import { Evictions } from "../membership/evictions.ts";
-import { FencingService } from "../membership/fencing/fencing-service.ts";
 import { openingState } from "./opening.ts";
 import { RequestRouter } from "./request-router.ts";
 import { Operations } from "../commits/operations.ts";
-import { ManifestService } from "../manifest/manifest-service.ts";
-import { MemberService } from "../membership/member-service.ts";
-import { Services } from "../service.ts";
-import { SpaceService } from "../space/space-service.ts";
+import type { ServiceContext, Services } from "../service.ts";
+import { createServices } from "../service-list.ts";
 import type { ServerRoleOptions } from "./server-role.ts";
 import { TermSupply } from "./term-supply.ts";
 import { VolumeTrees } from "../commits/volume-trees.ts";
 import { Watchdog } from "./watchdog.ts";
 
-/** What the parts stand on. */
+/** Options of {@link ServerParts}. */
 export interface ServerPartsOptions extends Omit<ServerRoleOptions, "onEnded"> {
   readonly leadership: Leadership;
   readonly sessions: ServerSessions;
@@ -45,10 +42,8 @@ export interface ServerPartsOptions extends Omit<ServerRoleOptions, "onEnded"> {
 /** The parts of one server. */
 export class ServerParts {
   readonly committer: Committer;
-  readonly fencing: FencingService;
   readonly compactor: Compactor;
   readonly services: Services;
-  readonly evictions: Evictions;
   readonly locks: LockServerDriver;
   readonly membership: Membership;
   readonly router: RequestRouter;
@@ -56,20 +51,14 @@ export class ServerParts {
   readonly region: QuorumRegion;
   readonly terms: TermSupply;
   readonly watchdog: Watchdog;
-  /** For members that greet. */
+  /** Proves to connecting members that they share the device. */
   readonly beacons: Beacons;
-  /** Resolves when this server's own member is counted in. */
-  readonly ownMember: Deferred<void> = deferred();
   readonly #options: ServerPartsOptions;
   readonly #sizes: VolumeSizes;
-  readonly #operations: Operations;
-  readonly #members: MemberService;
   readonly #call: ServerSessions["call"];
-  #isOwnCountedIn = false;
-  #isSettled = false;
 
   constructor(options: ServerPartsOptions) {
-    const { sessions, layout, clock, timing, leadership, onFatal } = options;
+    const { sessions, layout, clock, timing, leadership, log, onFatal } = options;
     this.#options = options;
     this.#sizes = sizesFor(layout.dataCount);
     this.#call = (...args) => sessions.call(...args);
@@ -80,7 +69,8 @@ export class ServerParts {
       watch,
       leadership,
       address: sessions.address,
-      isOwnMissing: () => this.#isOwnMissing,
+      // The address is published only with the opening record.
+      isOwnMissing: () => this.router.isOpen && this.membership.isOwnMissing,
       onEnd: onFatal,
     });
     this.region = quorumRegionOf(options.superBlock, layout);
@@ -90,15 +80,23 @@ export class ServerParts {
       clock: options.clock,
     });
     this.committer = this.#makeCommitter(watch);
-    const { committer } = this;
-    this.#operations = new Operations({ committer, leadership, log: options.log });
-    this.fencing = this.#makeFencingService();
     this.compactor = this.#makeCompactor();
-    this.#members = this.#makeMembers();
-    this.services = this.#makeServices();
-    this.evictions = this.#makeEvictions(watch);
+    const context: ServiceContext = {
+      device: watch.device,
+      fsid: options.superBlock.fsid,
+      sizes: this.#sizes,
+      leadership,
+      committer: this.committer,
+      operations: new Operations({ committer: this.committer, leadership, log }),
+      compactor: this.compactor,
+      sessions,
+      clock,
+      log,
+      onFatal,
+    };
+    this.services = createServices(context);
     this.locks = this.#makeLocks();
-    this.membership = this.#makeMembership();
+    this.membership = this.#makeMembership(context);
     this.router = this.#makeRequestRouter();
     this.terms = new TermSupply({
       ...options,
@@ -106,31 +104,6 @@ export class ServerParts {
       committer: this.committer,
       device: watch.device,
     });
-    this.ownMember.promise.then(
-      () => {
-        this.#isOwnCountedIn = true;
-      },
-      // Nobody may be waiting for it when the reign ends.
-      () => {},
-    );
-  }
-
-  /** What former servers left is dealt with. */
-  settled(): void {
-    this.#isSettled = true;
-    this.compactor.freed();
-  }
-
-  /** A member that was killed held blocks, which come back when its journal is replayed and its end confirmed. */
-  get #isSpaceComing(): boolean {
-    const { roster } = this.membership;
-    return !this.#isSettled || roster.hasAwaitedMembers || this.evictions.isRunning || this.fencing.isLooking;
-  }
-
-  /** Before the opening is recorded, nobody can find the address. */
-  get #isOwnMissing(): boolean {
-    const isAwaited = this.router.isOpen && !this.#isOwnCountedIn;
-    return isAwaited && !this.membership.roster.isConnected(this.#options.rid);
   }
 
   #makeCommitter({ device }: DeviceWatch): Committer {
@@ -143,29 +116,9 @@ export class ServerParts {
     const data = { start: layout.dataBlock, lengthBlocks: Number(layout.dataCount) };
     const sizes = this.#sizes;
     const trees = new VolumeTrees({ device, fsid, rid, term, data, sizes }, opening);
-    const onRecorded = (written: VolumeTrees): void => this.fencing.recorded(written);
+    const onRecorded = (written: VolumeTrees): void => this.membership.fencing.recorded(written);
     const { address } = sessions;
     return new Committer({ trees, leadership, address, log, onFatal, onRecorded }, opening);
-  }
-
-  #makeFencingService(): FencingService {
-    const { rid, name, process, processes, fenceAgent, sockets, layout, clock, onFatal, log } = this.#options;
-    return new FencingService({
-      own: rid,
-      name,
-      process,
-      processes,
-      agent: fenceAgent,
-      sockets,
-      volumeBlocks: Number(layout.dataCount),
-      clock,
-      committer: this.committer,
-      roster: () => this.membership.roster,
-      onLooked: () => this.compactor.freed(),
-      onGone: (member) => this.membership.gone(member),
-      onFatal,
-      log,
-    });
   }
 
   #makeCompactor(): Compactor {
@@ -178,52 +131,7 @@ export class ServerParts {
       call: this.#call,
       workers: () => this.membership.roster.workers(),
       limits: compactorLimits,
-      isSpaceComing: () => this.#isSpaceComing,
-      onFatal,
-      log,
-    });
-  }
-
-  #makeMembers(): MemberService {
-    const { clock, leadership, log } = this.#options;
-    return new MemberService({
-      committer: this.committer,
-      operations: this.#operations,
-      leadership,
-      compactor: this.compactor,
-      sizes: this.#sizes,
-      clock,
-      onOwner: (member) => this.fencing.left(member),
-      log,
-    });
-  }
-
-  /** A new service is one line here. */
-  #makeServices(): Services {
-    const { leadership } = this.#options;
-    const common = {
-      committer: this.committer,
-      operations: this.#operations,
-      leadership,
-      compactor: this.compactor,
-    };
-    return new Services([this.#members, new SpaceService(common), new ManifestService(common)]);
-  }
-
-  #makeEvictions({ device }: DeviceWatch): Evictions {
-    const { superBlock, rid, leadership, clock, onFatal, log } = this.#options;
-    return new Evictions({
-      device,
-      fsid: superBlock.fsid,
-      rid,
-      term: leadership.term,
-      clock,
-      committer: this.committer,
-      ownMember: this.ownMember.promise,
-      onDone: (member) => {
-        this.membership.evicted(member);
-        this.fencing.evicted(member);
-      },
+      isSpaceComing: () => this.membership.isSpaceComing,
       onFatal,
       log,
     });
@@ -244,32 +152,19 @@ export class ServerParts {
     });
   }
 
-  #makeMembership(): Membership {
-    const { rid, leadership, clock, timing, sessions, formerQuiet, isBehindOutage, onFatal, log } =
-      this.#options;
-    return new Membership(
-      {
-        own: rid,
-        isLastTerm: () => isLastTerm(this.region, leadership),
-        former: leadership.adopted.writer,
-        isBehindOutage,
-        clock,
-        timing,
-        committer: this.committer,
-        members: this.#members,
-        services: this.services,
-        locks: this.locks,
-        evictions: this.evictions,
-        compactor: this.compactor,
-        formerQuiet,
-        evidenceOf: (member) => this.fencing.evidenceOf(member),
-        onAwaited: (member) => this.fencing.awaited(member),
-        bar: (member) => sessions.evict(member),
-        onFatal,
-        log,
-      },
-      this.ownMember,
-    );
+  #makeMembership(context: ServiceContext): Membership {
+    const { rid, leadership, fenceAgent, layout } = this.#options;
+    return new Membership({
+      ...this.#options,
+      ...context,
+      own: rid,
+      former: leadership.adopted.writer,
+      isLastTerm: () => isLastTerm(this.region, leadership),
+      agent: fenceAgent,
+      volumeBlocks: Number(layout.dataCount),
+      services: this.services,
+      locks: this.locks,
+    });
   }
 
   #makeRequestRouter(): RequestRouter {
@@ -279,7 +174,6 @@ export class ServerParts {
       services: this.services,
       locks: this.locks,
       status,
-      fence: (body) => this.fencing.fence(body),
       forgetSession: (member) => sessions.forget(member),
       onFatal,
       log,

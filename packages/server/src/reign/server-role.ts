@@ -173,8 +173,7 @@ export class ServerRole {
   async resign(): Promise<void> {
     if (this.#isEnded) return;
     const stopped = new ServerStoppedError(this.term);
-    // The next server finishes any release in progress.
-    this.#parts.fencing.stop();
+    this.#parts.membership.stopFencing();
     try {
       await this.#parts.terms.finish();
       await this.#parts.committer.resign(stopped);
@@ -185,8 +184,8 @@ export class ServerRole {
 
   /** Resolves when this ended reign has no write in flight, neither of a replay nor of a last commit. */
   async quiet(): Promise<void> {
-    const { evictions, committer } = this.#parts;
-    await evictions.close();
+    const { membership, committer } = this.#parts;
+    await membership.quiet();
     await committer.read(() => Promise.resolve());
     await this.#signedOut;
   }
@@ -216,6 +215,7 @@ export class ServerRole {
       },
       "this member serves",
     );
+    this.#parts.services.opened();
     this.#parts.router.open();
     this.#parts.terms.open();
     this.#inBackground(this.#settle(evicted));
@@ -228,15 +228,7 @@ export class ServerRole {
     await this.#parts.committer.mutate((trees) =>
       trees.settle((grant) => factsOfServer(region, { device, clock }, grant)),
     );
-    // Fencing starts at once: the own member may have no room for its journal until dead members' blocks are released.
-    const opened = this.#parts.fencing.open();
-    const recover = async (): Promise<void> => {
-      await this.#parts.ownMember.promise;
-      for (const rid of evicted) await this.#parts.evictions.finish(rid);
-      this.#parts.compactor.lookForWork();
-    };
-    await Promise.all([opened, recover()]);
-    this.#parts.settled();
+    await this.#parts.membership.settle(evicted);
   }
 
   /** A server that cannot write a beacon can admit no member, so it ends. The next server's path to the device may be working. */
@@ -274,7 +266,7 @@ export class ServerRole {
       committer: this.#parts.committer,
       compactor: this.#parts.compactor,
       roster: this.#parts.membership.roster,
-      problemOf: (member) => this.#parts.fencing.problemOf(member),
+      problemOf: (member) => this.#parts.membership.fencing.problemOf(member),
     });
     await this.#leadership.check();
     return StatusReply.encode(status);
@@ -297,9 +289,6 @@ export class ServerRole {
     if (error instanceof DeposedError) this.#signedOut = this.#signOut();
     this.#parts.router.close();
     this.#parts.membership.close(error);
-    this.#parts.fencing.close(error);
-    this.#inBackground(this.#parts.evictions.close());
-    this.#parts.ownMember.reject(error);
     this.#parts.committer.stop(error);
     this.#parts.services.close(error);
     this.#parts.locks.stop();

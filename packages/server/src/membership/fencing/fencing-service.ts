@@ -6,7 +6,6 @@ import type { Roster } from "../roster.ts";
 import type { VolumeTrees } from "../../commits/volume-trees.ts";
 import { Fencing } from "./fencing.ts";
 import { OperatorFencing } from "./operator-fencing.ts";
-import { ProcessWatch } from "./process-watch.ts";
 import { QuarantineAlarm } from "./quarantine-alarm.ts";
 
 /** Options of {@link FencingService}. */
@@ -22,11 +21,9 @@ export interface FencingServiceOptions {
   readonly volumeBlocks: number;
   readonly clock: Clock;
   readonly committer: Committer;
-  readonly roster: () => Pick<Roster, "isConnected" | "condemn" | "isAwaited">;
+  readonly roster: Pick<Roster, "isConnected" | "condemn">;
   /** Called after each attempt to release a former member's blocks. */
   readonly onLooked: () => void;
-  /** A member that is waited for is gone for certain. */
-  readonly onGone: (rid: bigint) => void;
   /** Called when background work fails. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
@@ -34,31 +31,16 @@ export interface FencingServiceOptions {
 
 /** Fencing at one server. */
 export class FencingService {
-  readonly #options: FencingServiceOptions;
   readonly #fencing: Fencing;
   readonly #operator: OperatorFencing;
-  readonly #watch: ProcessWatch;
   readonly #alarm: QuarantineAlarm;
   /** Members whose process is gone, until their eviction is done. */
   readonly #gone: Map<bigint, Evidence> = new Map();
 
   constructor(options: FencingServiceOptions) {
-    const { own, process, processes, clock, committer, roster, log } = options;
-    this.#options = options;
+    const { own, committer, roster, log } = options;
     this.#fencing = new Fencing(options);
     this.#operator = new OperatorFencing({ own, committer, fencing: this.#fencing, roster });
-    this.#watch = new ProcessWatch({
-      clock,
-      processes,
-      own: process,
-      memberOf: (rid) =>
-        committer.read(async (trees) => {
-          const member = await trees.members.get(rid);
-          return member === undefined ? undefined : { rid, process: member.process };
-        }),
-      isAwaited: (rid) => roster().isAwaited(rid),
-      onGone: (rid) => this.#processGone(rid),
-    });
     this.#alarm = new QuarantineAlarm(options.volumeBlocks, log);
   }
 
@@ -77,9 +59,10 @@ export class FencingService {
     return this.#operator.fence(body);
   }
 
-  /** Watches the process of an awaited member, to end the wait early if it has exited. */
-  awaited(rid: bigint): void {
-    this.#watch.watch(rid).catch((error: unknown) => this.#options.onFatal(error));
+  /** Keeps the exit of a member's process as evidence for its eviction. */
+  processExited(rid: bigint): void {
+    const evidence = this.#fencing.evidence("process");
+    if (this.evidenceOf(rid).kind === "none") this.#gone.set(rid, evidence);
   }
 
   /** The evidence, if any, that a member about to be evicted is dead. */
@@ -112,7 +95,6 @@ export class FencingService {
 
   /** Starts no further work. The next server finishes the work in progress. */
   stop(): void {
-    this.#watch.close();
     this.#fencing.close();
   }
 
@@ -120,11 +102,5 @@ export class FencingService {
   close(error: unknown): void {
     this.stop();
     this.#operator.close(error);
-  }
-
-  #processGone(rid: bigint): void {
-    const evidence = this.#fencing.evidence("process");
-    if (this.evidenceOf(rid).kind === "none") this.#gone.set(rid, evidence);
-    this.#options.onGone(rid);
   }
 }

@@ -20,7 +20,7 @@ export interface OperatorFencingOptions {
   readonly own: bigint;
   readonly committer: Committer;
   readonly fencing: Fencing;
-  readonly roster: () => Pick<Roster, "isConnected" | "condemn">;
+  readonly roster: Pick<Roster, "isConnected" | "condemn">;
 }
 
 interface PendingFence {
@@ -77,7 +77,7 @@ export class OperatorFencing {
     rid: bigint,
     { isForced, evidence }: { readonly isForced: boolean; readonly evidence: Evidence },
   ): Promise<void> {
-    const roster = this.#options.roster();
+    const { roster } = this.#options;
     if (roster.isConnected(rid) && !isForced)
       throw new RefusedError(Refusal.living, "the member is connected");
     const pending = this.#pending.get(rid) ?? { evidence, evicted: deferred() };
