@@ -129,11 +129,12 @@ async function countLive(job: CompactionJob, ports: CompactionPorts): Promise<nu
   const pace = new Pace(ports);
   const keys = newerKeys(newer, hullOf(upper), ports);
   const nowhere = noPosition();
+  const probe = new KeyProbe();
   let liveBlocks = blocksOf(upper);
   while (keys.nextSync() ?? (await keys.next())) {
     const { key } = keys;
     const reader = readers.find(({ ref }) => compareBytes(key, ref.last) <= 0);
-    if (reader?.locate(new KeyProbe(key), nowhere) === "unread")
+    if (reader?.locate(probe.set(key), nowhere) === "unread")
       liveBlocks -= reader.ref.extent.lengthBlocks / reader.ref.itemCount;
     if (pace.isDue()) await pace.rest();
   }
