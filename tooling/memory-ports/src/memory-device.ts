@@ -29,7 +29,8 @@ export class MemoryDevice implements BlockDevice {
   onRead: (block: bigint, count: number) => Promise<void> | void = () => {};
 
   constructor(sizeBytes: number) {
-    this.bytes = new Uint8Array(sizeBytes);
+    // V8 collects its whole heap for each 64 MiB of plain buffers, touched or not. It does not count shared ones.
+    this.bytes = new Uint8Array(new SharedArrayBuffer(sizeBytes));
   }
 
   get sizeBytes(): bigint {
