@@ -1,7 +1,7 @@
 /*
  * Members in containers that share nothing but a folder: each has its own network and its own process ids.
  */
-import { mkdir, readdir, writeFile } from "node:fs/promises";
+import { mkdir, readdir, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isOnLocalDisk } from "@holdfast/block-device";
 import { expect, test } from "vitest";
@@ -41,6 +41,9 @@ test.skipIf(!isRoot)(
     expect((await readdir(place.directory)).join()).toContain(firstRid);
     await place.succeed(["put", url, "key", "value"], first);
     expect(await place.succeed(["get", url, "key"], second)).toBe("value");
+    // A socket is not removed in its first second, and all of this may take less.
+    for (const name of await readdir(place.directory))
+      if (name.includes(firstRid)) await utimes(place.path(name), 0, 0);
 
     await member.end("SIGKILL");
 
