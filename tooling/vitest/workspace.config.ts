@@ -8,6 +8,7 @@ import { availableParallelism } from "node:os";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { ClosingLine } from "./closing-line.ts";
 import { COMPILED, compiledSources } from "./compiled-sources.ts";
+import { LongestFirst } from "./longest-first.ts";
 
 /** These start processes. They have workers of their own, because a fork takes longer the more memory its parent has. */
 const REAL = [
@@ -43,6 +44,7 @@ export default defineConfig({
     ],
     // Vitest leaves one processor idle by default, and tests of real processes wait half of the time.
     maxWorkers: availableParallelism() + 2,
+    sequence: { sequencer: LongestFirst },
     reporters: ["default", new ClosingLine()],
   },
 });

@@ -17,6 +17,8 @@ beforeAll(() => {
     for (const { file, code } of programsOf(name)) stranger.write(file, code);
 }, 60_000);
 
+afterAll(() => void vi.unstubAllEnvs());
+
 afterEach(async () => {
   for (const child of children) child.process.kill("SIGKILL");
   await Promise.all(children.splice(0).map((child) => child.ended()));

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Child, EXAMPLES } from "./child.ts";
 
 const children: Child[] = [];
@@ -11,6 +11,8 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "holdfast-sessions-"));
   vi.stubEnv("SESSION_KEY", "any sixteen bytes or more");
 });
+
+afterAll(() => void vi.unstubAllEnvs());
 
 afterEach(async () => {
   for (const child of children) child.process.kill("SIGKILL");

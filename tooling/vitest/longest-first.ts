@@ -1,0 +1,16 @@
+import { BaseSequencer, type TestSpecification } from "vitest/node";
+
+/** Short files that run long. In a fresh clone Vitest knows no durations, and starts with the largest files. */
+const LONG = /\/(?:apps\/bench|tooling\/simulator)\/test\//;
+
+/** Starts the longest files of each project first: begun last, one of them would run on alone. */
+export class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    // A worker lives only while the next file is of its project, so projects stay together.
+    return (await super.sort(files)).toSorted(
+      (a, b) =>
+        a.project.name.localeCompare(b.project.name) ||
+        Number(LONG.test(b.moduleId)) - Number(LONG.test(a.moduleId)),
+    );
+  }
+}
