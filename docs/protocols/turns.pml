@@ -137,6 +137,10 @@
  *   -DBANKS=3 -DSTART=2 -DSLEEPER=0 -DTERMS=7 -DVOTERS=4 -DDEATHS=0 -DCOMMITS=1   11.9 million   terms are won in that bank
  *   -DBANKS=3 -DSTART=2 -DSLEEPER=0 -DTERMS=6 -DDEATHS=0 -DCOMMITS=1 -DDAMAGE=1   17.6 million
  *   -DBANKS=4 -DSTART=3 -DSLEEPER=1 -DTERMS=7                     7.1 million
+ * and with M = -DEXTENTS -DBANKS=3 -DT=2 -DSTART=4 -DTERMS=25 (the terms move)
+ *   M -DDEATHS=0 -DCOMMITS=1                                      1.1 million
+ *   M -DDEATHS=0 -DCOMMITS=1 -DLATE_NAMES=1                      12.6 million
+ *   M -DDEATHS=0 -DCOMMITS=1 -DSLEEPER=0                         14.1 million
  */
 #ifndef VOTERS
 #define VOTERS 3

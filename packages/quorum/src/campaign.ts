@@ -9,6 +9,7 @@
  * A server that is over for certain (it resigned, its process is gone) is not waited for. The voter with the smallest rid goes
  * first, the others a heartbeat later, so that most such elections have one candidate. The votes are needed all the same.
  */
+import { doubledPause } from "@holdfast/environment";
 import type { Hint } from "./hint.ts";
 import type { QuorumTiming } from "./quorum-timing.ts";
 import { FlapHold } from "./flap-hold.ts";
@@ -324,7 +325,7 @@ export class Campaign {
     const winnerIsSeenMs = this.#isOver() ? 1.5 * heartbeatMs : 0;
     this.#notBefore = now + winnerIsSeenMs + this.#backoffMs * (1 + random);
     this.#nextReadAt = Math.min(this.#notBefore, now + this.#readIntervalMs(now));
-    this.#backoffMs = Math.min(2 * this.#backoffMs, this.#config.timing.backoffMaxMs);
+    this.#backoffMs = doubledPause(this.#backoffMs, this.#config.timing.backoffMaxMs);
   }
 
   #learnServer(term: bigint, now: number): void {

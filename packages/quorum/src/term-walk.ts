@@ -69,6 +69,8 @@ export class TermWalk {
   #hasCrossed = false;
   /** The end of a bank behind which the next one is ready, and is not known to be open. */
   #closed: ClosedSeam | undefined;
+  /** A damaged record at the seam. An older one may still show the way, and it does no harm if terms have gone on behind it. */
+  #damage: WalkEnd["obstacle"];
   #step: Step;
   #end: WalkEnd | undefined;
 
@@ -129,7 +131,7 @@ export class TermWalk {
     }
     const { free, last, isBlind, unmarked } = window;
     this.#marked = window.marked ?? this.#marked;
-    if (this.#closed !== undefined && window.marked === undefined) return this.#goBack(this.#closed);
+    if (this.#closed !== undefined && window.marked === undefined) return this.#stopAtSeam(this.#closed);
     this.#closed = undefined;
     const { markedUpTo } = this.#options;
     const stops = markedUpTo !== undefined && unmarked.some((term) => term > markedUpTo);
@@ -152,17 +154,26 @@ export class TermWalk {
   #follow(window: TermWindow): ReadBlocks | undefined {
     const region = this.#region;
     if (window.last < lastTerm(region)) return this.#cross(useOf(region, window.last + 1n));
-    const records = new RecordSearch({ region }, this.#nextId, window.last);
+    this.#damage = undefined;
+    return this.#readRecords(window, window.last);
+  }
+
+  #readRecords(window: TermWindow, top: bigint): ReadBlocks {
+    const records = new RecordSearch({ region: this.#region }, this.#nextId, top);
     this.#step = { type: "follow", records, window };
     return records.request;
   }
 
   #afterFollow(window: TermWindow, finding: RecordFinding): ReadBlocks | undefined {
     const region = this.#region;
-    if (finding.type !== "found") return this.#finish(window, { obstacle: finding });
+    if (finding.type === "corrupt" && finding.term > firstTerm(this.#use)) {
+      this.#damage ??= finding;
+      return this.#readRecords(window, finding.term - 1n);
+    }
+    if (finding.type !== "found") return this.#finish(window, { obstacle: this.#damage ?? finding });
     const terms = limitsBy(region, finding.record);
-    if (terms.ready <= window.last) return this.#finish(window, { isExhausted: true });
-    if (terms.open <= window.last) this.#closed = { window, region };
+    if (terms.ready <= window.last) return this.#stopAtSeam({ window, region });
+    if (terms.open <= window.last || this.#damage !== undefined) this.#closed = { window, region };
     if (terms.extents.length > (region.extents?.length ?? 0)) this.#region = withExtents(region, terms);
     if (terms.extents.at(-1)?.seam === window.last) this.#locations = 0;
     return this.#cross(useOf(this.#region, termAfter(region, terms, window.last)));
@@ -173,10 +184,10 @@ export class TermWalk {
     return this.#search(use);
   }
 
-  #goBack({ window, region }: ClosedSeam): undefined {
+  #stopAtSeam({ window, region }: ClosedSeam): undefined {
     this.#region = region;
     this.#use = useOf(region, window.last);
-    return this.#finish(window, { isExhausted: true });
+    return this.#finish(window, { isExhausted: this.#damage === undefined, obstacle: this.#damage });
   }
 
   get #area(): QuorumRegion {

@@ -24,11 +24,15 @@ test(
       for (const [key, count] of Object.entries(story)) total[key] = (total[key] ?? 0) + Number(count);
     }
 
-    const { exhausted: _, moves: _moves, electionsInExtents: _won, ...counts } = total;
+    const { exhausted: _, halted: _halted, moves: _moves, electionsInExtents: _won, ...counts } = total;
     expect(Object.entries(counts).filter(([, count]) => count <= 20)).toEqual([]);
     if (ELECTIONS > 1500) console.log(JSON.stringify(total));
   },
 );
+
+test("T1: a late first record in one copy and a torn write in the other halt elections, and no older record is adopted", () => {
+  expect(playLaps({ seed: 45, elections: 100, slots: 8 }).halted).toBe(1);
+});
 
 test.each(RULES)("the search notices when a rule is left out: %s (%s)", async (rule) => {
   const mutant = await importMutant<{ playLaps: typeof playLaps }>(new URL("laps.ts", import.meta.url), [

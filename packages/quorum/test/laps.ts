@@ -28,9 +28,11 @@ import {
   type PreparationEvent,
   type QuorumRegion,
   type ReadBlocks,
+  readSlot,
   readyArea,
   recordRanges,
   type TermLimits,
+  useOf,
   withExtents,
   type WriteBlock,
 } from "../src/index.ts";
@@ -52,6 +54,8 @@ export interface LapStory {
   leftOut: number;
   heldBanks: number;
   releasedBanks: number;
+  /** 1 if the story ended at the one pair of faults that takes both copies of a record (T1). */
+  halted: number;
   moves: number;
   electionsInExtents: number;
 }
@@ -136,6 +140,7 @@ class World {
     leftOut: 0,
     heldBanks: 0,
     releasedBanks: 0,
+    halted: 0,
     moves: 0,
     electionsInExtents: 0,
   };
@@ -165,6 +170,7 @@ class World {
     let current = 0;
     let pace = 600;
     while (this.story.elections < this.#elections && this.story.exhausted === 0) {
+      if (this.story.halted > 0) return this.story;
       this.#steps += 1;
       if (this.#steps > STEPS_MAX) throw new Error(`elections do not go on: ${this.#situation()}`);
       const isOver = this.#deposed.length > 0 && this.#draw(400) === 0;
@@ -329,12 +335,26 @@ class World {
         this.#afterPreparation(process, io.freeCount);
         return;
       case "failed":
+        if (io.error.code === "ERR_HOLDFAST_RECORD_CORRUPT" && this.#isLateAndTorn(io.error.facts.term)) {
+          this.story.halted = 1;
+          return;
+        }
         if (io.error.code !== "ERR_HOLDFAST_TERMS_EXHAUSTED") throw io.error;
         this.#exhaustedCount += 1;
         if (this.#exhaustedCount > EXHAUSTED_MAX) this.story.exhausted = 1;
         this.#campaign(process);
         return;
     }
+  }
+
+  /** True if a late first record stands in copy 0 while copy 1 is torn. A reader cannot tell that from a commit that has rotted. */
+  #isLateAndTorn(term: bigint): boolean {
+    const use = useOf(this.#known, term);
+    const [first, second] = recordRanges(this.#known, term).map(({ address }) => {
+      const slot = readSlot(use, address, this.#disk.at(address));
+      return slot.state === "unreadable" ? (slot.lap ?? "torn") : "sound";
+    });
+    return first === "earlier" && second === "torn";
   }
 
   #landsWhole(process: Process, write: WriteBlock): boolean {

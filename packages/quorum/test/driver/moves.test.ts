@@ -168,6 +168,24 @@ describe("T7: terms that have moved", () => {
   });
 
   test.each([
+    ["are found although the last record before the move has rotted", 1n, { term: 22n }],
+    [
+      "halt elections when that record has rotted and is the newest",
+      0n,
+      { code: "ERR_HOLDFAST_RECORD_CORRUPT" },
+    ],
+  ])("%s", async (_, termsBehind, outcome) => {
+    const servers = await Servers.withRoomFor(1);
+    servers.areEndsConfirmed = true;
+    await servers.until(({ term }) => term === 8n);
+    servers.areEndsConfirmed = false;
+    await servers.until(({ term }) => term >= 12n + termsBehind);
+    for (const { address } of recordRanges(REGION, 12n)) servers.damage(address);
+
+    expect(await servers.elect().catch((error: unknown) => error)).toMatchObject(outcome);
+  });
+
+  test.each([
     ["the volume has no room", 1, 1],
     ["the record lists as many extents as it can", TERM_EXTENTS_MAX + 1, TERM_EXTENTS_MAX],
   ])("end with a clear error when %s, and a renewal goes on from the last commit", async (_, room, moves) => {

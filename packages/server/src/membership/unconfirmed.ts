@@ -5,7 +5,7 @@
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
 /** The rids of all processes that may still write. */
-export async function whoMayWrite(trees: VolumeTrees): Promise<ReadonlySet<bigint>> {
+export async function possibleWriters(trees: VolumeTrees): Promise<ReadonlySet<bigint>> {
   const [members, owners] = [await trees.members.list(), await trees.members.owners()];
   const unconfirmed = [...owners].filter(([, { evidence }]) => evidence.kind === "none").map(([rid]) => rid);
   const servers = trees.state.orphans.filter(({ isDrained }) => !isDrained).map(({ owner }) => owner);

@@ -8,7 +8,7 @@ import type { BlockDevice, Cancel, Clock, Logger } from "@holdfast/environment";
 import { isRunningShort, type Leadership, type QuorumRegion, TermKeeper } from "@holdfast/quorum";
 import type { Committer } from "../commits/committer.ts";
 import { NoSpaceError } from "@holdfast/volume";
-import { whoMayWrite } from "../membership/unconfirmed.ts";
+import { possibleWriters } from "../membership/unconfirmed.ts";
 import { termSpace } from "./term-space.ts";
 
 /** What a supply of terms needs. */
@@ -55,7 +55,7 @@ export class TermSupply {
         },
         commit: () => committer.mutate(() => Promise.resolve()),
         endsOf: async (winners) => {
-          const alive = await committer.read((trees) => whoMayWrite(trees));
+          const alive = await committer.read((trees) => possibleWriters(trees));
           // An earlier reign of this process may still have a write under way.
           const over = winners.filter(({ writer }) => writer !== rid && !alive.has(writer));
           return new Set(over.map(({ term }) => term));
