@@ -11,13 +11,16 @@
  * A block of an earlier lap counts as damaged, too: somebody late wrote it. Where all four blocks of a slot are of earlier laps it
  * was left out when its bank was prepared, and says nothing (T5). A block of a later lap says that the reader is late.
  *
- * A preparation may have stopped half-way, and its terms given up (T6). The slots that are prepared in part then hold no record.
+ * A preparation may have stopped half-way, and its terms given up (T6). The slots that are prepared in part then hold no record, but
+ * torn writes may leave them looking damaged. So damage does not count if the newest record of the banks below says that no candidate was ever
+ * let into that bank: a commit that opened it would be that record, or an older one that it has adopted.
  */
 import { checkRetiredOptions, type RetiredOptions } from "@holdfast/environment";
 import { type BlocksRead, type NextId, type ReadBlocks, SlotReading } from "./block-reading.ts";
 import type { CommitRecord } from "./record.ts";
-import { firstTerm, type QuorumRegion, recordBlock, termAtOrBelow, useOf } from "./region.ts";
+import { BANKS_MAX, firstTerm, type QuorumRegion, recordBlock, termAtOrBelow, useOf } from "./region.ts";
 import type { SlotState } from "./slot.ts";
+import { isNeverOpened } from "./term-limits.ts";
 
 /** What a search found. */
 export type RecordFinding =
@@ -53,6 +56,8 @@ export class RecordSearch {
   #bottom: bigint;
   #reading: SlotReading;
   #finding: RecordFinding = { type: "none" };
+  /** The highest damaged term of each bank on the way. */
+  readonly #damaged: bigint[] = [];
 
   /** @param top - The highest term to look at. */
   constructor(config: RecordSearchConfig, nextId: NextId, top: bigint) {
@@ -84,13 +89,25 @@ export class RecordSearch {
     this.#finding = this.#reading.isBlind
       ? { type: "blind", term: this.#top }
       : newestWithin(this.#use, this.#reading, place);
-    if (this.#finding.type !== "none") return undefined;
-    if (this.#bottom === firstTerm(this.#region)) return undefined;
+    if (this.#finding.type === "corrupt") {
+      this.#damaged.push(this.#finding.term);
+      this.#bottom = firstTerm(this.#use);
+    } else if (this.#finding.type !== "none") return this.#conclude();
+    if (this.#bottom === firstTerm(this.#region) || this.#damaged.length > BANKS_MAX) return this.#conclude();
     this.#top = termAtOrBelow(this.#region, this.#bottom - 1n);
     this.#use = useOf(this.#region, this.#top);
     this.#bottom = bottomOf(this.#use, this.#top, NEXT_TERMS);
     this.#reading = this.#readTerms();
     return this.#reading.request;
+  }
+
+  #conclude(): undefined {
+    const terms = this.#finding.type === "found" ? this.#finding.record.terms : undefined;
+    const counts = (term: bigint): boolean =>
+      terms === undefined || !isNeverOpened(this.#region, terms, term);
+    const [term] = this.#damaged;
+    if (term !== undefined && this.#damaged.some(counts)) this.#finding = { type: "corrupt", term };
+    return undefined;
   }
 
   #readTerms(): SlotReading {

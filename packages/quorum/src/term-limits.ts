@@ -99,6 +99,11 @@ export function termAfter(region: QuorumRegion, terms: TermLimits | undefined, t
   return firstTerm(useOf(withExtents(region, terms), terms.ready));
 }
 
+/** True if these limits pass over `term`, or end before it. */
+export function isNeverOpened(region: QuorumRegion, terms: TermLimits, term: bigint): boolean {
+  return term > terms.ready || (term > terms.seam && term < termAfter(region, terms, terms.seam));
+}
+
 /** How many terms can still be won behind this one, as things stand. */
 export function termsLeft(region: QuorumRegion, terms: TermLimits | undefined, term: bigint): number {
   if (terms === undefined) return Number(lastTerm(region) - term);

@@ -30,6 +30,7 @@ import {
   type ReadBlocks,
   readSlot,
   readyArea,
+  recordBlock,
   recordRanges,
   type TermLimits,
   useOf,
@@ -108,7 +109,11 @@ interface Process {
 
 /** Plays a story to its end. @throws Error when a promise was broken. */
 export function playLaps(options: LapOptions): LapStory {
-  return new World(options).run();
+  try {
+    return new World(options).run();
+  } catch (cause) {
+    throw new Error(`${JSON.stringify(options)}: ${String(cause)}`, { cause });
+  }
 }
 
 class World {
@@ -377,8 +382,13 @@ class World {
     this.story.damagedBlocks += 1;
     if (this.#draw(2) === 0 || term <= termBase || term > newest - 4n)
       return this.#disk.damage(slotsBlock + BigInt(this.#draw(2 * termsMax)));
-    const [copy] = recordRanges(area, term);
-    this.#disk.damage((copy?.address ?? 0n) + BigInt(this.#draw(2)));
+    const use = useOf(area, term);
+    const half = BigInt(this.#draw(2));
+    // A paused winner may still adopt this record, so one of its copies must stay.
+    const twin = recordBlock(use, term, 1) + half;
+    const slot = readSlot(use, twin, this.#disk.at(twin));
+    if (slot.state !== "unreadable" || slot.lap !== undefined)
+      this.#disk.damage(recordBlock(use, term, 0) + half);
   }
 
   #tear(write: WriteBlock): void {

@@ -187,3 +187,26 @@ describe("a bank that is ready, and not known to be open", () => {
     expect(elect(disk)).toMatchObject({ type: "elected", term: 10n, adopted: { term: 8n } });
   });
 });
+
+describe("T6: a slot whose record blocks are all torn", () => {
+  const region = { ...regionOf(16), hintsCount: 0 };
+  const found = { type: "found", record: { term: 16n } };
+
+  test.each([
+    ["does not halt elections in a bank that was passed over", 24n, found],
+    ["does not stop a renewal in a bank that is not ready", 16n, found],
+    ["halts elections in a bank that was ready", 20n, { type: "corrupt", term: 18n }],
+  ])("%s", (_, ready, finding) => {
+    const terms = { ...firstLimits(region, 0n), ready };
+    const disk = new Disk(region, undefined, terms);
+    disk.putRecord({ ...recordOf(16n, 1n), terms }, { half: 0n, copies: [0, 1] });
+    for (const half of [0n, 1n])
+      for (const copy of [0, 1] as const) disk.damage(recordBlock(useOf(region, 18n), 18n, copy) + half);
+    const search = new RecordSearch({ region }, countIds(), 20n);
+
+    for (let next: typeof search.request | undefined = search.request; next !== undefined;)
+      next = search.accept(disk.answer(next));
+
+    expect(search.finding).toMatchObject(finding);
+  });
+});
