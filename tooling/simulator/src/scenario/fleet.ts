@@ -66,6 +66,7 @@ export class Fleet {
   readonly #options: FleetOptions;
   readonly #random: RandomStream;
   #calls = new Map<SimulatedProcess, Set<() => void>>();
+  #isDown = false;
 
   constructor(options: FleetOptions) {
     this.#options = options;
@@ -95,7 +96,7 @@ export class Fleet {
 
   /** Starts a process on a host and opens a member in it. */
   start(host: Host): void {
-    if (host.process !== undefined) return;
+    if (host.process !== undefined || this.#isDown) return;
     const { world, cluster, counters } = this.#options;
     const process = world.startProcess(host.name);
     const calls = new Set<() => void>();
@@ -132,6 +133,16 @@ export class Fleet {
   kill(host: Host, options: KillOptions & { readonly restartMs?: number } = {}): void {
     host.process?.kill(options);
     if (options.restartMs !== undefined) this.startLater(host, options.restartMs);
+  }
+
+  /** Kills every process and keeps all hosts down during `work`. If that succeeds, the hosts start again. */
+  async whileDown(work: () => Promise<boolean>): Promise<boolean> {
+    this.#isDown = true;
+    for (const host of this.everybody) this.kill(host);
+    if (!(await work())) return false;
+    this.#isDown = false;
+    for (const host of this.hosts) this.start(host);
+    return true;
   }
 
   /** Starts a host after some time, unless it runs by then. */

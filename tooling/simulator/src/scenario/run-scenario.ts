@@ -6,6 +6,7 @@
  *
  * Nothing but the plan and the code decides what happens, so a plan that fails fails again.
  */
+import { SLOTS_FOR_ALL_BANKS } from "@holdfast/quorum";
 import { UNKNOWN_ANATOMY } from "../atlas/anatomy.ts";
 import { FaultAtlas } from "../atlas/fault-atlas.ts";
 import type { History } from "../judge/history.ts";
@@ -218,12 +219,15 @@ class Scenario {
     this.#workload.stop();
     this.#nemesis.heal();
     this.#sessions.stop();
-    const isEnded = await this.#runUntil(
-      this.#livenessMs(),
-      () =>
-        this.#workload.runningCount + this.#sessions.runningCount === 0 &&
-        this.#fleet.up().length === hosts.length,
-    );
+    const comeToRest = (): Promise<boolean> =>
+      this.#runUntil(
+        this.#livenessMs(),
+        () =>
+          this.#workload.runningCount + this.#sessions.runningCount === 0 &&
+          this.#fleet.up().length === hosts.length,
+      );
+    const isEnded =
+      (await comeToRest()) || (this.#needsRenewal() && (await this.#renewTerms()) && (await comeToRest()));
     if (!isEnded) {
       const upCount = this.#fleet.up().length;
       const message =
@@ -282,9 +286,7 @@ class Scenario {
     const { config } = this.#plan;
     const { cluster } = this.#options;
     if (cluster.renew === undefined || !config.volume.isRenewed || config.damage !== "none") return;
-    await this.#stopAll();
-    if (!(await this.#operate("renew", (ports) => cluster.renew?.(ports)))) return;
-    for (const host of this.#fleet.hosts) this.#fleet.start(host);
+    if (!(await this.#renewTerms())) return;
     const areUp = await this.#runUntil(
       this.#livenessMs(),
       () => this.#fleet.up().length === config.hostCount,
@@ -294,11 +296,15 @@ class Scenario {
     else if (await this.#finish()) this.#counters.add("terms-renewed");
   }
 
-  /** One whose farewell failed may be about to start again. */
-  async #stopAll(): Promise<void> {
-    const { everybody } = this.#fleet;
-    await this.#runUntil(SETUP_MS, () => everybody.every(({ isComing }) => !isComing));
-    for (const host of everybody) this.#fleet.kill(host);
+  /** Faults can end every reign of a bank of four terms before the next bank is open. On a volume of usual size that is a violation. */
+  #needsRenewal(): boolean {
+    const isExhausted = this.#counters.count("open ERR_HOLDFAST_TERMS_EXHAUSTED") > 0;
+    return isExhausted && this.#plan.config.volume.termsMax < SLOTS_FOR_ALL_BANKS;
+  }
+
+  #renewTerms(): Promise<boolean> {
+    const { cluster } = this.#options;
+    return this.#fleet.whileDown(() => this.#operate("renew", (ports) => cluster.renew?.(ports)));
   }
 
   /** One after another; at once where the last ones could not elect each other, for then nobody may go before the others want to. */
