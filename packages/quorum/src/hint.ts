@@ -62,9 +62,10 @@ export function sealHint(region: QuorumRegion, block: bigint, hint: Hint): Uint8
 export function readHint(region: QuorumRegion, address: bigint, block: Uint8Array): Hint | undefined {
   // A lost hint costs time only.
   return unlessDamaged(() => {
-    const types = [BlockType.hint];
+    // Most of these blocks are pristine, and an error for each would cost more than reading it.
+    const types = [BlockType.hint, BlockType.pristine];
     const { header, payload } = openBlock(block, { fsid: region.fsid, address, types });
-    if (header.seq !== BigInt(region.generation)) return undefined;
+    if (header.type !== BlockType.hint || header.seq !== BigInt(region.generation)) return undefined;
     const { term, counter, reachesServer, isServing, address: listens } = HintBody.decode(payload);
     return { rid: header.writer, term, counter, reachesServer, isServing, address: listens };
   });

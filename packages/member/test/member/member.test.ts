@@ -182,6 +182,8 @@ test("a scan sees every item that stood before it and stays, in order and once, 
     for (let round = 0; state.isScanning; round += 1) {
       await a.put(names[(round * 37) % names.length] ?? "a0", "new");
       await a.put(`z-${round}`, "more");
+      // The server's own writes take no virtual time.
+      await new Promise<void>((resolve) => world.clock.at(world.clock.now() + 0.1, resolve));
     }
   })();
 
