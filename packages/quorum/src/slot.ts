@@ -79,6 +79,13 @@ export function splitterLap(
   });
 }
 
+/** The term that a record's block names, of whatever lap; 0 if it is pristine or unreadable. */
+export function recordTerm({ fsid }: QuorumRegion, address: bigint, block: Uint8Array | undefined): bigint {
+  if (block === undefined) return 0n;
+  const types = [BlockType.pristine, ...TYPES.record];
+  return unlessDamaged(() => openBlock(block, { fsid, address, types }).header.term) ?? 0n;
+}
+
 /** The block that marks X or Y of a term. */
 export function sealMark(
   region: QuorumRegion,

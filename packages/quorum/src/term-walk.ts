@@ -10,8 +10,17 @@
 import { invariant } from "@holdfast/environment";
 import type { BlocksRead, NextId, ReadBlocks } from "./block-reading.ts";
 import { type RecordFinding, RecordSearch } from "./record-search.ts";
-import { areaOf, bankOf, banksCount, firstTerm, lastTerm, type QuorumRegion, useOf } from "./region.ts";
-import { splitterLap } from "./slot.ts";
+import {
+  areaOf,
+  bankOf,
+  banksCount,
+  firstTerm,
+  lastTerm,
+  placeOf,
+  type QuorumRegion,
+  useOf,
+} from "./region.ts";
+import { recordTerm, splitterLap } from "./slot.ts";
 import { limitsBy, termAfter, withExtents } from "./term-limits.ts";
 import { TermSearch, type TermWindow } from "./term-search.ts";
 
@@ -198,9 +207,11 @@ export class TermWalk {
     const area = this.#area;
     const terms = LOCATED_TERMS * LOCATED_GROWTH ** this.#locations;
     this.#locations += 1;
-    const ranges = Array.from({ length: banksCount(area) }, (_, bank) => {
-      const { slotsBlock, termsMax } = bankOf(area, 0, bank);
-      return { address: slotsBlock, count: 2 * Math.min(terms, termsMax) };
+    const banks = Array.from({ length: banksCount(area) }, (_, bank) => bankOf(area, 0, bank));
+    const ranges = banks.flatMap(({ slotsBlock, recordsCopyBlock, termsMax }) => {
+      // The marks of a bank's only term may be damaged. Its record shows the claim too.
+      const starts = this.#locations === 1 ? [slotsBlock] : [slotsBlock, recordsCopyBlock];
+      return starts.map((address) => ({ address, count: 2 * Math.min(terms, termsMax) }));
     });
     const request = { type: "read-blocks", id: this.#nextId(), ranges, attempt: 1 } as const;
     return request;
@@ -211,12 +222,12 @@ export class TermWalk {
     const area = this.#area;
     let newest = bankOf(area, 0, 0);
     let index = 0;
-    for (const [bank, range] of ranges.entries()) {
+    for (const range of ranges) {
       for (let offset = 0; offset < range.count; offset += 1) {
-        const lap = splitterLap(area, range.address + BigInt(offset), blocks[index]);
+        const term = claimedTerm(area, range.address + BigInt(offset), blocks[index]);
         index += 1;
-        if (lap === undefined || !lap.isClaimed || lap.generation < area.generation) continue;
-        const use = bankOf(area, lap.generation - area.generation, bank);
+        if (term < firstTerm(area)) continue;
+        const use = useOf({ ...area, extents: [] }, term);
         if (use.termBase > newest.termBase) newest = use;
         // A claim behind the seam proves that it was opened.
         if (this.#closed !== undefined && use.termBase >= this.#closed.window.last) this.#closed = undefined;
@@ -244,4 +255,12 @@ export class TermWalk {
     };
     return undefined;
   }
+}
+
+/** The term, of whatever lap, that a block of an area proves to be claimed; 0 if there is none. */
+function claimedTerm(area: QuorumRegion, address: bigint, block: Uint8Array | undefined): bigint {
+  const { kind, term } = placeOf(area, address);
+  if (kind === "record") return recordTerm(area, address, block);
+  const lap = splitterLap(area, address, block);
+  return lap?.isClaimed === true ? term + BigInt((lap.generation - area.generation) * area.termsMax) : 0n;
 }

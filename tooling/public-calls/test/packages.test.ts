@@ -192,6 +192,7 @@ describe("quorum", async () => {
     startVoter termUsage termsFor
     Preparation TermKeeper TermWalk bankOf firstLimits generationOf isLastTerm isOfRenewedSlots keepingStep limitsBy
     bankNumber banksCount beginning endIn newestLap prepared recordRanges runReading splitterLap termAfter termsLeft useOf
+    areaOf closedExtents extentArea extentWish isNeverOpened isRunningShort moveTo readyArea recordTerm termAtOrBelow withExtents
   `,
   );
 });

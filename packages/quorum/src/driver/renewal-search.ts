@@ -1,12 +1,11 @@
 /*
  * The newest record, found by the records alone: an interrupted renewal has overwritten the splitters that a walk would follow.
  */
-import { BlockType, openBlock } from "@holdfast/wire-format";
 import { countIds } from "../block-reading.ts";
 import { type RecordFinding, RecordSearch } from "../record-search.ts";
 import { areaOf, lastTerm, type QuorumRegion } from "../region.ts";
+import { recordTerm } from "../slot.ts";
 import { withExtents } from "../term-limits.ts";
-import { unlessDamaged } from "../unless-damaged.ts";
 import { type IoPorts, performRead, runReading } from "./block-io.ts";
 import type { NewestFinding } from "./newest-record.ts";
 
@@ -41,7 +40,7 @@ async function search(region: QuorumRegion, top: bigint, ports: IoPorts): Promis
 
 /** One lap above the highest term with a record in an area: a search from there passes every slot, so it also meets a damaged record. */
 async function topOf(area: QuorumRegion, ports: IoPorts): Promise<bigint> {
-  const { fsid, termsMax } = area;
+  const { termsMax } = area;
   let highest = area.termBase;
   for (const first of [area.recordsBlock, area.recordsCopyBlock]) {
     for (let done = 0; done < 2 * termsMax; done += SCAN_BLOCKS) {
@@ -50,23 +49,11 @@ async function topOf(area: QuorumRegion, ports: IoPorts): Promise<bigint> {
         { type: "read-blocks", id: 1, ranges: [range], attempt: 1 },
         ports,
       );
-      const terms = blocks.map((block, index) =>
-        termIn(block, { fsid, address: range.address + BigInt(index) }),
-      );
+      const terms = blocks.map((block, index) => recordTerm(area, range.address + BigInt(index), block));
       highest = terms.reduce((a, b) => (a > b ? a : b), highest);
     }
   }
   return highest + BigInt(termsMax);
-}
-
-/** The term that a record's block names; 0 if it is pristine or unreadable. */
-function termIn(
-  block: Uint8Array | undefined,
-  place: { readonly fsid: bigint; readonly address: bigint },
-): bigint {
-  if (block === undefined) return 0n;
-  const types = [BlockType.pristine, BlockType.record, BlockType.limitedRecord];
-  return unlessDamaged(() => openBlock(block, { ...place, types }).header.term) ?? 0n;
 }
 
 function extentsCount({ record }: Extract<RecordFinding, { type: "found" }>): number {

@@ -247,6 +247,15 @@ describe("T7: a renewal of moved terms", () => {
   });
 });
 
+test("a candidate does not lose for ever when both marks of the only claimed term are damaged", async () => {
+  const servers = await Servers.withRoomFor(0);
+  servers.areEndsConfirmed = true;
+  await servers.until(({ term }) => term === 9n);
+  for (const block of [0n, 1n]) servers.damage(splitterBlock(useOf(REGION, 9n), 9n) + block);
+
+  expect((await servers.elect()).term).toBe(10n);
+});
+
 test("T3: no slot is prepared behind a commit that was refused", async () => {
   const servers = await Servers.withRoomFor(0);
   await servers.until(({ term }) => term === 4n);
