@@ -26,24 +26,38 @@ const SIMULATED = [
 /** These measure the heap, so nothing else may have run in their process. */
 const ISOLATED = ["packages/net-reliable/test/memory.test.ts"];
 
+/** Most test code runs too briefly to repay the optimising compiler, so it starts later. Newer versions of V8 lack this flag. */
+const OPTIMISE_LATE = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
+
 // Node.js parses these certificates whenever it starts, which can double the time of a start. Tests make their own certificates.
 delete process.env["NODE_EXTRA_CA_CERTS"];
 
 export default defineConfig({
   test: {
     projects: [
-      project({ name: "real", include: REAL, globalSetup: "apps/node/test/bundle-command.ts" }),
+      project({
+        name: "real",
+        include: REAL,
+        globalSetup: "apps/node/test/bundle-command.ts",
+        execArgv: OPTIMISE_LATE,
+        // Tests of real processes wait half of the time.
+        maxWorkers: 2 * availableParallelism() + 1,
+        sequence: { groupOrder: 1 },
+      }),
       project({
         name: "simulated",
         include: SIMULATED,
         exclude: [...REAL, ...ISOLATED],
         // Most objects of a simulation die young, and no processor is free for the collector's threads.
-        execArgv: ["--min-semi-space-size=64", "--max-semi-space-size=64", "--single-threaded-gc"],
+        execArgv: [
+          "--min-semi-space-size=64",
+          "--max-semi-space-size=64",
+          "--single-threaded-gc",
+          ...OPTIMISE_LATE,
+        ],
       }),
       project({ name: "isolated", include: ISOLATED, isolate: true }),
     ],
-    // Vitest leaves one processor idle by default, and tests of real processes wait half of the time.
-    maxWorkers: availableParallelism() + 2,
     sequence: { sequencer: LongestFirst },
     reporters: ["default", new ClosingLine()],
   },
@@ -55,6 +69,9 @@ function project(test: TestProjectInlineConfiguration["test"]): TestProjectInlin
     plugins: process.argv.includes("--changed") ? [] : [compiledSources],
     test: {
       isolate: false,
+      // One worker for each processor: each further one would optimise the same code again.
+      maxWorkers: availableParallelism(),
+      sequence: { groupOrder: 2 },
       testTimeout: 60_000,
       hookTimeout: 60_000,
       setupFiles: ["tooling/vitest/before-each-file.ts"],

@@ -93,11 +93,11 @@ async function run(
 
 /** Runs the kept plans; the first that fails ends the command. They are of use to whoever runs many seeds as they come. */
 async function runKeptPlans(parsed: SimulateArguments): Promise<number> {
-  const { seedCount, brokenRules, faults, plan: only } = parsed;
+  const { seedCount, brokenRules, faults, plan: only, keptPlansPath = PLANS_FOLDER } = parsed;
   if (seedCount === 1 || brokenRules.size > 0 || faults !== undefined || only !== undefined) return 0;
-  const plans = readPlans(PLANS_FOLDER);
+  const plans = readPlans(keptPlansPath);
   for (const { name, plan } of plans) {
-    const planPath = join(PLANS_FOLDER, `${name}.json`);
+    const planPath = join(keptPlansPath, `${name}.json`);
     const one = { ...parsed, plan, planPath, seedCount: 1, firstSeed: plan.seed };
     const { last } = await runSeeds({
       arguments: one,

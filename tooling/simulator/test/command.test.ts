@@ -2,12 +2,15 @@
  * The command as a process: what it prints of a bad run, and that this is enough to see and repeat it.
  */
 import { execFile } from "node:child_process";
-import { readdirSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../dist/main.js", import.meta.url));
 const PLANS = fileURLToPath(new URL("../plans", import.meta.url));
+const V8_FLAGS = process.execArgv.filter((flag) => flag.startsWith("--interrupt-budget"));
 const A_WHILE = { timeout: 60_000 };
 
 interface Outcome {
@@ -18,8 +21,11 @@ interface Outcome {
 
 function simulate(...args: readonly string[]): Promise<Outcome> {
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, [MAIN, ...args], { maxBuffer: 2 ** 26 }, (_error, out, err) =>
-      resolve({ code: child.exitCode ?? -1, out, err }),
+    const child = execFile(
+      process.execPath,
+      [...V8_FLAGS, MAIN, ...args],
+      { maxBuffer: 2 ** 26 },
+      (_error, out, err) => resolve({ code: child.exitCode ?? -1, out, err }),
     );
   });
 }
@@ -79,8 +85,13 @@ test(
   "plans of what once failed run before any seed, unless one seed, or a rule to be found, is asked for",
   A_WHILE,
   async () => {
-    const short = ["--members", "2..2", "--chaos", "600"];
-    const count = readdirSync(PLANS).filter((name) => name.endsWith(".json")).length;
+    // shrink.test.ts runs each of the kept plans.
+    const folder = mkdtempSync(join(tmpdir(), "holdfast-plans-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    for (const name of ["member-crashes.json", "paused-at-its-record.json"])
+      copyFileSync(join(PLANS, name), join(folder, name));
+    const short = ["--members", "2..2", "--chaos", "600", "--kept-plans", folder];
+    const count = readdirSync(folder).filter((name) => name.endsWith(".json")).length;
     const [many, one, broken] = await Promise.all([
       simulate("--seeds", "2", ...short),
       simulate("--seed", "5", ...short),

@@ -63,18 +63,13 @@ test(
   "the plan of a run without a rule is shrunk to a few faults, and fails in the same way",
   A_WHILE,
   async () => {
-    const { MemberCluster, runPlan, runScenario, shrinkRun } = await loadSimulator(
-      new Set(["adopt-from-the-top"]),
-    );
+    const { MemberCluster, runPlan, shrinkRun } = await loadSimulator(new Set(["adopt-from-the-top"]));
     const run = { makeCluster: () => new MemberCluster() };
     const wishes = { membersMin: 3, membersMax: 3, faults: ["crash-server", "slow-links"] as const };
-    const found = await runScenario({
-      ...run,
-      ...wishes,
-      cluster: new MemberCluster(),
-      seed: 3n,
-      chaosMs: 2500,
-    });
+    const drawn = planRun(3n, { ...wishes, chaosMs: 2500 });
+    // The violation needs little load, and shrinking repeats the run twenty times.
+    const config = { ...drawn.config, load: { ...drawn.config.load, thinkMaxMs: 200 } };
+    const found = await runPlan({ ...drawn, config }, { cluster: new MemberCluster() });
 
     const { plan } = await shrinkRun(found, { ...run, runsMax: 20 });
     const again = await runPlan(plan, { ...run, cluster: new MemberCluster() });

@@ -29,6 +29,8 @@ export interface SimulateArguments {
   /** Runs this instead of what seeds draw; the caller read it from {@link planPath}. */
   readonly plan?: RunPlan | undefined;
   readonly planPath: string | undefined;
+  /** The folder of the plans that run before many seeds; the simulator's own by default. */
+  readonly keptPlansPath: string | undefined;
   /** Where the plan of the last run goes; "-" is standard output. */
   readonly savePlanPath: string | undefined;
   /** All lines of the protocol log are wanted, not the last ones only. */
@@ -62,6 +64,7 @@ export const USAGE: string = `simulate [options]
   --faults KINDS    use these kinds of fault instead of what the seed draws, e.g. crash-server,pause
   --chaos MS        length of the chaos in virtual milliseconds (drawn by the seed)
   --plan FILE       run the plan in FILE instead of what seeds draw
+  --kept-plans DIR  run the plans in DIR before many seeds (the simulator's own)
   --save-plan FILE  write the plan of the last run there; "-" is standard output
   --twice N         run the first N seeds twice: they must come to the same (0)
   --shrink          cut the plan of a bad run down, and print it; --save-plan keeps it
@@ -108,6 +111,7 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     isVerbose: values.verbose === true,
     eventsMax: values.events === undefined ? undefined : parseCount("--events", values.events, 1),
     planPath: values.plan,
+    keptPlansPath: values["kept-plans"],
     savePlanPath: values["save-plan"],
     isEventLogWanted: values["events-log"] === true,
     traceLinesMax: values["events-log"] === true ? LOG_LINES_MAX : LOG_TAIL_LINES,
@@ -131,6 +135,7 @@ interface OptionValues {
   readonly jobs?: string | undefined;
   readonly history?: string | undefined;
   readonly plan?: string | undefined;
+  readonly "kept-plans"?: string | undefined;
   readonly "save-plan"?: string | undefined;
   readonly twice?: string | undefined;
   readonly "events-log"?: boolean | undefined;
@@ -157,6 +162,7 @@ function readOptions(args: readonly string[]): OptionValues {
         jobs: { type: "string" },
         history: { type: "string" },
         plan: { type: "string" },
+        "kept-plans": { type: "string" },
         "save-plan": { type: "string" },
         twice: { type: "string" },
         "events-log": { type: "boolean" },
