@@ -38,7 +38,7 @@ export function placeOnLoopback(url: string): Place {
  * The same file under a name in a folder of its own: members reach each other by sockets beside the volume, whatever becomes of
  * the network between them, and hosts have no such folder in common.
  */
-function nameOfOwn(url: string, member: string): string {
+export function nameOfOwn(url: string, member: string): string {
   if (!isAbsolute(url)) return url;
   const folder = join(dirname(url), member);
   const path = join(folder, basename(url));

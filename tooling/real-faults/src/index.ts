@@ -1,4 +1,4 @@
-export { Crew, CrewMember, type Place, placeOnLoopback, sharedNow } from "./crew.ts";
+export { Crew, CrewMember, nameOfOwn, type Place, placeOnLoopback, sharedNow } from "./crew.ts";
 export { killLoop, type KillLoopOptions, type KillLoopResult } from "./kill-loop.ts";
 export { Ledger } from "./ledger.ts";
 export * from "./loop-devices.ts";

@@ -1,7 +1,7 @@
 /*
  * What happens to the server, and how each kind of it is set up and undone.
  */
-import { canMakeNamespaces, FaultyDisk, hasNbdkit, NamespaceNetwork } from "@holdfast/real-faults";
+import { canMakeNamespaces, FaultyDisk, hasNbdkit, nameOfOwn, NamespaceNetwork } from "@holdfast/real-faults";
 import type { MemberProcess, Place } from "./cluster.ts";
 
 /** One kind of fault. */
@@ -64,8 +64,8 @@ function networkCut(): Fault {
     missing: () => (canMakeNamespaces() ? undefined : "this process may not make network namespaces"),
     prepare: async (url) => {
       const network = await NamespaceNetwork.make(MEMBERS);
-      const places = network.hosts.map(({ address, prefix }) => ({
-        url,
+      const places = network.hosts.map(({ address, prefix }, index) => ({
+        url: nameOfOwn(url, `host-${index}`),
         listen: `tls://${address}:0`,
         prefix,
       }));
