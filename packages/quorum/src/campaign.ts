@@ -65,7 +65,7 @@ export type CampaignEffect =
 /** While the server stays away, hints are read this many heartbeats apart after the first few time-outs. */
 const SLOW_READ_HEARTBEATS = 3;
 
-/** Silence for so many time-outs is long: whoever started at the same time has been seen by then. */
+/** Silence for so many time-outs is long: voters that started at the same time have been seen by then. */
 const LONG_TIMEOUTS = 4;
 
 /** The campaign of one voter. */
@@ -209,7 +209,7 @@ export class Campaign {
     const effects = this.#giveUpServer(event, now);
     if (effects.length === 0) return effects;
     this.#overServer = event.server;
-    // Whoever else has just come is seen by then, mostly.
+    // Other new voters are usually seen by then.
     this.#silentSince = now + event.random * this.#config.timing.backoffMinMs;
     return effects;
   }
@@ -262,7 +262,7 @@ export class Campaign {
     if (missing < votes) return this.#isLong(now) ? [{ type: "short-of-votes", missing, votes }] : [];
     this.#role = "candidate";
     const fromTerm = this.#touchedTerm;
-    // Who knows of no term yet cannot tell old ones from a rival's.
+    // A voter that knows no term yet cannot tell old ones from a rival's.
     const knowsTerms = this.#isSurveyed || this.#servedTerm > 0n;
     return [{ type: "attempt", fromTerm, yieldAbove: knowsTerms ? fromTerm : undefined }];
   }
@@ -319,7 +319,7 @@ export class Campaign {
     }
   }
 
-  /** Meanwhile the hints are read on: whoever was faster says so in one of them, if it is not overwritten. */
+  /** Meanwhile the hints are read on: a faster rival says so in one of them, if it is not overwritten. */
   #backOff(now: number, random: number): void {
     const { heartbeatMs } = this.#config.timing;
     const winnerIsSeenMs = this.#isOver() ? 1.5 * heartbeatMs : 0;

@@ -1,7 +1,7 @@
 /*
  * The check of rules E7 and E8: has a later term been announced?
  *
- * Reads X and Y of the following terms until a pristine one. Touched terms form a prefix, so whoever had announced a
+ * Reads X and Y of the following terms until a pristine one. Touched terms form a prefix, so a candidate that had announced a
  * later term when the read began is seen, however far up. What cannot be read counts as announced, a block of another lap too.
  *
  * It crosses the seam to the next bank once that is ready, before anybody may go there (T4).

@@ -2,8 +2,8 @@
  * The commits of one term: rules E6 and E7.
  *
  * A record goes to copy 0, then, when that is durable, to copy 1: so both copies are never in danger at once. Halves
- * alternate: so the record before it stays whole. Then the check: whoever announced a later term before the record was
- * visible is seen, whoever does so afterwards sees the record. Only a commit whose check passed is committed; one that
+ * alternate: so the record before it stays whole. Then the check: a candidate that announced a later term before the record was
+ * visible is seen, one that does so afterwards sees the record. Only a commit whose check passed is committed; one that
  * meets a successor has an unknown outcome, and the server writes nothing more in this term.
  *
  * Between the copies of a term's first record there is a check, too. Until then nothing on the device names this server, so nobody can

@@ -39,7 +39,7 @@ export interface ElectionConfig extends RetiredOptions {
   /** A term known to be touched, where the walk begins; the first of the region when none is known. */
   readonly fromTerm: bigint;
   /**
-   * Yield when a term above this one is touched: somebody was faster, and is perhaps the server by now. Undefined: go
+   * Yield when a term above this one is touched: a rival was faster, and is perhaps the server by now. Undefined: go
    * on to the next free term. This is courtesy (E0), not safety.
    */
   readonly yieldAbove: bigint | undefined;
@@ -256,13 +256,13 @@ export class Election {
     return [this.#writeMark(splitterBlock(this.#use, free), false)];
   }
 
-  /** E1: whoever checks a term below reads no further than to a pristine one. */
+  /** E1: the check of a lower term stops at the first pristine term. */
   #afterConfirmVoid(reading: SlotReading, search: TermWalk): readonly ElectionEffect[] {
     const { state } = reading.at(splitterBlock(this.#use, this.#term));
     return state === "pristine" ? this.#swallowed() : this.#markOrClaim(search);
   }
 
-  /** E3: somebody has announced already? What cannot be read may be an announcement. */
+  /** E3: has a rival announced already? An unreadable block may be an announcement. */
   #afterLook(reading: SlotReading): readonly ElectionEffect[] {
     const y = splitterBlock(this.#use, this.#term) + 1n;
     const isSet = reading.at(y).state !== "pristine";

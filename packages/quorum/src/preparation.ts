@@ -38,7 +38,7 @@ export interface AskForEnds {
   readonly winners: readonly Winner[];
 }
 
-/** Who has won a term, by its record. */
+/** The winner of a term, by its record. */
 export interface Winner {
   readonly term: bigint;
   readonly writer: bigint;
@@ -138,7 +138,7 @@ export class Preparation {
   #afterRead({ blocks }: BlocksRead): readonly PreparationEffect[] {
     const attempt = this.#asked?.attempt ?? 1;
     const slots = this.#findingsOf(blocks);
-    // Somebody may write there just now.
+    // Another process may be writing there.
     const isTorn = slots.some(({ records }) => records.some((record) => record === undefined));
     if (isTorn && attempt < READ_ATTEMPTS_MAX) return this.#read(attempt + 1);
     this.#verdicts = slots.map((slot) => ({ term: slot.term, verdict: this.#judge(slot) }));

@@ -8,7 +8,7 @@
  * A record that a device put into the other copy's place counts as what it is, for its writer issued it when all before it were
  * committed; its place still counts as damaged, for what stood there is gone, and may have been newer.
  *
- * A block of an earlier lap counts as damaged, too: somebody late wrote it. Where all four blocks of a slot are of earlier laps it
+ * A block of an earlier lap counts as damaged, too: it is a late write. Where all four blocks of a slot are of earlier laps it
  * was left out when its bank was prepared, and says nothing (T5). A block of a later lap says that the reader is late.
  *
  * A preparation may have stopped half-way, and its terms given up (T6). The slots that are prepared in part then hold no record, but

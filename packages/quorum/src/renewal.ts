@@ -5,7 +5,7 @@
  * The order makes it safe to crash at any write. The volume's super block says first, durably, that the slots go over
  * to the next generation; from then on the volume opens for a renewal only, which runs again from the start. Then:
  *
- *   1. hints and splitters become those of the next generation: to whoever still serves, a later term is announced;
+ *   1. hints and splitters become those of the next generation: a server that still runs sees a later term announced;
  *   2. the newest record is read, of the next generation if an interrupted renewal has come so far, else of this one;
  *   3. both copies of it become the first record of the next generation, in a half that no first record of this one has;
  *   4. every other record's block becomes pristine.

@@ -80,7 +80,7 @@ export class Sightings {
   /**
    * True when a voter with a smaller rid knew the server of this term, and is not that server: it goes first.
    *
-   * @param server - That server, if somebody has said who it was.
+   * @param server - That server, if it is known.
    */
   hasElder(rid: bigint, term: bigint, server?: bigint): boolean {
     for (const { hint, hasServed } of this.#byRid.values())

@@ -38,7 +38,7 @@ export interface TermLimits {
   readonly leftOutCount: number;
   /** For each bank, the term whose server may still prepare it for terms that were given up since; 0: none does. */
   readonly holders: readonly bigint[];
-  /** Generation of the slots since mkfs or the last renewal: whoever knows another one has another volume before him. */
+  /** Generation of the slots since mkfs or the last renewal: a process that knows another generation treats this as another volume. */
   readonly generation: number;
   /** Winners of earlier terms do not follow these rules: a slot that one may have won without a word is left out until the terms are renewed. */
   readonly since: bigint;

@@ -24,7 +24,7 @@ export interface TermWindow {
   readonly free: bigint | undefined;
   /** The last term that was looked at. */
   readonly last: bigint;
-  /** The highest term that somebody has claimed, of those looked at: it and all below it are touched. Undefined: none is. */
+  /** The highest claimed term, of those looked at: it and all below it are touched. Undefined: none is. */
   readonly marked: bigint | undefined;
   /** The newest record of the terms below {@link free} that were looked at; none also without a free term. */
   readonly newest: RecordFinding;
@@ -132,7 +132,7 @@ export class TermSearch {
     return this.#readNext();
   }
 
-  /** The start was not touched after all: whoever named it was wrong. */
+  /** The start was not touched after all: the hint was wrong. */
   #startOver(): ReadBlocks {
     this.#low = firstTerm(this.#region);
     this.#high = lastTerm(this.#region) + 1n;

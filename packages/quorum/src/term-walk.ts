@@ -3,7 +3,7 @@
  *
  * A candidate that knows no term begins at the region's first. If that slot has begun another lap by now, the splitters at the start of the banks
  * tell how far the laps are. Behind a bank without a pristine term the walk goes on in the next one if the newest record has opened it, or
- * if somebody has come there: the winner of a bank's last term may have adopted a record from before it was opened.
+ * if a candidate has reached it: the winner of a bank's last term may have adopted a record from before it was opened.
  *
  * The next bank may be in an extent (T7). The walk learns of it from that record, and looks for the newest lap there.
  */
@@ -159,7 +159,7 @@ export class TermWalk {
     return free === first && first !== firstTerm(this.#options.region) && !this.#hasCrossed;
   }
 
-  /** E1, T4: over the seam, if somebody has opened the next bank. All are open in the first lap. */
+  /** E1, T4: over the seam, if a server has opened the next bank. All are open in the first lap. */
   #follow(window: TermWindow): ReadBlocks | undefined {
     const region = this.#region;
     if (window.last < lastTerm(region)) return this.#cross(useOf(region, window.last + 1n));

@@ -47,7 +47,7 @@ export class Beacons {
     this.#next = undefined;
     const written = this.#write();
     this.#writing = written.catch(() => {
-      // Whoever waits for this beacon is told; the next one is tried all the same.
+      // The caller of this beacon gets the error; the next one is tried all the same.
     });
     return written;
   }

@@ -2,7 +2,7 @@
  * Leader election alone, for programs that share a device and nothing else: no sessions, no addresses, no configuration.
  *
  * A candidate hears the leader by its hints on the device, and a leader that resigns by the last of them. The token is the
- * term: whoever gets requests from several leaders refuses those with a smaller token than the greatest it has seen.
+ * term: a resource that gets requests from several leaders refuses those with a smaller token than the greatest it has seen.
  */
 import {
   copyBytes,
@@ -61,7 +61,7 @@ export interface Leader {
    */
   check(): Promise<void>;
   /**
-   * Saves up to `RECORD_PAYLOAD_BYTES_MAX` bytes for whoever leads next; durable, and this process led, when it resolves.
+   * Saves up to `RECORD_PAYLOAD_BYTES_MAX` bytes for the next leader; durable, and this process led, when it resolves.
    *
    * @throws The same; whether the state counts is unknown then. RangeError when it is too long.
    */
@@ -121,7 +121,7 @@ export async function lead(options: LeadOptions): Promise<Leader> {
         opening.then(
           (opened) => outcome.resolve(opened),
           (error: unknown) => {
-            // Somebody was faster, or the device slow: another term may be won.
+            // A rival was faster, or the device slow: another term may be won.
             if (error instanceof DeposedError || error instanceof DeviceStalledError) voter.serving(false);
             else outcome.reject(error);
           },
@@ -229,7 +229,7 @@ class ElectedLeader implements Leader {
       this.check().then(
         () => this.#watch(),
         () => {
-          // Whoever wants to know the error awaits `lost`.
+          // Callers get the error from `lost`.
         },
       );
     });

@@ -122,7 +122,7 @@ class LeadershipDriver implements Leadership {
     if (outcome.type === "failed") throw outcome.error;
   }
 
-  /** Whoever formatted the device meanwhile has other records here by now. */
+  /** If the device was formatted meanwhile, these blocks hold other records. */
   async #isStillNamed(): Promise<boolean> {
     const { region, rid } = this.#options;
     const reading = new TermRecordReading(withExtents(region, this.#terms), countIds(), this.term);

@@ -50,7 +50,7 @@ export async function readRecordToRenew(region: QuorumRegion, ports: IoPorts): P
 export async function newestLap(region: QuorumRegion, ports: IoPorts): Promise<QuorumRegion> {
   const record = await readNewestRecord(region, ports);
   const { preparer, prepared } = limitsBy(region, record);
-  // Whoever prepares may be at work behind what its record says.
+  // A server that prepares slots may be further than its record says.
   const generation = generationOf(region, preparer === 0n ? prepared : prepared + 1n);
   const laps = BigInt(generation - region.generation);
   return { ...region, generation, termBase: region.termBase + laps * BigInt(region.termsMax) };

@@ -1,7 +1,7 @@
 /*
- * The newest record of a device on which nobody serves: whoever only reads needs no election.
+ * The newest record of a device without a server: a reader needs no election.
  *
- * Its server has resigned, and nobody has announced a later term. What that record names changes only when somebody has won a later
+ * Its server has resigned, and no later term is announced. The data of that record changes only when a candidate has won a later
  * term, and an announcement comes before that. So who has read looks once more: if no later term is announced then, nothing of what
  * was read had changed.
  */
