@@ -160,6 +160,9 @@ importers:
       classic-level:
         specifier: 'catalog:'
         version: 3.0.0
+      rolldown:
+        specifier: 'catalog:'
+        version: 1.2.19
       typescript:
         specifier: 'catalog:'
         version: 7.0.2

@@ -29,6 +29,14 @@ const ISOLATED = ["packages/net-reliable/test/memory.test.ts"];
 /** Most test code runs too briefly to repay the optimising compiler, so it starts later. Newer versions of V8 lack this flag. */
 const OPTIMISE_LATE = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
 
+/** Each 64 MiB of new buffers would start a marking of the whole heap, and no processor is free for the collector's threads. */
+const COLLECT_SELDOM = [
+  "--single-threaded-gc",
+  "--no-incremental-marking",
+  "--no-flush-bytecode",
+  "--initial-old-space-size=512",
+];
+
 // Node.js parses these certificates whenever it starts, which can double the time of a start. Tests make their own certificates.
 delete process.env["NODE_EXTRA_CA_CERTS"];
 
@@ -39,7 +47,7 @@ export default defineConfig({
         name: "real",
         include: REAL,
         globalSetup: "apps/node/test/bundle-command.ts",
-        execArgv: OPTIMISE_LATE,
+        execArgv: [...COLLECT_SELDOM, ...OPTIMISE_LATE],
         // Tests of real processes wait half of the time.
         maxWorkers: 2 * availableParallelism() + 1,
         sequence: { groupOrder: 1 },
@@ -48,11 +56,11 @@ export default defineConfig({
         name: "simulated",
         include: SIMULATED,
         exclude: [...REAL, ...ISOLATED],
-        // Most objects of a simulation die young, and no processor is free for the collector's threads.
+        // Most objects of a simulation die young.
         execArgv: [
           "--min-semi-space-size=64",
           "--max-semi-space-size=64",
-          "--single-threaded-gc",
+          ...COLLECT_SELDOM,
           ...OPTIMISE_LATE,
         ],
       }),

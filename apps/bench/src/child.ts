@@ -3,6 +3,7 @@
  */
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 /** A running child. */
@@ -22,8 +23,7 @@ export async function startChild(
   module: string,
   words: readonly string[],
 ): Promise<{ readonly child: Child; readonly greeting: string }> {
-  const path = fileURLToPath(new URL(`../dist/${module}`, import.meta.url));
-  const child = fork(path, [...words], { execArgv: [] });
+  const child = fork(programPath(module), [...words], { execArgv: [] });
   const exited = once(child, "exit");
   const greeting = await nextLine(child, exited);
   return {
@@ -40,6 +40,14 @@ export async function startChild(
       },
     },
   };
+}
+
+/** The path of a module below `dist`, or below `HOLDFAST_BENCH_PROGRAMS`, where tests keep bundles that start faster. */
+export function programPath(module: string): string {
+  return join(
+    process.env["HOLDFAST_BENCH_PROGRAMS"] ?? fileURLToPath(new URL("../dist", import.meta.url)),
+    module,
+  );
 }
 
 /** In the child: says a line. */

@@ -1,8 +1,11 @@
 import { obstacleToBtrfs } from "@holdfast/file-systems";
-import { expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { hasEtcd } from "../src/failover/etcd.ts";
 import { isInstalled } from "../src/replication/arena.ts";
 import { type Row, type Sizes, SUITE_NAMES, SUITES, type SuiteName } from "../src/index.ts";
+import { bundlePrograms } from "./bundle-programs.ts";
+
+beforeAll(bundlePrograms);
 
 const MIB = 1024n * 1024n;
 

@@ -64,7 +64,7 @@ test(
   },
 );
 
-test("where somebody may still have it open the error names who, and that is all it takes", async () => {
+test.concurrent("where somebody may still have it open the error names who, and that is all it takes", async () => {
   // Of two slots one is always in use, and the other one belongs to the member that stands still.
   const url = await volumeOf("stopped.hf", 2);
   const member = await place.member(url);
@@ -83,7 +83,7 @@ test("where somebody may still have it open the error names who, and that is all
   });
 });
 
-test("an opening with a time limit says who keeps the terms from starting afresh, and so does its log, once", async () => {
+test.concurrent("an opening with a time limit says who keeps the terms from starting afresh, and so does its log, once", async () => {
   const url = await volumeOf("limited.hf", 2);
   const member = await place.member(url);
   const { rid } = await member.started;

@@ -32,9 +32,8 @@ const BESIDE_A_MEMBER = [
   "unheard-of --json",
 ];
 
-/** Reads the command line of a build. */
-export async function recordCommands(root: string): Promise<readonly string[]> {
-  const command = join(root, "apps", "node", "dist", "main.js");
+/** Reads the command line of the script `command`. */
+export async function recordCommands(command: string): Promise<readonly string[]> {
   const folder = mkdtempSync(join(tmpdir(), "holdfast-surface-"));
   const run = (line: string): Promise<Answer> => answerOf(command, folder, line.split(" "));
   try {

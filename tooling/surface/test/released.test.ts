@@ -3,15 +3,22 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, inject, test } from "vitest";
 import { brokenPromises, recordSurface } from "../src/index.ts";
+
+declare module "vitest" {
+  interface ProvidedContext {
+    /** Path of the bundled command. */
+    readonly command: string;
+  }
+}
 
 const RELEASED = new URL("../released/", import.meta.url);
 const releases = readdirSync(RELEASED).filter((file) => file.endsWith(".txt"));
 let today: readonly string[] = [];
 
 beforeAll(async () => {
-  today = await recordSurface(fileURLToPath(new URL("../../../", import.meta.url)));
+  today = await recordSurface(fileURLToPath(new URL("../../../", import.meta.url)), inject("command"));
 }, 300_000);
 
 test("there is a release to keep promises of", () => {

@@ -4,7 +4,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
+import { programPath } from "../child.ts";
 import type { Order } from "./member-process.ts";
 
 /** How long a member may take to answer before the measurement is given up. */
@@ -39,7 +39,7 @@ export class MemberProcess {
 
   /** Starts a member and resolves when it has joined. */
   static async start(place: Place): Promise<MemberProcess> {
-    const path = fileURLToPath(new URL("../../dist/failover/member-process.js", import.meta.url));
+    const path = programPath("failover/member-process.js");
     const [command, ...words] = [...place.prefix, process.execPath, path, place.url, place.listen];
     const child = spawn(command, words, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
     const member = new MemberProcess(place, child);
