@@ -5,7 +5,7 @@
  * and compare like the bytes. A caller that uses a lock often prepares its range once and pays for the string once.
  */
 import { objectWith } from "@holdfast/environment";
-import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format";
+import { checkShortKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format";
 
 /** A prepared range: the keys, and the strings that tables use. Immutable. */
 export class LockRange implements KeyRange {
@@ -23,6 +23,8 @@ export class LockRange implements KeyRange {
    */
   constructor(range: KeyRange) {
     const { start, end } = copyRange("range", range);
+    checkShortKey("range.start", start);
+    checkShortKey("range.end", end);
     this.start = start;
     this.end = end;
     this.id = keyId(start);
@@ -40,7 +42,7 @@ export function lockRange(range: KeyRange): LockRange {
 export function lockIdOf(range: KeyRange): string {
   if (range instanceof LockRange) return range.id;
   objectWith()("range", range);
-  checkKey("range.start", range.start);
+  checkShortKey("range.start", range.start);
   return keyId(range.start);
 }
 

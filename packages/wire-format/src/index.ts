@@ -10,6 +10,8 @@ export * from "./frames-checksum.ts";
 export * from "./frame-parser.ts";
 export * from "./hash128.ts";
 export * from "./key.ts";
+export * from "./key-codecs.ts";
+export * from "./key-neighbours.ts";
 export * from "./kinds.ts";
 export * from "./lanes.ts";
 export { STRIPE_BYTES, type Vector, vector } from "./lanes-module.ts";

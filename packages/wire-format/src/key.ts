@@ -1,5 +1,5 @@
 /*
- * Keys: 32 bytes, compared as bytes.
+ * Keys: a head of 32 bytes and, in a long key, a tail. Keys are compared as bytes.
  *
  *   OFFSET  SIZE  MEANING (big-endian, so that the order of the bytes is the order of the fields)
  *        0     1  zone
@@ -8,6 +8,10 @@
  *       10     8  second
  *       18     8  third
  *       26     6  fourth (48 bits)
+ *       32     …  tail of a long key, 1 to 1,003 bytes
+ *
+ * Only a head that ends in `LONG_KEY_MARK` can have a tail. So a range of 32-byte keys whose end has a greater last
+ * byte holds all long keys of its heads. The length says that a key is long: any 32 bytes are a key.
  */
 
 import {
@@ -20,10 +24,19 @@ import {
   U64_MAX,
 } from "@holdfast/environment";
 
-/** Bytes in a key. */
+/** Bytes in a short key, and in the head of a long one. */
 export const KEY_BYTES = 32;
 
-/** A key, 32 bytes; whoever receives one does not write to it. */
+/** Bytes in the longest tail: with the 21 bytes that a head has for users, their keys reach 1,024. */
+export const KEY_TAIL_BYTES_MAX = 1003;
+
+/** Bytes in the longest key. */
+export const KEY_BYTES_MAX: number = KEY_BYTES + KEY_TAIL_BYTES_MAX;
+
+/** The last byte of a long key's head. */
+export const LONG_KEY_MARK = 0x80;
+
+/** A key: 32 bytes, or a marked head and a tail; whoever receives one does not write to it. */
 export type Key = Uint8Array;
 
 /** The fields of a key, for those that are made of numbers. */
@@ -55,8 +68,25 @@ const byte = integerIn(0, 0xff);
 const word = bigintIn(0n, U64_MAX);
 const shortWord = integerIn(0, 2 ** 48 - 1);
 
+/** True if the bytes are a key, short or long. */
+export function isKey(bytes: Uint8Array): boolean {
+  const { length } = bytes;
+  return length === KEY_BYTES || (length <= KEY_BYTES_MAX && bytes[KEY_BYTES - 1] === LONG_KEY_MARK);
+}
+
 /** Refuses what is no key. @throws TypeError for what is no bytes, RangeError for another length; both name the argument. */
 export function checkKey(name: string, key: unknown): asserts key is Key {
+  checkBytes(name, key);
+  if (!isKey(key))
+    throw outOfRange(
+      name,
+      `${KEY_BYTES} bytes, or up to ${KEY_BYTES_MAX} with the mark of a long key`,
+      key.length,
+    );
+}
+
+/** Refuses what is no key of 32 bytes. @throws as {@link checkKey}. */
+export function checkShortKey(name: string, key: unknown): asserts key is Key {
   checkBytes(name, key);
   if (key.length !== KEY_BYTES) throw outOfRange(name, `${KEY_BYTES} bytes`, key.length);
 }
@@ -99,7 +129,7 @@ export function packKey(fields: KeyFields): Key {
 
 /** The fields of a key. @throws RangeError when it does not have 32 bytes. */
 export function unpackKey(key: Key): KeyFields {
-  checkKey("key", key);
+  checkShortKey("key", key);
   const view = new DataView(key.buffer, key.byteOffset, KEY_BYTES);
   return {
     zone: view.getUint8(0),
@@ -124,28 +154,6 @@ export function compareBytes(a: Uint8Array, b: Uint8Array): number {
 /** True when the two hold the same bytes. */
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return a.length === b.length && compareBytes(a, b) === 0;
-}
-
-/** The next key in order, or undefined after the greatest. */
-export function keyAfter(key: Key): Key | undefined {
-  const next = new Uint8Array(key);
-  for (let index = KEY_BYTES - 1; index >= 0; index -= 1) {
-    const value = next[index] as number;
-    next[index] = value + 1;
-    if (value < 255) return next;
-  }
-  return undefined;
-}
-
-/** The previous key in order, or undefined before the smallest. */
-export function keyBefore(key: Key): Key | undefined {
-  const previous = new Uint8Array(key);
-  for (let index = KEY_BYTES - 1; index >= 0; index -= 1) {
-    const value = previous[index] as number;
-    previous[index] = value - 1;
-    if (value > 0) return previous;
-  }
-  return undefined;
 }
 
 /** True when `key` lies in `range`. */
