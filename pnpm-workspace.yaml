@@ -20,6 +20,7 @@ catalog:
   "@exodus/bytes": 1.16.0
   "@grpc/grpc-js": 1.14.7
   "@msgpack/msgpack": 3.1.3
+  "@redis/client": 6.4.0
   "@types/node": 20.19.43
   "@types/ws": 8.18.2
   "@vitest/coverage-v8": 4.1.12

@@ -54,6 +54,13 @@ export interface SegmentsSizes {
   readonly gets: number;
 }
 
+/** Work of the contention suite. */
+export interface ContentionSizes {
+  /** Length of one run. */
+  readonly durationMs: number;
+  readonly volumeBytes: bigint;
+}
+
 /** Work of the sessions suite. */
 export interface SessionsSizes {
   /** Sessions of one server, in turn. */
@@ -95,6 +102,7 @@ export interface Sizes {
   readonly locks: LocksSizes;
   readonly segments: SegmentsSizes;
   readonly failover: FailoverSizes;
+  readonly contention: ContentionSizes;
   readonly sessions: SessionsSizes;
   readonly replication: ReplicationSizes;
 }
@@ -110,6 +118,7 @@ export const FULL_SIZES: Sizes = {
   locks: { cachedUses: 1_000_000, firstUses: 256, handovers: 200, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 200_000 },
   failover: { runs: 30, volumeBytes: 1024n * MIB },
+  contention: { durationMs: 4000, volumeBytes: 512n * MIB },
   sessions: { counts: [100, 1000], windows: 5, windowMs: 4000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 5, largeBytes: 512 << 20 },
 };
@@ -123,6 +132,7 @@ export const QUICK_SIZES: Sizes = {
   locks: { cachedUses: 300_000, firstUses: 256, handovers: 50, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 50_000 },
   failover: { runs: 3, volumeBytes: 1024n * MIB },
+  contention: { durationMs: 1000, volumeBytes: 256n * MIB },
   sessions: { counts: [100, 1000], windows: 1, windowMs: 2000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 3, largeBytes: 128 << 20 },
 };

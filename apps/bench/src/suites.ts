@@ -1,3 +1,4 @@
+import { measureContention } from "./contention/contention-suite.ts";
 import type { Row } from "./contest.ts";
 import { measureFailover } from "./failover/failover-suite.ts";
 import { measureItems } from "./items/items-suite.ts";
@@ -14,6 +15,7 @@ export type SuiteName =
   | "messaging"
   | "streams"
   | "locks"
+  | "contention"
   | "items"
   | "segments"
   | "failover"
@@ -25,6 +27,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   messaging: ({ messaging }) => measureMessaging(messaging),
   streams: ({ streams }) => measureStreams(streams),
   locks: ({ locks, runs }) => measureLocks(locks, runs),
+  contention: ({ contention, runs }) => measureContention(contention, runs),
   items: ({ items, runs }) => measureItems(items, runs),
   failover: ({ failover }) => measureFailover(failover),
   sessions: ({ sessions }) => measureSessions(sessions),
@@ -37,6 +40,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "messaging",
   "streams",
   "locks",
+  "contention",
   "items",
   "segments",
   "failover",

@@ -1,6 +1,7 @@
 import { obstacleToBtrfs } from "@holdfast/file-systems";
 import { beforeAll, expect, test } from "vitest";
 import { hasEtcd } from "../src/failover/etcd.ts";
+import { hasRedis } from "../src/peers/redis.ts";
 import { isInstalled } from "../src/replication/arena.ts";
 import { type Row, type Sizes, SUITE_NAMES, SUITES, type SuiteName } from "../src/index.ts";
 import { bundlePrograms } from "./bundle-programs.ts";
@@ -18,6 +19,7 @@ const TINY: Sizes = {
   locks: { cachedUses: 1000, firstUses: 4, handovers: 2, volumeBytes: 160n * MIB },
   segments: { itemsPerSegment: 500, gets: 500 },
   failover: { runs: 1, volumeBytes: 160n * MIB },
+  contention: { durationMs: 5, volumeBytes: 160n * MIB },
   sessions: { counts: [20], windows: 1, windowMs: 50, settleMs: 10, volumeBytes: 160n * MIB },
   // ZFS takes its time here, and its rows come about in the same way.
   replication: { fileSystems: ["btrfs"], datasets: 2, rounds: 1, largeBytes: 4 << 20 },
@@ -30,6 +32,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   items: ["classic-level"],
   segments: ["plain merge in memory"],
   sessions: ["bare echo"],
+  contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
   failover: hasEtcd() ? ["etcd, leader killed"] : [],
   replication:
     obstacleToBtrfs() === undefined
