@@ -6,3 +6,4 @@ export type { Branch, Child, Leaf, TreeNode } from "./node.ts";
 export { NODE_CACHE_NODES_DEFAULT, NodeCache } from "./node-cache.ts";
 export { TREE_NODE_FORMAT, TreeEntryHeader, TreeNodeHeader, decodeNode } from "./node-codec.ts";
 export type { NodeReader, NodeWriter } from "./node-ports.ts";
+export { type TreeChanges, TreeMirror } from "./tree-mirror.ts";

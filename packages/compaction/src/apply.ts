@@ -29,7 +29,7 @@ export interface AppliedCompaction {
  * @throws {@link CompactionRefusedError} `ERR_HOLDFAST_COMPACTION_REFUSED` nothing was changed.
  */
 export async function applyResult(
-  manifest: Manifest,
+  manifest: Pick<Manifest, "add" | "remove" | "has" | "overlapping">,
   job: CompactionJob | undefined,
   result: CompactionResult,
 ): Promise<AppliedCompaction> {
@@ -65,7 +65,7 @@ function keepInputs(job: CompactionJob, result: CompactionResult): AppliedCompac
 }
 
 async function checkRoom(
-  manifest: Manifest,
+  manifest: Pick<Manifest, "overlapping">,
   job: bigint,
   output: { readonly id: bigint; readonly level: number; readonly range: KeyRange },
   removedIds: ReadonlySet<bigint>,

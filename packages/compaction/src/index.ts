@@ -9,7 +9,9 @@ export {
   jobOf,
   unusedExtents,
 } from "./job.ts";
-export { LEVELS_MAX, ManifestView, blocksOf, rangeOf } from "./manifest-view.ts";
+export type { Level } from "./level.ts";
+export { ManifestMirror } from "./manifest-mirror.ts";
+export { LEVELS_MAX, type ManifestChange, ManifestView, blocksOf, rangeOf } from "./manifest-view.ts";
 export { MANIFEST_KEY_BYTES, Manifest, type ManifestTree, manifestKey } from "./manifest.ts";
 export {
   type CompactionLimits,

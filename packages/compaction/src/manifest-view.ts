@@ -9,19 +9,27 @@
 import { type SegmentRef } from "@holdfast/segment";
 import { type Key, type KeyRange, compareBytes, rangesOverlap } from "@holdfast/wire-format";
 import { ManifestError } from "./errors.ts";
+import { Level } from "./level.ts";
 
 /** Levels that exist: 0 … 7. */
 export const LEVELS_MAX = 8;
+
+/** How one version of the manifest differs from the one before. A segment that moves is in both lists. */
+export interface ManifestChange {
+  readonly removed: readonly SegmentRef[];
+  readonly added: readonly SegmentRef[];
+}
 
 /** One version of the manifest. */
 export class ManifestView {
   /** The view of a store without segments. */
   static readonly EMPTY: ManifestView = new ManifestView([]);
-  /** Segments by level, down to the deepest in use: level 0 newest first, others by key. */
-  readonly levels: readonly (readonly SegmentRef[])[];
+  readonly #levels: readonly Level[];
+  #levelZero: readonly SegmentRef[] | undefined;
+  #listed: readonly (readonly SegmentRef[])[] | undefined;
 
-  private constructor(levels: readonly (readonly SegmentRef[])[]) {
-    this.levels = levels;
+  private constructor(levels: readonly Level[]) {
+    this.#levels = levels.slice(0, levels.findLastIndex(({ length }) => length > 0) + 1);
   }
 
   /**
@@ -32,39 +40,63 @@ export class ManifestView {
   static of(refs: Iterable<SegmentRef>): ManifestView {
     const levels: SegmentRef[][] = [];
     for (const ref of refs) {
-      if (ref.level >= LEVELS_MAX) throw corrupt(ref, `level ${ref.level} does not exist`);
+      checkLevel(ref);
       while (levels.length <= ref.level) levels.push([]);
       (levels[ref.level] as SegmentRef[]).push(ref);
     }
     levels.forEach((level, number) => {
-      if (number === 0) level.sort(compareAge);
-      else checkDisjoint(level.sort(compareFirst));
+      level.sort(comparePlace);
+      if (number > 0) checkDisjoint(level);
     });
-    return new ManifestView(levels);
+    return new ManifestView(levels.map((level) => Level.of(level)));
+  }
+
+  /** Segments by level, down to the deepest in use: level 0 newest first, others by key. The first use takes O(n); {@link level} does not. */
+  get levels(): readonly (readonly SegmentRef[])[] {
+    this.#listed ??= this.#levels.map((level) => level.slice());
+    return this.#listed;
+  }
+
+  /** The number of segments on each level, down to the deepest in use. */
+  get levelLengths(): readonly number[] {
+    return this.#levels.map(({ length }) => length);
   }
 
   /** Segments in it. */
   get segmentCount(): number {
-    return this.levels.reduce((count, level) => count + level.length, 0);
+    return this.#levels.reduce((count, level) => count + level.length, 0);
+  }
+
+  /** Blocks of all its segments. */
+  get blocks(): number {
+    return this.#levels.reduce((sum, level) => sum + level.blocks, 0);
   }
 
   /** Deepest level with a segment; 0 when there is none. */
   get deepestLevel(): number {
-    return Math.max(0, this.levels.length - 1);
+    return Math.max(0, this.#levels.length - 1);
+  }
+
+  /** The segments of one level: level 0 newest first, others by key. */
+  level(number: number): Level {
+    return this.#levels[number] ?? Level.EMPTY;
+  }
+
+  /** True if this segment is in it, on the level that it names. */
+  has(ref: SegmentRef): boolean {
+    const level = this.level(ref.level);
+    return level.get(positionOf(ref, level))?.id === ref.id;
   }
 
   /** Segments that may hold `key`, newest first. */
   sourcesFor(key: Key): readonly SegmentRef[] {
     const sources: SegmentRef[] = [];
-    this.levels.forEach((level, number) => {
-      if (number === 0) {
-        for (const ref of level)
-          if (compareBytes(ref.first, key) <= 0 && compareBytes(key, ref.last) <= 0) sources.push(ref);
-      } else {
-        const ref = level[firstEndingAtOrAfter(level, key)];
-        if (ref !== undefined && compareBytes(ref.first, key) <= 0) sources.push(ref);
-      }
-    });
+    for (const ref of this.#newest)
+      if (compareBytes(ref.first, key) <= 0 && compareBytes(key, ref.last) <= 0) sources.push(ref);
+    for (let number = 1; number < this.#levels.length; number += 1) {
+      const ref = this.level(number).covering(key);
+      if (ref !== undefined) sources.push(ref);
+    }
     return sources;
   }
 
@@ -75,26 +107,82 @@ export class ManifestView {
 
   /** The same in runs, newest first: each is a list of disjoint segments by key, to be read one after another. */
   runsIn(range: KeyRange): readonly (readonly SegmentRef[])[] {
-    return this.levels.flatMap((_, number) => {
+    return this.#levels.flatMap((_, number) => {
       const overlapping = this.overlapping(number, range);
       if (number === 0) return overlapping.map((ref) => [ref]);
       return overlapping.length === 0 ? [] : [overlapping];
     });
   }
 
-  /** Segments of one level that overlap `range`, in the level's order. */
-  overlapping(level: number, range: KeyRange): readonly SegmentRef[] {
-    const refs = this.levels[level] ?? [];
-    if (level === 0) return refs.filter((ref) => rangesOverlap(rangeOf(ref), range));
-    const from = firstEndingAtOrAfter(refs, range.start);
-    let to = from;
-    while (to < refs.length && compareBytes((refs[to] as SegmentRef).first, range.end) <= 0) to += 1;
-    return refs.slice(from, to);
+  /** The runs of {@link runsIn}, each in the direction of a scan. A run costs only as much as is walked of it. */
+  walksIn(range: KeyRange, isReverse: boolean): readonly Iterable<SegmentRef>[] {
+    const walks: Iterable<SegmentRef>[] = this.overlapping(0, range).map((ref) => [ref]);
+    for (const level of this.#levels.slice(1)) {
+      const { from, to } = positionsOf(range, level);
+      if (from >= to) continue;
+      walks.push({
+        *[Symbol.iterator]() {
+          for (let step = 0; step < to - from; step += 1)
+            yield level.get(isReverse ? to - 1 - step : from + step) as SegmentRef; // within the level
+        },
+      });
+    }
+    return walks;
   }
 
-  /** The view without the segments of these ids and with others added. */
+  /** Segments of one level that overlap `range`, in the level's order; the first `countMax` of them. */
+  overlapping(level: number, range: KeyRange, countMax: number = Infinity): readonly SegmentRef[] {
+    if (level === 0)
+      return this.#newest.filter((ref) => rangesOverlap(rangeOf(ref), range)).slice(0, countMax);
+    const { from, to } = positionsOf(range, this.level(level));
+    return this.level(level).slice(from, Math.min(to, from + countMax));
+  }
+
+  /** The number of segments of one level that overlap `range`. */
+  countOverlapping(level: number, range: KeyRange): number {
+    if (level === 0) return this.overlapping(0, range).length;
+    const { from, to } = positionsOf(range, this.level(level));
+    return Math.max(0, to - from);
+  }
+
+  /**
+   * The next version, in O(log n) for each segment of the change.
+   *
+   * @throws {@link ManifestError} `ERR_HOLDFAST_MANIFEST_CORRUPT` as {@link of}, and when a removed segment is not there.
+   */
+  changed({ removed, added }: ManifestChange): ManifestView {
+    if (this.#levels.length === 0 && removed.length === 0) return ManifestView.of(added);
+    const levels = Array.from({ length: LEVELS_MAX }, (_, number) => this.level(number));
+    for (const ref of removed) {
+      const level = levels[ref.level] ?? Level.EMPTY;
+      const index = positionOf(ref, level);
+      if (level.get(index)?.id !== ref.id)
+        throw new ManifestError(`segment ${ref.id} cannot leave level ${ref.level}: it is not there`, {
+          level: ref.level,
+          segment: ref.id,
+        });
+      levels[ref.level] = level.without(index);
+    }
+    for (const ref of added) {
+      checkLevel(ref);
+      const level = levels[ref.level] ?? Level.EMPTY;
+      const index = positionOf(ref, level);
+      const longer = level.with(index, ref);
+      if (ref.level > 0) checkDisjoint(longer.slice(index - 1, index + 2));
+      levels[ref.level] = longer;
+    }
+    return new ManifestView(levels);
+  }
+
+  /** The view without the segments of these ids and with others added. It takes O(n), unlike {@link changed}. */
   replace(removedIds: ReadonlySet<bigint>, added: readonly SegmentRef[]): ManifestView {
-    return ManifestView.of([...this.levels.flat().filter(({ id }) => !removedIds.has(id)), ...added]);
+    return this.changed({ removed: this.levels.flat().filter(({ id }) => removedIds.has(id)), added });
+  }
+
+  /** Level 0 as an array: every read walks over it. */
+  get #newest(): readonly SegmentRef[] {
+    this.#levelZero ??= this.level(0).slice();
+    return this.#levelZero;
   }
 }
 
@@ -137,15 +225,26 @@ function checkDisjoint(sorted: readonly SegmentRef[]): void {
   });
 }
 
-function firstEndingAtOrAfter(sorted: readonly SegmentRef[], key: Key): number {
-  let low = 0;
-  let high = sorted.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareBytes((sorted[middle] as SegmentRef).last, key) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+function checkLevel(ref: SegmentRef): void {
+  if (ref.level >= LEVELS_MAX) throw corrupt(ref, `level ${ref.level} does not exist`);
+}
+
+/** Order of the segments of one level. */
+function comparePlace(a: SegmentRef, b: SegmentRef): number {
+  return (a.level === 0 ? compareAge(a, b) : compareFirst(a, b)) || Number(a.id - b.id);
+}
+
+/** Where a segment stands on its level, or would stand. */
+function positionOf(ref: SegmentRef, level: Level): number {
+  return level.countWhile((other) => comparePlace(other, ref) < 0);
+}
+
+/** The positions of the segments that overlap a range, on a level from 1 on; `to` is not included. */
+function positionsOf({ start, end }: KeyRange, level: Level): { readonly from: number; readonly to: number } {
+  return {
+    from: level.countWhile(({ last }) => compareBytes(last, start) < 0),
+    to: level.countWhile(({ first }) => compareBytes(first, end) <= 0),
+  };
 }
 
 function corrupt(ref: SegmentRef, reason: string): ManifestError {

@@ -7,7 +7,7 @@
  * The caller decides when the tree is committed, and takes a snapshot of it around a change that may fail half-way.
  */
 import { copyBytes } from "@holdfast/environment";
-import type { BTree } from "@holdfast/btree";
+import type { BTree, TreeEntry } from "@holdfast/btree";
 import { SegmentRef } from "@holdfast/segment";
 import {
   FIRST_KEY,
@@ -58,10 +58,8 @@ export class Manifest {
 
   /** All segments, or those of one level, by level, first key and id. */
   async list(level?: number): Promise<SegmentRef[]> {
-    const refs: SegmentRef[] = [];
     const range = level === undefined ? {} : { from: bound(level, FIRST_KEY, 0x00), to: levelEnd(level) };
-    for await (const { key, value } of this.#tree.scan(range)) refs.push(decodeEntry(key, value));
-    return refs;
+    return await segmentsOf(this.#tree.scan(range));
   }
 
   /** Segments of one level that overlap `range`, by first key. */
@@ -105,6 +103,13 @@ export class Manifest {
     for (const { order } of await this.list(0)) if (order > newest) newest = order;
     return newest + 1n;
   }
+}
+
+/** The segments that these entries of the tree describe. */
+export async function segmentsOf(entries: AsyncIterable<TreeEntry>): Promise<SegmentRef[]> {
+  const refs: SegmentRef[] = [];
+  for await (const { key, value } of entries) refs.push(decodeEntry(key, value));
+  return refs;
 }
 
 /** The key under which a segment stands in the tree. */

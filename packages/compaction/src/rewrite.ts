@@ -128,13 +128,16 @@ export class Rewrites {
     this.#lookFrom = from + LOOK_MAX;
     const covered = new Map<string, number>();
     let position = 0;
-    return view.levels.map((refs, level) => {
+    return view.levelLengths.map((length, level) => {
       const start = Math.max(0, from - position);
       const end = Math.max(0, from + LOOK_MAX - position);
-      position += refs.length;
+      position += length;
       return [
         level,
-        refs.slice(start, end).map((ref) => this.#estimate(ref, view, busyIds, covered)),
+        view
+          .level(level)
+          .slice(start, end)
+          .map((ref) => this.#estimate(ref, view, busyIds, covered)),
       ] as const;
     });
   }
@@ -282,7 +285,7 @@ function planOf(
 
 /** Segments that may hold newer versions of its keys. */
 function newerThan(ref: SegmentRef, view: ManifestView): readonly SegmentRef[] {
-  const above = view.levels.flatMap((_, level) =>
+  const above = view.levelLengths.flatMap((_, level) =>
     level < ref.level ? view.overlapping(level, rangeOf(ref)) : [],
   );
   return ref.level > 0 ? above : view.overlapping(0, rangeOf(ref)).filter(({ order }) => order > ref.order);
@@ -298,8 +301,8 @@ function coveredBy(newer: SegmentRef, level: number, view: ManifestView): readon
 function hasOlder(refs: readonly SegmentRef[], view: ManifestView): boolean {
   const hull = hullOf(refs);
   const [oldest] = refs.slice(-1);
-  return view.levels.some((_, level) => {
-    if (level > (oldest?.level ?? 0)) return view.overlapping(level, hull).length > 0;
+  return view.levelLengths.some((_, level) => {
+    if (level > (oldest?.level ?? 0)) return view.countOverlapping(level, hull) > 0;
     if (level > 0 || oldest?.level !== 0) return false;
     return view.overlapping(0, hull).some(({ order }) => order < oldest.order);
   });

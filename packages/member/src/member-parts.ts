@@ -187,7 +187,7 @@ export class MemberParts {
     this.#termStatus = new TermStatusReader(this.#region, { device, clock });
     this.rid = rid;
     this.link = this.#makeLink(timing);
-    this.#manifest = new ManifestFollower(device, fsid, this.link);
+    this.#manifest = new ManifestFollower(options, fsid, this.link);
     this.#sizes = sizesFor(layout.dataCount);
     const pool = new MemberPool(this.#sizes.pool);
     this.space = new MemberSpace(pool, this.link, log, this.#writes.doubtful);

@@ -31,6 +31,7 @@ export interface StatusSources {
 /** The status now; members and levels may be ahead of the last commit by what is being committed. */
 export async function statusOf(sources: StatusSources): Promise<StatusReply> {
   const { term, terms, server, layout, region, committer, compactor, roster, problemOf } = sources;
+  await compactor.loadManifest();
   const members = await committer.read((trees) => trees.members.list());
   const place = { term, terms, layout, region, problemOf };
   return {
@@ -71,7 +72,7 @@ export async function volumeStatusOf(
   return {
     term,
     termsMax: usage.max,
-    levels: view.levels.map(({ length }) => length),
+    levels: view.levelLengths,
     termsUsed: usage.used,
     freeBlocks: BigInt(trees.free.freeBlocks),
     reservedBlocks: BigInt(Math.min(trees.free.freeBlocks, sizesFor(layout.dataCount).kept.data)),

@@ -1,32 +1,31 @@
 /*
  * The committed manifest as this member last saw it.
  *
- * The server names the root, and the member reads the tree from the device. If a node was reused meanwhile, its hash does not match
- * and the member asks for a newer root. A second failure with the same root means damage.
+ * The server names the root, and the member reads the changed nodes from the device. If a node was reused meanwhile, its hash does not
+ * match and the member asks for a newer root. A second failure with the same root means damage.
  */
-import { BTree, NodeCache } from "@holdfast/btree";
-import { Manifest, ManifestView } from "@holdfast/compaction";
-import { type BlockDevice, Mutex } from "@holdfast/environment";
+import { ManifestMirror, ManifestView } from "@holdfast/compaction";
+import { type BlockDevice, type Clock, Mutex } from "@holdfast/environment";
 import { BlockError, BlockRef } from "@holdfast/wire-format";
 import { Command, EMPTY_BODY, ManifestReply, NodeStore } from "@holdfast/volume";
 import type { ServerLink } from "./server-link.ts";
 
-/** Nodes of the manifest kept in memory, about 4 KiB each. */
-const NODE_CACHE_COUNT = 512;
-
 /** Follows the manifest. */
 export class ManifestFollower {
   readonly #link: Pick<ServerLink, "request">;
-  readonly #reader: NodeStore;
-  readonly #cache: NodeCache = new NodeCache(NODE_CACHE_COUNT);
+  readonly #mirror: ManifestMirror;
   readonly #mutex: Mutex = new Mutex();
   #current: { readonly version: bigint; readonly view: ManifestView } = {
     version: 0n,
     view: ManifestView.EMPTY,
   };
 
-  constructor(device: BlockDevice, fsid: bigint, link: Pick<ServerLink, "request">) {
-    this.#reader = new NodeStore(device, fsid);
+  constructor(
+    { device, clock }: { readonly device: BlockDevice; readonly clock: Clock },
+    fsid: bigint,
+    link: Pick<ServerLink, "request">,
+  ) {
+    this.#mirror = new ManifestMirror(new NodeStore(device, fsid), clock);
     this.#link = link;
   }
 
@@ -57,8 +56,7 @@ export class ManifestFollower {
       const { version, root } = ManifestReply.decode(await this.#link.request(Command.manifest, EMPTY_BODY));
       if (version === this.#current.version) return;
       try {
-        const tree = new BTree(BlockRef.decode(root), this.#reader, { cache: this.#cache });
-        this.#current = { version, view: await new Manifest(tree).view() };
+        this.#current = { version, view: await this.#mirror.follow(BlockRef.decode(root)) };
         return;
       } catch (error) {
         if (!(error instanceof BlockError) || failed === version) throw error;

@@ -6,7 +6,7 @@
  * announcement.
  */
 import { BTree } from "@holdfast/btree";
-import { Manifest } from "@holdfast/compaction";
+import { ManifestMirror } from "@holdfast/compaction";
 import { type BlockDevice, type Clock, HoldfastError } from "@holdfast/environment";
 import { ItemsAtRest, Catalog, type Dataset } from "@holdfast/item-store";
 import { type CommitRecord, isStillResting, type QuorumRegion, readRestingRecord } from "@holdfast/quorum";
@@ -132,8 +132,8 @@ export class VolumeAtRest {
     const { device, clock } = this.#ports;
     const { fsid } = this.#region;
     const { manifestRoot, manifestVersion } = this.#state;
-    const manifest = new Manifest(new BTree(manifestRoot, new NodeStore(device, fsid)));
-    const view = await this.#read(() => manifest.view());
+    const manifest = new ManifestMirror(new NodeStore(device, fsid), clock);
+    const view = await this.#read(() => manifest.follow(manifestRoot));
     const items = new ItemsAtRest({
       device,
       fsid,

@@ -47,7 +47,7 @@ async function fixture(): Promise<{
       return answers.shift() ?? answerOf(server);
     },
   };
-  return { world, server, follower: new ManifestFollower(world.device, world.fsid, link), answers, asked };
+  return { world, server, follower: new ManifestFollower(world, world.fsid, link), answers, asked };
 }
 
 function answerOf({ committer }: TestServer): Uint8Array {

@@ -21,7 +21,6 @@ import {
   SERVER_GRANT_BLOCKS_MAX,
 } from "@holdfast/alloc-extent";
 import { BTree, NodeCache, type TreeSnapshot } from "@holdfast/btree";
-import { Manifest } from "@holdfast/compaction";
 import { type BlockDevice, invariant } from "@holdfast/environment";
 import type { ExtentWish } from "@holdfast/quorum";
 import { CHUNK_BLOCKS, SEGMENT_BLOCKS_MIN } from "@holdfast/segment";
@@ -41,6 +40,7 @@ import {
   type NoSpaceErrorCode,
 } from "@holdfast/volume";
 import type { FormerServerFacts } from "../reign/former-servers.ts";
+import { type PendingChanges, WorkingManifest } from "./working-manifest.ts";
 
 /** Options of {@link VolumeTrees}. */
 export interface VolumeTreesOptions {
@@ -62,6 +62,7 @@ export interface VolumeTreesOptions {
 export interface VolumeTreesSnapshot {
   readonly trees: readonly TreeSnapshot[];
   readonly free: FreeSpaceSnapshot;
+  readonly manifest: PendingChanges | undefined;
   readonly state: VolumeState;
   readonly newSlots: Extent | undefined;
 }
@@ -90,7 +91,7 @@ const GIVEN_BACK_BLOCKS_MIN = 16;
 /** The trees of one server. */
 export class VolumeTrees {
   readonly members: MemberRecords;
-  readonly manifest: Manifest;
+  readonly manifest: WorkingManifest;
   readonly free: FreeSpace;
   readonly #options: VolumeTreesOptions;
   readonly #trees: {
@@ -122,7 +123,7 @@ export class VolumeTrees {
       quarantine: open(opened.quarantineRoot),
     };
     this.members = new MemberRecords(this.#trees.members);
-    this.manifest = new Manifest(this.#trees.manifest);
+    this.manifest = new WorkingManifest(this.#trees.manifest, reader);
     this.free = new FreeSpace(this.#trees.free, data, opened.free, CHUNK_BLOCKS);
     this.#metadata = new MetadataGrant();
     for (const extent of opened.metadataGrants) this.#metadata.addGrant(extent);
@@ -174,6 +175,7 @@ export class VolumeTrees {
     return {
       trees: [free, manifest, members, quarantine].map((tree) => tree.snapshot()),
       free: this.free.snapshot(),
+      manifest: this.manifest.snapshot(),
       state: this.#state,
       newSlots: this.#newSlots,
     };
@@ -188,6 +190,7 @@ export class VolumeTrees {
       tree.restore(saved);
     });
     this.free.restore(snapshot.free);
+    this.manifest.restore(snapshot.manifest);
     this.#state = snapshot.state;
     this.#newSlots = snapshot.newSlots;
   }
@@ -423,6 +426,7 @@ export class VolumeTrees {
     this.#metadata.commitStarted();
     this.free.commitStarted();
     await batch.write();
+    this.manifest.written(roots.manifestRoot);
     this.#state = state;
     return state;
   }

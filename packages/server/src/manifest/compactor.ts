@@ -139,10 +139,9 @@ export class Compactor {
   readonly #resting: Map<bigint, RestingJob> = new Map();
   readonly #waiting: Deferred<void>[] = [];
   /** Segments of jobs that failed. */
-  #failedIds: ReadonlySet<bigint> = new Set();
+  readonly #failed: Map<bigint, SegmentRef> = new Map();
   #cursors: LevelCursors = new Map();
   #view: ManifestView | undefined;
-  #viewVersion = 0n;
   readonly #rewrites: Rewrites = new Rewrites();
   #turn = 0;
   /** Times that blocks came free. */
@@ -162,13 +161,18 @@ export class Compactor {
     this.#options = options;
   }
 
-  /** The manifest of `trees`, cached by version. The trees must not change during the call. */
-  async viewOf(trees: VolumeTrees): Promise<ManifestView> {
-    if (this.#view !== undefined && this.#viewVersion === trees.state.manifestVersion) return this.#view;
-    const view = await trees.manifest.view();
-    this.#view = view;
-    this.#viewVersion = trees.state.manifestVersion;
-    return view;
+  /** The manifest of `trees`. Call {@link loadManifest} first, or the first call holds up commits while it reads. */
+  async viewOf({ manifest }: VolumeTrees): Promise<ManifestView> {
+    this.#view = manifest.current ?? (await manifest.view());
+    return this.#view;
+  }
+
+  /** Resolves when the manifest is in memory. Commits go on meanwhile. */
+  async loadManifest(): Promise<void> {
+    if (this.#view !== undefined) return;
+    const { committer, clock } = this.#options;
+    const manifest = await committer.read(async (trees) => trees.manifest);
+    await manifest.load(clock);
   }
 
   /**
@@ -310,7 +314,7 @@ export class Compactor {
   }
 
   get #isLevelZeroFull(): boolean {
-    return (this.#view?.levels[0]?.length ?? 0) >= this.#options.limits.levelZeroMax;
+    return (this.#view?.level(0).length ?? 0) >= this.#options.limits.levelZeroMax;
   }
 
   #wake(): void {
@@ -464,8 +468,9 @@ export class Compactor {
   }
 
   /** The current manifest, including uncommitted changes. A job is sent only after a commit that contains them. */
-  #look(): Promise<ManifestView> {
-    return this.#options.committer.read((trees) => this.viewOf(trees));
+  async #look(): Promise<ManifestView> {
+    await this.loadManifest();
+    return await this.#options.committer.read((trees) => this.viewOf(trees));
   }
 
   #busyIds(): ReadonlySet<bigint> {
@@ -538,10 +543,10 @@ export class Compactor {
       this.#resting.delete(job.id);
       this.lookForWork();
     });
-    const inputs = [...job.upper, ...job.lower].map(({ id }) => id);
-    const isRepeated = inputs.some((id) => this.#failedIds.has(id));
-    const known = new Set(this.#view?.levels.flat().map(({ id }) => id));
-    this.#failedIds = new Set([...this.#failedIds, ...inputs].filter((id) => known.has(id)));
+    const inputs = [...job.upper, ...job.lower];
+    const isRepeated = inputs.some(({ id }) => this.#failed.has(id));
+    for (const ref of inputs) this.#failed.set(ref.id, ref);
+    for (const [id, ref] of this.#failed) if (this.#view?.has(ref) !== true) this.#failed.delete(id);
     this.#resting.set(job.id, { job, cancel, isRepeated });
   }
 

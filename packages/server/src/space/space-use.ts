@@ -4,7 +4,7 @@
  * No change can be made during the count, and a large volume has many segments. So figures that are known in memory are not read from the
  * device.
  */
-import { blocksOf, type ManifestView } from "@holdfast/compaction";
+import type { ManifestView } from "@holdfast/compaction";
 import type { StoredExtent } from "@holdfast/volume";
 import { NOBODY, type VolumeTrees } from "../commits/volume-trees.ts";
 
@@ -50,7 +50,7 @@ export async function spaceUse(
 ): Promise<Readonly<Record<SpaceUse, number>>> {
   const { quarantine, retained } = trees.state;
   const blocks = {
-    items: blocksOf(view.levels.flat()),
+    items: view.blocks,
     journals: 0,
     granted: 0,
     // Retained blocks count as metadata: the server keeps them until no tree reaches them.

@@ -1,0 +1,55 @@
+/*
+ * The view of a manifest on the device, kept up to date by the differences between its trees.
+ */
+import { type NodeReader, type TreeEntry, TreeMirror } from "@holdfast/btree";
+import type { Clock } from "@holdfast/environment";
+import type { BlockRef } from "@holdfast/wire-format";
+import { ManifestView } from "./manifest-view.ts";
+import { segmentsOf } from "./manifest.ts";
+
+/** Entries that are decoded in one turn of the event loop: a few milliseconds. */
+const ENTRIES_PER_TURN = 1024;
+
+/** Follows a manifest from root to root. The first version is read whole; each later one costs what has changed. */
+export class ManifestMirror {
+  readonly #reader: NodeReader;
+  readonly #clock: Pick<Clock, "yield"> | undefined;
+  #tree: TreeMirror;
+  #view: ManifestView = ManifestView.EMPTY;
+
+  /** @param clock - Lets other work run while a large manifest is decoded. */
+  constructor(reader: NodeReader, clock?: Pick<Clock, "yield">) {
+    this.#reader = reader;
+    this.#clock = clock;
+    this.#tree = new TreeMirror(reader);
+  }
+
+  /**
+   * The manifest under `root`. Calls must not overlap.
+   *
+   * @throws {@link ManifestError} `ERR_HOLDFAST_MANIFEST_CORRUPT`; whatever the reader throws. The call may be repeated with any root.
+   */
+  async follow(root: BlockRef): Promise<ManifestView> {
+    const changes = await this.#tree.follow(root);
+    try {
+      const removed = await segmentsOf(this.#paced(changes.removed));
+      const added = await segmentsOf(this.#paced(changes.added));
+      this.#view = this.#view.changed({ removed, added });
+      return this.#view;
+    } catch (error) {
+      // The tree is ahead of the view, so its next changes would hide this damage.
+      this.#tree = new TreeMirror(this.#reader);
+      this.#view = ManifestView.EMPTY;
+      throw error;
+    }
+  }
+
+  async *#paced(entries: Iterable<TreeEntry>): AsyncGenerator<TreeEntry, void, void> {
+    let count = 0;
+    for (const entry of entries) {
+      yield entry;
+      count += 1;
+      if (count % ENTRIES_PER_TURN === 0) await this.#clock?.yield();
+    }
+  }
+}
