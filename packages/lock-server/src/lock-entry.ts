@@ -47,6 +47,11 @@ export class LockEntry {
     return this.holders.size === 0 && this.requests.length === 0;
   }
 
+  /** The holders that may conflict with a mode. Several holders are all readers, so another reader need not look at them. */
+  rivalsOf(mode: LockMode): Iterable<readonly [bigint, Holder]> {
+    return mode === "read" && this.holders.size > 1 ? [] : this.holders;
+  }
+
   /** Forgets a member; returns the requests it had waiting, or "untouched" when it had no part in this lock. */
   remove(rid: bigint): readonly WaitingRequest[] | "untouched" {
     const holder = this.holders.get(rid);

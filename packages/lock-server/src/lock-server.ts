@@ -26,6 +26,7 @@ import {
   writeSeqOf,
 } from "@holdfast/lock-protocol";
 import { type Claim, type Holder, LockEntry } from "./lock-entry.ts";
+import { LocksByMember } from "./locks-by-member.ts";
 
 /** Settings of one term's lock service. */
 export interface LockServerConfig {
@@ -107,6 +108,7 @@ export class LockServer {
   readonly #config: LockServerConfig;
   readonly #locks: Map<string, LockEntry> = new Map();
   readonly #ranges: RangeIndex = new RangeIndex();
+  readonly #byMember: LocksByMember = new LocksByMember();
   /** Members whose report is awaited. */
   readonly #awaited: Set<bigint> = new Set();
   /** Members whose report was false: awaited until they are removed. */
@@ -158,6 +160,11 @@ export class LockServer {
     return [...this.#awaited];
   }
 
+  /** True while a request waits for this member to give up a lock. */
+  isWanted(rid: bigint): boolean {
+    return this.#byMember.of(rid).some((lock) => lock.holders.get(rid)?.target !== undefined);
+  }
+
   /** What is in the table now. Walks it. */
   counts(): LockServerCounts {
     let holderCount = 0;
@@ -191,6 +198,7 @@ export class LockServer {
       return;
     }
     lock.requests.push({ rid, request, mode });
+    this.#byMember.add(rid, lock);
     this.#advance(lock, effects);
   }
 
@@ -208,6 +216,7 @@ export class LockServer {
     lock.invalidationCount -= 1;
     if (mode === "null") lock.holders.delete(rid);
     else lock.holders.set(rid, { mode, writeSeq: holder.writeSeq, target: undefined });
+    this.#byMember.prune(rid, lock);
     this.#advance(lock, effects);
   }
 
@@ -229,7 +238,7 @@ export class LockServer {
 
   #invalidateFor(lock: LockEntry, rid: bigint, mode: LockMode, effects: LockServerEffect[]): void {
     if (mode === "null") return;
-    for (const [other, holder] of lock.holders) {
+    for (const [other, holder] of lock.rivalsOf(mode)) {
       const target = other === rid ? undefined : conflictTarget(holder.mode, mode);
       if (target === undefined) continue;
       holder.target = target;
@@ -253,6 +262,7 @@ export class LockServer {
     let writeSeq = 0n;
     if (mode === "null") {
       lock.holders.delete(rid);
+      this.#byMember.prune(rid, lock);
     } else {
       if (mode === "write") {
         this.#writeCounter += 1n;
@@ -296,16 +306,18 @@ export class LockServer {
   /** Takes one reported lock. Of two reports that cannot both be true, the later token wins. */
   #claim(lock: LockEntry, rid: bigint, claim: Claim, effects: LockServerEffect[]): void {
     const { mode, writeSeq } = claim;
-    for (const [other, holder] of lock.holders) {
+    for (const [other, holder] of lock.rivalsOf(mode)) {
       if (other === rid || conflictTarget(holder.mode, mode) === undefined) continue;
       if (!isStaler(holder, claim)) {
         this.#condemn(rid, "a reported lock that another member holds", effects);
         return;
       }
       lock.holders.delete(other);
+      this.#byMember.prune(other, lock);
       this.#condemn(other, "a reported lock that another member holds", effects);
     }
     lock.holders.set(rid, { mode, writeSeq, target: undefined });
+    this.#byMember.add(rid, lock);
     if (writeSeq > lock.lastWriteSeq) lock.lastWriteSeq = writeSeq;
   }
 
@@ -317,8 +329,9 @@ export class LockServer {
   }
 
   #remove(rid: bigint, effects: LockServerEffect[]): void {
-    for (const lock of this.#locks.values()) {
+    for (const lock of this.#byMember.of(rid)) {
       const waiting = lock.remove(rid);
+      this.#byMember.prune(rid, lock);
       if (waiting === "untouched") continue;
       for (const { request } of waiting)
         effects.push({ type: "refuse", rid, request, refusal: LOCK_REFUSALS.memberGone });

@@ -1,0 +1,27 @@
+/* An index of the lock table, so that the work for one member does not grow with the locks of the others. */
+import type { LockEntry } from "./lock-entry.ts";
+
+/** The locks that each member holds or waits for. */
+export class LocksByMember {
+  readonly #locks: Map<bigint, Set<LockEntry>> = new Map();
+
+  /** The locks of a member, as a copy. */
+  of(rid: bigint): readonly LockEntry[] {
+    return [...(this.#locks.get(rid) ?? [])];
+  }
+
+  /** Notes that a member holds a lock or waits for it. */
+  add(rid: bigint, lock: LockEntry): void {
+    const locks = this.#locks.get(rid);
+    if (locks === undefined) this.#locks.set(rid, new Set([lock]));
+    else locks.add(lock);
+  }
+
+  /** Forgets a member's lock, unless the member still holds it or waits for it. */
+  prune(rid: bigint, lock: LockEntry): void {
+    if (lock.holders.has(rid) || lock.requests.some((request) => request.rid === rid)) return;
+    const locks = this.#locks.get(rid);
+    locks?.delete(lock);
+    if (locks?.size === 0) this.#locks.delete(rid);
+  }
+}
