@@ -1,9 +1,14 @@
+import { RangeLockService } from "./locks/range-lock-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
 import { type Service, type ServiceContext, Services } from "./service.ts";
 import { SpaceService } from "./space/space-service.ts";
 
 /** Add a new service here. Hooks are called in this order. */
-const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [SpaceService, ManifestService];
+const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
+  RangeLockService,
+  SpaceService,
+  ManifestService,
+];
 
 /** Creates the services of one reign. */
 export function createServices(context: ServiceContext): Services {

@@ -4,10 +4,12 @@
 import { type BlockDevice, type Clock, invariant, type Logger } from "@holdfast/environment";
 import type { ServerSessions } from "@holdfast/net-reliable";
 import type { Leadership } from "@holdfast/quorum";
-import { Refusal, type VolumeSizes } from "@holdfast/volume";
+import { type MemberTiming, Refusal, type Respond, type VolumeSizes } from "@holdfast/volume";
 import type { Committer } from "./commits/committer.ts";
 import type { Operations } from "./commits/operations.ts";
+import type { LockServerDriver } from "./locks/lock-server-driver.ts";
 import type { Compactor } from "./manifest/compactor.ts";
+import type { Roster } from "./membership/roster.ts";
 import { RefusedError } from "./refusals.ts";
 
 /** The parts of a server that every service may use. */
@@ -20,6 +22,10 @@ export interface ServiceContext {
   readonly committer: Committer;
   readonly operations: Operations;
   readonly compactor: Compactor;
+  readonly roster: Roster;
+  /** The table of locks on ranges of keys. */
+  readonly locks: LockServerDriver;
+  readonly timing: MemberTiming;
   readonly sessions: ServerSessions;
   readonly clock: Clock;
   readonly log: Logger;
@@ -30,14 +36,34 @@ export interface ServiceContext {
 /** Answers a request of the present member `rid`. `body` is valid only until the first await. */
 export type Handler = (rid: bigint, body: Uint8Array) => Promise<Uint8Array>;
 
+/** The same without a promise, for answers that must keep their order with the server's own requests. */
+export type DirectHandler = (rid: bigint, body: Uint8Array, respond: Respond) => void;
+
+/** How a membership ended: by a farewell, by an eviction after the lease was over, or by an eviction with evidence of death. */
+export type Removal = "left" | "evicted" | "dead";
+
 /** One service of a server. */
 export interface Service {
   /** Its requests, by command number. */
   readonly commands: ReadonlyMap<number, Handler>;
-  /** The opening is recorded, so commits are possible. Called before the first request. */
-  opened?(): void;
-  /** A member is leaving or was evicted. It may be called several times for one member. */
+  readonly directCommands?: ReadonlyMap<number, DirectHandler>;
+  /** Parts of a report to a new server. They are accepted from recorded members, present or not, and prolong the grace period. */
+  readonly reportCommands?: ReadonlyMap<number, Handler>;
+  /**
+   * The opening is recorded, so commits are possible. Called before the first request. Each of `members` may hold locks of an earlier
+   * server until it has entered or is removed.
+   */
+  opened?(members: readonly bigint[]): void;
+  /** A member has joined, or has completed its report. */
+  memberEntered?(rid: bigint): void;
+  /** A member is leaving or being evicted, and does no more work. It may be called several times for one member. */
   memberGone?(rid: bigint): void;
+  /** A member's locks may go to others. It may be called several times for one member. */
+  memberRemoved?(rid: bigint, how: Removal): void;
+  /** Evidence of death was committed for a member that was evicted without any. */
+  memberDead?(rid: bigint): void;
+  /** True while something waits for this member. A service that has this hook also calls `roster.want` when such a wait begins. */
+  isWanted?(rid: bigint): boolean;
   /** The reign is over. */
   close?(error: unknown): void;
 }
@@ -46,17 +72,23 @@ export interface Service {
 export class Services implements Service {
   readonly #services: readonly Service[];
   readonly commands: ReadonlyMap<number, Handler>;
+  readonly directCommands: ReadonlyMap<number, DirectHandler>;
+  readonly reportCommands: ReadonlyMap<number, Handler>;
 
   constructor(services: readonly Service[]) {
     this.#services = services;
-    const entries = services.flatMap(({ commands }) => [...commands]);
-    this.commands = new Map(entries);
-    invariant(this.commands.size === entries.length, "each command belongs to one service");
+    const plain = services.flatMap(({ commands }) => [...commands]);
+    const direct = services.flatMap(({ directCommands = [] }) => [...directCommands]);
+    const reports = services.flatMap(({ reportCommands = [] }) => [...reportCommands]);
+    const numbers = [...plain, ...direct, ...reports].map(([command]) => command);
+    invariant(new Set(numbers).size === numbers.length, "each command belongs to one service");
+    this.commands = new Map(plain);
+    this.directCommands = new Map(direct);
+    this.reportCommands = new Map(reports);
   }
 
-  /** The opening is recorded. */
-  opened(): void {
-    for (const service of this.#services) service.opened?.();
+  opened(members: readonly bigint[]): void {
+    for (const service of this.#services) service.opened?.(members);
   }
 
   /**
@@ -71,12 +103,26 @@ export class Services implements Service {
     return await handler(rid, body);
   }
 
-  /** A member has left, or was evicted. */
+  memberEntered(rid: bigint): void {
+    for (const service of this.#services) service.memberEntered?.(rid);
+  }
+
   memberGone(rid: bigint): void {
     for (const service of this.#services) service.memberGone?.(rid);
   }
 
-  /** The reign is over. */
+  memberRemoved(rid: bigint, how: Removal): void {
+    for (const service of this.#services) service.memberRemoved?.(rid, how);
+  }
+
+  memberDead(rid: bigint): void {
+    for (const service of this.#services) service.memberDead?.(rid);
+  }
+
+  isWanted(rid: bigint): boolean {
+    return this.#services.some((service) => service.isWanted?.(rid) === true);
+  }
+
   close(error: unknown): void {
     for (const service of this.#services) service.close?.(error);
   }

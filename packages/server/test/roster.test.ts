@@ -1,3 +1,4 @@
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { Roster } from "../src/index.ts";
@@ -11,13 +12,15 @@ function fixture(): { clock: ManualClock; silent: bigint[]; roster: Roster } {
   const onSilent = (rid: bigint): void => {
     silent.push(rid);
   };
-  const options = { clock, own: OWN, memberTimeoutMs: 100, onSilent, onAwaited: () => {} };
-  return { clock, silent, roster: new Roster(options) };
+  const timing = { memberTimeoutMs: 100, recoveryMs: 50 };
+  const roster = new Roster({ clock, own: OWN, timing, log: SILENT_LOGGER });
+  roster.listen({ onSilent });
+  return { clock, silent, roster };
 }
 
 test("a member that reports in time and stays connected is never silent", async () => {
   const { clock, silent, roster } = fixture();
-  roster.expect(MEMBER, 50);
+  roster.expect([MEMBER]);
   roster.connected(MEMBER);
   await clock.advance(49);
 
@@ -30,7 +33,7 @@ test("a member that reports in time and stays connected is never silent", async 
 
 test("a member that connects and does not report is silent at its deadline", async () => {
   const { clock, silent, roster } = fixture();
-  roster.expect(MEMBER, 50);
+  roster.expect([MEMBER]);
   roster.connected(MEMBER);
 
   await clock.advance(50);
@@ -68,7 +71,7 @@ test("a member whose connection broke before its join was committed is waited fo
 
 test("the server's own member is never waited for", async () => {
   const { clock, silent, roster } = fixture();
-  roster.expect(OWN, 50);
+  roster.expect([OWN]);
   roster.enter(OWN);
   roster.connected(OWN);
   roster.disconnected(OWN);
@@ -110,7 +113,7 @@ test("closed, it waits for nobody", async () => {
   const { clock, silent, roster } = fixture();
   roster.enter(MEMBER);
   roster.close();
-  roster.expect(MEMBER, 10);
+  roster.expect([MEMBER]);
 
   await clock.advance(1000);
 

@@ -21,7 +21,7 @@ test("hooks are optional, and are called in the order of the list", () => {
   const calls: string[] = [];
   const services = new Services([serviceOf(1, calls), { commands: new Map() }, serviceOf(2, calls)]);
 
-  services.opened();
+  services.opened([]);
   services.memberGone(7n);
   services.close(new Error("deposed"));
 

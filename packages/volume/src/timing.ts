@@ -12,8 +12,10 @@ import { checkQuorumTiming, DEFAULT_QUORUM_TIMING, type QuorumTiming } from "@ho
 export interface MemberTiming {
   readonly session: SessionTiming;
   readonly quorum: QuorumTiming;
-  /** How long a new server waits for members to report their locks. */
+  /** How long a new server waits for members to report their locks. It waits longer while reports keep arriving. */
   readonly recoveryMs: number;
+  /** The limit of that wait; ten times `recoveryMs` unless given. */
+  readonly recoveryMaxMs?: number;
   /** How long a server waits for a member whose connection broke. */
   readonly memberTimeoutMs: number;
   /** How long a member trusts its cached locks, counted from when it requested the last granted renewal. */
@@ -50,10 +52,13 @@ const CLOCK_RATE_MARGIN = 1.01;
 
 const ms = numberIn(0, Infinity);
 
+const optionalMs = (name: string, value: unknown): void => ms(name, value === undefined ? 0 : value);
+
 const MEMBER_TIMING: OptionChecks<MemberTiming> = {
   session: objectWith(),
   quorum: objectWith(),
   recoveryMs: ms,
+  recoveryMaxMs: optionalMs,
   memberTimeoutMs: ms,
   leaseMs: ms,
   ownLeaseMs: ms,
@@ -61,6 +66,11 @@ const MEMBER_TIMING: OptionChecks<MemberTiming> = {
   farewellMs: ms,
   closeMs: ms,
 };
+
+/** The longest grace period. */
+export function recoveryMaxMsOf(timing: Pick<MemberTiming, "recoveryMs" | "recoveryMaxMs">): number {
+  return timing.recoveryMaxMs ?? 10 * timing.recoveryMs;
+}
 
 /** How long a member waits, by its own clock, for a lease of another one to be over. */
 export function leaseIsOverMs(leaseMs: number): number {
@@ -75,6 +85,7 @@ export function leaseIsOverMs(leaseMs: number): number {
 export function checkTiming(timing: MemberTiming): void {
   checkFields<MemberTiming>("timing", timing, MEMBER_TIMING);
   const { session, quorum, recoveryMs, memberTimeoutMs, leaseMs, ownLeaseMs } = timing;
+  numberIn(recoveryMs, Infinity)("timing.recoveryMaxMs", recoveryMaxMsOf(timing));
   checkQuorumTiming(quorum);
   checkSessionTiming(session, quorum.electionTimeoutMs + recoveryMs);
   const breakMs = Math.min(recoveryMs, memberTimeoutMs);

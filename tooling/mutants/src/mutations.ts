@@ -265,8 +265,8 @@ export const MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/server/src/membership/membership.ts",
-        text: "beginRecovery([...members.keys()])",
-        replacement: "beginRecovery([])",
+        text: "opened([...members.keys()])",
+        replacement: "opened([])",
       },
     ],
   },
@@ -275,14 +275,14 @@ export const MUTATIONS: readonly Mutation[] = [
     omission: "a silent member is evicted at once, while its lease runs",
     edits: [
       {
-        file: "packages/server/src/membership/membership.ts",
-        text: "timing.memberTimeoutMs",
-        replacement: "1",
+        file: "packages/server/src/membership/roster.ts",
+        text: "(rid, timing.memberTimeoutMs)",
+        replacement: "(rid, 1)",
       },
       {
-        file: "packages/server/src/membership/membership.ts",
-        text: "timing.recoveryMs",
-        replacement: "1",
+        file: "packages/server/src/membership/grace-period.ts",
+        text: "clock.now() + timing.recoveryMs",
+        replacement: "clock.now() + 1",
       },
     ],
   },

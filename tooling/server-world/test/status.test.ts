@@ -1,4 +1,6 @@
 import { ServerRig, ServerWorld } from "../src/index.ts";
+import { SILENT_LOGGER } from "@holdfast/environment";
+import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume";
 import { expect, test, vi } from "vitest";
 import { Roster, statusOf } from "@holdfast/server";
 
@@ -14,8 +16,7 @@ test("asking for the status again and again lists no segment, and nothing of the
   const lost = await rig.take(A, 64);
   await rig.give(A, [lost], true);
   const { clock, layout, region } = world;
-  const ignore = (): void => {};
-  const roster = new Roster({ clock, own: OWN, memberTimeoutMs: 1000, onSilent: ignore, onAwaited: ignore });
+  const roster = new Roster({ clock, own: OWN, timing: DEFAULT_MEMBER_TIMING, log: SILENT_LOGGER });
   const problemOf = (): string => "";
   const ask = (): ReturnType<typeof statusOf> =>
     statusOf({

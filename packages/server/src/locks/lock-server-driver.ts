@@ -73,6 +73,8 @@ export interface LockServerDriver {
   reclaimed(rid: bigint): void;
   /** A member left, or its eviction is committed and its journal replayed. Idempotent. */
   remove(rid: bigint): void;
+  /** True while a request waits for this member to give up a lock. */
+  isWanted(rid: bigint): boolean;
   /** The members that recovery still waits for. A member whose report was invalid is listed until it is removed. */
   pendingRecovery(): readonly bigint[];
   /** Drops pending effects and sends nothing further. */
@@ -144,6 +146,10 @@ class Driver implements LockServerDriver {
     this.#post(this.#machine.handle({ type: "remove", rid }));
   }
 
+  isWanted(rid: bigint): boolean {
+    return this.#machine.isWanted(rid);
+  }
+
   pendingRecovery(): readonly bigint[] {
     return this.#machine.awaited;
   }
@@ -161,7 +167,7 @@ class Driver implements LockServerDriver {
 
   #post(effects: readonly LockServerEffect[]): void {
     if (this.#isStopped || effects.length === 0) return;
-    this.#effects.push(...effects);
+    for (const effect of effects) this.#effects.push(effect);
     this.#startGate();
   }
 

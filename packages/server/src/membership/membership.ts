@@ -9,15 +9,7 @@
  * has drained, so its locks are released at once, even while its farewell is held.
  */
 import { copyBytes, type Deferred, deferred } from "@holdfast/environment";
-import type { LockServerDriver } from "../locks/lock-server-driver.ts";
-import {
-  Command,
-  EMPTY_BODY,
-  FarewellRequest,
-  Refusal,
-  type MemberTiming,
-  type MemberRecord,
-} from "@holdfast/volume";
+import { Command, EMPTY_BODY, FarewellRequest, Refusal, type MemberRecord } from "@holdfast/volume";
 import { Evictions } from "./evictions.ts";
 import { Farewells } from "./farewells.ts";
 import { FencingService, type FencingServiceOptions } from "./fencing/fencing-service.ts";
@@ -25,12 +17,12 @@ import { ProcessWatch } from "./fencing/process-watch.ts";
 import { FormerServer } from "./former-server.ts";
 import { RefusedError } from "../refusals.ts";
 import { MemberService } from "./member-service.ts";
-import type { Handler, Service, ServiceContext, Services } from "../service.ts";
-import { Roster } from "./roster.ts";
+import type { Handler, Removal, Service, ServiceContext, Services } from "../service.ts";
+import type { Roster } from "./roster.ts";
 
 /** Options of {@link Membership}. */
 export interface MembershipOptions
-  extends ServiceContext, Omit<FencingServiceOptions, "roster" | "onLooked"> {
+  extends ServiceContext, Omit<FencingServiceOptions, "roster" | "onLooked" | "onConfirmed"> {
   /** The server's own member. */
   readonly own: bigint;
   /** True if the server's term is the last one before a renewal. */
@@ -39,9 +31,7 @@ export interface MembershipOptions
   readonly former: bigint;
   /** True if other members had lost the device too. The former server's silence then proves nothing. */
   readonly isBehindOutage: boolean;
-  readonly timing: Pick<MemberTiming, "recoveryMs" | "memberTimeoutMs" | "ownLeaseMs">;
   readonly services: Services;
-  readonly locks: LockServerDriver;
   /** Resolves when earlier reigns of this process have no write in flight. */
   readonly formerQuiet: () => Promise<void>;
 }
@@ -70,10 +60,9 @@ export class Membership implements Service {
     const { own, isLastTerm, former, clock, timing, committer, log } = options;
     // The end of the reign rejects it, possibly without a waiter.
     this.#ownMember.promise.catch(() => {});
-    this.roster = new Roster({
-      clock,
-      own,
-      memberTimeoutMs: timing.memberTimeoutMs,
+    this.roster = options.roster;
+    this.roster.listen({
+      onRequestWaits: () => this.#formerServer.lockIsAwaited(),
       onSilent: (rid) => {
         this.#evict(rid).catch(options.onFatal);
       },
@@ -83,7 +72,7 @@ export class Membership implements Service {
     });
     this.fencing = new FencingService({
       ...options,
-      roster: this.roster,
+      onConfirmed: (rid) => options.services.memberDead(rid),
       onLooked: () => options.compactor.freed(),
     });
     this.#members = new MemberService({ ...options, onOwner: (rid) => this.fencing.left(rid) });
@@ -154,12 +143,12 @@ export class Membership implements Service {
 
   /** Starts waiting for the recorded members. Returns those whose eviction is unfinished. */
   open(members: ReadonlyMap<bigint, MemberRecord>): readonly bigint[] {
-    const { former, isBehindOutage, locks, timing } = this.#options;
+    const { former, isBehindOutage, services } = this.#options;
     const evicted = [...members].filter(([, record]) => record.isEvicted).map(([rid]) => rid);
     for (const rid of evicted) this.roster.bar(rid);
     // Members under eviction are awaited too: their locks are released only when the eviction is complete.
-    locks.beginRecovery([...members.keys()]);
-    for (const [rid, { isEvicted }] of members) if (!isEvicted) this.roster.expect(rid, timing.recoveryMs);
+    services.opened([...members.keys()]);
+    this.roster.expect([...members.keys()].filter((rid) => !this.roster.isBarred(rid)));
     if (this.roster.isAwaited(former) && !isBehindOutage) this.#formerServer.await();
     return evicted;
   }
@@ -179,11 +168,6 @@ export class Membership implements Service {
     compactor.freed();
   }
 
-  /** Reports that a lock request is waiting for the end of recovery. */
-  lockIsAwaited(): void {
-    this.#formerServer.lockIsAwaited();
-  }
-
   /** A member's connection is gone. */
   disconnected(rid: bigint): void {
     this.roster.disconnected(rid);
@@ -197,18 +181,38 @@ export class Membership implements Service {
     const reply = await this.#members.join(rid, body);
     this.#assertNotBarred(rid);
     // A joining member holds no locks, even if a former server recorded it, so it has nothing to report.
-    this.#options.locks.reclaimed(rid);
     this.#enter(rid);
     // A new voter may allow a held voter to leave.
     this.#farewells.review();
     return reply;
   }
 
-  /** Takes a part of a member's report of locks. */
+  /** Takes a part of a member's report of locks on ranges. The last part completes its report to all services. */
   reclaim(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
-    const copy = copyBytes(body);
+    return this.report(rid, body, (_, part, confirmation) => {
+      // If the member is already present, only the answer was lost.
+      if (!this.roster.isPresent(rid)) this.#reclaim(rid, part);
+      return Promise.resolve(confirmation);
+    });
+  }
+
+  /** Passes a part of a report to `take`, after the earlier parts and after confirming that its sender is a member. */
+  report(
+    rid: bigint,
+    body: Uint8Array,
+    take: (rid: bigint, part: Uint8Array, confirmation: Uint8Array) => Promise<Uint8Array>,
+  ): Promise<Uint8Array> {
+    const part = copyBytes(body);
+    this.roster.reporting(rid);
     const before = this.#reports.get(rid) ?? Promise.resolve();
-    const report = before.then(() => this.#reclaim(rid, copy));
+    const report = before.then(async () => {
+      if (this.#farewells.isLeaving(rid)) throw new RefusedError(Refusal.evicted, "the asker said farewell");
+      const confirmation = await this.#members.confirm(rid);
+      this.#assertNotBarred(rid);
+      // The time that this server took is not the member's delay.
+      this.roster.reporting(rid);
+      return await take(rid, part, confirmation);
+    });
     const ended = report.then(
       () => {},
       () => {},
@@ -227,7 +231,7 @@ export class Membership implements Service {
     // The locks of a member under eviction are released only after the replay of its journal.
     this.#assertNotBarred(rid);
     const gone = this.#farewells.farewell(rid, request);
-    this.#leave(rid);
+    this.#leave(rid, "left");
     await gone;
     return EMPTY_BODY;
   }
@@ -240,12 +244,6 @@ export class Membership implements Service {
     });
     this.#farewells.review();
     return reply;
-  }
-
-  /** Bars a member that broke the protocol. It is evicted when its lease has expired. */
-  expel(rid: bigint, reason: string): void {
-    if (!this.roster.condemn(rid)) return;
-    this.#options.log.warn({ event: "member.expelled", rid, reason }, "a member broke the protocol");
   }
 
   /** Stops looking for evidence. The next server finishes any release in progress. */
@@ -270,24 +268,11 @@ export class Membership implements Service {
     this.#ownMember.reject(error);
   }
 
-  async #reclaim(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
-    const { locks } = this.#options;
-    if (this.#farewells.isLeaving(rid)) throw new RefusedError(Refusal.evicted, "the asker said farewell");
-    const reply = await this.#members.confirm(rid);
+  #reclaim(rid: bigint, part: Uint8Array): void {
+    const { error, isLast } = this.#options.locks.handleReclaim(rid, part);
+    if (error !== 0) this.roster.expel(rid, "its report of locks was refused");
     this.#assertNotBarred(rid);
-    // The member is already present: only the answer was lost.
-    if (this.roster.isPresent(rid)) return reply;
-    const { error, isLast } = locks.handleReclaim(rid, body);
-    if (error !== 0) {
-      this.expel(rid, "its report of locks was refused");
-      throw new RefusedError(Refusal.evicted, "the report of locks was refused");
-    }
-    this.#assertNotBarred(rid);
-    if (isLast) {
-      locks.reclaimed(rid);
-      this.#enter(rid);
-    }
-    return reply;
+    if (isLast) this.#enter(rid);
   }
 
   #assertNotBarred(rid: bigint): void {
@@ -296,6 +281,7 @@ export class Membership implements Service {
 
   #enter(rid: bigint): void {
     this.roster.enter(rid);
+    this.#options.services.memberEntered(rid);
     if (rid === this.#options.own) {
       this.#hasOwnArrived = true;
       this.#ownMember.resolve();
@@ -331,19 +317,19 @@ export class Membership implements Service {
     );
   }
 
-  #leave(rid: bigint): void {
+  #leave(rid: bigint, how: Removal): void {
     this.roster.leave(rid);
-    this.#options.locks.remove(rid);
+    this.#options.services.memberRemoved(rid, how);
     this.#formerServer.look();
     this.#options.services.memberGone(rid);
   }
 
   /** True if recovery waits only for this absent member. A connected member is about to report, and a barred one is being evicted. */
   #isSoleBlocker(rid: bigint): boolean {
-    const { roster } = this;
-    if (!roster.isAwaited(rid) || roster.isConnected(rid) || roster.isBarred(rid)) return false;
-    const awaited = this.#options.locks.pendingRecovery();
-    return awaited.includes(rid) && awaited.every((other) => other === rid || roster.isBarred(other));
+    const { unreported } = this.roster;
+    return (
+      this.#hasOwnArrived && unreported.size === 1 && unreported.has(rid) && !this.roster.isConnected(rid)
+    );
   }
 
   /** Step 1 of an eviction (evictions.ts), then steps 2 and 3, which end in `#evicted`. */
@@ -360,7 +346,7 @@ export class Membership implements Service {
 
   /** Step 4: releases the member's locks, then its blocks. It is separate because a replay that lacks space ends in a later retry. */
   #evicted(rid: bigint): void {
-    this.#leave(rid);
+    this.#leave(rid, this.fencing.evidenceOf(rid).kind === "none" ? "evicted" : "dead");
     this.#farewells.review();
     this.fencing.evicted(rid);
   }

@@ -1,9 +1,9 @@
 /*
- * The state of each member at one server: present, connected, awaited or barred.
+ * The state of each member at one server: present, connected, awaited, away or barred.
  *
  * A recorded member is awaited while it is disconnected or has not reported. It counts as silent when its deadline passes. A member that
  * broke the protocol is barred: it is refused at once, but counts as silent only at its deadline, because its lease must expire before
- * others get its locks.
+ * others get its locks. A silent member that is not evicted is away: it is still present, has no lease, and is no longer awaited.
  *
  * Bars last only for this reign. That is sufficient in each case:
  *   - The member is marked as evicted: the next server bars it again.
@@ -11,20 +11,30 @@
  *   - It asks to join again: it never learned that it had joined, so it has written nothing and holds nothing.
  *   - It was barred but not marked: it has lost no lock or block, and remains a member.
  */
-import type { Clock } from "@holdfast/environment";
+import type { Clock, Logger } from "@holdfast/environment";
+import type { MemberTiming } from "@holdfast/volume";
 import { Deadlines } from "./deadlines.ts";
+import { GracePeriod } from "./grace-period.ts";
 
 /** What a roster needs. */
 export interface RosterOptions {
   readonly clock: Clock;
   /** The server's own member. It is never awaited, since it ends with the server. */
   readonly own: bigint;
-  /** How long a member whose connection broke is waited for. */
-  readonly memberTimeoutMs: number;
-  /** Called when a member's deadline has passed. */
-  readonly onSilent: (rid: bigint) => void;
-  /** Called when the wait for a member begins. */
-  readonly onAwaited: (rid: bigint) => void;
+  readonly timing: Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "recoveryMaxMs">;
+  readonly log: Logger;
+}
+
+/** What a roster tells its listener. */
+export interface RosterListener {
+  /** The wait for a member begins. */
+  readonly onAwaited?: (rid: bigint) => void;
+  /** A member's deadline has passed, so its lease is over. */
+  readonly onSilent?: (rid: bigint) => void;
+  /** A member that is away holds something that is needed. */
+  readonly onWanted?: (rid: bigint) => void;
+  /** A request waits for the end of the grace period. */
+  readonly onRequestWaits?: () => void;
 }
 
 /** The members of one server. */
@@ -33,11 +43,22 @@ export class Roster {
   readonly #present: Set<bigint> = new Set();
   readonly #connected: Set<bigint> = new Set();
   readonly #barred: Set<bigint> = new Set();
+  readonly #away: Set<bigint> = new Set();
   readonly #deadlines: Deadlines;
+  readonly #grace: GracePeriod;
+  #listener: RosterListener = {};
+  #isClosed = false;
 
   constructor(options: RosterOptions) {
     this.#options = options;
-    this.#deadlines = new Deadlines(options.clock, options.onSilent);
+    const onSilent = (rid: bigint): void => this.#listener.onSilent?.(rid);
+    this.#deadlines = new Deadlines(options.clock, onSilent);
+    this.#grace = new GracePeriod({ ...options, onMissed: onSilent });
+  }
+
+  /** Sets the listener. */
+  listen(listener: RosterListener): void {
+    this.#listener = listener;
   }
 
   /** True if the member joined or reported to this server. */
@@ -65,34 +86,67 @@ export class Roster {
     return [...this.#connected];
   }
 
-  /** A member has a record and is to report within `ms` milliseconds. */
-  expect(rid: bigint, ms: number): void {
-    if (rid === this.#options.own) return;
-    this.#deadlines.arm(rid, ms);
-    this.#options.onAwaited(rid);
+  /** Begins the grace period, in which these recorded members are to report. */
+  expect(members: readonly bigint[]): void {
+    if (this.#isClosed) return;
+    const others = members.filter((rid) => rid !== this.#options.own);
+    this.#grace.begin(others);
+    for (const rid of others) this.#listener.onAwaited?.(rid);
+  }
+
+  /** The members that the grace period waits for. */
+  get unreported(): ReadonlySet<bigint> {
+    return this.#grace.missing;
+  }
+
+  /** Notes progress of a member's report, which prolongs the grace period. */
+  reporting(rid: bigint): void {
+    this.#grace.heard(rid);
+  }
+
+  /** Says that a request waits for the end of the grace period. Members without a lease are then no longer waited for. */
+  requestWaits(): void {
+    this.#listener.onRequestWaits?.();
   }
 
   /** True while a member is waited for. */
   isAwaited(rid: bigint): boolean {
-    return this.#deadlines.isArmed(rid);
+    return this.#deadlines.isArmed(rid) || this.unreported.has(rid);
   }
 
   /** True while any member is waited for. */
   get hasAwaitedMembers(): boolean {
-    return !this.#deadlines.isEmpty;
+    return !this.#deadlines.isEmpty || this.unreported.size > 0;
+  }
+
+  /** Counts a silent member as away, until it connects or is removed. */
+  excuse(rid: bigint): void {
+    this.#away.add(rid);
+  }
+
+  /** True if the member is away. */
+  isAway(rid: bigint): boolean {
+    return this.#away.has(rid);
+  }
+
+  /** Says that something that a member holds is needed. If the member is away, it is evicted at once. */
+  want(rid: bigint): void {
+    if (this.#away.has(rid)) this.#listener.onWanted?.(rid);
   }
 
   /** Marks a member as present. It is awaited if its connection has broken in the meantime. */
   enter(rid: bigint): void {
     this.#present.add(rid);
-    if (this.#connected.has(rid)) this.#deadlines.disarm(rid);
-    else this.expect(rid, this.#options.memberTimeoutMs);
+    this.#grace.remove(rid);
+    if (!this.#connected.has(rid)) this.#awaitReturn(rid);
   }
 
   /** Removes a member. */
   leave(rid: bigint): void {
     this.#present.delete(rid);
+    this.#away.delete(rid);
     this.#deadlines.disarm(rid);
+    this.#grace.remove(rid);
   }
 
   /** Removes a member and refuses it from now on. */
@@ -104,26 +158,46 @@ export class Roster {
   /** Bars a member that may hold locks: it is silent once its lease must be over. False if it was barred already. */
   condemn(rid: bigint): boolean {
     if (this.#barred.has(rid)) return false;
+    const leaseEndsInMs = this.#away.has(rid) ? 0 : this.#options.timing.memberTimeoutMs;
     this.bar(rid);
-    this.#deadlines.arm(rid, this.#options.memberTimeoutMs);
-    this.#options.onAwaited(rid);
+    this.#await(rid, leaseEndsInMs);
     return true;
+  }
+
+  /** Condemns a member that broke the protocol. */
+  expel(rid: bigint, reason: string): void {
+    if (!this.condemn(rid)) return;
+    this.#options.log.warn({ event: "member.expelled", rid, reason }, "a member broke the protocol");
   }
 
   /** A member connected. */
   connected(rid: bigint): void {
     this.#connected.add(rid);
+    this.#away.delete(rid);
     if (this.#present.has(rid)) this.#deadlines.disarm(rid);
   }
 
   /** A member's connection is gone, or silent. */
   disconnected(rid: bigint): void {
     this.#connected.delete(rid);
-    if (this.#present.has(rid)) this.expect(rid, this.#options.memberTimeoutMs);
+    if (this.#present.has(rid)) this.#awaitReturn(rid);
   }
 
-  /** Cancels all deadlines. */
+  /** Cancels all deadlines, and tells the listener nothing more. */
   close(): void {
+    this.#isClosed = true;
+    this.#listener = {};
     this.#deadlines.close();
+    this.#grace.close();
+  }
+
+  #awaitReturn(rid: bigint): void {
+    const { own, timing } = this.#options;
+    if (rid !== own && !this.#away.has(rid)) this.#await(rid, timing.memberTimeoutMs);
+  }
+
+  #await(rid: bigint, ms: number): void {
+    this.#deadlines.arm(rid, ms);
+    this.#listener.onAwaited?.(rid);
   }
 }

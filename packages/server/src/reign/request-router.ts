@@ -8,7 +8,6 @@
 import { copyBytes, DeviceError, type Logger } from "@holdfast/environment";
 import { COMMAND_FAREWELL, type Respond } from "@holdfast/net-reliable";
 import { DeposedError, DeviceStalledError, RecordWriteError } from "@holdfast/quorum";
-import type { LockServerDriver } from "../locks/lock-server-driver.ts";
 import { Command, EMPTY_BODY, Refusal } from "@holdfast/volume";
 import type { Membership } from "../membership/membership.ts";
 import { refusalFor } from "../refusals.ts";
@@ -18,7 +17,6 @@ import { Services } from "../service.ts";
 export interface RequestRouterOptions {
   readonly membership: Membership;
   readonly services: Services;
-  readonly locks: LockServerDriver;
   readonly status: () => Promise<Uint8Array>;
   /** Ends the session of a member that has left. */
   readonly forgetSession: (rid: bigint) => void;
@@ -65,7 +63,7 @@ export class RequestRouter {
   }
 
   #dispatch(rid: bigint, command: number, body: Uint8Array, respond: Respond): void {
-    const { membership, locks, status, forgetSession } = this.#options;
+    const { membership, status, forgetSession } = this.#options;
     switch (command) {
       case Command.join:
         return this.#answer(respond, membership.join(rid, body));
@@ -82,11 +80,18 @@ export class RequestRouter {
       case Command.status:
         return this.#answer(respond, status());
       default:
-        if (!membership.roster.isPresent(rid)) return respond(Refusal.evicted, EMPTY_BODY);
-        // Not a promise: a grant must be sent before the invalidation that follows it in the same turn.
-        if (command === Command.lock) return locks.handleRequest(rid, body, respond);
-        return this.#answer(respond, this.#handlers.handle(rid, command, body));
+        return this.#toService(rid, command, body, respond);
     }
+  }
+
+  #toService(rid: bigint, command: number, body: Uint8Array, respond: Respond): void {
+    const { membership, services } = this.#options;
+    const report = services.reportCommands.get(command);
+    if (report !== undefined) return this.#answer(respond, membership.report(rid, body, report));
+    if (!membership.roster.isPresent(rid)) return respond(Refusal.evicted, EMPTY_BODY);
+    const direct = services.directCommands.get(command);
+    if (direct !== undefined) return direct(rid, body, respond);
+    this.#answer(respond, this.#handlers.handle(rid, command, body));
   }
 
   #answer(respond: Respond, work: Promise<Uint8Array>): void {

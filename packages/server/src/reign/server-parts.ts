@@ -1,5 +1,5 @@
 /*
- * Builds the parts of one server, from the bottom up: commits, compactor, services, locks, membership, router.
+ * Builds the parts of one server, from the bottom up: roster, commits, compactor, lock table, services, membership, router.
  *
  * A part calls only parts that were built before it. The exceptions are the callbacks to `membership` in this file, and the watchdog's query.
  */
@@ -16,6 +16,7 @@ import {
   VolumeState,
 } from "@holdfast/volume";
 import { Membership } from "../membership/membership.ts";
+import { Roster } from "../membership/roster.ts";
 import { Committer } from "../commits/committer.ts";
 import { Compactor } from "../manifest/compactor.ts";
 import { DeviceWatch } from "./device-watch.ts";
@@ -41,6 +42,7 @@ export interface ServerPartsOptions extends Omit<ServerRoleOptions, "onEnded"> {
 
 /** The parts of one server. */
 export class ServerParts {
+  readonly roster: Roster;
   readonly committer: Committer;
   readonly compactor: Compactor;
   readonly services: Services;
@@ -61,7 +63,12 @@ export class ServerParts {
     const { sessions, layout, clock, timing, leadership, log, onFatal } = options;
     this.#options = options;
     this.#sizes = sizesFor(layout.dataCount);
-    this.#call = (...args) => sessions.call(...args);
+    this.roster = new Roster({ clock, own: options.rid, timing, log });
+    this.#call = (member, ...request) => {
+      // A member that is away would never answer.
+      this.roster.want(member);
+      return sessions.call(member, ...request);
+    };
     const watch = new DeviceWatch(options.device);
     this.watchdog = new Watchdog({
       clock,
@@ -81,6 +88,7 @@ export class ServerParts {
     });
     this.committer = this.#makeCommitter(watch);
     this.compactor = this.#makeCompactor();
+    this.locks = this.#makeLocks();
     const context: ServiceContext = {
       device: watch.device,
       fsid: options.superBlock.fsid,
@@ -89,13 +97,15 @@ export class ServerParts {
       committer: this.committer,
       operations: new Operations({ committer: this.committer, leadership, log }),
       compactor: this.compactor,
+      roster: this.roster,
+      locks: this.locks,
+      timing,
       sessions,
       clock,
       log,
       onFatal,
     };
     this.services = createServices(context);
-    this.locks = this.#makeLocks();
     this.membership = this.#makeMembership(context);
     this.router = this.#makeRequestRouter();
     this.terms = new TermSupply({
@@ -129,7 +139,7 @@ export class ServerParts {
       committer: this.committer,
       clock,
       call: this.#call,
-      workers: () => this.membership.roster.workers(),
+      workers: () => this.roster.workers(),
       limits: compactorLimits,
       isSpaceComing: () => this.membership.isSpaceComing,
       onFatal,
@@ -145,8 +155,8 @@ export class ServerParts {
       call: this.#call,
       gate: () => leadership.check(),
       manifestVersion: () => this.committer.committed.manifestVersion,
-      onBadPeer: (member, reason) => this.membership.expel(member, reason),
-      onAwaited: () => this.membership.lockIsAwaited(),
+      onBadPeer: (member, reason) => this.roster.expel(member, reason),
+      onAwaited: () => this.roster.requestWaits(),
       clock,
       log,
     });
@@ -163,7 +173,6 @@ export class ServerParts {
       agent: fenceAgent,
       volumeBlocks: Number(layout.dataCount),
       services: this.services,
-      locks: this.locks,
     });
   }
 
@@ -172,7 +181,6 @@ export class ServerParts {
     return new RequestRouter({
       membership: this.membership,
       services: this.services,
-      locks: this.locks,
       status,
       forgetSession: (member) => sessions.forget(member),
       onFatal,

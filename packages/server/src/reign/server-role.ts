@@ -136,7 +136,7 @@ export class ServerRole {
           const kept = role === undefined ? copyBytes(body) : body;
           whenBuilt((built) => built.#parts.router.receive(rid, command, kept, respond));
         },
-        onPeerUp: (rid) => whenBuilt((built) => built.#parts.membership.roster.connected(rid)),
+        onPeerUp: (rid) => whenBuilt((built) => built.#parts.roster.connected(rid)),
         onPeerDown: (rid) => whenBuilt((built) => built.#parts.membership.disconnected(rid)),
         onPeerExpired: (rid) => whenBuilt((built) => built.#forgetExpiredSession(rid)),
       },
@@ -215,7 +215,6 @@ export class ServerRole {
       },
       "this member serves",
     );
-    this.#parts.services.opened();
     this.#parts.router.open();
     this.#parts.terms.open();
     this.#inBackground(this.#settle(evicted));
@@ -242,12 +241,12 @@ export class ServerRole {
   }
 
   #admit(rid: bigint): number {
-    return this.#parts.membership.roster.isBarred(rid) ? REFUSAL.EVICTED : 0;
+    return this.#parts.roster.isBarred(rid) ? REFUSAL.EVICTED : 0;
   }
 
   /** Drops an expired session unless it belongs to a present member. */
   #forgetExpiredSession(rid: bigint): void {
-    if (!this.#parts.membership.roster.isPresent(rid)) this.#sessions.forget(rid);
+    if (!this.#parts.roster.isPresent(rid)) this.#sessions.forget(rid);
   }
 
   /** A failure of background work ends the reign; the next server starts the work again. */
@@ -265,7 +264,7 @@ export class ServerRole {
       region: this.#parts.region,
       committer: this.#parts.committer,
       compactor: this.#parts.compactor,
-      roster: this.#parts.membership.roster,
+      roster: this.#parts.roster,
       problemOf: (member) => this.#parts.membership.fencing.problemOf(member),
     });
     await this.#leadership.check();
@@ -291,7 +290,6 @@ export class ServerRole {
     this.#parts.membership.close(error);
     this.#parts.committer.stop(error);
     this.#parts.services.close(error);
-    this.#parts.locks.stop();
     this.#announceEnd(!(error instanceof DeposedError));
     await this.#sessions.close();
   }
@@ -310,7 +308,7 @@ export class ServerRole {
   /** Tells connected members to look for the next server at once. The others notice the silence. */
   #announceEnd(isVacant: boolean): void {
     const body = ServerLeaves.encode({ term: this.term, isVacant });
-    for (const rid of this.#parts.membership.roster.connectedMembers())
+    for (const rid of this.#parts.roster.connectedMembers())
       this.#sessions.call(rid, Command.serverLeaves, body, () => {});
   }
 }

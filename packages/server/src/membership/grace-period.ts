@@ -1,0 +1,83 @@
+/*
+ * The time in which the recorded members report their locks to a new server (Y7 and Y8 in docs/protocols/recovery.md).
+ *
+ * It lasts `recoveryMs`, which outlasts every lease of an earlier server. Beyond that it lasts while reports keep arriving: a member that
+ * is still missing then may only be queued behind the others. It never exceeds `recoveryMaxMs`, and it ends when no member is missing.
+ */
+import type { Cancel, Clock } from "@holdfast/environment";
+import { type MemberTiming, recoveryMaxMsOf } from "@holdfast/volume";
+
+/** Share of `recoveryMs` that remains at least after a report. Prompt reports thus do not prolong the wait for a dead member. */
+const EXTENSION_SHARE = 0.5;
+
+/** Options of {@link GracePeriod}. */
+export interface GracePeriodOptions {
+  readonly clock: Clock;
+  readonly timing: Pick<MemberTiming, "recoveryMs" | "recoveryMaxMs">;
+  /** Called for each member that is still missing at the end. */
+  readonly onMissed: (rid: bigint) => void;
+}
+
+/** The grace period of one server. */
+export class GracePeriod {
+  readonly #options: GracePeriodOptions;
+  readonly #extensionMs: number;
+  #missing: Set<bigint> = new Set();
+  #endMs = 0;
+  #latestEndMs = 0;
+  #cancelTimer: Cancel = () => {};
+
+  constructor(options: GracePeriodOptions) {
+    this.#options = options;
+    this.#extensionMs = options.timing.recoveryMs * EXTENSION_SHARE;
+  }
+
+  /** The members whose report is not complete. */
+  get missing(): ReadonlySet<bigint> {
+    return this.#missing;
+  }
+
+  /** Starts the wait for these members. */
+  begin(members: readonly bigint[]): void {
+    const { clock, timing } = this.#options;
+    this.#missing = new Set(members);
+    this.#endMs = clock.now() + timing.recoveryMs;
+    this.#latestEndMs = clock.now() + recoveryMaxMsOf(timing);
+    if (members.length > 0) this.#arm();
+  }
+
+  /** Notes progress of a member's report. */
+  heard(rid: bigint): void {
+    if (this.#missing.has(rid)) this.#extend();
+  }
+
+  /** Stops waiting for a member. */
+  remove(rid: bigint): void {
+    this.#missing.delete(rid);
+    if (this.#missing.size === 0) this.#cancelTimer();
+  }
+
+  /** Stops waiting for all members. */
+  close(): void {
+    this.#missing.clear();
+    this.#cancelTimer();
+  }
+
+  #extend(): void {
+    const extendedMs = Math.min(this.#options.clock.now() + this.#extensionMs, this.#latestEndMs);
+    this.#endMs = Math.max(this.#endMs, extendedMs);
+  }
+
+  #arm(): void {
+    const { clock, onMissed } = this.#options;
+    const dueMs = this.#endMs;
+    this.#cancelTimer = clock.at(dueMs, () => {
+      // A late timer shows that this process stood still. Reports may be waiting unread.
+      if (clock.now() - dueMs > this.#extensionMs / 2) this.#extend();
+      if (this.#endMs > dueMs) return this.#arm();
+      const missed = [...this.#missing];
+      this.#missing.clear();
+      for (const rid of missed) onMissed(rid);
+    });
+  }
+}
