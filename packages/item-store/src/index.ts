@@ -2,7 +2,8 @@ export * from "./errors.ts";
 export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX, type Operation } from "./group-commit.ts";
 export { ItemsAtRest, type ItemsAtRestOptions } from "./items-at-rest.ts";
 export { ItemStore, type ItemStoreOptions, type ItemStoreStats } from "./item-store.ts";
-export { ARENA_CHUNK_BYTES, ITEM_VALUE_BYTES_MAX, ItemTable, ROW_BYTES } from "./item-table.ts";
+export { ARENA_CHUNK_BYTES } from "./arena.ts";
+export { ITEM_VALUE_BYTES_MAX, ItemTable, ROW_BYTES } from "./item-table.ts";
 export {
   JOURNAL_HALF_BLOCKS_MAX,
   JOURNAL_HALF_BLOCKS_MIN,

@@ -6,14 +6,15 @@
  * makes every view that was handed out stay true. An open-addressing hash (linear probing, at most half full)
  * finds the newest row of a key. About 60 bytes per row beside the value; nothing is allocated per item except
  * when an array grows.
+ *
+ * A row holds the head of its key. A long key also stands whole in the arena, directly before its value.
  */
-import type { ItemPosition } from "@holdfast/segment";
-import { KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format";
+import { compareKeysAt, type ItemPosition } from "@holdfast/segment";
+import { checkKey, KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format";
+import { Arena, offsetOf } from "./arena.ts";
+import { NO_VALUE, packLengths, tailLengthOf, valueLengthOf } from "./item-lengths.ts";
 import { ROW_STRIDE_BYTES, RowOrder } from "./row-order.ts";
 import { TableCursor } from "./table-cursor.ts";
-
-/** Bytes in a chunk of the arena: four of the longest values, so that little is lost at its end. */
-export const ARENA_CHUNK_BYTES = 262_144;
 
 /** Bytes in the longest value of an item. */
 export const ITEM_VALUE_BYTES_MAX = 65_536;
@@ -22,7 +23,6 @@ export const ITEM_VALUE_BYTES_MAX = 65_536;
 export const ROW_BYTES: number = KEY_BYTES + 8 + 4 + 4 + 4 + 8;
 
 const ROWS_FIRST = 16;
-const NO_VALUE = 0xffff_ffff;
 
 /** Items by key, the newest version of each found by hash, all in order on request. */
 export class ItemTable {
@@ -30,16 +30,15 @@ export class ItemTable {
   /** Key and seq of each row. */
   #rows: Uint8Array = new Uint8Array(ROWS_FIRST * ROW_STRIDE_BYTES);
   #rowsView: DataView = new DataView(this.#rows.buffer);
-  /** Place of the value: chunk number * ARENA_CHUNK_BYTES + offset in it. */
+  /** Place of the value in the arena. */
   #places: Float64Array = new Float64Array(ROWS_FIRST);
   #lengths: Uint32Array = new Uint32Array(ROWS_FIRST);
   #hashes: Int32Array = new Int32Array(ROWS_FIRST);
   /** Row number + 1 of the newest row, 0 = free. */
   #slots: Uint32Array = new Uint32Array(2 * ROWS_FIRST);
-  readonly #chunks: Uint8Array[] = [];
-  readonly #chunkViews: DataView[] = [];
-  #chunkUsedBytes = 0;
-  #arenaBytes = 0;
+  readonly #arena: Arena = new Arena();
+  #tailBytes = 0;
+  #longestValueBytes = 0;
   #valueBytes = 0;
   #tombstoneCount = 0;
   readonly #order: RowOrder = new RowOrder();
@@ -51,12 +50,22 @@ export class ItemTable {
 
   /** Bytes that rows and values take. */
   get sizeBytes(): number {
-    return this.#count * ROW_BYTES + this.#arenaBytes;
+    return this.#count * ROW_BYTES + this.#arena.sizeBytes;
   }
 
   /** Bytes of values in all rows, without what the arena has ready. */
   get valueBytes(): number {
     return this.#valueBytes;
+  }
+
+  /** Bytes of the tails of long keys in all rows. */
+  get tailBytes(): number {
+    return this.#tailBytes;
+  }
+
+  /** Bytes of the longest value. */
+  get longestValueBytes(): number {
+    return this.#longestValueBytes;
   }
 
   /** Rows without a value. */
@@ -71,14 +80,21 @@ export class ItemTable {
    * @throws RangeError when the value is longer.
    */
   put(key: Key, seq: bigint, value: Uint8Array | undefined): void {
+    if (value !== undefined && value.length > ITEM_VALUE_BYTES_MAX)
+      throw new RangeError(`a value has at most ${ITEM_VALUE_BYTES_MAX} bytes, not ${value.length}`);
+    if (key.length !== KEY_BYTES) checkKey("key", key);
     if (this.#count === this.#lengths.length) this.#grow();
     const row = this.#count;
     const hash = hashKey(key);
-    this.#rows.set(key, row * ROW_STRIDE_BYTES);
-    this.#rowsView.setBigUint64(row * ROW_STRIDE_BYTES + KEY_BYTES, seq, true);
+    const rows = this.#rows;
+    const offset = row * ROW_STRIDE_BYTES;
+    if (key.length === KEY_BYTES) rows.set(key, offset);
+    else for (let index = 0; index < KEY_BYTES; index += 1) rows[offset + index] = key[index] as number;
+    this.#rowsView.setBigUint64(offset + KEY_BYTES, seq, true);
     this.#hashes[row] = hash;
-    this.#lengths[row] = value === undefined ? NO_VALUE : value.length;
-    this.#places[row] = value === undefined ? 0 : this.#store(value);
+    const lengths = packLengths(key, value);
+    this.#lengths[row] = lengths;
+    if (lengths !== NO_VALUE) this.#places[row] = this.#store(key, value);
     if (value === undefined) this.#tombstoneCount += 1;
     this.#slots[this.#slotOf(key, hash)] = row + 1;
     this.#count = row + 1;
@@ -95,6 +111,11 @@ export class ItemTable {
 
   /** The key of a row, as a view that stays valid. */
   keyAt(row: number): Key {
+    const length = this.lengthAt(row);
+    if (length > KEY_BYTES) {
+      const place = this.#places[row] as number;
+      return this.#arena.chunkOf(place).subarray(offsetOf(place) - length, offsetOf(place));
+    }
     return this.#rows.subarray(row * ROW_STRIDE_BYTES, row * ROW_STRIDE_BYTES + KEY_BYTES);
   }
 
@@ -105,23 +126,58 @@ export class ItemTable {
 
   /** The value of a row, as a view that stays valid; undefined for a tombstone. */
   valueAt(row: number): Uint8Array | undefined {
-    const length = this.#lengths[row] ?? NO_VALUE;
-    if (length === NO_VALUE) return undefined;
-    const place = this.#places[row] ?? 0;
-    const offset = place % ARENA_CHUNK_BYTES;
-    return this.#chunks[Math.floor(place / ARENA_CHUNK_BYTES)]?.subarray(offset, offset + length);
+    const length = valueLengthOf(this.#lengths[row] ?? NO_VALUE);
+    if (length < 0) return undefined;
+    const place = this.#places[row] as number;
+    return this.#arena.chunkOf(place).subarray(offsetOf(place), offsetOf(place) + length);
   }
 
   /** Points `position` at a row. */
   locate(row: number, position: ItemPosition): void {
     position.row = this.#rowsView;
     position.rowOffset = row * ROW_STRIDE_BYTES;
-    const length = this.#lengths[row] as number;
-    position.valueLength = length === NO_VALUE ? -1 : length;
-    if (length === NO_VALUE) return;
+    const lengths = this.#lengths[row] as number;
+    position.valueLength = valueLengthOf(lengths);
+    if (lengths === NO_VALUE) return;
     const place = this.#places[row] as number;
-    position.values = this.#chunkViews[Math.floor(place / ARENA_CHUNK_BYTES)] as DataView;
-    position.valueOffset = place % ARENA_CHUNK_BYTES;
+    position.values = this.#arena.viewOf(place);
+    position.valueOffset = offsetOf(place);
+  }
+
+  /** Bytes in the key of a row. */
+  lengthAt(row: number): number {
+    return KEY_BYTES + tailLengthOf(this.#lengths[row] as number);
+  }
+
+  /** Four bytes of a row's key, big-endian, with zeros behind its end. `offset` is a multiple of 4. */
+  wordAt(row: number, offset: number): number {
+    if (offset < KEY_BYTES) return this.#rowsView.getUint32(row * ROW_STRIDE_BYTES + offset);
+    const leftBytes = this.lengthAt(row) - offset;
+    if (leftBytes <= 0) return 0;
+    const place = this.#places[row] as number;
+    const view = this.#arena.viewOf(place);
+    if (leftBytes >= 4) return view.getUint32(offsetOf(place) - leftBytes);
+    return (view.getUint32(offsetOf(place) - 4) << (8 * (4 - leftBytes))) >>> 0;
+  }
+
+  /** Order of two rows; of equal keys the newer row comes first. */
+  compare(a: number, b: number): number {
+    const rows = this.#rowsView;
+    return (
+      compareKeysAt(rows, a * ROW_STRIDE_BYTES, rows, b * ROW_STRIDE_BYTES, 0) ||
+      this.compareTails(a, b) ||
+      b - a
+    );
+  }
+
+  /** Order of the keys of two rows whose heads are equal. */
+  compareTails(a: number, b: number): number {
+    const sharedBytes = Math.min(this.lengthAt(a), this.lengthAt(b));
+    for (let offset = KEY_BYTES; offset < sharedBytes; offset += 4) {
+      const order = this.wordAt(a, offset) - this.wordAt(b, offset);
+      if (order !== 0) return order;
+    }
+    return this.lengthAt(a) - this.lengthAt(b);
   }
 
   /** True if a row's key lies in `range`. */
@@ -134,18 +190,12 @@ export class ItemTable {
    * rows that were written since the last cursor.
    */
   cursor(range: KeyRange, isReverse: boolean): TableCursor {
-    return new TableCursor(
-      this,
-      this.#order.runs(this.#rowsView, this.#count),
-      this.#rowsView,
-      range,
-      isReverse,
-    );
+    return new TableCursor(this, this.#order.runs(this, this.#count), this.#rowsView, range, isReverse);
   }
 
   /** The same for the whole table, in one run, for writing it out. */
   wholeCursor(range: KeyRange): TableCursor {
-    const run = this.#order.settle(this.#rowsView, this.#count);
+    const run = this.#order.settle(this, this.#count);
     return new TableCursor(this, [run], this.#rowsView, range, false);
   }
 
@@ -161,36 +211,24 @@ export class ItemTable {
   }
 
   #isKeyOf(row: number, key: Key): boolean {
-    const rows = this.#rows;
-    const offset = row * ROW_STRIDE_BYTES;
-    for (let index = KEY_BYTES - 1; index >= 0; index -= 1)
-      if (rows[offset + index] !== key[index]) return false;
-    return true;
+    if (this.lengthAt(row) !== key.length) return false;
+    if (key.length === KEY_BYTES) return standsAt(this.#rows, row * ROW_STRIDE_BYTES, key);
+    const place = this.#places[row] as number;
+    return standsAt(this.#arena.chunkOf(place), offsetOf(place) - key.length, key);
   }
 
-  #store(value: Uint8Array): number {
-    if (value.length > ITEM_VALUE_BYTES_MAX)
-      throw new RangeError(`a value has at most ${ITEM_VALUE_BYTES_MAX} bytes, not ${value.length}`);
-    let chunk = this.#chunks.at(-1);
-    if (chunk === undefined || this.#chunkUsedBytes + value.length > chunk.length) {
-      chunk = this.#newChunk(value.length);
-      this.#chunkUsedBytes = 0;
-    }
-    const place = (this.#chunks.length - 1) * ARENA_CHUNK_BYTES + this.#chunkUsedBytes;
-    chunk.set(value, this.#chunkUsedBytes);
-    this.#chunkUsedBytes += value.length;
-    this.#valueBytes += value.length;
-    return place;
-  }
-
-  /** Small tables get small chunks, so that a thousand of them do not take 64 MiB. */
-  #newChunk(neededBytes: number): Uint8Array {
-    const doubled = Math.max(1024, this.#arenaBytes);
-    const chunk = new Uint8Array(Math.min(ARENA_CHUNK_BYTES, Math.max(neededBytes, doubled)));
-    this.#chunks.push(chunk);
-    this.#chunkViews.push(new DataView(chunk.buffer));
-    this.#arenaBytes += chunk.length;
-    return chunk;
+  /** Returns the place behind the key, where the value begins. */
+  #store(key: Key, value: Uint8Array | undefined): number {
+    const keyBytes = key.length === KEY_BYTES ? 0 : key.length;
+    const valueBytes = value?.length ?? 0;
+    const place = this.#arena.reserve(keyBytes + valueBytes);
+    const chunk = this.#arena.chunkOf(place);
+    if (keyBytes > 0) chunk.set(key, offsetOf(place));
+    if (value !== undefined) chunk.set(value, offsetOf(place) + keyBytes);
+    this.#tailBytes += key.length - KEY_BYTES;
+    this.#valueBytes += valueBytes;
+    if (valueBytes > this.#longestValueBytes) this.#longestValueBytes = valueBytes;
+    return place + keyBytes;
   }
 
   #grow(): void {
@@ -212,6 +250,12 @@ export class ItemTable {
   }
 }
 
+function standsAt(bytes: Uint8Array, offset: number, key: Key): boolean {
+  for (let index = key.length - 1; index >= 0; index -= 1)
+    if (bytes[offset + index] !== key[index]) return false;
+  return true;
+}
+
 function grown<A extends { set(from: A): void }>(from: A, into: A): A {
   into.set(from);
   return into;
@@ -220,7 +264,10 @@ function grown<A extends { set(from: A): void }>(from: A, into: A): A {
 /** Hash of a key in every table: four bytes a step, mixed as MurmurHash3 (Appleby, public domain) does. */
 export function hashKey(key: Key): number {
   let hash = 0;
-  for (let index = 0; index < KEY_BYTES; index += 4) {
+  const { length } = key;
+  for (let next = 0; next < length; next += 4) {
+    // The last word of a long key may overlap the one before it.
+    const index = Math.min(next, length - 4);
     const word =
       (key[index] as number) |
       ((key[index + 1] as number) << 8) |
@@ -230,6 +277,7 @@ export function hashKey(key: Key): number {
     hash ^= Math.imul((mixed << 15) | (mixed >>> 17), 0x1b873593);
     hash = (Math.imul((hash << 13) | (hash >>> 19), 5) + 0xe6546b64) | 0;
   }
+  hash ^= length;
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return hash ^ (hash >>> 16);

@@ -13,8 +13,9 @@
  *       36     4  length: bytes of items behind the header
  *       40     4  count of items
  *       44     4  checksum of the entry before it in this epoch; 0 for the first
- *       48    16  zero
- *       64     …  items: key 32 bytes, seq u64, length of the value u32 (0xffffffff: tombstone), the value
+ *       48     4  cut: the number of the volume's newest snapshot; 0 without snapshots
+ *       52    12  zero
+ *       64     …  items: the key's head 32 bytes, seq u64, lengths u32 (item-lengths.ts), the key's tail, the value
  *
  * An entry is valid if its checksum, magic, fsid and rid are right, its items fill `length` exactly, and it names
  * the epoch, the index and the predecessor that its place wants. So neither a torn write, nor what an earlier epoch
@@ -23,6 +24,8 @@
 import { BLOCK_BYTES } from "@holdfast/environment";
 import {
   KEY_BYTES,
+  KEY_TAIL_BYTES_MAX,
+  LONG_KEY_MARK,
   type Key,
   type StructCodec,
   bytes,
@@ -31,18 +34,23 @@ import {
   u32,
   u64,
 } from "@holdfast/wire-format";
+import { NO_VALUE, packLengths, tailLengthOf, valueLengthOf } from "./item-lengths.ts";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 
 /** "HFJ1", little-endian. */
 export const JOURNAL_MAGIC = 0x314a4648;
 
-/** Bytes of an item beside its value. */
+/** Bytes of an item beside its value and its key's tail. */
 export const JOURNAL_ITEM_BYTES: number = KEY_BYTES + 8 + 4;
 
 /** Longest entry with its header, 4 MiB: bounds a transaction, and what a replay takes for a length. */
 export const JOURNAL_ENTRY_BYTES_MAX: number = 4 * 1024 * 1024;
 
+/** The lengths of a tombstone under a short key, as in format 1. */
 const TOMBSTONE = 0xffff_ffff;
+
+const LENGTHS_OFFSET = KEY_BYTES + 8;
+const CUT_OFFSET = 48;
 
 /** The header of an entry. */
 export interface JournalEntryHeader {
@@ -62,7 +70,7 @@ export interface JournalEntryHeader {
   readonly itemCount: number;
   /** Checksum of the entry before, 0 for the first. */
   readonly previous: number;
-  /** Zero. */
+  /** The cut in the first four bytes, then zeros. */
   readonly reserved: Uint8Array;
 }
 
@@ -87,6 +95,8 @@ export interface EntryPlace {
   readonly epoch: bigint;
   readonly index: number;
   readonly previous: number;
+  /** The cut that the items are written under; 0 by default. */
+  readonly cut?: number;
 }
 
 /** One valid entry found in a half. */
@@ -110,9 +120,9 @@ export interface ParsedHalf {
 const RESERVED = new Uint8Array(16);
 const HEADER_BYTES = JournalEntryHeader.sizeBytes;
 
-/** Bytes that an item takes in an entry. */
-export function itemSizeBytes(value: Uint8Array | undefined): number {
-  return JOURNAL_ITEM_BYTES + (value?.length ?? 0);
+/** Bytes that an item takes in an entry. Without `key`, under a short one. */
+export function itemSizeBytes(value: Uint8Array | undefined, key?: Key): number {
+  return JOURNAL_ITEM_BYTES + (key === undefined ? 0 : key.length - KEY_BYTES) + (value?.length ?? 0);
 }
 
 /** Blocks that an entry with so many bytes of items takes. */
@@ -142,10 +152,13 @@ export class EntryBuilder {
   add(key: Key, seq: bigint, value: Uint8Array | undefined): void {
     const offset = this.#end;
     this.#bytes.set(key, offset);
+    const tail = offset + JOURNAL_ITEM_BYTES;
+    if (key.length > KEY_BYTES) this.#bytes.copyWithin(tail, offset + KEY_BYTES, offset + key.length);
+    const lengths = packLengths(key, value);
     this.#view.setBigUint64(offset + KEY_BYTES, seq, true);
-    this.#view.setUint32(offset + KEY_BYTES + 8, value === undefined ? TOMBSTONE : value.length, true);
-    if (value !== undefined) this.#bytes.set(value, offset + JOURNAL_ITEM_BYTES);
-    this.#end = offset + itemSizeBytes(value);
+    this.#view.setUint32(offset + LENGTHS_OFFSET, lengths === NO_VALUE ? TOMBSTONE : lengths, true);
+    if (value !== undefined) this.#bytes.set(value, tail + tailLengthOf(lengths));
+    this.#end = offset + itemSizeBytes(value, key);
     this.#itemCount += 1;
   }
 
@@ -157,6 +170,7 @@ export class EntryBuilder {
     const length = this.#end - HEADER_BYTES;
     const header = { magic: JOURNAL_MAGIC, ...place, length, itemCount: this.#itemCount };
     JournalEntryHeader.write(this.#view, 0, { checksum: 0, ...header, reserved: RESERVED });
+    u32.write(this.#view, CUT_OFFSET, place.cut ?? 0);
     const checksum = crc32c(block, 4, this.#end);
     this.#view.setUint32(0, checksum, true);
     return { block, checksum };
@@ -195,7 +209,7 @@ export function parseJournalHalf(
   };
 }
 
-/** Calls `visit` for each item of a valid entry, in order; keys and values are views into `half`. */
+/** Calls `visit` for each item of a valid entry, in order; short keys and values are views into `half`. */
 export function visitItems(
   half: Uint8Array,
   entry: FoundEntry,
@@ -204,13 +218,28 @@ export function visitItems(
   const view = new DataView(half.buffer, half.byteOffset, half.byteLength);
   let offset = entry.itemsOffset;
   for (let item = 0; item < entry.header.itemCount; item += 1) {
-    const length = view.getUint32(offset + KEY_BYTES + 8, true);
-    const start = offset + JOURNAL_ITEM_BYTES;
-    const end = length === TOMBSTONE ? start : start + length;
-    const value = length === TOMBSTONE ? undefined : half.subarray(start, end);
-    visit(half.subarray(offset, offset + KEY_BYTES), view.getBigUint64(offset + KEY_BYTES, true), value);
-    offset = end;
+    const lengths = lengthsAt(view, offset);
+    const length = valueLengthOf(lengths);
+    const start = offset + JOURNAL_ITEM_BYTES + tailLengthOf(lengths);
+    const value = length < 0 ? undefined : half.subarray(start, start + length);
+    visit(keyAt(half, offset, tailLengthOf(lengths)), view.getBigUint64(offset + KEY_BYTES, true), value);
+    offset = start + Math.max(0, length);
   }
+}
+
+function lengthsAt(view: DataView, itemOffset: number): number {
+  const lengths = view.getUint32(itemOffset + LENGTHS_OFFSET, true);
+  return lengths === TOMBSTONE ? NO_VALUE : lengths;
+}
+
+function keyAt(half: Uint8Array, itemOffset: number, tailBytes: number): Key {
+  const head = half.subarray(itemOffset, itemOffset + KEY_BYTES);
+  if (tailBytes === 0) return head;
+  const key = new Uint8Array(KEY_BYTES + tailBytes);
+  const tail = itemOffset + JOURNAL_ITEM_BYTES;
+  key.set(head);
+  key.set(half.subarray(tail, tail + tailBytes), KEY_BYTES);
+  return key;
 }
 
 function openEntry(
@@ -234,9 +263,11 @@ function itemsFill(view: DataView, start: number, end: number, itemCount: number
   let offset = start;
   for (let item = 0; item < itemCount; item += 1) {
     if (offset + JOURNAL_ITEM_BYTES > end) return false;
-    const length = view.getUint32(offset + KEY_BYTES + 8, true);
-    if (length !== TOMBSTONE && length > ITEM_VALUE_BYTES_MAX) return false;
-    offset += JOURNAL_ITEM_BYTES + (length === TOMBSTONE ? 0 : length);
+    const lengths = lengthsAt(view, offset);
+    const tailBytes = tailLengthOf(lengths);
+    if (valueLengthOf(lengths) > ITEM_VALUE_BYTES_MAX || tailBytes > KEY_TAIL_BYTES_MAX) return false;
+    if (tailBytes > 0 && view.getUint8(offset + KEY_BYTES - 1) !== LONG_KEY_MARK) return false;
+    offset += JOURNAL_ITEM_BYTES + tailBytes + Math.max(0, valueLengthOf(lengths));
   }
   return offset === end;
 }

@@ -4,7 +4,7 @@
  */
 import { type Cancel, CancelledError, type HoldfastError, onAbort } from "@holdfast/environment";
 import { covers, type LockMode } from "@holdfast/lock-protocol";
-import { KEY_BYTES, compareBytes } from "@holdfast/wire-format";
+import { KEY_BYTES, checkKey, compareBytes } from "@holdfast/wire-format";
 import { TransactionTooLargeError, ValueTooLongError } from "./errors.ts";
 import type { GroupCommit, Operation, Submission } from "./group-commit.ts";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
@@ -19,15 +19,15 @@ export type HeldLocks = ReadonlyMap<CachedRange, StoreLockHold>;
  * Bytes that operations take in a journal entry.
  *
  * @throws {@link ValueTooLongError} `ERR_HOLDFAST_VALUE_TOO_LONG`, {@link TransactionTooLargeError}
- *   `ERR_HOLDFAST_TRANSACTION_TOO_LARGE`; RangeError for a key that has not 32 bytes.
+ *   `ERR_HOLDFAST_TRANSACTION_TOO_LARGE`; RangeError for bytes that are no key.
  */
 export function checkedSizeBytes(operations: readonly Operation[], maxBytes: number): number {
   let sizeBytes = 0;
   for (const { key, value } of operations) {
-    if (key.length !== KEY_BYTES) throw new RangeError(`a key has ${KEY_BYTES} bytes, not ${key.length}`);
+    if (key.length !== KEY_BYTES) checkKey("key", key);
     if (value !== undefined && value.length > ITEM_VALUE_BYTES_MAX)
       throw new ValueTooLongError(value.length, ITEM_VALUE_BYTES_MAX);
-    sizeBytes += itemSizeBytes(value);
+    sizeBytes += itemSizeBytes(value, key);
   }
   if (sizeBytes > maxBytes) throw new TransactionTooLargeError(sizeBytes, maxBytes);
   return sizeBytes;

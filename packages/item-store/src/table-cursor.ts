@@ -5,8 +5,8 @@
  * key per run. Everything it looks at never changes, so a cursor is a snapshot.
  */
 import { type ItemPosition, type PositionedCursor, compareKeysAt, noPosition } from "@holdfast/segment";
-import type { Key, KeyRange } from "@holdfast/wire-format";
-import { ROW_STRIDE_BYTES, compareRows } from "./row-order.ts";
+import { compareBytes, KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format";
+import { ROW_STRIDE_BYTES } from "./row-order.ts";
 
 /** What a cursor asks of its table. */
 export interface TableRows {
@@ -14,6 +14,8 @@ export interface TableRows {
   seqAt(row: number): bigint;
   valueAt(row: number): Uint8Array | undefined;
   locate(row: number, position: ItemPosition): void;
+  /** Order of two rows whose heads are equal. A table without long keys leaves it out. */
+  compareTails?(a: number, b: number): number;
 }
 
 /** The items of a key range of one table, as they were when the cursor was made. */
@@ -42,10 +44,9 @@ export class TableCursor implements PositionedCursor {
     this.#isReverse = isReverse;
     this.#places = new Int32Array(runs.length);
     this.#stops = new Int32Array(runs.length);
-    const [start, last] = [viewOf(range.start), viewOf(range.end)];
     runs.forEach((run, index) => {
-      const first = firstPlace(rows, run, start, false);
-      const end = Math.max(first, firstPlace(rows, run, last, true));
+      const first = this.#firstPlace(run, range.start, false);
+      const end = Math.max(first, this.#firstPlace(run, range.end, true));
       this.#places[index] = isReverse ? end - 1 : first;
       this.#stops[index] = isReverse ? first - 1 : end;
     });
@@ -93,11 +94,7 @@ export class TableCursor implements PositionedCursor {
       const place = this.#places[run] as number;
       if (place === this.#stops[run]) continue;
       const row = (this.#runs[run] as Uint32Array)[place] as number;
-      const isFirst =
-        best < 0 ||
-        (this.#isReverse
-          ? compareRows(this.#rows, row, bestRow) > 0
-          : compareRows(this.#rows, row, bestRow) < 0);
+      const isFirst = best < 0 || this.#isBefore(row, bestRow) !== this.#isReverse;
       if (isFirst) [best, bestRow] = [run, row];
     }
     return best;
@@ -122,22 +119,36 @@ export class TableCursor implements PositionedCursor {
   }
 
   #hasSameKey(a: number, b: number): boolean {
-    return compareKeysAt(this.#rows, a * ROW_STRIDE_BYTES, this.#rows, b * ROW_STRIDE_BYTES, 0) === 0;
+    return this.#compareKeys(a, b) === 0;
   }
-}
 
-/** First place in `run` whose key is not below `key`, or, if `isAfter`, above it. */
-function firstPlace(rows: DataView, run: Uint32Array, key: DataView, isAfter: boolean): number {
-  let [low, high] = [0, run.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    const order = compareKeysAt(rows, (run[middle] as number) * ROW_STRIDE_BYTES, key, 0, 0);
-    if (order < 0 || (isAfter && order === 0)) low = middle + 1;
-    else high = middle;
+  /** Of rows with equal keys the newer one is first. */
+  #isBefore(a: number, b: number): boolean {
+    return (this.#compareKeys(a, b) || b - a) < 0;
   }
-  return low;
-}
 
-function viewOf(key: Key): DataView {
-  return new DataView(key.buffer, key.byteOffset, key.byteLength);
+  #compareKeys(a: number, b: number): number {
+    const order = compareKeysAt(this.#rows, a * ROW_STRIDE_BYTES, this.#rows, b * ROW_STRIDE_BYTES, 0);
+    return order === 0 ? (this.#table.compareTails?.(a, b) ?? 0) : order;
+  }
+
+  /** First place in `run` whose key is not below `key`, or, if `isAfter`, above it. */
+  #firstPlace(run: Uint32Array, key: Key, isAfter: boolean): number {
+    let [low, high] = [0, run.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      const order = this.#compareWith(run[middle] as number, key);
+      if (order < 0 || (isAfter && order === 0)) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #compareWith(row: number, key: Key): number {
+    for (let index = 0; index < KEY_BYTES; index += 1) {
+      const order = this.#rows.getUint8(row * ROW_STRIDE_BYTES + index) - (key[index] as number);
+      if (order !== 0) return order;
+    }
+    return compareBytes(this.#table.keyAt(row), key);
+  }
 }

@@ -46,5 +46,6 @@ export class Watches {
 
 /** A key as text that can key a map. */
 export function keyName(key: Key): string {
-  return String.fromCharCode(...key);
+  // `apply` takes any array-like of numbers, and is several times as fast as a spread.
+  return String.fromCharCode.apply(undefined, key as unknown as number[]);
 }

@@ -47,7 +47,7 @@ export interface SegmentTarget {
 
 /** Bytes that the items of a table take in a journal. */
 export function itemsBytesOf(table: ItemTable): number {
-  return table.rowCount * JOURNAL_ITEM_BYTES + table.valueBytes;
+  return table.rowCount * JOURNAL_ITEM_BYTES + table.tailBytes + table.valueBytes;
 }
 
 /**

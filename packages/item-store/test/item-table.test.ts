@@ -113,3 +113,13 @@ test("the bytes of a table count rows and values", () => {
   expect(table.sizeBytes).toBeGreaterThan(50_000);
   expect(compareBytes(table.keyAt(0), key("a"))).toBe(0);
 });
+
+test("an empty value that follows a full chunk is not taken for a deletion", () => {
+  const table = new ItemTable();
+  for (let index = 0; index < 16; index += 1) {
+    table.put(key(`full-${index}`), 1n, new Uint8Array(65_536));
+    table.put(key(`empty-${index}`), 1n, new Uint8Array(0));
+
+    expect(table.valueAt(table.find(key(`empty-${index}`)))).toEqual(new Uint8Array(0));
+  }
+});

@@ -4,7 +4,7 @@
  */
 import { EntryBuilder, itemSizeBytes, parseJournalHalf, visitItems } from "@holdfast/item-store";
 import { BLOCK_BYTES } from "@holdfast/environment";
-import { crc32c } from "@holdfast/wire-format";
+import { crc32c, isKey, LONG_KEY_MARK } from "@holdfast/wire-format";
 import { FindingError, type FuzzTarget } from "../target.ts";
 import { FSID, sampleKey } from "./samples.ts";
 
@@ -50,7 +50,7 @@ function parse(half: Uint8Array): ReturnType<typeof parseJournalHalf> {
     visitItems(half, entry, (key, _seq, value) => {
       itemCount += 1;
       if (
-        key.length !== 32 ||
+        !isKey(key) ||
         (value !== undefined && value.byteOffset + value.length > half.byteOffset + half.length)
       )
         throw new FindingError("an item reaches beyond its journal");
@@ -66,8 +66,16 @@ function journalHalf(): Uint8Array {
   let [offset, previous] = [0, 0];
   for (let index = 0; index < ENTRIES; index += 1) {
     const values = [new Uint8Array(30 + index * 700).fill(index), undefined, new Uint8Array(0)];
-    builder.begin(values.reduce((sum, value) => sum + itemSizeBytes(value), 0));
-    values.forEach((value, item) => builder.add(sampleKey(10 * index + item), BigInt(index + 1), value));
+    const items = values.flatMap((value, item) => {
+      const key = sampleKey(10 * index + item);
+      const long = Uint8Array.of(...key.subarray(0, -1), LONG_KEY_MARK, ...new Uint8Array(1 + 40 * item));
+      return [
+        { key, value },
+        { key: long, value: value?.subarray(0, 20) },
+      ];
+    });
+    builder.begin(items.reduce((sum, { key, value }) => sum + itemSizeBytes(value, key), 0));
+    for (const { key, value } of items) builder.add(key, BigInt(index + 1), value);
     const { block, checksum } = builder.finish({ ...OWNER, epoch: 3n, index, previous });
     half.set(block, offset);
     offset += block.length;

@@ -1,0 +1,61 @@
+/*
+ * The memory of a table's values and long keys: chunks that are only appended to, so a view of them stays true.
+ */
+
+/** Bytes in a full chunk. A piece of more than a quarter of it gets a chunk of its own, so that little is lost at a chunk's end. */
+export const ARENA_CHUNK_BYTES = 262_144;
+
+/** A place is the chunk's number times this, plus the offset. It exceeds every chunk, since an empty value may stand at a chunk's end. */
+const PLACES_PER_CHUNK = 1 << 21;
+
+/** The offset of a place in its chunk. */
+export function offsetOf(place: number): number {
+  return place & (PLACES_PER_CHUNK - 1);
+}
+
+/** Hands out pieces of memory, each named by one number, its place. */
+export class Arena {
+  readonly #chunks: Uint8Array[] = [];
+  readonly #views: DataView[] = [];
+  #nextPlace = 0;
+  /** Negative before the first chunk, which even an empty piece needs. */
+  #leftBytes = -1;
+  #sizeBytes = 0;
+
+  /** Bytes of all chunks. */
+  get sizeBytes(): number {
+    return this.#sizeBytes;
+  }
+
+  /** The place of a new piece. */
+  reserve(lengthBytes: number): number {
+    if (lengthBytes > this.#leftBytes) {
+      if (lengthBytes > ARENA_CHUNK_BYTES / 4) return this.#addChunk(lengthBytes);
+      // Small tables get small chunks, so that a thousand of them do not take 256 MiB.
+      this.#leftBytes = Math.min(ARENA_CHUNK_BYTES, Math.max(1024, lengthBytes, this.#sizeBytes));
+      this.#nextPlace = this.#addChunk(this.#leftBytes);
+    }
+    const place = this.#nextPlace;
+    this.#nextPlace += lengthBytes;
+    this.#leftBytes -= lengthBytes;
+    return place;
+  }
+
+  /** The chunk that holds a place. */
+  chunkOf(place: number): Uint8Array {
+    return this.#chunks[(place / PLACES_PER_CHUNK) | 0] as Uint8Array;
+  }
+
+  /** The same chunk as a `DataView`. */
+  viewOf(place: number): DataView {
+    return this.#views[(place / PLACES_PER_CHUNK) | 0] as DataView;
+  }
+
+  #addChunk(lengthBytes: number): number {
+    const chunk = new Uint8Array(lengthBytes);
+    this.#chunks.push(chunk);
+    this.#views.push(new DataView(chunk.buffer));
+    this.#sizeBytes += lengthBytes;
+    return (this.#chunks.length - 1) * PLACES_PER_CHUNK;
+  }
+}

@@ -1,0 +1,29 @@
+/*
+ * The two lengths of an item in one word, in memory and in the journal. So a short key pays nothing for the tails of long ones.
+ *
+ *   BITS    MEANING
+ *    0–20   bytes of the value; all ones: a tombstone
+ *   21–30   bytes of the key's tail
+ */
+import { KEY_BYTES, type Key } from "@holdfast/wire-format";
+
+const VALUE_BITS = 21;
+
+/** The word of a tombstone under a short key. */
+export const NO_VALUE: number = (1 << VALUE_BITS) - 1;
+
+/** The word for an item; `value` is undefined for a tombstone. */
+export function packLengths(key: Key, value: Uint8Array | undefined): number {
+  return ((key.length - KEY_BYTES) << VALUE_BITS) | (value === undefined ? NO_VALUE : value.length);
+}
+
+/** Bytes of the key's tail; 0 for a short key. */
+export function tailLengthOf(lengths: number): number {
+  return lengths >>> VALUE_BITS;
+}
+
+/** Bytes of the value; −1 for a tombstone. */
+export function valueLengthOf(lengths: number): number {
+  const length = lengths & NO_VALUE;
+  return length === NO_VALUE ? -1 : length;
+}
