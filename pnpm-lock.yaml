@@ -1244,6 +1244,9 @@ importers:
       '@holdfast/btree':
         specifier: workspace:^
         version: link:../../packages/btree
+      '@holdfast/compaction':
+        specifier: workspace:^
+        version: link:../../packages/compaction
       '@holdfast/environment':
         specifier: workspace:^
         version: link:../../packages/environment

@@ -185,7 +185,7 @@ export class BTree {
   /**
    * Sets the value at a key; both are copied.
    *
-   * @throws RangeError when the key or the value is longer than the tree allows (64 and 1024 bytes); as {@link get}.
+   * @throws RangeError when the key or the value is longer than the tree allows (192 and 1024 bytes); as {@link get}.
    */
   async put(key: Uint8Array, value: Uint8Array): Promise<void> {
     checkBytes("key", key);

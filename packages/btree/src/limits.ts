@@ -1,5 +1,5 @@
 /** Longest key, in bytes. */
-export const TREE_KEY_BYTES_MAX = 64;
+export const TREE_KEY_BYTES_MAX = 192;
 
 /** Longest value, in bytes: three entries always fit in one block, which splitting by bytes relies on. */
 export const TREE_VALUE_BYTES_MAX = 1024;

@@ -39,7 +39,7 @@ export const TreeNodeHeader: StructCodec<TreeNodeHeader> = struct("TreeNodeHeade
 
 /** What stands in front of an entry's key; the key's bytes and the value's follow. */
 export interface TreeEntryHeader {
-  /** Bytes of the key, 0 … 64. */
+  /** Bytes of the key, 0 … 192. */
   readonly keyLength: number;
   /** Bytes of the value, 0 … 1024; in a branch the size of a `BlockRef`. */
   readonly valueLength: number;

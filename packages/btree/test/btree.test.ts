@@ -215,17 +215,17 @@ test("a snapshot restores only the tree it was taken from", () => {
   expect(() => tree.restore(other.snapshot())).toThrow("a snapshot belongs to one tree");
 });
 
-test("keys of 64 bytes and values of 1024 fit, one byte more is refused", async () => {
+test("keys of 192 bytes and values of 1024 fit, one byte more is refused", async () => {
   const store = new BlockStore();
   const tree = new BTree(NO_BLOCK, store);
   for (let number = 0; number < 40; number += 1) {
-    await tree.put(new Uint8Array(64).fill(number), new Uint8Array(1024).fill(number));
+    await tree.put(new Uint8Array(192).fill(number), new Uint8Array(1024).fill(number));
   }
 
-  await expect(tree.put(new Uint8Array(65), new Uint8Array(0))).rejects.toThrow(RangeError);
+  await expect(tree.put(new Uint8Array(193), new Uint8Array(0))).rejects.toThrow(RangeError);
   await expect(tree.put(new Uint8Array(0), new Uint8Array(1025))).rejects.toThrow(RangeError);
   const reopened = new BTree(await tree.flush(store, 1n), store);
-  expect(await reopened.get(new Uint8Array(64).fill(39))).toEqual(new Uint8Array(1024).fill(39));
+  expect(await reopened.get(new Uint8Array(192).fill(39))).toEqual(new Uint8Array(1024).fill(39));
 });
 
 test("the empty key is the least key and has a value like any other", async () => {

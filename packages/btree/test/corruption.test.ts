@@ -124,7 +124,7 @@ test.each<readonly [string, RawNode]>([
       ],
     },
   ],
-  ["1: a key of 65 bytes", { level: 0, entries: [[Array.from({ length: 65 }, () => 1), VALUE]] }],
+  ["1: a key of 193 bytes", { level: 0, entries: [[Array.from({ length: 193 }, () => 1), VALUE]] }],
   ["1: a value of 1025 bytes", { level: 0, entries: [[[1], new Uint8Array(1025)]] }],
   [
     "1: a value of 1 bytes",

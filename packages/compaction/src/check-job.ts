@@ -2,7 +2,7 @@
  * A job comes from another process; its worker believes nothing that it can check.
  */
 import { SEGMENT_BLOCKS_MIN, type SegmentRef } from "@holdfast/segment";
-import { KEY_BYTES, compareBytes, rangesOverlap } from "@holdfast/wire-format";
+import { compareBytes, isKey, rangesOverlap } from "@holdfast/wire-format";
 import { CompactionJobError } from "./errors.ts";
 import type { CompactionJob } from "./job.ts";
 import { LEVELS_MAX, compareAge, hullOf, rangeOf } from "./manifest-view.ts";
@@ -35,6 +35,8 @@ function faultOf(job: CompactionJob): string | undefined {
     return "a lower segment lies beside the upper ones";
   if (outputs.some(({ extent }) => extent.lengthBlocks < SEGMENT_BLOCKS_MIN))
     return `an output extent has less than ${SEGMENT_BLOCKS_MIN} blocks`;
+  if (!job.isMove && [...upper, ...lower].some(({ cuts }) => cuts !== undefined))
+    return "a merge would lose the cuts of a segment";
   if (job.isRewrite) return faultOfRewrite(job);
   if (newer.length > 0) return "only a rewrite has newer segments beside it";
   if (job.isMove) return faultOfMove(job);
@@ -65,7 +67,7 @@ function faultOfRewrite({
 
 function faultOfSplit({ lower, splitAfter }: CompactionJob): string | undefined {
   if (splitAfter === undefined) return undefined;
-  if (splitAfter.length !== KEY_BYTES) return "its split is not a key";
+  if (!isKey(splitAfter)) return "its split is not a key";
   if (lower.some(({ last }) => compareBytes(last, splitAfter) > 0))
     return "a lower segment lies behind the split";
   return undefined;

@@ -2,6 +2,7 @@ export { type AppliedCompaction, applyResult } from "./apply.ts";
 export { checkJob } from "./check-job.ts";
 export { CompactionJobError, CompactionRefusedError, CompactionSpaceError, ManifestError } from "./errors.ts";
 export {
+  COMPACTION_RESULT_BYTES_MAX,
   CompactionJob,
   CompactionOutput,
   CompactionResult,
@@ -12,7 +13,14 @@ export {
 export type { Level } from "./level.ts";
 export { ManifestMirror } from "./manifest-mirror.ts";
 export { LEVELS_MAX, type ManifestChange, ManifestView, blocksOf, rangeOf } from "./manifest-view.ts";
-export { MANIFEST_KEY_BYTES, Manifest, type ManifestTree, manifestKey } from "./manifest.ts";
+export {
+  MANIFEST_KEY_BYTES,
+  type ManifestEntry,
+  decodeManifestEntries,
+  manifestKey,
+} from "./manifest-entries.ts";
+export { Manifest, type ManifestTree } from "./manifest.ts";
+export { RUN_END_BLOCKS, runEndBlocksOf } from "./output-room.ts";
 export {
   type CompactionLimits,
   type CompactionPlan,
@@ -20,7 +28,6 @@ export {
   JOB_INPUTS_MAX,
   type LevelCursors,
   type JobSpan,
-  RUN_END_BLOCKS,
   spansOf,
   extentsFor,
   levelLimit,

@@ -1,15 +1,15 @@
 /*
  * What the server asks of a member, and what it answers.
  */
-import { SegmentExtent, SegmentRef } from "@holdfast/segment";
+import { SEGMENT_REF_BYTES_MAX, SegmentExtent, SegmentRef } from "@holdfast/segment";
 import {
-  KEY_BYTES,
   type Kind,
   type MessageCodec,
   type StructCodec,
   array,
   binary,
   bool,
+  keyKind,
   message,
   optional,
   uint,
@@ -19,6 +19,11 @@ import { type CompactionPlan, JOB_INPUTS_MAX } from "./plan.ts";
 
 /** Extents that a job grants at most. */
 export const JOB_OUTPUTS_MAX = 256;
+
+/** Bytes of the longest encoded result: each output with the longest keys, an unused extent and their framing. */
+export const COMPACTION_RESULT_BYTES_MAX: number = JOB_OUTPUTS_MAX * (SEGMENT_REF_BYTES_MAX + 32);
+
+const segmentRef = structKind(SegmentRef, SEGMENT_REF_BYTES_MAX);
 
 /** Room for one output segment. */
 export interface CompactionOutput {
@@ -45,13 +50,13 @@ export interface CompactionJob extends Omit<CompactionPlan, "outputBlocks" | "ne
 export const CompactionJob: MessageCodec<CompactionJob> = message("CompactionJob", {
   id: uint64,
   upperLevel: uint,
-  upper: array(structKind(SegmentRef), JOB_INPUTS_MAX),
-  lower: array(structKind(SegmentRef), JOB_INPUTS_MAX),
-  newer: array(structKind(SegmentRef), JOB_INPUTS_MAX),
+  upper: array(segmentRef, JOB_INPUTS_MAX),
+  lower: array(segmentRef, JOB_INPUTS_MAX),
+  newer: array(segmentRef, JOB_INPUTS_MAX),
   isMove: bool,
   isRewrite: bool,
   dropTombstones: bool,
-  splitAfter: optional(binary(KEY_BYTES)),
+  splitAfter: optional(keyKind),
   outputs: array(CompactionOutput, JOB_OUTPUTS_MAX),
 });
 
@@ -72,7 +77,7 @@ export interface CompactionResult {
 /** Layout of a result on the wire. */
 export const CompactionResult: MessageCodec<CompactionResult> = message("CompactionResult", {
   jobId: uint64,
-  outputs: array(structKind(SegmentRef), JOB_OUTPUTS_MAX),
+  outputs: array(segmentRef, JOB_OUTPUTS_MAX),
   unused: array(structKind(SegmentExtent), JOB_OUTPUTS_MAX),
   isKept: bool,
   liveBlocks: uint,
@@ -95,8 +100,8 @@ export function unusedExtents(job: CompactionJob, outputs: readonly SegmentRef[]
 }
 
 /** A struct within a message: its bytes. */
-function structKind<V>(codec: StructCodec<V>): Kind<V> {
-  const bytes = binary(codec.sizeBytes);
+function structKind<V>(codec: StructCodec<V>, bytesMax: number = codec.sizeBytes): Kind<V> {
+  const bytes = binary(bytesMax);
   return {
     kind: codec.signature,
     pack: (value) => codec.encode(value),

@@ -5,7 +5,7 @@ import { type NodeReader, type TreeEntry, TreeMirror } from "@holdfast/btree";
 import type { Clock } from "@holdfast/environment";
 import type { BlockRef } from "@holdfast/wire-format";
 import { ManifestView } from "./manifest-view.ts";
-import { segmentsOf } from "./manifest.ts";
+import { segmentsOf } from "./manifest-entries.ts";
 
 /** Entries that are decoded in one turn of the event loop: a few milliseconds. */
 const ENTRIES_PER_TURN = 1024;

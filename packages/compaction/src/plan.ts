@@ -22,11 +22,12 @@ import {
   type Key,
   type KeyRange,
   compareBytes,
-  keyAfter,
-  keyBefore,
+  nextKey,
+  previousKey,
   rangesOverlap,
 } from "@holdfast/wire-format";
 import { LEVELS_MAX, type ManifestView, blocksOf, hullOf, rangeOf } from "./manifest-view.ts";
+import { RUN_END_BLOCKS, runEndBlocksOf, segmentBlocksOf } from "./output-room.ts";
 
 /** What the planner may do. */
 export interface CompactionLimits {
@@ -52,9 +53,6 @@ export const DEFAULT_COMPACTION_LIMITS: CompactionLimits = {
 
 /** Segments that a job names at most, on each of its two levels. */
 export const JOB_INPUTS_MAX = 64;
-
-/** Blocks at the end of an extent that may stay unused, since the next value can be 64 KiB long; with tail and footer. */
-export const RUN_END_BLOCKS = 24;
 
 /** A range of keys on one level where a job that runs may put segments. */
 export interface JobSpan {
@@ -187,7 +185,7 @@ class LevelPlanner {
     for (let step = 0; step < refs.length; step += 1) {
       const index = (start + step) % refs.length;
       const upper = this.#gatherNeighbours(refs, index);
-      const plan = this.#planUpper(upper, keyAfter(upper.at(-1)?.last ?? cursor) ?? FIRST_KEY);
+      const plan = this.#planUpper(upper, nextKey(upper.at(-1)?.last ?? cursor) ?? FIRST_KEY);
       if (plan !== undefined) return plan;
     }
     return undefined;
@@ -239,15 +237,16 @@ class LevelPlanner {
     const beyond = allLower[lower.length];
     const hull = hullOf([...upper, ...lower]);
     if (this.#isBusyIn(hull)) return undefined;
-    const splitAfter = beyond === undefined ? undefined : keyBefore(beyond.first);
+    const splitAfter = beyond === undefined ? undefined : previousKey(beyond.first);
     const dropTombstones = !this.#isBelowTarget(hull);
     const [only] = upper;
     const isMove =
       upper.length === 1 && lower.length === 0 && (!dropTombstones || only?.tombstoneCount === 0);
-    const { segmentBlocks } = this.#limits;
+    const inputs = [...upper, ...lower];
+    const segmentBlocks = segmentBlocksOf(inputs, this.#limits.segmentBlocks);
     const outputBlocks = isMove
       ? []
-      : extentsFor(blocksOf([...upper, ...lower]), splitAfter !== undefined, segmentBlocks);
+      : extentsFor(blocksOf(inputs), splitAfter !== undefined, segmentBlocks, runEndBlocksOf(inputs));
     return {
       upperLevel: this.#level,
       upper,
@@ -297,15 +296,16 @@ function withOlder(chosen: readonly SegmentRef[], oldestFirst: readonly SegmentR
 
 /**
  * Extents that surely hold the merge of so many blocks. A data block is at least three quarters full when it is
- * closed, so items packed afresh take at most a third more; and at most {@link RUN_END_BLOCKS} stay unused in each.
+ * closed, so items packed afresh take at most a third more; and at most `runEndBlocks` stay unused in each.
  */
 export function extentsFor(
   inputBlocks: number,
   isSplit: boolean,
   segmentBlocks: number = SEGMENT_BLOCKS,
+  runEndBlocks: number = RUN_END_BLOCKS,
 ): readonly number[] {
   const worst = Math.ceil((inputBlocks * 4) / 3) + SEGMENT_BLOCKS_MIN;
   const one = Math.min(worst, segmentBlocks);
-  const count = worst <= segmentBlocks ? 1 : Math.ceil(worst / (segmentBlocks - RUN_END_BLOCKS));
+  const count = worst <= segmentBlocks ? 1 : Math.ceil(worst / (segmentBlocks - runEndBlocks));
   return Array.from({ length: count + (isSplit ? 1 : 0) }, () => one);
 }

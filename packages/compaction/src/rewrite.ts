@@ -13,6 +13,7 @@ import { CHUNK_BLOCKS, type SegmentRef } from "@holdfast/segment";
 import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format";
 import type { CompactionJob, CompactionResult } from "./job.ts";
 import { type ManifestView, blocksOf, hullOf, rangeOf } from "./manifest-view.ts";
+import { segmentBlocksOf } from "./output-room.ts";
 import { type CompactionPlan, JOB_INPUTS_MAX, type JobSpan } from "./plan.ts";
 
 /** Segments that one rewrite takes in: enough to make one of many small ones. */
@@ -100,7 +101,8 @@ export class Rewrites {
         if (!spans.some((span) => span.level === level && rangesOverlap(span.range, hull))) best = candidate;
       }
     }
-    return best === undefined ? undefined : planOf(best, view, { roomBlocks, segmentBlocks });
+    if (best === undefined) return undefined;
+    return planOf(best, view, { roomBlocks, segmentBlocks: segmentBlocksOf(best.refs, segmentBlocks) });
   }
 
   /** A rewrite is done: its outputs, or the inputs that stayed, are known to be free of what was newer then. */
@@ -219,7 +221,8 @@ function packedBlocks(
   const fullCount = Math.floor(liveBlocks / fullBlocks);
   const rest = liveBlocks - fullCount * fullBlocks;
   return (
-    fullCount * occupiedBlocks(segmentBlocks) + (rest < 1 ? 0 : occupiedBlocks(Math.ceil(rest) + TAIL_BLOCKS))
+    fullCount * occupiedBlocks(fullBlocks + TAIL_BLOCKS) +
+    (rest < 1 ? 0 : occupiedBlocks(Math.ceil(rest) + TAIL_BLOCKS))
   );
 }
 
@@ -231,12 +234,14 @@ function bestGroupFrom(
 ): Candidate | undefined {
   let best: Candidate | undefined;
   let [blocks, occupied, live, itemCount] = [0, 0, 0, 0];
+  let fullBlocks = segmentBlocks;
   const newer = new Map<bigint, SegmentRef>();
   for (let index = from; index < Math.min(estimates.length, from + lengthMax); index += 1) {
     const { ref, newer: hiding, liveBlocks, isBusy } = estimates[index] as Estimate;
     blocks += ref.extent.lengthBlocks;
     if (isBusy || blocks > blocksMax) break;
     occupied += occupiedBlocks(ref.extent.lengthBlocks);
+    fullBlocks = segmentBlocksOf([ref], fullBlocks);
     live += liveBlocks;
     itemCount += ref.itemCount;
     for (const other of hiding) newer.set(other.id, other);
@@ -249,7 +254,7 @@ function bestGroupFrom(
       level === 0 &&
       first?.order !== ref.order &&
       (next?.order === ref.order || previous?.order === first?.order);
-    const gain = occupied - packedBlocks(live, { itemBlocks: blocks / itemCount, segmentBlocks });
+    const gain = occupied - packedBlocks(live, { itemBlocks: blocks / itemCount, segmentBlocks: fullBlocks });
     const share = gain / occupied;
     if (isCut || gain < CHUNK_BLOCKS || share < (best?.share ?? 0)) continue;
     const refs = estimates.slice(from, index + 1).map((neighbour) => neighbour.ref);

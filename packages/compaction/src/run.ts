@@ -13,15 +13,16 @@ import {
   SegmentReader,
   type SegmentRef,
   SegmentWriter,
-  compareKeysAt,
+  comparePositions,
   concatenateCursors,
+  leastSegmentBlocks,
   mergeCursors,
   noPosition,
 } from "@holdfast/segment";
-import { type KeyRange, compareBytes } from "@holdfast/wire-format";
+import { KEY_BYTES, type Key, type KeyRange, compareBytes } from "@holdfast/wire-format";
 import { checkJob } from "./check-job.ts";
 import { CompactionSpaceError } from "./errors.ts";
-import { type CompactionJob, type CompactionResult, unusedExtents } from "./job.ts";
+import { type CompactionJob, type CompactionOutput, type CompactionResult, unusedExtents } from "./job.ts";
 import { blocksOf, compareFirst, hullOf, rangeOf } from "./manifest-view.ts";
 import { isGain } from "./rewrite.ts";
 
@@ -166,8 +167,7 @@ class NewerKeys {
     for (;;) {
       if (this.#cursor === undefined || this.#hasItem === false) return false;
       if (this.#hasItem === true) {
-        const at = this.#cursor.position;
-        const order = compareKeysAt(at.row, at.rowOffset, position.row, position.rowOffset, 0);
+        const order = comparePositions(this.#cursor.position, position);
         if (order >= 0) return order === 0;
       }
       this.#hasItem = this.#cursor.nextSync();
@@ -242,18 +242,20 @@ class OutputRun {
   readonly #buffer: Uint8Array;
   readonly #finished: SegmentRef[] = [];
   /** The key after which items stay on the upper level; undefined when all go down or the split was passed. */
-  #split: KeyProbe | undefined;
+  #split: ItemPosition | undefined;
   #level: number;
   #dropTombstones: boolean;
   #writer: SegmentWriter | undefined;
-  #startedCount = 0;
+  /** Grants in which no segment was begun. */
+  readonly #grants: CompactionOutput[];
 
   constructor(job: CompactionJob, ports: CompactionPorts) {
     const longest = Math.max(0, ...job.outputs.map(({ extent }) => extent.lengthBlocks));
     this.#job = job;
+    this.#grants = [...job.outputs];
     this.#ports = ports;
     this.#buffer = new Uint8Array(longest * BLOCK_BYTES);
-    this.#split = job.splitAfter === undefined ? undefined : new KeyProbe(job.splitAfter);
+    this.#split = job.splitAfter === undefined ? undefined : positionOf(job.splitAfter);
     this.#level = job.isRewrite ? job.upperLevel : job.upperLevel + 1;
     this.#dropTombstones = job.dropTombstones;
   }
@@ -274,9 +276,10 @@ class OutputRun {
       // What stays above may still hide something below it.
       this.#dropTombstones = false;
     }
-    const grant = this.#job.outputs[this.#startedCount];
+    const leastBlocks = leastSegmentBlocks((position.tailLength ?? 0) + Math.max(0, position.valueLength));
+    const grant = this.#grants.find(({ extent }) => extent.lengthBlocks >= leastBlocks);
     if (grant === undefined) throw new CompactionSpaceError(this.#job.id, this.#job.outputs.length);
-    this.#startedCount += 1;
+    this.#grants.splice(this.#grants.indexOf(grant), 1);
     const { device, fsid, rid, term } = this.#ports;
     this.#writer = new SegmentWriter({
       device,
@@ -302,7 +305,7 @@ class OutputRun {
 
   #isBehindSplit(position: ItemPosition): boolean {
     const split = this.#split;
-    return split !== undefined && compareKeysAt(position.row, position.rowOffset, split.view, 0, 0) > 0;
+    return split !== undefined && comparePositions(position, split) > 0;
   }
 
   async #closeSegment(): Promise<void> {
@@ -312,6 +315,16 @@ class OutputRun {
     this.#writer = undefined;
     this.#finished.push({ ...ref, order: orderOf(this.#job, ref.level) });
   }
+}
+
+function positionOf(key: Key): ItemPosition {
+  const view = new DataView(key.buffer, key.byteOffset, key.length);
+  return Object.assign(noPosition(), {
+    row: view,
+    tails: view,
+    tailOffset: KEY_BYTES,
+    tailLength: key.length - KEY_BYTES,
+  });
 }
 
 /**

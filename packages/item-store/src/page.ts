@@ -40,10 +40,24 @@ export class Page {
 
   /** Copies an item from where a cursor has it; it is no tombstone. */
   add(position: ItemPosition): void {
-    const { row, rowOffset, values, valueOffset, valueLength } = position;
-    const key = this.#copy(row, rowOffset, KEY_BYTES);
+    const {
+      row,
+      rowOffset,
+      values,
+      valueOffset,
+      valueLength,
+      tails,
+      tailOffset = 0,
+      tailLength = 0,
+    } = position;
+    const keyBytes = KEY_BYTES + tailLength;
+    const start = this.#reserve(keyBytes);
+    copyWords(row, rowOffset, this.#view, start, KEY_BYTES);
+    if (tailLength > 0 && tails !== undefined)
+      copyWords(tails, tailOffset, this.#view, start + KEY_BYTES, tailLength);
+    const key = this.#buffer.subarray(start, start + keyBytes);
     this.items.push({ key, value: this.#copy(values, valueOffset, valueLength) });
-    this.sizeBytes += KEY_BYTES + valueLength;
+    this.sizeBytes += keyBytes + valueLength;
   }
 
   #copy(source: DataView, offset: number, length: number): Uint8Array {

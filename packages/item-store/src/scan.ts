@@ -10,7 +10,7 @@
  * finds it. Never does a scan hold one lock and wait for another, so it takes part in no deadlock in either direction.
  */
 import { type PositionedCursor, mergeCursors } from "@holdfast/segment";
-import { type Key, type KeyRange, compareBytes, keyAfter, keyBefore } from "@holdfast/wire-format";
+import { type Key, type KeyRange, compareBytes, nextKey, previousKey } from "@holdfast/wire-format";
 import { ROW_BYTES } from "./item-table.ts";
 import type { CachedRange } from "./lock-ranges.ts";
 import type { ManifestRenewal } from "./manifest-renewal.ts";
@@ -208,8 +208,8 @@ function isWhole(part: KeyRange, lockRange: KeyRange): boolean {
 /** The rest of `range` after `key`. The position advances strictly, so a scan cannot loop. */
 function rest(range: KeyRange, key: Key | undefined, isReverse: boolean): KeyRange | undefined {
   if (key === undefined) return range;
-  const start = isReverse ? range.start : keyAfter(key);
-  const end = isReverse ? keyBefore(key) : range.end;
+  const start = isReverse ? range.start : nextKey(key);
+  const end = isReverse ? previousKey(key) : range.end;
   if (start === undefined || end === undefined || compareBytes(start, end) > 0) return undefined;
   return { start, end };
 }

@@ -4,12 +4,13 @@
  * A loop that wants speed calls `nextSync` and awaits `next` only when that says undefined, and reads the item where
  * it stands through `position`; `key`, `seq` and `value` make an object each time they are read.
  */
-import { KEY_BYTES, type Key } from "@holdfast/wire-format";
-import { ROW_BYTES, ROW_SEQ } from "./format.ts";
+import { KEY_BYTES, KEY_BYTES_MAX, type Key } from "@holdfast/wire-format";
+import { ROW_SEQ } from "./format.ts";
+import { compareKeysAt, compareTailsAt, copyWords } from "./key-probe.ts";
 
 /** Where the current item of a cursor stands in memory. Overwritten by the next step. */
 export interface ItemPosition {
-  /** Holds the key, 32 bytes, and behind it the seq, 8 bytes little-endian, at {@link rowOffset}. */
+  /** Holds the first 32 bytes of the key, and behind them the seq, 8 bytes little-endian, at {@link rowOffset}. */
   row: DataView;
   rowOffset: number;
   /** Holds the value at {@link valueOffset}. */
@@ -17,6 +18,11 @@ export interface ItemPosition {
   valueOffset: number;
   /** Bytes of the value; −1 for a tombstone. */
   valueLength: number;
+  /** Holds the rest of a long key at {@link tailOffset}. */
+  tails?: DataView;
+  tailOffset?: number;
+  /** Bytes of that rest; 0 or absent for a key of 32 bytes. */
+  tailLength?: number;
 }
 
 /** A walk over items in key order. Views are valid until the next step. */
@@ -45,12 +51,76 @@ export interface PositionedCursor extends ItemCursor {
 
 /** A position that stands nowhere yet. */
 export function noPosition(): ItemPosition {
-  return { row: EMPTY, rowOffset: 0, values: EMPTY, valueOffset: 0, valueLength: -1 };
+  return {
+    row: EMPTY,
+    rowOffset: 0,
+    values: EMPTY,
+    valueOffset: 0,
+    valueLength: -1,
+    tails: EMPTY,
+    tailOffset: 0,
+    tailLength: 0,
+  };
 }
 
-/** The key at a position, a view. */
+/** The key at a position: a view, or a copy if it is long. */
 export function keyAt(position: ItemPosition): Key {
-  return new Uint8Array(position.row.buffer, position.row.byteOffset + position.rowOffset, KEY_BYTES);
+  const { row, rowOffset, tailLength = 0 } = position;
+  return tailLength === 0
+    ? new Uint8Array(row.buffer, row.byteOffset + rowOffset, KEY_BYTES)
+    : copyKeyAt(position);
+}
+
+/** A copy of the key at a position. */
+export function copyKeyAt(position: ItemPosition): Key {
+  const { row, rowOffset, tails = EMPTY, tailOffset = 0, tailLength = 0 } = position;
+  const key = new Uint8Array(KEY_BYTES + tailLength);
+  for (let at = 0; at < KEY_BYTES; at += 1) key[at] = row.getUint8(rowOffset + at);
+  for (let at = 0; at < tailLength; at += 1) key[KEY_BYTES + at] = tails.getUint8(tailOffset + at);
+  return key;
+}
+
+/** Order of the keys at two positions: negative, zero or positive. */
+export function comparePositions(a: ItemPosition, b: ItemPosition): number {
+  const order = compareKeysAt(a.row, a.rowOffset, b.row, b.rowOffset, 0);
+  if (order !== 0) return order;
+  return compareTailsAt(
+    a.tails ?? EMPTY,
+    a.tailOffset ?? 0,
+    a.tailLength ?? 0,
+    b.tails ?? EMPTY,
+    b.tailOffset ?? 0,
+    b.tailLength ?? 0,
+  );
+}
+
+/** A position with memory of its own for one key and seq. */
+export class HeldKey {
+  readonly position: ItemPosition = noPosition();
+  readonly #bytes: Uint8Array = new Uint8Array(HELD_TAIL + KEY_BYTES_MAX - KEY_BYTES);
+
+  constructor() {
+    this.position.row = new DataView(this.#bytes.buffer);
+    this.position.tails = this.position.row;
+    this.position.tailOffset = HELD_TAIL;
+  }
+
+  /** Copies a key and a seq. */
+  set(key: Key, seq: bigint): ItemPosition {
+    this.#bytes.set(key);
+    if (key.length > KEY_BYTES) this.#bytes.copyWithin(HELD_TAIL, KEY_BYTES, key.length);
+    this.position.row.setBigUint64(ROW_SEQ, seq, true);
+    this.position.tailLength = key.length - KEY_BYTES;
+    return this.position;
+  }
+
+  /** Copies the key at another position. */
+  copy({ row, rowOffset, tails = EMPTY, tailOffset = 0, tailLength = 0 }: ItemPosition): void {
+    const { position } = this;
+    copyWords(row, rowOffset, position.row, 0, KEY_BYTES);
+    if (tailLength > 0) copyWords(tails, tailOffset, position.row, HELD_TAIL, tailLength);
+    position.tailLength = tailLength;
+  }
 }
 
 /** The seq at a position. */
@@ -70,6 +140,9 @@ export function positioned(cursor: ItemCursor): PositionedCursor {
   return hasPosition(cursor) ? cursor : new CopyingCursor(cursor);
 }
 
+/** A held tail stands behind head and seq. */
+const HELD_TAIL = ROW_SEQ + 8;
+
 const EMPTY = new DataView(new ArrayBuffer(0));
 
 function hasPosition(cursor: ItemCursor): cursor is PositionedCursor {
@@ -78,13 +151,12 @@ function hasPosition(cursor: ItemCursor): cursor is PositionedCursor {
 
 /** Gives any cursor a position by copying key and seq of each item. */
 class CopyingCursor implements PositionedCursor {
-  readonly position: ItemPosition = noPosition();
+  readonly #held: HeldKey = new HeldKey();
+  readonly position: ItemPosition = this.#held.position;
   readonly #cursor: ItemCursor;
-  readonly #row: Uint8Array = new Uint8Array(ROW_BYTES);
 
   constructor(cursor: ItemCursor) {
     this.#cursor = cursor;
-    this.position.row = new DataView(this.#row.buffer);
   }
 
   get key(): Key {
@@ -112,8 +184,7 @@ class CopyingCursor implements PositionedCursor {
     if (!hasItem) return false;
     const { position } = this;
     const value = this.#cursor.value;
-    this.#row.set(this.#cursor.key);
-    position.row.setBigUint64(ROW_SEQ, this.#cursor.seq, true);
+    this.#held.set(this.#cursor.key, this.#cursor.seq);
     position.valueLength = value === undefined ? -1 : value.length;
     if (value !== undefined) position.values = new DataView(value.buffer, value.byteOffset, value.length);
     return true;

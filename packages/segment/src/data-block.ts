@@ -1,12 +1,20 @@
 /*
  * One data block in memory. Nothing is decoded: rows are looked at where they stand.
  *
- * The rows share a prefix (their first and last key do), so a search compares one 32-bit word, the head behind that
- * prefix, and looks further only when heads are equal.
+ * The rows share a prefix (their first and last key do), so a search compares one 32-bit word, the one behind that
+ * prefix, and looks further only when those are equal. A key that is searched for has its tail right behind its head.
  */
+import { KEY_BYTES } from "@holdfast/wire-format";
 import type { ItemPosition } from "./cursor.ts";
-import { DATA_HEADER_BYTES, ROW_BYTES, ROW_VALUE_LENGTH, ROW_VALUE_OFFSET, TOMBSTONE } from "./format.ts";
-import { compareKeysAt, sharedPrefixAt } from "./key-probe.ts";
+import {
+  DATA_HEADER_BYTES,
+  ROW_BYTES,
+  ROW_TAIL_LENGTH,
+  ROW_VALUE_LENGTH,
+  ROW_VALUE_OFFSET,
+  TOMBSTONE,
+} from "./format.ts";
+import { compareKeysAt, compareTailsAt, sharedPrefixAt } from "./key-probe.ts";
 
 /** A verified data block. */
 export class DataBlock {
@@ -26,7 +34,7 @@ export class DataBlock {
   }
 
   /** Number of rows whose key is smaller than the key at `offset` of `key`. */
-  lowerBound(key: DataView, offset: number): number {
+  lowerBound(key: DataView, offset: number, tailLength = 0): number {
     const prefix = this.#prefix;
     const view = this.view;
     const rowsOffset = this.rowsOffset;
@@ -43,7 +51,10 @@ export class DataBlock {
       const row = rowsOffset + middle * ROW_BYTES;
       const rowHead = view.getUint32(row + prefix);
       const isSmaller =
-        rowHead === head ? compareKeysAt(view, row, key, offset, prefix + 4) < 0 : rowHead < head;
+        rowHead === head
+          ? (compareKeysAt(view, row, key, offset, prefix + 4) ||
+              this.#compareTail(row, key, offset, tailLength)) < 0
+          : rowHead < head;
       if (isSmaller) low = middle + 1;
       else high = middle;
     }
@@ -51,14 +62,18 @@ export class DataBlock {
   }
 
   /** Number of rows whose key is smaller than or equal to the key at `offset` of `key`. */
-  upperBound(key: DataView, offset: number): number {
-    const row = this.lowerBound(key, offset);
-    return row < this.itemCount && this.holdsAt(row, key, offset) ? row + 1 : row;
+  upperBound(key: DataView, offset: number, tailLength = 0): number {
+    const row = this.lowerBound(key, offset, tailLength);
+    return row < this.itemCount && this.holdsAt(row, key, offset, tailLength) ? row + 1 : row;
   }
 
   /** True when row `row` has the key at `offset` of `key`. */
-  holdsAt(row: number, key: DataView, offset: number): boolean {
-    return compareKeysAt(this.view, this.rowsOffset + row * ROW_BYTES, key, offset, 0) === 0;
+  holdsAt(row: number, key: DataView, offset: number, tailLength = 0): boolean {
+    const at = this.rowsOffset + row * ROW_BYTES;
+    return (
+      compareKeysAt(this.view, at, key, offset, 0) === 0 &&
+      this.#compareTail(at, key, offset, tailLength) === 0
+    );
   }
 
   /** Points a position at row `row`. */
@@ -69,7 +84,10 @@ export class DataBlock {
     position.row = view;
     position.rowOffset = offset;
     position.values = view;
-    position.valueOffset = view.getUint32(offset + ROW_VALUE_OFFSET, true);
+    position.valueOffset = view.getUint16(offset + ROW_VALUE_OFFSET, true);
+    position.tails = view;
+    position.tailLength = view.getUint16(offset + ROW_TAIL_LENGTH, true);
+    position.tailOffset = position.valueOffset - position.tailLength;
     position.valueLength = length === TOMBSTONE ? -1 : length;
   }
 
@@ -77,6 +95,13 @@ export class DataBlock {
   copy(): DataBlock {
     const { buffer, byteOffset, byteLength } = this.view;
     return new DataBlock(new DataView(buffer.slice(byteOffset, byteOffset + byteLength)), this.itemCount);
+  }
+
+  #compareTail(rowOffset: number, key: DataView, offset: number, tailLength: number): number {
+    const { view } = this;
+    const length = view.getUint16(rowOffset + ROW_TAIL_LENGTH, true);
+    const start = view.getUint16(rowOffset + ROW_VALUE_OFFSET, true) - length;
+    return compareTailsAt(view, start, length, key, offset + KEY_BYTES, tailLength);
   }
 }
 
@@ -94,13 +119,13 @@ export function writeDataHeader(view: DataView, offset: number, header: DataHead
   view.setUint32(offset + 12, header.itemCount, true);
 }
 
-/** True when the block says that it is the one expected and its rows fit into it. */
-export function hasDataHeader(view: DataView, header: DataHeader): boolean {
-  return (
-    view.getBigUint64(0, true) === header.segment &&
-    view.getUint32(8, true) === header.number &&
-    view.getUint32(12, true) === header.itemCount &&
-    header.itemCount > 0 &&
-    DATA_HEADER_BYTES + header.itemCount * ROW_BYTES <= view.byteLength
-  );
+/** The block in `view` if it says that it is the one expected and its rows fit into it. */
+export function openDataBlock(view: DataView, segment: bigint, number: number): DataBlock | undefined {
+  const itemCount = view.getUint32(12, true);
+  const isMeant =
+    view.getBigUint64(0, true) === segment &&
+    view.getUint32(8, true) === number &&
+    itemCount > 0 &&
+    DATA_HEADER_BYTES + itemCount * ROW_BYTES <= view.byteLength;
+  return isMeant ? new DataBlock(view, itemCount) : undefined;
 }

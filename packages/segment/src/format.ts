@@ -1,8 +1,8 @@
 /*
  * How a segment stands in its extent. docs/formats/segments.md draws it.
  *
- *   data blocks      16 KiB each (more when a large value needs it), whole 4 KiB blocks, one after another
- *   tail             index (one entry per data block), then the filter, padded to whole 4 KiB blocks
+ *   data blocks      4 KiB each (more when longer items need it), whole 4 KiB blocks, one after another
+ *   tail             index (an entry and a separator per data block), then the filter, padded to whole 4 KiB blocks
  *   footer           one sealed block, the last of the segment
  *
  * A chain of checks makes a lost, misdirected, torn or stale block an error: the manifest keeps the address, the
@@ -15,7 +15,6 @@ import {
   type Format,
   HASH128_BYTES,
   KEY_BYTES,
-  type Key,
   type StructCodec,
   bytes,
   struct,
@@ -23,27 +22,28 @@ import {
   u32,
   u64,
 } from "@holdfast/wire-format";
+import { EXTENSION_BYTES_MAX, type ExtendedFields, extended } from "./summary-extension.ts";
 
 /** Blocks of an extent for one full segment: 4 MiB. */
 export const SEGMENT_BLOCKS: number = (4 * MIB) / BLOCK_BYTES;
 
-/** The least extent, in blocks, that holds any item: a value of 64 KiB with its data block, tail and footer. */
+/** The least extent, in blocks, that holds any key and a value of 64 KiB with its data block, tail and footer. */
 export const SEGMENT_BLOCKS_MIN = 32;
 
 /**
  * Free space is handed out in chunks of so many blocks, at multiples of it: whatever comes free is long enough for a segment
- * with any value, and no hole is left that is too short for one.
+ * with a value of 64 KiB, and no hole is left that is too short for one.
  */
 export const CHUNK_BLOCKS = 64;
 
 /** Longest value in bytes. */
-export const VALUE_BYTES_MAX = 65_536;
+export const VALUE_BYTES_MAX: number = MIB;
 
-/** A data block is closed before it exceeds this many bytes; only a large value makes it grow beyond. */
+/** A segment with a longer value says so in its reference: not every extent holds such a value. */
+export const SMALL_VALUE_BYTES_MAX = 65_536;
+
+/** Data blocks of items up to 1 KiB have at most so many bytes; those of small items have 4 KiB. */
 export const DATA_BLOCK_BYTES = 16_384;
-
-/** A value of at least this many bytes lets a data block grow instead of closing it half empty. */
-export const LARGE_VALUE_BYTES: number = BLOCK_BYTES;
 
 /** Bytes before the values of a data block: segment id u64, block number u32, item count u32. */
 export const DATA_HEADER_BYTES = 16;
@@ -52,9 +52,10 @@ export const DATA_HEADER_BYTES = 16;
  * Bytes of a row, one per item, at the end of its data block:
  *
  *   OFFSET  SIZE  MEANING (little-endian but for the key)
- *        0    32  key
- *       32     8  seq
- *       40     4  offset of the value in the data block
+ *        0    32  key, or the head of a long key
+ *       32     8  seq; or since u32 and cut u32 (cuts.ts)
+ *       40     2  offset of the value in the data block
+ *       42     2  length of the key's tail, which ends where the value starts
  *       44     4  length of the value, or 0xffffffff for a tombstone
  */
 export const ROW_BYTES = 48;
@@ -65,23 +66,32 @@ export const ROW_SEQ: number = KEY_BYTES;
 /** Where the value's offset stands in a row. */
 export const ROW_VALUE_OFFSET = 40;
 
+/** Where the length of the key's tail stands in a row. */
+export const ROW_TAIL_LENGTH = 42;
+
 /** Where the value's length stands in a row. */
 export const ROW_VALUE_LENGTH = 44;
 
 /** Length that marks a tombstone. */
 export const TOMBSTONE = 0xffff_ffff;
 
-/**
- * Bytes of an index entry, one per data block:
- *
- *   OFFSET  SIZE  MEANING (little-endian but for the key)
- *        0    32  first key of the data block
- *       32     4  where it starts, in blocks of 4 KiB from the start of the extent
- *       36     4  its length in blocks of 4 KiB
- *       40     4  items in it
- *       44     4  CRC-32C of all its bytes
- */
-export const INDEX_ENTRY_BYTES = 48;
+/** Bytes of an index entry, one per data block: four u32. A block and its separator start where those before them end. */
+export const INDEX_ENTRY_BYTES = 16;
+
+/** In an entry: where the block's separator ends, in bytes from the start of the index. */
+export const ENTRY_SEPARATOR_END = 0;
+
+/** In an entry: where the block ends, in blocks of 4 KiB from the start of the extent. */
+export const ENTRY_END_BLOCK = 4;
+
+/** In an entry: the CRC-32C of all bytes of the block. */
+export const ENTRY_CHECKSUM = 8;
+
+/** In an entry: the greatest cut in the block's rows; 0 if they hold none. */
+export const ENTRY_CUT_MAX = 12;
+
+/** The byte behind the {@link SegmentFooter} in the footer block. Format 1 has none. */
+export const SEGMENT_VERSION = 2;
 
 /** A run of 4 KiB blocks on the device. */
 export interface SegmentExtent extends BlockExtent {}
@@ -93,15 +103,11 @@ export const SegmentExtent: StructCodec<SegmentExtent> = struct("SegmentExtent",
 });
 
 /** What the reference and the footer of a segment both say. */
-export interface SegmentSummary {
+export interface SegmentSummary extends ExtendedFields {
   /** Identity; never given twice on a volume. */
   readonly id: bigint;
   /** The blocks it uses, all of them; the footer is the last. */
   readonly extent: SegmentExtent;
-  /** Smallest key. */
-  readonly first: Key;
-  /** Greatest key. */
-  readonly last: Key;
   /** Items, tombstones included; at least 1. */
   readonly itemCount: number;
   /** Tombstones among them. */
@@ -122,20 +128,27 @@ export interface SegmentRef extends SegmentSummary {
   readonly writer: bigint;
 }
 
-/** Layout of a reference to a segment. */
-export const SegmentRef: StructCodec<SegmentRef> = struct("SegmentRef", {
-  id: u64,
-  extent: SegmentExtent,
-  footer: BlockRef,
-  level: u8,
-  order: u64,
-  first: bytes(KEY_BYTES),
-  last: bytes(KEY_BYTES),
-  itemCount: u32,
-  tombstoneCount: u32,
-  seqMax: u64,
-  writer: u64,
-});
+type Fixed<Summary> = Omit<Summary, "cuts" | "largeItemBlocks">;
+
+/** Layout of a reference to a segment: `sizeBytes`, and more with long keys, large values or cuts. */
+export const SegmentRef: StructCodec<SegmentRef> = extended(
+  struct<Fixed<SegmentRef>>("SegmentRef", {
+    id: u64,
+    extent: SegmentExtent,
+    footer: BlockRef,
+    level: u8,
+    order: u64,
+    first: bytes(KEY_BYTES),
+    last: bytes(KEY_BYTES),
+    itemCount: u32,
+    tombstoneCount: u32,
+    seqMax: u64,
+    writer: u64,
+  }),
+);
+
+/** Bytes of the longest encoded reference. */
+export const SEGMENT_REF_BYTES_MAX: number = SegmentRef.sizeBytes + EXTENSION_BYTES_MAX;
 
 /** Payload of the footer block, whose `seq` is the segment's id. */
 export interface SegmentFooter extends SegmentSummary {
@@ -150,28 +163,35 @@ export interface SegmentFooter extends SegmentSummary {
 }
 
 /** Layout of the footer's payload. */
-export const SegmentFooter: StructCodec<SegmentFooter> = struct("SegmentFooter", {
-  id: u64,
-  extent: SegmentExtent,
-  first: bytes(KEY_BYTES),
-  last: bytes(KEY_BYTES),
-  itemCount: u32,
-  tombstoneCount: u32,
-  seqMax: u64,
-  dataBlocks: u32,
-  indexCount: u32,
-  filterBytes: u32,
-  tailHash: bytes(HASH128_BYTES),
-});
+export const SegmentFooter: StructCodec<SegmentFooter> = extended(
+  struct<Fixed<SegmentFooter>>("SegmentFooter", {
+    id: u64,
+    extent: SegmentExtent,
+    first: bytes(KEY_BYTES),
+    last: bytes(KEY_BYTES),
+    itemCount: u32,
+    tombstoneCount: u32,
+    seqMax: u64,
+    dataBlocks: u32,
+    indexCount: u32,
+    filterBytes: u32,
+    tailHash: bytes(HASH128_BYTES),
+  }),
+);
 
 /** Everything of a segment that no struct declares, for the format hash: data blocks, rows, index, filter. */
 export const SEGMENT_FORMAT: Format = {
   signature:
-    "Segment{data:segment u64,number u32,count u32,values,rows(key 32,seq u64,offset u32,length u32);" +
-    "index:key 32,start u32,blocks u32,count u32,crc32c u32;filter:split-block bloom 10,key hash 1}",
+    "Segment{data:segment u64,number u32,count u32,tails and values,rows(key 32,seq u64|since u32 cut u32,offset u16,tail u16,length u32);" +
+    "index:(separator end u32,end u32,crc32c u32,cut u32),separators;filter:split-block bloom 10,key hash 2;version u8}",
 };
 
 /** Whole 4 KiB blocks that `byteCount` bytes take. */
 export function blocksFor(byteCount: number): number {
   return Math.ceil(byteCount / BLOCK_BYTES);
+}
+
+/** The least extent, in blocks, for one item whose value and key tail have so many bytes together: data block, index and footer. */
+export function leastSegmentBlocks(itemBytes: number): number {
+  return blocksFor(DATA_HEADER_BYTES + ROW_BYTES + itemBytes) + 2;
 }

@@ -3,12 +3,14 @@ export {
   type ItemCursor,
   type ItemPosition,
   type PositionedCursor,
+  comparePositions,
   keyAt,
   noPosition,
   positioned,
   seqAt,
   valueAt,
 } from "./cursor.ts";
+export { type ItemCuts, cutsOf, seqOfCuts } from "./cuts.ts";
 export { StaleSegmentError, type StaleSegmentFacts } from "./errors.ts";
 export {
   CHUNK_BLOCKS,
@@ -16,13 +18,16 @@ export {
   SEGMENT_BLOCKS,
   SEGMENT_BLOCKS_MIN,
   SEGMENT_FORMAT,
+  SEGMENT_REF_BYTES_MAX,
   SegmentExtent,
   SegmentFooter,
   SegmentRef,
   type SegmentSummary,
   VALUE_BYTES_MAX,
+  leastSegmentBlocks,
 } from "./format.ts";
-export { KeyProbe, compareKeysAt } from "./key-probe.ts";
+export { KeyProbe, compareKeysAt, compareTailsAt } from "./key-probe.ts";
 export { type MergeOptions, concatenateCursors, mergeCursors } from "./merge.ts";
 export { type Located, type SegmentItem, SegmentReader } from "./reader.ts";
+export type { SegmentCuts } from "./summary-extension.ts";
 export { SegmentWriter, type SegmentWriterOptions } from "./writer.ts";

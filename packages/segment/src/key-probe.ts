@@ -1,37 +1,47 @@
 /*
- * Keys as eight big-endian words, so that a comparison is mostly one comparison of two numbers.
+ * Keys as eight big-endian words, so that a comparison is mostly one comparison of two numbers. The tails of long keys are looked at only
+ * when their heads are equal.
  */
-import { KEY_BYTES, type Key, checkKey } from "@holdfast/wire-format";
+import { KEY_BYTES, KEY_BYTES_MAX, type Key, checkKey } from "@holdfast/wire-format";
 
 /** A key made ready for looking up in many segments: its words and its hash. Reusable; no lookup keeps it. */
 export class KeyProbe {
-  /** The key's 32 bytes. */
-  readonly view: DataView;
   /** {@link hashKey} of the key. */
   hash = 0;
-  readonly #bytes: Uint8Array = new Uint8Array(KEY_BYTES);
+  /** Bytes of the key behind its first 32. */
+  tailLength = 0;
+  #bytes: Uint8Array = new Uint8Array(KEY_BYTES);
+  #view: DataView = new DataView(this.#bytes.buffer);
 
   constructor(key?: Key) {
-    this.view = new DataView(this.#bytes.buffer);
     if (key !== undefined) this.set(key);
+  }
+
+  /** Starts with the key's bytes. */
+  get view(): DataView {
+    return this.#view;
   }
 
   /** The key as bytes; the next {@link set} overwrites them. */
   get key(): Key {
-    return this.#bytes;
+    return this.#bytes.subarray(0, KEY_BYTES + this.tailLength);
   }
 
-  /** Takes another key, 32 bytes, by copying it. */
+  /** Takes another key by copying it. */
   set(key: Key): this {
     checkKey("key", key);
-    // Byte by byte: for so few, quicker than TypedArray.prototype.set.
-    for (let index = 0; index < KEY_BYTES; index += 1) this.#bytes[index] = key[index] as number;
-    this.hash = hashKey(this.view, 0);
+    if (key.length > this.#bytes.length) {
+      this.#bytes = new Uint8Array(KEY_BYTES_MAX);
+      this.#view = new DataView(this.#bytes.buffer);
+    }
+    this.#bytes.set(key);
+    this.tailLength = key.length - KEY_BYTES;
+    this.hash = hashKey(this.#view, 0, this.#view, KEY_BYTES, this.tailLength);
     return this;
   }
 }
 
-/** Order of two keys, negative, zero or positive; bytes before `from`, a multiple of 4, are known to be equal. */
+/** Order of two heads of keys, negative, zero or positive; bytes before `from`, a multiple of 4, are known to be equal. */
 export function compareKeysAt(
   a: DataView,
   aOffset: number,
@@ -47,6 +57,33 @@ export function compareKeysAt(
   return 0;
 }
 
+/** Order of two runs of bytes, such as the tails of keys with equal heads. The shorter is first if it starts the other. */
+export function compareTailsAt(
+  a: DataView,
+  aOffset: number,
+  aLength: number,
+  b: DataView,
+  bOffset: number,
+  bLength: number,
+): number {
+  const length = Math.min(aLength, bLength);
+  let at = 0;
+  while (at + 4 <= length && a.getInt32(aOffset + at, true) === b.getInt32(bOffset + at, true)) at += 4;
+  for (; at < length; at += 1) {
+    const difference = a.getUint8(aOffset + at) - b.getUint8(bOffset + at);
+    if (difference !== 0) return difference;
+  }
+  return aLength - bLength;
+}
+
+/** Copies bytes without making a view, which is faster for short runs. */
+export function copyWords(source: DataView, from: number, target: DataView, to: number, count: number): void {
+  let at = 0;
+  for (const whole = count - 3; at < whole; at += 4)
+    target.setInt32(to + at, source.getInt32(from + at, true), true);
+  for (; at < count; at += 1) target.setUint8(to + at, source.getUint8(from + at));
+}
+
 /** Bytes at the front, a multiple of 4 and at most 28, in which two keys agree. */
 export function sharedPrefixAt(a: DataView, aOffset: number, b: DataView, bOffset: number): number {
   let at = 0;
@@ -54,14 +91,25 @@ export function sharedPrefixAt(a: DataView, aOffset: number, b: DataView, bOffse
   return at;
 }
 
-/** 32-bit hash of the key at `offset`: multiply and fold per word, finished as in MurmurHash3 (Appleby). */
-export function hashKey(view: DataView, offset: number): number {
-  let hash = 0x9747b28c;
-  for (let at = 0; at < KEY_BYTES; at += 4) {
-    hash = Math.imul(hash ^ view.getUint32(offset + at), 0x9e3779b1);
-    hash ^= hash >>> 15;
-  }
+/** 32-bit hash of a head and its tail: multiply and fold per word, finished as in MurmurHash3 (Appleby). */
+export function hashKey(
+  view: DataView,
+  offset: number,
+  tails: DataView,
+  tailOffset: number,
+  tailLength: number,
+): number {
+  let hash = 0x9747b28c ^ tailLength;
+  for (let at = 0; at < KEY_BYTES; at += 4) hash = fold(hash, view.getInt32(offset + at));
+  let at = 0;
+  for (; at + 4 <= tailLength; at += 4) hash = fold(hash, tails.getInt32(tailOffset + at));
+  for (; at < tailLength; at += 1) hash = fold(hash, tails.getUint8(tailOffset + at));
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
   return (hash ^ (hash >>> 16)) >>> 0;
+}
+
+function fold(hash: number, word: number): number {
+  const product = Math.imul(hash ^ word, 0x9e3779b1);
+  return product ^ (product >>> 15);
 }

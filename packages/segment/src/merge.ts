@@ -4,18 +4,19 @@
  * The merge keeps its sources sorted by their current item and moves the one that stepped to its new place. Sources
  * are few and steps mostly small, so that is one or two comparisons an item; nothing is allocated per item.
  */
-import { KEY_BYTES, type Key } from "@holdfast/wire-format";
+import type { Key } from "@holdfast/wire-format";
 import {
   type ItemCursor,
   type ItemPosition,
   type PositionedCursor,
+  HeldKey,
+  comparePositions,
   keyAt,
   noPosition,
   positioned,
   seqAt,
   valueAt,
 } from "./cursor.ts";
-import { compareKeysAt } from "./key-probe.ts";
 
 /** How cursors are merged. */
 export interface MergeOptions {
@@ -54,7 +55,7 @@ class MergeCursor implements PositionedCursor {
   /** Sources with a current item, the one to show first at the front. */
   readonly #sources: Source[] = [];
   #mustStep = false;
-  readonly #shown: DataView = new DataView(new ArrayBuffer(KEY_BYTES));
+  readonly #shown: HeldKey = new HeldKey();
   #hasShown = false;
   #position: ItemPosition = noPosition();
 
@@ -145,20 +146,19 @@ class MergeCursor implements PositionedCursor {
   #isBefore(a: Source, b: Source): boolean {
     const left = a.cursor.position;
     const right = b.cursor.position;
-    const order = compareKeysAt(left.row, left.rowOffset, right.row, right.rowOffset, 0);
+    const order = comparePositions(left, right);
     if (order !== 0) return order * this.#sign < 0;
     const [leftSeq, rightSeq] = [seqAt(left), seqAt(right)];
     return leftSeq === rightSeq ? a.age < b.age : leftSeq > rightSeq;
   }
 
   #isShown(position: ItemPosition): boolean {
-    return this.#hasShown && compareKeysAt(this.#shown, 0, position.row, position.rowOffset, 0) === 0;
+    return this.#hasShown && comparePositions(this.#shown.position, position) === 0;
   }
 
   #remember(position: ItemPosition): void {
     this.#hasShown = true;
-    for (let at = 0; at < KEY_BYTES; at += 4)
-      this.#shown.setUint32(at, position.row.getUint32(position.rowOffset + at));
+    this.#shown.copy(position);
   }
 }
 

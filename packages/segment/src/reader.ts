@@ -14,10 +14,10 @@ import {
   objectWith,
   U64_MAX,
 } from "@holdfast/environment";
-import { type Key, type KeyRange, crc32c, checkKey, checkRange } from "@holdfast/wire-format";
+import { type Key, type KeyRange, crc32cOfView, checkKey, checkRange } from "@holdfast/wire-format";
 import { BlockCache, type CachedBlock } from "./block-cache.ts";
 import { type ItemPosition, type PositionedCursor, noPosition, seqAt, valueAt } from "./cursor.ts";
-import { DataBlock, hasDataHeader } from "./data-block.ts";
+import { type DataBlock, openDataBlock } from "./data-block.ts";
 import { StaleSegmentError } from "./errors.ts";
 import type { SegmentRef } from "./format.ts";
 import { KeyProbe } from "./key-probe.ts";
@@ -84,8 +84,9 @@ export class SegmentReader {
 
   /** Looks a key up without I/O and points `position` at the item if it is found. */
   locate(probe: KeyProbe, position: ItemPosition): Located {
-    if (!this.#index.mayHold(probe)) return "absent";
-    const block = this.cachedBlock(this.#index.blockOf(probe.view));
+    const number = this.#index.candidateFor(probe);
+    if (number < 0) return "absent";
+    const block = this.cachedBlock(number);
     if (block === undefined) return "unread";
     return locateIn(block, probe, position) ? "found" : "absent";
   }
@@ -107,7 +108,7 @@ export class SegmentReader {
     const item = this.tryGet(probe);
     if (item === "absent") return undefined;
     if (item !== "unread") return ownItem(item);
-    const block = await this.loadBlock(this.#index.blockOf(probe.view));
+    const block = await this.loadBlock(this.#index.blockOf(probe));
     return locateIn(block, probe, this.#found) ? ownItem(itemAt(this.#found)) : undefined;
   }
 
@@ -147,13 +148,13 @@ export class SegmentReader {
 
   /** Reads data blocks `from` … `to` (included) by one read into the front of `buffer` if they fit, else into new memory. */
   async readBlocks(from: number, to: number, buffer?: Uint8Array): Promise<readonly DataBlock[]> {
-    const [first, last] = [this.#index.entry(from), this.#index.entry(to)];
-    const sizeBytes = (last.startBlock + last.lengthBlocks - first.startBlock) * BLOCK_BYTES;
+    const first = this.#index.startOf(from);
+    const sizeBytes = this.#index.startOf(to + 1) - first;
     const fits = buffer !== undefined && buffer.length >= sizeBytes;
     const bytes = fits ? buffer.subarray(0, sizeBytes) : new Uint8Array(sizeBytes);
-    await this.#device.read(blockOffset(this.ref.extent.start + BigInt(first.startBlock)), bytes);
+    await this.#device.read(blockOffset(this.ref.extent.start) + BigInt(first), bytes);
     return Array.from({ length: to - from + 1 }, (_, index) => {
-      const start = (this.#index.entry(from + index).startBlock - first.startBlock) * BLOCK_BYTES;
+      const start = this.#index.startOf(from + index) - first;
       return this.#verify(from + index, bytes, start);
     });
   }
@@ -173,7 +174,13 @@ export class SegmentReader {
 
   /** Length of data block `number` in bytes. */
   blockBytes(number: number): number {
-    return this.#index.entry(number).lengthBlocks * BLOCK_BYTES;
+    return this.#index.startOf(number + 1) - this.#index.startOf(number);
+  }
+
+  /** Greatest cut of an item in data block `number`, without reading it. */
+  blockCutMax(number: number): number {
+    const { cuts } = this.ref;
+    return cuts?.isFixed === false ? this.#index.cutMaxOf(number) : (cuts?.max ?? 0);
   }
 
   /** Gives its part of the cache back. Walks and lookups under way still end well. Idempotent. */
@@ -192,25 +199,22 @@ export class SegmentReader {
   }
 
   #verify(number: number, bytes: Uint8Array, start: number): DataBlock {
-    const { startBlock, lengthBlocks, itemCount, checksum } = this.#index.entry(number);
-    const end = start + lengthBlocks * BLOCK_BYTES;
-    const view = new DataView(bytes.buffer, bytes.byteOffset + start, end - start);
-    const isWhole =
-      crc32c(bytes, start, end) === checksum &&
-      hasDataHeader(view, { segment: this.ref.id, number, itemCount });
-    if (!isWhole) {
+    const view = new DataView(bytes.buffer, bytes.byteOffset + start, this.blockBytes(number));
+    const isWhole = crc32cOfView(view, 0, view.byteLength) === this.#index.checksumOf(number);
+    const block = isWhole ? openDataBlock(view, this.ref.id, number) : undefined;
+    if (block === undefined) {
       throw new StaleSegmentError(`data block ${number} of segment ${this.ref.id} is not what was written`, {
         segment: this.ref.id,
-        block: this.ref.extent.start + BigInt(startBlock),
+        block: this.ref.extent.start + BigInt(this.#index.startOf(number) / BLOCK_BYTES),
       });
     }
-    return new DataBlock(view, itemCount);
+    return block;
   }
 }
 
 function locateIn(block: DataBlock, probe: KeyProbe, position: ItemPosition): boolean {
-  const row = block.lowerBound(probe.view, 0);
-  if (row === block.itemCount || !block.holdsAt(row, probe.view, 0)) return false;
+  const row = block.lowerBound(probe.view, 0, probe.tailLength);
+  if (row === block.itemCount || !block.holdsAt(row, probe.view, 0, probe.tailLength)) return false;
   block.pointAt(row, position);
   return true;
 }

@@ -6,7 +6,6 @@
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { type ItemPosition, type PositionedCursor, keyAt, noPosition, seqAt, valueAt } from "./cursor.ts";
 import type { DataBlock } from "./data-block.ts";
-import { DATA_BLOCK_BYTES } from "./format.ts";
 import { KeyProbe } from "./key-probe.ts";
 import type { SegmentIndex } from "./segment-index.ts";
 
@@ -34,11 +33,11 @@ export interface BlockSource {
   load(number: number, limit: number): Promise<DataBlock>;
 }
 
-/** Blocks through the cache; reads grow while the walk goes on, one block at first. */
+/** Blocks through the cache; reads grow while the walk goes on. */
 export class CachedBlocks implements BlockSource {
   readonly #reader: BlockReader;
   readonly #isReverse: boolean;
-  #aheadCount = 1;
+  #aheadBytes = 16_384;
   /** What the last read brought, lest a full cache has let it go when the walk gets there. */
   #from = 0;
   #ahead: readonly DataBlock[] = [];
@@ -54,8 +53,13 @@ export class CachedBlocks implements BlockSource {
 
   async load(number: number, limit: number): Promise<DataBlock> {
     const reader = this.#reader;
-    const count = Math.min(this.#aheadCount, Math.abs(limit - number) + 1);
-    this.#aheadCount = Math.min(2 * this.#aheadCount, READ_AHEAD_BYTES / DATA_BLOCK_BYTES);
+    const step = this.#isReverse ? -1 : 1;
+    let count = 1;
+    for (let sizeBytes = reader.blockBytes(number); count <= Math.abs(limit - number); count += 1) {
+      sizeBytes += reader.blockBytes(number + step * count);
+      if (sizeBytes > this.#aheadBytes) break;
+    }
+    this.#aheadBytes = Math.min(2 * this.#aheadBytes, READ_AHEAD_BYTES);
     if (count === 1) return reader.loadBlock(number);
     const [from, to] = this.#isReverse ? [number - count + 1, number] : [number, number + count - 1];
     const blocks = await reader.readBlocks(from, to);
@@ -103,7 +107,7 @@ export class StreamedBlocks implements BlockSource {
 export class SegmentCursor implements PositionedCursor {
   readonly position: ItemPosition = noPosition();
   readonly #source: BlockSource;
-  readonly #range: { readonly start: DataView; readonly end: DataView };
+  readonly #range: { readonly start: KeyProbe; readonly end: KeyProbe };
   readonly #isReverse: boolean;
   /** Data blocks that hold the range's ends; `#lowest` > `#highest` when the range is empty. */
   readonly #lowest: number;
@@ -117,7 +121,7 @@ export class SegmentCursor implements PositionedCursor {
   constructor(index: SegmentIndex, range: KeyRange, isReverse: boolean, source: BlockSource) {
     this.#source = source;
     this.#isReverse = isReverse;
-    this.#range = { start: new KeyProbe(range.start).view, end: new KeyProbe(range.end).view };
+    this.#range = { start: new KeyProbe(range.start), end: new KeyProbe(range.end) };
     this.#lowest = Math.max(0, index.blockOf(this.#range.start));
     this.#highest = index.blockOf(this.#range.end);
     this.#nextBlock = isReverse ? this.#highest : this.#lowest;
@@ -162,8 +166,8 @@ export class SegmentCursor implements PositionedCursor {
   #enter(block: DataBlock): void {
     const number = this.#nextBlock;
     const { start, end } = this.#range;
-    const from = number === this.#lowest ? block.lowerBound(start, 0) : 0;
-    const to = number === this.#highest ? block.upperBound(end, 0) : block.itemCount;
+    const from = number === this.#lowest ? block.lowerBound(start.view, 0, start.tailLength) : 0;
+    const to = number === this.#highest ? block.upperBound(end.view, 0, end.tailLength) : block.itemCount;
     this.#block = block;
     this.#left = Math.max(0, to - from);
     this.#row = this.#isReverse ? to - 1 : from;

@@ -5,6 +5,7 @@ import { BLOCK_BYTES, type BlockDevice, blockOffset } from "@holdfast/environmen
 import {
   BlockError,
   BlockType,
+  KEY_BYTES,
   compareBytes,
   equalBytes,
   hash128,
@@ -12,86 +13,113 @@ import {
 } from "@holdfast/wire-format";
 import { StaleSegmentError } from "./errors.ts";
 import { filterMayHold } from "./filter.ts";
-import { INDEX_ENTRY_BYTES, SegmentFooter, type SegmentRef } from "./format.ts";
-import { type KeyProbe, compareKeysAt, sharedPrefixAt } from "./key-probe.ts";
+import { convertFirstIndex } from "./first-format.ts";
+import {
+  ENTRY_CHECKSUM,
+  ENTRY_CUT_MAX,
+  ENTRY_END_BLOCK,
+  ENTRY_SEPARATOR_END,
+  INDEX_ENTRY_BYTES,
+  SEGMENT_VERSION,
+  SegmentFooter,
+  type SegmentRef,
+} from "./format.ts";
+import { sharedBytesOf } from "./index-builder.ts";
+import { type KeyProbe, compareTailsAt } from "./key-probe.ts";
 
 /** Blocks read together with the footer; the tail of a full segment mostly fits. */
 const TAIL_GUESS_BLOCKS = 16;
-
-/** One entry of the index. */
-export interface IndexEntry {
-  /** Where the data block starts, in blocks from the start of the extent. */
-  readonly startBlock: number;
-  readonly lengthBlocks: number;
-  readonly itemCount: number;
-  readonly checksum: number;
-}
 
 /** Index and filter. */
 export class SegmentIndex {
   /** Data blocks of the segment. */
   readonly count: number;
-  readonly #tail: DataView;
+  /** Entries, separators, filter, first key, last key. */
+  readonly #view: DataView;
   readonly #filterOffset: number;
-  readonly #filterBytes: number;
-  readonly #bounds: DataView;
-  readonly #prefix: number;
+  readonly #firstOffset: number;
+  readonly #lastOffset: number;
+  readonly #endOffset: number;
+  readonly #sharedBytes: number;
 
-  constructor(footer: SegmentFooter, tail: Uint8Array) {
-    this.count = footer.indexCount;
-    this.#tail = new DataView(tail.buffer, tail.byteOffset, tail.byteLength);
-    this.#filterOffset = footer.indexCount * INDEX_ENTRY_BYTES;
-    this.#filterBytes = footer.filterBytes;
-    this.#bounds = new DataView(new ArrayBuffer(64));
-    new Uint8Array(this.#bounds.buffer).set(footer.first);
-    new Uint8Array(this.#bounds.buffer).set(footer.last, 32);
-    this.#prefix = sharedPrefixAt(this.#bounds, 0, this.#bounds, 32);
+  /** @param tail - Index and filter; copied. */
+  constructor({ indexCount, filterBytes, first, last }: SegmentFooter, tail: Uint8Array) {
+    this.count = indexCount;
+    const lastEntry = new DataView(tail.buffer, tail.byteOffset + (indexCount - 1) * INDEX_ENTRY_BYTES);
+    this.#filterOffset = lastEntry.getUint32(ENTRY_SEPARATOR_END, true);
+    this.#firstOffset = this.#filterOffset + filterBytes;
+    this.#lastOffset = this.#firstOffset + first.length;
+    this.#endOffset = this.#lastOffset + last.length;
+    const bytes = new Uint8Array(this.#endOffset);
+    bytes.set(tail.subarray(0, this.#firstOffset));
+    bytes.set(first, this.#firstOffset);
+    bytes.set(last, this.#lastOffset);
+    this.#view = new DataView(bytes.buffer);
+    this.#sharedBytes = sharedBytesOf(first, last);
   }
 
   /** Bytes it keeps in memory. */
   get sizeBytes(): number {
-    return this.#tail.byteLength;
+    return this.#endOffset;
   }
 
-  /** False: the key is certainly not in the segment. */
-  mayHold(probe: KeyProbe): boolean {
-    return (
-      compareKeysAt(this.#bounds, 0, probe.view, 0, 0) <= 0 &&
-      compareKeysAt(probe.view, 0, this.#bounds, 32, 0) <= 0 &&
-      filterMayHold(this.#tail, this.#filterOffset, this.#filterBytes, probe.hash)
-    );
+  /** Number of the data block that may hold the key; −1 when the segment certainly does not. */
+  candidateFor(probe: KeyProbe): number {
+    const mayHold =
+      filterMayHold(this.#view, this.#filterOffset, this.#firstOffset - this.#filterOffset, probe.hash) &&
+      this.#compare(probe, 0, this.#firstOffset, this.#lastOffset) >= 0 &&
+      this.#compare(probe, 0, this.#lastOffset, this.#endOffset) <= 0;
+    return mayHold ? this.#search(probe) : -1;
   }
 
   /** Number of the data block that holds the key if any does; −1 when the key lies before the segment. */
-  blockOf(key: DataView): number {
-    if (compareKeysAt(key, 0, this.#bounds, 0, 0) < 0) return -1;
-    if (compareKeysAt(key, 0, this.#bounds, 32, 0) >= 0) return this.count - 1;
-    // Between the bounds, so it shares their prefix.
-    const prefix = this.#prefix;
-    const head = key.getUint32(prefix);
+  blockOf(probe: KeyProbe): number {
+    if (this.#compare(probe, 0, this.#firstOffset, this.#lastOffset) < 0) return -1;
+    if (this.#compare(probe, 0, this.#lastOffset, this.#endOffset) >= 0) return this.count - 1;
+    return this.#search(probe);
+  }
+
+  /** Where data block `number` starts, in bytes from the start of the extent; for {@link count}, where the last one ends. */
+  startOf(number: number): number {
+    return number === 0 ? 0 : this.#field(number - 1, ENTRY_END_BLOCK) * BLOCK_BYTES;
+  }
+
+  checksumOf(number: number): number {
+    return this.#field(number, ENTRY_CHECKSUM);
+  }
+
+  cutMaxOf(number: number): number {
+    return this.#field(number, ENTRY_CUT_MAX);
+  }
+
+  /** The key lies between the bounds, so it has the bytes that they share. */
+  #search(probe: KeyProbe): number {
     let low = 0;
     let high = this.count;
     while (high - low > 1) {
       const middle = (low + high) >>> 1;
-      const entry = middle * INDEX_ENTRY_BYTES;
-      const entryHead = this.#tail.getUint32(entry + prefix);
-      const isAfter =
-        entryHead === head ? compareKeysAt(this.#tail, entry, key, 0, prefix + 4) > 0 : entryHead > head;
-      if (isAfter) high = middle;
+      const start = this.#field(middle - 1, ENTRY_SEPARATOR_END);
+      if (this.#compare(probe, this.#sharedBytes, start, this.#field(middle, ENTRY_SEPARATOR_END)) < 0)
+        high = middle;
       else low = middle;
     }
     return low;
   }
 
-  /** Entry of data block `number`. */
-  entry(number: number): IndexEntry {
-    const offset = number * INDEX_ENTRY_BYTES;
-    return {
-      startBlock: this.#tail.getUint32(offset + 32, true),
-      lengthBlocks: this.#tail.getUint32(offset + 36, true),
-      itemCount: this.#tail.getUint32(offset + 40, true),
-      checksum: this.#tail.getUint32(offset + 44, true),
-    };
+  /** Order of the key from byte `from` on, and the bytes `start` … `end` here. */
+  #compare(probe: KeyProbe, from: number, start: number, end: number): number {
+    return compareTailsAt(
+      probe.view,
+      from,
+      KEY_BYTES + probe.tailLength - from,
+      this.#view,
+      start,
+      end - start,
+    );
+  }
+
+  #field(number: number, offset: number): number {
+    return this.#view.getUint32(number * INDEX_ENTRY_BYTES + offset, true);
   }
 }
 
@@ -109,7 +137,14 @@ export async function readSegmentIndex(
   const end = new Uint8Array(guessBlocks * BLOCK_BYTES);
   const endStart = ref.extent.lengthBlocks - guessBlocks;
   await device.read(blockOffset(ref.extent.start + BigInt(endStart)), end);
-  const footer = openFooter(end.subarray(end.length - BLOCK_BYTES), fsid, ref);
+  const { payload } = openFooterBlock(end.subarray(end.length - BLOCK_BYTES), fsid, ref);
+  const isFirstFormat = payload.length === SegmentFooter.sizeBytes;
+  if (!isFirstFormat && payload.at(-1) !== SEGMENT_VERSION)
+    throw new StaleSegmentError(`segment ${ref.id} has the unknown format ${payload.at(-1)}`, {
+      segment: ref.id,
+      block: ref.footer.address,
+    });
+  const footer = openFooter(isFirstFormat ? payload : payload.subarray(0, -1), ref);
   const tailBytes = (ref.extent.lengthBlocks - 1 - footer.dataBlocks) * BLOCK_BYTES;
   const tail = new Uint8Array(tailBytes);
   const missing = Math.max(0, endStart - footer.dataBlocks) * BLOCK_BYTES;
@@ -122,11 +157,10 @@ export async function readSegmentIndex(
       block: tailStart,
     });
   }
-  return new SegmentIndex(footer, tail);
+  return new SegmentIndex(footer, isFirstFormat ? convertFirstIndex(footer, tail) : tail);
 }
 
-function openFooter(block: Uint8Array, fsid: bigint, ref: SegmentRef): SegmentFooter {
-  const { payload } = openFooterBlock(block, fsid, ref);
+function openFooter(payload: Uint8Array, ref: SegmentRef): SegmentFooter {
   const footer = SegmentFooter.decode(payload);
   const isMeant =
     footer.id === ref.id &&

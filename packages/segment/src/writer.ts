@@ -6,7 +6,6 @@
  * segment whose footer is readable is complete.
  */
 import {
-  copyBytes,
   BLOCK_BYTES,
   type BlockDevice,
   MIB,
@@ -20,32 +19,36 @@ import {
   BlockType,
   KEY_BYTES,
   type Key,
-  crc32c,
+  crc32cOfView,
   hash128,
   refTo,
   sealBlock,
   checkKey,
 } from "@holdfast/wire-format";
-import type { ItemPosition } from "./cursor.ts";
+import { BLOCK_ROWS_MAX, endsBefore } from "./block-ends.ts";
+import { HeldKey, type ItemPosition, comparePositions, copyKeyAt, noPosition } from "./cursor.ts";
 import { writeDataHeader } from "./data-block.ts";
 import { fillFilter, filterBytesFor } from "./filter.ts";
 import {
-  DATA_BLOCK_BYTES,
   DATA_HEADER_BYTES,
   INDEX_ENTRY_BYTES,
-  LARGE_VALUE_BYTES,
   ROW_BYTES,
   ROW_SEQ,
+  ROW_TAIL_LENGTH,
   ROW_VALUE_LENGTH,
   ROW_VALUE_OFFSET,
+  SEGMENT_VERSION,
+  SMALL_VALUE_BYTES_MAX,
   type SegmentExtent,
   SegmentFooter,
   type SegmentRef,
   TOMBSTONE,
   VALUE_BYTES_MAX,
   blocksFor,
+  leastSegmentBlocks,
 } from "./format.ts";
-import { compareKeysAt, hashKey } from "./key-probe.ts";
+import { IndexBuilder, sharedBytesOf } from "./index-builder.ts";
+import { copyWords, hashKey } from "./key-probe.ts";
 
 /** Bytes that a write to the device carries at least, the last ones of a segment excepted. */
 export const WRITE_BYTES: number = MIB;
@@ -70,6 +73,8 @@ export interface SegmentWriterOptions {
   readonly extent: SegmentExtent;
   /** Memory to build in, at least as long as the extent; free again when `finish` or `abandon` has settled. */
   readonly buffer?: Uint8Array;
+  /** True: each seq is made by {@link seqOfCuts}, and index and reference tell the greatest cut. */
+  readonly hasCuts?: boolean;
 }
 
 const checkSeq = bigintIn(0n, U64_MAX);
@@ -79,11 +84,19 @@ export class SegmentWriter {
   readonly #options: SegmentWriterOptions;
   readonly #out: Uint8Array;
   readonly #outView: DataView;
-  // Row 0 is the last row of the block before, so that a row's predecessor always stands one row back.
-  readonly #rows: Uint8Array = new Uint8Array(DATA_BLOCK_BYTES + 2 * ROW_BYTES);
+  /** Rows of the open data block. */
+  readonly #rows: Uint8Array = new Uint8Array(BLOCK_ROWS_MAX * ROW_BYTES);
   readonly #rowsView: DataView;
-  readonly #index: DataView;
-  readonly #first: Uint8Array = new Uint8Array(KEY_BYTES);
+  readonly #index: IndexBuilder = new IndexBuilder();
+  /** The key that {@link add} was given. */
+  readonly #given: HeldKey = new HeldKey();
+  /** Where the key that was added last stands. */
+  readonly #last: ItemPosition = noPosition();
+  #first: Key = new Uint8Array(0);
+  /** Separator and greatest cut of the open data block. */
+  #separator: Uint8Array = new Uint8Array(0);
+  #blockCutMax = 0;
+  #largeItemBlocks = 0;
   readonly #writes: Promise<void>[] = [];
   #writeError: unknown;
   #hashes: Uint32Array = new Uint32Array(1024);
@@ -91,8 +104,6 @@ export class SegmentWriter {
   #tombstoneCount = 0;
   #seqMaxHigh = 0;
   #seqMaxLow = 0;
-  #indexCount = 0;
-  /** Rows of the open data block. */
   #rowCount = 0;
   /** Where the open data block starts, and where its next value goes, in bytes. */
   #blockStart = 0;
@@ -111,9 +122,8 @@ export class SegmentWriter {
     this.#out = buffer;
     this.#outView = new DataView(buffer.buffer, buffer.byteOffset, sizeBytes);
     this.#rowsView = new DataView(this.#rows.buffer);
-    // A closed data block has at least three blocks of 4 KiB; one more entry for the last.
-    const entriesMax = Math.ceil(options.extent.lengthBlocks / 3) + 1;
-    this.#index = new DataView(new ArrayBuffer(entriesMax * INDEX_ENTRY_BYTES));
+    this.#last.row = this.#rowsView;
+    this.#last.tails = this.#outView;
   }
 
   /** Items added so far. */
@@ -132,35 +142,32 @@ export class SegmentWriter {
    * Adds one item; keys rise strictly. `value` undefined is a tombstone.
    *
    * @returns False when the segment is full: the item is not in it and goes first into the next one.
-   * @throws RangeError when the value exceeds 64 KiB, or fits into no segment of this extent.
+   * @throws RangeError when the value exceeds 1 MiB, or fits into no segment of this extent.
    */
   add(key: Key, seq: bigint, value: Uint8Array | undefined): boolean {
     checkKey("key", key);
     checkSeq("seq", seq);
     if (value !== undefined) checkBytes("value", value);
-    const length = value === undefined ? 0 : value.length;
-    if (!this.#makeRoom(length)) return false;
-    const row = this.#nextRow();
-    this.#rows.set(key, row);
-    this.#rowsView.setBigUint64(row + ROW_SEQ, seq, true);
+    const position = this.#given.set(key, seq);
+    if (!this.#makeRoom(position, value?.length ?? 0)) return false;
+    this.#addKey(position);
     if (value !== undefined) this.#out.set(value, this.#valueEnd);
-    this.#accept(row, value === undefined ? -1 : length);
+    this.#accept(value?.length ?? -1);
     return true;
   }
 
   /** {@link add} without objects: copies the item from where a cursor has it. */
   addAt(position: ItemPosition): boolean {
     const length = Math.max(0, position.valueLength);
-    if (!this.#makeRoom(length)) return false;
-    const row = this.#nextRow();
-    copyWords(position.row, position.rowOffset, this.#rowsView, row, KEY_BYTES + 8);
+    if (!this.#makeRoom(position, length)) return false;
+    this.#addKey(position);
     if (length > BULK_COPY_BYTES) {
       const { buffer, byteOffset } = position.values;
       this.#out.set(new Uint8Array(buffer, byteOffset + position.valueOffset, length), this.#valueEnd);
     } else {
       copyWords(position.values, position.valueOffset, this.#outView, this.#valueEnd, length);
     }
-    this.#accept(row, position.valueLength);
+    this.#accept(position.valueLength);
     return true;
   }
 
@@ -183,12 +190,12 @@ export class SegmentWriter {
     const address = extent.start + BigInt(footer.extent.lengthBlocks - 1);
     const block = sealBlock(
       { fsid, address, term, writer, seq: id, type: BlockType.segmentFooter },
-      SegmentFooter.encode(footer),
+      Uint8Array.of(...SegmentFooter.encode(footer), SEGMENT_VERSION),
     );
     await device.write(blockOffset(address), block, { isDurable: true });
     this.#usedBlocks = footer.extent.lengthBlocks;
     const { first, last, itemCount, tombstoneCount, seqMax } = footer;
-    const facts = { first, last, itemCount, tombstoneCount, seqMax };
+    const facts = { first, last, itemCount, tombstoneCount, seqMax, ...this.#extension() };
     return { id, extent: footer.extent, footer: refTo(block), level, order: 0n, writer, ...facts };
   }
 
@@ -199,33 +206,64 @@ export class SegmentWriter {
   }
 
   /** Room for one more item, in a new data block if need be; false when the segment is full. */
-  #makeRoom(length: number): boolean {
+  #makeRoom(position: ItemPosition, length: number): boolean {
     invariant(this.#state !== "closed", "items are added before a segment is finished");
     if (length > VALUE_BYTES_MAX)
       throw new RangeError(`a value has at most ${VALUE_BYTES_MAX} bytes, not ${length}`);
     if (this.#state === "full") return false;
+    invariant(
+      this.#itemCount === 0 || comparePositions(this.#last, position) < 0,
+      "keys of a segment rise strictly",
+    );
+    const tailLength = position.tailLength ?? 0;
     const used = this.#blockBytes();
-    const need = ROW_BYTES + length;
-    const opensBlock =
-      this.#rowCount > 0 &&
-      (used >= DATA_BLOCK_BYTES || (used + need > DATA_BLOCK_BYTES && length < LARGE_VALUE_BYTES));
-    const blocks =
-      this.#blockStart / BLOCK_BYTES +
-      (opensBlock ? blocksFor(used) + blocksFor(DATA_HEADER_BYTES + need) : blocksFor(used + need));
-    const entries = this.#indexCount + (opensBlock ? 2 : 1);
-    if (blocks + tailBlocks(entries, this.#itemCount + 1) + 1 > this.#options.extent.lengthBlocks) {
+    const need = ROW_BYTES + tailLength + length;
+    const opensBlock = this.#rowCount > 0 && endsBefore(used, tailLength, length);
+    const blocks = opensBlock
+      ? blocksFor(used) + blocksFor(DATA_HEADER_BYTES + need)
+      : blocksFor(used + need);
+    if (!this.#hasRoomForTail(position, this.#blockStart + blocks * BLOCK_BYTES)) {
       const { lengthBlocks } = this.#options.extent;
       if (this.#itemCount === 0)
         throw new RangeError(`an extent of ${lengthBlocks} blocks cannot hold a value of ${length} bytes`);
       this.#state = "full";
       return false;
     }
-    if (opensBlock) this.#closeBlock();
+    if (opensBlock) {
+      this.#closeBlock();
+      const key = copyKeyAt(position);
+      this.#separator = key.slice(0, sharedBytesOf(copyKeyAt(this.#last), key) + 1);
+    }
     return true;
   }
 
-  #nextRow(): number {
-    return (this.#rowCount + 1) * ROW_BYTES;
+  /** True if index, filter and footer fit behind `dataEnd`, should this key be the last and begin a data block. */
+  #hasRoomForTail(position: ItemPosition, dataEnd: number): boolean {
+    const openBytes = 2 * INDEX_ENTRY_BYTES + this.#separator.length + KEY_BYTES + (position.tailLength ?? 0);
+    const footerStart = (this.#options.extent.lengthBlocks - 1) * BLOCK_BYTES;
+    const roomBytes = footerStart - dataEnd - openBytes - filterBytesFor(this.#itemCount + 1);
+    // What the keys share matters only near the end of the extent.
+    return (
+      this.#index.sizeBytes(0) <= roomBytes ||
+      this.#index.sizeBytes(sharedBytesOf(this.#first, copyKeyAt(position))) <= roomBytes
+    );
+  }
+
+  /** Copies head and seq into the next row, and the tail in front of the next value. */
+  #addKey(position: ItemPosition): void {
+    const { tails, tailOffset = 0, tailLength = 0 } = position;
+    const row = this.#rowCount * ROW_BYTES;
+    copyWords(position.row, position.rowOffset, this.#rowsView, row, KEY_BYTES + 8);
+    if (tailLength > 0 && tails !== undefined)
+      copyWords(tails, tailOffset, this.#outView, this.#valueEnd, tailLength);
+    this.#rowsView.setUint16(row + ROW_TAIL_LENGTH, tailLength, true);
+    if (this.#itemCount === 0) this.#first = copyKeyAt(position);
+    if (this.#itemCount === this.#hashes.length) this.#growHashes();
+    this.#hashes[this.#itemCount] = hashKey(this.#rowsView, row, this.#outView, this.#valueEnd, tailLength);
+    this.#last.rowOffset = row;
+    this.#last.tailOffset = this.#valueEnd;
+    this.#last.tailLength = tailLength;
+    this.#valueEnd += tailLength;
   }
 
   /** Bytes that the open data block has so far. */
@@ -233,12 +271,13 @@ export class SegmentWriter {
     return this.#valueEnd - this.#blockStart + this.#rowCount * ROW_BYTES;
   }
 
-  /** Counts the item whose key and seq stand at `row` and whose value was copied. */
-  #accept(row: number, valueLength: number): void {
+  /** Counts the item whose key and value were copied. */
+  #accept(valueLength: number): void {
     const rows = this.#rowsView;
-    if (this.#itemCount === 0) this.#first.set(this.#rows.subarray(row, row + KEY_BYTES));
-    else invariant(compareKeysAt(rows, row - ROW_BYTES, rows, row, 0) < 0, "keys of a segment rise strictly");
-    rows.setUint32(row + ROW_VALUE_OFFSET, this.#valueEnd - this.#blockStart, true);
+    const { rowOffset: row, tailLength = 0 } = this.#last;
+    if (valueLength > SMALL_VALUE_BYTES_MAX)
+      this.#largeItemBlocks = Math.max(this.#largeItemBlocks, leastSegmentBlocks(tailLength + valueLength));
+    rows.setUint16(row + ROW_VALUE_OFFSET, this.#valueEnd - this.#blockStart, true);
     rows.setUint32(row + ROW_VALUE_LENGTH, valueLength < 0 ? TOMBSTONE : valueLength, true);
     if (valueLength < 0) this.#tombstoneCount += 1;
     else this.#valueEnd += valueLength;
@@ -248,8 +287,7 @@ export class SegmentWriter {
       this.#seqMaxHigh = high;
       this.#seqMaxLow = low;
     }
-    if (this.#itemCount === this.#hashes.length) this.#growHashes();
-    this.#hashes[this.#itemCount] = hashKey(rows, row);
+    if (this.#options.hasCuts === true) this.#blockCutMax = Math.max(this.#blockCutMax, high);
     this.#rowCount += 1;
     this.#itemCount += 1;
   }
@@ -265,20 +303,18 @@ export class SegmentWriter {
     const start = this.#blockStart;
     const lengthBlocks = blocksFor(this.#blockBytes());
     const end = start + lengthBlocks * BLOCK_BYTES;
-    const rowsEnd = (this.#rowCount + 1) * ROW_BYTES;
-    const rowsStart = end - (rowsEnd - ROW_BYTES);
-    this.#out.fill(0, this.#valueEnd, rowsStart);
-    this.#out.set(this.#rows.subarray(ROW_BYTES, rowsEnd), rowsStart);
-    const header = { segment: this.#options.id, number: this.#indexCount, itemCount: this.#rowCount };
+    const rowsBytes = this.#rowCount * ROW_BYTES;
+    this.#out.fill(0, this.#valueEnd, end - rowsBytes);
+    this.#out.set(this.#rows.subarray(0, rowsBytes), end - rowsBytes);
+    const header = { segment: this.#options.id, number: this.#index.count, itemCount: this.#rowCount };
     writeDataHeader(this.#outView, start, header);
-    const entry = this.#indexCount * INDEX_ENTRY_BYTES;
-    copyWords(this.#rowsView, ROW_BYTES, this.#index, entry, KEY_BYTES);
-    this.#index.setUint32(entry + 32, start / BLOCK_BYTES, true);
-    this.#index.setUint32(entry + 36, lengthBlocks, true);
-    this.#index.setUint32(entry + 40, this.#rowCount, true);
-    this.#index.setUint32(entry + 44, crc32c(this.#out, start, end), true);
-    this.#rows.copyWithin(0, rowsEnd - ROW_BYTES, rowsEnd);
-    this.#indexCount += 1;
+    this.#index.add({
+      separator: this.#separator,
+      endBlock: end / BLOCK_BYTES,
+      checksum: crc32cOfView(this.#outView, start, end),
+      cutMax: this.#blockCutMax,
+    });
+    this.#blockCutMax = 0;
     this.#rowCount = 0;
     this.#blockStart = end;
     this.#valueEnd = end + DATA_HEADER_BYTES;
@@ -289,24 +325,34 @@ export class SegmentWriter {
   #buildTail(): SegmentFooter {
     const { extent, id } = this.#options;
     const start = this.#blockStart;
-    const indexBytes = this.#indexCount * INDEX_ENTRY_BYTES;
+    const last = copyKeyAt(this.#last);
+    const sharedBytes = sharedBytesOf(this.#first, last);
+    const indexBytes = this.#index.sizeBytes(sharedBytes);
     const filterBytes = filterBytesFor(this.#itemCount);
     const end = start + blocksFor(indexBytes + filterBytes) * BLOCK_BYTES;
     this.#out.fill(0, start, end);
-    this.#out.set(new Uint8Array(this.#index.buffer, 0, indexBytes), start);
+    this.#index.write(this.#out.subarray(start), sharedBytes);
     fillFilter(this.#outView, start + indexBytes, filterBytes, this.#hashes, this.#itemCount);
     return {
       id,
       extent: { start: extent.start, lengthBlocks: end / BLOCK_BYTES + 1 },
-      first: copyBytes(this.#first),
-      last: this.#rows.slice(0, KEY_BYTES),
+      first: this.#first,
+      last,
+      ...this.#extension(),
       itemCount: this.#itemCount,
       tombstoneCount: this.#tombstoneCount,
       seqMax: (BigInt(this.#seqMaxHigh) << 32n) | BigInt(this.#seqMaxLow),
       dataBlocks: start / BLOCK_BYTES,
-      indexCount: this.#indexCount,
+      indexCount: this.#index.count,
       filterBytes,
       tailHash: hash128(this.#out.subarray(start, end)),
+    };
+  }
+
+  #extension(): Pick<SegmentRef, "cuts" | "largeItemBlocks"> {
+    return {
+      ...(this.#options.hasCuts === true && { cuts: { max: this.#seqMaxHigh, isFixed: false } }),
+      ...(this.#largeItemBlocks > 0 && { largeItemBlocks: this.#largeItemBlocks }),
     };
   }
 
@@ -327,14 +373,4 @@ export class SegmentWriter {
     await Promise.all(this.#writes);
     if (this.#writeError !== undefined) throw this.#writeError;
   }
-}
-
-function tailBlocks(indexCount: number, itemCount: number): number {
-  return blocksFor(indexCount * INDEX_ENTRY_BYTES + filterBytesFor(itemCount));
-}
-
-function copyWords(source: DataView, from: number, target: DataView, to: number, count: number): void {
-  let at = 0;
-  for (const whole = count - 3; at < whole; at += 4) target.setUint32(to + at, source.getUint32(from + at));
-  for (; at < count; at += 1) target.setUint8(to + at, source.getUint8(from + at));
 }

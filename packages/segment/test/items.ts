@@ -1,5 +1,14 @@
 import type { BlockDevice } from "@holdfast/environment";
-import { FIRST_KEY, type Key, type KeyRange, LAST_KEY, crc32c, packKey, toHex } from "@holdfast/wire-format";
+import {
+  FIRST_KEY,
+  type Key,
+  type KeyRange,
+  LAST_KEY,
+  LONG_KEY_MARK,
+  crc32c,
+  packKey,
+  toHex,
+} from "@holdfast/wire-format";
 import {
   type ItemCursor,
   SEGMENT_BLOCKS_MIN,
@@ -20,6 +29,11 @@ export interface Item {
 /** A key that differs from its neighbours behind a long shared prefix, as user keys do. */
 export function keyOf(number: number): Key {
   return packKey({ zone: 2, first: 7n, type: 1, second: BigInt(number), third: 0n, fourth: 9 });
+}
+
+/** A key with this tail, between the short keys of `number` and the next number. */
+export function longKey(tail: string, number = 0): Key {
+  return new Uint8Array(Buffer.concat([keyOf(number).fill(LONG_KEY_MARK, -1), Buffer.from(tail, "latin1")]));
 }
 
 export function item(number: number, seq = 1, valueBytes = 100): Item {

@@ -73,7 +73,7 @@ test(
     const mixture = fc.uniqueArray(
       fc.record({
         number: fc.nat(60),
-        length: fc.oneof(fc.nat(200), fc.nat(9000), fc.constant(VALUE_BYTES_MAX)),
+        length: fc.oneof(fc.nat(200), fc.nat(9000), fc.constant(65_536)),
       }),
       { selector: ({ number }) => number, minLength: 1, maxLength: 12 },
     );
@@ -209,7 +209,7 @@ test("an abandoned segment leaves no footer", async () => {
   expect(device.journal).toEqual([]);
 });
 
-test("keys that do not rise, values over 64 KiB, keys of a wrong length and empty segments are refused", async () => {
+test("keys that do not rise, values over 1 MiB, keys of a wrong length and empty segments are refused", async () => {
   const writer = writerOn(new SparseDevice(64));
 
   expect(() => writer.add(keyOf(1), 1n, new Uint8Array(VALUE_BYTES_MAX + 1))).toThrow(RangeError);

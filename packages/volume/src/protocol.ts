@@ -5,6 +5,8 @@
  * with the effect. If one server applies a request and its reply is lost, the next server answers the repeated request with the same
  * result.
  */
+import { COMPACTION_RESULT_BYTES_MAX } from "@holdfast/compaction";
+import { SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";
 import type { BlockExtent } from "@holdfast/environment";
 import { RELEASE_BYTES_MAX } from "./format-version.ts";
 import { ProcessMessage, type ProcessRecord } from "./process-record.ts";
@@ -254,7 +256,7 @@ export interface RecordSegmentsRequest extends Operation {
 export const RecordSegmentsRequest: MessageCodec<RecordSegmentsRequest> = message("RecordSegmentsRequest", {
   operation: uint64,
   seen: uint64,
-  segments: array(binary(512), SEGMENTS_PER_MESSAGE),
+  segments: array(binary(SEGMENT_REF_BYTES_MAX), SEGMENTS_PER_MESSAGE),
   journalEpoch: uint64,
 });
 
@@ -283,7 +285,7 @@ export const CompactedRequest: MessageCodec<CompactedRequest> = message("Compact
   operation: uint64,
   seen: uint64,
   job: uint64,
-  result: binary(64 * 1024),
+  result: binary(COMPACTION_RESULT_BYTES_MAX),
 });
 
 /** An operator's assertion that a member can never write again. */

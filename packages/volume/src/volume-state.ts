@@ -74,6 +74,10 @@ export interface VolumeState extends FirstVolumeState {
   readonly formatVersion: number;
   /** Release of the server that wrote this record. */
   readonly release: string;
+  /** The cut in force, which new items carry; 0 on a volume without snapshots. */
+  readonly cut: number;
+  /** The tree of datasets and their snapshots; no block on a volume without snapshots. */
+  readonly datasetsRoot: BlockRef;
 }
 
 /** The fields that the state has in every format version. */
@@ -141,6 +145,8 @@ const newest: StructCodec<VolumeState> = struct("VolumeState", {
   ...FIRST_LAYOUT,
   formatVersion: u32,
   release: text(RELEASE_BYTES_MAX),
+  cut: u32,
+  datasetsRoot: BlockRef,
 });
 
 /** Layout of the state. Writes each state in the layout of its format version, and reads older and later ones. */
@@ -156,6 +162,8 @@ function decodeState(payload: Uint8Array): VolumeState {
       ...FirstVolumeState.decode(payload),
       formatVersion: FIRST_FORMAT_VERSION,
       release: FIRST_RELEASE,
+      cut: 0,
+      datasetsRoot: NO_BLOCK,
     };
   return newest.decode(payload.subarray(0, newest.sizeBytes));
 }
@@ -181,6 +189,8 @@ export const EMPTY_STATE: VolumeState = {
   votes: 1,
   formatVersion: FORMAT_VERSION,
   release: RELEASE,
+  cut: 0,
+  datasetsRoot: NO_BLOCK,
 };
 
 /** The evict generation of an encoded state, read without decoding the rest: members look at it after each write. */

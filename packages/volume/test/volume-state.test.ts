@@ -17,6 +17,8 @@ const REF = { address: LARGEST, seq: LARGEST, hash: new Uint8Array(16).fill(0xff
 const EXTENT = { start: LARGEST, lengthBlocks: 0xffff_ffff };
 
 const FULL: VolumeState = {
+  cut: 7,
+  datasetsRoot: { address: 9n, seq: 2n, hash: new Uint8Array(16).fill(3) },
   formatVersion: FORMAT_VERSION,
   release: "r".repeat(RELEASE_BYTES_MAX),
   evictGeneration: LARGEST - 1n,
@@ -47,7 +49,7 @@ test("the fullest state there can be fits a commit record", () => {
   const bytes = VolumeState.encode(FULL);
 
   expect(bytes.length).toBe(VolumeState.sizeBytes);
-  expect(VolumeState.sizeBytes).toBe(3006);
+  expect(VolumeState.sizeBytes).toBe(3042);
   expect(VolumeState.sizeBytes).toBeLessThanOrEqual(RECORD_PAYLOAD_BYTES_MAX);
   expect(VolumeState.decode(bytes)).toEqual(FULL);
 });

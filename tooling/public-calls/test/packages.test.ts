@@ -320,7 +320,7 @@ describe("segment", async () => {
     calls,
     `
     BlockCache KeyProbe SegmentWriter compareKeysAt concatenateCursors keyAt mergeCursors
-    noPosition positioned seqAt valueAt
+    noPosition positioned seqAt valueAt comparePositions compareTailsAt cutsOf leastSegmentBlocks seqOfCuts
   `,
   );
 });

@@ -21,6 +21,7 @@ import {
   type LevelCursors,
   type ManifestView,
   RUN_END_BLOCKS,
+  runEndBlocksOf,
   Rewrites,
   applyResult,
   jobOf,
@@ -593,15 +594,19 @@ async function grantJob(
   const number = trees.state.nextJob;
   trees.amend({ nextJob: number + 1n });
   const outputs = [];
+  const runEndBlocks = runEndBlocksOf([...plan.upper, ...plan.lower]);
   for (const blocks of plan.outputBlocks) {
     for (let missing = blocks; missing > 0;) {
       const extent = await trees.takeFor(use, missing, "a compaction");
       const isWhole = extent.lengthBlocks >= missing;
-      if (outputs.length === JOB_OUTPUTS_MAX || (!isWhole && extent.lengthBlocks <= 2 * RUN_END_BLOCKS))
+      if (
+        outputs.length === JOB_OUTPUTS_MAX ||
+        (!isWhole && extent.lengthBlocks <= runEndBlocks + RUN_END_BLOCKS)
+      )
         throw new NoSpaceError(blocks, "a compaction");
       await trees.members.grant(worker, extent);
       outputs.push({ id: segmentOfCompaction(number, outputs.length), extent });
-      missing -= isWhole ? missing : extent.lengthBlocks - RUN_END_BLOCKS;
+      missing -= isWhole ? missing : extent.lengthBlocks - runEndBlocks;
     }
   }
   return jobOf(plan, number, outputs);

@@ -10,6 +10,7 @@ import {
   type BlockRef,
   BlockType,
   HASH128_BYTES,
+  LONG_KEY_MARK,
   type Key,
   packKey,
   refTo,
@@ -22,6 +23,13 @@ export const FSID = 0xf022n;
 /** Key number `second`. */
 export function sampleKey(second: number): Key {
   return packKey({ zone: 2, first: 7n, type: 1, second: BigInt(second), third: 0n, fourth: 9 });
+}
+
+/** Rising keys: one in ten is short, the others have its head and tails of up to 900 bytes. */
+export function sampleLongKey(number: number): Uint8Array {
+  const key = new Uint8Array(32 + (number % 10) * 100).fill(LONG_KEY_MARK);
+  key[30] = Math.floor(number / 10);
+  return key;
 }
 
 /** A reference to some block. */
@@ -69,18 +77,29 @@ export function sampleSegment(): SegmentRef {
   };
 }
 
+/** A segment with all that a reference can add. */
+export function sampleLongSegment(): SegmentRef {
+  return {
+    ...sampleSegment(),
+    first: sampleLongKey(1),
+    last: sampleLongKey(12),
+    cuts: { max: 4, isFixed: false },
+    largeItemBlocks: 259,
+  };
+}
+
 /** A merge. */
 export function sampleJob(): CompactionJob {
   return {
     id: 3n,
     upperLevel: 0,
     upper: [sampleSegment()],
-    lower: [sampleSegment(), sampleSegment()],
+    lower: [sampleSegment(), sampleLongSegment()],
     newer: [sampleSegment()],
     isMove: false,
     isRewrite: false,
     dropTombstones: true,
-    splitAfter: sampleKey(3),
+    splitAfter: sampleLongKey(1),
     outputs: [{ id: 11n, extent: { start: 2000n, lengthBlocks: 64 } }],
   };
 }

@@ -5,10 +5,10 @@ import { type BlockDevice, BLOCK_BYTES } from "@holdfast/environment";
 import { SegmentReader, type SegmentRef, SegmentWriter } from "@holdfast/segment";
 import { compareBytes, equalBytes } from "@holdfast/wire-format";
 import { FindingError, type FuzzTarget, isRefusal, type Verdict } from "../target.ts";
-import { FSID, sampleKey } from "./samples.ts";
+import { FSID, sampleLongKey } from "./samples.ts";
 
 const EXTENT = { start: 0n, lengthBlocks: 24 };
-const ITEMS = 200;
+const ITEMS = 60;
 
 /** The targets of this file. */
 export async function segmentTargets(): Promise<readonly FuzzTarget[]> {
@@ -28,7 +28,7 @@ export async function segmentTargets(): Promise<readonly FuzzTarget[]> {
 async function read(input: Uint8Array, ref: SegmentRef, number: number): Promise<Verdict> {
   try {
     const reader = await SegmentReader.open(imageDevice(input), FSID, ref);
-    const item = await reader.get(sampleKey(number));
+    const item = await reader.get(sampleLongKey(number));
     if (item?.value === undefined || !equalBytes(item.value, valueOf(number)))
       throw new FindingError(`item ${number} of a damaged segment is another one`);
     await walk(reader);
@@ -41,8 +41,8 @@ async function read(input: Uint8Array, ref: SegmentRef, number: number): Promise
 
 /** Keys rise, and none is missing. */
 async function walk(reader: SegmentReader): Promise<void> {
-  const cursor = reader.cursor({ start: sampleKey(0), end: sampleKey(ITEMS) });
-  let [count, previous] = [0, sampleKey(0)];
+  const cursor = reader.cursor({ start: sampleLongKey(0), end: sampleLongKey(ITEMS) });
+  let [count, previous] = [0, sampleLongKey(0)];
   while (await cursor.next()) {
     if (count > 0 && compareBytes(previous, cursor.key) >= 0) throw new FindingError("keys out of order");
     previous = cursor.key.slice();
@@ -61,12 +61,12 @@ async function writeSegment(image: Uint8Array): Promise<SegmentRef> {
     level: 1,
     extent: EXTENT,
   });
-  for (let number = 0; number < ITEMS; number += 1) writer.add(sampleKey(number), 3n, valueOf(number));
+  for (let number = 0; number < ITEMS; number += 1) writer.add(sampleLongKey(number), 3n, valueOf(number));
   return writer.finish();
 }
 
 function valueOf(number: number): Uint8Array {
-  return new Uint8Array(number % 300).fill(number);
+  return new Uint8Array(3 * number).fill(number);
 }
 
 /** A device over bytes in memory that nobody else changes. */

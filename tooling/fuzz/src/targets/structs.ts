@@ -6,7 +6,7 @@ import { Invalidate, LockGrant, LockReport, LockRequest, ReclaimRequest } from "
 import { SegmentRef } from "@holdfast/segment";
 import { equalBytes } from "@holdfast/wire-format";
 import { FindingError, type FuzzTarget, verdictOf } from "../target.ts";
-import { sampleJob, sampleKey, sampleResult, sampleSegment } from "./samples.ts";
+import { sampleJob, sampleLongSegment, sampleKey, sampleResult, sampleSegment } from "./samples.ts";
 
 /** What gives bytes for a value and the value for bytes. */
 export interface Codec<V> {
@@ -60,6 +60,7 @@ export function structTargets(): readonly FuzzTarget[] {
       ReclaimRequest,
     ),
     roundTrip("segment references", 3, SegmentRef.encode(sampleSegment()), SegmentRef),
+    roundTrip("segment references with long keys", 3, SegmentRef.encode(sampleLongSegment()), SegmentRef),
     roundTrip("compaction jobs", 6, CompactionJob.encode(sampleJob()), CompactionJob),
     roundTrip("compaction results", 4, CompactionResult.encode(sampleResult()), CompactionResult),
   ];

@@ -2,8 +2,9 @@
  * What a committed record says of the volume: what it reaches and who may write where.
  */
 import { type QuarantineEntry, quarantineEntry } from "@holdfast/alloc-extent";
+import { type ManifestEntry, decodeManifestEntries } from "@holdfast/compaction";
 import { MemberRecord, VolumeState } from "@holdfast/member";
-import { SegmentRef } from "@holdfast/segment";
+import type { SegmentRef } from "@holdfast/segment";
 import type { Medium } from "../world/medium.ts";
 import type { BlockRun } from "./block-runs.ts";
 import { MediumTree } from "./medium-tree.ts";
@@ -37,13 +38,13 @@ export interface FreeItem extends BlockRun {
 /** Reads what records say, from the medium. */
 export class VolumeReader {
   readonly #members: MediumTree<MemberItem>;
-  readonly #manifest: MediumTree<SegmentRef>;
+  readonly #manifest: MediumTree<ManifestEntry>;
   readonly #quarantine: MediumTree<QuarantineEntry>;
   readonly #free: MediumTree<FreeItem>;
 
   constructor(source: { readonly medium: Medium; readonly fsid: bigint }) {
     this.#members = new MediumTree(source, memberItem);
-    this.#manifest = new MediumTree(source, (_key, value) => SegmentRef.decode(value));
+    this.#manifest = new MediumTree(source, (key, value) => ({ key, value }));
     this.#quarantine = new MediumTree(source, (key, value) => quarantineEntry({ key, value }));
     this.#free = new MediumTree(source, freeItem);
   }
@@ -70,7 +71,7 @@ export class VolumeReader {
     return {
       state,
       nodes: new Set(Object.values(trees).flatMap(({ nodes }) => nodes)),
-      segments: trees.manifest.items,
+      segments: decodeManifestEntries(trees.manifest.items),
       members: membersOf(trees.members.items),
       quarantine,
     };

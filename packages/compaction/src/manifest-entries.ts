@@ -1,0 +1,134 @@
+/*
+ * How segments stand in the tree of the manifest.
+ *
+ *   KEY     place, id u64 big-endian; for the second and third part of a long value also its number, u8
+ *   PLACE   level u8, head of the first key; for a long key also eight bytes 0xff and its tail, cut or padded with zeros to 128 bytes
+ *   VALUE   SegmentRef, in parts of at most 1,024 bytes
+ *
+ * Two whole keys and a third as the tree's key would not fit into a node. So places rise with keys, but not strictly: segments of one place
+ * stand in the order of their ids, and readers sort them.
+ */
+import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree";
+import { SegmentRef } from "@holdfast/segment";
+import { KEY_BYTES, type Key, equalBytes } from "@holdfast/wire-format";
+import { ManifestError } from "./errors.ts";
+
+const ID_BYTES = 8;
+
+const PLACE_TAIL_BYTES = 128;
+
+/** Bytes of the manifest key of a segment whose first key is short. */
+export const MANIFEST_KEY_BYTES: number = 1 + KEY_BYTES + ID_BYTES;
+
+const LONG_MANIFEST_KEY_BYTES = MANIFEST_KEY_BYTES + PLACE_TAIL_BYTES + ID_BYTES;
+
+/** An entry of the tree. */
+export interface ManifestEntry {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+}
+
+/** The key under which a segment stands in the tree. */
+export function manifestKey(ref: SegmentRef): Uint8Array {
+  const key = placeBound(ref.level, ref.first, 0);
+  new DataView(key.buffer).setBigUint64(key.length - ID_BYTES, ref.id);
+  return key;
+}
+
+/** The tree key before (`idFill` 0) or behind (0xff) all segments in the place of `first`. */
+export function placeBound(level: number, first: Key, idFill: number): Uint8Array {
+  const isLong = first.length > KEY_BYTES;
+  const key = new Uint8Array(isLong ? LONG_MANIFEST_KEY_BYTES : MANIFEST_KEY_BYTES);
+  key[0] = level;
+  key.set(first.subarray(0, KEY_BYTES), 1);
+  if (isLong) {
+    key.fill(0xff, 1 + KEY_BYTES, MANIFEST_KEY_BYTES);
+    key.set(first.subarray(KEY_BYTES, KEY_BYTES + PLACE_TAIL_BYTES), MANIFEST_KEY_BYTES);
+  }
+  return key.fill(idFill, key.length - ID_BYTES);
+}
+
+/** The place in a tree key: it sorts before all entries of that place. */
+export function placeOf(key: Uint8Array): Uint8Array {
+  return key.subarray(0, key.length - ID_BYTES - (isLaterPart(key) ? 1 : 0));
+}
+
+/** The entries of one segment, in key order. */
+export function entriesOf(ref: SegmentRef): ManifestEntry[] {
+  const key = manifestKey(ref);
+  const value = SegmentRef.encode(ref);
+  return Array.from({ length: Math.ceil(value.length / TREE_VALUE_BYTES_MAX) }, (_, part) => ({
+    key: partKey(key, part),
+    value: value.subarray(part * TREE_VALUE_BYTES_MAX, (part + 1) * TREE_VALUE_BYTES_MAX),
+  }));
+}
+
+/**
+ * The segments that entries of the tree describe.
+ *
+ * @param entries - In key order, with all parts of each segment.
+ * @throws {@link ManifestError} `ERR_HOLDFAST_MANIFEST_CORRUPT` when an entry is no segment, or stands under the key of another.
+ */
+export function decodeManifestEntries(entries: Iterable<ManifestEntry>): SegmentRef[] {
+  const joined: { readonly key: Uint8Array; value: Uint8Array }[] = [];
+  for (const { key, value } of entries) {
+    const before = isLaterPart(key) ? joined.at(-1) : undefined;
+    if (
+      before !== undefined &&
+      equalBytes(key, partKey(before.key, before.value.length / TREE_VALUE_BYTES_MAX))
+    )
+      before.value = concatenate(before.value, value);
+    else joined.push({ key, value });
+  }
+  return joined.map(decodeEntry);
+}
+
+/** {@link decodeManifestEntries} that decodes each segment as its entries arrive. */
+export async function segmentsOf(entries: AsyncIterable<ManifestEntry>): Promise<SegmentRef[]> {
+  const refs: SegmentRef[] = [];
+  const parts: ManifestEntry[] = [];
+  for await (const entry of entries) {
+    if (!isLaterPart(entry.key)) refs.push(...decodeManifestEntries(parts.splice(0)));
+    parts.push(entry);
+  }
+  return refs.concat(decodeManifestEntries(parts));
+}
+
+function isLaterPart({ length }: Uint8Array): boolean {
+  return length === MANIFEST_KEY_BYTES + 1 || length === LONG_MANIFEST_KEY_BYTES + 1;
+}
+
+function partKey(key: Uint8Array, part: number): Uint8Array {
+  return part === 0 ? key : concatenate(key, Uint8Array.of(part));
+}
+
+function concatenate(front: Uint8Array, back: Uint8Array): Uint8Array {
+  const bytes = new Uint8Array(front.length + back.length);
+  bytes.set(front);
+  bytes.set(back, front.length);
+  return bytes;
+}
+
+function decodeEntry({ key, value }: ManifestEntry): SegmentRef {
+  let ref: SegmentRef;
+  try {
+    ref = SegmentRef.decode(value);
+  } catch (cause) {
+    throw cause instanceof RangeError ? corrupt(key, { cause }) : cause;
+  }
+  if (!equalBytes(key, manifestKey(ref))) throw corrupt(key);
+  return ref;
+}
+
+function corrupt(key: Uint8Array, options?: ErrorOptions): ManifestError {
+  const level = key[0] ?? 0;
+  const segment =
+    key.length < MANIFEST_KEY_BYTES
+      ? 0n
+      : new DataView(key.buffer, key.byteOffset).getBigUint64(placeOf(key).length);
+  return new ManifestError(
+    `an entry of level ${level} does not describe a segment under its own key`,
+    { level, segment },
+    options,
+  );
+}

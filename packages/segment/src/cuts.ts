@@ -1,0 +1,29 @@
+/*
+ * The eight bytes behind the key of a row hold a seq, or two cuts. The segment's reference says which.
+ */
+import { integerIn } from "@holdfast/environment";
+import type { SegmentSummary } from "./format.ts";
+
+/** Where a version stands among the cuts of its volume. */
+export interface ItemCuts {
+  /** The cut in force when it was written. */
+  readonly cut: number;
+  /** The cut of the oldest version that it has replaced; of a fresh write, its own. */
+  readonly since: number;
+}
+
+const checkCut = integerIn(0, 0xffff_ffff);
+
+/** What a writer with `hasCuts` takes in place of a seq. @throws RangeError unless 0 ≤ since ≤ cut < 2^32. */
+export function seqOfCuts({ cut, since }: ItemCuts): bigint {
+  checkCut("cut", cut);
+  integerIn(0, cut)("since", since);
+  return (BigInt(cut) << 32n) | BigInt(since);
+}
+
+/** The cuts of an item that was read from this segment with this seq. */
+export function cutsOf({ cuts }: SegmentSummary, seq: bigint): ItemCuts {
+  if (cuts?.isFixed === false) return { cut: Number(seq >> 32n), since: Number(BigInt.asUintN(32, seq)) };
+  const cut = cuts?.max ?? 0;
+  return { cut, since: cut };
+}

@@ -1,0 +1,117 @@
+/*
+ * What format 2 adds to the summary of a segment, in its reference and in its footer: a struct, then the tails of the first and the last key.
+ */
+import {
+  KEY_BYTES,
+  KEY_BYTES_MAX,
+  type Key,
+  type StructCodec,
+  checkKey,
+  flag,
+  struct,
+  u16,
+  u32,
+} from "@holdfast/wire-format";
+
+/** The cuts of a segment's items. A cut is the number by which snapshots divide writes into earlier and later ones. */
+export interface SegmentCuts {
+  /** Greatest cut of an item. */
+  readonly max: number;
+  /** True: every item has the cut `max`, whatever its row holds. False: each row holds its own in place of a seq. */
+  readonly isFixed: boolean;
+}
+
+/** The fields of a summary that the extension completes. */
+export interface ExtendedFields {
+  /** Smallest key. */
+  readonly first: Key;
+  /** Greatest key. */
+  readonly last: Key;
+  /** Absent: every item has cut 0. */
+  readonly cuts?: SegmentCuts;
+  /** The least extent, in blocks, that holds its longest item. Absent if no value exceeds 64 KiB. */
+  readonly largeItemBlocks?: number;
+}
+
+/** What stands in front of the two tails. */
+export interface SummaryExtension {
+  readonly cutMax: number;
+  readonly hasRowCuts: boolean;
+  readonly largeItemBlocks: number;
+  readonly firstTailBytes: number;
+  readonly lastTailBytes: number;
+}
+
+/** Layout of {@link SummaryExtension}. */
+export const SummaryExtension: StructCodec<SummaryExtension> = struct("SummaryExtension", {
+  cutMax: u32,
+  hasRowCuts: flag,
+  largeItemBlocks: u16,
+  firstTailBytes: u16,
+  lastTailBytes: u16,
+});
+
+/** Bytes of an extension with the longest tails. */
+export const EXTENSION_BYTES_MAX: number = SummaryExtension.sizeBytes + 2 * (KEY_BYTES_MAX - KEY_BYTES);
+
+/** The codec of a struct that is followed by an extension, unless that would be all zeros. `read` and `write` know the struct alone. */
+export function extended<Fixed extends Pick<ExtendedFields, "first" | "last">>(
+  fixed: StructCodec<Fixed>,
+): StructCodec<Fixed & ExtendedFields> {
+  const tailsStart = fixed.sizeBytes + SummaryExtension.sizeBytes;
+  return { ...fixed, signature: `${fixed.signature}+${SummaryExtension.signature}`, encode, decode };
+
+  function encode(value: Fixed & ExtendedFields): Uint8Array {
+    const { first, last, cuts, largeItemBlocks = 0 } = value;
+    checkKey("first", first);
+    checkKey("last", last);
+    const extension: SummaryExtension = {
+      cutMax: cuts?.max ?? 0,
+      hasRowCuts: cuts?.isFixed === false,
+      largeItemBlocks,
+      firstTailBytes: first.length - KEY_BYTES,
+      lastTailBytes: last.length - KEY_BYTES,
+    };
+    if (isEmpty(extension)) return fixed.encode(value);
+    const bytes = new Uint8Array(tailsStart + extension.firstTailBytes + extension.lastTailBytes);
+    const view = new DataView(bytes.buffer);
+    fixed.write(view, 0, {
+      ...value,
+      first: first.subarray(0, KEY_BYTES),
+      last: last.subarray(0, KEY_BYTES),
+    });
+    SummaryExtension.write(view, fixed.sizeBytes, extension);
+    bytes.set(first.subarray(KEY_BYTES), tailsStart);
+    bytes.set(last.subarray(KEY_BYTES), tailsStart + extension.firstTailBytes);
+    return bytes;
+  }
+
+  function decode(bytes: Uint8Array): Fixed & ExtendedFields {
+    if (!(bytes instanceof Uint8Array) || bytes.length < tailsStart) return fixed.decode(bytes);
+    const value = fixed.decode(bytes.subarray(0, fixed.sizeBytes));
+    const extension = SummaryExtension.decode(bytes.subarray(fixed.sizeBytes, tailsStart));
+    const { cutMax, hasRowCuts, largeItemBlocks, firstTailBytes, lastTailBytes } = extension;
+    const sizeBytes = isEmpty(extension) ? fixed.sizeBytes : tailsStart + firstTailBytes + lastTailBytes;
+    if (bytes.length !== sizeBytes)
+      throw new RangeError(`${fixed.name} has ${sizeBytes} bytes, not ${bytes.length}`);
+    return {
+      ...value,
+      first: joinKey(value.first, bytes.subarray(tailsStart, tailsStart + firstTailBytes)),
+      last: joinKey(value.last, bytes.subarray(tailsStart + firstTailBytes)),
+      ...((hasRowCuts || cutMax > 0) && { cuts: { max: cutMax, isFixed: !hasRowCuts } }),
+      ...(largeItemBlocks > 0 && { largeItemBlocks }),
+    };
+  }
+}
+
+function isEmpty(extension: SummaryExtension): boolean {
+  return !Object.values(extension).some(Boolean);
+}
+
+function joinKey(head: Key, tail: Uint8Array): Key {
+  const key = new Uint8Array(KEY_BYTES + tail.length);
+  key.set(head);
+  key.set(tail, KEY_BYTES);
+  checkKey("a bound of a segment", key);
+  return key;
+}
