@@ -22,6 +22,7 @@ export {
 export { Manifest, type ManifestTree } from "./manifest.ts";
 export { RUN_END_BLOCKS, runEndBlocksOf } from "./output-room.ts";
 export {
+  type BusySegments,
   type CompactionLimits,
   type CompactionPlan,
   DEFAULT_COMPACTION_LIMITS,

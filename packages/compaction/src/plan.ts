@@ -4,7 +4,7 @@
  * Leveled compaction (O'Neil and others, 1996, as LevelDB shaped it): level k may hold 10^k segments; one that
  * exceeds its limit gives a segment to the level below, merged with those that it overlaps there. The deepest such
  * level goes first, so that levels below are drained before more comes from above. Each level has a cursor that
- * walks round the keys, so that every segment gets its turn.
+ * walks round the keys, so that every segment gets its turn. Only a crowded level 0 goes before deeper ones: each read pays for it.
  *
  * What keeps the newest version of every key on top:
  *
@@ -26,6 +26,7 @@ import {
   previousKey,
   rangesOverlap,
 } from "@holdfast/wire-format";
+import type { Level } from "./level.ts";
 import { LEVELS_MAX, type ManifestView, blocksOf, hullOf, rangeOf } from "./manifest-view.ts";
 import { RUN_END_BLOCKS, runEndBlocksOf, segmentBlocksOf } from "./output-room.ts";
 
@@ -70,10 +71,14 @@ export function spansOf({ upperLevel, upper, lower, isRewrite }: CompactionPlanI
 /** What {@link spansOf} looks at. */
 export type CompactionPlanInputs = Pick<CompactionPlan, "upperLevel" | "upper" | "lower" | "isRewrite">;
 
-/** A segment with so many deletions, and one in {@link WORKED_OFF_SHARE} of its items, goes down. */
-const WORKED_OFF_MIN = 1000;
+/** Level 0 goes first when it holds so many times its limit, unless level 1 does too. */
+const CROWDED_FACTOR = 5;
 
-const WORKED_OFF_SHARE = 4;
+/** The oldest segments of level 0 that a plan considers. Gathering them takes more than linear time, and a job takes fewer. */
+const LEVEL_0_LOOK_MAX = 48;
+
+/** The inputs of running jobs, by id. With the segments themselves, planning need not search the levels for them. */
+export type BusySegments = ReadonlySet<bigint> | ReadonlyMap<bigint, SegmentRef>;
 
 /** Where each level goes on: the key from which its next segment is searched. A missing level starts at the front. */
 export type LevelCursors = ReadonlyMap<number, Key>;
@@ -110,26 +115,27 @@ export interface CompactionPlan {
  */
 export function planCompaction(
   view: ManifestView,
-  busyIds: ReadonlySet<bigint>,
+  busyIds: BusySegments,
   cursors: LevelCursors,
   limits: CompactionLimits = DEFAULT_COMPACTION_LIMITS,
   spans: readonly JobSpan[] = [],
 ): CompactionPlan | undefined {
   const deepest = Math.min(view.deepestLevel, LEVELS_MAX - 2);
-  for (let level = deepest; level >= 0; level -= 1) {
-    const refs = view.levels[level] ?? [];
-    const idleCount = refs.filter(({ id }) => !busyIds.has(id)).length;
-    if (idleCount <= levelLimit(level, limits)) continue;
+  const deepestFirst = Array.from({ length: deepest + 1 }, (_, index) => deepest - index);
+  const isCrowded = (level: number): boolean =>
+    view.level(level).length >= CROWDED_FACTOR * levelLimit(level, limits);
+  for (const level of isCrowded(0) && !isCrowded(1) ? [0, ...deepestFirst.slice(0, -1)] : deepestFirst) {
+    if (view.level(level).length - busyCount(view, level, busyIds) <= levelLimit(level, limits)) continue;
     const plan = new LevelPlanner({ view, busyIds, spans }, limits, level).choose(
       cursors.get(level) ?? FIRST_KEY,
     );
     if (plan !== undefined) return plan;
   }
   // Readers walk over deletions until nothing older lies below and they are dropped.
-  for (let level = deepest; level >= 0; level -= 1) {
-    const refs = (view.levels[level] ?? []).filter((ref) => isWorkedOff(ref) && !busyIds.has(ref.id));
+  for (const level of deepestFirst) {
     const planner = new LevelPlanner({ view, busyIds, spans }, limits, level);
-    for (const ref of refs.toReversed()) {
+    for (const ref of view.level(level).workedOff()) {
+      if (busyIds.has(ref.id)) continue;
       const plan = planner.chooseFor(ref, cursors.get(level) ?? FIRST_KEY);
       if (plan !== undefined) return plan;
     }
@@ -137,9 +143,12 @@ export function planCompaction(
   return undefined;
 }
 
-/** True for a segment that goes down whatever its level holds: with few deletions it is cheap to walk over. */
-function isWorkedOff({ itemCount, tombstoneCount }: SegmentRef): boolean {
-  return tombstoneCount >= WORKED_OFF_MIN && tombstoneCount * WORKED_OFF_SHARE >= itemCount;
+function busyCount(view: ManifestView, level: number, busy: BusySegments): number {
+  if ("get" in busy) return [...busy.values()].filter((ref) => ref.level === level && view.has(ref)).length;
+  return view
+    .level(level)
+    .slice()
+    .filter(({ id }) => busy.has(id)).length;
 }
 
 /** Segments that a level may hold before it gives some away. */
@@ -151,14 +160,14 @@ export function levelLimit(level: number, limits: CompactionLimits = DEFAULT_COM
 /** The manifest and what is being done to it. */
 interface Present {
   readonly view: ManifestView;
-  readonly busyIds: ReadonlySet<bigint>;
+  readonly busyIds: BusySegments;
   readonly spans: readonly JobSpan[];
 }
 
 /** Chooses within one level. */
 class LevelPlanner {
   readonly #view: ManifestView;
-  readonly #busyIds: ReadonlySet<bigint>;
+  readonly #busyIds: BusySegments;
   readonly #spans: readonly JobSpan[];
   readonly #limits: CompactionLimits;
   readonly #level: number;
@@ -172,16 +181,15 @@ class LevelPlanner {
   }
 
   choose(cursor: Key): CompactionPlan | undefined {
-    const refs = this.#view.levels[this.#level] ?? [];
+    const refs = this.#view.level(this.#level);
     if (this.#level === 0) {
-      for (const seed of refs.toReversed()) {
+      for (const seed of this.#oldestOfLevel0()) {
         const plan = this.#planUpper(this.#gatherLevel0(seed), cursor);
         if (plan !== undefined) return plan;
       }
       return undefined;
     }
-    const at = refs.findIndex(({ first }) => compareBytes(first, cursor) >= 0);
-    const start = at < 0 ? 0 : at;
+    const start = refs.countWhile(({ first }) => compareBytes(first, cursor) < 0);
     for (let step = 0; step < refs.length; step += 1) {
       const index = (start + step) % refs.length;
       const upper = this.#gatherNeighbours(refs, index);
@@ -199,30 +207,33 @@ class LevelPlanner {
   /** The seed with all older segments that it must not pass, then newer ones that cost nothing more below. */
   #gatherLevel0(seed: SegmentRef): readonly SegmentRef[] {
     const uppersMax = Math.max(1, Math.floor(this.#limits.inputsMax / 2));
-    const oldestFirst = (this.#view.levels[0] ?? []).toReversed();
+    const oldestFirst = this.#oldestOfLevel0();
+    if (!oldestFirst.includes(seed)) return [];
+    if (this.#isMovable(seed)) return [seed];
     let chosen = withOlder([seed], oldestFirst);
-    if (chosen.length > uppersMax) return [];
-    const lowerCount = this.#lowerOf(hullOf(chosen)).length;
+    if (chosen.length > uppersMax || this.#isBusyIn(hullOf(chosen))) return [];
+    const lowerCount = this.#lowerCount(chosen);
     for (const ref of oldestFirst) {
       if (chosen.includes(ref)) continue;
+      if (ref.order > seed.order && this.#isMovable(ref)) break;
       const more = withOlder([...chosen, ref], oldestFirst);
       if (more.length > uppersMax || this.#isBusyIn(hullOf(more))) continue;
-      if (this.#lowerOf(hullOf(more)).length <= lowerCount) chosen = more;
+      if (this.#lowerCount(more) <= lowerCount) chosen = more;
     }
     return oldestFirst.filter((ref) => chosen.includes(ref)).reverse();
   }
 
   /** The segment at `index` with those behind it while all together fill one segment and overlap no more below. */
-  #gatherNeighbours(refs: readonly SegmentRef[], index: number): readonly SegmentRef[] {
+  #gatherNeighbours(refs: Level, index: number): readonly SegmentRef[] {
     let upper: readonly SegmentRef[] = refs.slice(index, index + 1);
-    const lowerCount = this.#lowerOf(hullOf(upper)).length;
+    const lowerCount = this.#lowerCount(upper);
     const uppersMax = Math.max(1, Math.floor(this.#limits.inputsMax / 2));
     for (const next of refs.slice(index + 1, index + uppersMax)) {
       const more = [...upper, next];
       const isWorthwhile =
         !this.#isBusyIn(hullOf(more)) &&
         blocksOf(more) <= (this.#limits.segmentBlocks ?? SEGMENT_BLOCKS) &&
-        this.#lowerOf(hullOf(more)).length <= lowerCount;
+        this.#lowerCount(more) <= lowerCount;
       if (!isWorthwhile) break;
       upper = more;
     }
@@ -232,7 +243,7 @@ class LevelPlanner {
   /** The plan for these upper segments, unless a job that runs now is in the way. */
   #planUpper(upper: readonly SegmentRef[], nextCursor: Key): CompactionPlan | undefined {
     if (upper.length === 0) return undefined;
-    const allLower = this.#lowerOf(hullOf(upper));
+    const allLower = this.#view.overlapping(this.#level + 1, hullOf(upper), this.#limits.inputsMax + 1);
     const lower = allLower.slice(0, Math.max(1, this.#limits.inputsMax - upper.length));
     const beyond = allLower[lower.length];
     const hull = hullOf([...upper, ...lower]);
@@ -261,8 +272,22 @@ class LevelPlanner {
     };
   }
 
-  #lowerOf(range: KeyRange): readonly SegmentRef[] {
-    return this.#view.overlapping(this.#level + 1, range);
+  #oldestOfLevel0(): readonly SegmentRef[] {
+    const refs = this.#view.level(0);
+    return refs.slice(refs.length - LEVEL_0_LOOK_MAX).reverse();
+  }
+
+  /** True for a level-0 segment that a merge would only copy: it is at least half full and overlaps nothing, as in a sorted import. */
+  #isMovable(ref: SegmentRef): boolean {
+    return (
+      2 * ref.extent.lengthBlocks >= (this.#limits.segmentBlocks ?? SEGMENT_BLOCKS) &&
+      this.#lowerCount([ref]) === 0 &&
+      this.#view.countOverlapping(0, rangeOf(ref)) === 1
+    );
+  }
+
+  #lowerCount(upper: readonly SegmentRef[]): number {
+    return this.#view.countOverlapping(this.#level + 1, hullOf(upper));
   }
 
   #isBusyIn(hull: KeyRange): boolean {
@@ -274,8 +299,8 @@ class LevelPlanner {
   }
 
   #isBelowTarget(hull: KeyRange): boolean {
-    return this.#view.levels.some(
-      (_, level) => level > this.#level + 1 && this.#view.overlapping(level, hull).length > 0,
+    return this.#view.levelLengths.some(
+      (_, level) => level > this.#level + 1 && this.#view.countOverlapping(level, hull) > 0,
     );
   }
 }

@@ -26,13 +26,25 @@ test("levels hold 4, 10, 100, 1000 … segments", () => {
 test.each([
   ["an empty store", [], "nothing"],
   ["levels at their limits", ["a-f", "a-c d-f", "a-b c-d e-f g-h"], "nothing"],
-  ["one segment too many on level 0", ["a-c d-f"], "merge 0: d-f a-c, last"],
+  ["one segment too many on level 0", ["a-c. d-f."], "merge 0: d-f a-c, last"],
+  ["full segments of a sorted import are not copied", ["a-c d-f"], "move 0: a-c"],
+  ["nor for the sake of a small one", ["a-c. d-f g-h."], "move 0: a-c"],
 ])("%s: %s → %s", (_, lines, plan) => {
   expect(planned(lines)).toBe(plan);
 });
 
 test.each([
   ["the deepest full level goes first", ["a-z a-z", "a-b c-d e-f", "a-b c-d e-f g-h i-j"], "move 2: a-b"],
+  [
+    "but a crowded level 0 goes before",
+    ["a-b a-b a-b a-b a-b", "a-b c-d e-f"],
+    "merge 0: a-b a-b a-b a-b with a-b, last",
+  ],
+  [
+    "unless level 1 is crowded too",
+    ["a-b a-b a-b a-b a-b", "a-a b-b c-c d-d e-e f-f g-g h-h i-i j-j"],
+    "move 1: a-a",
+  ],
   ["then the next above", ["a-z a-z", "a-b c-d e-f", "c-d g-h"], "move 1: a-b"],
   ["and level 0 last", ["b-c a-d", "a-b", "c-d"], "merge 0: a-d b-c with a-b"],
 ])("%s: %s → %s", (_, lines, plan) => {
@@ -75,7 +87,7 @@ test.each([
   ],
   ["what would cost more below waits", ["a-c m-p", "a-c m-p"], "merge 0: a-c with a-c, last"],
   ["no segment passes an older one that it overlaps and that is busy", ["a-c* b-e d-f"], "nothing"],
-  ["one that overlaps no busy one may go", ["a-c* m-p x-z"], "merge 0: x-z m-p, last"],
+  ["one that overlaps no busy one may go", ["a-c* m-p. x-z."], "merge 0: x-z m-p, last"],
   ["no segment passes an older one that waits for a busy one below", ["a-c c-e d-g", "a-b*"], "nothing"],
   ["one that overlaps none that waits may go", ["a-c c-e m-p", "a-b*"], "move 0: m-p"],
 ])("level 0: %s: %s → %s", (_, lines, plan) => {

@@ -75,6 +75,9 @@ export interface CompactorOptions {
 /** How long the inputs of a failed job are excluded from plans. */
 const REST_MS = 5000;
 
+/** At so many times its limit, level 0 takes no flush of any size while merges run. */
+const OVERFULL_FACTOR = 4;
+
 /** Limits on the inputs of a merge, tried in order until its outputs fit. */
 const INPUTS_MAX = [DEFAULT_COMPACTION_LIMITS.inputsMax, 16, 8, 4, 2];
 
@@ -179,11 +182,22 @@ export class Compactor {
   /**
    * Resolves when level 0 is below its limit, or when no running job could reduce it. Writers thus wait for a running compaction, but never
    * for one that lacks a worker or space.
+   *
+   * Deeper levels are merged first, so bulk writers wait for those merges too; otherwise level 0 would grow as long as an import lasts. A
+   * small flush, which a lock or a farewell may depend on, does so only when level 0 is far beyond its limit.
+   *
+   * @param blocks - Size of the segments to be recorded.
    */
-  async roomInLevelZero(): Promise<void> {
+  async roomInLevelZero(blocks = 0): Promise<void> {
+    const { limits, sizes } = this.#options;
+    const waitsForAll = (): boolean =>
+      blocks >= sizes.segmentBlocks / 2 ||
+      (this.#view?.level(0).length ?? 0) >= OVERFULL_FACTOR * limits.levelZeroMax;
     const isUnderWay = (): boolean =>
       this.#isPlanning ||
-      [...this.#running.values()].some(({ job }) => job.upperLevel === 0 && !job.isRewrite);
+      [...this.#running.values()].some(
+        ({ job }) => !job.isRewrite && (job.upperLevel === 0 || waitsForAll()),
+      );
     while (this.#failure === undefined && this.#isLevelZeroFull && isUnderWay()) await this.#change();
     if (this.#failure !== undefined) throw this.#failure.error;
   }
@@ -367,12 +381,12 @@ export class Compactor {
   async #merge(view: ManifestView, worker: bigint): Promise<Start> {
     const { committer, sizes, log } = this.#options;
     const roomBlocks = await committer.read((trees) => trees.roomFor("merge"));
-    const busyIds = this.#busyIds();
+    const busy = this.#busy();
     const spans = [...this.#running.values()].flatMap(({ job }) => (job.isRewrite ? spansOf(job) : []));
     let outcome: Start = "no-worker";
     for (const inputsMax of INPUTS_MAX) {
       const limits = { ...DEFAULT_COMPACTION_LIMITS, segmentBlocks: sizes.segmentBlocks, inputsMax };
-      const plan = planCompaction(view, busyIds, this.#cursors, limits, spans);
+      const plan = planCompaction(view, busy, this.#cursors, limits, spans);
       if (plan === undefined) break;
       const neededBlocks = plan.outputBlocks.reduce((sum, blocks) => sum + occupiedBlocks(blocks), 0);
       const started = neededBlocks > roomBlocks ? "no-space" : await this.#start(plan, worker, "merge");
@@ -404,7 +418,7 @@ export class Compactor {
     let outcome: Start = "no-worker";
     for (const wishes of mostBlocks < inputsMax ? [inRoom, longer] : [inRoom]) {
       for (const wish of wishes) {
-        const plan = this.#rewrites.plan(view, this.#busyIds(), spans, {
+        const plan = this.#rewrites.plan(view, new Set(this.#busy().keys()), spans, {
           ...wish,
           leastShare: isWanted ? 0 : REWRITE_SHARE,
           segmentBlocks: sizes.segmentBlocks,
@@ -474,9 +488,11 @@ export class Compactor {
     return await this.#options.committer.read((trees) => this.viewOf(trees));
   }
 
-  #busyIds(): ReadonlySet<bigint> {
+  #busy(): ReadonlyMap<bigint, SegmentRef> {
     const jobs = [...this.#running.values(), ...this.#resting.values()];
-    return new Set(jobs.flatMap(({ job }) => [...job.upper, ...job.lower, ...job.newer].map(({ id }) => id)));
+    return new Map(
+      jobs.flatMap(({ job }) => [...job.upper, ...job.lower, ...job.newer].map((ref) => [ref.id, ref])),
+    );
   }
 
   async #start(plan: CompactionPlan, worker: bigint, use: BlockUse): Promise<Start> {

@@ -4,6 +4,7 @@
  * A request is answered after the commit that holds its effect or, if it has none, after a check that began after its arrival (E8 in
  * docs/protocols/election.md).
  */
+import { blocksOf } from "@holdfast/compaction";
 import type { Leadership } from "@holdfast/quorum";
 import { SegmentRef } from "@holdfast/segment";
 import {
@@ -57,7 +58,7 @@ export class ManifestService implements Service {
     const request = RecordSegmentsRequest.decode(body);
     const segments = request.segments.map((encoded) => SegmentRef.decode(encoded));
     const { compactor } = this.#options;
-    await compactor.roomInLevelZero();
+    await compactor.roomInLevelZero(blocksOf(segments));
     const result = await this.#operations.once(rid, request, async (trees, record) => {
       if (request.journalEpoch < record.journalEpoch) throw new RangeError("a journal's epochs only rise");
       for (const segment of segments) {

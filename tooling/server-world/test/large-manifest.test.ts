@@ -1,0 +1,102 @@
+import { ManifestView } from "@holdfast/compaction";
+import { MIB } from "@holdfast/environment";
+import type { SegmentRef } from "@holdfast/segment";
+import { expect, test } from "vitest";
+import { ServerRig, ServerWorld, type TestServer } from "../src/index.ts";
+
+const A = 11n;
+
+/** A segment that only the manifest knows of. */
+function segment(level: number, number: number): SegmentRef {
+  const key = new Uint8Array(32);
+  new DataView(key.buffer).setUint32(0, number);
+  const id = BigInt(1_000_000 * level + number);
+  const footer = { address: 9n, seq: id, hash: new Uint8Array(16) };
+  const counts = { itemCount: 1, tombstoneCount: 0, seqMax: 1n };
+  return {
+    id,
+    level,
+    order: 0n,
+    first: key,
+    last: key,
+    extent: { start: 1n, lengthBlocks: 9 },
+    footer,
+    writer: A,
+    ...counts,
+  };
+}
+
+function fill({ committer }: TestServer, level: number, count: number): Promise<void> {
+  return committer.mutate(async ({ manifest }) => {
+    for (let number = 0; number < count; number += 1) await manifest.add(segment(level, number));
+  });
+}
+
+async function rig(): Promise<ServerRig> {
+  return await ServerRig.start(await ServerWorld.format(64 * MIB), 1n);
+}
+
+async function expectViewOfTree({ trees: { manifest } }: TestServer): Promise<void> {
+  expect(manifest.current?.levels).toEqual(ManifestView.of(await manifest.list()).levels);
+}
+
+test("a change that is undone leaves the server's view too", async () => {
+  const { server } = await rig();
+  await server.trees.manifest.load();
+  await fill(server, 1, 3);
+
+  const failing = server.committer.mutate(async ({ manifest }) => {
+    await manifest.remove(segment(1, 1));
+    expect(manifest.current?.segmentCount).toBe(2);
+    throw new Error("no room");
+  });
+
+  await expect(failing).rejects.toThrow("no room");
+  await expectViewOfTree(server);
+});
+
+test("commits go on while a server reads a large manifest, and its view has them", async () => {
+  const { server } = await rig();
+  for (let level = 1; level <= 4; level += 1) await fill(server, level, 300);
+
+  await server.trees.manifest.load({
+    yield: () =>
+      server.committer.mutate(async ({ manifest }) => {
+        await manifest.remove(segment(1, 7));
+        await manifest.add(segment(5, 7));
+      }),
+  });
+
+  expect(server.trees.manifest.current?.levelLengths).toEqual([0, 299, 300, 300, 300, 1]);
+  await expectViewOfTree(server);
+});
+
+test.each([
+  ["a bulk writer waits", 6, 1024, true],
+  ["a small flush passes", 6, 4, false],
+  ["a small flush waits too if level 0 is far beyond its limit", 24, 4, true],
+])(
+  "level 0 does not grow without end while all workers merge deeper levels: %s",
+  async (_, count, blocks, isHeld) => {
+    const server = await rig();
+    await server.join(A);
+    server.workers = [A];
+    for (const [level, length] of [
+      [1, 11],
+      [0, count],
+    ] as const) {
+      await fill(server.server, level, length);
+      server.compactor.lookForWork();
+      await server.world.clock.advance(1);
+    }
+    let isWaiting = true;
+
+    const room = server.compactor.roomInLevelZero(blocks).then(() => (isWaiting = false));
+    await server.world.clock.advance(100);
+
+    expect([server.jobs.map(({ job }) => job.upperLevel), isWaiting]).toEqual([[1], isHeld]);
+    server.workers = [];
+    server.compactor.memberGone(A);
+    await room;
+  },
+);
