@@ -187,6 +187,9 @@ importers:
       '@holdfast/block-device':
         specifier: workspace:^
         version: link:../../packages/block-device
+      '@holdfast/compaction':
+        specifier: workspace:^
+        version: link:../../packages/compaction
       '@holdfast/dataset-endpoints':
         specifier: workspace:^
         version: link:../../packages/dataset-endpoints
@@ -230,6 +233,9 @@ importers:
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../../tooling/memory-ports
+      '@holdfast/segment':
+        specifier: workspace:*
+        version: link:../../packages/segment
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig

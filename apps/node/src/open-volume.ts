@@ -38,6 +38,7 @@ import {
   type FenceReply,
 } from "@holdfast/member";
 import { processesBeside } from "./device-holders.ts";
+import { ThreadedMerges } from "./merges/threaded-merges.ts";
 import { openFenceAgent } from "./open-fence-agent.ts";
 import { openWithTerms } from "./opening-renewal.ts";
 import { socketsBeside } from "./sockets-beside.ts";
@@ -276,6 +277,7 @@ async function openOnce(url: string, options: OpenVolumeOptions, limit: OpeningL
       device,
       transport,
       log,
+      merges: new ThreadedMerges(log),
       processes: processesBeside(device, superBlock, sockets?.processes ?? nodeProcesses),
       ...(sockets === undefined ? {} : { sockets }),
       ...(fenceAgent === undefined ? {} : { fenceAgent }),

@@ -6,7 +6,7 @@
 import { chmod, copyFile, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
 import { setFlagsFromString } from "node:v8";
 import { Script } from "node:vm";
 import { type Plugin, rolldown } from "rolldown";
@@ -32,12 +32,25 @@ const mainAsScript: Plugin = {
       : undefined,
 };
 
+/** The merge thread's program stays a file of the build. */
+const ownUrls: Plugin = {
+  name: "own-urls",
+  transform: (code, path) =>
+    path.endsWith("start-worker.js")
+      ? code.replace("import.meta.url", JSON.stringify(pathToFileURL(path)))
+      : undefined,
+};
+
 /** Bundles the command before the first test, and gives what removes the bundle after the last one. */
 export default async function bundleCommand(project: TestProject): Promise<() => Promise<void>> {
   const folder = await mkdtemp(join(tmpdir(), "holdfast-command-"));
   // Some tests run it as another user.
   await chmod(folder, 0o755);
-  const bundle = await rolldown({ input: { main: MAIN }, platform: "node", plugins: [mainAsScript] });
+  const bundle = await rolldown({
+    input: { main: MAIN },
+    platform: "node",
+    plugins: [mainAsScript, ownUrls],
+  });
   const { output } = await bundle.generate({
     format: "cjs",
     strict: true,

@@ -1,3 +1,4 @@
+export type { MergeRunner } from "./client/compaction-worker.ts";
 export { TermsExhaustedError } from "@holdfast/quorum";
 export { CloseTimeoutError } from "./leaving.ts";
 export * from "./member.ts";

@@ -191,7 +191,15 @@ export class MemberParts {
     this.#sizes = sizesFor(layout.dataCount);
     const pool = new MemberPool(this.#sizes.pool);
     this.space = new MemberSpace(pool, this.link, log, this.#writes.doubtful);
-    this.worker = new CompactionWorker({ device, fsid, rid: this.rid, clock, link: this.link, log });
+    this.worker = new CompactionWorker({
+      device,
+      fsid,
+      rid,
+      clock,
+      link: this.link,
+      log,
+      merges: given.merges,
+    });
     this.#locks = this.#makeLocks();
     this.reign = this.#makeReign(timing, layout);
   }
@@ -421,6 +429,7 @@ export class MemberParts {
       );
     this.#locks.loseAll(error);
     this.#store?.fail(error);
+    this.worker.cancel();
     this.reign
       ?.stop()
       .catch((cause: unknown) =>

@@ -44,6 +44,7 @@ import {
   DEFAULT_MEMBER_TIMING,
   type MemberTiming,
 } from "@holdfast/volume";
+import type { MergeRunner } from "./client/compaction-worker.ts";
 import { leaveInOrder, type LeavingStep } from "./leaving.ts";
 import { type MemberParts, openParts } from "./member-parts.ts";
 import type { CompactorLimits } from "@holdfast/server";
@@ -62,6 +63,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly processes?: Processes;
   /** Cuts dead members off from the volume, when this member serves. */
   readonly fenceAgent?: FenceAgent;
+  /** Does merges outside the event loop. */
+  readonly merges?: MergeRunner;
   /** Sockets beside the volume: members reach each other there first, and by their addresses otherwise. */
   readonly sockets?: MemberSockets;
   /** Where this member listens, so that it can serve; a member without one never votes. */
@@ -306,7 +309,7 @@ export class Member {
     const { link, space, worker, clock, log, timing } = this.#parts;
     const steps: readonly LeavingStep[] = [
       { name: "write-back", run: () => this.store.close() },
-      { name: "compactions", run: () => worker.stop() },
+      { name: "compactions", run: () => worker.stop(timing.closeMs / 2) },
       { name: "blocks", run: () => space.settled() },
       { name: "farewell", run: () => this.#parts.farewell() },
     ];

@@ -21,6 +21,7 @@ export interface PlainPackage {
 // The compiler writes each of these statements on one line.
 const IMPORT_STATEMENT = /^(?:(?:import|export)\b[^"\n]*\bfrom |import )"([^"\n]+)";/gm;
 const IMPORT_CALL = /\bimport\("([^"\n]+)"\)/g;
+const THREAD_PROGRAM = /\bnew Worker\(new URL\("([^"\n]+)"/g;
 const MAP_REFERENCE = /^\/\/# sourceMappingURL=.*$/m;
 
 /** Writes the package. @throws Error for an import that would not work where it is installed. */
@@ -48,7 +49,10 @@ export function writePlainPackage({ mainFolder, entries, target }: PlainPackage)
       const path = posix.relative(posix.dirname(importer), module);
       return statement.replace(`"${specifier}"`, `"${path.startsWith(".") ? path : `./${path}`}"`);
     };
-    return text.replace(IMPORT_STATEMENT, rewrite).replace(IMPORT_CALL, rewrite);
+    return text
+      .replace(IMPORT_STATEMENT, rewrite)
+      .replace(IMPORT_CALL, rewrite)
+      .replace(THREAD_PROGRAM, rewrite);
   }
 
   /** The imported file of the target; undefined for what is installed beside the package. */

@@ -7,8 +7,16 @@
  * A failed write may still land, whichever error ended the job, so the member reports its blocks to the server. The member then
  * refuses jobs for a pause that grows with each failure.
  */
-import { CompactionJob, CompactionResult, runCompaction } from "@holdfast/compaction";
-import { type BlockDevice, type Clock, doubledPause, type Logger } from "@holdfast/environment";
+import { CompactionJob, type CompactionPorts, CompactionResult, runCompaction } from "@holdfast/compaction";
+import {
+  type BlockDevice,
+  CancelledError,
+  type Clock,
+  doubledPause,
+  type Logger,
+  makeAborter,
+  onAbort,
+} from "@holdfast/environment";
 import type { Respond } from "@holdfast/net-reliable";
 import { Command, CompactedRequest, EMPTY_BODY, Refusal, OperationRefusedError } from "@holdfast/volume";
 import type { DoubtfulBlocks } from "./doubtful-blocks.ts";
@@ -25,6 +33,19 @@ export const PAUSE_MS_MIN = 5000;
 /** The longest pause. It is long because the blocks of each failed write stay in quarantine. */
 export const PAUSE_MS_MAX = 3_600_000;
 
+/** Does a member's merges somewhere else than in its event loop. */
+export interface MergeRunner {
+  /**
+   * Does a job as `runCompaction` does. Every write must go through `ports.device`, and none may be in flight or start once the call has
+   * settled: that is how the member knows which writes may still land.
+   */
+  run(job: CompactionJob, ports: CompactionPorts): Promise<CompactionResult>;
+  /** Frees what is kept between jobs. Called when a membership has ended and its jobs are cancelled. */
+  release(): void;
+}
+
+const IN_EVENT_LOOP: MergeRunner = { run: runCompaction, release: () => {} };
+
 /** The dependencies of a {@link CompactionWorker}. */
 export interface CompactionWorkerOptions {
   readonly device: BlockDevice;
@@ -33,12 +54,14 @@ export interface CompactionWorkerOptions {
   readonly clock: Clock;
   readonly link: Pick<ServerLink, "operation" | "term">;
   readonly log: Logger;
+  readonly merges?: MergeRunner | undefined;
 }
 
 /** Runs jobs, each in its own task. */
 export class CompactionWorker {
   readonly #options: CompactionWorkerOptions;
   readonly #running: Set<Promise<void>> = new Set();
+  readonly #aborter = makeAborter();
   #isStopping = false;
   #pauseMs = PAUSE_MS_MIN;
   #pausedUntilMs: number = Number.NEGATIVE_INFINITY;
@@ -65,10 +88,26 @@ export class CompactionWorker {
     void task.finally(() => this.#running.delete(task));
   }
 
-  /** Takes no more jobs and resolves when none is running. */
-  async stop(): Promise<void> {
+  /**
+   * Takes no more jobs and resolves when none is running.
+   *
+   * @param graceMs - Jobs are cancelled after this time. Not at once: a volume that only short commands use would never be merged.
+   */
+  async stop(graceMs?: number): Promise<void> {
+    const { clock } = this.#options;
     this.#isStopping = true;
+    const disarm = graceMs === undefined ? undefined : clock.at(clock.now() + graceMs, () => this.cancel());
+    const unwatch = onAbort(this.#aborter.signal, () => disarm?.());
     await Promise.all(this.#running);
+    unwatch();
+    disarm?.();
+  }
+
+  /** Takes no more jobs and cancels those that run. */
+  cancel(): void {
+    this.#isStopping = true;
+    this.#aborter.abort();
+    this.#options.merges?.release();
   }
 
   async #run(job: CompactionJob): Promise<void> {
@@ -85,13 +124,23 @@ export class CompactionWorker {
   async #merge(
     job: CompactionJob,
   ): Promise<{ readonly result: Uint8Array; readonly doubtful: DoubtfulBlocks }> {
-    const { device, fsid, rid, clock, link, log } = this.#options;
+    const { device, fsid, rid, clock, link, log, merges = IN_EVENT_LOOP } = this.#options;
+    const { signal } = this.#aborter;
     const writes = new WriteWatch(device, { startBytes: 0n, endBytes: device.sizeBytes });
     try {
-      const result = await runCompaction(job, { device: writes.device, fsid, rid, term: link.term, clock });
+      const result = await merges.run(job, {
+        device: writes.device,
+        fsid,
+        rid,
+        term: link.term,
+        clock,
+        signal,
+      });
       return { result: CompactionResult.encode(result), doubtful: writes.doubtful };
     } catch (error) {
-      log.warn({ event: "compaction.failed", job: job.id, err: error }, "a compaction failed");
+      if (error instanceof CancelledError)
+        log.debug({ event: "compaction.cancelled", job: job.id }, "a compaction was cancelled");
+      else log.warn({ event: "compaction.failed", job: job.id, err: error }, "a compaction failed");
       if (writes.hasFailed) this.#pause();
       return { result: EMPTY_BODY, doubtful: writes.doubtful };
     }

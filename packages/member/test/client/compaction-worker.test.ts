@@ -1,5 +1,5 @@
 import { type CompactionJob, CompactionJob as JobCodec, CompactionResult } from "@holdfast/compaction";
-import { MIB, SILENT_LOGGER } from "@holdfast/environment";
+import { deferred, deviceWith, MIB, SILENT_LOGGER } from "@holdfast/environment";
 import { type SentJob, ServerRig, ServerWorld } from "@holdfast/server-world";
 import {
   Command,
@@ -193,4 +193,26 @@ test("when the membership has ended nothing more is asked: the blocks go with th
 
   expect(answers.results).toHaveLength(1);
   expect(answers.given).toEqual([]);
+});
+
+test("a long merge does not make closing time out: it is cancelled, and its blocks go back as free ones", async () => {
+  const prefixes = Array.from({ length: 60 }, (_, index) => `k${100 + index}`);
+  const { world, answers, sent } = await fixture({ prefixes });
+  const { fsid, clock } = world;
+  const gate = deferred<void>();
+  const device = deviceWith(world.device, {
+    read: (offset, into) => gate.promise.then(() => world.device.read(offset, into)),
+  });
+  const worker = new CompactionWorker({ device, fsid, rid: B, clock, link: answers, log: SILENT_LOGGER });
+  worker.accept(JobCodec.encode(sent.job), () => {});
+
+  const stopping = worker.stop(1000);
+  await clock.advance(1000);
+  gate.resolve();
+  await stopping;
+
+  expect(answers.results.map(({ result }) => result.length)).toEqual([0]);
+  expect(answers.given).toMatchObject([
+    { extents: sent.job.outputs.map(({ extent }) => extent), mayBeWritten: false },
+  ]);
 });

@@ -1,0 +1,49 @@
+/*
+ * What a member and its merge thread say to each other.
+ *
+ * The thread only computes. It asks the member's thread for each read and write, and the bytes pass through slots of shared memory. A slot
+ * belongs to the member from the request to its answer, and to the merge thread at all other times.
+ */
+import type { CompactionJob, CompactionPorts, CompactionResult } from "@holdfast/compaction";
+import type { BlockDevice, HoldfastError } from "@holdfast/environment";
+
+/** Bytes of a slot. The member's event loop copies so many at a time, in about a tenth of a millisecond. */
+export const SLOT_BYTES = 524_288;
+
+/** Slots of a thread: one full segment can be on its way. */
+export const SLOT_COUNT = 8;
+
+/** Starts a merge. */
+export interface MergeOrder extends Pick<CompactionPorts, "fsid" | "rid" | "term"> {
+  readonly type: "merge";
+  /** Names this merge in later messages. */
+  readonly merge: number;
+  readonly job: CompactionJob;
+  readonly device: Pick<BlockDevice, "url" | "sizeBytes" | "sectorBytes" | "isLocal">;
+}
+
+/** One call of the device. */
+export interface DeviceRequest {
+  readonly type: "read" | "write" | "write-durably" | "flush";
+  readonly merge: number;
+  readonly slot: number;
+  readonly offsetBytes: bigint;
+  readonly lengthBytes: number;
+}
+
+/** The properties of an operating error that a message would lose. */
+export type ErrorDetails = Pick<HoldfastError, "name" | "message" | "code" | "category" | "facts">;
+
+/** A message to the merge thread. A refused request ends its merge; the member knows why. */
+export type ToThread = MergeOrder | { readonly type: "served" | "refused"; readonly slot: number };
+
+/** A message of the merge thread. */
+export type FromThread =
+  | DeviceRequest
+  | { readonly type: "done"; readonly merge: number; readonly result: CompactionResult }
+  | { readonly type: "failed"; readonly merge: number; readonly error: ErrorDetails };
+
+/** The bytes of a request in the shared memory. */
+export function bytesOf(memory: SharedArrayBuffer, { slot, lengthBytes }: DeviceRequest): Uint8Array {
+  return new Uint8Array(memory, slot * SLOT_BYTES, lengthBytes);
+}

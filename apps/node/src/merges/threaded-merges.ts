@@ -1,0 +1,114 @@
+/*
+ * Decides where the merges of one member run: in a thread, or in the event loop if they are small or no thread is available.
+ */
+import {
+  blocksOf,
+  type CompactionJob,
+  type CompactionPorts,
+  type CompactionResult,
+  runCompaction,
+} from "@holdfast/compaction";
+import type { Logger } from "@holdfast/environment";
+import type { MergeRunner } from "@holdfast/member";
+import { MergeThread, type StartWorker } from "./merge-thread.ts";
+import { startWorker } from "./start-worker.ts";
+
+/** When a thread is used. */
+export interface ThreadLimits {
+  /** A merge that reads fewer blocks stays in the event loop. */
+  readonly jobBlocksMin: number;
+  /** The thread starts when larger merges add up to so many blocks. */
+  readonly startBlocks: number;
+  /** It ends after so long without work, to free its memory. */
+  readonly idleMs: number;
+}
+
+/** Merging 256 KiB takes a millisecond or two, and 16 MiB about as long as a thread needs to start. */
+const DEFAULT_LIMITS: ThreadLimits = { jobBlocksMin: 64, startBlocks: 4096, idleMs: 30_000 };
+
+/** After so many threads in a row have died, the cause is taken to last. */
+export const DEATHS_MAX = 3;
+
+/** The merges of one member on Node.js. */
+export class ThreadedMerges implements MergeRunner {
+  readonly #log: Logger;
+  readonly #start: StartWorker;
+  readonly #limits: ThreadLimits;
+  #thread: MergeThread | undefined;
+  #idleTimer: NodeJS.Timeout | undefined;
+  #blocksWithoutThread = 0;
+  #runningCount = 0;
+  #deathCount = 0;
+
+  constructor(log: Logger, start: StartWorker = startWorker, limits: ThreadLimits = DEFAULT_LIMITS) {
+    this.#log = log;
+    this.#start = start;
+    this.#limits = limits;
+  }
+
+  async run(job: CompactionJob, ports: CompactionPorts): Promise<CompactionResult> {
+    const thread = this.#threadFor(job);
+    const result = thread === undefined ? undefined : await this.#runIn(thread, job, ports);
+    return result ?? (await runCompaction(job, ports));
+  }
+
+  release(): void {
+    clearTimeout(this.#idleTimer);
+    void this.#thread?.stop();
+    this.#thread = undefined;
+  }
+
+  async #runIn(
+    thread: MergeThread,
+    job: CompactionJob,
+    ports: CompactionPorts,
+  ): Promise<CompactionResult | undefined> {
+    clearTimeout(this.#idleTimer);
+    this.#runningCount += 1;
+    try {
+      const result = await thread.run(job, ports);
+      if (result !== undefined) this.#deathCount = 0;
+      return result;
+    } finally {
+      this.#runningCount -= 1;
+      if (this.#runningCount === 0 && this.#thread !== undefined)
+        this.#idleTimer = setTimeout(() => this.release(), this.#limits.idleMs).unref();
+    }
+  }
+
+  #threadFor({ isMove, upper, lower, newer }: CompactionJob): MergeThread | undefined {
+    const blocks = blocksOf([...upper, ...lower, ...newer]);
+    if (isMove || blocks < this.#limits.jobBlocksMin || this.#deathCount >= DEATHS_MAX) return undefined;
+    if (this.#thread !== undefined) return this.#thread;
+    this.#blocksWithoutThread += blocks;
+    if (this.#blocksWithoutThread < this.#limits.startBlocks) return undefined;
+    this.#blocksWithoutThread = 0;
+    try {
+      const thread: MergeThread = new MergeThread(this.#start, (cause) => this.#exited(thread, cause));
+      this.#thread = thread;
+      this.#log.debug({ event: "compaction.thread-started" }, "a thread for merges is started");
+    } catch (error) {
+      this.#giveUp(error);
+    }
+    return this.#thread;
+  }
+
+  #exited(thread: MergeThread, cause: unknown): void {
+    if (thread !== this.#thread) return;
+    this.#thread = undefined;
+    this.#deathCount += 1;
+    if (!thread.hasStarted || this.#deathCount >= DEATHS_MAX) return this.#giveUp(cause);
+    this.#log.warn(
+      { event: "compaction.thread-died", err: cause },
+      "the thread for merges died; its merges are done again",
+    );
+  }
+
+  #giveUp(cause: unknown): void {
+    this.#deathCount = DEATHS_MAX;
+    this.#log.warn(
+      { event: "compaction.no-thread", err: cause },
+      "no thread is available for merges; they run in the event loop",
+    );
+  }
+}
