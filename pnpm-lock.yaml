@@ -105,6 +105,9 @@ importers:
       '@holdfast/block-device':
         specifier: workspace:*
         version: link:../../packages/block-device
+      '@holdfast/btree':
+        specifier: workspace:*
+        version: link:../../packages/btree
       '@holdfast/compaction':
         specifier: workspace:*
         version: link:../../packages/compaction

@@ -1,5 +1,5 @@
 /*
- * `bench SUITE [--json FILE] [--quick]`
+ * `bench SUITE [--json FILE] [--quick] [--count ITEMS] [--shuffled]`
  */
 import { writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
@@ -13,6 +13,9 @@ export interface BenchRequest {
   readonly isQuick: boolean;
   /** Where the rows go as JSON, if anywhere. */
   readonly jsonFile: string | undefined;
+  /** Items of the suite `large`, and their order. */
+  readonly count?: number | undefined;
+  readonly isShuffled?: boolean | undefined;
 }
 
 /** Where the command says things. */
@@ -22,7 +25,7 @@ export interface Outputs {
 }
 
 /** What to type; shown when something else was. */
-export const USAGE: string = `usage: npm run bench -- SUITE [--json FILE] [--quick]\nsuites: ${SUITE_NAMES.join(", ")}, all\n`;
+export const USAGE: string = `usage: npm run bench -- SUITE [--json FILE] [--quick]\n       npm run bench -- large [--count ITEMS] [--shuffled]\nsuites: ${SUITE_NAMES.join(", ")}, all\n`;
 
 /** Reads the arguments; a string is what is wrong with them. */
 export function parseRequest(words: readonly string[]): BenchRequest | string {
@@ -30,14 +33,24 @@ export function parseRequest(words: readonly string[]): BenchRequest | string {
     const { values, positionals } = parseArgs({
       args: [...words],
       allowPositionals: true,
-      options: { json: { type: "string" }, quick: { type: "boolean", default: false } },
+      options: {
+        json: { type: "string" },
+        quick: { type: "boolean", default: false },
+        count: { type: "string" },
+        shuffled: { type: "boolean" },
+      },
     });
     const [name, ...others] = positionals;
     if (name === undefined) return "no suite is named";
     if (others.length > 0) return "one suite at a time, or all";
     const suites = name === "all" ? SUITE_NAMES : SUITE_NAMES.filter((known) => known === name);
     if (suites.length === 0) return `there is no suite "${name}"`;
-    return { suites, isQuick: values.quick, jsonFile: values.json };
+    if ((values.count ?? values.shuffled) !== undefined && !suites.includes("large"))
+      return "--count and --shuffled belong to the suite large";
+    const count = values.count === undefined ? undefined : Number(values.count);
+    if (count !== undefined && !(Number.isInteger(count) && count >= 10 && count <= 2e9))
+      return "--count takes a number of items from 10 to 2e9";
+    return { suites, isQuick: values.quick, jsonFile: values.json, count, isShuffled: values.shuffled };
   } catch (error) {
     if (error instanceof TypeError) return error.message;
     throw error;
@@ -55,7 +68,9 @@ export async function runCommandLine(
     complain(`${request}\n${USAGE}`);
     return 2;
   }
-  const sizes: Sizes = request.isQuick ? QUICK_SIZES : FULL_SIZES;
+  const usual = request.isQuick ? QUICK_SIZES : FULL_SIZES;
+  const { count = usual.large.count, isShuffled = false } = request;
+  const sizes: Sizes = { ...usual, large: { ...usual.large, count, isShuffled } };
   const reports: SuiteReport[] = [];
   for (const suite of request.suites) {
     const rows = await SUITES[suite](sizes);

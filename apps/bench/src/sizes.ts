@@ -1,6 +1,7 @@
 /*
  * How much each suite does.
  */
+import type { LargeSizes } from "./large/large-suite.ts";
 
 /** Work of the messaging suite. */
 export interface MessagingSizes {
@@ -103,6 +104,7 @@ export interface Sizes {
   readonly segments: SegmentsSizes;
   readonly failover: FailoverSizes;
   readonly contention: ContentionSizes;
+  readonly large: LargeSizes;
   readonly sessions: SessionsSizes;
   readonly replication: ReplicationSizes;
 }
@@ -119,6 +121,15 @@ export const FULL_SIZES: Sizes = {
   segments: { itemsPerSegment: 25_000, gets: 200_000 },
   failover: { runs: 30, volumeBytes: 1024n * MIB },
   contention: { durationMs: 4000, volumeBytes: 512n * MIB },
+  large: {
+    count: 5_000_000,
+    isShuffled: false,
+    gets: 50_000,
+    watchMs: 15_000,
+    spareMiB: 4096,
+    manifestGiB: 100,
+    versions: 1000,
+  },
   sessions: { counts: [100, 1000], windows: 5, windowMs: 4000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 5, largeBytes: 512 << 20 },
 };
@@ -133,6 +144,15 @@ export const QUICK_SIZES: Sizes = {
   segments: { itemsPerSegment: 25_000, gets: 50_000 },
   failover: { runs: 3, volumeBytes: 1024n * MIB },
   contention: { durationMs: 1000, volumeBytes: 256n * MIB },
+  large: {
+    count: 1_000_000,
+    isShuffled: false,
+    gets: 10_000,
+    watchMs: 4000,
+    spareMiB: 2048,
+    manifestGiB: 10,
+    versions: 300,
+  },
   sessions: { counts: [100, 1000], windows: 1, windowMs: 2000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 3, largeBytes: 128 << 20 },
 };

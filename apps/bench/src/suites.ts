@@ -2,6 +2,7 @@ import { measureContention } from "./contention/contention-suite.ts";
 import type { Row } from "./contest.ts";
 import { measureFailover } from "./failover/failover-suite.ts";
 import { measureItems } from "./items/items-suite.ts";
+import { measureLarge } from "./large/large-suite.ts";
 import { measureLocks } from "./locks/locks-suite.ts";
 import { measureMessaging } from "./messaging/messaging-suite.ts";
 import { measureReplication } from "./replication/replication-suite.ts";
@@ -18,6 +19,7 @@ export type SuiteName =
   | "contention"
   | "items"
   | "segments"
+  | "large"
   | "failover"
   | "sessions"
   | "replication";
@@ -30,6 +32,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   contention: ({ contention, runs }) => measureContention(contention, runs),
   items: ({ items, runs }) => measureItems(items, runs),
   failover: ({ failover }) => measureFailover(failover),
+  large: ({ large }) => measureLarge(large),
   sessions: ({ sessions }) => measureSessions(sessions),
   segments: ({ segments, runs }) => measureSegments(segments, runs),
   replication: ({ replication }) => measureReplication(replication),
@@ -43,6 +46,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "contention",
   "items",
   "segments",
+  "large",
   "failover",
   "sessions",
   "replication",

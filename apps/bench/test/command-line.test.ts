@@ -30,6 +30,8 @@ test.each([
   { words: [], complaint: "no suite is named" },
   { words: ["nonsense"], complaint: 'there is no suite "nonsense"' },
   { words: ["items", "locks"], complaint: "one suite at a time, or all" },
+  { words: ["large", "--count", "many"], complaint: "--count takes a number of items" },
+  { words: ["items", "--count", "100"], complaint: "belong to the suite large" },
   { words: ["items", "--quack"], complaint: "--quack" },
 ])("$words ends with exit code 2 and the list of suites", async ({ words, complaint }) => {
   const [said, complained]: [string[], string[]] = [[], []];

@@ -20,6 +20,15 @@ const TINY: Sizes = {
   segments: { itemsPerSegment: 500, gets: 500 },
   failover: { runs: 1, volumeBytes: 160n * MIB },
   contention: { durationMs: 5, volumeBytes: 160n * MIB },
+  large: {
+    count: 300,
+    isShuffled: true,
+    gets: 50,
+    watchMs: 20,
+    spareMiB: 160,
+    manifestGiB: 0.25,
+    versions: 3,
+  },
   sessions: { counts: [20], windows: 1, windowMs: 50, settleMs: 10, volumeBytes: 160n * MIB },
   // ZFS takes its time here, and its rows come about in the same way.
   replication: { fileSystems: ["btrfs"], datasets: 2, rounds: 1, largeBytes: 4 << 20 },
@@ -31,6 +40,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   locks: [],
   items: ["classic-level"],
   segments: ["plain merge in memory"],
+  large: ["at rest"],
   sessions: ["bare echo"],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
   failover: hasEtcd() ? ["etcd, leader killed"] : [],
