@@ -1,3 +1,13 @@
 export * from "./events.ts";
 export * from "./lock-client.ts";
 export type { LockState } from "./lock-state.ts";
+export type { Lock } from "./driver/held-lock.ts";
+export { NamedLockClient } from "./driver/named-lock-client.ts";
+export type {
+  LeaderOptions,
+  ListLocksOptions,
+  LockOptions,
+  NamedLockClientOptions,
+  TryLockOptions,
+} from "./driver/named-lock-options.ts";
+export { checkLockLease, checkLockName } from "./driver/named-lock-options.ts";

@@ -1,2 +1,4 @@
 export type { Claim } from "./lock-entry.ts";
 export * from "./lock-server.ts";
+export type { LeaseStore, NamedLockServerOptions, RecordedLease } from "./driver/named-lock-options.ts";
+export { NamedLockServer } from "./driver/named-lock-server.ts";

@@ -1,0 +1,199 @@
+/*
+ * The lease under which a client holds all its named locks (K3 in docs/protocols/named-locks.md).
+ *
+ * It runs from the request of a renewal, not from the answer. The client gives its locks up a fifth of the lease before a server may free
+ * them. A lapse is final: a later answer brings no lock back, and no later report names one. The lease begins with the first claim and ends
+ * when the client has been idle for a while, so a client that takes no locks sends nothing.
+ */
+import type { Cancel } from "@holdfast/environment";
+import {
+  DEFAULT_LOCK_LEASE_MS,
+  NAMED_LOCK_COMMANDS,
+  NAMED_LOCK_LIMITS,
+  NamesReport,
+  type ReportedName,
+  WaitCycle,
+} from "@holdfast/lock-protocol";
+import type { NamedLockClientOptions } from "./named-lock-options.ts";
+import { Round } from "./round.ts";
+
+/** The part of the lease in which locks count as held. The rest is for late timers, and for holders to stop. */
+const TRUSTED_PART = 0.8;
+
+/** Renewals are frequent, so that most of the lease is left when a server fails. */
+const RENEWALS_PER_LEASE = 10;
+
+/** An idle client keeps its lease for this many renewals, because a new lease costs the server a durable write. */
+const IDLE_RENEWALS_MAX = 30;
+
+/** The claims that depend on a lease. */
+export interface LeaseHolder {
+  /** True if nothing is held or wanted. */
+  isIdle(): boolean;
+  held(): readonly ReportedName[];
+  /** The server takes claims now, and knows none that waited before. */
+  onReported(round: Round): void;
+  /** The server gives no lease. */
+  onRefused(refusal: number): void;
+  onRenewed(suspected: WaitCycle): void;
+  /** All locks are lost. */
+  onLapse(): void;
+}
+
+/** The lease of one client. */
+export class LockLease {
+  readonly lengthMs: number;
+  readonly #options: NamedLockClientOptions;
+  readonly #holder: LeaseHolder;
+  #term = 0n;
+  #round: Round | undefined;
+  /** "unused": no server has heard of this client. "resting": after a lapse, while holders stop. */
+  #state: "unused" | "idle" | "wanted" | "resting" | "stopped" = "unused";
+  /** Infinity without a lease. */
+  #lapseMs = Infinity;
+  #idleRenewals = 0;
+  #cancelRenewal: Cancel = () => {};
+  #cancelWatch: Cancel = () => {};
+
+  constructor(options: NamedLockClientOptions, holder: LeaseHolder) {
+    this.lengthMs = options.leaseMs ?? DEFAULT_LOCK_LEASE_MS;
+    this.#options = options;
+    this.#holder = holder;
+  }
+
+  /** The current round, if a lease runs or is asked for. */
+  get round(): Round | undefined {
+    return this.#state === "wanted" ? this.#round : undefined;
+  }
+
+  /** Asks for a lease unless one runs. */
+  want(): void {
+    this.#idleRenewals = 0;
+    if (this.#state === "unused" || this.#state === "idle") this.#beginRound();
+  }
+
+  /** Reports to a new server. An idle client does so too, because its last lease may still be recorded. */
+  meet(term: bigint): void {
+    if (term <= this.#term) return;
+    this.check();
+    this.#term = term;
+    if (this.#state === "wanted" || this.#state === "idle") this.#beginRound();
+  }
+
+  /** Lets the lease lapse if its time is over. False if it did so now. */
+  check(): boolean {
+    if (this.#time() < this.#lapseMs) return true;
+    this.#lapse();
+    return false;
+  }
+
+  /** Stops for good. Returns the report that ends the lease at the server, if there may be one. */
+  stop(): Uint8Array | undefined {
+    const isKnown = this.#term > 0n && (this.#state === "wanted" || this.#state === "resting");
+    this.#state = "stopped";
+    this.#endRound();
+    this.#endLease();
+    return isKnown ? this.#encodeReport([], 0) : undefined;
+  }
+
+  #beginRound(): void {
+    this.#endRound();
+    this.#state = this.#holder.isIdle() ? "idle" : "wanted";
+    if (this.#term === 0n) return;
+    const round = new Round(this.#options, () => this.#lapse());
+    this.#round = round;
+    if (this.#state === "wanted") return this.#report(round, this.#holder.held(), 0);
+    this.#endLease();
+    // If this report fails, the lease expires at the server.
+    round.call(NAMED_LOCK_COMMANDS.reportNames, this.#encodeReport([], 0), () => {});
+  }
+
+  #report(round: Round, held: readonly ReportedName[], from: number): void {
+    const askedMs = this.#time();
+    const next = from + NAMED_LOCK_LIMITS.reported;
+    round.insist(NAMED_LOCK_COMMANDS.reportNames, this.#encodeReport(held, from), (error) => {
+      if (error !== 0) {
+        this.#holder.onRefused(error);
+        return this.#lapse();
+      }
+      if (next < held.length) return this.#report(round, held, next);
+      if (!this.#extend(round, askedMs)) return;
+      round.reported();
+      this.#holder.onReported(round);
+    });
+  }
+
+  #encodeReport(held: readonly ReportedName[], from: number): Uint8Array {
+    const next = from + NAMED_LOCK_LIMITS.reported;
+    return NamesReport.encode({
+      term: this.#term,
+      member: this.#options.name ?? "a client",
+      leaseMs: this.#state === "wanted" ? this.lengthMs : 0,
+      held: held.slice(from, next),
+      isFirst: from === 0,
+      isLast: next >= held.length,
+    });
+  }
+
+  #renew(round: Round): void {
+    if (!this.check()) return;
+    this.#idleRenewals = this.#holder.isIdle() ? this.#idleRenewals + 1 : 0;
+    if (this.#idleRenewals > IDLE_RENEWALS_MAX) return this.#beginRound();
+    const askedMs = this.#time();
+    round.insist(NAMED_LOCK_COMMANDS.renewNames, new Uint8Array(0), (error, body) => {
+      if (error !== 0) this.#lapse();
+      else if (this.#extend(round, askedMs)) this.#holder.onRenewed(WaitCycle.decode(body));
+    });
+  }
+
+  /** False if the answer came too late. */
+  #extend(round: Round, askedMs: number): boolean {
+    if (!this.check()) return false;
+    const { clock } = this.#options;
+    this.#lapseMs = askedMs + TRUSTED_PART * this.lengthMs;
+    this.#cancelRenewal = clock.at(clock.now() + this.lengthMs / RENEWALS_PER_LEASE, () =>
+      this.#renew(round),
+    );
+    return this.#watch();
+  }
+
+  /** Checks the lease now and at its end. */
+  #watch(): boolean {
+    if (!this.check()) return false;
+    const { clock } = this.#options;
+    this.#cancelWatch();
+    this.#cancelWatch = clock.at(clock.now() + Math.max(1, this.#lapseMs - this.#time()), () =>
+      this.#watch(),
+    );
+    return true;
+  }
+
+  /** The next report frees the lost locks, so it waits until their holders have had their time to stop. */
+  #lapse(): void {
+    const { clock } = this.#options;
+    const lateMs = Math.max(0, this.#time() - this.#lapseMs);
+    const restMs = Math.max(0, (1 - TRUSTED_PART) * this.lengthMs - lateMs);
+    this.#state = "resting";
+    this.#endRound();
+    this.#endLease();
+    this.#cancelRenewal = clock.at(clock.now() + restMs, () => this.#beginRound());
+    this.#holder.onLapse();
+  }
+
+  #endRound(): void {
+    this.#cancelRenewal();
+    this.#round?.end();
+    this.#round = undefined;
+  }
+
+  #endLease(): void {
+    this.#cancelWatch();
+    this.#lapseMs = Infinity;
+  }
+
+  /** Includes the time in which the machine was suspended: the server's clock went on. */
+  #time(): number {
+    const { clock } = this.#options;
+    return clock.elapsed?.() ?? clock.now();
+  }
+}

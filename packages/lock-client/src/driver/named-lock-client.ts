@@ -1,0 +1,348 @@
+/*
+ * Named locks for the callers of one process, over a session (docs/protocols/named-locks.md).
+ *
+ * Each call is a claim of its own at the server, and nothing is cached. So callers of one process exclude each other like any others, all
+ * wait in one queue, and a hand-over takes two messages.
+ */
+import {
+  bigintIn,
+  type Cancel,
+  CancelledError,
+  checkLive,
+  checkOptions,
+  copyBytes,
+  type Deferred,
+  deferred,
+  onAbort,
+  U64_MAX,
+} from "@holdfast/environment";
+import {
+  DeadlockError,
+  describeCycle,
+  LockError,
+  lockErrorOf,
+  LockList,
+  LockTimeoutError,
+  NameClaim,
+  NAMED_LOCK_COMMANDS,
+  NAMED_LOCK_LIMITS,
+  NAMED_LOCK_REFUSALS,
+  NameGrant,
+  NamesQuery,
+  type ReportedName,
+  WaitCycle,
+  type WaitStep,
+  wireDuration,
+} from "@holdfast/lock-protocol";
+import { HeldLock, type Lock, type LockKeeper } from "./held-lock.ts";
+import { LockLease } from "./lock-lease.ts";
+import {
+  checkClientOptions,
+  checkLockName,
+  LEADER_OPTIONS,
+  type LeaderOptions,
+  LIST_OPTIONS,
+  type ListLocksOptions,
+  LOCK_OPTIONS,
+  type LockOptions,
+  type NamedLockClientOptions,
+  TRY_OPTIONS,
+  type TryLockOptions,
+} from "./named-lock-options.ts";
+import type { Round } from "./round.ts";
+
+/** Each waiting call is an unanswered request. This leaves a third of a session's room to other requests. */
+const WAITING_MAX = 10_000;
+
+/** The same with withdrawn claims that the server has not yet answered, and with releases. */
+const REQUESTS_MAX = 11_000;
+
+/** Held and wanted locks of one client: a new server must hear of all of them within a lease. */
+const CLAIMS_MAX = 100_000;
+
+/** A call that does not wait for the lock waits this many leases for the server, whose recovery may take one. */
+const ANSWER_LEASES = 2;
+
+const checkTerm = bigintIn(1n, U64_MAX);
+
+interface Waiter {
+  readonly claim: NameClaim;
+  readonly outcome: Deferred<Lock | undefined>;
+  readonly unwatch: Cancel;
+  readonly cancelTimer: Cancel | undefined;
+}
+
+/** The named locks of one client. */
+export class NamedLockClient {
+  readonly #options: NamedLockClientOptions;
+  readonly #lease: LockLease;
+  readonly #keeper: LockKeeper;
+  readonly #waiters: Map<number, Waiter> = new Map();
+  readonly #held: Map<number, { readonly lock: HeldLock; readonly sinceMs: number }> = new Map();
+  /** The cycle of processes that this one was in at its last renewal. */
+  #suspected: readonly WaitStep[] = [];
+  #lastId = 0;
+  #failure: Error | undefined;
+
+  constructor(options: NamedLockClientOptions) {
+    checkClientOptions(options);
+    this.#options = options;
+    this.#lease = new LockLease(options, {
+      isIdle: () => this.#waiters.size === 0 && this.#held.size === 0,
+      held: () => this.#report(),
+      onReported: (round) => this.#waiters.forEach(({ claim }) => this.#send(round, claim)),
+      onRefused: (refusal) => this.#failWaiters(refusalError(refusal)),
+      onRenewed: ({ steps }) => this.#suspect(steps),
+      onLapse: () => this.#lapsed(),
+    });
+    this.#keeper = {
+      checkLease: () => this.#lease.check(),
+      release: (id) => {
+        this.#held.delete(id);
+        return this.#lease.round?.release(id) ?? Promise.resolve();
+      },
+    };
+  }
+
+  /** Call it whenever the session meets a server, before the session's waiting requests go there. */
+  meet(term: bigint): void {
+    checkTerm("term", term);
+    this.#lease.meet(term);
+  }
+
+  /**
+   * Waits for a lock. Callers are served in order, and a lock is not reentrant.
+   *
+   * @throws {@link LockTimeoutError}, {@link DeadlockError}, {@link CancelledError}, {@link LockError}.
+   */
+  async lock(name: string, options: LockOptions = {}): Promise<Lock> {
+    checkLockName(name);
+    checkOptions<LockOptions>("options", options, LOCK_OPTIONS);
+    const lock = await this.#claim({ name, mayWait: options.timeoutMs !== 0 }, options);
+    if (lock === undefined) throw new LockTimeoutError(name, 0, "it is taken");
+    return lock;
+  }
+
+  /**
+   * Takes a lock if it is free, and resolves with undefined otherwise.
+   *
+   * @throws {@link LockTimeoutError} if no server decides within `timeoutMs`, two leases by default.
+   */
+  async tryLock(name: string, options: TryLockOptions = {}): Promise<Lock | undefined> {
+    checkLockName(name);
+    checkOptions<TryLockOptions>("options", options, TRY_OPTIONS);
+    return await this.#claim({ name, mayWait: false }, options);
+  }
+
+  /** Waits until the caller leads: it holds the exclusive lock `name`, until it releases it or `signal` aborts. */
+  async leader(name: string, options: LeaderOptions = {}): Promise<Lock> {
+    checkOptions<LeaderOptions>("options", options, LEADER_OPTIONS);
+    const { signal } = options;
+    const lock = await this.lock(name, options);
+    const unwatch = onAbort(signal, () => void lock.release());
+    onAbort(lock.signal, unwatch);
+    return lock;
+  }
+
+  /** Lists the holders and waiters of all clients. It waits for a server. */
+  async locks(options: ListLocksOptions = {}): Promise<LockList> {
+    checkOptions<ListLocksOptions>("options", options, LIST_OPTIONS);
+    const { prefix = "", signal } = options;
+    checkLive(signal, "listing the locks");
+    if (this.#failure !== undefined) throw this.#failure;
+    const answer = deferred<Uint8Array>();
+    const cancel = this.#options.call(
+      NAMED_LOCK_COMMANDS.listNames,
+      NamesQuery.encode({ prefix }),
+      (error, body) => {
+        if (error === 0) answer.resolve(copyBytes(body));
+        else answer.reject(this.#failure ?? refusalError(error));
+      },
+    );
+    const unwatch = onAbort(signal, () => {
+      cancel();
+      answer.reject(new CancelledError("listing the locks", { cause: signal?.reason }));
+    });
+    return LockList.decode(await answer.promise.finally(unwatch));
+  }
+
+  /** Loses all locks, and fails waiting and later calls with `error`. The server is not told. */
+  fail(error: Error): void {
+    this.#failure ??= error;
+    this.#lease.stop();
+    this.#failWaiters(error);
+    this.#loseAll(error);
+  }
+
+  /** Gives up all locks, and resolves when the server knows or the lease is over. Close the session afterwards. */
+  async close(): Promise<void> {
+    const { call, clock } = this.#options;
+    const report = this.#lease.stop();
+    this.fail(new LockError("ERR_HOLDFAST_LOCK_CLOSED", "usage", "the lock client is closed", 0));
+    if (report === undefined) return;
+    const told = deferred<void>();
+    const cancelTimer = clock.at(clock.now() + this.#lease.lengthMs, () => told.resolve());
+    call(NAMED_LOCK_COMMANDS.reportNames, report, () => told.resolve());
+    await told.promise.finally(cancelTimer);
+  }
+
+  #claim(
+    { name, mayWait }: Pick<NameClaim, "name" | "mayWait">,
+    options: LockOptions,
+  ): Promise<Lock | undefined> {
+    const { clock } = this.#options;
+    const { mode = "exclusive", signal, timeoutMs = 0 } = options;
+    checkLive(signal, "the wait for a lock");
+    if (this.#failure !== undefined) throw this.#failure;
+    this.#checkRoom();
+    const id = this.#nextId();
+    const claim = { id, name, mode, mayWait, holding: this.#tokensOf(options.holding) };
+    const defaultMs = mayWait ? Infinity : ANSWER_LEASES * this.#lease.lengthMs;
+    const limitMs = timeoutMs > 0 ? timeoutMs : defaultMs;
+    const outcome = deferred<Lock | undefined>();
+    const unwatch = onAbort(signal, () =>
+      this.#withdraw(
+        id,
+        new CancelledError(`the wait for the lock ${JSON.stringify(name)}`, { cause: signal?.reason }),
+      ),
+    );
+    const cancelTimer =
+      limitMs === Infinity
+        ? undefined
+        : clock.at(clock.now() + limitMs, () =>
+            this.#withdraw(id, new LockTimeoutError(name, limitMs, this.#obstacleOf(claim))),
+          );
+    this.#waiters.set(id, { claim, outcome, unwatch, cancelTimer });
+    this.#lease.want();
+    const { round } = this.#lease;
+    if (round?.isReported === true) this.#send(round, claim);
+    return outcome.promise;
+  }
+
+  #checkRoom(): void {
+    const isCrowded =
+      this.#waiters.size >= WAITING_MAX || (this.#lease.round?.pendingCount ?? 0) >= REQUESTS_MAX;
+    if (!isCrowded && this.#waiters.size + this.#held.size < CLAIMS_MAX) return;
+    const limit = isCrowded ? `wait for ${WAITING_MAX}` : `hold ${CLAIMS_MAX}`;
+    throw new LockError(
+      "ERR_HOLDFAST_LOCK_TABLE_FULL",
+      "retry",
+      `one process may ${limit} named locks at a time`,
+      0,
+    );
+  }
+
+  #nextId(): number {
+    do this.#lastId = (this.#lastId + 1) >>> 0;
+    while (this.#held.has(this.#lastId) || this.#waiters.has(this.#lastId));
+    return this.#lastId;
+  }
+
+  #tokensOf(holding: LockOptions["holding"] = []): readonly bigint[] {
+    const locks = holding === "all" ? Array.from(this.#held.values(), ({ lock }) => lock) : holding;
+    if (locks.length > NAMED_LOCK_LIMITS.holding)
+      throw new RangeError(`holding names at most ${NAMED_LOCK_LIMITS.holding} locks, not ${locks.length}`);
+    return locks.map((lock) => {
+      if (typeof lock === "bigint") return lock;
+      // The same token may stand for another lock on another volume.
+      if (lock instanceof HeldLock && lock.isOf(this.#keeper)) return lock.token;
+      throw new RangeError(`holding names the lock ${JSON.stringify(lock.name)} of another volume or client`);
+    });
+  }
+
+  #send(round: Round, claim: NameClaim): void {
+    round.call(NAMED_LOCK_COMMANDS.claimName, NameClaim.encode(claim), (error, body) => {
+      // After a lapse the server may have given this grant to another client. The claim is sent again in the next round.
+      if (!this.#lease.check()) return;
+      const outcome = this.#endWait(claim.id);
+      if (outcome === undefined) return;
+      if (error === 0) outcome.resolve(this.#hold(claim, NameGrant.decode(body).token));
+      else if (error === NAMED_LOCK_REFUSALS.taken) outcome.resolve(undefined);
+      else if (error === NAMED_LOCK_REFUSALS.deadlock)
+        outcome.reject(new DeadlockError(claim.name, WaitCycle.decode(body).steps));
+      else outcome.reject(refusalError(error));
+    });
+  }
+
+  #hold(claim: NameClaim, token: bigint): Lock {
+    const lock = new HeldLock(claim, token, this.#keeper);
+    this.#held.set(claim.id, { lock, sinceMs: this.#options.clock.now() });
+    return lock;
+  }
+
+  /** The release also frees a grant that is on its way. */
+  #withdraw(id: number, error: Error): void {
+    this.#endWait(id)?.reject(error);
+    const { round } = this.#lease;
+    if (round?.isReported === true) void round.release(id);
+  }
+
+  #endWait(id: number): Waiter["outcome"] | undefined {
+    const waiter = this.#waiters.get(id);
+    this.#waiters.delete(id);
+    waiter?.unwatch();
+    waiter?.cancelTimer?.();
+    return waiter?.outcome;
+  }
+
+  #failWaiters(error: Error): void {
+    for (const id of this.#waiters.keys()) this.#endWait(id)?.reject(error);
+  }
+
+  #obstacleOf({ name, mayWait }: NameClaim): string {
+    if (this.#lease.round?.isReported !== true) return "no server has answered";
+    if (this.#suspected.some(({ waitsFor }) => waitsFor === name))
+      return `this may be a deadlock: ${describeCycle(this.#suspected)}`;
+    return mayWait ? "it is taken, or the server is changing" : "the server is changing or slow";
+  }
+
+  #suspect(steps: readonly WaitStep[]): void {
+    if (steps.length > 0 && this.#suspected.length === 0)
+      this.#options.log?.warn(
+        { event: "lock.deadlock-suspected", cycle: describeCycle(steps) },
+        "processes wait for each other's named locks",
+      );
+    this.#suspected = steps;
+  }
+
+  #report(): readonly ReportedName[] {
+    const now = this.#options.clock.now();
+    return Array.from(this.#held, ([id, { lock, sinceMs }]) => {
+      return { id, name: lock.name, mode: lock.mode, token: lock.token, forMs: wireDuration(now - sinceMs) };
+    });
+  }
+
+  #lapsed(): void {
+    if (this.#held.size > 0)
+      this.#options.log?.warn(
+        { event: "lock.lease-lapsed", locks: this.#held.size },
+        "this process has lost its named locks",
+      );
+    this.#loseAll(undefined);
+  }
+
+  #loseAll(cause: Error | undefined): void {
+    const held = [...this.#held.values()];
+    this.#held.clear();
+    for (const { lock } of held) lock.lose(cause);
+    for (const { lock } of held) lock.abortSignal();
+  }
+}
+
+function refusalError(refusal: number): LockError {
+  if (refusal === NAMED_LOCK_REFUSALS.leaseTooLong)
+    return new LockError(
+      "ERR_HOLDFAST_LOCK_REFUSED",
+      "usage",
+      "leaseMs is longer than the server's leaseMaxMs",
+      refusal,
+    );
+  if (refusal === NAMED_LOCK_REFUSALS.leaseNotRecorded)
+    return new LockError(
+      "ERR_HOLDFAST_LOCK_REFUSED",
+      "retry",
+      "the server has no space to record a lease",
+      refusal,
+    );
+  return lockErrorOf(refusal);
+}

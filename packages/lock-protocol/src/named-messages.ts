@@ -1,0 +1,262 @@
+/*
+ * The messages of named locks (docs/protocols/named-locks.md). The client sends all requests.
+ *
+ * A claim is one call for a lock, from its request to its release. The client numbers its claims.
+ */
+import {
+  array,
+  bool,
+  type Format,
+  type Kind,
+  type MessageCodec,
+  message,
+  optional,
+  string,
+  uint,
+  uint64,
+} from "@holdfast/wire-format";
+import { termOfWriteSeq, WRITE_SEQ_COUNTER_BITS } from "./write-seq.ts";
+
+/** Command numbers of named locks on a session. */
+export const NAMED_LOCK_COMMANDS = {
+  reportNames: 23,
+  renewNames: 24,
+  claimName: 25,
+  releaseNames: 26,
+  listNames: 27,
+} as const;
+
+/** Why a request of named locks was refused. */
+export const NAMED_LOCK_REFUSALS = {
+  /** The sender has no lease at this server. */
+  noLease: 0x120,
+  /** The lock is taken, and the claim does not wait or was withdrawn. */
+  taken: 0x121,
+  /** Waiting would close a cycle. The body is a {@link WaitCycle}. */
+  deadlock: 0x122,
+  /** The lease is longer than this server allows. */
+  leaseTooLong: 0x123,
+  /** The server had no space to record the lease. */
+  leaseNotRecorded: 0x124,
+} as const;
+
+/** Limits of named locks. The counts keep each message below the size of a frame. */
+export const NAMED_LOCK_LIMITS = {
+  /** Bytes of UTF-8 in the name of a lock. */
+  nameBytes: 1024,
+  /** Characters in the display name of a client. */
+  memberLength: 128,
+  /** Locks that one claim names in `holding`. */
+  holding: 1024,
+  /** Locks in one part of a report. */
+  reported: 500,
+  /** Claims in one release. */
+  released: 16_384,
+  /** Claims in a list. */
+  listed: 10_000,
+  /** Cycles in a list. */
+  cycles: 4,
+  /** Steps that are told of one cycle. */
+  steps: 32,
+} as const;
+
+/** The lease of a client that asks for no other, in milliseconds: long enough for two elections in a row. */
+export const DEFAULT_LOCK_LEASE_MS = 5000;
+
+/** The shortest lease, in milliseconds: timers are not precise enough for less. */
+export const LOCK_LEASE_MIN_MS = 100;
+
+/** The longest lease, in milliseconds. One silent client may delay all grants of a new server by its lease. */
+export const LOCK_LEASE_MAX_MS = 600_000;
+
+/** A lock has one exclusive holder, or any number of shared ones. */
+export type NamedLockMode = "exclusive" | "shared";
+
+const name = string(NAMED_LOCK_LIMITS.nameBytes);
+const member = string(NAMED_LOCK_LIMITS.memberLength);
+
+const mode: Kind<NamedLockMode> = {
+  kind: "isShared",
+  pack: (value) => value === "shared",
+  unpack: (data) => (bool.unpack(data) ? "shared" : "exclusive"),
+};
+
+const TokenParts = message<{ term: bigint; counter: bigint }>("Token", { term: uint64, counter: uint64 });
+const COUNTER_MASK = (1n << WRITE_SEQ_COUNTER_BITS) - 1n;
+
+/** In two parts: a server without elections takes the time as its term, and its tokens exceed 64 bits. */
+const token: Kind<bigint> = {
+  kind: TokenParts.kind,
+  pack: (value) => TokenParts.pack({ term: termOfWriteSeq(value), counter: value & COUNTER_MASK }),
+  unpack(data) {
+    const { term, counter } = TokenParts.unpack(data);
+    return (term << WRITE_SEQ_COUNTER_BITS) | counter;
+  },
+};
+
+/** A lock that an earlier server granted. */
+export interface ReportedName {
+  readonly id: number;
+  readonly name: string;
+  readonly mode: NamedLockMode;
+  readonly token: bigint;
+  /** How long it has been held. */
+  readonly forMs: number;
+}
+
+/** A part of a client's report. The first part ends all its earlier claims at this server, and the last one begins its lease. */
+export interface NamesReport {
+  /** The server that it is meant for: a session repeats unanswered requests at the next one. */
+  readonly term: bigint;
+  /** Display name of the client. */
+  readonly member: string;
+  /** 0: the client holds nothing and wants no lease. */
+  readonly leaseMs: number;
+  readonly held: readonly ReportedName[];
+  readonly isFirst: boolean;
+  readonly isLast: boolean;
+}
+
+/** Codec of {@link NamesReport}. */
+export const NamesReport: MessageCodec<NamesReport> = message("NamesReport", {
+  term: uint64,
+  member,
+  leaseMs: uint,
+  held: array(
+    message<ReportedName>("ReportedName", { id: uint, name, mode, token, forMs: uint }),
+    NAMED_LOCK_LIMITS.reported,
+  ),
+  isFirst: bool,
+  isLast: bool,
+});
+
+/** Asks for a lock. The answer comes when it is granted. */
+export interface NameClaim {
+  readonly id: number;
+  readonly name: string;
+  readonly mode: NamedLockMode;
+  /** False: refuse the claim if the lock is taken. */
+  readonly mayWait: boolean;
+  /** Tokens of locks that are not released while this claim waits. */
+  readonly holding: readonly bigint[];
+}
+
+/** Codec of {@link NameClaim}. */
+export const NameClaim: MessageCodec<NameClaim> = message("NameClaim", {
+  id: uint,
+  name,
+  mode,
+  mayWait: bool,
+  holding: array(token, NAMED_LOCK_LIMITS.holding),
+});
+
+/** The answer to a claim. */
+export interface NameGrant {
+  readonly token: bigint;
+}
+
+/** Codec of {@link NameGrant}. */
+export const NameGrant: MessageCodec<NameGrant> = message("NameGrant", { token });
+
+/** Ends claims, whether they hold or wait. */
+export interface NamesRelease {
+  readonly ids: readonly number[];
+}
+
+/** Codec of {@link NamesRelease}. */
+export const NamesRelease: MessageCodec<NamesRelease> = message("NamesRelease", {
+  ids: array(uint, NAMED_LOCK_LIMITS.released),
+});
+
+/** One step of a cycle: a member holds one lock and waits for the lock that the next step holds. */
+export interface WaitStep {
+  readonly rid: bigint;
+  readonly member: string;
+  readonly holds: string;
+  readonly waitsFor: string;
+}
+
+/** A cycle of waiting. It also answers a renewal: with the cycle that the client seems to be in, or without steps. */
+export interface WaitCycle {
+  readonly steps: readonly WaitStep[];
+}
+
+/** Codec of {@link WaitCycle}. */
+export const WaitCycle: MessageCodec<WaitCycle> = message("WaitCycle", {
+  steps: array(
+    message<WaitStep>("WaitStep", { rid: uint64, member, holds: name, waitsFor: name }),
+    NAMED_LOCK_LIMITS.steps,
+  ),
+});
+
+/** Asks for the locks whose names begin with `prefix`. */
+export interface NamesQuery {
+  readonly prefix: string;
+}
+
+/** Codec of {@link NamesQuery}. */
+export const NamesQuery: MessageCodec<NamesQuery> = message("NamesQuery", { prefix: name });
+
+/** A holder of a lock, or a waiter. */
+export interface LockParty {
+  readonly rid: bigint;
+  /** Display name of its process. */
+  readonly member: string;
+  readonly mode: NamedLockMode;
+  /** Undefined while it waits. */
+  readonly token: bigint | undefined;
+  /** How long it has held or waited, up to 49 days. */
+  readonly forMs: number;
+}
+
+/** A lock that is held or wanted. */
+export interface ListedLock {
+  readonly name: string;
+  readonly holders: readonly LockParty[];
+  /** In the order in which they will be served. */
+  readonly waiters: readonly LockParty[];
+}
+
+/** The named locks of a server at one moment. */
+export interface LockList {
+  /** Sorted by name. */
+  readonly locks: readonly ListedLock[];
+  /** Holders and waiters that did not fit. Locks with waiters are left out last. */
+  readonly omittedCount: number;
+  /** Processes that have waited for each other for a second: deadlocks, unless independent tasks hold the locks. */
+  readonly cycles: readonly WaitCycle[];
+  /** Longest time for which a new server still waits for reports before it grants anything; 0 otherwise. */
+  readonly recoveryMs: number;
+}
+
+const parties = array(
+  message<LockParty>("LockParty", { rid: uint64, member, mode, token: optional(token), forMs: uint }),
+  NAMED_LOCK_LIMITS.listed,
+);
+
+/** Codec of {@link LockList}. */
+export const LockList: MessageCodec<LockList> = message("LockList", {
+  locks: array(
+    message<ListedLock>("ListedLock", { name, holders: parties, waiters: parties }),
+    NAMED_LOCK_LIMITS.listed,
+  ),
+  omittedCount: uint,
+  cycles: array(WaitCycle, NAMED_LOCK_LIMITS.cycles),
+  recoveryMs: uint,
+});
+
+/** A duration as messages carry it. */
+export function wireDuration(ms: number): number {
+  return Math.min(Math.max(0, Math.ceil(ms)), 0xffff_ffff);
+}
+
+/** Every format of named locks, for the format hash. */
+export const NAMED_LOCK_FORMATS: readonly Format[] = [
+  NamesReport,
+  NameClaim,
+  NameGrant,
+  NamesRelease,
+  WaitCycle,
+  NamesQuery,
+  LockList,
+];

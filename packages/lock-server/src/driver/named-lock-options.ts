@@ -1,0 +1,66 @@
+/* The settings and ports of a server of named locks. */
+import {
+  bigintIn,
+  checkFunction,
+  checkOptions,
+  type Clock,
+  integerIn,
+  type Logger,
+  objectWith,
+  type OptionChecks,
+  U64_MAX,
+} from "@holdfast/environment";
+import { LOCK_LEASE_MAX_MS } from "@holdfast/lock-protocol";
+
+/** A client that may hold locks. */
+export interface RecordedLease {
+  readonly rid: bigint;
+  /** Display name. */
+  readonly member: string;
+  readonly leaseMs: number;
+}
+
+/** Durable memory of the clients that have a lease. Changes take effect in the order of the calls. */
+export interface LeaseStore {
+  /** The leases that earlier servers recorded. */
+  list(): Promise<readonly RecordedLease[]>;
+  /** Resolves with true when every later server will list the lease, and with false if there is no space for it. */
+  put(lease: RecordedLease): Promise<boolean>;
+  remove(rid: bigint): Promise<void>;
+}
+
+/** Options of a server of named locks. */
+export interface NamedLockServerOptions {
+  /** The term of its sessions: greater than that of every server before. */
+  readonly term: bigint;
+  readonly clock: Clock;
+  readonly log?: Logger;
+  /** The longest lease that a client may ask for; 5,000 ms by default. */
+  readonly leaseMaxMs?: number;
+  /** Without a store, a new server grants nothing for `leaseMaxMs`, because any client may still hold locks. */
+  readonly store?: LeaseStore;
+  /** Resolves if no later server existed when it was called. Required if two servers can run at the same time. */
+  readonly check?: () => Promise<void>;
+  /** Holders and waiters together; 1,048,576 by default. Reported locks are taken beyond it. */
+  readonly claimsMax?: number;
+  /** Called when `store` or `check` has failed and the server has stopped. Without it the error is an unhandled rejection. */
+  readonly onFatal?: (error: unknown) => void;
+}
+
+const OPTIONS: OptionChecks<NamedLockServerOptions> = {
+  term: bigintIn(1n, U64_MAX),
+  clock: objectWith("now", "at"),
+  log: objectWith("debug", "info", "warn", "error"),
+  leaseMaxMs: integerIn(1, LOCK_LEASE_MAX_MS),
+  store: objectWith("list", "put", "remove"),
+  check: checkFunction,
+  claimsMax: integerIn(1, Infinity),
+  onFatal: checkFunction,
+};
+
+/** @throws TypeError or RangeError that names the wrong option. */
+export function checkServerOptions(options: NamedLockServerOptions): void {
+  checkOptions<NamedLockServerOptions>("options", options, OPTIONS);
+  OPTIONS.term("term", options.term);
+  OPTIONS.clock("clock", options.clock);
+}

@@ -1,0 +1,370 @@
+/*
+ * Serves named locks to the clients of sessions, and keeps their leases (docs/protocols/named-locks.md).
+ *
+ * A grant needs neither a write nor a check. A client uses a grant only during its lease (K3), a lease is recorded and checked (K4), and a
+ * new server waits for every recorded lease (K5). So the grants of a superseded server are reported, or over, before its successor grants.
+ */
+import { type Cancel, copyBytes } from "@holdfast/environment";
+import {
+  DEFAULT_LOCK_LEASE_MS,
+  LOCK_REFUSALS,
+  LockList,
+  NameClaim,
+  NAMED_LOCK_COMMANDS,
+  NAMED_LOCK_REFUSALS,
+  NameGrant,
+  NamesQuery,
+  NamesRelease,
+  NamesReport,
+  WaitCycle,
+  wireDuration,
+} from "@holdfast/lock-protocol";
+import { type MessageCodec, MessageError } from "@holdfast/wire-format";
+import type { Claim } from "../named/claim.ts";
+import { listNames } from "../named/list-names.ts";
+import { type Decision, NameTable } from "../named/name-table.ts";
+import { suspectedCycles } from "../named/suspected-cycles.ts";
+import { checkServerOptions, type NamedLockServerOptions, type RecordedLease } from "./named-lock-options.ts";
+
+type Respond = (error: number, body: Uint8Array) => void;
+
+interface ServedClaim extends Claim {
+  readonly claimant: Lessee;
+  /** Undefined for a reported lock. */
+  readonly respond: Respond | undefined;
+}
+
+/** A client with a lease. */
+interface Lessee extends RecordedLease {
+  readonly claims: Map<number, ServedClaim>;
+  /** When its lease is over, unless a later server has renewed it. */
+  untilMs: number;
+  cancelTimer: Cancel;
+}
+
+/** Assumed bound on the ratio of two clocks' rates. */
+const CLOCK_RATE_MARGIN = 1.01;
+
+/** Bounds the memory of the table. */
+const DEFAULT_CLAIMS_MAX = 1 << 20;
+
+/** Shorter waits are not searched for cycles of processes. */
+const SUSPECT_AFTER_MS = 1000;
+
+/** Renewals share one search for this long. */
+const SEARCH_INTERVAL_MS = 250;
+
+const EMPTY = new Uint8Array(0);
+
+/** The server of named locks for one term. */
+export class NamedLockServer {
+  readonly #options: NamedLockServerOptions;
+  readonly #leaseMaxMs: number;
+  readonly #table: NameTable<ServedClaim>;
+  readonly #lessees: Map<bigint, Lessee> = new Map();
+  /** Lessees whose report is missing or incomplete. */
+  readonly #awaited: Set<Lessee> = new Set();
+  /** Calls that came before the recorded leases were read. */
+  #early: (() => void)[] | undefined = [];
+  /** The wait for unknown clients, if there is no store. */
+  #grace: { readonly untilMs: number; readonly cancel: Cancel } | undefined;
+  #suspected: { readonly atMs: number; readonly cycles: readonly WaitCycle[] } = {
+    atMs: -Infinity,
+    cycles: [],
+  };
+  #claimCount = 0;
+  #isClosed = false;
+
+  constructor(options: NamedLockServerOptions) {
+    checkServerOptions(options);
+    this.#options = options;
+    this.#leaseMaxMs = options.leaseMaxMs ?? DEFAULT_LOCK_LEASE_MS;
+    this.#table = new NameTable(options.term);
+    this.#after(options.store?.list() ?? Promise.resolve([]), (leases) => this.#begin(leases));
+  }
+
+  /** Takes a request of `NAMED_LOCK_COMMANDS`. It has the form of `handle` of a server's sessions. */
+  readonly handle = (rid: bigint, command: number, body: Uint8Array, respond: Respond): void => {
+    if (this.#isClosed) return;
+    if (this.#early !== undefined) {
+      const copy = copyBytes(body);
+      this.#early.push(() => this.handle(rid, command, copy, respond));
+      return;
+    }
+    if (command === NAMED_LOCK_COMMANDS.reportNames)
+      return decoded(NamesReport, body, respond, (report) => this.#report(rid, report, respond));
+    if (command === NAMED_LOCK_COMMANDS.listNames)
+      return decoded(NamesQuery, body, respond, ({ prefix }) => this.#list(prefix, respond));
+    const lessee = this.#lessees.get(rid);
+    // This also refuses the requests that were meant for an earlier server: they precede the report.
+    if (lessee === undefined || this.#awaited.has(lessee)) return respond(NAMED_LOCK_REFUSALS.noLease, EMPTY);
+    switch (command) {
+      case NAMED_LOCK_COMMANDS.claimName:
+        return decoded(NameClaim, body, respond, (claim) => this.#claim(lessee, claim, respond));
+      case NAMED_LOCK_COMMANDS.releaseNames:
+        return decoded(NamesRelease, body, respond, ({ ids }) => {
+          this.#release(lessee, ids);
+          respond(0, EMPTY);
+        });
+      case NAMED_LOCK_COMMANDS.renewNames:
+        return this.#renew(lessee, respond);
+      default:
+        return respond(LOCK_REFUSALS.malformed, EMPTY);
+    }
+  };
+
+  /** Frees the locks of a client without waiting for its lease. Call it only if the client has closed or its process has exited (K7). */
+  remove(rid: bigint): void {
+    this.#early?.push(() => this.remove(rid));
+    const lessee = this.#lessees.get(rid);
+    if (lessee === undefined || this.#isClosed) return;
+    lessee.cancelTimer();
+    this.#lessees.delete(rid);
+    this.#awaited.delete(lessee);
+    this.#release(lessee, lessee.claims.keys());
+    this.#options.store?.remove(rid).catch((error: unknown) => this.#fail(error));
+    this.#openIfRecovered();
+  }
+
+  /** Stops answering. The clients keep their locks if they find the next server within their leases. */
+  close(): void {
+    this.#isClosed = true;
+    this.#grace?.cancel();
+    for (const { cancelTimer } of this.#lessees.values()) cancelTimer();
+  }
+
+  #begin(leases: readonly RecordedLease[]): void {
+    const { clock, store } = this.#options;
+    for (const lease of leases) this.#awaited.add(this.#admit(lease));
+    if (store === undefined) {
+      const untilMs = this.#endOf(this.#leaseMaxMs);
+      const cancel = clock.at(untilMs, () => {
+        this.#grace = undefined;
+        this.#openIfRecovered();
+      });
+      this.#grace = { untilMs, cancel };
+    }
+    this.#openIfRecovered();
+    const early = this.#early ?? [];
+    this.#early = undefined;
+    for (const call of early) call();
+  }
+
+  #openIfRecovered(): void {
+    if (this.#table.isOpen || this.#awaited.size > 0 || this.#grace !== undefined) return;
+    this.#answer(this.#table.open(this.#options.clock.now()));
+  }
+
+  #report(rid: bigint, report: NamesReport, respond: Respond): void {
+    const { term, clock, store } = this.#options;
+    const { member, leaseMs, held } = report;
+    const known = this.#lessees.get(rid);
+    const isLate = (held.length > 0 && this.#table.isOpen) || (!report.isFirst && known === undefined);
+    if (report.term !== term || isLate) return respond(NAMED_LOCK_REFUSALS.noLease, EMPTY);
+    if (leaseMs > (known?.leaseMs ?? this.#leaseMaxMs))
+      return respond(NAMED_LOCK_REFUSALS.leaseTooLong, EMPTY);
+    if (leaseMs === 0) {
+      this.remove(rid);
+      return respond(0, EMPTY);
+    }
+    const lessee = known ?? this.#admit({ rid, member, leaseMs });
+    this.#awaited.add(lessee);
+    if (report.isFirst) this.#release(lessee, lessee.claims.keys());
+    for (const { id, name, mode, token, forMs } of held) {
+      if (lessee.claims.has(id)) return respond(LOCK_REFUSALS.malformed, EMPTY);
+      const sinceMs = clock.now() - forMs;
+      this.#table.restore(
+        this.#keep({
+          id,
+          name,
+          mode,
+          mayWait: false,
+          holding: [],
+          claimant: lessee,
+          token,
+          sinceMs,
+          respond: undefined,
+        }),
+      );
+    }
+    if (!report.isLast) return respond(0, EMPTY);
+    this.#awaited.delete(lessee);
+    lessee.untilMs = this.#endOf(lessee.leaseMs);
+    this.#openIfRecovered();
+    this.#after(store?.put({ rid, member, leaseMs }) ?? Promise.resolve(true), (isRecorded) => {
+      if (isRecorded) this.#renew(lessee, respond);
+      else respond(NAMED_LOCK_REFUSALS.leaseNotRecorded, EMPTY);
+    });
+  }
+
+  #admit(lease: RecordedLease): Lessee {
+    const { rid, member, leaseMs } = lease;
+    const lessee: Lessee = {
+      rid,
+      member,
+      leaseMs,
+      claims: new Map(),
+      untilMs: this.#endOf(leaseMs),
+      cancelTimer: () => {},
+    };
+    this.#lessees.set(rid, lessee);
+    this.#expireLater(lessee);
+    return lessee;
+  }
+
+  #renew(lessee: Lessee, respond: Respond): void {
+    lessee.untilMs = this.#endOf(lessee.leaseMs);
+    const confirm = (): void => {
+      if (this.#lessees.get(lessee.rid) !== lessee) return respond(NAMED_LOCK_REFUSALS.noLease, EMPTY);
+      const cycle = this.#cycles(SEARCH_INTERVAL_MS).find(({ steps }) =>
+        steps.some(({ rid }) => rid === lessee.rid),
+      );
+      respond(0, WaitCycle.encode(cycle ?? { steps: [] }));
+    };
+    this.#afterCheck(confirm);
+  }
+
+  /** K6: a lease expires only after a check. A successor may have renewed it, while this server's other clients still take grants. */
+  #expireLater(lessee: Lessee): void {
+    const { clock, log } = this.#options;
+    const { rid, member, untilMs, claims } = lessee;
+    const expire = (): void => {
+      if (this.#lessees.get(rid) !== lessee) return;
+      if (lessee.untilMs > untilMs) return this.#expireLater(lessee);
+      log?.warn(
+        { event: "lock.lease-expired", rid, name: member, claims: claims.size },
+        "the named locks of a silent member are free again",
+      );
+      this.remove(rid);
+    };
+    lessee.cancelTimer = clock.at(untilMs, () => {
+      if (lessee.untilMs > untilMs) this.#expireLater(lessee);
+      else this.#afterCheck(expire);
+    });
+  }
+
+  #endOf(leaseMs: number): number {
+    return this.#options.clock.now() + leaseMs * CLOCK_RATE_MARGIN;
+  }
+
+  #claim(lessee: Lessee, { id, name, mode, mayWait, holding }: NameClaim, respond: Respond): void {
+    const { clock, claimsMax = DEFAULT_CLAIMS_MAX } = this.#options;
+    if (lessee.claims.has(id)) return respond(LOCK_REFUSALS.malformed, EMPTY);
+    if (this.#claimCount >= claimsMax) return respond(LOCK_REFUSALS.tableFull, EMPTY);
+    const sinceMs = clock.now();
+    const claim = this.#keep({
+      id,
+      name,
+      mode,
+      mayWait,
+      holding,
+      claimant: lessee,
+      token: undefined,
+      sinceMs,
+      respond,
+    });
+    this.#answer(this.#table.add(claim, sinceMs));
+  }
+
+  #release(lessee: Lessee, ids: Iterable<number>): void {
+    const claims: ServedClaim[] = [];
+    for (const id of ids) {
+      const claim = lessee.claims.get(id);
+      // A refusal may have crossed the release.
+      if (claim === undefined) continue;
+      claims.push(claim);
+      this.#forget(claim);
+    }
+    this.#answer(this.#table.remove(claims, this.#options.clock.now()));
+    for (const { token, respond } of claims)
+      if (token === undefined) respond?.(NAMED_LOCK_REFUSALS.taken, EMPTY);
+  }
+
+  #answer(decisions: readonly Decision<ServedClaim>[]): void {
+    for (const decision of decisions) {
+      const { claim } = decision;
+      if (decision.type !== "grant") this.#forget(claim);
+      switch (decision.type) {
+        case "grant":
+          claim.respond?.(0, NameGrant.encode(decision));
+          break;
+        case "refuse":
+          claim.respond?.(NAMED_LOCK_REFUSALS.taken, EMPTY);
+          break;
+        case "break-cycle":
+          claim.respond?.(NAMED_LOCK_REFUSALS.deadlock, WaitCycle.encode(decision));
+      }
+    }
+  }
+
+  #keep(claim: ServedClaim): ServedClaim {
+    claim.claimant.claims.set(claim.id, claim);
+    this.#claimCount += 1;
+    return claim;
+  }
+
+  #forget(claim: ServedClaim): void {
+    claim.claimant.claims.delete(claim.id);
+    this.#claimCount -= 1;
+  }
+
+  #list(prefix: string, respond: Respond): void {
+    this.#afterCheck(() => {
+      const now = this.#options.clock.now();
+      const endMs = Math.max(
+        this.#grace?.untilMs ?? now,
+        ...[...this.#awaited].map(({ untilMs }) => untilMs),
+      );
+      const recoveryMs = this.#table.isOpen ? 0 : Math.max(1, wireDuration(endMs - now));
+      respond(
+        0,
+        LockList.encode({
+          ...listNames(this.#table.entries(), prefix, now),
+          cycles: this.#cycles(0),
+          recoveryMs,
+        }),
+      );
+    });
+  }
+
+  #cycles(ageMaxMs: number): readonly WaitCycle[] {
+    const atMs = this.#options.clock.now();
+    if (this.#table.isOpen && atMs - this.#suspected.atMs >= ageMaxMs)
+      this.#suspected = { atMs, cycles: suspectedCycles(this.#table.contended, atMs - SUSPECT_AFTER_MS) };
+    return this.#suspected.cycles;
+  }
+
+  #afterCheck(action: () => void): void {
+    this.#after(this.#options.check?.() ?? Promise.resolve(), action);
+  }
+
+  #after<T>(work: Promise<T>, action: (value: T) => void): void {
+    work
+      .then((value) => (this.#isClosed ? undefined : action(value)))
+      .catch((error: unknown) => this.#fail(error));
+  }
+
+  /** A failure after the end does not matter: the next server repeats the work. */
+  #fail(error: unknown): void {
+    if (this.#isClosed) return;
+    this.close();
+    if (this.#options.onFatal === undefined) throw error;
+    this.#options.onFatal(error);
+  }
+}
+
+function decoded<V>(
+  codec: MessageCodec<V>,
+  body: Uint8Array,
+  respond: Respond,
+  use: (value: V) => void,
+): void {
+  let value: V;
+  try {
+    value = codec.decode(body);
+  } catch (error) {
+    if (!(error instanceof MessageError)) throw error;
+    return respond(LOCK_REFUSALS.malformed, EMPTY);
+  }
+  use(value);
+}

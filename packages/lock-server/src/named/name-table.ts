@@ -1,0 +1,126 @@
+/*
+ * The named locks of one term: holders, queues and tokens. It is pure: each change returns the decisions that follow from it.
+ *
+ * K1: the claims for a name are granted in order, each when it conflicts with no holder. K2: each grant has a greater token than all before.
+ * The table decides nothing before `open`, because locks of earlier terms may still be unreported.
+ */
+import { type WaitStep, writeSeqOf } from "@holdfast/lock-protocol";
+import type { Claim, NameEntry } from "./claim.ts";
+import { Deadlocks } from "./deadlocks.ts";
+
+/** The answer to a claim. A claim that is not granted has left the table. */
+export type Decision<C> =
+  | { readonly type: "grant"; readonly claim: C; readonly token: bigint }
+  | { readonly type: "refuse"; readonly claim: C }
+  | { readonly type: "break-cycle"; readonly claim: C; readonly steps: readonly WaitStep[] };
+
+/** The table of named locks. */
+export class NameTable<C extends Claim> {
+  readonly #term: bigint;
+  readonly #entries: Map<string, NameEntry<C>> = new Map();
+  readonly #contended: Set<NameEntry<C>> = new Set();
+  readonly #deadlocks: Deadlocks = new Deadlocks(this.#entries);
+  #isOpen = false;
+  #grantCount = 0n;
+
+  constructor(term: bigint) {
+    this.#term = term;
+  }
+
+  /** True once it grants. */
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  /** The locks that have waiters. */
+  get contended(): ReadonlySet<NameEntry> {
+    return this.#contended;
+  }
+
+  /** All locks, those with waiters first. */
+  *entries(): Generator<NameEntry, void, void> {
+    yield* this.#contended;
+    for (const entry of this.#entries.values()) if (entry.waiters.size === 0) yield entry;
+  }
+
+  /** Takes a lock that an earlier server granted. */
+  restore(claim: C): void {
+    hold(this.#entryOf(claim.name), claim);
+  }
+
+  /** Decides the claims that have arrived so far. */
+  open(now: number): readonly Decision<C>[] {
+    const early = [...this.#contended].flatMap(({ waiters }) => [...waiters]);
+    this.remove(early, now);
+    this.#isOpen = true;
+    return early.flatMap((claim) => this.add(claim, now));
+  }
+
+  /** Takes a new claim. */
+  add(claim: C, now: number): readonly Decision<C>[] {
+    const entry = this.#entryOf(claim.name);
+    if (this.#isOpen) {
+      if (entry.waiters.size === 0 && admits(entry, claim)) return [this.#grant(entry, claim, now)];
+      if (!claim.mayWait) return [{ type: "refuse", claim }];
+      const steps = this.#deadlocks.closedBy(claim);
+      if (steps !== undefined) return [{ type: "break-cycle", claim, steps }];
+    }
+    entry.waiters.add(claim);
+    this.#contended.add(entry);
+    this.#deadlocks.add(claim);
+    return [];
+  }
+
+  /** Ends claims. All leave before anything is granted, so none of them is granted. */
+  remove(claims: readonly C[], now: number): readonly Decision<C>[] {
+    const entries = claims.map((claim) => {
+      const entry = this.#entryOf(claim.name);
+      if (!entry.holders.delete(claim)) this.#dequeue(entry, claim);
+      else if (claim.mode === "exclusive") entry.exclusiveCount -= 1;
+      return entry;
+    });
+    const decisions: Decision<C>[] = [];
+    for (const entry of entries) {
+      for (const next of entry.waiters) {
+        if (!this.#isOpen || !admits(entry, next)) break;
+        this.#dequeue(entry, next);
+        decisions.push(this.#grant(entry, next, now));
+      }
+      if (entry.holders.size === 0 && entry.waiters.size === 0) this.#entries.delete(entry.name);
+    }
+    return decisions;
+  }
+
+  #entryOf(name: string): NameEntry<C> {
+    let entry = this.#entries.get(name);
+    if (entry === undefined) {
+      entry = { name, holders: new Set(), exclusiveCount: 0, waiters: new Set() };
+      this.#entries.set(name, entry);
+    }
+    return entry;
+  }
+
+  #dequeue(entry: NameEntry<C>, claim: C): void {
+    entry.waiters.delete(claim);
+    if (entry.waiters.size === 0) this.#contended.delete(entry);
+    this.#deadlocks.remove(claim);
+  }
+
+  #grant(entry: NameEntry<C>, claim: C, now: number): Decision<C> {
+    this.#grantCount += 1n;
+    const token = writeSeqOf(this.#term, this.#grantCount);
+    claim.token = token;
+    claim.sinceMs = now;
+    hold(entry, claim);
+    return { type: "grant", claim, token };
+  }
+}
+
+function admits(entry: NameEntry, { mode }: Claim): boolean {
+  return mode === "shared" ? entry.exclusiveCount === 0 : entry.holders.size === 0;
+}
+
+function hold<C extends Claim>(entry: NameEntry<C>, claim: C): void {
+  entry.holders.add(claim);
+  if (claim.mode === "exclusive") entry.exclusiveCount += 1;
+}
