@@ -202,6 +202,12 @@ importers:
       '@holdfast/item-store':
         specifier: workspace:^
         version: link:../../packages/item-store
+      '@holdfast/lock-client':
+        specifier: workspace:^
+        version: link:../../packages/lock-client
+      '@holdfast/lock-protocol':
+        specifier: workspace:^
+        version: link:../../packages/lock-protocol
       '@holdfast/member':
         specifier: workspace:^
         version: link:../../packages/member

@@ -27,6 +27,14 @@ export {
   VolumeTooSmallError,
 } from "@holdfast/member";
 export { DeviceError, HoldfastError, type Logger, TransportError } from "@holdfast/environment";
+export type {
+  LeaderOptions,
+  ListLocksOptions,
+  Lock,
+  LockOptions,
+  TryLockOptions,
+} from "@holdfast/lock-client";
+export { DeadlockError, type LockList, LockLostError, LockTimeoutError } from "@holdfast/lock-protocol";
 export { type MakeVolumeOptions, makeVolume } from "./make-volume.ts";
 export { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 export { renewTerms, type RenewTermsOptions } from "./renew-terms.ts";

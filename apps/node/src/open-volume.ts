@@ -20,6 +20,15 @@ import {
   U64_MAX,
 } from "@holdfast/environment";
 import {
+  checkLockLease,
+  type LeaderOptions,
+  type ListLocksOptions,
+  type Lock,
+  type LockOptions,
+  type TryLockOptions,
+} from "@holdfast/lock-client";
+import type { LockList } from "@holdfast/lock-protocol";
+import {
   checkTiming,
   checkVotes,
   type CloseOptions,
@@ -63,6 +72,8 @@ export interface OpenVolumeOptions {
   readonly name?: string;
   /** Time limits; see docs/operations. */
   readonly timing?: MemberTiming;
+  /** How long others wait for this process's named locks when it falls silent: 100 to 600,000 ms, 5,000 by default. */
+  readonly lockLeaseMs?: number;
   /** Campaigns with so many votes, whatever the volume asks for: for tools that take the place of voters that are away. */
   readonly votes?: number;
   /**
@@ -98,6 +109,7 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions> = {
   device: checkText,
   name: checkText,
   timing: (_name, value) => checkTiming(value as MemberTiming),
+  lockLeaseMs: checkLockLease,
   votes: (_name, value) => checkVotes(value as number),
   fenceAgent: checkText,
   pollMaxUs: numberIn(0, Infinity),
@@ -148,6 +160,33 @@ export class Volume implements AsyncDisposable {
   /** Names of all datasets, in order. */
   datasets(signal?: AbortSignal): Promise<readonly string[]> {
     return this.#member.datasets(signal);
+  }
+
+  /**
+   * Waits for a named lock. It excludes all other callers, also those of this process, and is not reentrant.
+   *
+   * @example
+   * await using lock = await volume.lock("invoice-42", { timeoutMs: 10_000 });
+   * await send(invoice, { token: lock.token, signal: lock.signal });
+   * @throws {@link LockTimeoutError}, {@link DeadlockError}, {@link CancelledError}.
+   */
+  lock(name: string, options?: LockOptions): Promise<Lock> {
+    return this.#member.namedLocks.lock(name, options);
+  }
+
+  /** Takes a named lock if it is free, and resolves with undefined otherwise. */
+  tryLock(name: string, options?: TryLockOptions): Promise<Lock | undefined> {
+    return this.#member.namedLocks.tryLock(name, options);
+  }
+
+  /** Waits until the caller leads: it holds the exclusive lock `name`, until it releases it or `options.signal` aborts. */
+  leader(name: string, options?: LeaderOptions): Promise<Lock> {
+    return this.#member.namedLocks.leader(name, options);
+  }
+
+  /** Lists the holders and waiters of named locks in the whole cluster. */
+  locks(options?: ListLocksOptions): Promise<LockList> {
+    return this.#member.namedLocks.locks(options);
   }
 
   /** What this process knows of itself. */
@@ -282,6 +321,7 @@ async function openOnce(url: string, options: OpenVolumeOptions, limit: OpeningL
       ...(sockets === undefined ? {} : { sockets }),
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
       name: options.name ?? defaultName(),
+      lockLeaseMs: options.lockLeaseMs,
       ...(listen === false ? {} : { listenAddress: listen }),
       ...(fsid === undefined ? {} : { expectedFsid: fsid }),
       ...(timing === undefined ? {} : { timing }),

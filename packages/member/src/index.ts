@@ -1,4 +1,5 @@
 export type { MergeRunner } from "./client/compaction-worker.ts";
+export type { NamedLocks } from "./locks/named-locks.ts";
 export { TermsExhaustedError } from "@holdfast/quorum";
 export { CloseTimeoutError } from "./leaving.ts";
 export * from "./member.ts";
@@ -51,6 +52,7 @@ export {
   MESSAGE_FORMAT_HASH,
   METADATA_GRANTS_MAX,
   type MemberProcess,
+  LeaseRecord,
   MemberRecord,
   MemberRecords,
   MemberStatus,

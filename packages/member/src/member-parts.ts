@@ -10,12 +10,14 @@ import {
   type Cancel,
   type Clock,
   DeviceError,
+  hexId,
   type Logger,
   type Transport,
   blockOffset,
   utf8,
 } from "@holdfast/environment";
 import { ItemStore, JournalLostError, type JournalRegion } from "@holdfast/item-store";
+import type { NamedLockClient } from "@holdfast/lock-client";
 import type { Respond } from "@holdfast/net-reliable";
 import {
   type CommitRecord,
@@ -69,6 +71,7 @@ import {
 } from "@holdfast/volume";
 import { createLockClient } from "./locks/lock-client-driver.ts";
 import type { LockClientDriver } from "./locks/locking.ts";
+import { createNamedLocks } from "./locks/named-locks.ts";
 import type { OpenMemberOptions } from "./member.ts";
 import { Reign } from "./reign.ts";
 import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch } from "@holdfast/server";
@@ -126,6 +129,7 @@ export class MemberParts {
   readonly superBlock: SuperBlock;
   readonly link: ServerLink;
   readonly space: MemberSpace;
+  readonly namedLocks: NamedLockClient;
   readonly worker: CompactionWorker;
   readonly reign: Reign | undefined;
   readonly timing: MemberTiming;
@@ -187,6 +191,8 @@ export class MemberParts {
     this.#termStatus = new TermStatusReader(this.#region, { device, clock });
     this.rid = rid;
     this.link = this.#makeLink(timing);
+    const { name = hexId(rid), lockLeaseMs: leaseMs } = options;
+    this.namedLocks = createNamedLocks(this.link, rid, { clock, log, name, leaseMs });
     this.#manifest = new ManifestFollower(options, fsid, this.link);
     this.#sizes = sizesFor(layout.dataCount);
     const pool = new MemberPool(this.#sizes.pool);
@@ -317,6 +323,7 @@ export class MemberParts {
         },
         handle: (_server, command, body, respond) => this.#handle(command, body, respond),
         serverRelease: () => this.#serverRelease,
+        onServer: (term) => this.namedLocks.meet(term),
         onHeard: (term) => this.reign?.heard(term),
         onLost: (error) => this.#lost(error),
       },
@@ -428,6 +435,7 @@ export class MemberParts {
         "this process is no member of the volume any more",
       );
     this.#locks.loseAll(error);
+    this.namedLocks.fail(error);
     this.#store?.fail(error);
     this.worker.cancel();
     this.reign

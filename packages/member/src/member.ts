@@ -22,9 +22,11 @@ import {
   unlessAborted,
 } from "@holdfast/environment";
 import { type ItemStore, type ItemStoreOptions, Catalog, type Dataset } from "@holdfast/item-store";
+import { checkLockLease } from "@holdfast/lock-client";
 import type { SessionPorts } from "@holdfast/net-reliable";
 import { AwaitedServer } from "./awaited-server.ts";
 import {
+  ClosedError,
   EvictedError,
   fenceRefused,
   OpenTimeoutError,
@@ -46,6 +48,7 @@ import {
 } from "@holdfast/volume";
 import type { MergeRunner } from "./client/compaction-worker.ts";
 import { leaveInOrder, type LeavingStep } from "./leaving.ts";
+import type { NamedLocks } from "./locks/named-locks.ts";
 import { type MemberParts, openParts } from "./member-parts.ts";
 import type { CompactorLimits } from "@holdfast/server";
 
@@ -74,6 +77,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   /** A name for display, such as host and process; at most 128 bytes of UTF-8. */
   readonly name?: string;
   readonly timing?: MemberTiming;
+  /** How long others wait for this member's named locks when it falls silent; 5,000 ms by default. */
+  readonly lockLeaseMs?: number | undefined;
   /** Overrides the volume's number of votes for this member's campaigns; for tools that replace the only voter. */
   readonly votes?: number;
   readonly storeLimits?: Omit<ItemStoreOptions, "journal">;
@@ -136,6 +141,7 @@ export class Member {
   readonly fsid: bigint;
   readonly label: string;
   readonly store: ItemStore;
+  readonly namedLocks: NamedLocks;
   readonly #parts: MemberParts;
   readonly #catalog: Catalog;
   #closing: Promise<void> | undefined;
@@ -146,6 +152,7 @@ export class Member {
     this.fsid = parts.superBlock.fsid;
     this.label = parts.superBlock.label;
     this.store = store;
+    this.namedLocks = parts.namedLocks;
     this.#catalog = new Catalog(store, parts.log);
   }
 
@@ -164,6 +171,7 @@ export class Member {
     checkRetiredOptions(options);
     const timing = options.timing ?? DEFAULT_MEMBER_TIMING;
     checkTiming(timing);
+    if (options.lockLeaseMs !== undefined) checkLockLease("lockLeaseMs", options.lockLeaseMs);
     const { clock, signal, openTimeoutMs = Infinity } = options;
     const untilMs = clock.now() + openTimeoutMs;
     for (let opening = 1; ; opening += 1) {
@@ -307,6 +315,8 @@ export class Member {
 
   async #close({ signal }: CloseOptions): Promise<void> {
     const { link, space, worker, clock, log, timing } = this.#parts;
+    // Holders are told now. The farewell frees their locks, after the writes that are under way.
+    this.#parts.namedLocks.fail(new ClosedError());
     const steps: readonly LeavingStep[] = [
       { name: "write-back", run: () => this.store.close() },
       { name: "compactions", run: () => worker.stop(timing.closeMs / 2) },

@@ -1,11 +1,13 @@
 import { RangeLockService } from "./locks/range-lock-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
+import { NamedLockService } from "./named-locks/named-lock-service.ts";
 import { type Service, type ServiceContext, Services } from "./service.ts";
 import { SpaceService } from "./space/space-service.ts";
 
 /** Add a new service here. Hooks are called in this order. */
 const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   RangeLockService,
+  NamedLockService,
   SpaceService,
   ManifestService,
 ];

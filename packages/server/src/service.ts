@@ -1,10 +1,16 @@
 /*
  * The interface of a server's services. A service is a folder with its commands and its state, and one line in service-list.ts.
  */
-import { type BlockDevice, type Clock, invariant, type Logger } from "@holdfast/environment";
+import { type BlockDevice, type Clock, invariant, type Logger, type Processes } from "@holdfast/environment";
 import type { ServerSessions } from "@holdfast/net-reliable";
 import type { Leadership } from "@holdfast/quorum";
-import { type MemberTiming, Refusal, type Respond, type VolumeSizes } from "@holdfast/volume";
+import {
+  type MemberTiming,
+  type ProcessRecord,
+  Refusal,
+  type Respond,
+  type VolumeSizes,
+} from "@holdfast/volume";
 import type { Committer } from "./commits/committer.ts";
 import type { Operations } from "./commits/operations.ts";
 import type { LockServerDriver } from "./locks/lock-server-driver.ts";
@@ -27,6 +33,9 @@ export interface ServiceContext {
   readonly locks: LockServerDriver;
   readonly timing: MemberTiming;
   readonly sessions: ServerSessions;
+  /** The server's process, and its view of the others on its host. */
+  readonly process: ProcessRecord;
+  readonly processes: Processes | undefined;
   readonly clock: Clock;
   readonly log: Logger;
   /** Ends the reign. Call it when background work fails. */

@@ -8,7 +8,7 @@ import { FREE_SPACE_FORMAT, QuarantineValue } from "@holdfast/alloc-extent";
 import { TREE_NODE_FORMAT } from "@holdfast/btree";
 import { CompactionJob, CompactionResult } from "@holdfast/compaction";
 import { JournalEntryHeader, JournalRegion, CatalogEntry } from "@holdfast/item-store";
-import { LOCK_FORMATS } from "@holdfast/lock-protocol";
+import { LOCK_FORMATS, NAMED_LOCK_FORMATS } from "@holdfast/lock-protocol";
 import { BeaconCall, Challenge, Greeting, Sighting, Welcome } from "@holdfast/net-reliable";
 import { QUORUM_FORMATS } from "@holdfast/quorum";
 import { SEGMENT_FORMAT, SegmentFooter, SegmentRef } from "@holdfast/segment";
@@ -29,6 +29,7 @@ import {
   TakeExtentRequest,
   TuneOperation,
 } from "./protocol.ts";
+import { LeaseRecord } from "./records/lease-record.ts";
 import { OwnerRecord } from "./records/owner-record.ts";
 import { MemberRecord } from "./records/member-records.ts";
 import { TicketMark } from "./renewal-ticket.ts";
@@ -43,6 +44,7 @@ export const VOLUME_FORMATS: readonly Format[] = [
   VolumeState,
   MemberRecord,
   OwnerRecord,
+  LeaseRecord,
   TicketMark,
   CatalogEntry,
   FREE_SPACE_FORMAT,
@@ -65,6 +67,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   Sighting,
   Welcome,
   ...LOCK_FORMATS,
+  ...NAMED_LOCK_FORMATS,
   CompactionJob,
   CompactionResult,
   FenceRequest,

@@ -10,6 +10,7 @@ export * from "./node-store.ts";
 export * from "./process-record.ts";
 export * from "./protocol.ts";
 export * from "./quorum-region.ts";
+export * from "./records/lease-record.ts";
 export * from "./records/member-records.ts";
 export * from "./records/owner-record.ts";
 export * from "./renew-volume.ts";

@@ -12,7 +12,7 @@ import { RELEASE_BYTES_MAX } from "./format-version.ts";
 import { ProcessMessage, type ProcessRecord } from "./process-record.ts";
 import { array, binary, bool, type MessageCodec, message, string, uint, uint64 } from "@holdfast/wire-format";
 
-/** Numbers of the requests; a number is never given twice. */
+/** Numbers of the requests; a number is never given twice. Named locks have 23 to 27 (`NAMED_LOCK_COMMANDS`). */
 export const Command = {
   join: 1,
   reclaim: 2,

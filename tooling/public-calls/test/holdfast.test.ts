@@ -19,6 +19,7 @@ const signal = argument("signal", undefined, "undefined", "signal");
 const url = argument("url", "memory:another?size=64M", "text");
 const name = argument("name", "name", "text", "undefined");
 
+const lockName = argument("name", "name", "text");
 const options = argument("options", {}, "undefined", "object");
 
 /** What users get from other calls, and do not make. */
@@ -47,6 +48,10 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: volume.tune.bind(volume),
     arguments: [argument("change", { votes: 1, isForced: true }, "object"), signal],
   },
+  "Volume.lock": { call: volume.lock.bind(volume), arguments: [lockName, options] },
+  "Volume.tryLock": { call: volume.tryLock.bind(volume), arguments: [lockName, options] },
+  "Volume.leader": { call: volume.leader.bind(volume), arguments: [lockName, options] },
+  "Volume.locks": { call: volume.locks.bind(volume), arguments: [options] },
   "Volume.close": { call: volume.close.bind(volume), arguments: [options] },
   "Dataset.get": { call: dataset.get.bind(dataset), arguments: [key, signal] },
   "Dataset.view": {
@@ -87,6 +92,7 @@ testRefusals({
     argument("fsid", 1n, "bigint", "undefined"),
     argument("name", "name", "text", "undefined"),
     argument("timing", undefined, "undefined"),
+    argument("lockLeaseMs", 5000, "undefined"),
     argument("votes", 1, "count", "undefined"),
     argument("fenceAgent", "/bin/true", "text", "undefined"),
     argument("pollMaxUs", 0, "count", "fraction", "undefined"),
@@ -109,6 +115,16 @@ testRefusals({
   ...optionsOf("Volume.fence", fence, [
     argument("operator", "test", "text"),
     argument("isForced", true, "boolean", "undefined"),
+    signal,
+  ]),
+  ...optionsOf("Volume.lock", (given) => volume.lock("name", given), [
+    argument("mode", "shared", "undefined"),
+    argument("timeoutMs", 1, "count", "fraction", "undefined"),
+    argument("holding", [], "undefined"),
+    signal,
+  ]),
+  ...optionsOf("Volume.locks", (given) => volume.locks(given), [
+    argument("prefix", "", "text", "undefined"),
     signal,
   ]),
   ...optionsOf("Volume.tune", tune, [argument("votes", 1, "count"), argument("isForced", true, "boolean")]),

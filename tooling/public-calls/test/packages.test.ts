@@ -5,9 +5,9 @@ import * as blockDevice from "@holdfast/block-device";
 import * as btree from "@holdfast/btree";
 import * as datasetEndpoints from "@holdfast/dataset-endpoints";
 import * as itemStore from "@holdfast/item-store";
-import { LockClient } from "@holdfast/lock-client";
+import { LockClient, NamedLockClient } from "@holdfast/lock-client";
 import { LockRange } from "@holdfast/lock-protocol";
-import { LockServer } from "@holdfast/lock-server";
+import { LockServer, NamedLockServer } from "@holdfast/lock-server";
 import { openMember } from "@holdfast/member";
 import * as netReliable from "@holdfast/net-reliable";
 import * as platformNode from "@holdfast/platform-node";
@@ -255,6 +255,14 @@ describe("lock-protocol, lock-client, lock-server", () => {
   testRefusals({
     LockRange: { call: (given: typeof range.right) => new LockRange(given as LockRange), arguments: [range] },
     LockClient: { call: (given: never) => new LockClient(given), arguments: [config] },
+    NamedLockClient: {
+      call: (given: never) => new NamedLockClient(given),
+      arguments: [argument("options", {}, "object")],
+    },
+    NamedLockServer: {
+      call: (given: never) => new NamedLockServer(given),
+      arguments: [argument("options", {}, "object")],
+    },
     LockServer: { call: (given: never) => new LockServer(given), arguments: [config] },
   });
 });

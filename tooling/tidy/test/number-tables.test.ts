@@ -7,6 +7,18 @@ import { REPOSITORY_ROOT } from "../src/index.ts";
 
 const TABLES = [
   {
+    page: "docs/protocols/named-locks.md",
+    heading: "Messages",
+    source: "packages/lock-protocol/src/named-messages.ts",
+    constant: "NAMED_LOCK_COMMANDS",
+  },
+  {
+    page: "docs/protocols/named-locks.md",
+    heading: "Refusals",
+    source: "packages/lock-protocol/src/named-messages.ts",
+    constant: "NAMED_LOCK_REFUSALS",
+  },
+  {
     page: "docs/protocols/members.md",
     heading: "Commands",
     source: "packages/volume/src/protocol.ts",

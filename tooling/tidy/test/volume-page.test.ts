@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import {
   Evidence,
   layoutFor,
+  LeaseRecord,
   MemberRecord,
   StoredExtent,
   OrphanedGrant,
@@ -25,6 +26,7 @@ describe("docs/formats/volume.md", () => {
     VolumeState,
     MemberRecord,
     OwnerRecord,
+    LeaseRecord,
     TicketMark,
     ProcessRecord,
     Evidence,

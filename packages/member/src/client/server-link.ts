@@ -62,6 +62,8 @@ export interface ServerLinkOptions {
   readonly isServerHere: () => Promise<boolean>;
   /** Called when a server reports how many votes a campaign needs. */
   readonly onVotes: (votes: number) => void;
+  /** Called when the session meets the server of this term, before any waiting request goes there. */
+  readonly onServer?: (term: bigint) => void;
   /** Handles requests from the server. */
   readonly handle: RequestHandler;
   /** A frame came from the server of this term. */
@@ -277,6 +279,7 @@ export class ServerLink {
     const ask = (command: number, body: Uint8Array): Promise<Uint8Array> =>
       this.#asked(command, promised(call, command, body));
     this.#locks().onNewServer(term);
+    this.#options.onServer?.(term);
     const askedMs = this.#hasJoined ? await this.#report(ask) : await this.#join(ask);
     this.#term = term;
     this.lease.countedIn(term, askedMs);

@@ -92,6 +92,8 @@ export class ServerParts {
     const context: ServiceContext = {
       device: watch.device,
       fsid: options.superBlock.fsid,
+      process: options.process,
+      processes: options.processes,
       sizes: this.#sizes,
       leadership,
       committer: this.committer,

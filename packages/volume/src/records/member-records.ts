@@ -5,9 +5,10 @@
  *   rid, 1, first block     an extent that it was granted and has not returned
  *   rid, 2, operation       the result of a mutating operation, until the member has seen it
  *   rid, 3                  the owner record, until `rid` has no blocks in quarantine
+ *   rid, 4                  its lease on named locks, until that is over
  *
- * One scan finds all entries of a member. They are removed together, the member's record last. Only the owner record outlives the
- * membership, because a former member may still write.
+ * One scan finds all entries of a member. They are removed together, the member's record last. Only the last two kinds outlive the
+ * membership, because a former member may still act.
  */
 import { JournalRegion } from "@holdfast/item-store";
 import { copyBytes, hexId, HoldfastError } from "@holdfast/environment";
@@ -16,6 +17,7 @@ import { flag, type StructCodec, struct, text, u32, u64 } from "@holdfast/wire-f
 import { NAME_BYTES_MAX } from "../protocol.ts";
 import { ProcessRecord } from "../process-record.ts";
 import type { StoredExtent } from "../volume-state.ts";
+import { LeaseRecord } from "./lease-record.ts";
 import { OwnerRecord } from "./owner-record.ts";
 
 /** The committed record of one member. */
@@ -75,6 +77,7 @@ const RECORD = 0;
 const GRANT = 1;
 const RESULT = 2;
 const OWNER = 3;
+const LEASE = 4;
 
 /** Reads and writes the members tree; changes belong to the commit that is being made. */
 export class MemberRecords {
@@ -133,6 +136,31 @@ export class MemberRecords {
       if (key[8] === OWNER) owners.set(wordAt(key, 0), OwnerRecord.decode(value));
     }
     return owners;
+  }
+
+  /** The lease of a process on named locks. */
+  async lease(rid: bigint): Promise<LeaseRecord | undefined> {
+    const value = await this.#tree.get(keyOf(rid, LEASE));
+    return value === undefined ? undefined : LeaseRecord.decode(value);
+  }
+
+  /** Records a lease. */
+  putLease(rid: bigint, lease: LeaseRecord): Promise<void> {
+    return this.#tree.put(keyOf(rid, LEASE), LeaseRecord.encode(lease));
+  }
+
+  /** Forgets a lease. */
+  async removeLease(rid: bigint): Promise<void> {
+    await this.#tree.delete(keyOf(rid, LEASE));
+  }
+
+  /** Every lease, by rid. */
+  async leases(): Promise<ReadonlyMap<bigint, LeaseRecord>> {
+    const leases = new Map<bigint, LeaseRecord>();
+    for await (const { key, value } of this.#tree.scan()) {
+      if (key[8] === LEASE) leases.set(wordAt(key, 0), LeaseRecord.decode(value));
+    }
+    return leases;
   }
 
   /** The extents a member holds. */

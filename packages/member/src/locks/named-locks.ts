@@ -1,0 +1,26 @@
+/* Connects a client of named locks to a member's link. */
+import { NamedLockClient, type NamedLockClientOptions } from "@holdfast/lock-client";
+import { NAMED_LOCK_COMMANDS } from "@holdfast/lock-protocol";
+import { EvictedError, Refusal } from "@holdfast/volume";
+import type { ServerLink } from "../client/server-link.ts";
+
+/** The calls of named locks that a member offers. */
+export type NamedLocks = Pick<NamedLockClient, "lock" | "tryLock" | "leader" | "locks">;
+
+/** Creates the named locks of the member `rid`. */
+export function createNamedLocks(
+  link: ServerLink,
+  rid: bigint,
+  options: Omit<NamedLockClientOptions, "call">,
+): NamedLockClient {
+  return new NamedLockClient({
+    ...options,
+    call: (command, body, done) =>
+      link.call(command, body, (error, reply) => {
+        // Only a list can be under way after a farewell, when this refusal means no eviction.
+        if (error === Refusal.evicted && command !== NAMED_LOCK_COMMANDS.listNames)
+          link.fail(new EvictedError(rid));
+        done(error, reply);
+      }),
+  });
+}

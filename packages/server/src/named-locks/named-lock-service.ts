@@ -1,0 +1,112 @@
+/*
+ * Named locks on a volume: their leases are recorded in the members tree (docs/protocols/named-locks.md).
+ *
+ * K7: only a farewell or the exit of the process ends a lease early. An eviction does not, nor does the word of a fence agent or an
+ * operator. They keep a process from writing to the volume, but named locks protect things elsewhere.
+ */
+import { LOCK_LEASE_MAX_MS, NAMED_LOCK_COMMANDS } from "@holdfast/lock-protocol";
+import { NamedLockServer, type RecordedLease } from "@holdfast/lock-server";
+import { NoSpaceError, type ProcessRecord } from "@holdfast/volume";
+import { ProcessWatch } from "../membership/fencing/process-watch.ts";
+import type { DirectHandler, Handler, Removal, Service, ServiceContext } from "../service.ts";
+
+/** The named locks of one reign. */
+export class NamedLockService implements Service {
+  readonly commands: ReadonlyMap<number, Handler> = new Map();
+  readonly directCommands: ReadonlyMap<number, DirectHandler> = new Map(
+    Object.values(NAMED_LOCK_COMMANDS).map((command): [number, DirectHandler] => [
+      command,
+      (rid, body, respond) => this.#server?.handle(rid, command, body, respond),
+    ]),
+  );
+  readonly #context: ServiceContext;
+  readonly #watch: ProcessWatch;
+  /** The processes whose leases are recorded. */
+  readonly #lessees: Map<bigint, ProcessRecord> = new Map();
+  #server: NamedLockServer | undefined;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+    this.#watch = new ProcessWatch({
+      clock: context.clock,
+      processes: context.processes,
+      own: context.process,
+      memberOf: (rid) => {
+        const process = this.#lessees.get(rid);
+        return Promise.resolve(process && { rid, process });
+      },
+      isAwaited: (rid) => this.#lessees.has(rid) && !context.roster.isConnected(rid),
+      onGone: (rid) => this.#server?.remove(rid),
+    });
+  }
+
+  opened(): void {
+    const { leadership, clock, log, onFatal } = this.#context;
+    this.#server = new NamedLockServer({
+      term: leadership.term,
+      clock,
+      log,
+      leaseMaxMs: LOCK_LEASE_MAX_MS,
+      store: {
+        list: () => this.#list(),
+        put: (lease) => this.#put(lease),
+        remove: (rid) => this.#remove(rid),
+      },
+      check: () => leadership.check(),
+      onFatal,
+    });
+  }
+
+  memberGone(rid: bigint): void {
+    this.#watch.watch(rid).catch(this.#context.onFatal);
+  }
+
+  memberRemoved(rid: bigint, how: Removal): void {
+    if (how === "left") this.#server?.remove(rid);
+    else this.memberGone(rid);
+  }
+
+  close(): void {
+    this.#watch.close();
+    this.#server?.close();
+  }
+
+  async #list(): Promise<readonly RecordedLease[]> {
+    const { committer, onFatal } = this.#context;
+    const leases = await committer.read((trees) => trees.members.leases());
+    for (const [rid, { process }] of leases) {
+      this.#lessees.set(rid, process);
+      this.#watch.watch(rid).catch(onFatal);
+    }
+    return Array.from(leases, ([rid, { name, leaseMs }]) => ({ rid, member: name, leaseMs }));
+  }
+
+  async #put({ rid, leaseMs }: RecordedLease): Promise<boolean> {
+    try {
+      return await this.#context.committer.mutate(async ({ members }) => {
+        const member = await members.get(rid);
+        if (member === undefined) return false;
+        const { name, process } = member;
+        this.#lessees.set(rid, process);
+        if ((await members.lease(rid))?.leaseMs !== leaseMs)
+          await members.putLease(rid, { leaseMs, name, process });
+        return true;
+      });
+    } catch (error) {
+      if (error instanceof NoSpaceError) return false;
+      throw error;
+    }
+  }
+
+  async #remove(rid: bigint): Promise<void> {
+    try {
+      await this.#context.committer.mutate(({ members }) => {
+        this.#lessees.delete(rid);
+        return members.removeLease(rid);
+      });
+    } catch (error) {
+      // A record that stays is harmless: the next server waits for this lease, and removes it then.
+      if (!(error instanceof NoSpaceError)) throw error;
+    }
+  }
+}
