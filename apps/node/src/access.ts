@@ -22,6 +22,8 @@ export interface Access {
   pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void>;
   datasets(): Promise<readonly string[]>;
   createDataset(name: string): Promise<void>;
+  renameDataset(name: string, newName: string): Promise<void>;
+  destroyDataset(name: string): Promise<void>;
   status(): Promise<StatusReply>;
   tune(change: TuneRequest): Promise<void>;
   fence(request: FenceRequest): Promise<FenceReply>;

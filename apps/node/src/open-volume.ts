@@ -42,6 +42,8 @@ import {
   type StatusReply,
   type TuneRequest,
   VOLUME_FORMAT_HASH,
+  type VolumeChange,
+  type VolumeTransaction,
   VolumeError,
   type FenceOptions,
   type FenceReply,
@@ -155,6 +157,26 @@ export class Volume implements AsyncDisposable {
   /** Creates a dataset. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS` */
   createDataset(name: string, signal?: AbortSignal): Promise<Dataset> {
     return this.#member.createDataset(name, signal);
+  }
+
+  /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
+  renameDataset(name: string, newName: string, signal?: AbortSignal): Promise<void> {
+    return this.#member.renameDataset(name, newName, signal);
+  }
+
+  /** Destroys a dataset with all its items, for good. Its space returns in the background. @throws {@link DatasetError} when it is unknown. */
+  destroyDataset(name: string, signal?: AbortSignal): Promise<void> {
+    return this.#member.destroyDataset(name, signal);
+  }
+
+  /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
+  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, signal?: AbortSignal): Promise<T> {
+    return this.#member.transaction(run, signal);
+  }
+
+  /** Makes changes in several datasets at once, or none of them. */
+  batch(changes: readonly VolumeChange[], signal?: AbortSignal): Promise<void> {
+    return this.#member.batch(changes, signal);
   }
 
   /** Names of all datasets, in order. */

@@ -90,6 +90,14 @@ export class RestingAccess implements Access {
     return (await this.#join()).createDataset(name);
   }
 
+  async renameDataset(name: string, newName: string): Promise<void> {
+    return (await this.#join()).renameDataset(name, newName);
+  }
+
+  async destroyDataset(name: string): Promise<void> {
+    return (await this.#join()).destroyDataset(name);
+  }
+
   async tune(change: TuneRequest): Promise<void> {
     return (await this.#join()).tune(change);
   }

@@ -63,6 +63,14 @@ export class SuccessiveAccess implements Access {
     return (await this.#now()).createDataset(name);
   }
 
+  async renameDataset(name: string, newName: string): Promise<void> {
+    return (await this.#now()).renameDataset(name, newName);
+  }
+
+  async destroyDataset(name: string): Promise<void> {
+    return (await this.#now()).destroyDataset(name);
+  }
+
   async status(): Promise<StatusReply> {
     return (await this.#now()).status();
   }

@@ -40,6 +40,14 @@ export class VolumeAccess implements Access {
     await this.#volume.createDataset(name);
   }
 
+  renameDataset(name: string, newName: string): Promise<void> {
+    return this.#volume.renameDataset(name, newName);
+  }
+
+  destroyDataset(name: string): Promise<void> {
+    return this.#volume.destroyDataset(name);
+  }
+
   status(): Promise<StatusReply> {
     return this.#volume.status();
   }
@@ -61,8 +69,9 @@ export class VolumeAccess implements Access {
     if (known !== undefined) return known;
     const opening = this.#volume.dataset(name);
     this.#datasets.set(name, opening);
-    // A name that is unknown now may be created later.
-    opening.catch(() => this.#datasets.delete(name));
+    // Calls that share an opening keep their order. Later ones look again: the name may then lead to another dataset, or to none.
+    const forget = (): void => void this.#datasets.delete(name);
+    opening.then(forget, forget);
     return opening;
   }
 }

@@ -47,6 +47,23 @@ describe.each([
     });
   });
 
+  test("renames a dataset, and destroys it only with --yes", async () => {
+    await place.succeed(["dataset", "create", url, "draft"]);
+    await place.succeed(["put", url, "k", "1", "--dataset", "draft"]);
+
+    const renamed = await place.succeed(["dataset", "rename", url, "draft", "final", "--json"]);
+    expect(JSON.parse(renamed)).toEqual({ dataset: "final", formerName: "draft" });
+    expect(await place.run(["get", url, "k", "--dataset", "draft"])).toMatchObject({ code: 3 });
+    expect(await place.run(["dataset", "destroy", url, "final"])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining("--yes"),
+    });
+    expect(await place.succeed(["dataset", "destroy", url, "final", "--yes"])).toBe(
+      'destroyed dataset "final"\n',
+    );
+    expect(await place.run(["get", url, "k", "--dataset", "final"])).toMatchObject({ code: 3 });
+  });
+
   test("shows the volume, its server and its members", async () => {
     const status = JSON.parse(await place.succeed(["status", url, "--json"]));
 

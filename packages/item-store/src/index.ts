@@ -79,16 +79,19 @@ export {
 } from "./user-key.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./write-segments.ts";
 export * from "./datasets/catalog.ts";
+export { CATALOG, MAIN_DATASET } from "./datasets/catalog-keys.ts";
+export type { VolumeChange } from "./datasets/changes.ts";
+export { DatasetDestroyedError } from "./datasets/life.ts";
+export { Remains, type RemainsServer } from "./datasets/remains.ts";
+export type { TransactionPart, VolumeTransaction } from "./datasets/volume-transaction.ts";
 export * from "./datasets/misnamed-fields.ts";
 export {
   type Bytes,
   type Change,
-  CATALOG,
   Dataset,
   DatasetError,
   type DatasetStore,
   type DatasetTransaction,
   type Entry,
-  MAIN_DATASET,
   type ScanOptions as DatasetScanOptions,
 } from "./datasets/dataset.ts";

@@ -19,6 +19,7 @@ import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol";
 import { BLOCK_CACHE_BYTES } from "@holdfast/segment";
 import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format";
 import { checkStoreOptions, guardedTransaction, ownOperations, ownScanOptions } from "./arguments.ts";
+import { DatasetGates } from "./datasets/gates.ts";
 import { StoreClosedError } from "./errors.ts";
 import { COMMIT_QUEUE_BYTES_MAX, GroupCommit, type Operation } from "./group-commit.ts";
 import { Journal, type JournalRegion } from "./journal.ts";
@@ -80,6 +81,8 @@ export interface ItemStoreStats {
  * Arguments are copied before a call returns, and results are copies, so callers may change their arrays.
  */
 export class ItemStore {
+  /** Keep writes apart from the destruction of their dataset; for {@link Catalog}. */
+  readonly gates: DatasetGates;
   readonly #ports: StorePorts;
   readonly #journal: Journal;
   readonly #cache: ReadCache;
@@ -104,6 +107,10 @@ export class ItemStore {
     const { device, fsid, rid } = ports;
     const turn = new Mutex();
     this.#ports = ports;
+    this.gates = new DatasetGates({
+      locks: ports.locks,
+      settled: () => this.#commits.settled(this.#commits.position),
+    });
     this.#turns = new Turns(ports.clock);
     this.#journal = new Journal({
       device,
@@ -327,6 +334,7 @@ export class ItemStore {
     if (typeof to !== "string" || !Object.hasOwn(LOCK_MODE_NUMBERS, to))
       throw wrongType("to", "a mode of locks", to);
     this.#checkFailure();
+    if (to === "null") this.gates.revoked(range.start);
     await this.#memtables.flushRange(range);
     if (to === "null") this.#cache.drop(range, this.#ranges);
   }

@@ -36,6 +36,7 @@ import { RecordedServer } from "./client/recorded-server.ts";
 import { foreignVolume } from "./client/same-volume.ts";
 import { isForgotten } from "./client/farewell-check.ts";
 import { CompactionWorker } from "./client/compaction-worker.ts";
+import { DatasetSweeper } from "./client/dataset-sweeper.ts";
 import { ManifestFollower } from "./client/manifest-follower.ts";
 import { MemberJournal } from "./client/member-journal.ts";
 import { MemberSpace } from "./client/member-space.ts";
@@ -131,6 +132,7 @@ export class MemberParts {
   readonly space: MemberSpace;
   readonly namedLocks: NamedLockClient;
   readonly worker: CompactionWorker;
+  readonly sweeper: DatasetSweeper;
   readonly reign: Reign | undefined;
   readonly timing: MemberTiming;
   readonly clock: Clock;
@@ -155,6 +157,7 @@ export class MemberParts {
   /** Votes that a campaign needs, as far as this member knows. */
   #votes: number;
   #serverRelease: string | undefined;
+  #wonTerm = 0n;
   #hasWarnedOfCopy = false;
   #store: ItemStore | undefined;
   #cancelCheck: Cancel = () => {};
@@ -207,6 +210,14 @@ export class MemberParts {
       merges: given.merges,
     });
     this.#locks = this.#makeLocks();
+    this.sweeper = new DatasetSweeper({
+      link: this.link,
+      clock,
+      log,
+      closeMs: timing.closeMs,
+      ownTerm: () => (this.reign?.isServing === true ? this.#wonTerm : undefined),
+      refreshManifest: () => this.#manifest.refresh(),
+    });
     this.reign = this.#makeReign(timing, layout);
   }
 
@@ -250,6 +261,7 @@ export class MemberParts {
       },
     );
     this.#store = store;
+    this.sweeper.start(store);
     return store;
   }
 
@@ -434,6 +446,7 @@ export class MemberParts {
         { event: "member.lost", rid: this.rid, err: error },
         "this process is no member of the volume any more",
       );
+    this.sweeper.stop();
     this.#locks.loseAll(error);
     this.namedLocks.fail(error);
     this.#store?.fail(error);
@@ -505,8 +518,14 @@ export class MemberParts {
       },
       region: this.#region,
       votes: () => this.#options.votes ?? this.#votes,
-      onServing: () => this.link.seek(),
-      onWon: (term) => this.link.lease.won(term),
+      onServing: () => {
+        this.link.seek();
+        this.sweeper.look();
+      },
+      onWon: (term) => {
+        this.#wonTerm = term;
+        this.link.lease.won(term);
+      },
       onHalted: (error, isForGood) => this.#halted(error, isForGood),
     });
   }

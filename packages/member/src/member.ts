@@ -21,8 +21,15 @@ import {
   U64_MAX,
   unlessAborted,
 } from "@holdfast/environment";
-import { type ItemStore, type ItemStoreOptions, Catalog, type Dataset } from "@holdfast/item-store";
 import { checkLockLease } from "@holdfast/lock-client";
+import {
+  type ItemStore,
+  type ItemStoreOptions,
+  Catalog,
+  type Dataset,
+  type VolumeChange,
+  type VolumeTransaction,
+} from "@holdfast/item-store";
 import type { SessionPorts } from "@holdfast/net-reliable";
 import { AwaitedServer } from "./awaited-server.ts";
 import {
@@ -220,6 +227,26 @@ export class Member {
     return this.#catalog.create(name, signal);
   }
 
+  /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
+  renameDataset(name: string, newName: string, signal?: AbortSignal): Promise<void> {
+    return this.#catalog.rename(name, newName, signal);
+  }
+
+  /** Destroys a dataset with all its items, for good. Its space returns in the background. @throws {@link DatasetError} when it is unknown. */
+  destroyDataset(name: string, signal?: AbortSignal): Promise<void> {
+    return this.#catalog.destroy(name, signal);
+  }
+
+  /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
+  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, signal?: AbortSignal): Promise<T> {
+    return this.#catalog.transaction(run, signal);
+  }
+
+  /** Makes changes in several datasets at once, or none of them. */
+  batch(changes: readonly VolumeChange[], signal?: AbortSignal): Promise<void> {
+    return this.#catalog.batch(changes, signal);
+  }
+
   /** Names of all datasets. */
   datasets(signal?: AbortSignal): Promise<readonly string[]> {
     return this.#catalog.list(signal);
@@ -314,10 +341,11 @@ export class Member {
   }
 
   async #close({ signal }: CloseOptions): Promise<void> {
-    const { link, space, worker, clock, log, timing } = this.#parts;
+    const { link, space, sweeper, worker, clock, log, timing } = this.#parts;
     // Holders are told now. The farewell frees their locks, after the writes that are under way.
     this.#parts.namedLocks.fail(new ClosedError());
     const steps: readonly LeavingStep[] = [
+      ...sweeper.leave(),
       { name: "write-back", run: () => this.store.close() },
       { name: "compactions", run: () => worker.stop(timing.closeMs / 2) },
       { name: "blocks", run: () => space.settled() },

@@ -1,4 +1,5 @@
 import { RangeLockService } from "./locks/range-lock-service.ts";
+import { DatasetService } from "./datasets/dataset-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
 import { NamedLockService } from "./named-locks/named-lock-service.ts";
 import { type Service, type ServiceContext, Services } from "./service.ts";
@@ -9,6 +10,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   RangeLockService,
   NamedLockService,
   SpaceService,
+  DatasetService,
   ManifestService,
 ];
 

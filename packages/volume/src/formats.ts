@@ -32,6 +32,7 @@ import {
 import { LeaseRecord } from "./records/lease-record.ts";
 import { OwnerRecord } from "./records/owner-record.ts";
 import { MemberRecord } from "./records/member-records.ts";
+import { ConfirmReignRequest, DropSegmentsReply, DropSegmentsRequest } from "./dataset-messages.ts";
 import { TicketMark } from "./renewal-ticket.ts";
 import { SuperBlock } from "./super-block.ts";
 import { VolumeState } from "./volume-state.ts";
@@ -79,6 +80,9 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   GiveExtentsRequest,
   RecordSegmentsRequest,
   ManifestReply,
+  ConfirmReignRequest,
+  DropSegmentsRequest,
+  DropSegmentsReply,
   CompactedRequest,
   FarewellRequest,
   ServerLeaves,

@@ -1,3 +1,4 @@
+export * from "./dataset-messages.ts";
 export * from "./decode-if-valid.ts";
 export * from "./device-comparison.ts";
 export * from "./errors.ts";

@@ -32,6 +32,8 @@ export const Command = {
   fence: 16,
   makeRoom: 17,
   moveJournal: 18,
+  dropSegments: 35,
+  confirmReign: 36,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */
@@ -51,6 +53,7 @@ export const Refusal = {
   living: 0x10d,
   unknownMember: 0x10e,
   serves: 0x10f,
+  otherReign: 0x150,
 } as const;
 
 /** Longest name of a member in bytes of UTF-8. */

@@ -38,6 +38,19 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: volume.createDataset.bind(volume),
     arguments: [argument("name", "other", "text"), signal],
   },
+  "Volume.renameDataset": {
+    call: volume.renameDataset.bind(volume),
+    arguments: [argument("name", "other", "text"), argument("newName", "new", "text"), signal],
+  },
+  "Volume.destroyDataset": {
+    call: volume.destroyDataset.bind(volume),
+    arguments: [argument("name", "other", "text"), signal],
+  },
+  "Volume.transaction": {
+    call: volume.transaction.bind(volume),
+    arguments: [argument("run", () => Promise.resolve(), "function"), signal],
+  },
+  "Volume.batch": { call: volume.batch.bind(volume), arguments: [argument("changes", [], "array"), signal] },
   "Volume.datasets": { call: volume.datasets.bind(volume), arguments: [signal] },
   "Volume.status": { call: volume.status.bind(volume), arguments: [signal] },
   "Volume.fence": {
@@ -54,6 +67,10 @@ const calls: Readonly<Record<string, PublicCall>> = {
   "Volume.locks": { call: volume.locks.bind(volume), arguments: [options] },
   "Volume.close": { call: volume.close.bind(volume), arguments: [options] },
   "Dataset.get": { call: dataset.get.bind(dataset), arguments: [key, signal] },
+  "Dataset.getMany": {
+    call: dataset.getMany.bind(dataset),
+    arguments: [argument("keys", [], "array"), signal],
+  },
   "Dataset.view": {
     call: dataset.view.bind(dataset),
     arguments: [key, argument("read", () => undefined, "function"), signal],

@@ -374,7 +374,7 @@ describe("item-store", async () => {
     calls,
     `
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
-    entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf
+    entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf Remains
     parseJournalHalf replayJournal visitItems writeSegments
   `,
   );

@@ -50,6 +50,7 @@ import {
   AdminGet,
   AdminNames,
   AdminPage,
+  AdminRename,
   AdminScan,
   AdminValue,
 } from "./admin-protocol.ts";
@@ -198,6 +199,18 @@ export class AdminClient implements Access {
   async createDataset(name: string): Promise<void> {
     checkText("name", name);
     await this.#ask(AdminCommand.createDataset, utf8.encode(name));
+  }
+
+  async renameDataset(name: string, newName: string): Promise<void> {
+    checkText("name", name);
+    checkText("newName", newName);
+    checkDataset(name);
+    await this.#ask(AdminCommand.renameDataset, AdminRename.encode({ name, newName }));
+  }
+
+  async destroyDataset(name: string): Promise<void> {
+    checkText("name", name);
+    await this.#ask(AdminCommand.destroyDataset, utf8.encode(name));
   }
 
   async status(): Promise<StatusReply> {

@@ -33,6 +33,8 @@ export const AdminCommand = {
   status: 6,
   tune: 7,
   fence: 8,
+  renameDataset: 20,
+  destroyDataset: 21,
 } as const;
 
 /** Error field of an answer whose body is an {@link AdminFailure}. */
@@ -170,6 +172,19 @@ export const AdminNames: MessageCodec<AdminNames> = message("AdminNames", {
   names: array(string(ADMIN_NAME_LENGTH_MAX), 65_536),
 });
 
+/** Gives a dataset another name. */
+export interface AdminRename {
+  readonly name: string;
+  readonly newName: string;
+}
+
+/** Codec of a rename. */
+export const AdminRename: MessageCodec<AdminRename> = message("AdminRename", {
+  name: string(ADMIN_NAME_LENGTH_MAX),
+  // Any length travels, so that the member says what is wrong with it.
+  newName: string(ADMIN_PAGE_BYTES),
+});
+
 /** Hash over everything that a command and a member say to each other. */
 export const ADMIN_FORMAT_HASH: bigint = formatHash([
   ...MESSAGE_FORMATS,
@@ -180,4 +195,5 @@ export const ADMIN_FORMAT_HASH: bigint = formatHash([
   AdminScan,
   AdminPage,
   AdminNames,
+  AdminRename,
 ]);

@@ -23,6 +23,7 @@ import {
   AdminGet,
   AdminNames,
   AdminPage,
+  AdminRename,
   AdminScan,
   AdminValue,
 } from "./admin-protocol.ts";
@@ -94,6 +95,14 @@ async function answer(access: Access, command: number, body: Uint8Array): Promis
       return AdminNames.encode({ names: await access.datasets() });
     case AdminCommand.createDataset:
       await access.createDataset(utf8.decode(body));
+      return new Uint8Array(0);
+    case AdminCommand.renameDataset: {
+      const { name, newName } = AdminRename.decode(body);
+      await access.renameDataset(name, newName);
+      return new Uint8Array(0);
+    }
+    case AdminCommand.destroyDataset:
+      await access.destroyDataset(utf8.decode(body));
       return new Uint8Array(0);
     case AdminCommand.status:
       return StatusReply.encode(await access.status());

@@ -91,6 +91,7 @@ const MISTAKES: ReadonlySet<string> = new Set([
 const MISSING: ReadonlySet<string> = new Set([
   "ERR_HOLDFAST_NOT_FOUND",
   "ERR_HOLDFAST_DATASET_UNKNOWN",
+  "ERR_HOLDFAST_DATASET_DESTROYED",
   "ERR_HOLDFAST_FENCE_UNKNOWN",
 ]);
 

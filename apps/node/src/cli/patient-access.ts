@@ -56,6 +56,14 @@ export class PatientAccess implements Access {
     return this.#wait(this.#inner.createDataset(name), this.#signal);
   }
 
+  renameDataset(name: string, newName: string): Promise<void> {
+    return this.#wait(this.#inner.renameDataset(name, newName), this.#signal);
+  }
+
+  destroyDataset(name: string): Promise<void> {
+    return this.#wait(this.#inner.destroyDataset(name), this.#signal);
+  }
+
   status(): Promise<StatusReply> {
     return this.#wait(this.#inner.status(), this.#signal);
   }

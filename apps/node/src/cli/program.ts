@@ -4,6 +4,7 @@
 import { RELEASE } from "@holdfast/environment";
 import { Command, CommanderError, Option } from "commander";
 import { DEFAULT_LISTEN_ADDRESS } from "../listen-address.ts";
+import type { DatasetCommand } from "./commands/dataset.ts";
 import type { ItemsTarget } from "./commands/items.ts";
 import { addReplicateCommands } from "./commands/replicate-options.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
@@ -53,6 +54,8 @@ Data goes to standard output, everything else to standard error. Exit codes: 0 d
 
 // Loaded on demand: help and mistakes need none of them.
 const volumeCommands = (): Promise<typeof import("./commands/volume.ts")> => import("./commands/volume.ts");
+const datasetCommands = (): Promise<typeof import("./commands/dataset.ts")> =>
+  import("./commands/dataset.ts");
 const itemCommands = (): Promise<typeof import("./commands/items.ts")> => import("./commands/items.ts");
 const importCommands = (): Promise<typeof import("./commands/import.ts")> => import("./commands/import.ts");
 const tuneCommands = (): Promise<typeof import("./commands/tune.ts")> => import("./commands/tune.ts");
@@ -167,15 +170,34 @@ function addVolumeCommands(program: Command): void {
     async (url: string, options: CommonOptions) =>
       (await volumeCommands()).runStatus(url, options.json ?? false, reachOf(options)),
   );
-  const dataset = program.command("dataset").description("create and list datasets");
+  addDatasetCommands(program.command("dataset").description("create, list, rename and destroy datasets"));
+}
+
+function addDatasetCommands(dataset: Command): void {
   common(dataset.command("create").description("create a dataset"), "<name>").action(
     async (url: string, name: string, options: CommonOptions) =>
-      (await volumeCommands()).runDatasetCreate(url, name, options.json ?? false, reachOf(options)),
+      (await datasetCommands()).runDatasetCreate(datasetCommandOf(url, options), name),
   );
   common(dataset.command("list").description("list datasets")).action(
     async (url: string, options: CommonOptions) =>
-      (await volumeCommands()).runDatasetList(url, options.json ?? false, reachOf(options)),
+      (await datasetCommands()).runDatasetList(datasetCommandOf(url, options)),
   );
+  common(dataset.command("rename").description("give a dataset another name"), "<name>", "<new-name>").action(
+    async (url: string, name: string, newName: string, options: CommonOptions) =>
+      (await datasetCommands()).runDatasetRename(datasetCommandOf(url, options), { name, newName }),
+  );
+  common(dataset.command("destroy").description("delete a dataset with all its items"), "<name>")
+    .option("--yes", "confirm it: the items cannot be brought back")
+    .action(async (url: string, name: string, options: CommonOptions & { yes?: boolean }) =>
+      (await datasetCommands()).runDatasetDestroy(datasetCommandOf(url, options), {
+        name,
+        isConfirmed: options.yes ?? false,
+      }),
+    );
+}
+
+function datasetCommandOf(url: string, options: CommonOptions): DatasetCommand {
+  return { url, isJson: options.json ?? false, reach: reachOf(options) };
 }
 
 function addUpkeepCommands(program: Command): void {

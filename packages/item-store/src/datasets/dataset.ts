@@ -10,11 +10,10 @@ import { DatasetKeys, datasetRange, hasUserKey, prefixRange, userKeyBytes } from
 import type { ItemStore } from "../item-store.ts";
 import type { Operation } from "../group-commit.ts";
 import type { ScanItem } from "../page.ts";
-import type { Transaction } from "../transactions.ts";
 import {
   checkBoolean,
-  checkBytes,
   checkFunction,
+  checkLive,
   checkOptions,
   checkSignal,
   copyBytes,
@@ -22,14 +21,18 @@ import {
   integerIn,
   keepOutcome,
   type Logger,
-  objectWith,
   type OptionChecks,
   ownBytes,
   SILENT_LOGGER,
   wrongType,
 } from "@holdfast/environment";
 import { compareBytes, type Key, type KeyRange, keyAfter, keyBefore } from "@holdfast/wire-format";
-import { refuseForeignBounds, refuseMisnamedValue } from "./misnamed-fields.ts";
+import { type Binding, BINDINGS } from "./binding.ts";
+import { bytesOf, operationOf, writeDuring } from "./changes.ts";
+import { getMany } from "./get-many.ts";
+import type { Life } from "./life.ts";
+import { refuseForeignBounds } from "./misnamed-fields.ts";
+import { transactAcross, type TransactionPart } from "./volume-transaction.ts";
 
 /** A key or a value: bytes, or text that stands for its UTF-8. */
 export type Bytes = Uint8Array | string;
@@ -87,12 +90,6 @@ export class DatasetError extends HoldfastError<
   }
 }
 
-/** Number of the catalog. */
-export const CATALOG = 0n;
-
-/** Number of the dataset that every volume has. */
-export const MAIN_DATASET = 1n;
-
 const checkBound = (name: string, value: unknown): void => void ownBytes(name, value);
 
 const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
@@ -104,8 +101,9 @@ const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   signal: checkSignal,
 };
 
-/** What a dataset needs of a store. */
-export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction">;
+/** What a dataset needs of a store. One that is only read has no gates. */
+export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction"> &
+  Partial<Pick<ItemStore, "gates">>;
 
 /** The request for a scan, in keys of the store. */
 interface ScanPlan {
@@ -121,21 +119,27 @@ interface ScanPlan {
  *
  * Callers may change the arrays that they passed in or got back. An invalid argument causes a TypeError or RangeError that names it; calls
  * that return a promise reject with that error.
+ *
+ * A handle follows its dataset through renames. Once the dataset is destroyed, calls reject with `ERR_HOLDFAST_DATASET_DESTROYED`.
  */
 export class Dataset {
+  /** The name under which it was opened. */
   readonly name: string;
+  readonly #binding: Binding;
   readonly #id: bigint;
   readonly #keys: DatasetKeys;
   readonly #store: DatasetStore;
   readonly #log: Logger;
   #hasWarned = false;
 
-  constructor(store: DatasetStore, name: string, id: bigint, log: Logger = SILENT_LOGGER) {
+  constructor(store: DatasetStore, name: string, id: bigint, log: Logger = SILENT_LOGGER, life?: Life) {
     this.#store = store;
     this.name = name;
     this.#id = id;
     this.#keys = new DatasetKeys(id);
     this.#log = log;
+    this.#binding = { store, id, keys: this.#keys, life };
+    BINDINGS.set(this, this.#binding);
   }
 
   /**
@@ -151,7 +155,19 @@ export class Dataset {
     } catch (error) {
       return Promise.reject(error);
     }
-    return this.#store.get(own, signal);
+    return this.#binding.life === undefined ? this.#store.get(own, signal) : this.#view(own, copyOf, signal);
+  }
+
+  /**
+   * The values of several keys in their order, undefined for absent ones. Up to 32 reads run at a time.
+   *
+   * Each key is read as by {@link get}, at its own moment during the call. For values of one moment, use `getMany` of a {@link transaction}.
+   */
+  async getMany(keys: readonly Bytes[], signal?: AbortSignal): Promise<(Uint8Array | undefined)[]> {
+    checkLive(signal, "the read");
+    const values = await getMany(this.#keys, keys, (key) => this.#store.get(key, signal));
+    await this.#binding.life?.confirm(signal);
+    return values;
   }
 
   /**
@@ -163,23 +179,25 @@ export class Dataset {
    * const person = await people.view("ada", (value) => value && JSON.parse(decoder.decode(value)));
    */
   async view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, signal?: AbortSignal): Promise<T> {
-    return await this.#store.view(this.#keys.key(key), read, signal);
+    checkFunction("read", read);
+    return await this.#view(this.#keys.key(key), read, signal);
   }
 
   /** The result of {@link get} if it is available at once from the cache; otherwise undefined. */
   tryGet(key: Bytes): { readonly value: Uint8Array | undefined } | undefined {
-    return this.#store.tryGet(this.#keys.key(key));
+    const known = this.#store.tryGet(this.#keys.key(key));
+    return this.#binding.life?.isCertain === false ? undefined : known;
   }
 
   /** Puts one value; resolves when it is durable and no fail-over can lose it. */
   async put(key: Bytes, value: Bytes, signal?: AbortSignal): Promise<void> {
     const operation = { key: this.#keys.key(key), value: bytesOf("value", value) };
-    await this.#store.transact([operation], signal);
+    await this.#write([operation], signal);
   }
 
   /** Deletes one key; it need not exist. */
   async delete(key: Bytes, signal?: AbortSignal): Promise<void> {
-    await this.#store.transact([{ key: this.#keys.key(key) }], signal);
+    await this.#write([{ key: this.#keys.key(key) }], signal);
   }
 
   /** Makes all changes at once, or none. */
@@ -187,9 +205,9 @@ export class Dataset {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
     // Not `map`, which skips the holes of a sparse array.
     const operations = Array.from(changes, (change: Change, index) =>
-      this.#operation(`changes[${index}]`, change),
+      operationOf(this.#binding, `changes[${index}]`, change),
     );
-    await this.#store.transact(operations, signal);
+    await this.#write(operations, signal);
   }
 
   /**
@@ -198,19 +216,9 @@ export class Dataset {
    *
    * @throws {@link ConflictError} `ERR_HOLDFAST_CONFLICT` when others kept changing what it reads.
    */
-  async transaction<T>(
-    run: (transaction: DatasetTransaction) => Promise<T>,
-    signal?: AbortSignal,
-  ): Promise<T> {
+  async transaction<T>(run: (transaction: TransactionPart) => Promise<T>, signal?: AbortSignal): Promise<T> {
     checkFunction("run", run);
-    return await this.#store.transaction((inner: Transaction) => {
-      const outer: DatasetTransaction = {
-        get: async (key) => await inner.get(this.#keys.key(key)),
-        put: (key, value) => inner.put(this.#keys.key(key), bytesOf("value", value)),
-        delete: (key) => inner.del(this.#keys.key(key)),
-      };
-      return run(outer);
-    }, signal);
+    return await transactAcross(this.#store, (transaction) => run(transaction.in(this)), signal);
   }
 
   /**
@@ -228,11 +236,13 @@ export class Dataset {
 
   async *#pages(plan: () => ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
     const { range, limit, isReverse, signal } = plan();
+    const { life } = this.#binding;
     let [left, missing] = [range, limit];
     while (left !== undefined && missing > 0) {
       let leftOutCount = 0;
       let rest: KeyRange | undefined;
       for await (const page of this.#store.scan(left, { limit: missing, isReverse, signal })) {
+        if (life?.isCertain === false) await life.confirm(signal);
         const entries = this.#entries(page);
         leftOutCount += page.length - entries.length;
         missing -= entries.length;
@@ -243,6 +253,8 @@ export class Dataset {
       // The store counted omitted items against the limit, so it may have stopped too early.
       left = leftOutCount > 0 ? rest : undefined;
     }
+    // A scan must not seem complete because the rest of its items was removed.
+    if (life?.isCertain === false) await life.confirm(signal);
   }
 
   /**
@@ -267,13 +279,29 @@ export class Dataset {
     );
   }
 
-  #operation(name: string, change: unknown): Operation {
-    objectWith()(name, change);
-    const { key, value } = change as Change;
-    const own = this.#keys.key(key, `${name}.key`);
-    if (value !== undefined) return { key: own, value: bytesOf(`${name}.value`, value) };
-    refuseMisnamedValue(name, change as Change);
-    return { key: own };
+  #write(operations: readonly Operation[], signal: AbortSignal | undefined): Promise<void> {
+    const { store, life } = this.#binding;
+    if (life === undefined) return store.transact(operations, signal);
+    return (
+      life.tryDuring(() => store.transact(operations, signal)) ??
+      writeDuring([life], { store, operations }, signal)
+    );
+  }
+
+  /** Lends a value to `read` if the dataset still exists after the value was fetched. */
+  #view<T>(
+    key: Key,
+    read: (value: Uint8Array | undefined) => T,
+    signal: AbortSignal | undefined,
+  ): Promise<T> {
+    const { life } = this.#binding;
+    const checked = (value: Uint8Array | undefined): T | Promise<T> => {
+      if (life?.isCertain !== false) return read(value);
+      const kept = copyOf(value);
+      return life.confirm(signal).then(() => read(kept));
+    };
+    // A promise that resolves with a promise takes on its result.
+    return this.#store.view(key, checked, signal) as Promise<T>;
   }
 
   #plan(options: ScanOptions): ScanPlan {
@@ -303,11 +331,8 @@ async function* entriesOf(pages: AsyncIterable<readonly Entry[]>): AsyncGenerato
   for await (const page of pages) for (const { key, value } of page) yield { key, value: copyBytes(value) };
 }
 
-/** Text as UTF-8; bytes as they are: the store copies them before the call returns. */
-function bytesOf(name: string, value: Bytes): Uint8Array {
-  if (typeof value === "string") return ownBytes(name, value);
-  checkBytes(name, value, "a string or a Uint8Array");
-  return value;
+function copyOf(value: Uint8Array | undefined): Uint8Array | undefined {
+  return value && copyBytes(value);
 }
 
 /** The rest of a range after a key. */

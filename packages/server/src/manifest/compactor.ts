@@ -249,6 +249,16 @@ export class Compactor {
     return gainCount === this.#gainCount && this.#options.clock.now() < untilMs;
   }
 
+  /** Ids of the segments that running jobs read. */
+  idsInUse(): ReadonlySet<bigint> {
+    const inputs = [...this.#running.values()].flatMap(({ job }) => [
+      ...job.upper,
+      ...job.lower,
+      ...job.newer,
+    ]);
+    return new Set(inputs.map(({ id }) => id));
+  }
+
   /** Reports that blocks were freed by something other than compaction. */
   freed(): void {
     this.#gainCount += 1;

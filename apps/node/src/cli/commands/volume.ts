@@ -1,5 +1,5 @@
 /*
- * Commands on the volume as a whole: mkfs, status, datasets.
+ * Commands on the volume as a whole: mkfs, status.
  */
 import { devicePath } from "@holdfast/block-device";
 import type { MemberStatus, StatusReply, SuperBlock } from "@holdfast/member";
@@ -9,7 +9,7 @@ import { makeVolume } from "../../make-volume.ts";
 import { withEnding } from "../ending.ts";
 import { hex, print, printWarning } from "../output.ts";
 import { startProgress } from "../progress.ts";
-import { type ReachOptions, withAccess, withReadAccess } from "../reach.ts";
+import { type ReachOptions, withReadAccess } from "../reach.ts";
 import { formatSize } from "../size.ts";
 import { quarantineDocument, quarantineLines } from "./fence.ts";
 
@@ -100,27 +100,6 @@ const OWN = ', this command itself, since nobody else serves: keep a member runn
 
 function isOwn(server: { readonly name: string } | undefined): boolean {
   return server?.name === defaultName();
-}
-
-/** Creates a dataset. */
-export function runDatasetCreate(
-  url: string,
-  name: string,
-  isJson: boolean,
-  reach: ReachOptions,
-): Promise<void> {
-  return withAccess(url, reach, async (access) => {
-    await access.createDataset(name);
-    await print(isJson, { dataset: name }, [`created dataset "${name}"`]);
-  });
-}
-
-/** Lists datasets. */
-export function runDatasetList(url: string, isJson: boolean, reach: ReachOptions): Promise<void> {
-  return withReadAccess(url, reach, async (access) => {
-    const datasets = await access.datasets();
-    await print(isJson, { datasets }, datasets);
-  });
 }
 
 /** How far the terms are used up; with advice from 95 % on, since up to 88 % are normal before a bank is prepared. */

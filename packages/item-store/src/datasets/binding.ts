@@ -1,0 +1,33 @@
+/*
+ * The inside of a handle, for calls that are given several datasets.
+ */
+import { wrongType } from "@holdfast/environment";
+import type { DatasetKeys } from "../user-key.ts";
+import type { DatasetStore } from "./dataset.ts";
+import type { Life } from "./life.ts";
+
+/** What a handle stands for. */
+export interface Binding {
+  readonly store: DatasetStore;
+  readonly id: bigint;
+  readonly keys: DatasetKeys;
+  /** Undefined if the dataset cannot be destroyed. */
+  readonly life: Life | undefined;
+}
+
+/** The binding of each handle. */
+export const BINDINGS: WeakMap<object, Binding> = new WeakMap();
+
+/** The binding of a value; undefined if it is no handle. */
+export function findBinding(value: unknown): Binding | undefined {
+  return typeof value === "object" && value !== null ? BINDINGS.get(value) : undefined;
+}
+
+/** The binding of the argument `name`. @throws TypeError unless it is a dataset of this store. */
+export function bindingIn(store: DatasetStore, name: string, dataset: unknown): Binding {
+  const binding = findBinding(dataset);
+  if (binding === undefined) throw wrongType(name, "a dataset, as volume.dataset() gives it", dataset);
+  if (binding.store !== store)
+    throw new TypeError(`${name} belongs to another volume, or to another opening of this one`);
+  return binding;
+}

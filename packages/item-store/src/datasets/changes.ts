@@ -1,0 +1,69 @@
+/*
+ * Turns the changes of a batch into operations of the store.
+ */
+import { checkBytes, checkLive, objectWith, ownBytes, wrongType } from "@holdfast/environment";
+import { ownOperations } from "../arguments.ts";
+import type { Operation } from "../group-commit.ts";
+import { type Binding, bindingIn, findBinding } from "./binding.ts";
+import type { Bytes, Change, Dataset, DatasetStore } from "./dataset.ts";
+import { duringAll, type Life } from "./life.ts";
+import { refuseMisnamedValue } from "./misnamed-fields.ts";
+
+/** One change in a batch over several datasets. */
+export interface VolumeChange extends Change {
+  readonly dataset: Dataset;
+}
+
+/** Makes all changes at once, or none. */
+export async function batchAcross(
+  store: DatasetStore,
+  changes: readonly VolumeChange[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
+  const lives = new Set<Life>();
+  const operations = Array.from(changes, (change: VolumeChange, index) => {
+    const name = `changes[${index}]`;
+    objectWith()(name, change);
+    const binding = bindingIn(store, `${name}.dataset`, change.dataset);
+    if (binding.life !== undefined) lives.add(binding.life);
+    return operationOf(binding, name, change);
+  });
+  await writeDuring(lives, { store, operations }, signal);
+}
+
+/** Writes inside the gates of the datasets. The values are copied first, because entering may take a wait. */
+export function writeDuring(
+  lives: Iterable<Life>,
+  { store, operations }: { readonly store: DatasetStore; readonly operations: readonly Operation[] },
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const own = ownOperations(operations);
+  checkLive(signal, "the commit");
+  return duringAll(lives, () => store.transact(own, signal), signal);
+}
+
+/** The operation for the argument `name`. */
+export function operationOf(
+  { store, id, keys }: Binding,
+  name: string,
+  change: Change & { readonly dataset?: unknown },
+): Operation {
+  objectWith()(name, change);
+  const { key, value, dataset } = change;
+  const named = findBinding(dataset);
+  if (named !== undefined && (named.id !== id || named.store !== store))
+    throw new TypeError(`${name}.dataset is another dataset: volume.batch() writes to several`);
+  const own = keys.key(key, `${name}.key`);
+  if (value !== undefined) return { key: own, value: bytesOf(`${name}.value`, value) };
+  const others = named === undefined ? change : { ...change, dataset: undefined };
+  refuseMisnamedValue(name, others);
+  return { key: own };
+}
+
+/** Text as UTF-8; bytes as they are: the store copies them before the call returns. */
+export function bytesOf(name: string, value: Bytes): Uint8Array {
+  if (typeof value === "string") return ownBytes(name, value);
+  checkBytes(name, value, "a string or a Uint8Array");
+  return value;
+}

@@ -1,0 +1,35 @@
+/*
+ * Reads many keys, a bounded number at a time.
+ */
+import { wrongType } from "@holdfast/environment";
+import type { Key } from "@holdfast/wire-format";
+import type { DatasetKeys } from "../user-key.ts";
+import type { Bytes } from "./dataset.ts";
+
+/** Reads of one call that are under way: enough to keep a disk busy, few enough that other calls do not queue behind thousands. */
+const READS_AT_ONCE_MAX = 32;
+
+/** The values of `userKeys` in their order. All keys are checked and copied before the first read; no read starts after one has failed. */
+export async function getMany(
+  keys: DatasetKeys,
+  userKeys: readonly Bytes[],
+  get: (key: Key) => Promise<Uint8Array | undefined>,
+): Promise<(Uint8Array | undefined)[]> {
+  if (!Array.isArray(userKeys)) throw wrongType("keys", "an array", userKeys);
+  const own = Array.from(userKeys, (key: Bytes, index) => keys.key(key, `keys[${index}]`));
+  const values = own.map((): Uint8Array | undefined => undefined);
+  const unread = own.entries();
+  let isOver = false;
+  const lane = async (): Promise<void> => {
+    for (const [index, key] of unread) {
+      if (isOver) return;
+      values[index] = await get(key);
+    }
+  };
+  try {
+    await Promise.all(Array.from({ length: Math.min(own.length, READS_AT_ONCE_MAX) }, lane));
+    return values;
+  } finally {
+    isOver = true;
+  }
+}

@@ -1,0 +1,21 @@
+import { type Deferred, deferred } from "@holdfast/environment";
+import { expect, test } from "vitest";
+import { getMany } from "../src/datasets/get-many.ts";
+import { DatasetKeys } from "../src/index.ts";
+
+test("getMany has 32 reads under way, and starts none after one has failed", async () => {
+  const reads: Deferred<undefined>[] = [];
+  const keys = Array.from({ length: 100 }, (_, index) => String(index));
+  const values = getMany(new DatasetKeys(1n), keys, () => {
+    const read = deferred<undefined>();
+    reads.push(read);
+    return read.promise;
+  });
+
+  reads[0]?.reject(new Error("the disk failed"));
+  await expect(values).rejects.toThrow("the disk failed");
+  for (const read of reads) read.resolve(undefined);
+  await Promise.allSettled(reads.map(({ promise }) => promise));
+
+  expect(reads).toHaveLength(32);
+});

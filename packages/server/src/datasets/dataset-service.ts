@@ -1,0 +1,102 @@
+/*
+ * Frees the segments of destroyed datasets, unread, for the server's own member (docs/protocols/datasets.md).
+ *
+ * Requests name their term. One that is repeated at a later server is refused, since that server's member has taken the work over.
+ */
+import { type Deferred, deferred } from "@holdfast/environment";
+import { datasetRange, MAIN_DATASET } from "@holdfast/item-store";
+import type { SegmentRef } from "@holdfast/segment";
+import {
+  Command,
+  ConfirmReignRequest,
+  DropSegmentsReply,
+  DropSegmentsRequest,
+  EMPTY_BODY,
+  Refusal,
+} from "@holdfast/volume";
+import { compareBytes } from "@holdfast/wire-format";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import { RefusedError } from "../refusals.ts";
+import type { Handler, Service, ServiceContext } from "../service.ts";
+
+/** Segments of one commit: each may touch a leaf of the manifest and leaves of the free space. */
+const SEGMENTS_PER_COMMIT = 32;
+
+/** Destroyed datasets at one server. */
+export class DatasetService implements Service {
+  readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
+    [Command.confirmReign, (_rid, body) => this.#confirmReign(body)],
+    [Command.dropSegments, (_rid, body) => this.#dropSegments(body)],
+  ]);
+  readonly #context: ServiceContext;
+  readonly #recovered: Deferred<void> = deferred();
+  #awaited: Set<bigint> = new Set();
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  opened(members: readonly bigint[]): void {
+    this.#awaited = new Set(members);
+  }
+
+  memberEntered(rid: bigint): void {
+    this.#accountFor(rid);
+  }
+
+  memberRemoved(rid: bigint): void {
+    this.#accountFor(rid);
+  }
+
+  #accountFor(rid: bigint): void {
+    this.#awaited.delete(rid);
+    if (this.#awaited.size === 0) this.#recovered.resolve();
+  }
+
+  async #confirmReign(body: Uint8Array): Promise<Uint8Array> {
+    this.#checkTerm(ConfirmReignRequest.decode(body).term);
+    // The asker wants locks next. A request for one would shorten the time that absent members have to come back.
+    await this.#recovered.promise;
+    await this.#context.leadership.check();
+    return EMPTY_BODY;
+  }
+
+  async #dropSegments(body: Uint8Array): Promise<Uint8Array> {
+    const { term, dataset } = DropSegmentsRequest.decode(body);
+    this.#checkTerm(term);
+    if (dataset <= MAIN_DATASET) throw new RangeError(`dataset ${dataset} is never destroyed`);
+    const { committer, compactor } = this.#context;
+    const { start, end } = datasetRange(dataset);
+    await compactor.loadManifest();
+    const view = await committer.read((trees) => compactor.viewOf(trees));
+    const inside = view
+      .sourcesIn({ start, end })
+
+      .filter(({ first, last }) => compareBytes(first, start) >= 0 && compareBytes(last, end) <= 0);
+    let busyCount = inside.length;
+    for (let index = 0; index < inside.length; index += SEGMENTS_PER_COMMIT) {
+      const some = inside.slice(index, index + SEGMENTS_PER_COMMIT);
+      const droppedCount = await committer.mutate((trees) => this.#drop(trees, some));
+      busyCount -= droppedCount;
+      if (droppedCount > 0) compactor.freed();
+    }
+    return DropSegmentsReply.encode({ busyCount });
+  }
+
+  async #drop(trees: VolumeTrees, segments: readonly SegmentRef[]): Promise<number> {
+    const busyIds = this.#context.compactor.idsInUse();
+    let droppedCount = 0;
+    for (const segment of segments) {
+      if (busyIds.has(segment.id) || !(await trees.manifest.remove(segment))) continue;
+      await trees.free.add(segment.extent);
+      droppedCount += 1;
+    }
+    if (droppedCount > 0) trees.amend({ manifestVersion: trees.state.manifestVersion + 1n });
+    return droppedCount;
+  }
+
+  #checkTerm(term: bigint): void {
+    if (term !== this.#context.leadership.term)
+      throw new RefusedError(Refusal.otherReign, `the reign of term ${term} is over`);
+  }
+}

@@ -1,0 +1,37 @@
+/*
+ * What a server's own member asks while it removes destroyed datasets (docs/protocols/datasets.md).
+ */
+import { type MessageCodec, message, uint, uint64 } from "@holdfast/wire-format";
+
+/** Asks whether the server of this term still reigns. It answers when its recovery is over. */
+export interface ConfirmReignRequest {
+  readonly term: bigint;
+}
+
+/** Codec of that question. */
+export const ConfirmReignRequest: MessageCodec<ConfirmReignRequest> = message("ConfirmReignRequest", {
+  term: uint64,
+});
+
+/** Asks the server of this term to free the segments that hold only items of a destroyed dataset. */
+export interface DropSegmentsRequest {
+  readonly term: bigint;
+  readonly dataset: bigint;
+}
+
+/** Codec of that request. */
+export const DropSegmentsRequest: MessageCodec<DropSegmentsRequest> = message("DropSegmentsRequest", {
+  term: uint64,
+  dataset: uint64,
+});
+
+/** The answer to {@link DropSegmentsRequest}. */
+export interface DropSegmentsReply {
+  /** Segments that stayed, because compaction was using them. */
+  readonly busyCount: number;
+}
+
+/** Codec of that answer. */
+export const DropSegmentsReply: MessageCodec<DropSegmentsReply> = message("DropSegmentsReply", {
+  busyCount: uint,
+});
