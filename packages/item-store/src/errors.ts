@@ -92,6 +92,22 @@ export class JournalWriteError extends HoldfastError<
   }
 }
 
+/** A write went to the server, and this member could not find out whether it was executed. The store goes on. */
+export class OutcomeUnknownError extends HoldfastError<
+  "ERR_HOLDFAST_OUTCOME_UNKNOWN",
+  { readonly term: bigint }
+> {
+  constructor(term: bigint, options?: ErrorOptions) {
+    super(
+      "ERR_HOLDFAST_OUTCOME_UNKNOWN",
+      "io",
+      `a write was sent to the server of term ${term}, and its outcome is unknown${firstCause(options?.cause)}: read to see`,
+      { term },
+      options,
+    );
+  }
+}
+
 /** Acknowledged entries in this member's journal were overwritten. The store has ended. */
 export class JournalLostError extends HoldfastError<
   "ERR_HOLDFAST_JOURNAL_LOST",

@@ -45,6 +45,7 @@ export type {
   StoreManifestView,
   StorePool,
   StorePorts,
+  StoreServer,
   StoreSpace,
 } from "./ports.ts";
 export {
@@ -57,6 +58,16 @@ export {
 export { type JournalReplay, type ReplayedJournal, replayJournal } from "./replay.ts";
 export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, SCAN_PREFETCH_MAX, type ScanOptions } from "./scan.ts";
 export { OPEN_SEGMENTS_MAX } from "./segment-lookup.ts";
+export type { OperationCaller, OperationExecutor } from "./served/executor.ts";
+export {
+  OperateOutcome,
+  OperateReply,
+  OperateRequest,
+  type Shipment,
+  type ShipmentResult,
+  STARVING_FAILURES,
+} from "./served/messages.ts";
+export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./served/slots.ts";
 export {
   FLUSH_FAILURES_MAX,
   SHORTAGE_PATIENCE,

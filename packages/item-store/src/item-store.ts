@@ -5,6 +5,8 @@
  * check, apply, answer; the locks are held until the items are applied. Read: take the READ lock, then memtables, read
  * cache, segments. The lock client calls `invalidate` before it gives a lock away: what is dirty under it is recorded
  * first. Nothing is acknowledged that the replay of this member's journal would not find.
+ *
+ * A call whose range is served goes to the server instead (served/router.ts).
  */
 import {
   checkFunction,
@@ -31,15 +33,23 @@ import type { ScanItem } from "./page.ts";
 import type { StorePorts } from "./ports.ts";
 import { type Lookup, READ_CACHE_BYTES_MAX, ReadCache, UNKNOWN } from "./read-cache.ts";
 import { Reads } from "./reads.ts";
-import { type ScanOptions, scanPages } from "./scan.ts";
+import { type ScanOptions, scanPages, type ScanSources } from "./scan.ts";
 import { SegmentLookup } from "./segment-lookup.ts";
-import { acquireAll, checkedSizeBytes, submit, want } from "./submit.ts";
-import { type Transaction, runTransaction } from "./transactions.ts";
+import { Executor } from "./served/executor.ts";
+import { Router } from "./served/router.ts";
+import { routedPages } from "./served/served-scan.ts";
+import { Shipping } from "./served/shipping.ts";
+import { WriteOrder } from "./served/write-order.ts";
+import { acquireAll, checkedSizeBytes, type HeldLocks, submit, want } from "./submit.ts";
+import { type Transaction, runTransaction, type TransactionSources } from "./transactions.ts";
 import { Turns } from "./turns.ts";
 import { Watches } from "./watches.ts";
 
 /** Warm reads between two turns of other events: a loop of them must let an invalidation in. */
 const WARM_READS_PER_TURN = 1000;
+
+/** D17: an epoch with writes of other members ends at this size, because they all wait for its replay if this member dies. */
+const SERVING_MEMTABLE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Settings of a store, each with its default. */
 export interface ItemStoreOptions {
@@ -94,7 +104,13 @@ export class ItemStore {
   readonly #reads: Reads;
   readonly #watches: Watches = new Watches();
   readonly #turns: Turns;
+  readonly #shipping: Shipping;
+  readonly #router: Router;
+  readonly #order: WriteOrder;
+  readonly #executor: Executor;
   readonly #itemsBytesMax: number;
+  /** The last epoch in which a shipped write arrived. */
+  #servingEpoch: bigint | undefined;
   #failure: unknown;
   #closing: Promise<void> | undefined;
   #isClosed = false;
@@ -109,7 +125,9 @@ export class ItemStore {
     this.#ports = ports;
     this.gates = new DatasetGates({
       locks: ports.locks,
-      settled: () => this.#commits.settled(this.#commits.position),
+      settled: async () => {
+        await Promise.all([this.#commits.settled(this.#commits.position), this.#shipping.settled()]);
+      },
     });
     this.#turns = new Turns(ports.clock);
     this.#journal = new Journal({
@@ -136,13 +154,17 @@ export class ItemStore {
       this.#fail(error);
       options.onFailed?.(error);
     };
+    const { memtableBytesMax = MEMTABLE_BYTES_MAX } = options;
+    const isServing = (): boolean => this.#servingEpoch === this.#journal.epoch;
     this.#memtables = new Memtables({
       ports,
       journal: this.#journal,
       size,
       cache,
       turn,
-      bytesMax: options.memtableBytesMax ?? MEMTABLE_BYTES_MAX,
+      get bytesMax() {
+        return isServing() ? Math.min(memtableBytesMax, SERVING_MEMTABLE_BYTES_MAX) : memtableBytesMax;
+      },
       failed,
       check: () => this.#checkEnded(),
     });
@@ -155,6 +177,25 @@ export class ItemStore {
       failed,
     });
     this.#reads = new Reads(ports, this.#memtables, cache, this.#segments);
+    this.#shipping = new Shipping({
+      ports,
+      ranges: this.#ranges,
+      reads: this.#reads,
+      commits: this.#commits,
+      check: () => this.#check(),
+      checkFailure: () => this.#checkFailure(),
+    });
+    this.#router = new Router(ports, this.#shipping);
+    this.#order = new WriteOrder(this.#router);
+    this.#executor = new Executor({
+      ...this.#transactionSources(() => this.#check()),
+      known: (key) => this.#known(key),
+      scan: (range, given) => scanPages(this.#scanSources(given), range, this.#ranges.within(range), given),
+      onWrite: () => {
+        this.#servingEpoch = this.#journal.epoch;
+      },
+    });
+    ports.server?.offer(this.#executor);
   }
 
   /**
@@ -195,12 +236,12 @@ export class ItemStore {
   }
 
   async #get(key: Key, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
-    const { locks, lease, clock } = this.#ports;
+    const { lease, clock } = this.#ports;
     if (this.#warmReadCount % WARM_READS_PER_TURN === 0) await clock.yield();
     const range = this.#ranges.of(key);
     for (;;) {
-      const hold =
-        locks.tryAcquire(range.range, "read") ?? (await locks.acquire(range.range, "read", signal));
+      const hold = this.#router.tryRead(key, range) ?? (await this.#router.read(key, range, signal));
+      if ("value" in hold) return hold.value;
       try {
         const value = await this.#reads.get(key, range);
         this.#check();
@@ -216,7 +257,7 @@ export class ItemStore {
   /** Looks a key up in memory, if its lock is cached and the lease is valid. */
   #known(key: Key): Lookup {
     const range = this.#ranges.of(key);
-    const hold = this.#ports.locks.tryAcquire(range.range, "read");
+    const hold = this.#router.tryRead(key, range);
     if (hold === undefined) return UNKNOWN;
     const value = this.#reads.tryGet(key, range);
     hold.release();
@@ -242,11 +283,14 @@ export class ItemStore {
     const wanted = new Map<CachedRange, LockMode>();
     const ranges = operations.map(({ key }) => this.#ranges.of(key));
     for (const range of ranges) want(wanted, range, "write");
-    const held = await acquireAll(this.#ports.locks, wanted, signal);
-    const seqs = ranges.map((range) => held.get(range)?.writeSeq ?? 0n);
-    const committed = submit(this.#commits, { operations, seqs, itemsBytes, held }, signal);
-    this.#watches.touched(operations);
-    await committed;
+    const commit = (held: HeldLocks): Promise<void> => {
+      const seqs = ranges.map((range) => held.get(range)?.writeSeq ?? 0n);
+      const committed = submit(this.#commits, { operations, seqs, itemsBytes, held }, signal);
+      this.#watches.touched(operations);
+      return committed;
+    };
+    if (this.#ports.server === undefined) await commit(await acquireAll(this.#ports.locks, wanted, signal));
+    else await this.#order.write({ wanted, shipment: { reads: [], writes: operations }, signal }, commit);
   }
 
   /**
@@ -262,7 +306,13 @@ export class ItemStore {
     if (this.#isOver) await this.#refuse();
     this.#warmReadCount += 1;
     if (this.#warmReadCount % WARM_READS_PER_TURN === 0) await this.#ports.clock.yield();
-    const sources = {
+    const sources = this.#transactionSources(check);
+    return await runTransaction(sources, (transaction) => run(guardedTransaction(transaction)), signal);
+  }
+
+  #transactionSources(check: () => void): TransactionSources {
+    return {
+      router: this.#router,
       ports: this.#ports,
       ranges: this.#ranges,
       reads: this.#reads,
@@ -272,7 +322,6 @@ export class ItemStore {
       itemsBytesMax: this.#itemsBytesMax,
       check,
     };
-    return await runTransaction(sources, (transaction) => run(guardedTransaction(transaction)), signal);
   }
 
   /**
@@ -290,18 +339,22 @@ export class ItemStore {
     given: () => { readonly range: KeyRange; readonly options: ScanOptions },
   ): AsyncGenerator<readonly ScanItem[]> {
     const { range, options } = given();
-    const check = this.#checkWith(options.signal, "the scan");
     checkLive(options.signal, "the scan");
     if (this.#isOver) await this.#refuse();
-    const sources = {
+    const [sources, ranges] = [this.#scanSources(options), this.#ranges.within(range)];
+    if (this.#ports.server === undefined) yield* scanPages(sources, range, ranges, options);
+    else yield* routedPages({ sources, router: this.#router, range }, ranges, options);
+  }
+
+  #scanSources({ signal }: ScanOptions): ScanSources {
+    return {
       ports: this.#ports,
       memtables: this.#memtables,
       cache: this.#cache,
       segments: this.#segments,
       renewal: this.#renewal,
-      check,
+      check: this.#checkWith(signal, "the scan"),
     };
-    yield* scanPages(sources, range, this.#ranges.within(range), options);
   }
 
   /**
@@ -370,7 +423,9 @@ export class ItemStore {
   }
 
   async #close(): Promise<void> {
+    this.#executor.close();
     this.#commits.close(new StoreClosedError());
+    await this.#shipping.settled();
     await this.#commits.settled(this.#commits.position);
     this.#checkFailure();
     try {
@@ -388,6 +443,7 @@ export class ItemStore {
   #fail(error: unknown): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
+    this.#executor.close();
     this.#commits.fail(error);
     this.#memtables.ended();
   }

@@ -4,10 +4,12 @@
  */
 import type { ManifestView } from "@holdfast/compaction";
 import type { BlockDevice, BlockExtent, Clock, Random, RetiredOptions } from "@holdfast/environment";
-import type { LockMode } from "@holdfast/lock-protocol";
+import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 import type { SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { JournalHalf } from "./journal.ts";
+import type { OperationExecutor } from "./served/executor.ts";
+import type { OperateReply, OperateRequest } from "./served/messages.ts";
 
 /** A lock that is held until it is released. */
 export interface StoreLockHold {
@@ -22,6 +24,24 @@ export interface StoreLocks {
   tryAcquire(range: KeyRange, mode: LockMode): StoreLockHold | undefined;
   /** The lock, asked for if need be. Once it resolves, the manifest is at least as new as the grant. */
   acquire(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<StoreLockHold>;
+}
+
+/** A server that executes operations on contended ranges. */
+export interface StoreServer {
+  /** Like {@link StoreLocks.acquire}; undefined if the range is served. */
+  acquireUnlessServed(
+    range: LockRange,
+    mode: LockMode,
+    signal?: AbortSignal,
+  ): Promise<StoreLockHold | undefined>;
+  /** Sends an operation, and repeats it at later servers until one answers. */
+  operate(request: OperateRequest): Promise<OperateReply>;
+  /** True if this member is the server and serves the range. */
+  isServedHere(range: LockRange): boolean;
+  /** Called once, with the means to execute operations of other members in this store. */
+  offer(executor: OperationExecutor): void;
+  /** Called when a slot has shown the outcome of a write that the server of `term` did not answer. */
+  onResolved?(facts: { readonly term: bigint; readonly wasExecuted: boolean }): void;
 }
 
 /** A run of blocks. */
@@ -75,6 +95,8 @@ export interface StorePorts extends RetiredOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly locks: StoreLocks;
+  /** Without it every call takes its locks. */
+  readonly server?: StoreServer;
   readonly lease: StoreLease;
   readonly space: StorePool;
   /** The newest committed manifest that this member knows. */

@@ -50,10 +50,9 @@ export async function acquireAll(
   wanted: ReadonlyMap<CachedRange, LockMode>,
   signal: AbortSignal | undefined,
 ): Promise<HeldLocks> {
-  const ordered = [...wanted].sort(([a], [b]) => compareBytes(a.range.start, b.range.start));
   const held = new Map<CachedRange, StoreLockHold>();
   try {
-    for (const [range, mode] of ordered) {
+    for (const [range, mode] of inKeyOrder(wanted)) {
       const hold = locks.tryAcquire(range.range, mode) ?? (await locks.acquire(range.range, mode, signal));
       held.set(range, hold);
     }
@@ -62,6 +61,13 @@ export async function acquireAll(
     releaseAll(held);
     throw error;
   }
+}
+
+/** Wanted locks in the order in which they are taken. */
+export function inKeyOrder(
+  wanted: ReadonlyMap<CachedRange, LockMode>,
+): readonly (readonly [CachedRange, LockMode])[] {
+  return [...wanted].sort(([a], [b]) => compareBytes(a.range.start, b.range.start));
 }
 
 /** Lets go of locks. */

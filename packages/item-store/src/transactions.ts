@@ -15,6 +15,9 @@
  * values at one moment under the locks (one-moment.ts), regardless of changes in between. If they differ, the next run is given those
  * values, which need neither locks nor validation. It therefore ends at its second run with any number of writers, unless that run reads
  * other keys.
+ *
+ * If a range is served, the server validates and commits instead. After a conflict it keeps the keys for the next run (served/kept-keys.ts).
+ * A transaction that keeps failing goes there in any case, because only the server can hold other writers back.
  */
 import { doublingPause, copyBytes, sleep } from "@holdfast/environment";
 import type { LockMode } from "@holdfast/lock-protocol";
@@ -25,7 +28,10 @@ import type { CachedRange, LockRanges } from "./lock-ranges.ts";
 import { isSameValue, type PastRead, readAtOneMoment } from "./one-moment.ts";
 import type { StorePorts } from "./ports.ts";
 import type { Reads } from "./reads.ts";
-import { type HeldLocks, acquireAll, checkedSizeBytes, releaseAll, submit, want } from "./submit.ts";
+import { KEPT_MS_MAX } from "./served/kept-keys.ts";
+import { OperateOutcome, type ShipmentResult } from "./served/messages.ts";
+import type { Call, Router } from "./served/router.ts";
+import { type HeldLocks, checkedSizeBytes, releaseAll, submit, want } from "./submit.ts";
 import type { Turns } from "./turns.ts";
 import { type Watcher, type Watches, keyName } from "./watches.ts";
 
@@ -37,6 +43,9 @@ export const TRANSACTION_READS_MAX = 65_536;
 
 /** Attempts without a pause between them; most conflicts are over by then. */
 const EAGER_ATTEMPTS = 3;
+
+/** Attempts after which turns at the server have their full length. */
+const PATIENT_ATTEMPTS = 7;
 
 /** Longest pause between two attempts, in milliseconds; the pauses are random below a bound that doubles up to it. */
 const PAUSE_MS_MAX = 32;
@@ -59,6 +68,7 @@ export interface TransactionSources {
   readonly commits: GroupCommit;
   readonly watches: Watches;
   readonly turns: Turns;
+  readonly router: Router;
   /** Bytes of items that one entry of the journal takes. */
   readonly itemsBytesMax: number;
   /** Throws if the store has ended. */
@@ -77,14 +87,18 @@ export async function runTransaction<T>(
   signal: AbortSignal | undefined,
 ): Promise<T> {
   const { ports, commits, turns } = sources;
-  let found: ReadonlyMap<string, PastRead> = NOTHING_FOUND;
+  let found = NOTHING_FOUND;
+  let isSlow = false;
   let endTurn: (() => void) | undefined;
   try {
     for (let attemptCount = 1; attemptCount <= TRANSACTION_ATTEMPTS_MAX; attemptCount += 1) {
       const attempt = new Attempt(sources, found, signal);
       try {
+        const begunMs = ports.clock.now();
         const outcome = await settle(body(attempt));
-        if (await attempt.commit(outcome.isDone)) {
+        // A body that outlasts every turn would hold others up in vain. Waits for locks and servers slow down early runs too.
+        isSlow ||= attemptCount > PATIENT_ATTEMPTS && ports.clock.now() - begunMs >= KEPT_MS_MAX;
+        if (await attempt.commit(outcome.isDone, isSlow ? undefined : attemptCount - 1)) {
           if (outcome.isDone) return outcome.value;
           throw outcome.error;
         }
@@ -92,7 +106,7 @@ export async function runTransaction<T>(
         attempt.end();
       }
       ({ found } = attempt);
-      if (found.size > 0) continue;
+      if (found !== NOTHING_FOUND) continue;
       await commits.settled(commits.position);
       if (attemptCount < EAGER_ATTEMPTS) continue;
       if (endTurn === undefined && attempt.overtakenAt !== undefined) {
@@ -121,14 +135,22 @@ async function settle<T>(running: Promise<T>): Promise<Outcome<T>> {
   }
 }
 
-const NOTHING_FOUND: ReadonlyMap<string, PastRead> = new Map();
+/** What a failed run leaves to the next. */
+interface Found {
+  readonly values: ReadonlyMap<string, PastRead>;
+  /** True if the values held together at one moment during this transaction. Otherwise they are a guess. */
+  readonly isOfOneMoment: boolean;
+  /** The turn that the server keeps. */
+  readonly turn?: bigint | undefined;
+}
+
+const NOTHING_FOUND: Found = { values: new Map(), isOfOneMoment: true };
 
 class Attempt implements Transaction, Watcher {
   overtakenAt: string | undefined;
-  /** Values for the next run, all valid at one moment during this transaction. If empty, the next run reads again. */
-  found: ReadonlyMap<string, PastRead> = NOTHING_FOUND;
-  /** The `found` values of the previous run. */
-  readonly #given: ReadonlyMap<string, PastRead>;
+  found: Found = NOTHING_FOUND;
+  /** What the previous run has found. */
+  readonly #given: Found;
   readonly #sources: TransactionSources;
   readonly #signal: AbortSignal | undefined;
   readonly #reads: Map<string, PastRead> = new Map();
@@ -137,15 +159,12 @@ class Attempt implements Transaction, Watcher {
   #readPosition = 0;
   #isEnded = false;
   /** True while all reads were served from the previous run's values. */
-  #isOfOneMoment = true;
+  #isOfOneMoment: boolean;
 
-  constructor(
-    sources: TransactionSources,
-    given: ReadonlyMap<string, PastRead>,
-    signal: AbortSignal | undefined,
-  ) {
+  constructor(sources: TransactionSources, given: Found, signal: AbortSignal | undefined) {
     this.#sources = sources;
     this.#given = given;
+    this.#isOfOneMoment = given.isOfOneMoment;
     this.#signal = signal;
   }
 
@@ -155,7 +174,7 @@ class Attempt implements Transaction, Watcher {
 
   async get(key: Key): Promise<Uint8Array | undefined> {
     this.#checkOpen();
-    const { watches, ranges, ports, reads, commits } = this.#sources;
+    const { watches, ranges, commits } = this.#sources;
     const name = keyName(key);
     const written = this.#writes.get(name);
     if (written !== undefined) return written.value;
@@ -167,22 +186,20 @@ class Attempt implements Transaction, Watcher {
     this.#watched.add(name);
     watches.watch(name, this);
     this.#readPosition = commits.position;
-    const given = this.#given.get(name);
+    const given = this.#given.values.get(name);
     if (given !== undefined) {
       this.#reads.set(name, given);
       return given.value;
     }
     this.#isOfOneMoment = false;
     const range = ranges.of(ownKey);
-    const hold =
-      ports.locks.tryAcquire(range.range, "read") ??
-      (await ports.locks.acquire(range.range, "read", this.#signal));
     try {
-      const value = await reads.get(ownKey, range);
-      this.#reads.set(name, { key: ownKey, range, value });
-      return value;
+      const value = await this.#load(ownKey, range);
+      // Concurrent reads of one key must agree, because only one value is validated.
+      const read = this.#reads.get(name) ?? { key: ownKey, range, value };
+      this.#reads.set(name, read);
+      return read.value;
     } finally {
-      hold.release();
       // If the body ended without awaiting this read, the watch must be removed here.
       if (this.#isEnded) watches.unwatch([name], this);
     }
@@ -198,18 +215,23 @@ class Attempt implements Transaction, Watcher {
     this.#writes.set(keyName(key), { key });
   }
 
-  /** Validates, and commits the writes if `hasWrites`; false: the reads no longer hold. */
-  async commit(hasWrites: boolean): Promise<boolean> {
-    const { ranges, ports, commits, watches, itemsBytesMax } = this.#sources;
+  /**
+   * Validates, and commits the writes if `hasWrites`; false: the reads no longer hold.
+   *
+   * @param failureCount - Earlier runs; undefined if no turn is wanted.
+   */
+  async commit(hasWrites: boolean, failureCount: number | undefined): Promise<boolean> {
+    const { ranges, ports, commits, watches, router, itemsBytesMax } = this.#sources;
     this.#sources.check();
     const operations = hasWrites ? [...this.#writes.values()] : [];
-    if (operations.length === 0) return await this.#confirmReads();
-    if (this.isOvertaken) return false;
+    // A reader needs no turn for its second run, unless that run reads other keys.
+    if (operations.length === 0)
+      return await this.#confirmReads(failureCount === 0 ? undefined : failureCount);
+    const call = this.#callFor(operations, failureCount);
+    if (this.isOvertaken && !router.needsServer(call)) return false;
     const itemsBytes = checkedSizeBytes(operations, itemsBytesMax);
-    const wanted = new Map<CachedRange, LockMode>();
-    for (const { range } of this.#reads.values()) want(wanted, range, "read");
-    for (const { key } of operations) want(wanted, ranges.of(key), "write");
-    const held = await acquireAll(ports.locks, wanted, this.#signal);
+    const { held, result } = await router.route(call);
+    if (held === undefined) return this.#isDone(result);
     // Another attempt may have committed while this one was coming back from its await: look once more.
     const isValid = (await this.#validate(held)) && !this.isOvertaken;
     if (!isValid) {
@@ -232,13 +254,54 @@ class Attempt implements Transaction, Watcher {
     this.#sources.watches.unwatch(this.#watched, this);
   }
 
-  /** True if all values read held at one moment. Otherwise {@link found} has a consistent set. */
-  async #confirmReads(): Promise<boolean> {
-    if (this.#isOfOneMoment) return true;
-    const { ports, reads } = this.#sources;
+  async #load(key: Key, range: CachedRange): Promise<Uint8Array | undefined> {
+    const { router, reads } = this.#sources;
+    const hold = router.tryRead(key, range) ?? (await router.read(key, range, this.#signal));
+    if ("value" in hold) return hold.value;
+    try {
+      return await reads.get(key, range);
+    } finally {
+      hold.release();
+    }
+  }
+
+  #callFor(writes: readonly Operation[], failureCount: number | undefined): Call {
+    const reads = [...this.#reads.values()];
     const wanted = new Map<CachedRange, LockMode>();
-    for (const { range } of this.#reads.values()) want(wanted, range, "read");
-    const held = await acquireAll(ports.locks, wanted, this.#signal);
+    for (const { range } of reads) want(wanted, range, "read");
+    for (const { key } of writes) want(wanted, this.#sources.ranges.of(key), "write");
+    return {
+      wanted,
+      shipment: { reads, writes, failureCount, turn: this.#given.turn },
+      signal: this.#signal,
+    };
+  }
+
+  /** False after a conflict at the server, whose values and turn go to the next run. */
+  #isDone({ outcome, items, turn }: ShipmentResult): boolean {
+    if (outcome === OperateOutcome.done) return true;
+    this.found = { values: this.#byName(items), isOfOneMoment: false, turn };
+    return false;
+  }
+
+  #byName(items: readonly Operation[]): ReadonlyMap<string, PastRead> {
+    const { ranges } = this.#sources;
+    return new Map(items.map(({ key, value }) => [keyName(key), { key, range: ranges.of(key), value }]));
+  }
+
+  /** True if the reads equal the values of one moment. Otherwise the next run gets these. */
+  #agreesWith(now: ReadonlyMap<string, PastRead>): boolean {
+    const isSame = [...now].every(([name, { value }]) => isSameValue(value, this.#reads.get(name)?.value));
+    if (!isSame) this.found = { values: now, isOfOneMoment: true };
+    return isSame;
+  }
+
+  /** True if all values read held at one moment. */
+  async #confirmReads(failureCount: number | undefined): Promise<boolean> {
+    if (this.#isOfOneMoment) return true;
+    const { ports, reads, router } = this.#sources;
+    const { held, result } = await router.route(this.#callFor([], failureCount));
+    if (held === undefined) return this.#isDone(result) && this.#agreesWith(this.#byName(result.items));
     try {
       // Renew first: a slow body could outlive the lease in every run, whereas repeating the reads is quick.
       await ports.lease.valid(this.#signal);
@@ -247,10 +310,7 @@ class Attempt implements Transaction, Watcher {
       this.#sources.check();
       // A read-only transaction has no commit check, so it relies on the lease.
       if (!isValid || !ports.lease.isValid) return false;
-      if (now === undefined) return true;
-      const isSame = [...now].every(([name, { value }]) => isSameValue(value, this.#reads.get(name)?.value));
-      if (!isSame) this.found = now;
-      return isSame;
+      return now === undefined || this.#agreesWith(now);
     } finally {
       releaseAll(held);
     }

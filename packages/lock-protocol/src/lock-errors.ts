@@ -17,6 +17,8 @@ export const LOCK_REFUSALS = {
   staleTerm: 5,
   /** The member left or was evicted while its request waited. */
   memberGone: 6,
+  /** The server executes the operations on this range. Only a request that allows it is refused so. */
+  served: 7,
 } as const;
 
 /** Codes of {@link LockError}. */

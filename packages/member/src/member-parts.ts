@@ -32,6 +32,7 @@ import type { OwnVote } from "./awaited-server.ts";
 import { checkCommitted } from "./client/commit-check.ts";
 import { nearTransport } from "./client/near-transport.ts";
 import { NewestSeen } from "./client/newest-seen.ts";
+import { OperationLink } from "./client/operation-link.ts";
 import { RecordedServer } from "./client/recorded-server.ts";
 import { foreignVolume } from "./client/same-volume.ts";
 import { isForgotten } from "./client/farewell-check.ts";
@@ -73,6 +74,7 @@ import {
 import { createLockClient } from "./locks/lock-client-driver.ts";
 import type { LockClientDriver } from "./locks/locking.ts";
 import { createNamedLocks } from "./locks/named-locks.ts";
+import { TENURE_MS } from "./locks/tenures.ts";
 import type { OpenMemberOptions } from "./member.ts";
 import { Reign } from "./reign.ts";
 import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch } from "@holdfast/server";
@@ -148,6 +150,7 @@ export class MemberParts {
   readonly #recordedServer: RecordedServer = new RecordedServer();
   readonly #manifest: ManifestFollower;
   readonly #locks: LockClientDriver;
+  readonly #operations: OperationLink;
   /** The newest server, by its term. */
   readonly #servers: Map<bigint, MemberProcess> = new Map();
   /** The last server found. */
@@ -218,6 +221,7 @@ export class MemberParts {
       ownTerm: () => (this.reign?.isServing === true ? this.#wonTerm : undefined),
       refreshManifest: () => this.#manifest.refresh(),
     });
+    this.#operations = new OperationLink({ rid, link: this.link, locks: this.#locks, log });
     this.reign = this.#makeReign(timing, layout);
   }
 
@@ -236,6 +240,7 @@ export class MemberParts {
         clock,
         random,
         locks: this.#locks,
+        server: this.#operations,
         lease: link.lease,
         space,
         term: () => link.term,
@@ -467,6 +472,8 @@ export class MemberParts {
     return createLockClient({
       call: link.call,
       commandLock: Command.lock,
+      commandLockUnlessServed: Command.lockUnlessServed,
+      tenureMs: TENURE_MS,
       idleLimit: IDLE_LOCKS_MAX,
       // Before there is a store there is no lock, and nothing to write back.
       flush: (range, to) => this.#store?.invalidate(range, to) ?? Promise.resolve(),
@@ -510,6 +517,7 @@ export class MemberParts {
         checkAddress: (signal) => listener.checkAddress(signal),
         timing,
         compactorLimits,
+        operationHost: this.#operations,
         name,
         process: ownProcess(processes, device),
         processes,

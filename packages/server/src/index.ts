@@ -17,6 +17,7 @@ export * from "./membership/fencing/release.ts";
 export * from "./membership/former-server.ts";
 export * from "./membership/roster.ts";
 export * from "./membership/unconfirmed.ts";
+export type * from "./operations/operation-host.ts";
 export * from "./refusals.ts";
 export * from "./reign/device-watch.ts";
 export * from "./reign/former-servers.ts";

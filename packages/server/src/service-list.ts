@@ -2,6 +2,7 @@ import { RangeLockService } from "./locks/range-lock-service.ts";
 import { DatasetService } from "./datasets/dataset-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
 import { NamedLockService } from "./named-locks/named-lock-service.ts";
+import { OperationService } from "./operations/operation-service.ts";
 import { type Service, type ServiceContext, Services } from "./service.ts";
 import { SpaceService } from "./space/space-service.ts";
 
@@ -12,6 +13,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   SpaceService,
   DatasetService,
   ManifestService,
+  OperationService,
 ];
 
 /** Creates the services of one reign. */

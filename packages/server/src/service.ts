@@ -16,6 +16,7 @@ import type { Operations } from "./commits/operations.ts";
 import type { LockServerDriver } from "./locks/lock-server-driver.ts";
 import type { Compactor } from "./manifest/compactor.ts";
 import type { Roster } from "./membership/roster.ts";
+import type { OperationHost } from "./operations/operation-host.ts";
 import { RefusedError } from "./refusals.ts";
 
 /** The parts of a server that every service may use. */
@@ -32,6 +33,8 @@ export interface ServiceContext {
   /** The table of locks on ranges of keys. */
   readonly locks: LockServerDriver;
   readonly timing: MemberTiming;
+  /** The own member. Without it no range is served. */
+  readonly operationHost?: OperationHost | undefined;
   readonly sessions: ServerSessions;
   /** The server's process, and its view of the others on its host. */
   readonly process: ProcessRecord;

@@ -24,6 +24,7 @@ export interface StatusSources {
   readonly committer: Committer;
   readonly compactor: Compactor;
   readonly roster: Roster;
+  readonly served?: StatusReply["served"];
   /** The fence agent's reason for not confirming an owner's death. */
   readonly problemOf: (rid: bigint) => string;
 }
@@ -40,6 +41,7 @@ export async function statusOf(sources: StatusSources): Promise<StatusReply> {
     )),
     server,
     commits: committer.commits,
+    served: sources.served ?? [],
     members: [...members].map(([rid, { number, isVoter, isEvicted, address, name }]) => ({
       rid,
       number,
@@ -66,7 +68,7 @@ export async function volumeStatusOf(
     region,
     problemOf,
   }: Pick<StatusSources, "term" | "terms" | "layout" | "region" | "problemOf">,
-): Promise<Omit<StatusReply, "server" | "commits" | "members">> {
+): Promise<Omit<StatusReply, "server" | "commits" | "served" | "members">> {
   const used = await spaceUse(trees, view, layout.dataBlock);
   const usage = termUsage(region, term, terms);
   return {

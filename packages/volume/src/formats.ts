@@ -7,8 +7,14 @@
 import { FREE_SPACE_FORMAT, QuarantineValue } from "@holdfast/alloc-extent";
 import { TREE_NODE_FORMAT } from "@holdfast/btree";
 import { CompactionJob, CompactionResult } from "@holdfast/compaction";
-import { JournalEntryHeader, JournalRegion, CatalogEntry } from "@holdfast/item-store";
 import { LOCK_FORMATS, NAMED_LOCK_FORMATS } from "@holdfast/lock-protocol";
+import {
+  JournalEntryHeader,
+  JournalRegion,
+  OperateReply,
+  OperateRequest,
+  CatalogEntry,
+} from "@holdfast/item-store";
 import { BeaconCall, Challenge, Greeting, Sighting, Welcome } from "@holdfast/net-reliable";
 import { QUORUM_FORMATS } from "@holdfast/quorum";
 import { SEGMENT_FORMAT, SegmentFooter, SegmentRef } from "@holdfast/segment";
@@ -69,6 +75,8 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   Welcome,
   ...LOCK_FORMATS,
   ...NAMED_LOCK_FORMATS,
+  OperateRequest,
+  OperateReply,
   CompactionJob,
   CompactionResult,
   FenceRequest,

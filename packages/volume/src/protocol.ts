@@ -10,6 +10,7 @@ import { SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";
 import type { BlockExtent } from "@holdfast/environment";
 import { RELEASE_BYTES_MAX } from "./format-version.ts";
 import { ProcessMessage, type ProcessRecord } from "./process-record.ts";
+import { SERVED_RANGES_MAX, ServedRangeStatus } from "./served-status.ts";
 import { array, binary, bool, type MessageCodec, message, string, uint, uint64 } from "@holdfast/wire-format";
 
 /** Numbers of the requests; a number is never given twice. Named locks have 23 to 27 (`NAMED_LOCK_COMMANDS`). */
@@ -32,6 +33,8 @@ export const Command = {
   fence: 16,
   makeRoom: 17,
   moveJournal: 18,
+  operate: 19,
+  lockUnlessServed: 20,
   dropSegments: 35,
   confirmReign: 36,
 } as const;
@@ -409,6 +412,8 @@ export interface StatusReply {
   /** Segments of each level. */
   readonly levels: readonly number[];
   readonly commits: number;
+  /** The lock ranges in which several members write. */
+  readonly served: readonly ServedRangeStatus[];
   /** Format version of the volume. */
   readonly formatVersion: number;
   /** Release of the server. */
@@ -436,6 +441,7 @@ export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   votes: uint,
   levels: array(uint, 16),
   commits: uint,
+  served: array(ServedRangeStatus, SERVED_RANGES_MAX),
   formatVersion: uint,
   release: string(RELEASE_BYTES_MAX),
   members: array(MemberStatus, MEMBERS_MAX),

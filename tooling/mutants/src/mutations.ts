@@ -2,6 +2,7 @@
  * The safety rules that tests break, and the change of the source that breaks each.
  */
 import type { Mutation } from "./mutation.ts";
+import { SERVED_MUTATIONS } from "./served-mutations.ts";
 
 /** All mutations, grouped by package. */
 export const MUTATIONS: readonly Mutation[] = [
@@ -226,6 +227,7 @@ export const MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  ...SERVED_MUTATIONS,
   {
     rule: "answer-before-commit",
     omission: "the server answers before the record of the effect is committed",

@@ -24,6 +24,7 @@ import { CALL_OVERLOADED, RequestError } from "@holdfast/net-reliable";
 import { equalBytes, type KeyRange } from "@holdfast/wire-format";
 import type { LockClientDriver, LockClientOptions, LockClientStats, LockHold } from "./locking.ts";
 import { type Respond, SESSION_ERRORS_MIN, decodeIfValid } from "@holdfast/volume";
+import { Tenures } from "./tenures.ts";
 import { TurnBudget } from "./turn-budget.ts";
 
 /** Creates the lock client of one member. */
@@ -31,8 +32,14 @@ export function createLockClient(options: LockClientOptions): LockClientDriver {
   return new Driver(options);
 }
 
+/** Whether an acquire accepts the refusal `served`. */
+type Manner = "insisting" | "yielding";
+
 /** A pending acquire. */
 interface Wait {
+  readonly range: LockRange;
+  readonly mode: "read" | "write";
+  readonly manner: Manner;
   readonly done: Deferred<LockHold>;
   stopListening(): void;
 }
@@ -43,6 +50,9 @@ class Driver implements LockClientDriver {
   readonly #options: LockClientOptions;
   readonly #machine: LockClient;
   readonly #budget: TurnBudget;
+  readonly #tenures: Tenures;
+  /** Counts of insisting waits, by lock. */
+  readonly #insisting: Map<string, number> = new Map();
   readonly #waits: Map<number, Wait> = new Map();
   readonly #invalidations: Map<number, { readonly start: Uint8Array; readonly respond: Respond }> = new Map();
   readonly #effects: LockClientEffect[] = [];
@@ -57,6 +67,7 @@ class Driver implements LockClientDriver {
     this.#options = options;
     this.#machine = new LockClient(options);
     this.#budget = new TurnBudget(options.clock);
+    this.#tenures = new Tenures(options.clock, options.tenureMs ?? 0);
   }
 
   tryAcquire(range: KeyRange, mode: LockMode): LockHold | undefined {
@@ -72,10 +83,20 @@ class Driver implements LockClientDriver {
   }
 
   acquire(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold> {
-    if (signal?.aborted === true) return Promise.reject(cancelled(signal));
-    if (this.#budget.spend()) return this.#budget.yield().then(() => this.acquire(range, mode, signal));
-    const hold = this.tryAcquire(range, mode);
-    return hold === undefined ? this.#wait(lockRange(range), mode, signal) : Promise.resolve(hold);
+    return this.#acquire({ range, mode, manner: "insisting" }, signal);
+  }
+
+  async acquireUnlessServed(
+    range: KeyRange,
+    mode: LockMode,
+    signal?: AbortSignal,
+  ): Promise<LockHold | undefined> {
+    try {
+      return await this.#acquire({ range, mode, manner: "yielding" }, signal);
+    } catch (error) {
+      if (error instanceof LockError && error.facts.refusal === LOCK_REFUSALS.served) return undefined;
+      throw error;
+    }
   }
 
   handleInvalidate(body: Uint8Array, respond: Respond): void {
@@ -93,7 +114,9 @@ class Driver implements LockClientDriver {
     this.#invalidationsTotal += 1;
     this.#invalidations.set(invalidation, { start, respond });
     const id = lockIdOf({ start, end: start });
-    this.#run(this.#machine.handle({ type: "invalidate", invalidation, id, to, term }));
+    this.#tenures.after(id, () =>
+      this.#run(this.#machine.handle({ type: "invalidate", invalidation, id, to, term })),
+    );
   }
 
   report(): LockReport[] {
@@ -102,6 +125,7 @@ class Driver implements LockClientDriver {
 
   onNewServer(term: bigint): void {
     this.#run(this.#machine.handle({ type: "new-server", term }));
+    this.#tenures.endAll();
   }
 
   shutDown(): void {
@@ -111,6 +135,7 @@ class Driver implements LockClientDriver {
   loseAll(error: Error): void {
     this.#lostError ??= error;
     this.#run(this.#machine.handle({ type: "lose-all" }));
+    this.#tenures.endAll();
   }
 
   stats(): LockClientStats {
@@ -128,16 +153,34 @@ class Driver implements LockClientDriver {
     if (effects.length > 0) this.#run(effects);
   }
 
-  #wait(range: LockRange, mode: LockMode, signal: AbortSignal | undefined): Promise<LockHold> {
+  #acquire(
+    wish: { readonly range: KeyRange; readonly mode: LockMode; readonly manner: Manner },
+    signal: AbortSignal | undefined,
+  ): Promise<LockHold> {
+    if (signal?.aborted === true) return Promise.reject(cancelled(signal));
+    if (this.#budget.spend()) return this.#budget.yield().then(() => this.#acquire(wish, signal));
+    const hold = this.tryAcquire(wish.range, wish.mode);
+    if (hold !== undefined) return Promise.resolve(hold);
+    return this.#wait(
+      { range: lockRange(wish.range), mode: useModeOf(wish.mode), manner: wish.manner },
+      signal,
+    );
+  }
+
+  #wait(
+    { range, mode, manner }: Pick<Wait, "range" | "mode" | "manner">,
+    signal: AbortSignal | undefined,
+  ): Promise<LockHold> {
     const waiter = this.#nextId();
     const done = deferred<LockHold>();
     const stopListening = onAbort(signal, () => {
-      if (signal === undefined || !this.#waits.delete(waiter)) return;
+      if (signal === undefined || this.#takeWait(waiter) === undefined) return;
       done.reject(cancelled(signal));
       this.#run(this.#machine.handle({ type: "cancel", waiter, range }));
     });
-    this.#waits.set(waiter, { done, stopListening });
-    this.#run(this.#machine.handle({ type: "acquire", waiter, range, mode: useModeOf(mode) }));
+    this.#waits.set(waiter, { range, mode, manner, done, stopListening });
+    if (manner === "insisting") this.#countInsisting(range, 1);
+    this.#run(this.#machine.handle({ type: "acquire", waiter, range, mode }));
     if (this.#machine.isOverIdleLimit) this.#run(this.#machine.handle({ type: "shrink" }));
     return done.promise;
   }
@@ -175,7 +218,7 @@ class Driver implements LockClientDriver {
         this.#admit(effect.waiter, effect.lock, effect.mode);
         break;
       case "fail":
-        this.#takeWait(effect.waiter)?.done.reject(this.#errorOf(effect));
+        this.#fail(effect);
         break;
       case "reject-server":
         this.#options.log.warn(
@@ -189,7 +232,11 @@ class Driver implements LockClientDriver {
   #request(range: LockRange, mode: LockMode, held: LockMode): void {
     this.#requestsTotal += 1;
     const body = LockRequest.encode({ start: range.start, end: range.end, mode, held });
-    this.#options.call(this.#options.commandLock, body, (error, answer) => {
+    const { commandLock, commandLockUnlessServed = commandLock } = this.#options;
+    const command = mode === "null" || this.#insisting.has(range.id) ? commandLock : commandLockUnlessServed;
+    // The server answers no request for this lock before its revocation is answered.
+    this.#tenures.end(range.id);
+    this.#options.call(command, body, (error, answer) => {
       const grant = error === 0 ? decodeIfValid(LockGrant, answer) : undefined;
       if (grant === undefined || !equalBytes(grant.start, range.start)) {
         const refusal = error === 0 ? LOCK_REFUSALS.malformed : error;
@@ -204,9 +251,15 @@ class Driver implements LockClientDriver {
   }
 
   #settle(range: LockRange, mode: LockMode, manifestVersion: bigint): void {
-    const settled = (): void => this.#run(this.#machine.handle({ type: "settled", range }));
-    const failed = (error: unknown): void =>
+    const settled = (): void => {
+      this.#tenures.usable(range.id);
+      this.#run(this.#machine.handle({ type: "settled", range }));
+    };
+    const failed = (error: unknown): void => {
+      this.#tenures.end(range.id);
       this.#run(this.#machine.handle({ type: "settle-failed", range, error }));
+    };
+    this.#tenures.granted(range.id);
     const work = this.#options.onGrant?.(range, mode, manifestVersion);
     if (work === undefined) settled();
     else work.then(settled, failed);
@@ -241,10 +294,26 @@ class Driver implements LockClientDriver {
     else wait.done.resolve(new Hold(this, lock, mode));
   }
 
+  #fail(effect: LockClientEffect & { type: "fail" }): void {
+    const { waiter, cause } = effect;
+    const wait = this.#waits.get(waiter);
+    // This wait began while a yielding request was in flight.
+    if (cause === LOCK_REFUSALS.served && wait?.manner === "insisting")
+      this.#run(this.#machine.handle({ type: "acquire", waiter, range: wait.range, mode: wait.mode }));
+    else this.#takeWait(waiter)?.done.reject(this.#errorOf(effect));
+  }
+
+  #countInsisting({ id }: LockRange, change: number): void {
+    const count = (this.#insisting.get(id) ?? 0) + change;
+    if (count === 0) this.#insisting.delete(id);
+    else this.#insisting.set(id, count);
+  }
+
   #takeWait(waiter: number): Wait | undefined {
     const wait = this.#waits.get(waiter);
     this.#waits.delete(waiter);
     wait?.stopListening();
+    if (wait?.manner === "insisting") this.#countInsisting(wait.range, -1);
     return wait;
   }
 

@@ -33,6 +33,10 @@ export interface LockClientOptions {
   call(command: number, body: Uint8Array, done: (error: number, body: Uint8Array) => void): Cancel;
   /** Command number of LOCK. */
   readonly commandLock: number;
+  /** Command number of a LOCK that may be refused as served. By default every request insists. */
+  readonly commandLockUnlessServed?: number;
+  /** How long a fetched lock is used before a revocation is handled, in milliseconds; 0 by default. */
+  readonly tenureMs?: number;
   /** Idle locks kept before the oldest is given back, one per acquire. */
   readonly idleLimit: number;
   /**
@@ -65,6 +69,8 @@ export interface LockClientDriver {
    * @throws `CancelledError` when `signal` aborts first. The grant may still arrive, and is then cached.
    */
   acquire(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold>;
+  /** Like {@link acquire}, but resolves with undefined if the server would rather execute the operation itself. */
+  acquireUnlessServed(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold | undefined>;
   /** Handles an INVALIDATE from the server. `respond` is called once, when the mode is given up. */
   handleInvalidate(body: Uint8Array, respond: Respond): void;
   /** Lists the held locks for a new server. Call it after {@link onNewServer}, with no await in between. */

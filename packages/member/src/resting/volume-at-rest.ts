@@ -113,6 +113,7 @@ export class VolumeAtRest {
       ...(await this.#read(() => volumeStatusOf({ trees, view }, this.#state, place))),
       server: 0n,
       commits: 0,
+      served: [],
       members: [],
     };
   }

@@ -102,6 +102,7 @@ export class ServerParts {
       roster: this.roster,
       locks: this.locks,
       timing,
+      operationHost: options.operationHost,
       sessions,
       clock,
       log,

@@ -33,6 +33,7 @@ import {
   VolumeState,
 } from "@holdfast/volume";
 import type { CompactorLimits } from "../manifest/compactor.ts";
+import type { OperationHost } from "../operations/operation-host.ts";
 import { AddressWatch } from "./address-watch.ts";
 import { factsOfServer } from "./former-servers.ts";
 import { ServerParts } from "./server-parts.ts";
@@ -58,6 +59,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly processes: Processes | undefined;
   readonly fenceAgent: FenceAgent | undefined;
   readonly sockets: MemberSockets | undefined;
+  /** The own member, which executes operations on served ranges. */
+  readonly operationHost?: OperationHost | undefined;
   /** True if the device was unreachable just before the election. */
   readonly isBehindOutage: boolean;
   /** Resolves when earlier reigns of this process have no write in flight. */
@@ -265,6 +268,7 @@ export class ServerRole {
       committer: this.#parts.committer,
       compactor: this.#parts.compactor,
       roster: this.#parts.roster,
+      served: this.#options.operationHost?.server?.servedRanges() ?? [],
       problemOf: (member) => this.#parts.membership.fencing.problemOf(member),
     });
     await this.#leadership.check();

@@ -4,6 +4,7 @@
  * A point is counted by its name, or by the name of another counter of the runs. A common one is met by any hundred seeds, a
  * rare one by any thousand, a seldom one by five thousand.
  */
+import { SERVED_POINTS } from "./served-points.ts";
 
 /** How often a point is met. */
 export type Frequency = "common" | "rare" | "seldom";
@@ -101,6 +102,7 @@ export const COVERAGE_POINTS: readonly CoveragePoint[] = [
   rare("not-confirmed", "a fence agent could not confirm the end of a member"),
   common("quarantine-released", "what a dead member held came back"),
   common("quarantine-alarm", "a server told that much of the volume is in quarantine"),
+  ...SERVED_POINTS,
   // Storage.
   rare("node-torn", "a tree node was cut short", ["trap tree-node torn"]),
   rare("journal-torn", "a journal entry was cut short", ["trap journal torn"]),

@@ -117,7 +117,8 @@ export class TrafficWatch {
 
   #lookAtRequest(back: Route, command: number, body: Uint8Array): void {
     if (command === Command.reclaim && body.length > KEY_BYTES) this.#counters.add("locks-reported");
-    if (command !== Command.lock || back.revocations.length === 0) return;
+    const isLock = command === Command.lock || command === Command.lockUnlessServed;
+    if (!isLock || back.revocations.length === 0) return;
     const lock = lockOf(body);
     if (back.revocations.some((one) => one.lock === lock)) this.#counters.add("revoke-crossed-request");
   }

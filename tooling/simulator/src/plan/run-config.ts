@@ -85,6 +85,8 @@ export interface RunConfig {
   readonly hostCount: number;
   /** The first so many hosts listen and vote. */
   readonly voterCount: number;
+  /** Clients that increment one counter and write neighbouring keys; 0: there are none. */
+  readonly contenderCount: number;
   readonly volume: VolumeConfig;
   readonly load: LoadConfig;
   readonly device: DeviceConfig;
@@ -113,6 +115,9 @@ const RENEWED = 0.05;
 /** Callers are half as much work as a whole cluster. */
 const CALLED = 0.12;
 
+/** Contending clients double the work of a run. Ordinary clients get ranges served too. */
+const CONTENDED = 0.4;
+
 /** Space is no concern. */
 export const USUAL_MIB = 4096;
 
@@ -128,11 +133,13 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
   const hostCount = random.fork("hosts").between(membersMin, membersMax);
   const voters = random.fork("voters");
   const voterCount = voters.chance(RARE) ? voters.between(1, hostCount) : hostCount;
+  const contenders = random.fork("contenders");
   const drift = random.fork("drift");
   const network = random.fork("network");
   return {
     hostCount,
     voterCount,
+    contenderCount: contenders.chance(CONTENDED) ? contenders.between(3, 6) : 0,
     volume: drawVolume(random.fork("volume"), voterCount),
     load: drawLoad(random.fork("load")),
     device: drawDevice(random.fork("device")),

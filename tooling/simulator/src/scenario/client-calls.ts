@@ -27,6 +27,11 @@ export interface ClientCallsOptions {
 /** What a hidden stop of a process does to the freshness of its reads is over by then: the lease that ran meanwhile has ended. */
 const DOUBT_MS = 2000;
 
+/** True if the clock of some process has lately stood still. It may have answered a read, its own or a shipped one, after its lease. */
+export function isDoubtful({ processes, nowMs }: SimulatedWorld): boolean {
+  return processes.some(({ lastHiddenMs }) => nowMs < lastHiddenMs + DOUBT_MS);
+}
+
 /** Makes calls. */
 export class ClientCalls {
   readonly #options: ClientCallsOptions;
@@ -61,11 +66,9 @@ export class ClientCalls {
   async get(host: Host, client: number, key: string): Promise<void> {
     const { recorder, fleet } = this.#options;
     const operation = recorder.begin(client, [{ key, operation: "read" }]);
-    const process = host.process;
     const end = await fleet.call(host, (member) => member.get(key));
     this.#count("read", end);
-    if (end.type === "value" && !this.#isDoubtful(process))
-      operation.succeed(() => this.#valueOf(key, end.value));
+    if (end.type === "value" && !this.#isDoubtful()) operation.succeed(() => this.#valueOf(key, end.value));
     else operation.fail();
   }
 
@@ -73,10 +76,9 @@ export class ClientCalls {
   async readGroup(host: Host, client: number, { name, keys }: KeyGroup): Promise<void> {
     const { recorder, fleet, onViolation } = this.#options;
     const operation = recorder.begin(client, [{ key: name, operation: "read" }]);
-    const process = host.process;
     const end = await fleet.call(host, (member) => member.readTogether(keys));
     this.#count("group read", end);
-    if (end.type !== "value" || this.#isDoubtful(process)) {
+    if (end.type !== "value" || this.#isDoubtful()) {
       operation.fail();
       return;
     }
@@ -94,10 +96,9 @@ export class ClientCalls {
       client,
       keys.single.map((key) => ({ key, operation: "read" })),
     );
-    const process = host.process;
     const end = await fleet.call(host, (member) => member.scan());
     this.#count("scan", end);
-    if (end.type !== "value" || this.#isDoubtful(process)) {
+    if (end.type !== "value" || this.#isDoubtful()) {
       operation.fail();
       return;
     }
@@ -108,11 +109,10 @@ export class ClientCalls {
     }
   }
 
-  /** True if a process may not know yet that its lease is over, for its clock stood still: then its reads may be stale. */
-  #isDoubtful(process: Host["process"]): boolean {
-    const isDoubtful = process !== undefined && this.#options.world.nowMs < process.lastHiddenMs + DOUBT_MS;
-    if (isDoubtful) this.#options.counters.add("read of doubtful freshness left out");
-    return isDoubtful;
+  #isDoubtful(): boolean {
+    if (!isDoubtful(this.#options.world)) return false;
+    this.#options.counters.add("read of doubtful freshness left out");
+    return true;
   }
 
   #wrote(what: string, operation: OpenOperation, end: CallEnd<void>): void {

@@ -275,6 +275,10 @@ class SimulatedMember implements ClusterMember {
     this.#onAcknowledged = onAcknowledged;
   }
 
+  get store(): Member["store"] {
+    return this.#member.store;
+  }
+
   async put(key: string, value: string): Promise<void> {
     await this.#dataset.put(key, value);
     this.#onAcknowledged();

@@ -1,6 +1,7 @@
 /*
  * What the scenario knows of the thing it tests: a cluster of members that store text under text.
  */
+import type { ItemStore } from "@holdfast/item-store";
 import type { Anatomy } from "../atlas/anatomy.ts";
 import type { FaultAtlas } from "../atlas/fault-atlas.ts";
 import type { RunConfig } from "../plan/run-config.ts";
@@ -30,6 +31,8 @@ export interface ClusterStatus {
 
 /** A member that has opened the volume. */
 export interface ClusterMember {
+  /** For the load of contending clients, which skips members without one. */
+  readonly store?: ItemStore;
   /** Resolves when the write is acknowledged. */
   put(key: string, value: string): Promise<void>;
   /** Resolves when the deletion is acknowledged; an absent key is no error. */

@@ -154,6 +154,7 @@ class Scenario {
       recorder: this.#recorder,
       keys,
       load,
+      contenderCount: config.contenderCount,
       onViolation,
     });
     this.#nemesis = new Nemesis({ ...base, fleet });

@@ -6,12 +6,14 @@ import type { LoadConfig } from "../plan/run-config.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 import { ClientCalls, type ClientCallsOptions } from "./client-calls.ts";
 import type { KeyWrite } from "./cluster.ts";
+import { ContentionLoad } from "./contention-load.ts";
 import type { Host } from "./fleet.ts";
 import { padValue } from "./values.ts";
 
 /** What a workload works with. */
 export interface WorkloadOptions extends ClientCallsOptions {
   readonly load: LoadConfig;
+  readonly contenderCount: number;
 }
 
 const NOBODY_UP_MS = 50;
@@ -43,6 +45,7 @@ const FIRST_VISITOR = 1000;
 export class Workload {
   readonly #options: WorkloadOptions;
   readonly #calls: ClientCalls;
+  readonly #contention: ContentionLoad;
   readonly #random: RandomStream;
   #valueCount = 0;
   #isStopping = false;
@@ -51,6 +54,7 @@ export class Workload {
   constructor(options: WorkloadOptions) {
     this.#options = options;
     this.#calls = new ClientCalls(options);
+    this.#contention = new ContentionLoad(options, options.contenderCount);
     this.#random = options.world.random("workload");
   }
 
@@ -64,6 +68,7 @@ export class Workload {
     const { load, fleet } = this.#options;
     for (let client = 0; client < load.clientCount; client++)
       this.#run(this.#client(client, this.#random.fork(`client-${client}`)));
+    for (const client of this.#contention.start(() => this.#isStopping)) this.#run(client);
     fleet.visitors.forEach((host, index) =>
       this.#run(this.#visit(host, FIRST_VISITOR + index, this.#random.fork(`visitor-${index}`))),
     );
@@ -80,6 +85,7 @@ export class Workload {
     for (const key of keys.single) await this.#calls.get(host, client, key);
     for (const group of keys.groups) await this.#calls.readGroup(host, client, group);
     await this.#calls.scan(host, client);
+    await this.#contention.readAll(host, client);
   }
 
   #run(client: Promise<void>): void {

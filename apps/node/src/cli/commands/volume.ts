@@ -10,6 +10,7 @@ import { withEnding } from "../ending.ts";
 import { hex, print, printWarning } from "../output.ts";
 import { startProgress } from "../progress.ts";
 import { type ReachOptions, withReadAccess } from "../reach.ts";
+import { servedDocument, servedLines } from "../served-text.ts";
 import { formatSize } from "../size.ts";
 import { quarantineDocument, quarantineLines } from "./fence.ts";
 
@@ -80,6 +81,7 @@ export async function runStatus(url: string, isJson: boolean, reach: ReachOption
       `used      ${usesText(status)}`,
       ...(status.quarantinedBlocks === 0n ? [] : quarantineLines(status)),
       `segments  ${status.levels.map((count, level) => `level ${level}: ${count}`).join(", ") || "none"}`,
+      ...servedLines(status.served),
       `members   ${status.members.length}`,
       ...status.members.map(
         (member) =>
@@ -152,6 +154,7 @@ function numbers(status: StatusReply): object {
     metadataBlocks: Number(status.metadataBlocks),
     quarantinedBlocks: Number(status.quarantinedBlocks),
     quarantine: quarantineDocument(status),
+    served: servedDocument(status.served),
     totalBlocks: Number(status.totalBlocks),
     manifestVersion: Number(status.manifestVersion),
   };

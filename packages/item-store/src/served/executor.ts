@@ -1,0 +1,310 @@
+/*
+ * Executes shipped operations in the store of the server's own member, under ordinary locks and through its own journal (D1).
+ *
+ * The executor remembers the writes that it has admitted and not yet committed. A transaction that has read something else is told at once,
+ * and its next run starts from those tentative values. They only save time: rounds.ts validates every write, and a run that only reads them
+ * is validated too.
+ */
+import { HoldfastError } from "@holdfast/environment";
+import type { LockMode } from "@holdfast/lock-protocol";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { Operation } from "../group-commit.ts";
+import type { CachedRange } from "../lock-ranges.ts";
+import { isSameValue, readAtOneMoment } from "../one-moment.ts";
+import type { ScanItem } from "../page.ts";
+import type { StorePorts } from "../ports.ts";
+import { type Lookup, UNKNOWN } from "../read-cache.ts";
+import { SCAN_PAGE_ITEMS_MAX, type ScanOptions } from "../scan.ts";
+import { acquireAll, checkedSizeBytes, releaseAll, want } from "../submit.ts";
+import { keyName } from "../watches.ts";
+import { KeptKeys } from "./kept-keys.ts";
+import {
+  DECLINED,
+  OperateOutcome,
+  type OperateRequest,
+  type Shipment,
+  type ShipmentResult,
+  SHIPPED_BYTES_MAX,
+  shippedBytes,
+  type ShippedScan,
+} from "./messages.ts";
+import type { Place } from "./name-queues.ts";
+import { type LockedWrite, type NamedItem, Rounds, type RoundSources, type Verdict } from "./rounds.ts";
+import { ownerOfSlot, SLOT_RANGE, slotItem, SLOTS_PER_MEMBER } from "./slots.ts";
+
+/** From this many failures on, a turn starts from committed values: a tentative one may never come true. */
+const EXACT_FROM_FAILURES = 2;
+
+/** The member for which an operation is executed. */
+export interface OperationCaller {
+  readonly rid: bigint;
+  /** The term of the server that took the operation. */
+  readonly term: bigint;
+  /** Aborts when the member is gone or the reign is over. */
+  readonly signal: AbortSignal;
+  /** Told of an error for which an operation is declined. */
+  readonly onError: (error: unknown) => void;
+}
+
+/** What a server asks of its own member's store. */
+export interface OperationExecutor {
+  /** False once the store closes. Operations are then declined (D11). */
+  readonly isOpen: boolean;
+  /**
+   * @param slot - Where a write is recorded. A caller in this process needs none.
+   * @throws what ended the store during a write, whose outcome is unknown.
+   */
+  execute(
+    shipment: Shipment,
+    caller: OperationCaller,
+    slot?: Pick<OperateRequest, "slot" | "sequence">,
+  ): Promise<ShipmentResult>;
+  /** Makes later operations wait for the writes that are submitted by now (D9). */
+  drain(): void;
+  /** Deletes the slots of all but the `members`, a set that the server keeps up to date (D8). */
+  sweep(members: ReadonlySet<bigint>, caller: OperationCaller): Promise<void>;
+}
+
+/** What an executor works with. */
+export interface ExecutorSources extends RoundSources {
+  readonly ports: StorePorts;
+  /** Looks a key up in memory, if its lock is cached and the lease is valid. */
+  known(key: Key): Lookup;
+  /** Scans under locks. */
+  scan(range: KeyRange, options: ScanOptions): AsyncIterable<readonly ScanItem[]>;
+  /** Called for each shipped write. */
+  onWrite(): void;
+}
+
+interface Work {
+  readonly caller: OperationCaller;
+  readonly reads: readonly NamedItem[];
+  readonly writes: readonly NamedItem[];
+  readonly failureCount: number | undefined;
+}
+
+interface Tentative {
+  readonly value: Uint8Array | undefined;
+  readonly verdict: Promise<Verdict>;
+}
+
+/** The executor of one store. */
+export class Executor implements OperationExecutor {
+  readonly #sources: ExecutorSources;
+  readonly #rounds: Rounds;
+  readonly #kept: KeptKeys;
+  readonly #tentative: Map<string, Tentative> = new Map();
+  #drainedPosition = 0;
+  #isOpen = true;
+
+  constructor(sources: ExecutorSources) {
+    this.#sources = sources;
+    this.#rounds = new Rounds(sources);
+    this.#kept = new KeptKeys(sources.ports.clock);
+  }
+
+  get isOpen(): boolean {
+    return this.#isOpen;
+  }
+
+  async execute(
+    { reads, writes, scan, failureCount, turn }: Shipment,
+    caller: OperationCaller,
+    slot?: Pick<OperateRequest, "slot" | "sequence">,
+  ): Promise<ShipmentResult> {
+    await this.#sources.commits.settled(this.#drainedPosition);
+    if (!this.#isLive(caller)) return DECLINED;
+    if (scan !== undefined) return (await attempt(this.#scan(scan, caller), caller)) ?? DECLINED;
+    const recorded =
+      slot === undefined || writes.length === 0 ? writes : [...writes, slotItem(caller.rid, slot)];
+    const work = { caller, reads: reads.map(named), writes: recorded.map(named), failureCount };
+    const names = [
+      ...new Set([...work.reads, ...work.writes.slice(0, writes.length)].map(({ name }) => name)),
+    ];
+    const place = this.#kept.resume(turn, caller.rid);
+    return await (writes.length > 0 ? this.#write(work, names, place) : this.#read(work, names, place));
+  }
+
+  drain(): void {
+    this.#drainedPosition = this.#sources.commits.position;
+  }
+
+  async sweep(members: ReadonlySet<bigint>, caller: OperationCaller): Promise<void> {
+    const { commits } = this.#sources;
+    const list = async (): Promise<readonly Key[]> => {
+      await commits.settled(commits.position);
+      const keys: Key[] = [];
+      for await (const page of this.#sources.scan(SLOT_RANGE, { signal: caller.signal }))
+        keys.push(...page.map(({ key }) => key));
+      return keys;
+    };
+    const slots = (await attempt(list(), caller)) ?? [];
+    const stale = slots.filter((key) => !members.has(ownerOfSlot(key))).map((key) => ({ key }));
+    for (let from = 0; from < stale.length; from += SLOTS_PER_MEMBER)
+      await this.execute({ reads: [], writes: stale.slice(from, from + SLOTS_PER_MEMBER) }, caller);
+  }
+
+  /** Declines everything that is not submitted yet. */
+  close(): void {
+    this.#isOpen = false;
+    this.#kept.endAll();
+  }
+
+  /** D9: a lock from a later server must not serve an operation of an earlier one, whose caller may have found its slot unchanged. */
+  #isLive({ term, signal }: OperationCaller): boolean {
+    return this.#isOpen && !signal.aborted && this.#sources.ports.term() === term;
+  }
+
+  async #write(
+    work: Work,
+    names: readonly string[],
+    turn: Place<bigint> | undefined,
+  ): Promise<ShipmentResult> {
+    const { queues } = this.#kept;
+    const place = turn ?? queues.enter(names, work.caller.rid);
+    if (place.blockedCount > 0) await place.ready?.promise;
+    const isPromising = work.reads.every((read) => this.#isExpected(read));
+    if (!isPromising && turn === undefined) return await this.#giveTurn(work, place);
+    const admitted = isPromising ? this.#admit(work) : undefined;
+    queues.leave(place);
+    const verdict = (await admitted) ?? "conflict";
+    if (verdict !== "conflict") return { outcome: OperateOutcome[verdict], items: [] };
+    return await this.#giveTurn(work, queues.enter(names, work.caller.rid));
+  }
+
+  #isExpected({ name, key, value }: NamedItem): boolean {
+    const tentative = this.#tentative.get(name);
+    const expected = tentative === undefined ? this.#known(key) : tentative.value;
+    return expected === UNKNOWN || isSameValue(expected, value);
+  }
+
+  #known(key: Key): Lookup {
+    try {
+      return this.#sources.known(key);
+    } catch (error) {
+      // The read under the lock meets the error again, and reports it.
+      if (error instanceof HoldfastError) return UNKNOWN;
+      throw error;
+    }
+  }
+
+  #admit(work: Work): Promise<Verdict> {
+    const verdict: Promise<Verdict> = this.#commit(work).finally(() => {
+      for (const { name } of work.writes)
+        if (this.#tentative.get(name)?.verdict === verdict) this.#tentative.delete(name);
+    });
+    for (const { name, value } of work.writes) this.#tentative.set(name, { value, verdict });
+    return verdict;
+  }
+
+  async #commit(work: Work): Promise<Verdict> {
+    this.#sources.onWrite();
+    const write = await attempt(this.#lock(work), work.caller);
+    return write === undefined ? "declined" : await this.#rounds.commit(write);
+  }
+
+  async #lock({ caller, reads, writes }: Work): Promise<LockedWrite> {
+    const { ports, ranges, itemsBytesMax } = this.#sources;
+    const itemsBytes = checkedSizeBytes(writes, itemsBytesMax);
+    const wanted = new Map<CachedRange, LockMode>();
+    const written = writes.map(({ key }) => ranges.of(key));
+    for (const { key } of reads) want(wanted, ranges.of(key), "read");
+    for (const range of written) want(wanted, range, "write");
+    const held = await acquireAll(ports.locks, wanted, caller.signal);
+    const seqs = written.map((range) => held.get(range)?.writeSeq ?? 0n);
+    const { rid, onError } = caller;
+    return { rid, reads, writes, seqs, itemsBytes, held, onError, isLive: () => this.#isLive(caller) };
+  }
+
+  async #read(
+    work: Work,
+    names: readonly string[],
+    turn: Place<bigint> | undefined,
+  ): Promise<ShipmentResult> {
+    const { caller, reads, failureCount } = work;
+    if (turn !== undefined) await this.#awaitTentative(reads);
+    const items = await attempt(this.#atOneMoment(reads, caller), caller);
+    if (turn !== undefined) this.#kept.queues.leave(turn);
+    if (items === undefined || shippedBytes(items) > SHIPPED_BYTES_MAX) return DECLINED;
+    const isSettled =
+      failureCount === undefined ||
+      items.every(({ value }, index) => isSameValue(value, reads[index]?.value));
+    if (isSettled) return { outcome: OperateOutcome.done, items };
+    return await this.#giveTurn(work, this.#kept.queues.enter(names, caller.rid));
+  }
+
+  /** Answers a conflict when `place` is at the heads, with the values that the next run should find. */
+  async #giveTurn({ caller, reads, failureCount }: Work, place: Place<bigint>): Promise<ShipmentResult> {
+    if (place.blockedCount > 0) await place.ready?.promise;
+    if ((failureCount ?? Infinity) >= EXACT_FROM_FAILURES) await this.#awaitTentative(reads);
+    const tentative = reads.map(({ name }) => this.#tentative.get(name));
+    const committed = await attempt(this.#atOneMoment(reads, caller), caller);
+    const items = committed?.map((item, index) => ({
+      key: item.key,
+      value: (tentative[index] ?? item).value,
+    }));
+    const isKept = failureCount !== undefined && this.#isLive(caller);
+    if (!isKept) this.#kept.queues.leave(place);
+    return {
+      outcome: OperateOutcome.conflict,
+      items: items === undefined || shippedBytes(items) > SHIPPED_BYTES_MAX ? [] : items,
+      turn: isKept ? this.#kept.keep(place, failureCount) : undefined,
+    };
+  }
+
+  async #awaitTentative(reads: readonly NamedItem[]): Promise<void> {
+    await Promise.allSettled(reads.flatMap(({ name }) => this.#tentative.get(name)?.verdict ?? []));
+  }
+
+  /** The committed values at one moment; undefined if memory does not hold them all. */
+  async #atOneMoment(
+    items: readonly NamedItem[],
+    { signal }: OperationCaller,
+  ): Promise<readonly Operation[] | undefined> {
+    const { ports, ranges, reads } = this.#sources;
+    const past = new Map(
+      items.map(({ name, key }) => [name, { key, range: ranges.of(key), value: undefined }]),
+    );
+    const wanted = new Map<CachedRange, LockMode>();
+    for (const { range } of past.values()) want(wanted, range, "read");
+    for (;;) {
+      const held = await acquireAll(ports.locks, wanted, signal);
+      try {
+        const now = await readAtOneMoment(past, reads);
+        if (now === undefined) return undefined;
+        // D15: checked after the data was fetched.
+        if (ports.lease.isValid) return items.map(({ name, key }) => ({ key, value: now.get(name)?.value }));
+      } finally {
+        releaseAll(held);
+      }
+      await ports.lease.valid(signal);
+    }
+  }
+
+  async #scan(
+    { start, end, limit, isReverse }: ShippedScan,
+    { signal }: OperationCaller,
+  ): Promise<ShipmentResult> {
+    const items: ScanItem[] = [];
+    for await (const page of this.#sources.scan({ start, end }, { limit, isReverse, signal })) {
+      items.push(...page);
+      if (items.length > SCAN_PAGE_ITEMS_MAX || shippedBytes(items) > SHIPPED_BYTES_MAX) return DECLINED;
+    }
+    return { outcome: OperateOutcome.done, items };
+  }
+}
+
+function named({ key, value }: Operation): NamedItem {
+  return { name: keyName(key), key, value };
+}
+
+/** Undefined if a step that writes nothing fails. The caller then does the work itself, and gets the error of its own attempt. */
+async function attempt<T>(step: Promise<T>, { onError }: OperationCaller): Promise<T | undefined> {
+  try {
+    return await step;
+  } catch (error) {
+    if (!(error instanceof HoldfastError)) throw error;
+    onError(error);
+    return undefined;
+  }
+}

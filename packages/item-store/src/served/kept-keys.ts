@@ -1,0 +1,54 @@
+/*
+ * Turns at the server: after a conflict, a transaction's keys are kept for its next run (D19).
+ *
+ * Every shipped write passes the queues of its keys. A turn is a place at their heads that stays for a while. Correctness does not depend
+ * on turns, and a turn holds no lock.
+ */
+import { type Cancel, type Clock, doublingPause } from "@holdfast/environment";
+import { NameQueues, type Place } from "./name-queues.ts";
+
+/** Length of a turn after the first failure. It doubles with each further one. */
+const KEPT_MS_MIN = 20;
+
+/** The longest turn. A slower body gets none. */
+export const KEPT_MS_MAX = 1000;
+
+/** The queues and turns of one store. The item of a place is its member. */
+export class KeptKeys {
+  readonly queues: NameQueues<bigint> = new NameQueues();
+  readonly #clock: Clock;
+  readonly #turns: Map<bigint, { readonly place: Place<bigint>; readonly cancelEnd: Cancel }> = new Map();
+  #lastTurn = 0n;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Makes a turn of a place at the heads, and returns its number. */
+  keep(place: Place<bigint>, failureCount: number): bigint {
+    this.#lastTurn += 1n;
+    const turn = this.#lastTurn;
+    const endMs = this.#clock.now() + doublingPause(failureCount + 1, KEPT_MS_MIN, KEPT_MS_MAX);
+    this.#turns.set(turn, { place, cancelEnd: this.#clock.at(endMs, () => this.#end(turn, place)) });
+    return turn;
+  }
+
+  /** Takes over the place of a member's turn; undefined if the turn is over. */
+  resume(turn: bigint | undefined, rid: bigint): Place<bigint> | undefined {
+    const kept = turn === undefined ? undefined : this.#turns.get(turn);
+    if (turn === undefined || kept?.place.item !== rid) return undefined;
+    kept.cancelEnd();
+    this.#turns.delete(turn);
+    return kept.place;
+  }
+
+  /** Ends all turns. */
+  endAll(): void {
+    for (const [turn, { place }] of this.#turns) this.#end(turn, place);
+  }
+
+  #end(turn: bigint, place: Place<bigint>): void {
+    this.resume(turn, place.item);
+    this.queues.leave(place);
+  }
+}

@@ -1,0 +1,120 @@
+/*
+ * The operation that a member sends to the server instead of taking a lock, and its answer (docs/protocols/served-ranges.md).
+ */
+import {
+  array,
+  binary,
+  bool,
+  type Key,
+  keyKind,
+  type KeyRange,
+  message,
+  type MessageCodec,
+  optional,
+  uint,
+  uint64,
+} from "@holdfast/wire-format";
+import type { Operation } from "../group-commit.ts";
+
+/** Most bytes of items in one operation or answer. Larger work amortizes the hand-over of a lock. */
+export const SHIPPED_BYTES_MAX = 262_144;
+
+/** Charged for each item beside its key and value. */
+const ITEM_OVERHEAD_BYTES = 32;
+
+/** No key is shorter than the overhead. */
+const ITEMS_MAX = SHIPPED_BYTES_MAX / (2 * ITEM_OVERHEAD_BYTES);
+
+/** Failures after which a transaction goes to the server even if none of its ranges is served. */
+export const STARVING_FAILURES = 5;
+
+/** A scan within one lock range. */
+export interface ShippedScan extends KeyRange {
+  readonly limit: number;
+  readonly isReverse: boolean;
+}
+
+/** What the server is asked to do: a scan, or reads and writes. */
+export interface Shipment {
+  /** Keys with the values that the caller saw. Writes happen only if these still hold. */
+  readonly reads: readonly Operation[];
+  readonly writes: readonly Operation[];
+  readonly scan?: ShippedScan | undefined;
+  /** Failed runs of the transaction so far. Undefined: the caller wants no turn after a conflict. */
+  readonly failureCount?: number | undefined;
+  /** The turn that the caller has. */
+  readonly turn?: bigint | undefined;
+}
+
+/** A shipment on the wire. */
+export interface OperateRequest extends Shipment {
+  /** The only term in which its writes may be executed. */
+  readonly term: bigint;
+  /** The caller's slot that receives `sequence` together with the writes. */
+  readonly slot: number;
+  readonly sequence: bigint;
+}
+
+/** How an operation ended. Only `done` has written anything. */
+export const OperateOutcome = {
+  /** The writes are committed; or `items` holds what was read, as of one moment. */
+  done: 0,
+  /** A read no longer holds. `items` may hold tentative values for the next run. */
+  conflict: 1,
+  /** The caller must take the locks itself. */
+  declined: 2,
+  /** The operation was meant for an earlier server. Its slot tells whether that server executed it. */
+  otherTerm: 3,
+} as const;
+
+/** The result of executing a shipment. */
+export interface ShipmentResult {
+  /** One of {@link OperateOutcome}. */
+  readonly outcome: number;
+  readonly items: readonly Operation[];
+  /** The keys are kept for the caller's next operation, which names this number. */
+  readonly turn?: bigint | undefined;
+}
+
+/** The result with the server's advice. */
+export interface OperateReply extends ShipmentResult {
+  /** First keys of those ranges of the operation that are served. */
+  readonly served: readonly Key[];
+}
+
+/** Nothing was done. */
+export const DECLINED: ShipmentResult = { outcome: OperateOutcome.declined, items: [] };
+
+const items = array(
+  message<Operation>("ShippedItem", { key: keyKind, value: optional(binary(SHIPPED_BYTES_MAX)) }),
+  ITEMS_MAX,
+);
+
+/** Codec of an operation. */
+export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequest", {
+  term: uint64,
+  slot: uint,
+  sequence: uint64,
+  reads: items,
+  writes: items,
+  scan: optional(
+    message<ShippedScan>("ShippedScan", { start: keyKind, end: keyKind, limit: uint, isReverse: bool }),
+  ),
+  failureCount: optional(uint),
+  turn: optional(uint64),
+});
+
+/** Codec of its answer. */
+export const OperateReply: MessageCodec<OperateReply> = message("OperateReply", {
+  outcome: uint,
+  items,
+  turn: optional(uint64),
+  served: array(keyKind, ITEMS_MAX),
+});
+
+/** Bytes that items count against {@link SHIPPED_BYTES_MAX}. */
+export function shippedBytes(list: readonly Operation[]): number {
+  let sizeBytes = 0;
+  for (const { key, value } of list) sizeBytes += ITEM_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
+  return sizeBytes;
+}

@@ -1,0 +1,63 @@
+/*
+ * One first-in, first-out queue per name. An entry joins all its queues at once, so no two entries wait for each other.
+ */
+import { type Deferred, deferred } from "@holdfast/environment";
+
+/** An entry of the queues. */
+export interface Place<T> {
+  readonly item: T;
+  readonly names: readonly string[];
+  /** Resolves when the entry is first in all its queues. Undefined: it was from the start. */
+  ready: Deferred<void> | undefined;
+  /** Queues in which it is not first. */
+  blockedCount: number;
+  /** The entries directly behind it, one for each queue that has one. */
+  readonly next: Place<T>[];
+}
+
+/** Queues by name. Each call takes time in proportion to the names of its entries. */
+export class NameQueues<T> {
+  readonly #last: Map<string, Place<T>> = new Map();
+
+  /** True if the queue of this name has an entry. */
+  has(name: string): boolean {
+    return this.#last.has(name);
+  }
+
+  /** Appends an entry to the queues of `names`, which are distinct. */
+  enter(names: readonly string[], item: T): Place<T> {
+    const place: Place<T> = { item, names, ready: undefined, blockedCount: 0, next: [] };
+    for (const name of names) {
+      const before = this.#last.get(name);
+      this.#last.set(name, place);
+      if (before === undefined) continue;
+      before.next.push(place);
+      place.blockedCount += 1;
+    }
+    if (place.blockedCount > 0) place.ready = deferred();
+    return place;
+  }
+
+  /** Removes an entry that is first in all its queues. Idempotent. */
+  leave(place: Place<T>): void {
+    for (const name of place.names) if (this.#last.get(name) === place) this.#last.delete(name);
+    for (const next of place.next.splice(0)) {
+      next.blockedCount -= 1;
+      if (next.blockedCount === 0) next.ready?.resolve();
+    }
+  }
+
+  /** The item of `first`, then those that `accepts` takes and that wait only for earlier ones of the result. */
+  runFrom(first: Place<T>, accepts: (item: T) => boolean): readonly T[] {
+    const run = [first];
+    const passed = new Map<Place<T>, number>();
+    for (const place of run) {
+      for (const next of place.next) {
+        const count = (passed.get(next) ?? 0) + 1;
+        passed.set(next, count);
+        if (count === next.blockedCount && accepts(next.item)) run.push(next);
+      }
+    }
+    return run.map(({ item }) => item);
+  }
+}

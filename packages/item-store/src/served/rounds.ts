@@ -1,0 +1,188 @@
+/*
+ * Validates and commits shipped writes in rounds. All writes of a round are one transaction of this store.
+ *
+ * An operation is validated against the committed values and the earlier operations of its round. Several increments of one counter thus
+ * share one journal write, and none can survive without those that it has read. No await lies between the validation and the submission.
+ */
+import { type Deferred, deferred } from "@holdfast/environment";
+import { CommitQueueFullError, StoreClosedError } from "../errors.ts";
+import { GROUP_BYTES_MAX, type Operation } from "../group-commit.ts";
+import { isSameValue } from "../one-moment.ts";
+import { isShortOfSpace } from "../shortage.ts";
+import { type HeldLocks, releaseAll, submit } from "../submit.ts";
+import type { TransactionSources } from "../transactions.ts";
+import type { Watcher } from "../watches.ts";
+import { SHIPPED_BYTES_MAX } from "./messages.ts";
+
+/** An item with the name of its key. */
+export interface NamedItem extends Operation {
+  readonly name: string;
+}
+
+/** A shipped write that has all its locks. */
+export interface LockedWrite {
+  readonly rid: bigint;
+  readonly reads: readonly NamedItem[];
+  /** Its slot is among them. */
+  readonly writes: readonly NamedItem[];
+  readonly seqs: readonly bigint[];
+  readonly itemsBytes: number;
+  readonly held: HeldLocks;
+  /** False once it may no longer be executed. */
+  isLive(): boolean;
+  /** Told why a read or the journal's queue has failed it. */
+  onError(error: unknown): void;
+}
+
+/** What became of a write. */
+export type Verdict = "done" | "conflict" | "declined";
+
+/** What rounds work with. */
+export type RoundSources = Pick<
+  TransactionSources,
+  "ranges" | "reads" | "commits" | "watches" | "itemsBytesMax"
+>;
+
+interface Entry extends Watcher {
+  readonly write: LockedWrite;
+  readonly verdict: Deferred<Verdict>;
+}
+
+type Values = Map<string, Uint8Array | undefined>;
+
+/** The rounds of one store. */
+export class Rounds {
+  readonly #sources: RoundSources;
+  #waiting: Entry[] = [];
+  #isRunning = false;
+
+  constructor(sources: RoundSources) {
+    this.#sources = sources;
+  }
+
+  /**
+   * Commits a write if its reads hold, and releases its locks.
+   *
+   * @throws what ended the store. The outcome is then unknown (D10).
+   */
+  async commit(write: LockedWrite): Promise<Verdict> {
+    const verdict = deferred<Verdict>();
+    this.#waiting.push({ write, verdict, overtakenAt: undefined });
+    if (!this.#isRunning) void this.#run();
+    try {
+      return await verdict.promise;
+    } finally {
+      releaseAll(write.held);
+    }
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true;
+    // Operations that arrived together join the first round.
+    await Promise.resolve();
+    while (this.#waiting.length > 0) {
+      const round = this.#take();
+      try {
+        await this.#play(round);
+      } catch (error) {
+        for (const { verdict } of round) verdict.reject(error);
+      }
+    }
+    this.#isRunning = false;
+  }
+
+  /** Takes writes in their order, but only a share from each member (D16). */
+  #take(): readonly Entry[] {
+    const round: Entry[] = [];
+    const rest: Entry[] = [];
+    const shares = new Map<bigint, number>();
+    let leftBytes = Math.min(GROUP_BYTES_MAX, this.#sources.itemsBytesMax);
+    for (const entry of this.#waiting) {
+      const { rid, itemsBytes } = entry.write;
+      const shareBytes = shares.get(rid) ?? 0;
+      if (round.length > 0 && (itemsBytes > leftBytes || shareBytes >= SHIPPED_BYTES_MAX)) {
+        rest.push(entry);
+        continue;
+      }
+      round.push(entry);
+      shares.set(rid, shareBytes + itemsBytes);
+      leftBytes -= itemsBytes;
+    }
+    // Members that got nothing in this round come first in the next.
+    this.#waiting = rest.toSorted(
+      (a, b) => Number(shares.has(a.write.rid)) - Number(shares.has(b.write.rid)),
+    );
+    return round;
+  }
+
+  async #play(round: readonly Entry[]): Promise<void> {
+    const { commits, watches } = this.#sources;
+    const values: Values = new Map();
+    const readers = round.filter(({ write }) => write.reads.length > 0);
+    for (const entry of readers) for (const { name } of entry.write.reads) watches.watch(name, entry);
+    if (readers.length > 0) await commits.settled(commits.position);
+    for (const { write } of readers) await this.#load(write, values);
+    const accepted: Entry[] = [];
+    for (const entry of round) {
+      const { reads, writes } = entry.write;
+      watches.unwatch(
+        reads.map(({ name }) => name),
+        entry,
+      );
+      const verdict = verdictOf(entry, values);
+      if (verdict !== "done") {
+        entry.verdict.resolve(verdict);
+        continue;
+      }
+      accepted.push(entry);
+      for (const { name, value } of writes) values.set(name, value);
+    }
+    if (accepted.length === 0) return;
+    const verdict = await this.#submit(accepted.map(({ write }) => write));
+    for (const entry of accepted) entry.verdict.resolve(verdict);
+  }
+
+  async #load(write: LockedWrite, values: Values): Promise<void> {
+    const { reads, ranges } = this.#sources;
+    try {
+      for (const { name, key } of write.reads)
+        if (!values.has(name)) values.set(name, await reads.get(key, ranges.of(key)));
+    } catch (error) {
+      // The write is declined for its missing value. Its caller then reads through its own path to the device.
+      write.onError(error);
+    }
+  }
+
+  async #submit(accepted: readonly LockedWrite[]): Promise<Verdict> {
+    const { commits, watches } = this.#sources;
+    const operations: Operation[] = [];
+    const seqs: bigint[] = [];
+    let itemsBytes = 0;
+    for (const write of accepted) {
+      itemsBytes += write.itemsBytes;
+      operations.push(...write.writes);
+      seqs.push(...write.seqs);
+    }
+    const committed = submit(commits, { operations, seqs, itemsBytes, held: new Map() }, undefined);
+    watches.touched(operations);
+    try {
+      await committed;
+      return "done";
+    } catch (error) {
+      if (!isRefusal(error)) throw error;
+      for (const write of accepted) write.onError(error);
+      return "declined";
+    }
+  }
+}
+
+function verdictOf({ write, overtakenAt }: Entry, values: Values): Verdict {
+  if (!write.isLive() || write.reads.some(({ name }) => !values.has(name))) return "declined";
+  const isValid = write.reads.every(({ name, value }) => isSameValue(value, values.get(name)));
+  return isValid && overtakenAt === undefined ? "done" : "conflict";
+}
+
+/** True for the errors that come before anything is written. */
+function isRefusal(error: unknown): boolean {
+  return isShortOfSpace(error) || error instanceof CommitQueueFullError || error instanceof StoreClosedError;
+}

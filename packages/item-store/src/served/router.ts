@@ -1,0 +1,184 @@
+/*
+ * Decides for each call whether it runs here under locks, or at the server.
+ *
+ * Both ways are correct in every state of a range, so the server's advice may be wrong or old (D1). A cached lock is used whatever the
+ * advice says (D4). A call that is shipped holds no lock (D13). A call that the server declines, or that is too large, insists on its locks
+ * (D5).
+ */
+import { CancelledError, unlessAborted } from "@holdfast/environment";
+import { type LockMode, type LockRange, lockIdOf } from "@holdfast/lock-protocol";
+import type { Key } from "@holdfast/wire-format";
+import type { CachedRange } from "../lock-ranges.ts";
+import type { StoreLockHold, StorePorts, StoreServer } from "../ports.ts";
+import { acquireAll, type HeldLocks, inKeyOrder, releaseAll } from "../submit.ts";
+import {
+  OperateOutcome,
+  type OperateReply,
+  type Shipment,
+  type ShipmentResult,
+  SHIPPED_BYTES_MAX,
+  shippedBytes,
+  STARVING_FAILURES,
+} from "./messages.ts";
+import type { Shipping } from "./shipping.ts";
+
+/** Ranges remembered as served. Forgetting one costs a refused request for its lock. */
+const ADVICE_MAX = 4096;
+
+/** Times that one call is shipped without a result before it insists. */
+const ROUNDS_MAX = 4;
+
+/** A call that needs locks. */
+export interface Call {
+  readonly wanted: ReadonlyMap<CachedRange, LockMode>;
+  readonly shipment: Shipment;
+  readonly signal: AbortSignal | undefined;
+  /** Supplies a larger shipment when the call leaves. The answer is then awaited even if `signal` aborts. */
+  readonly gather?: () => Shipment;
+}
+
+/** The locks for a call, or its result from the server: `done` or `conflict`. */
+export type Route =
+  | { readonly held: HeldLocks; readonly result?: undefined }
+  | { readonly held?: undefined; readonly result: ShipmentResult };
+
+/** Routes the calls of one store. */
+export class Router {
+  readonly #ports: StorePorts;
+  readonly #shipping: Shipping;
+  readonly #served: Set<string> = new Set();
+  #adviceTerm = 0n;
+
+  constructor(ports: StorePorts, shipping: Shipping) {
+    this.#ports = ports;
+    this.#shipping = shipping;
+  }
+
+  /** The lock for reading one key, if it is cached. */
+  tryRead(_key: Key, range: CachedRange): StoreLockHold | undefined {
+    return this.#ports.locks.tryAcquire(range.range, "read");
+  }
+
+  /** The lock for reading one key, or its value from the server. */
+  async read(
+    key: Key,
+    range: CachedRange,
+    signal: AbortSignal | undefined,
+  ): Promise<Pick<StoreLockHold, "release"> | { readonly value: Uint8Array | undefined }> {
+    const shipment = { reads: [{ key }], writes: [] };
+    const { held, result } = await this.route({ wanted: new Map([[range, "read"]]), shipment, signal });
+    return held === undefined ? { value: result.items[0]?.value } : { release: () => releaseAll(held) };
+  }
+
+  /** The locks of a call, if all are cached and the call may run here. */
+  tryAcquire(call: Call): HeldLocks | undefined {
+    if (this.needsServer(call)) return undefined;
+    const held = new Map<CachedRange, StoreLockHold>();
+    for (const [range, mode] of call.wanted) {
+      const hold = this.#ports.locks.tryAcquire(range.range, mode);
+      if (hold === undefined) {
+        releaseAll(held);
+        return undefined;
+      }
+      held.set(range, hold);
+    }
+    return held;
+  }
+
+  /** True if a call takes part in the server's turns even with its locks at hand (D19). */
+  needsServer({ wanted, shipment }: Call): boolean {
+    const { server } = this.#ports;
+    if (server === undefined) return false;
+    if (shipment.turn !== undefined || (shipment.failureCount ?? 0) >= STARVING_FAILURES) return true;
+    if (shipment.writes.length === 0) return false;
+    for (const { range } of wanted.keys()) if (server.isServedHere(range)) return true;
+    return false;
+  }
+
+  /** Takes the locks of a call, or has the server execute it. */
+  async route(call: Call): Promise<Route> {
+    const cached = this.tryAcquire(call);
+    if (cached !== undefined) return { held: cached };
+    const { server, locks } = this.#ports;
+    const { reads, writes } = call.shipment;
+    const isShippable =
+      server !== undefined && shippedBytes(reads) + shippedBytes(writes) <= SHIPPED_BYTES_MAX;
+    const route = isShippable ? await this.#followAdvice(server, call) : undefined;
+    return route ?? { held: await acquireAll(locks, call.wanted, call.signal) };
+  }
+
+  /** The lock, or undefined if the range is served. */
+  async acquireUnlessServed(
+    range: LockRange,
+    mode: LockMode,
+    signal: AbortSignal | undefined,
+  ): Promise<StoreLockHold | undefined> {
+    const { server, locks } = this.#ports;
+    if (server === undefined) return await locks.acquire(range, mode, signal);
+    if (this.#advice.has(range.id)) return undefined;
+    const hold = await server.acquireUnlessServed(range, mode, signal);
+    if (hold === undefined) this.#advise(range.id);
+    return hold;
+  }
+
+  async #followAdvice(server: StoreServer, call: Call): Promise<Route | undefined> {
+    for (let round = 1; round <= ROUNDS_MAX; round += 1) {
+      const held = this.needsServer(call) || this.#lacksServed(call) ? undefined : await this.#ask(call);
+      if (held !== undefined) return { held };
+      const result = await this.#ship(server, call);
+      for (const { range } of call.wanted.keys()) this.#advice.delete(range.id);
+      for (const start of result.served) this.#advise(lockIdOf({ start, end: start }));
+      if (result.outcome === OperateOutcome.declined) break;
+      if (result.outcome === OperateOutcome.done || result.outcome === OperateOutcome.conflict)
+        return { result };
+    }
+    return undefined;
+  }
+
+  #ship(server: StoreServer, { shipment, signal, gather }: Call): Promise<OperateReply> {
+    if (gather !== undefined) return this.#shipping.ship(server, gather(), undefined);
+    const cancelled = (): Error => new CancelledError("the operation", { cause: signal?.reason });
+    return unlessAborted(this.#shipping.ship(server, shipment, signal), signal, cancelled);
+  }
+
+  /** Checked before any request: a lock fetched for a call that is then shipped would be revoked at once. */
+  #lacksServed(call: Call): boolean {
+    for (const [range, mode] of call.wanted) {
+      if (!this.#advice.has(range.range.id)) continue;
+      const hold = this.#ports.locks.tryAcquire(range.range, mode);
+      if (hold === undefined) return true;
+      hold.release();
+    }
+    return false;
+  }
+
+  /** Takes all locks in key order, or none if one of the ranges is served. */
+  async #ask(call: Call): Promise<HeldLocks | undefined> {
+    const held = new Map<CachedRange, StoreLockHold>();
+    try {
+      for (const [range, mode] of inKeyOrder(call.wanted)) {
+        const hold =
+          this.#ports.locks.tryAcquire(range.range, mode) ??
+          (await this.acquireUnlessServed(range.range, mode, call.signal));
+        if (hold === undefined) return undefined;
+        held.set(range, hold);
+      }
+      return held;
+    } finally {
+      if (held.size < call.wanted.size) releaseAll(held);
+    }
+  }
+
+  /** The served ranges. Advice ends with the term. */
+  get #advice(): Set<string> {
+    const term = this.#ports.term();
+    if (term !== this.#adviceTerm) this.#served.clear();
+    this.#adviceTerm = term;
+    return this.#served;
+  }
+
+  #advise(id: string): void {
+    if (this.#advice.size >= ADVICE_MAX) this.#served.clear();
+    this.#served.add(id);
+  }
+}

@@ -1,0 +1,106 @@
+/*
+ * Sends operations to the server, so that each write takes effect exactly once.
+ *
+ * Only the server of the term that a write names executes it, and stores its sequence number in the caller's slot in the same transaction
+ * (D6). If a later server answers instead, the caller reads the slot. The lock for that read waits for the former server's journal, and
+ * without that lock the former server can execute nothing more (D9). A slot is reused only when its outcome is known (D7).
+ */
+import { checkLive } from "@holdfast/environment";
+import type { Key } from "@holdfast/wire-format";
+import { OutcomeUnknownError } from "../errors.ts";
+import { isSameValue } from "../one-moment.ts";
+import type { StoreServer } from "../ports.ts";
+import type { TransactionSources } from "../transactions.ts";
+import { OperateOutcome, type OperateReply, type OperateRequest, type Shipment } from "./messages.ts";
+import { slotItem } from "./slots.ts";
+import { Window } from "./window.ts";
+
+/** What shipping works with. */
+export interface ShippingSources extends Pick<
+  TransactionSources,
+  "ports" | "ranges" | "reads" | "commits" | "check"
+> {
+  /** Throws if the store has failed. */
+  checkFailure(): void;
+}
+
+/** The operations that one member has sent. */
+export class Shipping {
+  readonly #sources: ShippingSources;
+  readonly #slots: Window = new Window();
+  /** Plain reads have their own window, because they never wait for a turn. */
+  readonly #reads: Window = new Window();
+  readonly #writes: Set<Promise<unknown>> = new Set();
+  #sequence = 0n;
+
+  constructor(sources: ShippingSources) {
+    this.#sources = sources;
+  }
+
+  /**
+   * Resolves with the server's answer. `otherTerm` means here that nothing was written. `signal` counts only until the operation leaves.
+   *
+   * @throws {@link OutcomeUnknownError}; what ended the store.
+   */
+  async ship(
+    server: StoreServer,
+    shipment: Shipment,
+    signal: AbortSignal | undefined,
+  ): Promise<OperateReply> {
+    const isWrite = shipment.writes.length > 0;
+    const window = isWrite || shipment.failureCount !== undefined ? this.#slots : this.#reads;
+    const slot = await window.take(shipment.turn === undefined ? "ordinary" : "urgent");
+    let answered: Promise<OperateReply> | undefined;
+    try {
+      this.#sources.check();
+      checkLive(signal, "the operation");
+      this.#sequence += 1n;
+      const { reads, writes, scan, failureCount, turn } = shipment;
+      const term = this.#sources.ports.term();
+      const request = { reads, writes, scan, failureCount, turn, term, slot, sequence: this.#sequence };
+      if (!isWrite) return await server.operate(request);
+      answered = this.#write(server, request);
+      this.#writes.add(answered);
+      return await answered;
+    } finally {
+      if (answered !== undefined) this.#writes.delete(answered);
+      window.put(slot);
+    }
+  }
+
+  /** Resolves when all writes that have left have an outcome. Their callers get the errors. */
+  async settled(): Promise<void> {
+    await Promise.allSettled(this.#writes);
+  }
+
+  async #write(server: StoreServer, request: OperateRequest): Promise<OperateReply> {
+    try {
+      const reply = await server.operate(request);
+      if (reply.outcome !== OperateOutcome.otherTerm) return reply;
+      const { key, value } = slotItem(this.#sources.ports.rid, request);
+      const wasExecuted = isSameValue(value, await this.#readSlot(key));
+      server.onResolved?.({ term: request.term, wasExecuted });
+      return wasExecuted ? { ...reply, outcome: OperateOutcome.done } : reply;
+    } catch (cause) {
+      this.#sources.checkFailure();
+      throw new OutcomeUnknownError(request.term, { cause });
+    }
+  }
+
+  async #readSlot(key: Key): Promise<Uint8Array | undefined> {
+    const { ports, ranges, reads, commits } = this.#sources;
+    // The former server may have been this member. Its own lock would not wait for its journal.
+    await commits.settled(commits.position);
+    const range = ranges.of(key);
+    for (;;) {
+      const hold = await ports.locks.acquire(range.range, "read");
+      try {
+        const value = await reads.get(key, range);
+        if (ports.lease.isValid) return value;
+      } finally {
+        hold.release();
+      }
+      await ports.lease.valid();
+    }
+  }
+}

@@ -1,0 +1,46 @@
+/*
+ * Slots: the items that record which shipped writes were executed (D6). The value of a slot is the sequence number of its last operation.
+ *
+ *   OFFSET  SIZE  MEANING
+ *        0     1  zone, 3
+ *        1    10  zeros, so that one lock covers all slots
+ *       11     8  the caller's rid, big-endian
+ *       19     1  slot
+ *       20    12  zeros
+ */
+import { KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format";
+import type { Operation } from "../group-commit.ts";
+import { LOCK_PREFIX_BYTES, lockRangeOf } from "../lock-ranges.ts";
+import type { OperateRequest } from "./messages.ts";
+
+/** Zone of the slots. */
+export const SERVED_ZONE = 3;
+
+/** Slots of one member, and so its shipped writes that may be unanswered. */
+export const SLOTS_PER_MEMBER = 64;
+
+/** All slots of all members. */
+export const SLOT_RANGE: KeyRange = lockRangeOf(slotKey(0n, 0));
+
+/** The item that proves that an operation was executed. */
+export function slotItem(
+  rid: bigint,
+  { slot, sequence }: Pick<OperateRequest, "slot" | "sequence">,
+): Operation {
+  const value = new Uint8Array(8);
+  new DataView(value.buffer).setBigUint64(0, sequence, true);
+  return { key: slotKey(rid, slot), value };
+}
+
+/** The member to which a slot belongs. */
+export function ownerOfSlot(key: Key): bigint {
+  return new DataView(key.buffer, key.byteOffset).getBigUint64(LOCK_PREFIX_BYTES);
+}
+
+function slotKey(rid: bigint, slot: number): Key {
+  const key = new Uint8Array(KEY_BYTES);
+  key[0] = SERVED_ZONE;
+  new DataView(key.buffer).setBigUint64(LOCK_PREFIX_BYTES, rid);
+  key[LOCK_PREFIX_BYTES + 8] = slot;
+  return key;
+}

@@ -1,0 +1,84 @@
+/*
+ * Keeps one member's plain writes to a range in the order of their calls, whichever way each goes (D14).
+ *
+ * A write that cannot be submitted at once joins the queues of its ranges. It leaves them when it is submitted here, or answered by the
+ * server. A write that is shipped takes those behind it along, so many concurrent writes cost one message and one slot.
+ */
+import { CancelledError, checkLive, unlessAborted } from "@holdfast/environment";
+import type { HeldLocks } from "../submit.ts";
+import { type Shipment, SHIPPED_BYTES_MAX, shippedBytes } from "./messages.ts";
+import { NameQueues, type Place } from "./name-queues.ts";
+import type { Call, Router } from "./router.ts";
+
+interface Write {
+  readonly call: Call;
+  /** The route of the earlier write that took this one along, if that route decided its outcome. */
+  carrier?: Promise<unknown>;
+}
+
+/** Submits a write under its locks before it returns, and resolves when the write is committed. */
+type Commit = (held: HeldLocks) => Promise<void>;
+
+/** The plain writes of one store. */
+export class WriteOrder {
+  readonly #router: Router;
+  readonly #queues: NameQueues<Write> = new NameQueues();
+
+  constructor(router: Router) {
+    this.#router = router;
+  }
+
+  /** Resolves when the write is committed, by `commit` or by the server. */
+  write(call: Call, commit: Commit): Promise<void> {
+    const names = Array.from(call.wanted.keys(), ({ range }) => range.id);
+    const held = names.some((name) => this.#queues.has(name)) ? undefined : this.#router.tryAcquire(call);
+    if (held !== undefined) return commit(held);
+    const { signal } = call;
+    const cancelled = (): Error => new CancelledError("the commit", { cause: signal?.reason });
+    return unlessAborted(this.#inTurn(this.#queues.enter(names, { call }), commit), signal, cancelled);
+  }
+
+  async #inTurn(place: Place<Write>, commit: Commit): Promise<void> {
+    let committed: Promise<unknown> | undefined;
+    try {
+      if (place.ready !== undefined) await place.ready.promise;
+      committed = place.item.carrier;
+      const held = committed === undefined ? await this.#route(place) : undefined;
+      if (held !== undefined) committed = commit(held);
+    } finally {
+      this.#queues.leave(place);
+    }
+    await committed;
+  }
+
+  /** The locks for a write; undefined if the server has committed it. */
+  async #route(place: Place<Write>): Promise<HeldLocks | undefined> {
+    const { call } = place.item;
+    checkLive(call.signal, "the commit");
+    let carried: readonly Write[] = [];
+    const gather = (): Shipment => {
+      carried = this.#runFrom(place);
+      return { reads: [], writes: carried.flatMap((write) => write.call.shipment.writes) };
+    };
+    const routed = this.#router.route({ ...call, gather });
+    try {
+      const { held } = await routed;
+      if (held !== undefined) carried = [];
+      return held;
+    } catch (error) {
+      // Only a wait for locks is cancelled, so the others were not written.
+      if (error instanceof CancelledError) carried = [];
+      throw error;
+    } finally {
+      for (const write of carried) write.carrier = routed;
+    }
+  }
+
+  #runFrom(place: Place<Write>): readonly Write[] {
+    let sizeBytes = shippedBytes(place.item.call.shipment.writes);
+    return this.#queues.runFrom(place, ({ call, carrier }) => {
+      sizeBytes += shippedBytes(call.shipment.writes);
+      return sizeBytes <= SHIPPED_BYTES_MAX && carrier === undefined && call.signal?.aborted !== true;
+    });
+  }
+}

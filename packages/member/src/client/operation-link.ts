@@ -1,0 +1,71 @@
+/*
+ * Connects a member's store to the server for served ranges, in both directions: it ships the store's operations, and offers the store to a
+ * server in this process.
+ */
+import { type Deferred, deferred, type Logger } from "@holdfast/environment";
+import { OperateReply, OperateRequest, type OperationExecutor, type StoreServer } from "@holdfast/item-store";
+import type { LockMode, LockRange } from "@holdfast/lock-protocol";
+import type { NearServer, OperationHost } from "@holdfast/server";
+import { Command } from "@holdfast/volume";
+import type { LockClientDriver, LockHold } from "../locks/locking.ts";
+import type { ServerLink } from "./server-link.ts";
+
+/** The parts of a member that the link uses. */
+export interface OperationLinkOptions {
+  readonly rid: bigint;
+  readonly link: Pick<ServerLink, "request" | "termAfter">;
+  readonly locks: Pick<LockClientDriver, "acquireUnlessServed">;
+  readonly log: Logger;
+}
+
+/** The link of one member. */
+export class OperationLink implements StoreServer, OperationHost {
+  readonly rid: bigint;
+  server: NearServer | undefined;
+  readonly #options: OperationLinkOptions;
+  readonly #executor: Deferred<OperationExecutor> = deferred();
+
+  constructor(options: OperationLinkOptions) {
+    this.rid = options.rid;
+    this.#options = options;
+  }
+
+  acquireUnlessServed(range: LockRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold | undefined> {
+    return this.#options.locks.acquireUnlessServed(range, mode, signal);
+  }
+
+  async operate(request: OperateRequest): Promise<OperateReply> {
+    if (this.server !== undefined) return await this.server.execute(this.rid, request);
+    return OperateReply.decode(
+      await this.#options.link.request(Command.operate, OperateRequest.encode(request)),
+    );
+  }
+
+  isServedHere(range: LockRange): boolean {
+    return this.server?.isServed(range) === true;
+  }
+
+  offer(executor: OperationExecutor): void {
+    this.#executor.resolve(executor);
+  }
+
+  onResolved(facts: { readonly term: bigint; readonly wasExecuted: boolean }): void {
+    this.#options.log.debug(
+      { event: "operation.resolved", ...facts },
+      "a former server left a write unanswered",
+    );
+  }
+
+  async executor(term: bigint): Promise<OperationExecutor> {
+    await this.#options.link.termAfter(term - 1n);
+    return await this.#executor.promise;
+  }
+
+  attach(server: NearServer): void {
+    this.server = server;
+  }
+
+  detach(server: NearServer): void {
+    if (this.server === server) this.server = undefined;
+  }
+}

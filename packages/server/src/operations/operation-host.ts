@@ -1,0 +1,23 @@
+/* The connection between a server and the store of its own member, which outlives reigns. */
+import type { OperateReply, OperationExecutor, Shipment } from "@holdfast/item-store";
+import type { LockRange } from "@holdfast/lock-protocol";
+import type { ServedRangeStatus } from "@holdfast/volume";
+
+/** A server as its own member sees it, without messages. */
+export interface NearServer {
+  isServed(range: LockRange): boolean;
+  servedRanges(): readonly ServedRangeStatus[];
+  /** Executes an operation of a member. */
+  execute(rid: bigint, shipment: Shipment): Promise<OperateReply>;
+}
+
+/** The server's own member. */
+export interface OperationHost {
+  readonly rid: bigint;
+  /** The attached server. */
+  readonly server: NearServer | undefined;
+  /** Resolves when the member has its store and is counted in for `term` (D12). */
+  executor(term: bigint): Promise<OperationExecutor>;
+  attach(server: NearServer): void;
+  detach(server: NearServer): void;
+}

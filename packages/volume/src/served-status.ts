@@ -1,0 +1,25 @@
+/* What `status` says about contended lock ranges (docs/protocols/served-ranges.md). */
+import { message, type MessageCodec, uint, uint64 } from "@holdfast/wire-format";
+
+/** Ranges that are served at a time: all fit one status. Others keep passing their locks. */
+export const SERVED_RANGES_MAX = 4096;
+
+/** A lock range whose operations the server executes. */
+export interface ServedRangeStatus {
+  /** Number of its dataset. */
+  readonly dataset: bigint;
+  /** The first byte of its keys. */
+  readonly firstByte: number;
+  /** Time since it was last delegated as a whole. */
+  readonly seconds: number;
+  /** Operations that have come to the server in that time. */
+  readonly operations: bigint;
+}
+
+/** Codec of a served range. */
+export const ServedRangeStatus: MessageCodec<ServedRangeStatus> = message("ServedRangeStatus", {
+  dataset: uint64,
+  firstByte: uint,
+  seconds: uint,
+  operations: uint64,
+});

@@ -1,0 +1,82 @@
+/* The safety rules of served ranges (docs/protocols/served-ranges.md), and the change that breaks each. */
+import type { Mutation } from "./mutation.ts";
+
+const SERVED = "packages/item-store/src/served";
+
+/** The mutations of served ranges. */
+export const SERVED_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: "slot-in-entry",
+    omission: "a shipped write is not recorded in its slot, so it is done twice after a fail-over",
+    edits: [
+      {
+        file: `${SERVED}/executor.ts`,
+        text: "[...writes, slotItem(caller.rid, slot)]",
+        replacement: "writes",
+      },
+    ],
+  },
+  {
+    rule: "one-term-per-operation",
+    omission: "a server executes a write that was sent to its predecessor",
+    edits: [
+      {
+        file: "packages/server/src/operations/operation-service.ts",
+        text: "request.term !== this.#context.leadership.term",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "operations-end-with-term",
+    omission: "a former server goes on executing operations, under locks of its successor",
+    edits: [
+      {
+        file: `${SERVED}/executor.ts`,
+        text: " && !signal.aborted && this.#sources.ports.term() === term",
+        replacement: "",
+      },
+      { file: `${SERVED}/executor.ts`, text: "wanted, caller.signal)", replacement: "wanted, undefined)" },
+    ],
+  },
+  {
+    rule: "slots-outlive-callers",
+    omission: "slots are deleted although their member may still look at them",
+    edits: [{ file: `${SERVED}/executor.ts`, text: "!members.has(ownerOfSlot(key))", replacement: "true" }],
+  },
+  {
+    rule: "served-under-lock",
+    omission: "a range is delegated while the server still executes operations in it",
+    edits: [
+      { file: `${SERVED}/rounds.ts`, text: "releaseAll(write.held);", replacement: "" },
+      {
+        file: `${SERVED}/rounds.ts`,
+        text: "const verdict = deferred<Verdict>();",
+        replacement: "const verdict = deferred<Verdict>(); releaseAll(write.held);",
+      },
+    ],
+  },
+  {
+    rule: "shipped-reads-validated",
+    omission: "the server trusts its tentative values instead of validating a transaction under its locks",
+    edits: [
+      { file: `${SERVED}/rounds.ts`, text: "isValid && overtakenAt === undefined", replacement: "true" },
+    ],
+  },
+  {
+    rule: "shipped-reads-need-lease",
+    omission: "a server answers reads after its own lease has ended",
+    edits: [{ file: `${SERVED}/executor.ts`, text: "if (ports.lease.isValid)", replacement: "" }],
+  },
+  {
+    rule: "writes-keep-order",
+    omission: "a write does not wait for earlier writes of its member to the same range",
+    edits: [
+      {
+        file: `${SERVED}/write-order.ts`,
+        text: "this.#queues.enter(names, { call })",
+        replacement: "this.#queues.enter([], { call })",
+      },
+    ],
+  },
+];

@@ -1,0 +1,68 @@
+/*
+ * Judges that each increment counts exactly once.
+ *
+ * The stored ledger has one count per lane. A lane belongs to one client until the outcome of one of its increments is unknown, so the
+ * judge knows the exact count that each successful increment must have read there.
+ */
+import type { Violation } from "../scenario/violation.ts";
+
+/** One increment under way. */
+export interface Increment {
+  /** The stored ledger after this increment. */
+  applyTo(stored: string | undefined): string;
+  /** It was acknowledged; its last run read these copies of the ledger. */
+  succeed(copies: readonly (string | undefined)[]): void;
+  /** Its outcome is unknown. */
+  forget(): void;
+}
+
+/** The increments of one run. */
+export class Ledger {
+  readonly #onViolation: (violation: Violation) => void;
+  /** Acknowledged increments by lane. */
+  readonly #counts: number[] = [];
+  readonly #lanes: Map<number, number> = new Map();
+
+  constructor(onViolation: (violation: Violation) => void) {
+    this.#onViolation = onViolation;
+  }
+
+  /** A client begins an increment. It has one at a time. */
+  begin(client: number): Increment {
+    const lane = this.#lanes.get(client) ?? this.#counts.push(0) - 1;
+    this.#lanes.set(client, lane);
+    const before = [...this.#counts];
+    return {
+      applyTo(stored) {
+        const counts = countsOf(stored);
+        counts[lane] = (counts[lane] ?? 0) + 1;
+        return counts.join();
+      },
+      succeed: (copies) => {
+        this.#judge(copies, lane, before);
+        this.#counts[lane] = (before[lane] ?? 0) + 1;
+      },
+      forget: () => void this.#lanes.delete(client),
+    };
+  }
+
+  #judge(copies: readonly (string | undefined)[], own: number, before: readonly number[]): void {
+    if (new Set(copies).size > 1)
+      this.#onViolation({
+        type: "not-atomic",
+        message: `the copies of the ledger differ: ${copies.join(" and ")}`,
+      });
+    const read = countsOf(copies[0]);
+    for (const [lane, acknowledged] of this.#counts.entries()) {
+      const [least, most] = [before[lane] ?? 0, lane === own ? acknowledged : acknowledged + 1];
+      const count = read[lane] ?? 0;
+      if (count >= least && count <= most) continue;
+      const message = `an increment was ${count < least ? "lost" : "done twice"}: lane ${lane} counts ${count}, not ${least} to ${most}`;
+      this.#onViolation({ type: "not-linearizable", message });
+    }
+  }
+}
+
+function countsOf(stored: string | undefined): number[] {
+  return stored === undefined ? [] : stored.split(",").map(Number);
+}
