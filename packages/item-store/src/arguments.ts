@@ -12,11 +12,12 @@ import {
   wrongType,
 } from "@holdfast/environment";
 import { checkKey, type Key } from "@holdfast/wire-format";
-import { ValueTooLongError } from "./errors.ts";
+import { TransactionTooLargeError, ValueTooLongError } from "./errors.ts";
 import type { Operation } from "./group-commit.ts";
 import type { ItemStoreOptions } from "./item-store.ts";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "./journal.ts";
+import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "./journal-format.ts";
 import type { ScanOptions } from "./scan.ts";
 import type { Transaction } from "./transactions.ts";
 
@@ -27,11 +28,17 @@ const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   signal: checkSignal,
 };
 
+/** V8 keeps arrays up to this length in its heap. A longer one with memory of its own costs several times as much as a view. */
+const HEAP_ARRAY_BYTES_MAX = 64;
+
+const checkObject = objectWith();
+
 const bytesMax = integerIn(0, Infinity);
 
 const STORE_OPTIONS: OptionChecks<ItemStoreOptions> = {
   journal: objectWith(),
   journalHalfBlocksMax: integerIn(JOURNAL_HALF_BLOCKS_MIN, JOURNAL_HALF_BLOCKS_MAX),
+  transactionBlocksMax: integerIn(JOURNAL_HALF_BLOCKS_MIN, JOURNAL_HALF_BLOCKS_MAX),
   memtableBytesMax: bytesMax,
   readCacheBytesMax: bytesMax,
   blockCacheBytesMax: bytesMax,
@@ -56,21 +63,43 @@ export function ownKey(name: string, key: unknown): Key {
  * @throws {@link ValueTooLongError} `ERR_HOLDFAST_VALUE_TOO_LONG`.
  */
 export function ownValue(name: string, value: unknown): Uint8Array {
-  checkBytes(name, value);
-  if (value.length > ITEM_VALUE_BYTES_MAX) throw new ValueTooLongError(value.length, ITEM_VALUE_BYTES_MAX);
+  checkValue(name, value);
   return copyBytes(value);
 }
 
-/** Checked copies of operations. */
-export function ownOperations(operations: unknown): readonly Operation[] {
+/**
+ * Checked copies of operations. The copies of one call share a buffer.
+ *
+ * @throws {@link TransactionTooLargeError} `ERR_HOLDFAST_TRANSACTION_TOO_LARGE`, before anything is copied.
+ */
+export function ownOperations(
+  operations: unknown,
+  itemsBytesMax: number = JOURNAL_ENTRY_BYTES_MAX,
+): readonly Operation[] {
   if (!Array.isArray(operations)) throw wrongType("operations", "an array", operations);
-  return operations.map((operation: unknown, index) => {
-    const name = `operations[${index}]`;
-    objectWith()(name, operation);
-    const { key, value } = operation as Partial<Operation>;
-    const own = ownKey(`${name}.key`, key);
-    return value === undefined ? { key: own } : { key: own, value: ownValue(`${name}.value`, value) };
-  });
+  const own: OwnOperation[] = [];
+  let itemsBytes = 0;
+  for (let index = 0; index < operations.length; index += 1) {
+    const operation = operationAt(operations, index);
+    itemsBytes += itemSizeBytes(operation.value, operation.key);
+    own.push(operation);
+  }
+  if (itemsBytes > itemsBytesMax) throw new TransactionTooLargeError(itemsBytes, itemsBytesMax);
+  let buffer: ArrayBuffer | undefined;
+  let usedBytes = 0;
+  const copy = (bytes: Uint8Array): Uint8Array => {
+    if (bytes.length <= HEAP_ARRAY_BYTES_MAX) return copyBytes(bytes);
+    buffer ??= new ArrayBuffer(itemsBytes);
+    const view = new Uint8Array(buffer, usedBytes, bytes.length);
+    view.set(bytes);
+    usedBytes += bytes.length;
+    return view;
+  };
+  for (const operation of own) {
+    operation.key = copy(operation.key);
+    operation.value &&= copy(operation.value);
+  }
+  return own;
 }
 
 /** A checked copy of a scan's options. */
@@ -89,4 +118,37 @@ export function guardedTransaction(inner: Transaction): Transaction {
     put: (key, value) => inner.put(ownKey("key", key), ownValue("value", value)),
     del: (key) => inner.del(ownKey("key", key)),
   };
+}
+
+interface OwnOperation {
+  key: Key;
+  value: Uint8Array | undefined;
+}
+
+function operationAt(operations: readonly unknown[], index: number): OwnOperation {
+  try {
+    return checkedOperation(operations[index], "", "", "");
+  } catch {
+    // Making the names costs more than the checks, so only a wrong operation is checked with them.
+    const name = `operations[${index}]`;
+    return checkedOperation(operations[index], name, `${name}.key`, `${name}.value`);
+  }
+}
+
+function checkedOperation(
+  operation: unknown,
+  name: string,
+  keyName: string,
+  valueName: string,
+): OwnOperation {
+  checkObject(name, operation);
+  const { key, value } = operation as Partial<Operation>;
+  checkKey(keyName, key);
+  if (value !== undefined) checkValue(valueName, value);
+  return { key, value };
+}
+
+function checkValue(name: string, value: unknown): asserts value is Uint8Array {
+  checkBytes(name, value);
+  if (value.length > ITEM_VALUE_BYTES_MAX) throw new ValueTooLongError(value.length, ITEM_VALUE_BYTES_MAX);
 }

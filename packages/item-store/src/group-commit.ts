@@ -190,6 +190,7 @@ export class GroupCommit {
       // Gone if it was cancelled meanwhile.
       for (const other of refused) if (this.withdraw(other)) other.done(error);
     }
+    if (this.#queue[0]?.submission !== submission) await this.#options.memtables.giveUpRoom();
   }
 
   /** Moves the first transactions of the queue that fit one entry into the group and builds the entry. */

@@ -60,6 +60,8 @@ export interface ItemStoreOptions {
    * `resizeJournal` and `moveJournal` of the ports. By default the journal stays as it is.
    */
   readonly journalHalfBlocksMax?: number | undefined;
+  /** Blocks that half the journal may take for one transaction, until that is flushed. Default `journalHalfBlocksMax`. */
+  readonly transactionBlocksMax?: number | undefined;
   /** Bytes of items gathered before they are written out; default {@link MEMTABLE_BYTES_MAX}. */
   readonly memtableBytesMax?: number | undefined;
   /** Bytes of clean items remembered; default {@link READ_CACHE_BYTES_MAX}. */
@@ -142,6 +144,7 @@ export class ItemStore {
       ports,
       clock: ports.clock,
       halfBlocksMax: options.journalHalfBlocksMax ?? 0,
+      transactionBlocksMax: options.transactionBlocksMax ?? 0,
     });
     this.#itemsBytesMax = size.itemsBytesMax;
     const cache = new ReadCache(options.readCacheBytesMax ?? READ_CACHE_BYTES_MAX);
@@ -275,7 +278,7 @@ export class ItemStore {
    *   wait, and try again; {@link JournalWriteError} `ERR_HOLDFAST_JOURNAL_WRITE`: outcome unknown, the store has ended.
    */
   async transact(given: readonly Operation[], signal?: AbortSignal): Promise<void> {
-    const operations = ownOperations(given);
+    const operations = ownOperations(given, this.#itemsBytesMax);
     checkLive(signal, "the commit");
     if (this.#isOver) await this.#refuse();
     if (operations.length === 0) return;

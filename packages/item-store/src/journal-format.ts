@@ -1,7 +1,8 @@
 /*
  * The journal's bytes: entries, each one group commit, one behind the other in one half of the region.
  *
- * An entry starts at a block, takes whole blocks of 4 KiB, and is one write. All integers little-endian.
+ * An entry starts at a block, takes whole blocks of 4 KiB, and is one write. The device may tear it anywhere: one
+ * checksum covers all of it, so a transaction of any length is replayed whole or not at all. All integers little-endian.
  *
  *   OFFSET  SIZE  MEANING
  *        0     4  CRC-32C of bytes 4 … 63+length
@@ -43,8 +44,11 @@ export const JOURNAL_MAGIC = 0x314a4648;
 /** Bytes of an item beside its value and its key's tail. */
 export const JOURNAL_ITEM_BYTES: number = KEY_BYTES + 8 + 4;
 
-/** Longest entry with its header, 4 MiB: bounds a transaction, and what a replay takes for a length. */
-export const JOURNAL_ENTRY_BYTES_MAX: number = 4 * 1024 * 1024;
+/** Longest entry with its header, 32 MiB: bounds a transaction, and what a replay takes for a length. */
+export const JOURNAL_ENTRY_BYTES_MAX: number = 32 * 1024 * 1024;
+
+/** A builder does not keep a larger buffer for smaller entries. */
+const KEPT_BUFFER_BYTES = 4 * 1024 * 1024;
 
 /** The lengths of a tombstone under a short key, as in format 1. */
 const TOMBSTONE = 0xffff_ffff;
@@ -140,8 +144,8 @@ export class EntryBuilder {
   /** Begins an entry whose items take `itemsBytes`; what was built before is gone. */
   begin(itemsBytes: number): void {
     const sizeBytes = entrySizeBlocks(itemsBytes) * BLOCK_BYTES;
-    if (sizeBytes > this.#bytes.length) {
-      this.#bytes = new Uint8Array(Math.min(2 * sizeBytes, Math.max(sizeBytes, JOURNAL_ENTRY_BYTES_MAX)));
+    if (sizeBytes > this.#bytes.length || this.#bytes.length > KEPT_BUFFER_BYTES) {
+      this.#bytes = new Uint8Array(Math.min(2 * sizeBytes, Math.max(sizeBytes, KEPT_BUFFER_BYTES)));
       this.#view = new DataView(this.#bytes.buffer);
     }
     this.#end = HEADER_BYTES;

@@ -5,6 +5,9 @@
  * grows by moving elsewhere, and shrinks where it is, which takes no blocks. A short half that was filled soon grows when its
  * epoch is recorded; where blocks are scarce it stays as it is. A transaction that is too long for a short half waits until
  * it has grown.
+ *
+ * A transaction that exceeds even a long half gets an oversized one. The volume keeps no reserve for replaying such a half, so it is cut
+ * back as soon as that transaction is flushed or refused.
  */
 import { type Clock, invariant } from "@holdfast/environment";
 import { type Journal, entryItemsBytesMax } from "./journal.ts";
@@ -24,6 +27,8 @@ export interface JournalSizeOptions {
   readonly clock: Pick<Clock, "now">;
   /** Length that halves grow to. */
   readonly halfBlocksMax: number;
+  /** Length that a half may have for one transaction. */
+  readonly transactionBlocksMax: number;
 }
 
 /** Decides how long the halves of one journal are. */
@@ -31,6 +36,8 @@ export class JournalSize {
   readonly #options: JournalSizeOptions;
   /** The initial length of a half, to which it shrinks again. */
   readonly #restingBlocks: number;
+  /** The greatest length of a half that is not oversized. */
+  readonly #usualBlocksMax: number;
   /** The epoch that was written to last, and when that began. */
   #epoch = 0n;
   #beganMs = 0;
@@ -41,11 +48,20 @@ export class JournalSize {
     this.#options = options;
     const { journal } = options;
     this.#restingBlocks = Math.min(journal.half(1n).lengthBlocks, journal.half(2n).lengthBlocks);
+    this.#usualBlocksMax = Math.max(
+      journal.half(1n).lengthBlocks,
+      journal.half(2n).lengthBlocks,
+      options.halfBlocksMax,
+    );
   }
 
   /** Bytes of items that one entry can have, once a half has grown for it. */
   get itemsBytesMax(): number {
-    const lengthBlocks = Math.max(this.#restingBlocks, this.#options.halfBlocksMax);
+    const lengthBlocks = Math.max(
+      this.#restingBlocks,
+      this.#options.halfBlocksMax,
+      this.#options.transactionBlocksMax,
+    );
     const half = { start: 0n, lengthBlocks };
     return entryItemsBytesMax({ first: half, second: half });
   }
@@ -91,11 +107,21 @@ export class JournalSize {
   async growFor(itemsBytes: number): Promise<void> {
     const { journal, ports } = this.#options;
     const { epoch } = journal;
-    await this.#grow(epoch);
+    if (entrySizeBlocks(itemsBytes) <= this.#usualBlocksMax) await this.#grow(epoch);
     if (this.canHold(itemsBytes)) return;
     const moved = await ports.moveJournal?.(journal.half(epoch), entrySizeBlocks(itemsBytes));
     invariant(moved !== undefined, "only a journal that can move takes entries longer than its halves");
     journal.moved(epoch, moved);
+  }
+
+  /** The length of an epoch's half, without what it has for one transaction only. */
+  usualBlocks(epoch: bigint): number {
+    return Math.min(this.#options.journal.half(epoch).lengthBlocks, this.#usualBlocksMax);
+  }
+
+  /** Cuts back the half of an epoch if it is oversized. None of its entries is needed. */
+  async cutBack(epoch: bigint): Promise<void> {
+    await this.#resize(epoch, this.usualBlocks(epoch));
   }
 
   /** Both halves, none of which has an entry that is needed, become as short as they were at first. */

@@ -229,6 +229,12 @@ export class Memtables {
     }
   }
 
+  /** In the turn: the transaction that {@link makeRoom} worked for was refused or cancelled. */
+  async giveUpRoom(): Promise<void> {
+    const { size, journal } = this.#options;
+    if (this.#active.rowCount === 0 && this.#frozen === undefined) await size.cutBack(journal.epoch);
+  }
+
   async #awaitBlocks(wait: () => Promise<void>): Promise<void> {
     this.#isAdmitting = true;
     try {
@@ -346,6 +352,7 @@ export class Memtables {
     // Tried again with the same segments: blocks that a server was told of are not given back.
     await this.#shortage.retry(() => ports.recordSegments(segments, epoch));
     await this.#leaveDoubtfulHalf(epoch);
+    await this.#options.size.cutBack(epoch);
     await this.#options.size.growIfBusy(epoch);
     // No await from here on: a reader sees the items in the frozen table, or in cache and manifest.
     cache.adopt(table);
@@ -358,7 +365,9 @@ export class Memtables {
     const { ports, journal } = this.#options;
     const half = journal.doubtfulHalf(epoch);
     if (half === undefined) return;
-    const moved = await this.#shortage.retry(async () => ports.moveJournal?.(half));
+    const moved = await this.#shortage.retry(async () =>
+      ports.moveJournal?.(half, this.#options.size.usualBlocks(epoch)),
+    );
     invariant(moved !== undefined, "only a journal that can move has doubtful halves");
     journal.moved(epoch, moved);
   }

@@ -257,6 +257,7 @@ export class MemberParts {
       },
       {
         journalHalfBlocksMax: this.#sizes.journalHalfBlocks,
+        transactionBlocksMax: this.#sizes.transactionBlocks,
         ...storeLimits,
         journal: journal.region,
         // A member that cannot write must leave: it would check healthy and keep its locks. A lost journal keeps its own error, because

@@ -19,7 +19,9 @@ export interface VolumeSizes {
   readonly restingHalfBlocks: number;
   /** Blocks that half a journal grows to while its member writes much. */
   readonly journalHalfBlocks: number;
-  /** Free blocks that stay in one run, so that half a journal at rest can grow for the longest transaction; 0 if it need not. */
+  /** Blocks of the longest transaction. Half a journal exceeds `journalHalfBlocks` only for such a transaction, and only until it is flushed. */
+  readonly transactionBlocks: number;
+  /** Free blocks that stay in one run, so that half a journal at rest can grow for a transaction of up to 4 MiB; 0 if it need not. */
   readonly keptRunBlocks: number;
   /** Blocks of a full segment that compaction writes. */
   readonly segmentBlocks: number;
@@ -54,8 +56,20 @@ const SPARES: Bounds = { least: 4, most: SPARES_MAX, share: 1024n };
 /** 128 blocks hold what the largest single change dirties several times over; 1,024 blocks are 4 MiB. */
 const GRANT_BLOCKS: Bounds = { least: 128, most: 1024, share: 512n };
 
-/** A half of 16 MiB holds a memtable; one of 1 MiB a group of transactions, and the largest value with room to spare. */
+/** A half of 16 MiB holds a memtable; one of 1 MiB a group of transactions. */
 const JOURNAL_HALF_BLOCKS: Bounds = { least: 256, most: 4096, share: 128n };
+
+/** A transaction needs free space of {@link LONG_HALF_ROOM} times its size, so the longest one fits while a quarter of the volume is free. */
+const TRANSACTION_BLOCKS: Bounds = { least: 256, most: JOURNAL_ENTRY_BYTES_MAX / BLOCK_BYTES, share: 16n };
+
+/**
+ * The reserves cover no half longer than `journalHalfBlocks`. A longer one needs so many times its length in free blocks: for itself, for
+ * its flush, and for its replay if the member dies.
+ */
+export const LONG_HALF_ROOM = 4;
+
+/** 4 MiB: transactions up to this size also work on a volume that is nearly full. */
+const KEPT_RUN_BLOCKS_MAX = 1024;
 
 /** Smallest volume, in blocks, that has all spares: slightly less than 64 MiB. */
 const FULL_SPARES_BLOCKS = 14_000n;
@@ -97,6 +111,7 @@ export function sizesFor(dataCount: bigint): VolumeSizes {
     sparesCount: dataCount < FULL_SPARES_BLOCKS ? within(SPARES, dataCount) : SPARES_MAX,
     restingHalfBlocks: JOURNAL_HALF_BLOCKS.least,
     journalHalfBlocks,
+    transactionBlocks: within(TRANSACTION_BLOCKS, dataCount),
     keptRunBlocks: keptRunBlocks(journalHalfBlocks),
     segmentBlocks,
     kept: { rewrite, accepted, merge, data },
@@ -106,7 +121,7 @@ export function sizesFor(dataCount: bigint): VolumeSizes {
 
 function keptRunBlocks(journalHalfBlocks: number): number {
   if (journalHalfBlocks === JOURNAL_HALF_BLOCKS.least) return 0;
-  const longest = Math.min(journalHalfBlocks, JOURNAL_ENTRY_BYTES_MAX / BLOCK_BYTES);
+  const longest = Math.min(journalHalfBlocks, KEPT_RUN_BLOCKS_MAX);
   // One chunk more, since a run may begin within one.
   return inChunks(longest) + CHUNK_BLOCKS;
 }

@@ -54,6 +54,53 @@ test("a journal grows for a transaction that is longer than it, and a replay fin
   expect(await rows(reader)).toHaveLength(69);
 });
 
+test.each([
+  { fate: "whole", count: 170 },
+  { fate: "torn", count: 0 },
+])(
+  "a transaction of 10 MB whose entry is $fate when its member dies leaves $count items",
+  async ({ fate, count }) => {
+    const writer = await world.open();
+    let isWritten = false;
+    world.device.onWrite = ({ block, bytes }) => {
+      if (bytes.length < 8 * MIB) return undefined;
+      world.device.bytes.set(bytes, Number(block) * 4096);
+      if (fate === "torn") world.device.block(block + 1500n).fill(0);
+      writer.host.kill();
+      isWritten = true;
+      return "lose";
+    };
+    const data = await writer.member.dataset();
+
+    void Promise.allSettled([
+      data.batch(Array.from({ length: 170 }, (_, index) => ({ key: `k${index}`, value: LONG }))),
+    ]);
+    await world.until(() => isWritten);
+
+    expect(await rows(server)).toHaveLength(count);
+  },
+);
+
+test("a half that grew beyond its usual length for one transaction is cut back after the flush", async () => {
+  const writer = await world.open();
+
+  await write(writer, "k", 170);
+
+  expect(await rows(server)).toHaveLength(170);
+  expect(lengths(writer)).toEqual([2493, 1854]);
+});
+
+test("a transaction of more than 32 MiB is refused with the limit, before anything is written", async () => {
+  const data = await server.member.dataset();
+  const value = new Uint8Array(65_536);
+  const changes = Array.from({ length: 512 }, (_, index) => ({ key: `k${index}`, value }));
+
+  await expect(data.batch(changes)).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_TRANSACTION_TOO_LARGE",
+    facts: { maxBytes: 32 * MIB - 64 },
+  });
+});
+
 test("on a full volume a member that rested can delete as much at once as one transaction holds", async () => {
   world = await MemberWorld.format({ sizeBytes: 256 * MIB });
   server = await world.open();

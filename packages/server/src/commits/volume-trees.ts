@@ -36,6 +36,7 @@ import {
   NO_EVIDENCE,
   UNKNOWN_OWNER,
   MemberRecords,
+  LONG_HALF_ROOM,
   NoSpaceError,
   type NoSpaceErrorCode,
 } from "@holdfast/volume";
@@ -54,7 +55,7 @@ export interface VolumeTreesOptions {
   /** Sizes of grants and spares, and the reserves that data may not use. */
   readonly sizes: Pick<
     VolumeSizes,
-    "grantBlocks" | "sparesCount" | "kept" | "keptRunBlocks" | "segmentBlocks"
+    "grantBlocks" | "journalHalfBlocks" | "sparesCount" | "kept" | "keptRunBlocks" | "segmentBlocks"
   >;
 }
 
@@ -212,7 +213,10 @@ export class VolumeTrees {
    * @throws {@link NoSpaceError} as {@link takeFor}; also when no run is as long.
    */
   async takeRun(blocks: number, what: string): Promise<Extent> {
-    const hasRoom = (await this.roomFor("accepted")) >= blocks;
+    const hasRoom =
+      blocks > this.#options.sizes.journalHalfBlocks
+        ? (await this.roomFor("data")) >= LONG_HALF_ROOM * blocks
+        : (await this.roomFor("accepted")) >= blocks;
     const extent = hasRoom ? await this.free.allocate(blocks) : undefined;
     if (extent === undefined || extent.lengthBlocks < blocks)
       throw new NoSpaceError(blocks, what, this.#shortage);
