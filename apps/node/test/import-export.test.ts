@@ -119,13 +119,13 @@ test.each([
   },
   {
     what: "a key that is too long",
-    source: `{"key":"a","value":1}\n{"key":"${"k".repeat(30)}","value":1}\n`,
-    message: /^line 2: a user key has 1 to 21 bytes, this one has 30; imported before it: 1$/,
+    source: `{"key":"a","value":1}\n{"key":"${"k".repeat(1030)}","value":1}\n`,
+    message: /^line 2: a user key has 1 to 1024 bytes, this one has 1030; imported before it: 1$/,
   },
   {
     what: "a value that is too long",
-    source: `{"key":"a","value":1}\n{"key":"b","value":"${"v".repeat(70_000)}"}\n`,
-    message: /^line 2: a value has at most 65536 bytes, this one has 70000; imported before it: 1$/,
+    source: `{"key":"a","value":1}\n{"key":"b","value":"${"v".repeat(1_070_000)}"}\n`,
+    message: /^line 2: a value has at most 1048576 bytes, this one has 1070000; imported before it: 1$/,
   },
   {
     what: "base64 that is none",

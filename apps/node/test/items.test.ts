@@ -89,7 +89,7 @@ describe("one item", () => {
   let url = "";
 
   beforeAll(async () => {
-    url = await place.volume("volume.hf");
+    url = await place.volume("volume.hf", 256n << 20n);
     await place.member(url, ["--log-level", "error"]);
   });
 
@@ -133,35 +133,36 @@ describe("what no item can be is refused:", () => {
   let url = "";
 
   beforeAll(async () => {
-    url = await place.volume("volume.hf");
+    url = await place.volume("volume.hf", 256n << 20n);
     await place.member(url, ["--log-level", "error"]);
   });
 
   test.each([
-    { what: "too long a key", key: "k".repeat(22), lengthBytes: 22 },
+    { what: "too long a key", key: "k".repeat(1025), lengthBytes: 1025 },
     { what: "an empty key", key: "", lengthBytes: 0 },
-    { what: "a key of few letters and many bytes", key: "ü".repeat(11), lengthBytes: 22 },
+    { what: "a key of few letters and many bytes", key: "ü".repeat(513), lengthBytes: 1026 },
   ])("$what", async ({ key, lengthBytes }) => {
     const result = await place.run(["put", url, key, "value", "--json"]);
 
     expect(result).toMatchObject({ code: 2, stdout: "" });
     expect(errorOf(result)).toEqual({
       code: "ERR_HOLDFAST_KEY_TOO_LONG",
-      message: `a user key has 1 to 21 bytes, this one has ${lengthBytes}`,
+      message: `a user key has 1 to 1024 bytes, this one has ${lengthBytes}`,
     });
   });
 
-  test("a value of more than 64 KiB; one of 64 KiB is taken", async () => {
+  test("a value of more than 1 MiB; one of 1 MiB is taken", async () => {
     const put = ["put", url, "long", "-"];
-    const refused = await place.run(put, { input: "x".repeat(65_537) });
+    const refused = await place.run(put, { input: "x".repeat(1_048_577) });
 
     expect(refused).toMatchObject({
       code: 2,
-      stderr: "holdfast: a value has at most 65536 bytes, this one has 65537 (ERR_HOLDFAST_VALUE_TOO_LONG)\n",
+      stderr:
+        "holdfast: a value has at most 1048576 bytes, this one has 1048577 (ERR_HOLDFAST_VALUE_TOO_LONG)\n",
     });
     expect(await place.run(["get", url, "long"])).toMatchObject({ code: 3 });
-    await place.succeed(put, { input: "x".repeat(65_536) });
-    expect(await place.succeed(["get", url, "long"])).toHaveLength(65_536);
+    await place.succeed(put, { input: "x".repeat(1_048_576) });
+    expect(await place.succeed(["get", url, "long"])).toHaveLength(1_048_576);
   });
 
   test.each(["nothing", "n".repeat(100)])(

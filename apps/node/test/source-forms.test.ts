@@ -270,13 +270,13 @@ describe("what cannot be kept or read is refused by its line and cause:", () => 
     },
     {
       what: "a line without end",
-      source: `{"id":1}\n"${"x".repeat(1_100_000)}`,
-      error: "line 2 has more than 1048576 characters: no record can",
+      source: `{"id":1}\n"${"x".repeat(8_400_000)}`,
+      error: "line 2 has more than 8388608 characters: no record can",
     },
     {
       what: "an element without end",
-      source: `[{"id":1}\n,"${"x ".repeat(600_000)}`,
-      error: "element 1 (line 2) has more than 1048576 characters: no record can",
+      source: `[{"id":1}\n,"${"x ".repeat(4_200_000)}`,
+      error: "element 1 (line 2) has more than 8388608 characters: no record can",
     },
   ])("$what", async ({ source, encoding, items = 1, error }) => {
     const reading = await read(source, BY_ID, encoding);

@@ -17,6 +17,13 @@ export const ADMISSION_FAILURES_MAX = 8;
 /** Pause after a refusal, in milliseconds. */
 const ADMISSION_PAUSE_MS = 50;
 
+/** The blocks that flushing needs. */
+export interface BlockNeed {
+  readonly blocks: number;
+  /** Blocks that may stay unused at the end of each run, because an item is not split. 0 if any run will do. */
+  readonly endBlocks: number;
+}
+
 /** What an admission works with. */
 export interface AdmissionOptions {
   readonly space: StorePool;
@@ -38,13 +45,16 @@ export class Admission {
    *
    * @throws the error of a full volume.
    */
-  async admit(neededBlocks: () => number): Promise<void> {
+  async admit(need: () => BlockNeed): Promise<void> {
     const { space, clock } = this.#options;
     let failureCount = 0;
-    while (!this.isAdmitted(neededBlocks())) {
+    while (!this.isAdmitted(need())) {
       this.#options.check();
       try {
-        await space.ensure(neededBlocks());
+        const { blocks, endBlocks } = need();
+        if (endBlocks > 0 && space.ensureLongRuns !== undefined)
+          await space.ensureLongRuns(blocks, endBlocks);
+        else await space.ensure(blocks);
       } catch (error) {
         failureCount += 1;
         if (!isShortOfSpace(error) || failureCount === ADMISSION_FAILURES_MAX) throw error;
@@ -53,8 +63,10 @@ export class Admission {
     }
   }
 
-  /** True if the pool has `blocks` free blocks. */
-  isAdmitted(blocks: number): boolean {
-    return this.#options.space.freeBlocks >= blocks;
+  /** True if the pool has the needed blocks. */
+  isAdmitted({ blocks, endBlocks }: BlockNeed): boolean {
+    const { space } = this.#options;
+    const inLongRuns = endBlocks > 0 ? space.blocksInLongRuns?.(endBlocks) : undefined;
+    return (inLongRuns ?? space.freeBlocks) >= blocks;
   }
 }

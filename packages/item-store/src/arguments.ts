@@ -39,6 +39,7 @@ const STORE_OPTIONS: OptionChecks<ItemStoreOptions> = {
   journal: objectWith(),
   journalHalfBlocksMax: integerIn(JOURNAL_HALF_BLOCKS_MIN, JOURNAL_HALF_BLOCKS_MAX),
   transactionBlocksMax: integerIn(JOURNAL_HALF_BLOCKS_MIN, JOURNAL_HALF_BLOCKS_MAX),
+  valueBytesMax: integerIn(0, ITEM_VALUE_BYTES_MAX),
   memtableBytesMax: bytesMax,
   readCacheBytesMax: bytesMax,
   blockCacheBytesMax: bytesMax,
@@ -75,12 +76,15 @@ export function ownValue(name: string, value: unknown): Uint8Array {
 export function ownOperations(
   operations: unknown,
   itemsBytesMax: number = JOURNAL_ENTRY_BYTES_MAX,
+  valueBytesMax: number = ITEM_VALUE_BYTES_MAX,
 ): readonly Operation[] {
   if (!Array.isArray(operations)) throw wrongType("operations", "an array", operations);
   const own: OwnOperation[] = [];
   let itemsBytes = 0;
   for (let index = 0; index < operations.length; index += 1) {
     const operation = operationAt(operations, index);
+    const valueBytes = operation.value?.length ?? 0;
+    if (valueBytes > valueBytesMax) throw new ValueTooLongError(valueBytes, valueBytesMax);
     itemsBytes += itemSizeBytes(operation.value, operation.key);
     own.push(operation);
   }

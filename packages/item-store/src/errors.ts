@@ -3,6 +3,7 @@
  * error.
  */
 import { firstCause, HoldfastError } from "@holdfast/environment";
+import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 
 /** A user key that is empty or has more bytes than fit one key. */
 export class KeyTooLongError extends HoldfastError<
@@ -25,10 +26,12 @@ export class ValueTooLongError extends HoldfastError<
   { readonly lengthBytes: number; readonly maxBytes: number }
 > {
   constructor(lengthBytes: number, maxBytes: number) {
+    const isVolumeSmall = lengthBytes <= ITEM_VALUE_BYTES_MAX;
+    const remedy = isVolumeSmall ? ": volumes of 256 MiB or more take values of 1 MiB" : "";
     super(
       "ERR_HOLDFAST_VALUE_TOO_LONG",
       "usage",
-      `a value has at most ${maxBytes} bytes, this one has ${lengthBytes}`,
+      `a value has at most ${maxBytes} bytes${isVolumeSmall ? " on this volume" : ""}, this one has ${lengthBytes}${remedy}`,
       { lengthBytes, maxBytes },
     );
   }

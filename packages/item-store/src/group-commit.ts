@@ -10,9 +10,9 @@
  */
 import type { Mutex } from "@holdfast/environment";
 import type { Key } from "@holdfast/wire-format";
-import { CommitQueueFullError } from "./errors.ts";
+import { CommitQueueFullError, ValueTooLongError } from "./errors.ts";
 import type { Journal } from "./journal.ts";
-import type { Memtables } from "./memtables.ts";
+import type { EntrySize, Memtables } from "./memtables.ts";
 import { isShortOfSpace } from "./shortage.ts";
 
 /** Items of one group, 1 MiB, unless a single transaction is longer: bounds how long the first of a group waits. */
@@ -48,12 +48,13 @@ export interface GroupCommitOptions {
   /** Held for each group, so that other holders never see a group half applied. */
   readonly turn: Mutex;
   readonly queueBytesMax: number;
+  readonly valueBytesMax: number;
   checkCommitted(): Promise<void>;
   /** Told once when a group failed. */
   failed(error: unknown): void;
 }
 
-interface Queued {
+interface Queued extends EntrySize {
   readonly submission: Submission;
   /** Its place in the order of effect, from 1. */
   readonly position: number;
@@ -88,12 +89,15 @@ export class GroupCommit {
    */
   submit(submission: Submission): void {
     if (this.#closed !== undefined) throw this.#closed;
-    const { queueBytesMax } = this.#options;
+    const { queueBytesMax, valueBytesMax } = this.#options;
+    const { operations, itemsBytes, isDeletesOnly } = submission;
+    const longestValueBytes = operations.reduce((most, { value }) => Math.max(most, value?.length ?? 0), 0);
+    if (longestValueBytes > valueBytesMax) throw new ValueTooLongError(longestValueBytes, valueBytesMax);
     if (this.#queuedBytes > 0 && this.#queuedBytes + submission.itemsBytes > queueBytesMax)
       throw new CommitQueueFullError(this.#queuedBytes, queueBytesMax);
     this.#position += 1;
     this.#queuedBytes += submission.itemsBytes;
-    this.#queue.push({ submission, position: this.#position });
+    this.#queue.push({ submission, position: this.#position, itemsBytes, longestValueBytes, isDeletesOnly });
     if (this.#failure !== undefined) this.fail(this.#failure);
     else if (!this.#isPumping) {
       this.#isPumping = true;
@@ -174,10 +178,11 @@ export class GroupCommit {
 
   /** Makes room for the first of the queue, or refuses it. */
   async #makeRoom(): Promise<void> {
-    const submission = this.#queue[0]?.submission;
-    if (submission === undefined) return;
+    const first = this.#queue[0];
+    if (first === undefined) return;
+    const { submission } = first;
     try {
-      await this.#options.memtables.makeRoom(submission.itemsBytes, submission.isDeletesOnly);
+      await this.#options.memtables.makeRoom(first);
     } catch (error) {
       if (!isShortOfSpace(error)) throw error;
       // Also refuse queued transactions that need as much space. They have waited as long, and would fail one by one.
@@ -190,22 +195,26 @@ export class GroupCommit {
       // Gone if it was cancelled meanwhile.
       for (const other of refused) if (this.withdraw(other)) other.done(error);
     }
-    if (this.#queue[0]?.submission !== submission) await this.#options.memtables.giveUpRoom();
+    if (this.#queue[0] !== first) await this.#options.memtables.giveUpRoom();
   }
 
   /** Moves the first transactions of the queue that fit one entry into the group and builds the entry. */
   #takeGroup(): readonly Queued[] {
     const { journal, memtables } = this.#options;
-    let [count, itemsBytes, isDeletesOnly] = [0, 0, true];
-    for (const { submission } of this.#queue) {
-      const together = itemsBytes + submission.itemsBytes;
-      isDeletesOnly &&= submission.isDeletesOnly;
-      if ((count > 0 && together > GROUP_BYTES_MAX) || !memtables.hasRoom(together, isDeletesOnly)) break;
-      itemsBytes = together;
+    let count = 0;
+    let size: EntrySize = { itemsBytes: 0, longestValueBytes: 0, isDeletesOnly: true };
+    for (const queued of this.#queue) {
+      const together = {
+        itemsBytes: size.itemsBytes + queued.itemsBytes,
+        longestValueBytes: Math.max(size.longestValueBytes, queued.longestValueBytes),
+        isDeletesOnly: size.isDeletesOnly && queued.isDeletesOnly,
+      };
+      if ((count > 0 && together.itemsBytes > GROUP_BYTES_MAX) || !memtables.hasRoom(together)) break;
+      size = together;
       count += 1;
     }
     this.#group = this.#queue.splice(0, count);
-    journal.entry.begin(itemsBytes);
+    journal.entry.begin(size.itemsBytes);
     for (const { submission } of this.#group)
       submission.operations.forEach(({ key, value }, index) =>
         journal.entry.add(key, submission.seqs[index] ?? 0n, value),

@@ -62,6 +62,8 @@ export interface ItemStoreOptions {
   readonly journalHalfBlocksMax?: number | undefined;
   /** Blocks that half the journal may take for one transaction, until that is flushed. Default `journalHalfBlocksMax`. */
   readonly transactionBlocksMax?: number | undefined;
+  /** Bytes of the longest value, if the device is too small for values of 1 MiB. */
+  readonly valueBytesMax?: number | undefined;
   /** Bytes of items gathered before they are written out; default {@link MEMTABLE_BYTES_MAX}. */
   readonly memtableBytesMax?: number | undefined;
   /** Bytes of clean items remembered; default {@link READ_CACHE_BYTES_MAX}. */
@@ -113,6 +115,7 @@ export class ItemStore {
   readonly #itemsBytesMax: number;
   /** The last epoch in which a shipped write arrived. */
   #servingEpoch: bigint | undefined;
+  readonly #valueBytesMax: number;
   #failure: unknown;
   #closing: Promise<void> | undefined;
   #isClosed = false;
@@ -147,6 +150,7 @@ export class ItemStore {
       transactionBlocksMax: options.transactionBlocksMax ?? 0,
     });
     this.#itemsBytesMax = size.itemsBytesMax;
+    this.#valueBytesMax = options.valueBytesMax ?? Infinity;
     const cache = new ReadCache(options.readCacheBytesMax ?? READ_CACHE_BYTES_MAX);
     this.#cache = cache;
     this.#ranges = new LockRanges(() => cache.nextStamp());
@@ -176,6 +180,7 @@ export class ItemStore {
       memtables: this.#memtables,
       turn,
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
+      valueBytesMax: this.#valueBytesMax,
       checkCommitted: () => ports.checkCommitted(),
       failed,
     });
@@ -278,7 +283,7 @@ export class ItemStore {
    *   wait, and try again; {@link JournalWriteError} `ERR_HOLDFAST_JOURNAL_WRITE`: outcome unknown, the store has ended.
    */
   async transact(given: readonly Operation[], signal?: AbortSignal): Promise<void> {
-    const operations = ownOperations(given, this.#itemsBytesMax);
+    const operations = ownOperations(given, this.#itemsBytesMax, this.#valueBytesMax);
     checkLive(signal, "the commit");
     if (this.#isOver) await this.#refuse();
     if (operations.length === 0) return;

@@ -17,7 +17,7 @@ import { ROW_STRIDE_BYTES, RowOrder } from "./row-order.ts";
 import { TableCursor } from "./table-cursor.ts";
 
 /** Bytes in the longest value of an item. */
-export const ITEM_VALUE_BYTES_MAX = 65_536;
+export const ITEM_VALUE_BYTES_MAX = 1_048_576;
 
 /** Bytes that a row takes beside its value: key, seq, place and length of the value, hash, two slots. */
 export const ROW_BYTES: number = KEY_BYTES + 8 + 4 + 4 + 4 + 8;
@@ -138,10 +138,13 @@ export class ItemTable {
     position.rowOffset = row * ROW_STRIDE_BYTES;
     const lengths = this.#lengths[row] as number;
     position.valueLength = valueLengthOf(lengths);
+    position.tailLength = tailLengthOf(lengths);
     if (lengths === NO_VALUE) return;
     const place = this.#places[row] as number;
     position.values = this.#arena.viewOf(place);
     position.valueOffset = offsetOf(place);
+    position.tails = position.values;
+    position.tailOffset = position.valueOffset - position.tailLength;
   }
 
   /** Bytes in the key of a row. */

@@ -10,6 +10,7 @@
  * back as soon as that transaction is flushed or refused.
  */
 import { type Clock, invariant } from "@holdfast/environment";
+import { CHUNK_BLOCKS } from "@holdfast/segment";
 import { type Journal, entryItemsBytesMax } from "./journal.ts";
 import { entrySizeBlocks } from "./journal-format.ts";
 import type { StorePorts } from "./ports.ts";
@@ -51,7 +52,8 @@ export class JournalSize {
     this.#usualBlocksMax = Math.max(
       journal.half(1n).lengthBlocks,
       journal.half(2n).lengthBlocks,
-      options.halfBlocksMax,
+      // Blocks come in whole chunks.
+      Math.ceil(options.halfBlocksMax / CHUNK_BLOCKS) * CHUNK_BLOCKS,
     );
   }
 
@@ -107,7 +109,7 @@ export class JournalSize {
   async growFor(itemsBytes: number): Promise<void> {
     const { journal, ports } = this.#options;
     const { epoch } = journal;
-    if (entrySizeBlocks(itemsBytes) <= this.#usualBlocksMax) await this.#grow(epoch);
+    if (entrySizeBlocks(itemsBytes) <= this.#options.halfBlocksMax) await this.#grow(epoch);
     if (this.canHold(itemsBytes)) return;
     const moved = await ports.moveJournal?.(journal.half(epoch), entrySizeBlocks(itemsBytes));
     invariant(moved !== undefined, "only a journal that can move takes entries longer than its halves");

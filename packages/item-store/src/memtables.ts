@@ -17,13 +17,13 @@ import { type Cancel, type Mutex, invariant } from "@holdfast/environment";
 import { CHUNK_BLOCKS } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { ItemTable } from "./item-table.ts";
-import { Admission } from "./admission.ts";
+import { Admission, type BlockNeed } from "./admission.ts";
 import type { Journal } from "./journal.ts";
 import type { JournalSize } from "./journal-size.ts";
 import type { StoreExtent, StorePorts, StoreSpace } from "./ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
 import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
-import { blocksToWrite, itemsBytesOf } from "./write-segments.ts";
+import { blocksToWrite, endBlocksFor, itemsBytesOf } from "./write-segments.ts";
 import { writeWithRetries } from "./write-with-retries.ts";
 
 /** Default bytes of items in the active table from which on it is written out: 16 MiB. */
@@ -59,6 +59,13 @@ export interface MemtableOptions {
   check(): void;
 }
 
+/** What an entry of the journal needs room for. */
+export interface EntrySize {
+  readonly itemsBytes: number;
+  readonly longestValueBytes: number;
+  readonly isDeletesOnly: boolean;
+}
+
 interface Frozen {
   readonly table: ItemTable;
   readonly space: CountedSpace;
@@ -84,6 +91,12 @@ class CountedSpace implements StoreSpace {
   put(extent: StoreExtent): void {
     this.takenBlocks -= extent.lengthBlocks;
     this.#space.put(extent);
+  }
+
+  async takeRun(blocks: number): Promise<StoreExtent> {
+    const extent = await (this.#space.takeRun?.(blocks) ?? this.#space.take(blocks));
+    this.takenBlocks += extent.lengthBlocks;
+    return extent;
   }
 
   abandon(extent: StoreExtent): void {
@@ -200,10 +213,11 @@ export class Memtables {
     this.#cancelRest?.();
   }
 
-  /** True if an entry with `itemsBytes` of items may be written now. */
-  hasRoom(itemsBytes: number, isDeletesOnly: boolean): boolean {
+  /** True if an entry may be written now. */
+  hasRoom(entry: EntrySize): boolean {
+    const { itemsBytes, isDeletesOnly } = entry;
     if (!this.#hasJournalRoom(itemsBytes, isDeletesOnly)) return false;
-    return isDeletesOnly || this.#admission.isAdmitted(this.#neededBlocks(itemsBytes));
+    return isDeletesOnly || this.#admission.isAdmitted(this.#need(entry));
   }
 
   #hasJournalRoom(itemsBytes: number, isDeletesOnly: boolean): boolean {
@@ -213,15 +227,16 @@ export class Memtables {
   }
 
   /**
-   * Makes room in the journal for `itemsBytes` of items, waiting for a flush if necessary, and reserves blocks for them. The caller holds
+   * Makes room in the journal for the items of an entry, waiting for a flush if necessary, and reserves blocks for them. The caller holds
    * the turn.
    *
    * @throws the error of a full volume, after repeated refusals.
    */
-  async makeRoom(itemsBytes: number, isDeletesOnly: boolean): Promise<void> {
-    while (!this.hasRoom(itemsBytes, isDeletesOnly)) {
+  async makeRoom(entry: EntrySize): Promise<void> {
+    const { itemsBytes, isDeletesOnly } = entry;
+    while (!this.hasRoom(entry)) {
       if (this.#hasJournalRoom(itemsBytes, isDeletesOnly))
-        await this.#awaitBlocks(() => this.#admission.admit(() => this.#neededBlocks(itemsBytes)));
+        await this.#awaitBlocks(() => this.#admission.admit(() => this.#need(entry)));
       else if (this.#frozen !== undefined) await this.#shortage.awaitFlushBriefly(this.#frozen.recorded);
       else if (this.#active.rowCount === 0)
         await this.#awaitBlocks(() => this.#options.size.growFor(itemsBytes));
@@ -242,6 +257,15 @@ export class Memtables {
     } finally {
       this.#isAdmitting = false;
     }
+  }
+
+  #need({ itemsBytes, longestValueBytes }: EntrySize): BlockNeed {
+    const longest = Math.max(
+      longestValueBytes,
+      this.#active.longestValueBytes,
+      this.#frozen?.table.longestValueBytes ?? 0,
+    );
+    return { blocks: this.#neededBlocks(itemsBytes), endBlocks: endBlocksFor(longest, itemsBytes) };
   }
 
   /** Blocks needed to flush all tables and `itemsBytes` more, with a reserve for deletions. */

@@ -63,6 +63,8 @@ export interface StoreSpace {
    * @throws an error with code `ERR_HOLDFAST_NO_SPACE` when there is none: the flush that wanted it is tried again.
    */
   take(blocks: number): Promise<StoreExtent>;
+  /** Takes a run of at least `blocks`, also from a reserve: for an item that fits no run of {@link take}. Throws like that. */
+  takeRun?(blocks: number): Promise<StoreExtent>;
   /** Gives blocks back that nothing refers to and no write is in flight to. */
   put(extent: StoreExtent): void;
   /** Returns blocks where a failed write may still land. Without this method such blocks are left for their grantor to recover. */
@@ -79,6 +81,10 @@ export interface StorePool extends StoreSpace {
    * @throws an error with code `ERR_HOLDFAST_NO_SPACE` when the volume has too few.
    */
   ensure(blocks: number): Promise<void>;
+  /** Like {@link freeBlocks}, but only of runs of at least twice `endBlocks`, and without `endBlocks` at the end of each. */
+  blocksInLongRuns?(endBlocks: number): number;
+  /** Like {@link ensure}, for {@link blocksInLongRuns}. Without these two methods all runs count as long. */
+  ensureLongRuns?(blocks: number, endBlocks: number): Promise<void>;
   /** Returns all blocks beyond `keptBlocks`. Called when the store writes little. */
   release?(keptBlocks: number): Promise<void>;
 }

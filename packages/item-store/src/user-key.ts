@@ -1,18 +1,26 @@
 /*
- * User keys: 1 to 21 bytes of the user's choice, as keys of one dataset.
+ * User keys: 1 to 1,024 bytes of the user's choice, as keys of one dataset.
  *
  *   OFFSET  SIZE  MEANING
  *        0     1  zone, 2
  *        1     8  dataset, big-endian
  *        9     1  type, 1
- *       10    21  the user key, then zeros
- *       31     1  bytes in the user key
+ *       10    21  the first 21 bytes of the user key, then zeros
+ *       31     1  bytes in the user key; `LONG_KEY_MARK` if it has more than 21
+ *       32     …  the rest of such a key
  *
  * The order of the keys is the order of the user keys as bytes: zeros are the smallest bytes, and of two that
- * differ in trailing zeros alone the shorter comes first by its length.
+ * differ in trailing zeros alone the shorter comes first by its length. The mark exceeds every length.
  */
-import { bigintIn, checkBytes, copyBytes, ownBytes, U64_MAX } from "@holdfast/environment";
-import { checkKey, KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format";
+import { bigintIn, checkBytes, ownBytes, U64_MAX } from "@holdfast/environment";
+import {
+  checkKey,
+  KEY_BYTES,
+  KEY_BYTES_MAX,
+  type Key,
+  type KeyRange,
+  LONG_KEY_MARK,
+} from "@holdfast/wire-format";
 import { KeyTooLongError } from "./errors.ts";
 
 /** Zone of the items of datasets. */
@@ -22,7 +30,10 @@ export const DATASET_ZONE = 2;
 export const USER_ITEM_TYPE = 1;
 
 /** Bytes in the longest user key. */
-export const USER_KEY_BYTES_MAX = 21;
+export const USER_KEY_BYTES_MAX = 1024;
+
+/** Bytes of a user key that stand in the head. */
+const HEAD_BYTES = 21;
 
 const USER_KEY_OFFSET = 10;
 const LENGTH_OFFSET = KEY_BYTES - 1;
@@ -43,7 +54,7 @@ export class DatasetKeys {
    * The key of a user's key: bytes, or text that stands for its UTF-8.
    *
    * @param name - What the argument is called where it came in, for messages.
-   * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when it is empty or has more than 21 bytes.
+   * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when it is empty or has more than 1,024 bytes.
    */
   key(userKey: Uint8Array | string, name: string = "key"): Key {
     if (typeof userKey === "string") return this.#ofText(userKey, name);
@@ -54,8 +65,8 @@ export class DatasetKeys {
   #ofBytes(bytes: Uint8Array): Key {
     const { length } = bytes;
     const key = this.#begin(length);
-    // Byte by byte: for so few that is faster than a bulk copy.
-    for (let index = 0; index < length; index += 1) key[USER_KEY_OFFSET + index] = bytes[index] as number;
+    // Byte by byte: for usual keys that is faster than a bulk copy.
+    for (let index = 0; index < length; index += 1) key[placeOf(index)] = bytes[index] as number;
     return key;
   }
 
@@ -67,7 +78,7 @@ export class DatasetKeys {
     for (let index = 0; index < length; index += 1) {
       const code = text.charCodeAt(index);
       if (code > 0x7f) return this.#ofBytes(ownBytes(name, text));
-      key[USER_KEY_OFFSET + index] = code;
+      key[placeOf(index)] = code;
     }
     return key;
   }
@@ -75,10 +86,11 @@ export class DatasetKeys {
   #begin(lengthBytes: number): Key {
     if (lengthBytes === 0 || lengthBytes > USER_KEY_BYTES_MAX)
       throw new KeyTooLongError(lengthBytes, USER_KEY_BYTES_MAX);
-    const key = new Uint8Array(KEY_BYTES);
+    const isLong = lengthBytes > HEAD_BYTES;
+    const key = new Uint8Array(isLong ? placeOf(lengthBytes) : KEY_BYTES);
     const prefix = this.#prefix;
     for (let index = 0; index < USER_KEY_OFFSET; index += 1) key[index] = prefix[index] as number;
-    key[LENGTH_OFFSET] = lengthBytes;
+    key[LENGTH_OFFSET] = isLong ? LONG_KEY_MARK : lengthBytes;
     return key;
   }
 }
@@ -87,7 +99,7 @@ export class DatasetKeys {
  * The key of one user's key; {@link DatasetKeys} makes many.
  *
  * @param dataset - Identity of the dataset, 0 … 2^64−1.
- * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when it is empty or has more than 21 bytes.
+ * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when it is empty or has more than 1,024 bytes.
  */
 export function userKey(dataset: bigint, bytes: Uint8Array): Key {
   checkBytes("bytes", bytes);
@@ -100,9 +112,12 @@ export function userKey(dataset: bigint, bytes: Uint8Array): Key {
  * @throws RangeError when the key was not made by {@link userKey}.
  */
 export function userKeyBytes(key: Key): Uint8Array {
-  checkKey("key", key);
   if (!hasUserKey(key)) throw new RangeError("the key is not that of a user's item");
-  return copyBytes(key.subarray(USER_KEY_OFFSET, USER_KEY_OFFSET + (key[LENGTH_OFFSET] as number)));
+  const length =
+    key.length > KEY_BYTES ? HEAD_BYTES + key.length - KEY_BYTES : (key[LENGTH_OFFSET] as number);
+  const bytes = new Uint8Array(length);
+  for (let index = 0; index < length; index += 1) bytes[index] = key[placeOf(index)] as number;
+  return bytes;
 }
 
 /** True if a key was made by {@link userKey}, so that {@link userKeyBytes} knows the user's. */
@@ -110,7 +125,7 @@ export function hasUserKey(key: Key): boolean {
   checkKey("key", key);
   const length = key[LENGTH_OFFSET] as number;
   const isUsers = key[0] === DATASET_ZONE && key[USER_KEY_OFFSET - 1] === USER_ITEM_TYPE;
-  return isUsers && length >= 1 && length <= USER_KEY_BYTES_MAX;
+  return isUsers && (key.length > KEY_BYTES || (length >= 1 && length <= HEAD_BYTES));
 }
 
 /** Identity of the dataset that a key belongs to. */
@@ -125,14 +140,22 @@ export function datasetRange(dataset: bigint): KeyRange {
   return { start: datasetPrefix(dataset, 0), end: datasetPrefix(dataset, 0xff) };
 }
 
-/** All keys of a dataset whose user keys begin with `prefix` (0 … 21 bytes). @throws {@link KeyTooLongError} */
+/** All keys of a dataset whose user keys begin with `prefix` (0 … 1,024 bytes). @throws {@link KeyTooLongError} */
 export function prefixRange(dataset: bigint, prefix: Uint8Array): KeyRange {
   checkBytes("prefix", prefix);
-  if (prefix.length > USER_KEY_BYTES_MAX) throw new KeyTooLongError(prefix.length, USER_KEY_BYTES_MAX);
-  const { start, end } = datasetRange(dataset);
-  start.set(prefix, USER_KEY_OFFSET);
-  end.set(prefix, USER_KEY_OFFSET);
+  if (prefix.length === 0) return datasetRange(dataset);
+  // The prefix itself, with its length: "a" does not begin with "a\0", although both are padded alike.
+  const start = userKey(dataset, prefix);
+  const isLong = start.length > KEY_BYTES;
+  const end = new Uint8Array(isLong ? KEY_BYTES_MAX : KEY_BYTES).fill(0xff);
+  const sharedBytes = isLong ? start.length : USER_KEY_OFFSET + prefix.length;
+  for (let index = 0; index < sharedBytes; index += 1) end[index] = start[index] as number;
   return { start, end };
+}
+
+/** Where a byte of a user key stands in its key: the tail begins behind the mark. */
+function placeOf(index: number): number {
+  return USER_KEY_OFFSET + index + (index < HEAD_BYTES ? 0 : 1);
 }
 
 function datasetPrefix(dataset: bigint, fill: number): Uint8Array {

@@ -6,8 +6,15 @@
  * blocks of a segment that could not be finished are in doubt, and are given back as such. Those of finished ones are quiet.
  */
 import { BLOCK_BYTES, type BlockDevice, type Clock, DeviceError } from "@holdfast/environment";
-import { SEGMENT_BLOCKS, type SegmentRef, SegmentWriter } from "@holdfast/segment";
-import { FIRST_KEY, LAST_KEY } from "@holdfast/wire-format";
+import {
+  type ItemPosition,
+  leastSegmentBlocks,
+  SEGMENT_BLOCKS,
+  SEGMENT_BLOCKS_MIN,
+  type SegmentRef,
+  SegmentWriter,
+} from "@holdfast/segment";
+import { FIRST_KEY, KEY_TAIL_BYTES_MAX, LAST_KEY } from "@holdfast/wire-format";
 import { SpaceFragmentedError } from "./errors.ts";
 import type { ItemTable } from "./item-table.ts";
 import type { StoreExtent, StoreSpace } from "./ports.ts";
@@ -26,12 +33,6 @@ export const TABLE_SEGMENTS_MAX = 64;
 
 /** Blocks asked for beyond the items, so that large values with the gaps behind them seldom need one more segment. */
 const SPARE_BLOCKS = 48;
-
-/** Bytes of the data block of one item beside its value: header and row. */
-const ITEM_BLOCK_BYTES = 64;
-
-/** Blocks of a segment of one item beside its data block: tail and footer. */
-const TAIL_BLOCKS = 2;
 
 /** The device, space and identity with which segments are written. */
 export interface SegmentTarget {
@@ -56,6 +57,18 @@ export function itemsBytesOf(table: ItemTable): number {
  */
 export function blocksToWrite(itemsBytes: number): number {
   return blocksFor(itemsBytes * 1.35) + SPARE_BLOCKS;
+}
+
+/**
+ * Blocks that a reservation does not count at the end of each run; 0 if runs of any useful length will do. A long value needs a run for
+ * itself, and a large entry must fit {@link TABLE_SEGMENTS_MAX} runs.
+ */
+export function endBlocksFor(longestValueBytes: number, entryBytes: number): number {
+  const blocks = Math.max(
+    leastSegmentBlocks(KEY_TAIL_BYTES_MAX + longestValueBytes),
+    Math.ceil(blocksToWrite(entryBytes) / TABLE_SEGMENTS_MAX),
+  );
+  return blocks > SEGMENT_BLOCKS_MIN ? blocks : 0;
 }
 
 /**
@@ -86,7 +99,7 @@ async function writeAll(table: ItemTable, target: SegmentTarget, segments: Segme
   while (hasItem) {
     if (segments.length === TABLE_SEGMENTS_MAX)
       throw new SpaceFragmentedError(segments.at(-1)?.extent.lengthBlocks ?? 0, blocksFor(remainingBytes));
-    const extent = await takeExtent(target.space, remainingBytes, cursor.position.valueLength);
+    const extent = await takeExtent(target.space, remainingBytes, cursor.position);
     const writer = new SegmentWriter({
       device: target.device,
       fsid: target.fsid,
@@ -105,7 +118,8 @@ async function writeAll(table: ItemTable, target: SegmentTarget, segments: Segme
       throw error;
     }
     if (writer.unused !== undefined) target.space.put(writer.unused);
-    remainingBytes = Math.max(0, remainingBytes - extent.lengthBlocks * BLOCK_BYTES);
+    const usedBlocks = extent.lengthBlocks - (writer.unused?.lengthBlocks ?? 0);
+    remainingBytes = Math.max(0, remainingBytes - usedBlocks * BLOCK_BYTES);
   }
 }
 
@@ -118,18 +132,20 @@ async function fill(writer: SegmentWriter, cursor: TableCursor, clock: Clock): P
   return true;
 }
 
-/** An extent as long as there is, and long enough for an item with a value of `valueLength` bytes. */
+/** An extent as long as there is, and long enough for the next item. */
 async function takeExtent(
   space: StoreSpace,
   remainingBytes: number,
-  valueLength: number,
+  { valueLength, tailLength = 0 }: ItemPosition,
 ): Promise<StoreExtent> {
-  const leastBlocks = blocksFor(ITEM_BLOCK_BYTES + Math.max(0, valueLength)) + TAIL_BLOCKS;
-  const wantedBlocks = Math.min(blocksToWrite(remainingBytes), SEGMENT_BLOCKS);
+  const leastBlocks = leastSegmentBlocks(tailLength + Math.max(0, valueLength));
+  const wantedBlocks = Math.max(leastBlocks, Math.min(blocksToWrite(remainingBytes), SEGMENT_BLOCKS));
   const small: StoreExtent[] = [];
   try {
     for (;;) {
-      const extent = await space.take(wantedBlocks);
+      const needsRun = small.length > 0 && leastBlocks > SEGMENT_BLOCKS_MIN;
+      const extent = await ((needsRun ? space.takeRun?.(leastBlocks) : undefined) ??
+        space.take(wantedBlocks));
       if (extent.lengthBlocks >= leastBlocks) return extent;
       small.push(extent);
       if (small.length === SMALL_EXTENTS_MAX)

@@ -318,7 +318,7 @@ test("values, transactions and queues beyond their limits are refused", async ()
   const { store } = member;
   const check = deferred<void>();
 
-  await expect(store.transact([{ key: key("a"), value: new Uint8Array(65_537) }])).rejects.toThrow(
+  await expect(store.transact([{ key: key("a"), value: new Uint8Array(1_048_577) }])).rejects.toThrow(
     ValueTooLongError,
   );
   const many = Array.from({ length: 5 }, (_, n) => ({ key: key(`${n}`), value: new Uint8Array(60_000) }));

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { compareBytes } from "@holdfast/wire-format";
+import { compareBytes, rangeHas } from "@holdfast/wire-format";
 import {
   DatasetKeys,
   KeyTooLongError,
@@ -13,7 +13,7 @@ import {
   userKeyBytes,
 } from "../src/index.ts";
 
-const userBytes = fc.uint8Array({ minLength: 1, maxLength: 21 });
+const userBytes = fc.uint8Array({ minLength: 1, maxLength: 40 });
 
 test("keys sort as their user keys do, and give them back", () => {
   fc.assert(
@@ -32,8 +32,8 @@ test("keys that differ in trailing zeros alone are different keys, the shorter f
   expect(compareBytes(short, long)).toBeLessThan(0);
 });
 
-test("a user key that is empty or has more than 21 bytes is refused by name", () => {
-  expect(() => userKey(1n, new Uint8Array(22))).toThrow(KeyTooLongError);
+test("a user key that is empty or has more than 1,024 bytes is refused by name", () => {
+  expect(() => userKey(1n, new Uint8Array(1025))).toThrow(KeyTooLongError);
   expect(() => userKey(1n, new Uint8Array(0))).toThrow(KeyTooLongError);
   expect(userKey(1n, new Uint8Array(21))).toHaveLength(32);
 });
@@ -104,12 +104,19 @@ test("text stands for its UTF-8 in a key, and a key of bytes is the same as that
   );
 });
 
-test("text that is empty or takes more than 21 bytes of UTF-8 is refused by name, with its length in bytes", () => {
+test("text that is empty or takes more than 1,024 bytes of UTF-8 is refused by name, with its length in bytes", () => {
   const keys = new DatasetKeys(1n);
 
   expect(() => keys.key("")).toThrow(KeyTooLongError);
-  expect(() => keys.key("x".repeat(22))).toThrow(KeyTooLongError);
-  expect(() => keys.key("ü".repeat(11))).toThrow("this one has 22");
-  expect(() => keys.key("ü".repeat(30))).toThrow("this one has 60");
+  expect(() => keys.key("x".repeat(1025))).toThrow(KeyTooLongError);
+  expect(() => keys.key("ü".repeat(513))).toThrow("this one has 1026");
+  expect(() => keys.key("ü".repeat(1030))).toThrow("this one has 2060");
   expect(userKeyBytes(keys.key("ü".repeat(10)))).toHaveLength(20);
+});
+
+test("a prefix that ends in a zero byte does not cover the key without it", () => {
+  const range = prefixRange(1n, Uint8Array.of(7, 0));
+
+  expect(rangeHas(range, userKey(1n, Uint8Array.of(7)))).toBe(false);
+  expect(rangeHas(range, userKey(1n, Uint8Array.of(7, 0)))).toBe(true);
 });

@@ -258,6 +258,7 @@ export class MemberParts {
       {
         journalHalfBlocksMax: this.#sizes.journalHalfBlocks,
         transactionBlocksMax: this.#sizes.transactionBlocks,
+        valueBytesMax: this.#sizes.valueBytesMax,
         ...storeLimits,
         journal: journal.region,
         // A member that cannot write must leave: it would check healthy and keep its locks. A lost journal keeps its own error, because

@@ -4,7 +4,7 @@
 
 import type { PoolMarks } from "@holdfast/alloc-extent";
 import { BLOCK_BYTES } from "@holdfast/environment";
-import { JOURNAL_ENTRY_BYTES_MAX } from "@holdfast/item-store";
+import { ITEM_VALUE_BYTES_MAX, JOURNAL_ENTRY_BYTES_MAX } from "@holdfast/item-store";
 import { RUN_END_BLOCKS, extentsFor } from "@holdfast/compaction";
 import { SPARES_MAX } from "./volume-state.ts";
 import { CHUNK_BLOCKS, SEGMENT_BLOCKS } from "@holdfast/segment";
@@ -25,6 +25,8 @@ export interface VolumeSizes {
   readonly keptRunBlocks: number;
   /** Blocks of a full segment that compaction writes. */
   readonly segmentBlocks: number;
+  /** Bytes of the longest value: 1 MiB on volumes from 256 MiB on. */
+  readonly valueBytesMax: number;
   /** Free blocks that each use must leave for more important uses. */
   readonly kept: KeptBlocks;
   /** When a member's pool of blocks asks for more and gives back. */
@@ -77,6 +79,9 @@ const FULL_SPARES_BLOCKS = 14_000n;
 /** Short on small volumes, where what is kept for compaction would take much of the volume otherwise. */
 const SEGMENT_BLOCKS_OF: Bounds = { least: CHUNK_BLOCKS, most: SEGMENT_BLOCKS, share: 100n };
 
+/** The part of a segment that one value may take. The reserves of compaction are counted in segments, and must be able to move it. */
+const VALUE_SHARE = 0.4;
+
 /** A member asks for 1 MiB at least; for 64 MiB at most, since all of it is quarantined if it dies. */
 const POOL_REFILL_BLOCKS: Bounds = { least: 256, most: 16_384, share: 256n };
 
@@ -114,6 +119,7 @@ export function sizesFor(dataCount: bigint): VolumeSizes {
     transactionBlocks: within(TRANSACTION_BLOCKS, dataCount),
     keptRunBlocks: keptRunBlocks(journalHalfBlocks),
     segmentBlocks,
+    valueBytesMax: Math.min(ITEM_VALUE_BYTES_MAX, Math.floor(segmentBlocks * VALUE_SHARE) * BLOCK_BYTES),
     kept: { rewrite, accepted, merge, data },
     pool: { lowBlocks: 0, highBlocks: 4 * refillBlocks, refillBlocks },
   };

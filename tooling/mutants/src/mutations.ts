@@ -1,6 +1,7 @@
 /*
  * The safety rules that tests break, and the change of the source that breaks each.
  */
+import { ITEM_MUTATIONS } from "./item-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { SERVED_MUTATIONS } from "./served-mutations.ts";
 
@@ -216,6 +217,7 @@ export const MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  ...ITEM_MUTATIONS,
   {
     rule: "journal-check",
     omission: "a member acknowledges without looking whether it was evicted",

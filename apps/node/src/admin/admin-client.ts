@@ -54,6 +54,7 @@ import {
   AdminScan,
   AdminValue,
 } from "./admin-protocol.ts";
+import { LongRequests } from "./long-messages.ts";
 
 /** An error that the member answered with, as it said it. */
 export class RemoteError extends HoldfastError<string, Record<string, never>> {
@@ -105,10 +106,12 @@ export interface AdminClientOptions {
 export class AdminClient implements Access {
   readonly via = "local member" as const;
   readonly #session: ClientSession;
+  readonly #requests: LongRequests;
   #isLost = false;
 
   private constructor(session: ClientSession) {
     this.#session = session;
+    this.#requests = new LongRequests(session);
   }
 
   /** Connects to a member; undefined when it does not accept us before `signal` aborts. */
@@ -248,7 +251,7 @@ export class AdminClient implements Access {
       throw new MemberGoneError();
     }
     try {
-      return await this.#session.request(command, body);
+      return await this.#requests.request(command, body);
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       if (error.facts.error === ADMIN_FAILED) throw new RemoteError(AdminFailure.decode(error.body));

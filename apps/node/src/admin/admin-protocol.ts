@@ -3,6 +3,10 @@
  *
  * The formats belong to one release of this program: both ends compare their hash in the greeting.
  */
+import {
+  ITEM_VALUE_BYTES_MAX as VALUE_BYTES_MAX,
+  USER_KEY_BYTES_MAX as KEY_BYTES_MAX,
+} from "@holdfast/item-store";
 import { MESSAGE_FORMATS } from "@holdfast/member";
 import { DEFAULT_SESSION_TIMING, type SessionTiming } from "@holdfast/net-reliable";
 import {
@@ -40,7 +44,7 @@ export const AdminCommand = {
 /** Error field of an answer whose body is an {@link AdminFailure}. */
 export const ADMIN_FAILED = 1;
 
-/** Bytes of items in one message: well below the greatest frame. */
+/** Bytes of items after which a page ends. */
 export const ADMIN_PAGE_BYTES: number = 512 * 1024;
 
 /** Changes and items in one message. */
@@ -48,12 +52,6 @@ export const ADMIN_ITEMS_MAX = 8192;
 
 /** Longest name of a dataset that travels, in characters: longer than any that there can be. */
 export const ADMIN_NAME_LENGTH_MAX = 64;
-
-/** Longest value, as the store's limit. */
-const VALUE_BYTES_MAX = 64 * 1024;
-
-/** Longest key that travels: longer than any that there can be. */
-const KEY_BYTES_MAX = 64;
 
 /** Why a request failed: what the error said. */
 export interface AdminFailure {

@@ -27,6 +27,7 @@ import {
   AdminScan,
   AdminValue,
 } from "./admin-protocol.ts";
+import { LongMessages } from "./long-messages.ts";
 
 /** What an admin server needs. */
 export interface AdminServerOptions {
@@ -50,6 +51,7 @@ export function startAdminServer({
       (error: unknown) => respond(ADMIN_FAILED, AdminFailure.encode(failureOf(error))),
     );
   };
+  const long = new LongMessages(handle);
   return startServerSessions(
     {
       identity: { ...identity, formatHash: ADMIN_FORMAT_HASH },
@@ -58,9 +60,9 @@ export function startAdminServer({
       term: BigInt(nodePorts.random.u32()) + 1n,
       timing: ADMIN_SESSION_TIMING,
       admit: () => 0,
-      handle,
+      handle: (rid, command, body, respond) => long.handle(rid, command, body, respond),
       onPeerUp: () => {},
-      onPeerDown: () => {},
+      onPeerDown: (rid) => long.forget(rid),
     },
     {
       ...nodePorts,

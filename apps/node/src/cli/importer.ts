@@ -8,7 +8,7 @@ import type { ImportedChange } from "./record-format.ts";
 /** Batches under way at a time: the journal writes of several go together. */
 const BATCHES_IN_FLIGHT = 4;
 
-/** Bytes of one batch: well below the greatest message. */
+/** Bytes of one batch, unless it is a single item. */
 const BATCH_BYTES_MAX = 512 * 1024;
 
 /** Bytes that an item takes besides its key and value, at most. */

@@ -15,8 +15,8 @@ export interface SourceRecord {
   readonly where: string;
 }
 
-/** Longest record, in characters: several times the longest value, escaped. */
-const RECORD_LENGTH_MAX: number = 1024 * 1024;
+/** Longest record, in characters: more than the longest value with each byte escaped in six. */
+const RECORD_LENGTH_MAX: number = 8 * 1024 * 1024;
 
 /** The records of a text; one that begins with `[` is an array. @throws {@link UsageError} naming the line. */
 export async function* recordsOf(pieces: AsyncIterable<string>): AsyncGenerator<SourceRecord, void, void> {
@@ -43,7 +43,8 @@ class JsonLines {
   #rest = "";
 
   *read(text: string): Generator<SourceRecord, void, void> {
-    const lines = `${this.#rest}${text}`.split("\n");
+    const lines = text.split("\n");
+    lines[0] = `${this.#rest}${lines[0]}`;
     this.#rest = lines.pop() ?? "";
     for (const line of lines) yield* this.#record(line);
     if (this.#rest.length > RECORD_LENGTH_MAX) throw tooLong(`line ${this.#line + 1}`);

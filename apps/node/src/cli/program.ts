@@ -384,9 +384,9 @@ function addBulkCommands(program: Command): void {
 
 /** What the arguments behind the volume are. */
 const ARGUMENTS: Readonly<Record<string, string>> = {
-  "<key>": "1 to 21 bytes",
-  "<keys...>": "each 1 to 21 bytes; they need not exist",
-  "<value>": "at most 65536 bytes",
+  "<key>": "1 to 1024 bytes",
+  "<keys...>": "each 1 to 1024 bytes; they need not exist",
+  "<value>": "at most 1 MiB",
   "<file>": "path",
   "<name>": "1 to 21 letters, digits, dots, dashes and underscores",
 };

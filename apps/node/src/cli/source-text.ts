@@ -7,7 +7,7 @@
 import { UsageError } from "./exit-codes.ts";
 
 /** Bytes without the end of a character: more than the longest record has. */
-const PENDING_BYTES_MAX: number = 4 * 1024 * 1024;
+const PENDING_BYTES_MAX: number = 16 * 1024 * 1024;
 
 /** Enough for every mark, and for two characters of UTF-16. */
 const HEAD_BYTES = 4;
@@ -51,9 +51,17 @@ export async function* textOf(
   label: string | undefined,
 ): AsyncGenerator<string, void, void> {
   let pending: Uint8Array = new Uint8Array(0);
+  /** Chunks that are not in `pending` yet. */
+  let waiting: Uint8Array[] = [];
+  let waitingBytes = 0;
   let reader: SourceReader | undefined;
   for await (const chunk of chunks) {
-    pending = pending.length === 0 ? chunk : Buffer.concat([pending, chunk]);
+    waiting.push(chunk);
+    waitingBytes += chunk.length;
+    // A long line is copied and searched again only when it has doubled or may have ended.
+    if (waitingBytes < pending.length && !chunk.includes(NEWLINE)) continue;
+    pending = Buffer.concat([pending, ...waiting]);
+    [waiting, waitingBytes] = [[], 0];
     if (reader === undefined) {
       if (pending.length < HEAD_BYTES) continue;
       [reader, pending] = await begin(pending, label);
@@ -64,6 +72,7 @@ export async function* textOf(
     if (pending.length > PENDING_BYTES_MAX)
       throw new UsageError(`line ${reader.line} has more than ${PENDING_BYTES_MAX} bytes: no record can`);
   }
+  pending = Buffer.concat([pending, ...waiting]);
   if (reader === undefined) [reader, pending] = await begin(pending, label);
   yield* reader.read(pending);
 }

@@ -12,6 +12,7 @@ import {
   NoSpaceError,
   type NoSpaceErrorCode,
 } from "@holdfast/volume";
+import { SpaceFragmentedError } from "@holdfast/item-store";
 import { SEGMENT_BLOCKS_MIN } from "@holdfast/segment";
 import { DoubtfulBlocks } from "./doubtful-blocks.ts";
 import { giveBack } from "./give-back.ts";
@@ -103,6 +104,28 @@ export class MemberSpace {
    */
   async ensure(blocks: number): Promise<void> {
     if (this.freeBlocks < blocks) await this.#filling.run(() => this.#fillUp(blocks));
+  }
+
+  /** Free blocks in runs of at least twice `endBlocks`, without `endBlocks` at the end of each. */
+  blocksInLongRuns(endBlocks: number): number {
+    const runs = this.#pool.extents().filter(({ lengthBlocks }) => lengthBlocks >= 2 * endBlocks);
+    return runs.reduce((sum, { lengthBlocks }) => sum + lengthBlocks - endBlocks, 0);
+  }
+
+  /**
+   * Like {@link ensure}, for {@link blocksInLongRuns}.
+   *
+   * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE`; {@link SpaceFragmentedError} when the server has only short runs.
+   */
+  async ensureLongRuns(blocks: number, endBlocks: number): Promise<void> {
+    await this.#filling.run(async () => {
+      while (this.blocksInLongRuns(endBlocks) < blocks) {
+        const missing = Math.max(endBlocks, blocks - this.blocksInLongRuns(endBlocks)) + endBlocks;
+        const extent = await this.#request(Math.max(missing, Math.min(this.#pool.refillBlocks, blocks)));
+        if (extent === undefined) throw new NoSpaceError(missing, "this member", this.#shortage);
+        if (extent.lengthBlocks < 2 * endBlocks) throw new SpaceFragmentedError(extent.lengthBlocks, missing);
+      }
+    });
   }
 
   /** Puts blocks back into the pool. No write to them may be in flight. */

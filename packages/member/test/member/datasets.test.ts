@@ -114,10 +114,10 @@ test("text is its UTF-8, and bytes are bytes", async () => {
 test("an empty key, a key that is too long, and a value that is too long are refused", async () => {
   const { world, data } = await one();
 
-  await expect(world.finish(data.put("x".repeat(21), "v"))).resolves.toBeUndefined();
-  for (const key of ["", "x".repeat(22)])
+  await expect(world.finish(data.put("x".repeat(1024), "v"))).resolves.toBeUndefined();
+  for (const key of ["", "x".repeat(1025)])
     expect(await refusalOf(() => data.put(key, "v"))).toMatchObject({ code: "ERR_HOLDFAST_KEY_TOO_LONG" });
-  expect(await refusalOf(() => world.finish(data.put("k", new Uint8Array(65_537))))).toMatchObject({
+  expect(await refusalOf(() => world.finish(data.put("k", new Uint8Array(1_048_577))))).toMatchObject({
     code: "ERR_HOLDFAST_VALUE_TOO_LONG",
   });
 });

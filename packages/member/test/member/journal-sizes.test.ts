@@ -87,7 +87,7 @@ test("a half that grew beyond its usual length for one transaction is cut back a
   await write(writer, "k", 170);
 
   expect(await rows(server)).toHaveLength(170);
-  expect(lengths(writer)).toEqual([2493, 1854]);
+  expect(lengths(writer)).toEqual([2493, 2048]);
 });
 
 test("a transaction of more than 32 MiB is refused with the limit, before anything is written", async () => {

@@ -214,7 +214,7 @@ export class VolumeTrees {
    */
   async takeRun(blocks: number, what: string): Promise<Extent> {
     const hasRoom =
-      blocks > this.#options.sizes.journalHalfBlocks
+      blocks >= this.#options.sizes.journalHalfBlocks + CHUNK_BLOCKS
         ? (await this.roomFor("data")) >= LONG_HALF_ROOM * blocks
         : (await this.roomFor("accepted")) >= blocks;
     const extent = hasRoom ? await this.free.allocate(blocks) : undefined;

@@ -162,6 +162,11 @@ export class Evictions {
         taken.push(extent);
         return extent;
       },
+      takeRun: async (blocks) => {
+        const extent = await this.#take(blocks, written, "whole");
+        taken.push(extent);
+        return extent;
+      },
       put: (extent) => unused.push(extent),
     };
     let id = segmentsOfReplay(record.number);
@@ -204,14 +209,14 @@ export class Evictions {
   }
 
   /** Commits a grant of blocks to the server's own member. `written` lists the earlier grants for the same replay. */
-  #take(blocks: number, written: StoredExtent[]): Promise<StoredExtent> {
+  #take(blocks: number, written: StoredExtent[], length: "whole" | "any" = "any"): Promise<StoredExtent> {
     const { committer, rid } = this.#options;
     const what = "the replay of a journal";
     return committer.mutate(async (trees) => {
-      const extent =
-        written.length === 0
-          ? await trees.takeForRecovery(blocks, what)
-          : await trees.takeMoreForRecovery(blocks, what);
+      let extent: StoredExtent;
+      if (length === "whole") extent = await trees.takeRun(blocks, what);
+      else if (written.length === 0) extent = await trees.takeForRecovery(blocks, what);
+      else extent = await trees.takeMoreForRecovery(blocks, what);
       await trees.members.grant(rid, extent);
       written.push(extent);
       return extent;

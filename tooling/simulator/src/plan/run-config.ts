@@ -42,6 +42,8 @@ export interface LoadConfig {
   readonly rangeCount: number;
   /** Groups of keys that are written and read together only. */
   readonly groupCount: number;
+  /** Bytes that stand between the first byte of a key and its distinct end. From 20 on, the keys of a range share their head. */
+  readonly keyStemBytes: number;
   /** Members that open the volume for one operation, again and again. */
   readonly visitorCount: number;
   readonly readShare: number;
@@ -193,6 +195,7 @@ function drawLoad(random: RandomStream): LoadConfig {
     keyCount: random.fork("keys").between(8, 16),
     rangeCount: random.fork("ranges").between(3, 6),
     groupCount: random.fork("groups").between(1, 2),
+    keyStemBytes: random.fork("stems").pick([0, 0, 18, 30, 30, 1000]) ?? 0,
     visitorCount: visitors.chance(RARE) ? visitors.between(1, 2) : 0,
     readShare: isReadMostly ? 0.6 : 0.35,
     scanShare: 0.05,

@@ -23,6 +23,8 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "retain-reached-nodes" },
   { name: "journal-check", aim: ["--faults", "hold-member"] },
   { name: "superseded-term-waits", aim: ["--faults", "hold-member", "--chaos", "8000"] },
+  { name: "tails-in-memtables" },
+  { name: "tails-in-merges" },
   { name: "session-dedupe" },
   { name: "invalidate-before-commit" },
   { name: "claim-read-back" },

@@ -29,15 +29,17 @@ export class KeySpace {
   /** Every key that is judged alone. */
   readonly single: readonly string[];
   readonly #all: ReadonlySet<string>;
+  readonly #stem: string;
 
-  constructor({ keyCount, rangeCount, groupCount, clientCount }: LoadConfig) {
+  constructor({ keyCount, rangeCount, groupCount, clientCount, keyStemBytes }: LoadConfig) {
+    this.#stem = "/".repeat(keyStemBytes);
     this.common = Array.from({ length: keyCount }, (_, index) => {
       const first = String.fromCharCode(97 + (index % rangeCount) * 3);
-      return `${first}${String(index).padStart(2, "0")}`;
+      return `${first}${this.#stem}${String(index).padStart(2, "0")}`;
     });
     this.groups = Array.from({ length: groupCount }, (_, group) => ({
       name: `group-${group}`,
-      keys: GROUP_RANGES.map((range) => `${range}-group-${group}`),
+      keys: GROUP_RANGES.map((range) => `${range}${this.#stem}-group-${group}`),
     }));
     const own = Array.from({ length: clientCount }, (_, client) => this.own(client)).flat();
     this.single = [...this.common, ...own];
@@ -47,7 +49,7 @@ export class KeySpace {
   /** The keys of one client: in a lock range that few others share, or none. */
   own(client: number): readonly string[] {
     const range = OWN_RANGES[client % OWN_RANGES.length] ?? "A";
-    return Array.from({ length: OWN_KEYS_COUNT }, (_, index) => `${range}${client}${index}`);
+    return Array.from({ length: OWN_KEYS_COUNT }, (_, index) => `${range}${this.#stem}${client}${index}`);
   }
 
   /** True for a key that somebody writes. */

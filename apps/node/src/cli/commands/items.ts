@@ -14,7 +14,7 @@ import { type ExportedRecord, toExported, toExportedKey } from "../record-format
 import { bytesOf } from "../typed-words.ts";
 
 /** More than the longest value, so that a longer one is still refused as such. */
-const STANDARD_INPUT_BYTES_MAX = 1024 * 1024;
+const STANDARD_INPUT_BYTES_MAX = 16 * 1024 * 1024;
 
 /** Where a command works. */
 export interface ItemsTarget {

@@ -1,0 +1,30 @@
+/*
+ * The rules of keys and of the journal.
+ */
+import type { Mutation } from "./mutation.ts";
+
+/** Mutations of the way of an item. */
+export const ITEM_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: "tails-in-memtables",
+    omission: "a memtable does not compare the tails of long keys",
+    edits: [
+      {
+        file: "packages/item-store/src/table-cursor.ts",
+        text: "(this.#table.compareTails?.(a, b) ?? 0)",
+        replacement: "0",
+      },
+    ],
+  },
+  {
+    rule: "tails-in-merges",
+    omission: "a merge of segments does not compare the tails of long keys",
+    edits: [
+      {
+        file: "packages/segment/src/cursor.ts",
+        text: "if (order !== 0) return order;",
+        replacement: "return order;",
+      },
+    ],
+  },
+];
