@@ -2,6 +2,7 @@
  * The safety rules that tests break, and the change of the source that breaks each.
  */
 import { ITEM_MUTATIONS } from "./item-mutations.ts";
+import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { SERVED_MUTATIONS } from "./served-mutations.ts";
 
@@ -372,6 +373,7 @@ export const MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  ...DATASET_MUTATIONS,
 ];
 
 /**

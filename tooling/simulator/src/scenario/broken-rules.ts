@@ -45,6 +45,9 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "mark-before-replay" },
   { name: "replay-every-epoch" },
   { name: "quarantine" },
+  { name: "destroy-shuts-gate" },
+  { name: "read-confirms-dataset" },
+  { name: "destroy-leaves-mark" },
   { name: "freed-nodes-wait" },
   { name: "locks-wait-for-recovery" },
 ];

@@ -36,6 +36,7 @@ import type {
   KeyWrite,
   OpenOptions,
 } from "./cluster.ts";
+import { DatasetLoad } from "./dataset-load.ts";
 import { RecordWatch } from "./record-watch.ts";
 
 /** Audits of one run beside the last: every so many commits. */
@@ -57,6 +58,7 @@ interface Judges {
 export class MemberCluster implements Cluster {
   #world: ClusterWorld | undefined;
   #judges: Judges | undefined;
+  #datasets: DatasetLoad | undefined;
   #commitCount = 0;
 
   readonly anatomy: Anatomy = {
@@ -67,6 +69,7 @@ export class MemberCluster implements Cluster {
 
   useWorld(world: ClusterWorld): void {
     this.#world = world;
+    this.#datasets = new DatasetLoad(world);
   }
 
   readonly judgeLanding = (write: LandingWrite): string | undefined => {
@@ -74,8 +77,12 @@ export class MemberCluster implements Cluster {
     return this.#judges?.records.judge(write) ?? this.#judges?.shadow.judge(write);
   };
 
-  /** Blocks of dead members that an agent could have confirmed. */
   leftovers(): readonly string[] {
+    return [...this.#quarantined(), ...(this.#datasets?.leftovers() ?? [])];
+  }
+
+  /** Blocks of dead members that an agent could have confirmed. */
+  #quarantined(): readonly string[] {
     const newest = this.#judges?.shadow.newest;
     if (newest === undefined || this.#world?.config.volume.isFenced !== true) return [];
     return [...newest.image.quarantine]
@@ -152,6 +159,7 @@ export class MemberCluster implements Cluster {
       onLost,
     });
     process.rid = member.rid;
+    this.#datasets?.join(member, ports.clock);
     return new SimulatedMember(member, await member.dataset(), () => this.#acknowledged(member.rid));
   }
 

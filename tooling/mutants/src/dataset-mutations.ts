@@ -1,0 +1,30 @@
+import type { Mutation } from "./mutation.ts";
+
+const FOLDER = "packages/item-store/src/datasets";
+
+/** The rules of destroyed datasets (docs/protocols/datasets.md). */
+export const DATASET_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: "destroy-shuts-gate",
+    omission: "a dataset is destroyed while members keep its gate",
+    edits: [
+      { file: `${FOLDER}/catalog.ts`, text: "gates.of(id).shut(commit, signal)", replacement: "commit()" },
+    ],
+  },
+  {
+    rule: "read-confirms-dataset",
+    omission: "a read does not check that its dataset still exists",
+    edits: [{ file: `${FOLDER}/dataset.ts`, text: "life?.isCertain !== false", replacement: "true" }],
+  },
+  {
+    rule: "destroy-leaves-mark",
+    omission: "nothing records that a destroyed dataset still has items",
+    edits: [
+      {
+        file: `${FOLDER}/catalog.ts`,
+        text: 'transaction.put(markKey(Mark.destroyed, id), "");',
+        replacement: "",
+      },
+    ],
+  },
+];
