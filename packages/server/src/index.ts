@@ -1,3 +1,4 @@
+export { DatasetService } from "./datasets/dataset-service.ts";
 export * from "./commits/committer.ts";
 export * from "./commits/volume-trees.ts";
 export * from "./locks/full-windows.ts";

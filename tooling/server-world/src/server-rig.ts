@@ -156,7 +156,7 @@ export class ServerRig {
   }
 
   /** Writes a level-0 segment of these keys, as a member would; its blocks are the member's until it is recorded. */
-  async write(rid: bigint, keys: readonly string[], value = "v"): Promise<SegmentRef> {
+  async write(rid: bigint, keys: readonly string[], value = "v", dataset = 1n): Promise<SegmentRef> {
     const { device, fsid } = this.world;
     const extent = await this.take(rid, 64 + Math.ceil((keys.length * value.length) / 4096));
     this.#segment += 1n;
@@ -164,7 +164,7 @@ export class ServerRig {
     const writer = new SegmentWriter({ device, fsid, writer: rid, term: 2n, id, level: 0, extent });
     const encoder = new TextEncoder();
     for (const key of keys.toSorted())
-      writer.add(userKey(1n, encoder.encode(key)), id, encoder.encode(value));
+      writer.add(userKey(dataset, encoder.encode(key)), id, encoder.encode(value));
     const segment = await writer.finish();
     if (writer.unused !== undefined) await this.give(rid, [writer.unused]);
     return segment;

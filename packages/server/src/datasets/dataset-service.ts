@@ -22,17 +22,19 @@ import type { Handler, Service, ServiceContext } from "../service.ts";
 /** Segments of one commit: each may touch a leaf of the manifest and leaves of the free space. */
 const SEGMENTS_PER_COMMIT = 32;
 
+type Context = Pick<ServiceContext, "committer" | "compactor" | "leadership">;
+
 /** Destroyed datasets at one server. */
 export class DatasetService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [Command.confirmReign, (_rid, body) => this.#confirmReign(body)],
     [Command.dropSegments, (_rid, body) => this.#dropSegments(body)],
   ]);
-  readonly #context: ServiceContext;
+  readonly #context: Context;
   readonly #recovered: Deferred<void> = deferred();
   #awaited: Set<bigint> = new Set();
 
-  constructor(context: ServiceContext) {
+  constructor(context: Context) {
     this.#context = context;
   }
 
