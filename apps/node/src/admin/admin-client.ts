@@ -43,6 +43,7 @@ import {
   ADMIN_FAILED,
   ADMIN_FORMAT_HASH,
   ADMIN_NAME_LENGTH_MAX,
+  ADMIN_NAMES_MAX,
   ADMIN_SESSION_TIMING,
   AdminBatch,
   AdminCommand,
@@ -196,7 +197,14 @@ export class AdminClient implements Access {
   }
 
   async datasets(): Promise<readonly string[]> {
-    return AdminNames.decode(await this.#ask(AdminCommand.datasets, NOTHING)).names;
+    const all: string[] = [];
+    for (;;) {
+      const { names } = AdminNames.decode(
+        await this.#ask(AdminCommand.datasets, utf8.encode(all.at(-1) ?? "")),
+      );
+      all.push(...names);
+      if (names.length < ADMIN_NAMES_MAX) return all;
+    }
   }
 
   async createDataset(name: string): Promise<void> {

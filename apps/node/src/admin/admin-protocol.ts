@@ -51,7 +51,10 @@ export const ADMIN_PAGE_BYTES: number = 512 * 1024;
 export const ADMIN_ITEMS_MAX = 8192;
 
 /** Longest name of a dataset that travels, in characters: longer than any that there can be. */
-export const ADMIN_NAME_LENGTH_MAX = 64;
+export const ADMIN_NAME_LENGTH_MAX = 256;
+
+/** Names in one message. A full one is followed by a request with its last name. */
+export const ADMIN_NAMES_MAX = 2048;
 
 /** Why a request failed: what the error said. */
 export interface AdminFailure {
@@ -167,7 +170,7 @@ export interface AdminNames {
 
 /** Codec of names. */
 export const AdminNames: MessageCodec<AdminNames> = message("AdminNames", {
-  names: array(string(ADMIN_NAME_LENGTH_MAX), 65_536),
+  names: array(string(ADMIN_NAME_LENGTH_MAX), ADMIN_NAMES_MAX),
 });
 
 /** Gives a dataset another name. */

@@ -15,6 +15,7 @@ import {
   ADMIN_FAILED,
   ADMIN_FORMAT_HASH,
   ADMIN_ITEMS_MAX,
+  ADMIN_NAMES_MAX,
   ADMIN_PAGE_BYTES,
   ADMIN_SESSION_TIMING,
   AdminBatch,
@@ -93,8 +94,11 @@ async function answer(access: Access, command: number, body: Uint8Array): Promis
     }
     case AdminCommand.scan:
       return AdminPage.encode(await page(access, AdminScan.decode(body)));
-    case AdminCommand.datasets:
-      return AdminNames.encode({ names: await access.datasets() });
+    case AdminCommand.datasets: {
+      const after = utf8.decode(body);
+      const names = (await access.datasets()).filter((name) => name > after);
+      return AdminNames.encode({ names: names.slice(0, ADMIN_NAMES_MAX) });
+    }
     case AdminCommand.createDataset:
       await access.createDataset(utf8.decode(body));
       return new Uint8Array(0);

@@ -388,7 +388,8 @@ const ARGUMENTS: Readonly<Record<string, string>> = {
   "<keys...>": "each 1 to 1024 bytes; they need not exist",
   "<value>": "at most 1 MiB",
   "<file>": "path",
-  "<name>": "1 to 21 letters, digits, dots, dashes and underscores",
+  "<name>": "1 to 255 letters, digits, dots, dashes and underscores",
+  "<new-name>": "a name that no dataset has",
 };
 
 /** What every command on items takes. */

@@ -22,8 +22,8 @@ export const CatalogEntry: StructCodec<CatalogEntry> = struct("CatalogEntry", { 
 /** Name of the dataset that every volume has. */
 export const MAIN_DATASET_NAME = "main";
 
-/** Names of datasets: what is easy to type and to read; 21 bytes are the longest key. */
-const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,20}$/;
+/** Names of datasets: what is easy to type and to read, and as long as a file's name. */
+const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,254}$/;
 
 /** Bounds around all names; "{" follows "z". */
 const ALL_NAMES = { from: "0", to: "{" };
@@ -56,7 +56,7 @@ export class Catalog {
    * A new dataset.
    *
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS`.
-   * @throws RangeError when the name is not 1 to 21 letters, digits, dots, dashes and underscores.
+   * @throws RangeError when the name is not 1 to 255 letters, digits, dots, dashes and underscores.
    */
   async create(name: string, signal?: AbortSignal): Promise<Dataset> {
     checkNewName("name", name);
@@ -176,7 +176,7 @@ function checkNewName(argument: string, name: string): void {
   checkText(argument, name);
   if (!NAME.test(name))
     throw new RangeError(
-      `"${name}" cannot name a dataset: 1 to 21 letters, digits, dots, dashes and underscores can, with a letter or digit first`,
+      `"${name}" cannot name a dataset: 1 to 255 letters, digits, dots, dashes and underscores can, with a letter or digit first`,
     );
   if (name === MAIN_DATASET_NAME) throw new DatasetError("ERR_HOLDFAST_DATASET_EXISTS", name);
 }

@@ -78,24 +78,24 @@ test("datasets that are made at the same time under different names have nothing
 test("a dataset that nobody made is unknown, whatever its name looks like", async () => {
   const { world } = await one();
   const { member } = await world.open();
-  for (const name of ["missing", "", "\0", "a/b", "x".repeat(22)]) {
+  for (const name of ["missing", "", "\0", "a/b", "x".repeat(2000)]) {
     const error = await world.finish(member.dataset(name).catch((reason: unknown) => reason));
     expect(error).toBeInstanceOf(DatasetError);
     expect(error).toMatchObject({ code: "ERR_HOLDFAST_DATASET_UNKNOWN", facts: { dataset: name } });
   }
 });
 
-test.each(["", "-a", ".a", "a b", "ö", "a\0", "x".repeat(22)])("%j cannot name a dataset", async (name) => {
+test.each(["", "-a", ".a", "a b", "ö", "a\0", "x".repeat(256)])("%j cannot name a dataset", async (name) => {
   const { world } = await one();
   const { member } = await world.open();
 
   await expect(world.finish(member.createDataset(name))).rejects.toBeInstanceOf(RangeError);
 });
 
-test("the longest name is 21 characters", async () => {
+test("the longest name is 255 characters", async () => {
   const { world } = await one();
   const { member } = await world.open();
-  const name = `A0._-${"x".repeat(16)}`;
+  const name = `A0._-${"x".repeat(250)}`;
 
   await world.finish(member.createDataset(name));
 
