@@ -1,0 +1,148 @@
+/*
+ * Compares the notes of a contended run with what the volume holds at its end.
+ */
+import { ACCOUNTS, type Balances, BANKS, tallyKey, type Totals, type Transfer } from "./books.ts";
+import type { Lane, Note } from "./notes.ts";
+
+/** The calls of one kind. */
+export interface LaneFigures {
+  /** Calls that were answered. */
+  calls: number;
+  /** The longest call, counted until the kill if its process was killed. */
+  longestMs: number;
+}
+
+/** The result of a contended run. */
+export interface Verdict {
+  kills: number;
+  serverKills: number;
+  /** Increments and transfers whose process was killed before the answer, and those of them that took effect. */
+  interrupted: number;
+  interruptedApplied: number;
+  readonly lanes: Partial<Record<Lane, LaneFigures>>;
+  /** What is wrong; empty if the run has passed. */
+  readonly faults: string[];
+}
+
+/** More would say nothing new. */
+const FAULTS_MAX = 20;
+
+/** The calls of one kind by one process. */
+interface Calls {
+  readonly worker: string;
+  readonly lane: Lane;
+  answeredCount: number;
+  open: Extract<Note, { type: "began" }> | undefined;
+}
+
+/** Takes the notes of one run in their order. */
+export class Judge {
+  readonly #verdict: Verdict = {
+    kills: 0,
+    serverKills: 0,
+    interrupted: 0,
+    interruptedApplied: 0,
+    lanes: {},
+    faults: [],
+  };
+  readonly #calls: Map<string, Calls> = new Map();
+  readonly #killedAtMs: Map<string, number> = new Map();
+  readonly #balances: Balances = { checking: ACCOUNTS.map(() => 0), savings: ACCOUNTS.map(() => 0) };
+  #holder: string | undefined;
+  #token = -1n;
+
+  take(note: Note): void {
+    switch (note.type) {
+      case "began":
+        this.#callsOf(note).open = note;
+        return;
+      case "ended":
+        return this.#ended(this.#callsOf(note), note.atMs);
+      case "locked":
+        return this.#locked(note.worker, BigInt(note.token));
+      case "unlocking":
+        if (this.#holder !== note.worker)
+          this.#fault(`${note.worker} still ran when its lock was given away`);
+        this.#holder = undefined;
+        return;
+      case "killed":
+        this.#killedAtMs.set(note.worker, note.atMs);
+        this.#verdict.kills += 1;
+        if (note.isServer) this.#verdict.serverKills += 1;
+    }
+  }
+
+  /** Judges the run; call it once, after the last note. */
+  verdict({ counts, balances }: Totals, waitMsMax: number): Verdict {
+    let increments = 0;
+    for (const [key, calls] of this.#calls) {
+      this.#waited(calls, this.#killedAtMs.get(calls.worker) ?? 0);
+      const storedCount = counts.get(key) ?? 0;
+      if (calls.lane === "count" || calls.lane === "transfer") this.#settle(calls, storedCount);
+      if (calls.lane === "count") increments += storedCount;
+    }
+    const counter = counts.get("counter") ?? 0;
+    if (counter !== increments) this.#fault(`the counter is ${counter} after ${increments} increments`);
+    for (const bank of BANKS) {
+      const [stored, expected] = [balances[bank].join(), this.#balances[bank].join()];
+      if (stored !== expected)
+        this.#fault(`the balances of ${bank} are ${stored}, the transfers give ${expected}`);
+    }
+    for (const [lane, { longestMs }] of Object.entries(this.#verdict.lanes))
+      if (longestMs > waitMsMax)
+        this.#fault(`a call of "${lane}" waited ${longestMs} ms, more than ${waitMsMax}`);
+    return this.#verdict;
+  }
+
+  #callsOf({ worker, lane }: Pick<Calls, "worker" | "lane">): Calls {
+    const key = tallyKey(lane, worker);
+    const calls = this.#calls.get(key) ?? { worker, lane, answeredCount: 0, open: undefined };
+    this.#calls.set(key, calls);
+    return calls;
+  }
+
+  #ended(calls: Calls, atMs: number): void {
+    this.#waited(calls, atMs).calls += 1;
+    this.#apply(calls.open?.transfer);
+    calls.answeredCount += 1;
+    calls.open = undefined;
+  }
+
+  #waited({ lane, open }: Calls, untilMs: number): LaneFigures {
+    const figures = (this.#verdict.lanes[lane] ??= { calls: 0, longestMs: 0 });
+    if (open !== undefined) figures.longestMs = Math.max(figures.longestMs, untilMs - open.atMs);
+    return figures;
+  }
+
+  #locked(worker: string, token: bigint): void {
+    if (this.#holder !== undefined && !this.#killedAtMs.has(this.#holder))
+      this.#fault(`${worker} got the lock while ${this.#holder} held it`);
+    if (token <= this.#token) this.#fault(`token ${token} followed token ${this.#token}`);
+    this.#holder = worker;
+    this.#token = token;
+  }
+
+  /** The tally equals the answered calls, or exceeds them by the one that was interrupted. */
+  #settle({ worker, lane, answeredCount, open }: Calls, storedCount: number): void {
+    if (open !== undefined) this.#verdict.interrupted += 1;
+    if (open !== undefined && storedCount === answeredCount + 1) {
+      this.#verdict.interruptedApplied += 1;
+      this.#apply(open.transfer);
+    } else if (storedCount !== answeredCount) {
+      this.#fault(
+        `${worker} had ${answeredCount} calls of "${lane}" answered, and ${storedCount} took effect`,
+      );
+    }
+  }
+
+  #apply(transfer: Transfer | undefined): void {
+    if (transfer === undefined) return;
+    const { checking, savings } = this.#balances;
+    checking[transfer.checking] = (checking[transfer.checking] ?? 0) - transfer.amount;
+    savings[transfer.savings] = (savings[transfer.savings] ?? 0) + transfer.amount;
+  }
+
+  #fault(text: string): void {
+    if (this.#verdict.faults.length < FAULTS_MAX) this.#verdict.faults.push(text);
+  }
+}

@@ -1,0 +1,55 @@
+import { expect, test } from "vitest";
+import { ACCOUNTS } from "../src/contend/books.ts";
+import { Judge } from "../src/contend/judge.ts";
+import type { Happening } from "../src/contend/notes.ts";
+
+const BEGAN: Happening = { type: "began", lane: "count" };
+const ENDED: Happening = { type: "ended", lane: "count" };
+const KILLED: Happening = { type: "killed", isServer: false };
+const MOVING: Happening = {
+  type: "began",
+  lane: "transfer",
+  transfer: { checking: 0, savings: 0, amount: 5 },
+};
+const LOCKED: Happening = { type: "locked", token: "1" };
+
+/** Notes are of the worker "a" at time 0 unless they say otherwise. All stored balances are 0. */
+function faultsOf(
+  notes: readonly (Happening & { worker?: string; atMs?: number })[],
+  counts: Record<string, number> = {},
+): string {
+  const judge = new Judge();
+  for (const note of notes) judge.take({ worker: "a", atMs: 0, ...note });
+  const zeros = ACCOUNTS.map(() => 0);
+  return judge
+    .verdict({ counts: new Map(Object.entries(counts)), balances: { checking: zeros, savings: zeros } }, 2000)
+    .faults.join();
+}
+
+test("an answered increment counts once, and an interrupted one at most once", () => {
+  const passes = (notes: readonly Happening[]): number[] =>
+    [0, 1, 2, 3].filter((count) => faultsOf(notes, { counter: count, "count/a": count }) === "");
+
+  expect(passes([BEGAN, ENDED])).toEqual([1]);
+  expect(passes([BEGAN, ENDED, BEGAN, KILLED])).toEqual([1, 2]);
+  expect(faultsOf([BEGAN, ENDED], { "count/a": 1 })).toContain("the counter is 0");
+});
+
+test("an interrupted transfer is in the balances exactly if it is in the tally", () => {
+  expect(faultsOf([MOVING, KILLED])).toBe("");
+  expect(faultsOf([MOVING, KILLED], { "transfer/a": 1 })).toContain("the balances of checking");
+});
+
+test("a lock passes on only from a holder that let go or died, with a greater token", () => {
+  const next = { type: "locked", token: "2", worker: "b" } as const;
+
+  expect(faultsOf([LOCKED, KILLED, next])).toBe("");
+  expect(faultsOf([LOCKED, next])).toContain("while a held it");
+  expect(faultsOf([LOCKED, KILLED, next, { type: "unlocking" }])).toContain("still ran");
+  expect(faultsOf([LOCKED, { type: "unlocking" }, LOCKED])).toContain("token 1 followed token 1");
+});
+
+test("a long wait is a fault, also if a kill ends it", () => {
+  expect(faultsOf([BEGAN, { ...ENDED, atMs: 2001 }], { counter: 1, "count/a": 1 })).toContain("2001 ms");
+  expect(faultsOf([BEGAN, { ...KILLED, atMs: 2001 }])).toContain("2001 ms");
+});
