@@ -12,9 +12,7 @@ import { ServerRig, ServerWorld } from "../src/index.ts";
 const A = 11n;
 
 /** A server with one segment for each of these datasets. */
-async function stage(
-  datasets: readonly bigint[],
-): Promise<{
+async function stage(datasets: readonly bigint[]): Promise<{
   rig: ServerRig;
   term: bigint;
   ask: (command: number, body: Uint8Array) => Promise<Uint8Array>;

@@ -53,6 +53,8 @@ export class Judge {
 
   take(note: Note): void {
     switch (note.type) {
+      case "logged":
+        return;
       case "began":
         this.#callsOf(note).open = note;
         return;

@@ -16,6 +16,7 @@ export type Happening =
   | { readonly type: "ended"; readonly lane: Lane }
   | { readonly type: "locked"; readonly token: string }
   | { readonly type: "unlocking" }
+  | { readonly type: "logged"; readonly text: string }
   | { readonly type: "killed"; readonly isServer: boolean };
 
 /** One line of the record. */

@@ -3,6 +3,7 @@
  */
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { inspect } from "node:util";
 import { openVolume } from "holdfast";
 import { ACCOUNTS, Books, type Transfer } from "./books.ts";
 import { type Happening, type Lane, writeNote } from "./notes.ts";
@@ -17,7 +18,12 @@ const [url = "", notesPath = "", name = ""] = process.argv.slice(2);
 const note = (happening: Happening): void => writeNote(notesPath, name, happening);
 const ending = new AbortController();
 process.on("disconnect", () => process.exit(1));
-const volume = await openVolume(url, { name });
+const logged = (facts: object): void =>
+  note({ type: "logged", text: inspect(facts, { breakLength: Infinity }) });
+const volume = await openVolume(url, {
+  name,
+  log: { debug: () => {}, info: logged, warn: logged, error: logged },
+});
 const books = await Books.open(volume);
 process.on("message", (order) =>
   order === "end" ? ending.abort() : process.send?.(volume.report().isServing),
