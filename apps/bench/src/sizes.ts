@@ -37,6 +37,18 @@ export interface ItemsSizes {
   readonly volumeBytes: bigint;
 }
 
+/** Work of the reads suite. */
+export interface ReadsSizes {
+  readonly items: number;
+  /** Items of the row with URLs as keys. */
+  readonly urls: number;
+  /** Cache of each store. */
+  readonly cacheBytes: number;
+  /** Reads of a run; a run of ranges has a twentieth as many. */
+  readonly gets: number;
+  readonly volumeBytes: bigint;
+}
+
 /** Work of the locks suite. */
 export interface LocksSizes {
   /** Uses of a cached lock in a run. */
@@ -100,6 +112,7 @@ export interface Sizes {
   readonly messaging: MessagingSizes;
   readonly streams: StreamsSizes;
   readonly items: ItemsSizes;
+  readonly reads: ReadsSizes;
   readonly locks: LocksSizes;
   readonly segments: SegmentsSizes;
   readonly failover: FailoverSizes;
@@ -118,6 +131,7 @@ export const FULL_SIZES: Sizes = {
   streams: { totalBytes: 512 << 20, rounds: 31 },
   items: { items: 200_000, batchItems: 1000, gets: 200_000, singlePuts: 2000, volumeBytes: 512n * MIB },
   locks: { cachedUses: 1_000_000, firstUses: 256, handovers: 200, volumeBytes: 256n * MIB },
+  reads: { items: 1_000_000, urls: 2_000_000, cacheBytes: 16 << 20, gets: 100_000, volumeBytes: 1536n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 200_000 },
   failover: { runs: 30, volumeBytes: 1024n * MIB },
   contention: { durationMs: 4000, volumeBytes: 512n * MIB },
@@ -141,6 +155,7 @@ export const QUICK_SIZES: Sizes = {
   streams: { totalBytes: 256 << 20, rounds: 5 },
   items: { items: 50_000, batchItems: 1000, gets: 50_000, singlePuts: 500, volumeBytes: 256n * MIB },
   locks: { cachedUses: 300_000, firstUses: 256, handovers: 50, volumeBytes: 256n * MIB },
+  reads: { items: 200_000, urls: 200_000, cacheBytes: 4 << 20, gets: 20_000, volumeBytes: 512n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 50_000 },
   failover: { runs: 3, volumeBytes: 1024n * MIB },
   contention: { durationMs: 1000, volumeBytes: 256n * MIB },

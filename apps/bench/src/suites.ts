@@ -3,6 +3,7 @@ import type { Row } from "./contest.ts";
 import { measureFailover } from "./failover/failover-suite.ts";
 import { measureItems } from "./items/items-suite.ts";
 import { measureLarge } from "./large/large-suite.ts";
+import { measureReads } from "./items/reads-suite.ts";
 import { measureLocks } from "./locks/locks-suite.ts";
 import { measureMessaging } from "./messaging/messaging-suite.ts";
 import { measureReplication } from "./replication/replication-suite.ts";
@@ -18,6 +19,7 @@ export type SuiteName =
   | "locks"
   | "contention"
   | "items"
+  | "reads"
   | "segments"
   | "large"
   | "failover"
@@ -31,6 +33,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   locks: ({ locks, runs }) => measureLocks(locks, runs),
   contention: ({ contention, runs }) => measureContention(contention, runs),
   items: ({ items, runs }) => measureItems(items, runs),
+  reads: ({ reads, runs }) => measureReads(reads, runs),
   failover: ({ failover }) => measureFailover(failover),
   large: ({ large }) => measureLarge(large),
   sessions: ({ sessions }) => measureSessions(sessions),
@@ -45,6 +48,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "locks",
   "contention",
   "items",
+  "reads",
   "segments",
   "large",
   "failover",

@@ -2,15 +2,17 @@
  * The library's front door: opens a volume by URL with the drivers of Node.js.
  */
 import { hostname } from "node:os";
-import { type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device";
+import { type OpenedBlockDevice, openBlockDevice, usableMemoryBytes } from "@holdfast/block-device";
 import {
   bigintIn,
   CancelledError,
+  checkBoolean,
   checkFunction,
   checkLive,
   checkOptions,
   checkSignal,
   checkText,
+  integerIn,
   type Logger,
   numberIn,
   objectWith,
@@ -19,6 +21,7 @@ import {
   SILENT_LOGGER,
   U64_MAX,
 } from "@holdfast/environment";
+import { CACHE_BYTES_MIN } from "@holdfast/item-store";
 import {
   checkLockLease,
   type LeaderOptions,
@@ -48,6 +51,7 @@ import {
   type FenceOptions,
   type FenceReply,
 } from "@holdfast/member";
+import { defaultCacheBytes } from "./cache-size.ts";
 import { processesBeside } from "./device-holders.ts";
 import { ThreadedMerges } from "./merges/threaded-merges.ts";
 import { openFenceAgent } from "./open-fence-agent.ts";
@@ -88,6 +92,13 @@ export interface OpenVolumeOptions {
    * common lately; 200 by default, 0 to sleep through all of them.
    */
   readonly pollMaxUs?: number;
+  /**
+   * Memory for reading, in bytes: items, blocks, indexes and filters together; at least 1 MiB. By default a sixteenth of what the machine or
+   * its container has, from 8 MiB to 1 GiB. See docs/operations/memory.md.
+   */
+  readonly cacheBytes?: number;
+  /** False: a volume in a local file is read past the kernel's page cache, as disks are. Default true. */
+  readonly usesPageCache?: boolean;
   /** Gives up opening. */
   readonly signal?: AbortSignal;
   /**
@@ -114,6 +125,8 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions> = {
   lockLeaseMs: checkLockLease,
   votes: (_name, value) => checkVotes(value as number),
   fenceAgent: checkText,
+  cacheBytes: integerIn(CACHE_BYTES_MIN, Number.MAX_SAFE_INTEGER),
+  usesPageCache: checkBoolean,
   pollMaxUs: numberIn(0, Infinity),
   signal: checkSignal,
   openTimeoutMs: numberIn(0, TIMER_MS_MAX),
@@ -320,6 +333,7 @@ async function openOnce(url: string, options: OpenVolumeOptions, limit: OpeningL
   const fenceAgent = options.fenceAgent === undefined ? undefined : await openFenceAgent(options.fenceAgent);
   const device = await openBlockDevice(url, {
     ...(options.log === undefined ? {} : { log: options.log }),
+    usesPageCache: options.usesPageCache ?? true,
     signal: limit.signal,
   });
   try {
@@ -342,6 +356,7 @@ async function openOnce(url: string, options: OpenVolumeOptions, limit: OpeningL
       processes: processesBeside(device, superBlock, sockets?.processes ?? nodeProcesses),
       ...(sockets === undefined ? {} : { sockets }),
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
+      storeLimits: { cacheBytes: options.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },
       name: options.name ?? defaultName(),
       lockLeaseMs: options.lockLeaseMs,
       ...(listen === false ? {} : { listenAddress: listen }),

@@ -4,13 +4,14 @@
  * Two descriptors: one for plain requests, one that makes each write durable (O_DSYNC). Both bypass the page cache
  * (O_DIRECT) wherever the file system can, which is what makes several hosts see one content. Requests longer than
  * a slot of the pool go in pieces, all at once; the promise settles after the last of them, so that no memory is
- * touched afterwards.
+ * touched afterwards. A third descriptor, for reading only, may go through the page cache.
  */
-import { type WriteOptions, checkBytes } from "@holdfast/environment";
+import { type PageCache, type WriteOptions, checkBytes } from "@holdfast/environment";
 import { invariant } from "@holdfast/environment";
 import type { AlignedPool } from "./aligned-pool.ts";
 import { checkRequest, checkWriteOptions, graver, reasonOf, requestError } from "./device-request.ts";
 import { closeDescriptor, readWhole, syncDescriptor, writeWhole } from "./file-handle.ts";
+import { FilePageCache } from "./file-page-cache.ts";
 import type { NamedFile } from "./named-file.ts";
 import type { OpenedBlockDevice } from "./opened-block-device.ts";
 
@@ -26,6 +27,8 @@ export interface FileDeviceFacts {
   readonly descriptor: number;
   /** For durable writes; undefined on a device that is open for reading only. */
   readonly durableDescriptor: number | undefined;
+  /** For reads through the page cache; undefined if there are none. */
+  readonly cachedDescriptor?: number | undefined;
   /** Undefined for a disk. */
   readonly name: NamedFile | undefined;
 }
@@ -39,6 +42,8 @@ export class FileDevice implements OpenedBlockDevice {
   readonly isDirect: boolean;
   readonly isReadOnly: boolean;
   readonly identity: string;
+  readonly pageCache: PageCache | undefined;
+  readonly #cachedDescriptor: number | undefined;
   readonly #descriptor: number;
   readonly #durableDescriptor: number | undefined;
   readonly #pool: AlignedPool;
@@ -58,12 +63,24 @@ export class FileDevice implements OpenedBlockDevice {
     this.#durableDescriptor = facts.durableDescriptor;
     this.#pool = pool;
     this.#name = facts.name;
+    const descriptor = facts.cachedDescriptor;
+    this.#cachedDescriptor = descriptor;
+    if (descriptor !== undefined)
+      this.pageCache = new FilePageCache({
+        descriptor,
+        isClosed: () => this.#closing !== undefined,
+        read: (offsetBytes, into) => this.#read(offsetBytes, into, descriptor),
+      });
   }
 
-  async read(offsetBytes: bigint, into: Uint8Array): Promise<void> {
+  read(offsetBytes: bigint, into: Uint8Array): Promise<void> {
+    return this.#read(offsetBytes, into, this.#descriptor);
+  }
+
+  async #read(offsetBytes: bigint, into: Uint8Array, descriptor: number): Promise<void> {
     checkBytes("into", into);
     checkRequest(this, this.#closing !== undefined, "read", offsetBytes, into.length);
-    await this.#track(this.#inPieces(offsetBytes, into, "read", this.#descriptor));
+    await this.#track(this.#inPieces(offsetBytes, into, "read", descriptor));
   }
 
   async write(offsetBytes: bigint, bytes: Uint8Array, options: WriteOptions): Promise<void> {
@@ -106,6 +123,7 @@ export class FileDevice implements OpenedBlockDevice {
   async #close(): Promise<void> {
     await Promise.allSettled(this.#inFlight);
     await closeDescriptor(this.#descriptor);
+    if (this.#cachedDescriptor !== undefined) await closeDescriptor(this.#cachedDescriptor);
     if (this.#durableDescriptor !== undefined) await closeDescriptor(this.#durableDescriptor);
   }
 

@@ -44,6 +44,7 @@ const NOTHING_ATTACHED =
 const OPEN_OPTIONS: OptionChecks<OpenOptions> = {
   isReadOnly: checkBoolean,
   isExclusive: checkBoolean,
+  usesPageCache: checkBoolean,
   nbd: objectWith(),
   log: objectWith("debug", "info", "warn", "error"),
   signal: checkSignal,
@@ -106,7 +107,12 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
     const name = facts.isFile()
       ? await NamedFile.of({ url, path, descriptor, log, isLocal: found.isLocal })
       : undefined;
-    return new FileDevice({ url, identity, name, ...found, ...descriptors, sizeBytes }, sharedPool());
+    const isCached = options.usesPageCache === true && facts.isFile() && found.isLocal;
+    const cachedDescriptor = isCached ? await openDescriptor(path, constants.O_RDONLY) : undefined;
+    return new FileDevice(
+      { url, identity, name, ...found, ...descriptors, cachedDescriptor, sizeBytes },
+      sharedPool(),
+    );
   } catch (error) {
     await closeDescriptor(descriptors.descriptor);
     if (descriptors.durableDescriptor !== undefined) await closeDescriptor(descriptors.durableDescriptor);

@@ -10,6 +10,8 @@ export interface OpenOptions {
    * protected from both while it is open. Files and memory have no such guard and ignore it. Default false.
    */
   readonly isExclusive?: boolean;
+  /** True: a file on a local file system gets a `pageCache`. Other devices ignore it. Default false. */
+  readonly usesPageCache?: boolean;
   /** Time limits of an NBD device; other devices have none. */
   readonly nbd?: NbdLimits;
   /** Told when an NBD device loses its server or finds it again, and when a file was renamed; silent by default. */

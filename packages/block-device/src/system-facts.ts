@@ -2,6 +2,7 @@
  * What Linux tells about a file or a block device: its size, its sector, and whether a network stands in between.
  */
 import { readFile, readdir, realpath, stat, statfs } from "node:fs/promises";
+import { totalmem } from "node:os";
 import { dirname } from "node:path";
 import { systemCode } from "./device-request.ts";
 
@@ -19,6 +20,12 @@ const STACK_DEPTH_MAX = 8;
 const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
   0xef53, 0x58465342, 0x9123683e, 0xf2f52010, 0x2fc12fc1, 0x01021994, 0x794c7630,
 ]);
+
+/** Bytes of memory that this process may use: the machine's, or the limit of its container if that is less. */
+export function usableMemoryBytes(): number {
+  // Without a limit Node.js says undefined, 0 or 2^64, by its version.
+  return Math.min(totalmem(), process.constrainedMemory() || Infinity);
+}
 
 /** True if the file system that holds `path` is one of this host alone; an unknown one counts as remote. */
 export async function isLocalFile(path: string): Promise<boolean> {

@@ -14,6 +14,8 @@ export function deviceWith(device: BlockDevice, calls: Partial<DeviceCalls>): Bl
     get outagesCount() {
       return device.outagesCount ?? 0;
     },
+    // An overridden `read` must see every read.
+    pageCache: calls.read === undefined ? device.pageCache : undefined,
     read: (offsetBytes, into) => device.read(offsetBytes, into),
     write: (offsetBytes, bytes, options) => device.write(offsetBytes, bytes, options),
     flush: () => device.flush(),

@@ -64,6 +64,8 @@ export interface BlockDevice {
   readonly isLocal: boolean;
   /** How often the connection to the device was lost since it was opened. Absent if the device cannot tell. */
   readonly outagesCount?: number;
+  /** A faster way to read, for callers that verify what they get. Absent if the device has none. */
+  readonly pageCache?: PageCache | undefined;
   /**
    * Fills `into` from `offsetBytes`.
    *
@@ -86,6 +88,16 @@ export interface BlockDevice {
   checkName?(): Promise<void>;
   /** Releases the device; further calls fail. Idempotent. */
   close(): Promise<void>;
+}
+
+/** Reads of a device through the memory of this host. The bytes may be out of date or torn. */
+export interface PageCache {
+  /** As {@link BlockDevice.read}. */
+  read(offsetBytes: bigint, into: Uint8Array): Promise<void>;
+  /** Fills `into` at once if the range is known to be in memory. False: `into` is undefined; use {@link read}. */
+  tryRead(offsetBytes: bigint, into: Uint8Array): boolean;
+  /** Says that a range may have been written since it was read, so that {@link tryRead} would wait for the device. */
+  forget(offsetBytes: bigint, lengthBytes: number): void;
 }
 
 /** The callbacks of a stream's user; set once by {@link ByteStream.start}. */

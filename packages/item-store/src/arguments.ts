@@ -13,6 +13,7 @@ import {
 } from "@holdfast/environment";
 import { checkKey, type Key } from "@holdfast/wire-format";
 import { TransactionTooLargeError, ValueTooLongError } from "./errors.ts";
+import { CACHE_BYTES_MIN } from "./cache-budget.ts";
 import type { Operation } from "./group-commit.ts";
 import type { ItemStoreOptions } from "./item-store.ts";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
@@ -41,6 +42,7 @@ const STORE_OPTIONS: OptionChecks<ItemStoreOptions> = {
   transactionBlocksMax: integerIn(JOURNAL_HALF_BLOCKS_MIN, JOURNAL_HALF_BLOCKS_MAX),
   valueBytesMax: integerIn(0, ITEM_VALUE_BYTES_MAX),
   memtableBytesMax: bytesMax,
+  cacheBytes: integerIn(CACHE_BYTES_MIN, Number.MAX_SAFE_INTEGER),
   readCacheBytesMax: bytesMax,
   blockCacheBytesMax: bytesMax,
   queueBytesMax: bytesMax,

@@ -57,7 +57,6 @@ export {
 } from "./read-cache.ts";
 export { type JournalReplay, type ReplayedJournal, replayJournal } from "./replay.ts";
 export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, SCAN_PREFETCH_MAX, type ScanOptions } from "./scan.ts";
-export { OPEN_SEGMENTS_MAX } from "./segment-lookup.ts";
 export type { OperationCaller, OperationExecutor } from "./served/executor.ts";
 export {
   OperateOutcome,
@@ -68,6 +67,7 @@ export {
   STARVING_FAILURES,
 } from "./served/messages.ts";
 export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./served/slots.ts";
+export { CACHE_BYTES_MIN, type CacheLimits, OPEN_SEGMENTS_MAX } from "./cache-budget.ts";
 export {
   FLUSH_FAILURES_MAX,
   SHORTAGE_PATIENCE,

@@ -18,10 +18,10 @@ import {
   wrongType,
 } from "@holdfast/environment";
 import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol";
-import { BLOCK_CACHE_BYTES } from "@holdfast/segment";
 import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format";
 import { checkStoreOptions, guardedTransaction, ownOperations, ownScanOptions } from "./arguments.ts";
 import { DatasetGates } from "./datasets/gates.ts";
+import { CacheBudget, type CacheLimits } from "./cache-budget.ts";
 import { StoreClosedError } from "./errors.ts";
 import { COMMIT_QUEUE_BYTES_MAX, GroupCommit, type Operation } from "./group-commit.ts";
 import { Journal, type JournalRegion } from "./journal.ts";
@@ -31,9 +31,10 @@ import { ManifestRenewal } from "./manifest-renewal.ts";
 import { MEMTABLE_BYTES_MAX, Memtables } from "./memtables.ts";
 import type { ScanItem } from "./page.ts";
 import type { StorePorts } from "./ports.ts";
-import { type Lookup, READ_CACHE_BYTES_MAX, ReadCache, UNKNOWN } from "./read-cache.ts";
+import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
 import { Reads } from "./reads.ts";
 import { type ScanOptions, scanPages, type ScanSources } from "./scan.ts";
+import { ScanPace } from "./scan-pace.ts";
 import { SegmentLookup } from "./segment-lookup.ts";
 import { Executor } from "./served/executor.ts";
 import { Router } from "./served/router.ts";
@@ -52,7 +53,7 @@ const WARM_READS_PER_TURN = 1000;
 const SERVING_MEMTABLE_BYTES_MAX = 4 * 1024 * 1024;
 
 /** Settings of a store, each with its default. */
-export interface ItemStoreOptions {
+export interface ItemStoreOptions extends CacheLimits {
   /** This member's journal; nothing was written to it under this rid. */
   readonly journal: JournalRegion;
   /**
@@ -66,10 +67,6 @@ export interface ItemStoreOptions {
   readonly valueBytesMax?: number | undefined;
   /** Bytes of items gathered before they are written out; default {@link MEMTABLE_BYTES_MAX}. */
   readonly memtableBytesMax?: number | undefined;
-  /** Bytes of clean items remembered; default {@link READ_CACHE_BYTES_MAX}. */
-  readonly readCacheBytesMax?: number | undefined;
-  /** Bytes of segment blocks remembered; default 64 MiB. */
-  readonly blockCacheBytesMax?: number | undefined;
   /** Bytes of transactions that may wait for the journal; default {@link COMMIT_QUEUE_BYTES_MAX}. */
   readonly queueBytesMax?: number | undefined;
   /**
@@ -84,6 +81,8 @@ export interface ItemStoreStats {
   /** Bytes of items that are in no manifest yet. */
   readonly memtableBytes: number;
   readonly readCacheBytes: number;
+  /** Bytes in all caches: items, data blocks, indexes and filters. */
+  readonly cachedBytes: number;
   /** The journal's epoch, and the last recorded one. */
   readonly journalEpoch: bigint;
   readonly recordedEpoch: bigint;
@@ -99,9 +98,11 @@ export class ItemStore {
   readonly gates: DatasetGates;
   readonly #ports: StorePorts;
   readonly #journal: Journal;
+  readonly #budget: CacheBudget;
   readonly #cache: ReadCache;
   readonly #ranges: LockRanges;
   readonly #segments: SegmentLookup;
+  readonly #scanPace: ScanPace = new ScanPace();
   readonly #renewal: ManifestRenewal;
   readonly #memtables: Memtables;
   readonly #commits: GroupCommit;
@@ -151,11 +152,17 @@ export class ItemStore {
     });
     this.#itemsBytesMax = size.itemsBytesMax;
     this.#valueBytesMax = options.valueBytesMax ?? Infinity;
-    const cache = new ReadCache(options.readCacheBytesMax ?? READ_CACHE_BYTES_MAX);
+    this.#budget = new CacheBudget(options);
+    const cache = this.#budget.items;
     this.#cache = cache;
     this.#ranges = new LockRanges(() => cache.nextStamp());
     this.#renewal = new ManifestRenewal(ports);
-    this.#segments = new SegmentLookup(device, fsid, options.blockCacheBytesMax ?? BLOCK_CACHE_BYTES);
+    this.#segments = new SegmentLookup({
+      device,
+      fsid,
+      budget: this.#budget,
+      isListed: (ref) => ports.manifest().view.has?.(ref) ?? true,
+    });
     const failed = (error: unknown): void => {
       if (this.#failure !== undefined) return;
       this.#fail(error);
@@ -360,6 +367,7 @@ export class ItemStore {
       memtables: this.#memtables,
       cache: this.#cache,
       segments: this.#segments,
+      pace: this.#scanPace,
       renewal: this.#renewal,
       check: this.#checkWith(signal, "the scan"),
     };
@@ -424,6 +432,7 @@ export class ItemStore {
   stats(): ItemStoreStats {
     return {
       memtableBytes: this.#memtables.sizeBytes,
+      cachedBytes: this.#budget.usedBytes,
       readCacheBytes: this.#cache.sizeBytes,
       journalEpoch: this.#journal.epoch,
       recordedEpoch: this.#journal.recordedEpoch,

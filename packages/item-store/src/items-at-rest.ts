@@ -5,12 +5,14 @@
  * started by then, the result is valid.
  */
 import { type BlockDevice, type Clock, checkLive, copyBytes } from "@holdfast/environment";
-import { BLOCK_CACHE_BYTES, mergeCursors, StaleSegmentError } from "@holdfast/segment";
+import { mergeCursors, StaleSegmentError } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
+import { CacheBudget } from "./cache-budget.ts";
 import { ManifestDamagedError } from "./errors.ts";
 import type { ScanItem } from "./page.ts";
 import type { StoreManifestView } from "./ports.ts";
 import { readPage, type ScanOptions } from "./scan.ts";
+import { ScanPace } from "./scan-pace.ts";
 import { SegmentLookup } from "./segment-lookup.ts";
 
 /** Options of {@link ItemsAtRest}. */
@@ -26,11 +28,16 @@ export interface ItemsAtRestOptions {
 /** Reads items. */
 export class ItemsAtRest {
   readonly #options: ItemsAtRestOptions;
+  readonly #pace: ScanPace = new ScanPace();
   readonly #segments: SegmentLookup;
 
   constructor(options: ItemsAtRestOptions) {
     this.#options = options;
-    this.#segments = new SegmentLookup(options.device, options.fsid, BLOCK_CACHE_BYTES);
+    this.#segments = new SegmentLookup({
+      device: options.device,
+      fsid: options.fsid,
+      budget: new CacheBudget(),
+    });
   }
 
   /** The value of a key, undefined if there is none. */
@@ -43,15 +50,12 @@ export class ItemsAtRest {
   /** The items of a range in order, page by page. */
   async *scan(range: KeyRange, options: ScanOptions = {}): AsyncGenerator<readonly ScanItem[]> {
     const { isReverse = false, limit = Infinity, pageItemsMax = Infinity, signal } = options;
-    const refs = this.#options.manifest.view.sourcesIn(range);
-    const cursor = await this.#confirmed(async () =>
-      mergeCursors(await this.#segments.cursors(refs, range, isReverse), { dropTombstones: true, isReverse }),
-    );
+    const cursors = this.#segments.cursors(this.#options.manifest.view, { range, isReverse });
+    const cursor = mergeCursors(cursors, { dropTombstones: true, isReverse });
     for (let missing = limit; missing > 0;) {
       checkLive(signal, "the scan");
-      const page = await this.#confirmed(() =>
-        readPage(cursor, this.#options, Math.min(missing, pageItemsMax)),
-      );
+      const page = await this.#confirmed(() => readPage(cursor, Math.min(missing, pageItemsMax)));
+      if (this.#pace.isDueAfter(page)) await this.#options.clock.yield();
       missing -= page.items.length;
       if (page.items.length > 0) yield page.items;
       if (page.isLast) return;

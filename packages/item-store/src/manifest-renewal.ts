@@ -25,7 +25,7 @@ export class ManifestRenewal {
   /** These segments are walked over: a later walk may find a newer manifest. */
   walked(refs: readonly SegmentRef[]): void {
     const { clock } = this.#ports;
-    if (clock.now() < this.#nextAt || !refs.some(({ tombstoneCount }) => tombstoneCount >= DELETIONS_MIN))
+    if (!refs.some(({ tombstoneCount }) => tombstoneCount >= DELETIONS_MIN) || clock.now() < this.#nextAt)
       return;
     this.#nextAt = clock.now() + RENEWAL_MS;
     this.#ports.refreshManifest().then(

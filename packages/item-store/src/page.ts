@@ -30,6 +30,8 @@ export class Page {
   isLast = false;
   readonly #bufferBytes: number;
   #buffer: Uint8Array = EMPTY;
+  /** Of the buffer: a view made from it costs half as much as `subarray`. */
+  #memory: ArrayBufferLike = EMPTY.buffer;
   #view: DataView = new DataView(EMPTY.buffer);
   #end = 0;
 
@@ -55,7 +57,7 @@ export class Page {
     copyWords(row, rowOffset, this.#view, start, KEY_BYTES);
     if (tailLength > 0 && tails !== undefined)
       copyWords(tails, tailOffset, this.#view, start + KEY_BYTES, tailLength);
-    const key = this.#buffer.subarray(start, start + keyBytes);
+    const key = new Uint8Array(this.#memory, start, keyBytes);
     this.items.push({ key, value: this.#copy(values, valueOffset, valueLength) });
     this.sizeBytes += keyBytes + valueLength;
   }
@@ -66,13 +68,14 @@ export class Page {
     const start = this.#reserve(length);
     if (length > BULK_COPY_BYTES) this.#buffer.set(viewOf(source, offset, length), start);
     else copyWords(source, offset, this.#view, start, length);
-    return this.#buffer.subarray(start, start + length);
+    return new Uint8Array(this.#memory, start, length);
   }
 
   #reserve(length: number): number {
     if (this.#end + length > this.#buffer.length) {
       this.#buffer = new Uint8Array(Math.max(length, this.#bufferBytes));
-      this.#view = new DataView(this.#buffer.buffer);
+      this.#memory = this.#buffer.buffer;
+      this.#view = new DataView(this.#memory);
       this.#end = 0;
     }
     const start = this.#end;

@@ -46,7 +46,7 @@ export type Lookup = Uint8Array | undefined | typeof UNKNOWN;
 
 /** The read cache of one member. */
 export class ReadCache {
-  readonly #bytesMax: number;
+  #bytesMax: number;
   #generations: Generation[] = [];
   #generationCount = 0;
   #stamp = 1;
@@ -58,6 +58,13 @@ export class ReadCache {
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
     this.#begin();
+  }
+
+  /** Changes the limit, but not to or from 0; what exceeds it leaves at once. */
+  resize(bytesMax: number): void {
+    this.#bytesMax = bytesMax;
+    if (this.#newest().table.sizeBytes > bytesMax) this.#begin();
+    else this.#trim();
   }
 
   /** The present moment; take it, with no await in between, before the manifest that is read from. */

@@ -98,7 +98,7 @@ export class StaleRetry {
     if (this.#staleVersion === version) throw new ManifestDamagedError(version, { cause: error });
     this.#count += 1;
     this.#staleVersion = version;
-    this.#segments.forget();
+    this.#segments.forget(error.facts.segment);
     await this.#ports.refreshManifest();
   }
 }

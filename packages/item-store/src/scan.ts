@@ -19,6 +19,7 @@ import { Page, type ScanItem } from "./page.ts";
 import type { StorePorts } from "./ports.ts";
 import type { ReadCache } from "./read-cache.ts";
 import { StaleRetry } from "./reads.ts";
+import type { ScanPace } from "./scan-pace.ts";
 import type { SegmentLookup } from "./segment-lookup.ts";
 
 /** Items in a page unless the options say less. */
@@ -29,9 +30,6 @@ export const SCAN_PAGE_BYTES_MAX = 262_144;
 
 /** Lock ranges asked for ahead of the walk once it has passed as many. */
 export const SCAN_PREFETCH_MAX = 8;
-
-/** Steps between two turns of other events. */
-const STEPS_PER_TURN = 4096;
 
 /** How a scan goes. */
 export interface ScanOptions {
@@ -51,6 +49,7 @@ export interface ScanSources {
   readonly cache: ReadCache;
   readonly segments: SegmentLookup;
   readonly renewal: ManifestRenewal;
+  readonly pace: ScanPace;
   /** Throws if the store has ended. */
   check(): void;
 }
@@ -121,10 +120,10 @@ async function* scanLockRange(
     const { version } = ports.manifest();
     let isHeld = true;
     try {
-      const cursor = await capture(sources, left, isReverse);
+      const cursor = capture(sources, left, isReverse);
       let isFirst = true;
       for (;;) {
-        const page = await readPage(cursor, ports, Math.min(remaining, options.pageItemsMax ?? Infinity));
+        const page = await readPage(cursor, Math.min(remaining, options.pageItemsMax ?? Infinity));
         sources.check();
         if (isFirst && !ports.lease.isValid) break;
         if (isFirst && page.isLast && isWhole(left, part.range)) keep(sources, page, part, stamp);
@@ -134,6 +133,7 @@ async function* scanLockRange(
         remaining -= page.items.length;
         // Computed before the page is yielded: the consumer may change its keys.
         left = rest(left, page.items.at(-1)?.key, isReverse);
+        if (sources.pace.isDueAfter(page)) await ports.clock.yield();
         if (page.items.length > 0) yield page.items;
         if (page.isLast || remaining <= 0 || left === undefined) return;
       }
@@ -167,25 +167,23 @@ function keep(
   cache.addRange(page.items, part, stamp);
 }
 
-/** A cursor over everything there is in `range` now. The captured state is whole before the first await. */
-async function capture(sources: ScanSources, range: KeyRange, isReverse: boolean): Promise<PositionedCursor> {
+/** A cursor over everything there is in `range` now. */
+function capture(sources: ScanSources, range: KeyRange, isReverse: boolean): PositionedCursor {
   const tables = sources.memtables.tables.map((table) => table.cursor(range, isReverse));
-  const refs = sources.ports.manifest().view.sourcesIn(range);
-  sources.renewal.walked(refs);
-  const segments = await sources.segments.cursors(refs, range, isReverse);
+  const { view } = sources.ports.manifest();
+  const segments = sources.segments.cursors(view, {
+    range,
+    isReverse,
+    reached: (ref) => sources.renewal.walked([ref]),
+  });
   return mergeCursors([...tables, ...segments], { dropTombstones: true, isReverse });
 }
 
 /** The next page of a cursor that leaves deletions out. */
-export async function readPage(
-  cursor: PositionedCursor,
-  ports: Pick<StorePorts, "clock">,
-  itemsMax: number,
-): Promise<Page> {
+export async function readPage(cursor: PositionedCursor, itemsMax: number): Promise<Page> {
   const countMax = Math.min(itemsMax, SCAN_PAGE_ITEMS_MAX);
   const page = new Page(countMax);
-  for (let step = 1; page.items.length < countMax && page.sizeBytes < SCAN_PAGE_BYTES_MAX; step += 1) {
-    if (step % STEPS_PER_TURN === 0) await ports.clock.yield();
+  while (page.items.length < countMax && page.sizeBytes < SCAN_PAGE_BYTES_MAX) {
     if (!(cursor.nextSync() ?? (await cursor.next()))) {
       page.isLast = true;
       return page;

@@ -2,49 +2,46 @@
  * Looks keys up in the segments of a manifest.
  *
  * Level 0 first: its segments overlap, so the greatest `seq` of all of them wins, of equal ones the newer segment. What
- * level 0 does not have, the deeper levels answer, each newer than the next. Open readers are kept, least recently
- * opened ones dropped; their data blocks share one cache.
+ * level 0 does not have, the deeper levels answer, each newer than the next.
  */
-import type { BlockDevice } from "@holdfast/environment";
 import {
-  BlockCache,
   type ItemCursor,
   KeyProbe,
+  type OpenCursor,
   type SegmentItem,
-  SegmentReader,
   type SegmentRef,
   concatenateCursors,
 } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
+import { OpenSegments, type OpenSegmentsOptions } from "./open-segments.ts";
+import type { StoreManifestView } from "./ports.ts";
 import { type Lookup, UNKNOWN } from "./read-cache.ts";
 
-/** Segments kept open: their indexes and filters take about 70 KiB each, so 35 MiB at most. */
-export const OPEN_SEGMENTS_MAX = 512;
+/** A walk over segments. */
+export interface SegmentWalk {
+  readonly range: KeyRange;
+  readonly isReverse: boolean;
+  /** Told of each segment when the walk gets there. */
+  readonly reached?: (ref: SegmentRef) => void;
+}
 
 /** Reads from segments; one for a store. */
 export class SegmentLookup {
-  readonly #device: BlockDevice;
-  readonly #fsid: bigint;
-  readonly #cache: BlockCache;
-  readonly #opened: Map<bigint, SegmentReader> = new Map();
-  readonly #opening: Map<bigint, Promise<SegmentReader>> = new Map();
+  readonly #readers: OpenSegments;
   readonly #probe: KeyProbe = new KeyProbe();
 
-  /** @param blockCacheBytes - Limit of the data blocks kept in memory. */
-  constructor(device: BlockDevice, fsid: bigint, blockCacheBytes: number) {
-    this.#device = device;
-    this.#fsid = fsid;
-    this.#cache = new BlockCache(blockCacheBytes);
+  constructor(options: OpenSegmentsOptions) {
+    this.#readers = new OpenSegments(options);
   }
 
-  /** Looks `key` up in `sources`, newest first, without I/O; {@link UNKNOWN} if that takes some. */
+  /** Looks `key` up in `sources`, newest first, in the memory of this host; {@link UNKNOWN} if that takes a wait. */
   tryGet(key: Key, sources: readonly SegmentRef[]): Lookup {
     this.#probe.set(key);
     let best: SegmentItem | undefined;
     for (const ref of sources) {
       if (best !== undefined && ref.level > 0) break;
       if (best !== undefined && ref.seqMax <= best.seq) continue;
-      const item = this.#opened.get(ref.id)?.tryGet(this.#probe) ?? "unread";
+      const item = this.#readers.find(ref)?.tryRead(this.#probe) ?? "unread";
       if (item === "unread") return UNKNOWN;
       if (item !== "absent" && (best === undefined || item.seq > best.seq)) best = item;
     }
@@ -61,64 +58,43 @@ export class SegmentLookup {
     for (const ref of sources) {
       if (best !== undefined && ref.level > 0) break;
       if (best !== undefined && ref.seqMax <= best.seq) continue;
-      const reader = await this.#reader(ref);
-      const item = await reader.get(key);
+      const reader = this.#readers.find(ref) ?? (await this.#readers.open(ref));
+      const known = reader.tryGet(this.#probe.set(key));
+      if (known === "absent") continue;
+      const item = known === "unread" ? await reader.get(key) : known;
       if (item !== undefined && (best === undefined || item.seq > best.seq)) best = item;
     }
     return best?.value;
   }
 
-  /**
-   * Cursors over `range`, newest source first: one for each segment of level 0, one for each deeper level, which opens
-   * its segments only when the walk reaches them.
-   */
-  async cursors(
-    sources: readonly SegmentRef[],
-    range: KeyRange,
-    isReverse: boolean,
-  ): Promise<readonly ItemCursor[]> {
-    const cursors: ItemCursor[] = [];
-    const levels = new Map<number, SegmentRef[]>();
-    for (const ref of sources) {
-      if (ref.level === 0) cursors.push((await this.#reader(ref)).cursor(range, isReverse));
-      else levels.set(ref.level, [...(levels.get(ref.level) ?? []), ref]);
-    }
-    for (const level of [...levels.keys()].sort((a, b) => a - b)) {
-      const refs = levels.get(level) ?? [];
-      if (isReverse) refs.reverse();
-      const open = refs.map((ref) => async () => (await this.#reader(ref)).cursor(range, isReverse));
-      cursors.push(concatenateCursors(open));
-    }
-    return cursors;
+  /** Cursors, newest source first: one for each segment of level 0, one for each deeper level. Segments are opened when they are reached. */
+  cursors(view: StoreManifestView, walk: SegmentWalk): readonly ItemCursor[] {
+    const runs = view.walksIn?.(walk.range, walk.isReverse) ?? runsOf(view, walk);
+    return runs.map((run) => concatenateCursors(this.#openers(run, walk)));
   }
 
-  /** Forgets everything read so far: something of it was stale. */
-  forget(): void {
-    for (const reader of this.#opened.values()) reader.close();
-    this.#opened.clear();
-    this.#opening.clear();
+  /** Forgets what was read of one segment, or of all. */
+  forget(segment?: bigint): void {
+    if (segment === undefined) this.#readers.closeAll();
+    else this.#readers.close(segment);
   }
 
-  async #reader(ref: SegmentRef): Promise<SegmentReader> {
-    const opened = this.#opened.get(ref.id);
-    if (opened !== undefined) return opened;
-    const opening = this.#opening.get(ref.id) ?? this.#open(ref);
-    this.#opening.set(ref.id, opening);
-    try {
-      return await opening;
-    } finally {
-      if (this.#opening.get(ref.id) === opening) this.#opening.delete(ref.id);
-    }
+  *#openers(run: Iterable<SegmentRef>, { range, isReverse, reached }: SegmentWalk): Generator<OpenCursor> {
+    for (const ref of run)
+      yield () => {
+        reached?.(ref);
+        const cursor = this.#readers.find(ref)?.cursor(range, isReverse);
+        return cursor ?? this.#readers.open(ref).then((reader) => reader.cursor(range, isReverse));
+      };
   }
+}
 
-  async #open(ref: SegmentRef): Promise<SegmentReader> {
-    const reader = await SegmentReader.open(this.#device, this.#fsid, ref, this.#cache);
-    for (const [id, oldest] of this.#opened) {
-      if (this.#opened.size < OPEN_SEGMENTS_MAX) break;
-      oldest.close();
-      this.#opened.delete(id);
-    }
-    this.#opened.set(ref.id, reader);
-    return reader;
-  }
+/** `walksIn` for a view that lacks it. */
+function runsOf(view: StoreManifestView, { range, isReverse }: SegmentWalk): readonly Iterable<SegmentRef>[] {
+  const sources = view.sourcesIn(range);
+  const levels = [...new Set(sources.map(({ level }) => level))].sort((a, b) => a - b);
+  return levels.flatMap((level) => {
+    const refs = sources.filter((ref) => ref.level === level);
+    return level === 0 ? refs.map((ref) => [ref]) : [isReverse ? refs.reverse() : refs];
+  });
 }

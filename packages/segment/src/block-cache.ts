@@ -9,6 +9,12 @@ import type { DataBlock } from "./data-block.ts";
 /** Default limit of a cache: 64 MiB. */
 export const BLOCK_CACHE_BYTES = 67_108_864;
 
+/** Memory of the objects around a cached block, about. */
+const ENTRY_BYTES = 512;
+
+/** A full cache admits one in so many of the blocks that are cheap to get again. A prime, so that no usual stride hides a block. */
+const ADMITTED_SHARE = 31;
+
 /** A block in the cache. */
 export interface CachedBlock {
   readonly block: DataBlock;
@@ -20,35 +26,45 @@ export interface CachedBlock {
 
 /** The cache. */
 export class BlockCache {
-  /** Most bytes it holds. */
-  readonly limitBytes: number;
   readonly #queue: Set<CachedBlock> = new Set();
+  /** Stands before the oldest entry: a new iterator would first pass the places of all that were deleted. */
+  #hand: Iterator<CachedBlock> | undefined;
+  #limitBytes: number;
   #usedBytes = 0;
+  #offerCount = 0;
 
   constructor(limitBytes: number = BLOCK_CACHE_BYTES) {
-    this.limitBytes = limitBytes;
+    this.#limitBytes = limitBytes;
   }
 
-  /** Bytes it holds now. */
+  /** Most bytes it holds. */
+  get limitBytes(): number {
+    return this.#limitBytes;
+  }
+
+  /** Bytes it holds now, with its own objects. */
   get usedBytes(): number {
     return this.#usedBytes;
   }
 
+  /** Changes the limit; what exceeds it leaves at once. */
+  resize(limitBytes: number): void {
+    this.#limitBytes = limitBytes;
+    this.#makeRoom(0);
+  }
+
+  /** Decides about a block that is cheap to get again: true while there is room, and then so seldom that mostly frequent blocks get in. */
+  admits(blockBytes: number): boolean {
+    if (this.#usedBytes + blockBytes + ENTRY_BYTES <= this.#limitBytes) return true;
+    this.#offerCount = (this.#offerCount + 1) % ADMITTED_SHARE;
+    return this.#offerCount === 0;
+  }
+
   /** Takes a block in; false when it is longer than the whole cache. */
   insert(entry: CachedBlock): boolean {
-    const sizeBytes = entry.block.view.byteLength;
-    if (sizeBytes > this.limitBytes) return false;
-    for (const oldest of this.#queue) {
-      if (this.#usedBytes + sizeBytes <= this.limitBytes) break;
-      this.#queue.delete(oldest);
-      if (oldest.isUsed) {
-        oldest.isUsed = false;
-        this.#queue.add(oldest);
-      } else {
-        this.#usedBytes -= oldest.block.view.byteLength;
-        oldest.evicted();
-      }
-    }
+    const sizeBytes = sizeOf(entry);
+    if (sizeBytes > this.#limitBytes) return false;
+    this.#makeRoom(sizeBytes);
     this.#queue.add(entry);
     this.#usedBytes += sizeBytes;
     return true;
@@ -56,6 +72,28 @@ export class BlockCache {
 
   /** Takes a block out without calling `evicted`. Idempotent. */
   remove(entry: CachedBlock): void {
-    if (this.#queue.delete(entry)) this.#usedBytes -= entry.block.view.byteLength;
+    if (this.#queue.delete(entry)) this.#usedBytes -= sizeOf(entry);
+    // An iterator at rest keeps the set's former tables alive.
+    this.#hand = undefined;
   }
+
+  #makeRoom(sizeBytes: number): void {
+    while (this.#queue.size > 0 && this.#usedBytes + sizeBytes > this.#limitBytes) {
+      this.#hand ??= this.#queue.values();
+      // The hand deletes what it passes, so every entry is ahead of it.
+      const oldest = this.#hand.next().value as CachedBlock;
+      this.#queue.delete(oldest);
+      if (oldest.isUsed) {
+        oldest.isUsed = false;
+        this.#queue.add(oldest);
+      } else {
+        this.#usedBytes -= sizeOf(oldest);
+        oldest.evicted();
+      }
+    }
+  }
+}
+
+function sizeOf({ block }: CachedBlock): number {
+  return block.view.byteLength + ENTRY_BYTES;
 }

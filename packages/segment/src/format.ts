@@ -7,7 +7,7 @@
  *
  * A chain of checks makes a lost, misdirected, torn or stale block an error: the manifest keeps the address, the
  * sequence and the 128-bit hash of the footer; the footer keeps the hash of the tail; the index in the tail keeps
- * the CRC-32C of every data block; and each data block names its segment and its own number.
+ * the checksum of every data block; and each data block names its segment and its own number.
  */
 import { type BlockExtent, BLOCK_BYTES, MIB } from "@holdfast/environment";
 import {
@@ -84,7 +84,7 @@ export const ENTRY_SEPARATOR_END = 0;
 /** In an entry: where the block ends, in blocks of 4 KiB from the start of the extent. */
 export const ENTRY_END_BLOCK = 4;
 
-/** In an entry: the CRC-32C of all bytes of the block. */
+/** In an entry: the checksum of all bytes of the block. */
 export const ENTRY_CHECKSUM = 8;
 
 /** In an entry: the greatest cut in the block's rows; 0 if they hold none. */
@@ -183,7 +183,7 @@ export const SegmentFooter: StructCodec<SegmentFooter> = extended(
 export const SEGMENT_FORMAT: Format = {
   signature:
     "Segment{data:segment u64,number u32,count u32,tails and values,rows(key 32,seq u64|since u32 cut u32,offset u16,tail u16,length u32);" +
-    "index:(separator end u32,end u32,crc32c u32,cut u32),separators;filter:split-block bloom 10,key hash 2;version u8}",
+    "index:(separator end u32,end u32,xxh32 of 32 lanes u32,cut u32),separators;filter:split-block bloom 10,key hash 2;version u8}",
 };
 
 /** Whole 4 KiB blocks that `byteCount` bytes take. */

@@ -36,8 +36,11 @@ export function mergeCursors(cursors: readonly ItemCursor[], options: MergeOptio
   return new MergeCursor(cursors, options);
 }
 
+/** Opens a cursor, at once if it can. */
+export type OpenCursor = () => ItemCursor | Promise<ItemCursor>;
+
 /** Walks one cursor after another; each is opened when its turn comes. Their ranges rise (or fall) and are disjoint. */
-export function concatenateCursors(open: readonly (() => Promise<ItemCursor>)[]): PositionedCursor {
+export function concatenateCursors(open: Iterable<OpenCursor>): PositionedCursor {
   return new ConcatenatedCursor(open);
 }
 
@@ -112,12 +115,11 @@ class MergeCursor implements PositionedCursor {
   }
 
   async #start(): Promise<void> {
-    const started = await Promise.all(
-      this.#unstarted.map(async (source) => ({ source, hasItem: await source.cursor.next() })),
-    );
+    const unstarted = this.#unstarted;
+    const hasItems = await Promise.all(unstarted.map(({ cursor }) => cursor.next()));
     this.#unstarted = [];
-    for (const { source, hasItem } of started) {
-      if (!hasItem) continue;
+    for (const source of unstarted) {
+      if (hasItems[source.age] !== true) continue;
       this.#sources.unshift(source);
       this.#settleFront();
     }
@@ -163,12 +165,13 @@ class MergeCursor implements PositionedCursor {
 }
 
 class ConcatenatedCursor implements PositionedCursor {
-  readonly #open: readonly (() => Promise<ItemCursor>)[];
-  #opened = 0;
+  readonly #open: Iterator<OpenCursor>;
+  #upcoming: IteratorResult<OpenCursor>;
   #current: PositionedCursor | undefined;
 
-  constructor(open: readonly (() => Promise<ItemCursor>)[]) {
-    this.#open = open;
+  constructor(open: Iterable<OpenCursor>) {
+    this.#open = open[Symbol.iterator]();
+    this.#upcoming = this.#open.next();
   }
 
   get position(): ItemPosition {
@@ -197,20 +200,20 @@ class ConcatenatedCursor implements PositionedCursor {
   async next(): Promise<boolean> {
     for (;;) {
       if (this.#current !== undefined) {
-        if (await this.#current.next()) return true;
+        if (this.#current.nextSync() ?? (await this.#current.next())) return true;
         this.#current = undefined;
       }
-      const open = this.#open[this.#opened];
-      if (open === undefined) return false;
-      const cursor = positioned(await open());
-      this.#opened += 1;
+      if (this.#upcoming.done === true) return false;
+      const opened = this.#upcoming.value();
+      const cursor = positioned("next" in opened ? opened : await opened);
+      this.#upcoming = this.#open.next();
       this.#current = cursor;
     }
   }
 
   /** Nothing can be said without I/O unless everything was walked. */
   #endOrWait(): false | undefined {
-    return this.#current === undefined && this.#opened === this.#open.length ? false : undefined;
+    return this.#current === undefined && this.#upcoming.done === true ? false : undefined;
   }
 }
 

@@ -5,24 +5,18 @@
  * readers. A segment never changes, so a cached block is right for ever; whether the segment still counts is the
  * manifest's matter.
  */
-import {
-  BLOCK_BYTES,
-  type BlockDevice,
-  blockOffset,
-  bigintIn,
-  copyBytes,
-  objectWith,
-  U64_MAX,
-} from "@holdfast/environment";
-import { type Key, type KeyRange, crc32cOfView, checkKey, checkRange } from "@holdfast/wire-format";
-import { BlockCache, type CachedBlock } from "./block-cache.ts";
+import { type BlockDevice, bigintIn, copyBytes, objectWith, U64_MAX } from "@holdfast/environment";
+import { type Key, type KeyRange, checkKey, checkRange } from "@holdfast/wire-format";
+import { BlockCache } from "./block-cache.ts";
 import { type ItemPosition, type PositionedCursor, noPosition, seqAt, valueAt } from "./cursor.ts";
-import { type DataBlock, openDataBlock } from "./data-block.ts";
-import { StaleSegmentError } from "./errors.ts";
+import type { DataBlock } from "./data-block.ts";
 import type { SegmentRef } from "./format.ts";
 import { KeyProbe } from "./key-probe.ts";
-import { CachedBlocks, SegmentCursor, StreamedBlocks } from "./segment-cursor.ts";
+import { CachedBlocks, StreamedBlocks } from "./read-ahead.ts";
+import { SegmentCursor } from "./segment-cursor.ts";
 import { type SegmentIndex, readSegmentIndex } from "./segment-index.ts";
+import { Scratch, StoredBlocks } from "./stored-blocks.ts";
+import { ValueCopies } from "./value-copies.ts";
 
 /** What a segment knows of a key. */
 export interface SegmentItem {
@@ -39,24 +33,23 @@ export type Located = "found" | "absent" | "unread";
 
 const checkFsid = bigintIn(0n, U64_MAX);
 
+// Shared by all readers, so that none keeps a block alive beside the cache. Never used across an await.
+const PROBE = new KeyProbe();
+const FOUND = noPosition();
+const SCRATCH = new Scratch();
+const COPIES = new ValueCopies();
+
 /** Reader of one segment; safe for any number of calls at once. */
 export class SegmentReader {
   /** The segment it reads. */
   readonly ref: SegmentRef;
-  readonly #device: BlockDevice;
-  readonly #cache: BlockCache;
   readonly #index: SegmentIndex;
-  readonly #cached: (CachedBlock | undefined)[];
-  readonly #loading: Map<number, Promise<DataBlock>> = new Map();
-  readonly #found: ItemPosition = noPosition();
-  #isClosed = false;
+  readonly #blocks: StoredBlocks;
 
   private constructor(device: BlockDevice, ref: SegmentRef, index: SegmentIndex, cache: BlockCache) {
     this.ref = ref;
-    this.#device = device;
-    this.#cache = cache;
     this.#index = index;
-    this.#cached = Array.from({ length: index.count }, () => undefined);
+    this.#blocks = new StoredBlocks(device, ref, index, cache);
   }
 
   /**
@@ -93,8 +86,19 @@ export class SegmentReader {
 
   /** Looks a key up without I/O. */
   tryGet(probe: KeyProbe): SegmentItem | "absent" | "unread" {
-    const located = this.locate(probe, this.#found);
-    return located === "found" ? itemAt(this.#found) : located;
+    const located = this.locate(probe, FOUND);
+    return located === "found" ? itemAt(FOUND) : located;
+  }
+
+  /** As {@link tryGet}, but it also takes a block that the device's page cache gives at once. */
+  tryRead(probe: KeyProbe): SegmentItem | "absent" | "unread" {
+    const number = this.#index.candidateFor(probe);
+    if (number < 0) return "absent";
+    const cached = this.#blocks.cached(number);
+    const block = cached ?? this.#blocks.tryRead(number, SCRATCH);
+    if (block === undefined) return "unread";
+    if (!locateIn(block, probe, FOUND)) return "absent";
+    return cached === undefined ? { seq: seqAt(FOUND), value: COPIES.of(FOUND) } : itemAt(FOUND);
   }
 
   /**
@@ -104,24 +108,24 @@ export class SegmentReader {
    */
   async get(key: Key): Promise<SegmentItem | undefined> {
     checkKey("key", key);
-    const probe = new KeyProbe(key);
-    const item = this.tryGet(probe);
+    const item = this.tryRead(PROBE.set(key));
     if (item === "absent") return undefined;
     if (item !== "unread") return ownItem(item);
-    const block = await this.loadBlock(this.#index.blockOf(probe));
-    return locateIn(block, probe, this.#found) ? ownItem(itemAt(this.#found)) : undefined;
+    const wanted = copyBytes(key);
+    const block = await this.loadBlock(this.#index.blockOf(PROBE));
+    return locateIn(block, PROBE.set(wanted), FOUND) ? ownItem(itemAt(FOUND)) : undefined;
   }
 
   /** Walks over the items in a range, both ends included; through the cache. */
   cursor(range: KeyRange, isReverse = false): PositionedCursor {
     checkRange("range", range);
-    return new SegmentCursor(this.#index, range, isReverse, new CachedBlocks(this, isReverse));
+    return new SegmentCursor(this.#index, range, isReverse, new CachedBlocks(this.#blocks));
   }
 
   /** Walks forward over the items in a range by large reads past the cache: for merging whole segments. */
   stream(range: KeyRange): PositionedCursor {
     checkRange("range", range);
-    return new SegmentCursor(this.#index, range, false, new StreamedBlocks(this));
+    return new SegmentCursor(this.#index, range, false, new StreamedBlocks(this.#blocks));
   }
 
   /** Data blocks of the segment. */
@@ -131,50 +135,27 @@ export class SegmentReader {
 
   /** A data block if it is in the cache. */
   cachedBlock(number: number): DataBlock | undefined {
-    const entry = this.#cached[number];
-    if (entry === undefined) return undefined;
-    entry.isUsed = true;
-    return entry.block;
+    return this.#blocks.cached(number);
   }
 
   /** Reads one data block into the cache; one read for all who ask at once. */
   loadBlock(number: number): Promise<DataBlock> {
-    const loading = this.#loading.get(number);
-    if (loading !== undefined) return loading;
-    const loaded = this.#load(number).finally(() => this.#loading.delete(number));
-    this.#loading.set(number, loaded);
-    return loaded;
+    return this.#blocks.load(number);
   }
 
   /** Reads data blocks `from` … `to` (included) by one read into the front of `buffer` if they fit, else into new memory. */
-  async readBlocks(from: number, to: number, buffer?: Uint8Array): Promise<readonly DataBlock[]> {
-    const first = this.#index.startOf(from);
-    const sizeBytes = this.#index.startOf(to + 1) - first;
-    const fits = buffer !== undefined && buffer.length >= sizeBytes;
-    const bytes = fits ? buffer.subarray(0, sizeBytes) : new Uint8Array(sizeBytes);
-    await this.#device.read(blockOffset(this.ref.extent.start) + BigInt(first), bytes);
-    return Array.from({ length: to - from + 1 }, (_, index) => {
-      const start = this.#index.startOf(from + index) - first;
-      return this.#verify(from + index, bytes, start);
-    });
+  readBlocks(from: number, to: number, buffer?: Uint8Array): Promise<readonly DataBlock[]> {
+    return this.#blocks.readFromDevice(from, to, buffer);
   }
 
   /** Puts a verified block into the cache. */
   keep(number: number, block: DataBlock): void {
-    if (this.#isClosed || this.#cached[number] !== undefined) return;
-    const entry: CachedBlock = {
-      block,
-      isUsed: false,
-      evicted: () => {
-        this.#cached[number] = undefined;
-      },
-    };
-    if (this.#cache.insert(entry)) this.#cached[number] = entry;
+    this.#blocks.keep(number, block);
   }
 
   /** Length of data block `number` in bytes. */
   blockBytes(number: number): number {
-    return this.#index.startOf(number + 1) - this.#index.startOf(number);
+    return this.#blocks.sizeOf(number);
   }
 
   /** Greatest cut of an item in data block `number`, without reading it. */
@@ -185,30 +166,7 @@ export class SegmentReader {
 
   /** Gives its part of the cache back. Walks and lookups under way still end well. Idempotent. */
   close(): void {
-    this.#isClosed = true;
-    this.#cached.forEach((entry, number) => {
-      if (entry !== undefined) this.#cache.remove(entry);
-      this.#cached[number] = undefined;
-    });
-  }
-
-  async #load(number: number): Promise<DataBlock> {
-    const [block] = await this.readBlocks(number, number);
-    this.keep(number, block as DataBlock);
-    return block as DataBlock;
-  }
-
-  #verify(number: number, bytes: Uint8Array, start: number): DataBlock {
-    const view = new DataView(bytes.buffer, bytes.byteOffset + start, this.blockBytes(number));
-    const isWhole = crc32cOfView(view, 0, view.byteLength) === this.#index.checksumOf(number);
-    const block = isWhole ? openDataBlock(view, this.ref.id, number) : undefined;
-    if (block === undefined) {
-      throw new StaleSegmentError(`data block ${number} of segment ${this.ref.id} is not what was written`, {
-        segment: this.ref.id,
-        block: this.ref.extent.start + BigInt(this.#index.startOf(number) / BLOCK_BYTES),
-      });
-    }
-    return block;
+    this.#blocks.close();
   }
 }
 

@@ -6,7 +6,10 @@ import {
   BlockError,
   BlockType,
   KEY_BYTES,
+  type FrameSpace,
   compareBytes,
+  crc32cOfView,
+  framesChecksum,
   equalBytes,
   hash128,
   openReferencedBlock,
@@ -41,9 +44,11 @@ export class SegmentIndex {
   readonly #lastOffset: number;
   readonly #endOffset: number;
   readonly #sharedBytes: number;
+  readonly #version: number;
 
   /** @param tail - Index and filter; copied. */
-  constructor({ indexCount, filterBytes, first, last }: SegmentFooter, tail: Uint8Array) {
+  constructor({ indexCount, filterBytes, first, last }: SegmentFooter, tail: Uint8Array, version: number) {
+    this.#version = version;
     this.count = indexCount;
     const lastEntry = new DataView(tail.buffer, tail.byteOffset + (indexCount - 1) * INDEX_ENTRY_BYTES);
     this.#filterOffset = lastEntry.getUint32(ENTRY_SEPARATOR_END, true);
@@ -84,8 +89,14 @@ export class SegmentIndex {
     return number === 0 ? 0 : this.#field(number - 1, ENTRY_END_BLOCK) * BLOCK_BYTES;
   }
 
-  checksumOf(number: number): number {
-    return this.#field(number, ENTRY_CHECKSUM);
+  /** True if these are the bytes of data block `number`. */
+  isWhole(number: number, block: FrameSpace): boolean {
+    const { length } = block.bytes;
+    const checksum =
+      this.#version === SEGMENT_VERSION
+        ? framesChecksum(block, 0, length)
+        : crc32cOfView(block.view, 0, length);
+    return checksum === this.#field(number, ENTRY_CHECKSUM);
   }
 
   cutMaxOf(number: number): number {
@@ -157,7 +168,9 @@ export async function readSegmentIndex(
       block: tailStart,
     });
   }
-  return new SegmentIndex(footer, isFirstFormat ? convertFirstIndex(footer, tail) : tail);
+  return isFirstFormat
+    ? new SegmentIndex(footer, convertFirstIndex(footer, tail), 1)
+    : new SegmentIndex(footer, tail, SEGMENT_VERSION);
 }
 
 function openFooter(payload: Uint8Array, ref: SegmentRef): SegmentFooter {

@@ -19,7 +19,8 @@ import {
   BlockType,
   KEY_BYTES,
   type Key,
-  crc32cOfView,
+  frameSpace,
+  framesChecksum,
   hash128,
   refTo,
   sealBlock,
@@ -311,7 +312,7 @@ export class SegmentWriter {
     this.#index.add({
       separator: this.#separator,
       endBlock: end / BLOCK_BYTES,
-      checksum: crc32cOfView(this.#outView, start, end),
+      checksum: framesChecksum(frameSpace(this.#out), start, end),
       cutMax: this.#blockCutMax,
     });
     this.#blockCutMax = 0;

@@ -3,7 +3,7 @@
  *
  * Four lanes of multiplications, which processors overlap: about 7 GB/s, three times as fast as a CRC from tables, and
  * a short input costs no set-up. Each step is a bijection of its lane, so damage within one word is always found, any
- * other with a probability of 1 − 2^-32. Blocks keep CRC-32C: they lie for years, where bursts are what goes wrong.
+ * other with a probability of 1 − 2^-32. Sealed blocks keep CRC-32C: they lie for years, where bursts are what goes wrong.
  */
 
 /** XXH32's first prime. */

@@ -112,6 +112,8 @@ testRefusals({
     argument("lockLeaseMs", 5000, "undefined"),
     argument("votes", 1, "count", "undefined"),
     argument("fenceAgent", "/bin/true", "text", "undefined"),
+    argument("cacheBytes", 1 << 20, "count", "undefined"),
+    argument("usesPageCache", true, "boolean", "undefined"),
     argument("pollMaxUs", 0, "count", "fraction", "undefined"),
     argument("openTimeoutMs", 60_000, "count", "fraction", "undefined"),
     argument("onLost", () => undefined, "function", "undefined"),

@@ -49,6 +49,7 @@ describe("block-device", async () => {
       arguments: [argument("device", device)],
     },
     isNbdUrl: { call: blockDevice.isNbdUrl, arguments: [argument("url", "nbd:", "text")] },
+    usableMemoryBytes: { call: blockDevice.usableMemoryBytes, arguments: [] },
     removeMemoryDevice: {
       call: blockDevice.removeMemoryDevice,
       arguments: [argument("name", "nobody", "text")],

@@ -3,7 +3,7 @@
  */
 import { join } from "node:path";
 import { ClassicLevel } from "classic-level";
-import { type Dataset, makeVolume, openVolume, type Volume } from "holdfast";
+import { type Dataset, makeVolume, openVolume, type OpenVolumeOptions, type Volume } from "holdfast";
 import type { Item } from "./workload.ts";
 
 /** A store that is measured. */
@@ -19,33 +19,42 @@ export interface MeasuredStore {
   countByPages(): Promise<number>;
   /** Walks over everything item by item; resolves with their number. */
   countByItems(): Promise<number>;
+  /** Reads up to `limit` items from a key on; resolves with their number. */
+  countFrom(from: Buffer, limit: number): Promise<number>;
   close(): Promise<void>;
 }
 
 /** Makes an empty store below a directory. */
 export type OpenStore = (directory: string) => Promise<MeasuredStore>;
 
-/** Bytes of the caches, ours by default and the peer's by our choice: what is read is all in memory in both. */
-const CACHE_BYTES = 64 * 1024 * 1024;
+/** Bytes of each store's cache unless told: what is read is all in memory in both. */
+const CACHE_BYTES = 128 * 1024 * 1024;
 
 const PAGE_ITEMS = 1000;
 
 /** A volume on a file with one member. */
-export function openHoldfast(volumeBytes: bigint): OpenStore {
+export function openHoldfast(volumeBytes: bigint, options: OpenVolumeOptions = {}): OpenStore {
   return async (directory) => {
-    const url = join(directory, "volume.hf");
-    await makeVolume(url, { sizeBytes: volumeBytes });
-    const volume = await openVolume(url);
-    return new HoldfastStore(volume, await volume.dataset());
+    await makeVolume(join(directory, "volume.hf"), { sizeBytes: volumeBytes });
+    return reopenHoldfast(directory, options);
   };
 }
 
+/** The volume that {@link openHoldfast} has made in a directory. */
+export async function reopenHoldfast(directory: string, options: OpenVolumeOptions): Promise<MeasuredStore> {
+  const volume = await openVolume(join(directory, "volume.hf"), { cacheBytes: CACHE_BYTES, ...options });
+  return new HoldfastStore(volume, await volume.dataset());
+}
+
 /** LevelDB through classic-level. */
-export async function openClassicLevel(directory: string): Promise<MeasuredStore> {
+export async function openClassicLevel(
+  directory: string,
+  cacheBytes: number = CACHE_BYTES,
+): Promise<MeasuredStore> {
   const database = new ClassicLevel<Buffer, Buffer>(join(directory, "level"), {
     keyEncoding: "buffer",
     valueEncoding: "buffer",
-    cacheSize: CACHE_BYTES,
+    cacheSize: cacheBytes,
   });
   await database.open();
   return new LevelStore(database);
@@ -85,6 +94,12 @@ class HoldfastStore implements MeasuredStore {
   async countByItems(): Promise<number> {
     let count = 0;
     for await (const entry of this.#dataset.scan()) if (entry.key.length > 0) count += 1;
+    return count;
+  }
+
+  async countFrom(from: Buffer, limit: number): Promise<number> {
+    let count = 0;
+    for await (const page of this.#dataset.pages({ from, limit })) count += page.length;
     return count;
   }
 
@@ -134,6 +149,10 @@ class LevelStore implements MeasuredStore {
     let count = 0;
     for await (const [key] of this.#database.iterator()) if (key.length > 0) count += 1;
     return count;
+  }
+
+  async countFrom(from: Buffer, limit: number): Promise<number> {
+    return (await this.#database.iterator({ gte: from, limit }).all()).length;
   }
 
   close(): Promise<void> {

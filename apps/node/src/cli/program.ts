@@ -13,7 +13,7 @@ import { refuseMistakes } from "./mistakes.ts";
 import { printError } from "./output.ts";
 import type { ReachOptions } from "./reach.ts";
 import type { KeyRule } from "./record-format.ts";
-import { parseCount, parseIdentity, parseSize } from "./size.ts";
+import { parseCacheSize, parseCount, parseIdentity, parseSize } from "./size.ts";
 import { bytesOf, typedWords } from "./typed-words.ts";
 
 /** Runs the command line and resolves with the exit code. Never throws. */
@@ -108,6 +108,11 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
       "--fence-agent <path>",
       "executable that cuts dead members off from the volume while this one serves",
     )
+    .option(
+      "--cache <size>",
+      "memory for reading, such as 256M; default a sixteenth of the machine, 1G at most",
+    )
+    .option("--no-page-cache", "read a volume in a file past the kernel's page cache")
     .option("--wait <seconds>", "end with an error when it is no member after so long; default never")
     .addOption(
       new Option("--log-level <level>", "least level of log lines")
@@ -121,6 +126,8 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
         options: {
           listen: string;
           vote: boolean;
+          cache?: string;
+          pageCache: boolean;
           name?: string;
           fenceAgent?: string;
           wait?: string;
@@ -130,9 +137,22 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
       ) => {
         const { vote, name, fenceAgent, wait, logLevel, json = false } = options;
         const openTimeoutMs = wait === undefined ? undefined : 1000 * parseCount("--wait", wait, SECONDS);
+        const cacheBytes = options.cache === undefined ? undefined : parseCacheSize(options.cache);
         const { runMember } = await memberCommands();
         const listen = vote && options.listen;
-        exit(await runMember({ url, listen, name, fenceAgent, openTimeoutMs, logLevel, isJson: json }));
+        exit(
+          await runMember({
+            url,
+            listen,
+            name,
+            fenceAgent,
+            cacheBytes,
+            usesPageCache: options.pageCache,
+            openTimeoutMs,
+            logLevel,
+            isJson: json,
+          }),
+        );
       },
     );
   refuseMistakes(program);

@@ -19,6 +19,14 @@ export function parseSize(text: string): bigint {
   return bytes - (bytes % 4096n);
 }
 
+/** The value of `--cache`. */
+export function parseCacheSize(text: string): number {
+  const bytes = parseSize(text);
+  if (bytes < 1n << 20n || bytes > 1n << 40n)
+    throw new UsageError(`--cache must be a size from 1M to 1T, not "${text}"`);
+  return Number(bytes);
+}
+
 /** `1.5 GiB` and the like. */
 export function formatSize(bytes: bigint): string {
   let [value, unit] = [Number(bytes), "B"];

@@ -24,6 +24,9 @@ export interface RunCommand {
   readonly fenceAgent: string | undefined;
   /** Ends with an error when it is no member after so long; undefined: it waits until it is. */
   readonly openTimeoutMs: number | undefined;
+  /** Memory for reading; undefined: by the size of the machine. */
+  readonly cacheBytes: number | undefined;
+  readonly usesPageCache: boolean;
   readonly logLevel: string;
   readonly isJson: boolean;
 }
@@ -37,7 +40,7 @@ const WAITING_MS = 15_000;
  * @throws whatever keeps this process from becoming a member, or ended its membership.
  */
 export async function runMember(command: RunCommand): Promise<number> {
-  const { url, listen, name, fenceAgent, openTimeoutMs, logLevel } = command;
+  const { url, listen, name, fenceAgent, openTimeoutMs, cacheBytes, usesPageCache, logLevel } = command;
   const log = makeLog(logLevel);
   const found = await superOf(url);
   const { device } = found;
@@ -63,6 +66,8 @@ export async function runMember(command: RunCommand): Promise<number> {
       device,
       signal,
       ...(name === undefined ? {} : { name }),
+      ...(cacheBytes === undefined ? {} : { cacheBytes }),
+      usesPageCache,
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
       ...(openTimeoutMs === undefined ? {} : { openTimeoutMs }),
     };

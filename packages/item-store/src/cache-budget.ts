@@ -1,0 +1,70 @@
+/*
+ * Divides the memory that a store may spend on reading between indexes, data blocks and items.
+ *
+ * Indexes with their filters come first: about 2 bytes for each item save a read in every lookup. Blocks and items share what they leave.
+ */
+import { MIB } from "@holdfast/environment";
+import { BLOCK_CACHE_BYTES, BlockCache } from "@holdfast/segment";
+import { READ_CACHE_BYTES_MAX, ReadCache } from "./read-cache.ts";
+
+/** The least budget: it holds the indexes that one lookup needs. */
+export const CACHE_BYTES_MIN: number = MIB;
+
+/** Without `cacheBytes`, indexes have room for so many full segments of small items. */
+export const OPEN_SEGMENTS_MAX = 512;
+
+const FULL_INDEX_BYTES = 65_536;
+
+/** The part of the budget that indexes may take. */
+const INDEX_SHARE = 7 / 8;
+
+/** The limits of a store's caches. */
+export interface CacheLimits {
+  /** Bytes of items, data blocks, indexes and filters together; at least {@link CACHE_BYTES_MIN}. Without it, each has a limit of its own. */
+  readonly cacheBytes?: number | undefined;
+  /** Bytes of clean items remembered; without `cacheBytes` {@link READ_CACHE_BYTES_MAX} by default. */
+  readonly readCacheBytesMax?: number | undefined;
+  /** Bytes of segment blocks remembered; without `cacheBytes` 64 MiB by default. */
+  readonly blockCacheBytesMax?: number | undefined;
+}
+
+/** The caches of one store. */
+export class CacheBudget {
+  readonly items: ReadCache;
+  readonly blocks: BlockCache;
+  readonly indexBytesMax: number;
+  readonly #totalBytes: number;
+  readonly #itemBytesMax: number;
+  readonly #blockBytesMax: number;
+  #indexBytes = 0;
+
+  constructor({ cacheBytes, readCacheBytesMax, blockCacheBytesMax }: CacheLimits = {}) {
+    this.#totalBytes = cacheBytes ?? Infinity;
+    this.#itemBytesMax = readCacheBytesMax ?? cacheBytes ?? READ_CACHE_BYTES_MAX;
+    this.#blockBytesMax = blockCacheBytesMax ?? cacheBytes ?? BLOCK_CACHE_BYTES;
+    this.indexBytesMax =
+      cacheBytes === undefined ? OPEN_SEGMENTS_MAX * FULL_INDEX_BYTES : cacheBytes * INDEX_SHARE;
+    this.items = new ReadCache(this.#itemBytesMax);
+    this.blocks = new BlockCache(this.#blockBytesMax);
+    this.addIndexBytes(0);
+  }
+
+  /** Bytes that indexes take now. */
+  get indexBytes(): number {
+    return this.#indexBytes;
+  }
+
+  /** Bytes that all three take now. */
+  get usedBytes(): number {
+    return this.#indexBytes + this.blocks.usedBytes + this.items.sizeBytes;
+  }
+
+  /** An index came, or went (negative): the other caches make room or get it back. */
+  addIndexBytes(sizeBytes: number): void {
+    this.#indexBytes += sizeBytes;
+    // Never 0: a read cache that is switched off would miss the writes that outdate what it holds.
+    const halfBytes = Math.max(1, (this.#totalBytes - this.#indexBytes) / 2);
+    this.items.resize(Math.min(this.#itemBytesMax, halfBytes));
+    this.blocks.resize(Math.min(this.#blockBytesMax, halfBytes));
+  }
+}

@@ -1,0 +1,97 @@
+/*
+ * The readers of the segments in use. Their indexes stay within the budget, by second chance; those of merged segments leave early.
+ */
+import type { BlockDevice } from "@holdfast/environment";
+import { SegmentReader, type SegmentRef } from "@holdfast/segment";
+import type { CacheBudget } from "./cache-budget.ts";
+
+/** Memory of a reader's objects, about. */
+const READER_BYTES = 1280;
+
+/** Merged segments are looked for when the readers have grown by a quarter and this many. */
+const SWEEP_READERS_MIN = 16;
+
+/** Where segments are read. */
+export interface OpenSegmentsOptions {
+  readonly device: BlockDevice;
+  readonly fsid: bigint;
+  readonly budget: CacheBudget;
+  /** False if the newest manifest does not have this segment. */
+  readonly isListed?: (ref: SegmentRef) => boolean;
+}
+
+interface Opened {
+  readonly reader: SegmentReader;
+  isUsed: boolean;
+}
+
+/** The readers. */
+export class OpenSegments {
+  readonly #options: OpenSegmentsOptions;
+  readonly #opened: Map<bigint, Opened> = new Map();
+  readonly #opening: Map<bigint, Promise<SegmentReader>> = new Map();
+  #sweepAtCount = SWEEP_READERS_MIN;
+
+  constructor(options: OpenSegmentsOptions) {
+    this.#options = options;
+  }
+
+  /** The reader of a segment if it is open. */
+  find({ id }: SegmentRef): SegmentReader | undefined {
+    const opened = this.#opened.get(id);
+    if (opened !== undefined) opened.isUsed = true;
+    return opened?.reader;
+  }
+
+  /** Opens a segment that {@link find} does not have; once for all who ask at the same time. */
+  open(ref: SegmentRef): Promise<SegmentReader> {
+    const opening = this.#opening.get(ref.id) ?? this.#open(ref).finally(() => this.#opening.delete(ref.id));
+    this.#opening.set(ref.id, opening);
+    return opening;
+  }
+
+  /** Closes the reader of a segment, if there is one. Those who use it can go on. */
+  close(id: bigint): void {
+    const reader = this.#opened.get(id)?.reader;
+    if (reader === undefined) return;
+    reader.close();
+    this.#opened.delete(id);
+    this.#options.budget.addIndexBytes(-sizeOf(reader));
+  }
+
+  closeAll(): void {
+    for (const id of this.#opened.keys()) this.close(id);
+  }
+
+  async #open(ref: SegmentRef): Promise<SegmentReader> {
+    const { device, fsid, budget } = this.#options;
+    const reader = await SegmentReader.open(device, fsid, ref, budget.blocks);
+    if (this.#opened.size >= this.#sweepAtCount) this.#sweep();
+    this.#makeRoom(sizeOf(reader));
+    this.#opened.set(ref.id, { reader, isUsed: false });
+    budget.addIndexBytes(sizeOf(reader));
+    return reader;
+  }
+
+  #sweep(): void {
+    for (const [id, { reader }] of this.#opened)
+      if (this.#options.isListed?.(reader.ref) === false) this.close(id);
+    this.#sweepAtCount = 1.25 * this.#opened.size + SWEEP_READERS_MIN;
+  }
+
+  #makeRoom(sizeBytes: number): void {
+    const { budget } = this.#options;
+    for (const [id, oldest] of this.#opened) {
+      if (budget.indexBytes + sizeBytes <= budget.indexBytesMax) return;
+      if (oldest.isUsed) {
+        oldest.isUsed = false;
+        this.#opened.delete(id);
+        this.#opened.set(id, oldest);
+      } else this.close(id);
+    }
+  }
+}
+
+function sizeOf(reader: SegmentReader): number {
+  return reader.residentBytes + READER_BYTES;
+}

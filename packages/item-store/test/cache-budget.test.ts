@@ -1,0 +1,103 @@
+import { deferred } from "@holdfast/environment";
+import { SparseDevice } from "@holdfast/memory-ports";
+import { type SegmentRef, SegmentWriter } from "@holdfast/segment";
+import { expect, test } from "vitest";
+import { CacheBudget } from "../src/cache-budget.ts";
+import { CACHE_BYTES_MIN, datasetRange } from "../src/index.ts";
+import { OpenSegments } from "../src/open-segments.ts";
+import { DATASET, FSID, Server, contents, key, openMember } from "./world.ts";
+
+const KEYS = Array.from({ length: 600 }, (_, number) => key(`k${1000 + number}`));
+
+/** 2.4 MB of items in segments. */
+async function filled(): Promise<Server> {
+  const server = new Server();
+  const { store } = openMember(server, 11n, { halfBlocks: 1024 });
+  await store.transact(KEYS.map((key, number) => ({ key, value: new Uint8Array(4000).fill(number) })));
+  await store.flush();
+  return server;
+}
+
+test("gets and scans of more than the cache holds stay within cacheBytes", async () => {
+  const { store } = openMember(await filled(), 12n, { cacheBytes: CACHE_BYTES_MIN });
+
+  let mostBytes = 0;
+  for (const [number, key] of KEYS.entries()) {
+    expect((await store.get(key))?.[0]).toBe(number % 256);
+    mostBytes = Math.max(mostBytes, store.stats().cachedBytes);
+  }
+  expect(await contents(store, datasetRange(DATASET))).toHaveLength(KEYS.length);
+
+  expect(Math.max(mostBytes, store.stats().cachedBytes)).toBeLessThanOrEqual(CACHE_BYTES_MIN);
+  expect(mostBytes).toBeGreaterThan(0.75 * CACHE_BYTES_MIN);
+});
+
+test("sixteen gets at a time are sixteen reads of one block at a time", async () => {
+  const server = await filled();
+  const { store } = openMember(server, 12n);
+  await store.get(key("k1599"));
+  const [reads, allAsked] = [[] as number[], deferred<void>()];
+  server.device.onRead = (_block, count) => {
+    if (reads.push(count) === 16) allAsked.resolve();
+    return allAsked.promise;
+  };
+
+  await Promise.all(KEYS.slice(0, 16).map((key) => store.get(key)));
+
+  expect(reads).toEqual(Array.from({ length: 16 }, () => 1));
+});
+
+test("a long scan of cached blocks does not keep other events waiting", async () => {
+  const { store } = openMember(await filled(), 12n);
+  const range = { start: key("k"), end: key("kz") };
+  await contents(store, range);
+  let hadTurn = false;
+  setImmediate(() => (hadTurn = true));
+
+  await contents(store, range);
+
+  expect(hadTurn).toBe(true);
+});
+
+const device = new SparseDevice();
+const refs: SegmentRef[] = [];
+for (let id = 0n; id < 40n; id += 1n) {
+  const writer = new SegmentWriter({
+    device,
+    fsid: FSID,
+    writer: 1n,
+    term: 1n,
+    id,
+    level: 1,
+    extent: { start: 3n * id, lengthBlocks: 3 },
+  });
+  writer.add(key("k"), 1n, undefined);
+  refs.push(await writer.finish());
+}
+
+test("indexes take their room from the other caches, and those that are not used leave first", async () => {
+  const budget = new CacheBudget({ cacheBytes: 20_000 });
+  const readers = new OpenSegments({ device, fsid: FSID, budget });
+
+  for (const ref of refs) {
+    await (await readers.open(ref)).get(key("k"));
+    expect(readers.find(refs[0] as SegmentRef)).toBeDefined();
+    expect(budget.usedBytes).toBeLessThanOrEqual(20_000);
+  }
+  readers.closeAll();
+
+  expect([budget.usedBytes, budget.blocks.limitBytes]).toEqual([0, 10_000]);
+});
+
+test("the indexes of merged segments leave although there is room", async () => {
+  const readers = new OpenSegments({
+    device,
+    fsid: FSID,
+    budget: new CacheBudget(),
+    isListed: ({ id }) => id >= 10n,
+  });
+
+  for (const ref of refs) await readers.open(ref);
+
+  expect(refs.filter((ref) => readers.find(ref) !== undefined)).toHaveLength(30);
+});

@@ -1,0 +1,122 @@
+/*
+ * How walks get their data blocks: several by one read.
+ */
+import type { DataBlock } from "./data-block.ts";
+import { type BlockRun, Scratch, type StoredBlocks } from "./stored-blocks.ts";
+
+/** The first read of a walk: a hundred small items, wherever in a block they begin. */
+const FIRST_READ_BYTES = 20_480;
+
+/** Each further read is so many times as long. */
+const GROWTH = 4;
+
+/** Bytes that one read of a long walk fetches at most. */
+const READ_AHEAD_BYTES = 262_144;
+
+/** Bytes that one read of a merge fetches. */
+const STREAM_READ_BYTES = 524_288;
+
+/** Where a cursor gets its data blocks from. A block is valid until the next is asked for. */
+export interface BlockSource {
+  /** The block if it is at hand. */
+  peek(number: number): DataBlock | undefined;
+  /** Fetches the block; the next ones to `limit` in the direction of the walk may be fetched with it. */
+  load(number: number, limit: number): Promise<DataBlock>;
+}
+
+/** Blocks through the caches. Reads grow while the walk goes on; from the longest on, the next one is under way while the last is used. */
+export class CachedBlocks implements BlockSource {
+  readonly #blocks: StoredBlocks;
+  readonly #scratch: Scratch = new Scratch();
+  #aheadBytes = FIRST_READ_BYTES;
+  #readCount = 0;
+  /** What the last read brought. Its blocks are verified when the walk reaches them. */
+  #run: BlockRun | undefined;
+  #next: Promise<BlockRun | undefined> | undefined;
+
+  constructor(blocks: StoredBlocks) {
+    this.#blocks = blocks;
+  }
+
+  peek(number: number): DataBlock | undefined {
+    const block = this.#blocks.cached(number) ?? this.#fromRun(number);
+    return block ?? (this.#next === undefined ? this.#blocks.tryRead(number, this.#scratch) : undefined);
+  }
+
+  async load(number: number, limit: number): Promise<DataBlock> {
+    if (!holds(this.#run, number)) {
+      const isLong = this.#aheadBytes === READ_AHEAD_BYTES;
+      const ahead = await this.#next;
+      const run = holds(ahead, number) ? ahead : await this.#read(number, limit);
+      const hasMore = limit < run.from || limit > run.to;
+      this.#run = run;
+      // A failed read is repeated if the walk gets there, and fails it then.
+      this.#next =
+        isLong && hasMore
+          ? this.#read(limit < number ? run.from - 1 : run.to + 1, limit).catch(() => undefined)
+          : undefined;
+    }
+    return this.#fromRun(number) ?? (await this.#blocks.load(number));
+  }
+
+  #read(number: number, limit: number): Promise<BlockRun> {
+    const last = lastWithin(this.#blocks, { number, limit }, this.#aheadBytes);
+    this.#aheadBytes = Math.min(GROWTH * this.#aheadBytes, READ_AHEAD_BYTES);
+    this.#readCount += 1;
+    return this.#blocks.readRun(Math.min(number, last), Math.max(number, last));
+  }
+
+  #fromRun(number: number): DataBlock | undefined {
+    const block = holds(this.#run, number) ? this.#blocks.blockIn(this.#run, number) : undefined;
+    if (block === undefined) return undefined;
+    // A short range is as likely to come again as a key; a long walk must not empty the cache.
+    if (this.#readCount === 1) this.#blocks.keep(number, block.copy());
+    else this.#blocks.offer(number, block);
+    return block;
+  }
+}
+
+/** Blocks past the caches, forward, by large reads into one buffer that is used again. */
+export class StreamedBlocks implements BlockSource {
+  readonly #blocks: StoredBlocks;
+  readonly #scratch: Scratch = new Scratch();
+  #from = 0;
+  #read: readonly DataBlock[] = [];
+
+  constructor(blocks: StoredBlocks) {
+    this.#blocks = blocks;
+  }
+
+  peek(number: number): DataBlock | undefined {
+    return this.#read[number - this.#from];
+  }
+
+  async load(number: number, limit: number): Promise<DataBlock> {
+    const to = lastWithin(this.#blocks, { number, limit }, STREAM_READ_BYTES);
+    const { bytes } = this.#scratch.take(this.#blocks.sizeOf(number, to));
+    // The buffer is overwritten from here on, also when the read fails.
+    this.#read = [];
+    this.#read = await this.#blocks.readFromDevice(number, to, bytes);
+    this.#from = number;
+    return this.#read[0] as DataBlock;
+  }
+}
+
+function holds(run: BlockRun | undefined, number: number): run is BlockRun {
+  return run !== undefined && run.from <= number && number <= run.to;
+}
+
+/** The farthest block from `number` towards `limit` that a read of `bytesMax` reaches; `number` at least. */
+function lastWithin(
+  blocks: StoredBlocks,
+  { number, limit }: { readonly number: number; readonly limit: number },
+  bytesMax: number,
+): number {
+  const step = Math.sign(limit - number);
+  let last = number;
+  for (let sizeBytes = blocks.sizeOf(number); last !== limit; last += step) {
+    sizeBytes += blocks.sizeOf(last + step);
+    if (sizeBytes > bytesMax) break;
+  }
+  return last;
+}
