@@ -26,6 +26,7 @@ const member = await openMember({
   transport: createNodeTransport({ key: superBlock.key, log: SILENT_LOGGER }),
   processes: { own, isGone: () => Promise.resolve(false) },
 });
+await (await member.dataset()).put("held", "1");
 console.log(member.rid.toString(16).padStart(16, "0"));
 setInterval(() => {}, 1000);
 `;
@@ -92,6 +93,7 @@ test("what a dead member of another host held waits for an operator, who must pr
   const { child, rid } = await startRemote(url);
   const early = await place.run(["fence", url, rid, "--yes", "--json"]);
   await kill(child);
+  await place.succeed(["get", url, "held"]);
   await server.logged("member.evicted");
   const before = await statusOf(url);
   const listed = await place.succeed(["fence", url, "--list"]);
@@ -138,6 +140,7 @@ test $(wc -l < ${calls}) -ge 2 || { echo "not yet"; exit 1; }
   const { child, rid } = await startRemote(url);
 
   await kill(child);
+  await place.succeed(["get", url, "held"]);
   const refused = await server.logged("fence.not-confirmed");
   await server.logged("quarantine.released");
 

@@ -156,7 +156,8 @@ test("a member that was evicted while it stood still is told by onLost, once; ev
   await dataset.put("key", "value");
 
   // This process does nothing else meanwhile, so it cannot tell the server that it lives.
-  while (membersNow(url).length > 1);
+  while (!place.runSync(["status", url]).includes(", away: "));
+  expect(place.runSync(["get", url, "key"])).toBe("value");
 
   await expect(dataset.put("key", "late")).rejects.toMatchObject({ code: "ERR_HOLDFAST_EVICTED" });
   await expect(volume.close()).rejects.toMatchObject({ code: "ERR_HOLDFAST_EVICTED", category: "fenced" });

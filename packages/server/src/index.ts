@@ -5,6 +5,7 @@ export * from "./locks/full-windows.ts";
 export * from "./locks/lock-server-driver.ts";
 export * from "./manifest/compactor.ts";
 export * from "./membership/membership.ts";
+export * from "./membership/courtesy.ts";
 export * from "./membership/deadlines.ts";
 export * from "./membership/evictions.ts";
 export * from "./membership/farewells.ts";

@@ -47,6 +47,7 @@ export async function statusOf(sources: StatusSources): Promise<StatusReply> {
       number,
       isVoter,
       isConnected: roster.isConnected(rid),
+      isAway: roster.isAway(rid),
       isEvicted,
       address,
       name,

@@ -114,6 +114,7 @@ class Stage {
     this.members = new Map(members(kinds));
     const state = (): VolumeState => ({ ...EMPTY_STATE, votes: this.votes });
     this.farewells = new Farewells({
+      isAway: () => false,
       own: OWN,
       isLastTerm: () => false,
       clock: this.clock,

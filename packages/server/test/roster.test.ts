@@ -120,3 +120,16 @@ test("closed, it waits for nobody", async () => {
   expect(silent).toEqual([]);
   expect(clock.timersCount).toBe(0);
 });
+
+test("Y7: a server that stood still during the grace period reads the waiting reports before it evicts", async () => {
+  const { clock, silent, roster } = fixture();
+  roster.expect([MEMBER]);
+  const now = clock.now.bind(clock);
+  Object.assign(clock, { now: () => now() + 40 });
+
+  await clock.advance(50);
+  expect(silent).toEqual([]);
+
+  await clock.advance(1000);
+  expect(silent).toEqual([MEMBER]);
+});

@@ -364,6 +364,8 @@ export interface MemberStatus {
   readonly number: number;
   readonly isVoter: boolean;
   readonly isConnected: boolean;
+  /** True if it is silent, and stays a member until something that it holds is needed. */
+  readonly isAway: boolean;
   /** True if it was evicted, and its locks wait for the replay of its journal. */
   readonly isEvicted: boolean;
   readonly address: string;
@@ -376,6 +378,7 @@ export const MemberStatus: MessageCodec<MemberStatus> = message("MemberStatus", 
   number: uint,
   isVoter: bool,
   isConnected: bool,
+  isAway: bool,
   isEvicted: bool,
   address: string(255),
   name: string(NAME_BYTES_MAX),

@@ -18,6 +18,8 @@ export interface MemberTiming {
   readonly recoveryMaxMs?: number;
   /** How long a server waits for a member whose connection broke. */
   readonly memberTimeoutMs: number;
+  /** How much longer such a member stays while nothing that it holds is needed; an hour unless given, 0 for no courtesy. */
+  readonly courtesyMs?: number;
   /** How long a member trusts its cached locks, counted from when it requested the last granted renewal. */
   readonly leaseMs: number;
   /** The same for the server's own member: its successor waits no longer than this before it breaks that member's locks. */
@@ -60,12 +62,18 @@ const MEMBER_TIMING: OptionChecks<MemberTiming> = {
   recoveryMs: ms,
   recoveryMaxMs: optionalMs,
   memberTimeoutMs: ms,
+  courtesyMs: optionalMs,
   leaseMs: ms,
   ownLeaseMs: ms,
   watchMs: ms,
   farewellMs: ms,
   closeMs: ms,
 };
+
+/** The longest courtesy. The default outlasts a stop in a debugger or the repair of a network. */
+export function courtesyMsOf(timing: Pick<MemberTiming, "courtesyMs">): number {
+  return timing.courtesyMs ?? 3_600_000;
+}
 
 /** The longest grace period. */
 export function recoveryMaxMsOf(timing: Pick<MemberTiming, "recoveryMs" | "recoveryMaxMs">): number {

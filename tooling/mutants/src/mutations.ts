@@ -3,6 +3,7 @@
  */
 import { ITEM_MUTATIONS } from "./item-mutations.ts";
 import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
+import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { SERVED_MUTATIONS } from "./served-mutations.ts";
 
@@ -291,6 +292,7 @@ export const MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  ...COURTESY_MUTATIONS,
   {
     rule: "mark-before-replay",
     omission: "a journal is replayed before its member is marked as evicted",

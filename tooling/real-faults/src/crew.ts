@@ -271,8 +271,9 @@ export class Crew {
     }
   }
 
-  /** Resolves when the server has evicted, or said farewell to, `gone`; `witness` asks it. */
+  /** Resolves when the server has evicted, or said farewell to, `gone`; `witness` needs a lock of `gone`, and asks the server. */
   async untilNotMember(gone: CrewMember, witness: CrewMember): Promise<void> {
+    await witness.ask({ kind: "want", name: gone.name });
     await until(`${gone.name} is evicted`, async () => {
       const { members = [] } = await witness.ask({ kind: "members" });
       return !members.includes(gone.rid);

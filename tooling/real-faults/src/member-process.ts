@@ -62,6 +62,7 @@ async function obey(order: Order): Promise<Answer> {
     case "load":
       if (isLoaded) return {};
       isLoaded = true;
+      await main.get(heldKeyOf(name));
       loops = Promise.all([repeat(writeOwn(main)), repeat(count(main)), repeat(look(main))]);
       return {};
     case "rest":
@@ -76,6 +77,9 @@ async function obey(order: Order): Promise<Answer> {
       return {};
     case "read":
       return { value: await read(main, order.key) };
+    case "want":
+      await main.delete(heldKeyOf(order.name));
+      return {};
     case "create-dataset":
       await volume.createDataset(order.name);
       return {};
@@ -87,6 +91,11 @@ async function obey(order: Order): Promise<Answer> {
       setImmediate(() => process.exit(0));
       return {};
   }
+}
+
+/** A key in a lock range that no load uses, by the number in a member's name. */
+function heldKeyOf(member: string): Uint8Array {
+  return Uint8Array.of(0x80 + (Number(member.slice(1)) % 0x80));
 }
 
 /** Does one operation after the other until the load ends; one that fails was told by itself. */

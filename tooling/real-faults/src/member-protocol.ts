@@ -19,6 +19,8 @@ export type Order =
   /** Values of one key grow. */
   | { readonly kind: "put"; readonly key: string; readonly value: number }
   | { readonly kind: "read"; readonly key: string }
+  /** Takes a lock that the member of this name has held since its load began. */
+  | { readonly kind: "want"; readonly name: string }
   /** Something the server has to commit. */
   | { readonly kind: "create-dataset"; readonly name: string }
   /** Blocks the event loop, once a write of the file is under way, until a byte comes on the standard input. */

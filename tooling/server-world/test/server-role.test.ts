@@ -63,7 +63,7 @@ test.each([
   },
 );
 
-test("a server that cannot read the members does not start, hangs up, and leaves nothing behind", async () => {
+test("Recovery 20: a server that cannot read the members does not start, hangs up, and leaves nothing behind", async () => {
   const stage = await Stage.make();
   const first = await stage.serve();
   const peer = await stage.peer(5n);

@@ -384,7 +384,7 @@ test("the manifest that is told is the committed one, by a server that is not su
   await server.world.elect(2n);
 
   await expect(server.manifest.root()).rejects.toBeInstanceOf(DeposedError);
-  await expect(server.members.renew()).rejects.toBeInstanceOf(DeposedError);
+  await expect(server.members.renew(A)).rejects.toBeInstanceOf(DeposedError);
   await expect(server.members.confirm(A)).rejects.toBeInstanceOf(DeposedError);
 });
 

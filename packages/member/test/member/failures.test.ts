@@ -155,7 +155,8 @@ test("a member that was cut off for too long is evicted, told so once, and its c
     dial: (address: string) => (isCut ? Promise.reject(new Error("cut off")) : dial(address)),
   });
   world.network.cut();
-  await world.until(() => server.host.events.includes("member.evicted"));
+  expect(await read(server, world, "k")).toBe("1");
+  expect(server.host.events).toContain("member.evicted");
   const late = data.put("k", "2").catch((error: unknown) => error);
   const waiting = data.put("not cached", "2").catch((error: unknown) => error);
   isCut = false;
@@ -236,11 +237,12 @@ test("a member leaves while the server, that it is, replays a dead member's jour
     return sleep(world.clock, 1000);
   };
   dead.host.kill();
+  const wanted = (await third.member.dataset()).get("k");
   await world.until(() => closing !== undefined);
 
   await world.finish(closing ?? Promise.reject(new Error("it never left")));
 
-  expect(await read(third, world, "k")).toBe("acknowledged");
+  expect(textOf(await world.finish(wanted))).toBe("acknowledged");
   expect(server.host.events.filter((event) => event === "member.evicted")).toHaveLength(1);
   expect(await members(world, third)).toEqual([third.member.rid]);
 });

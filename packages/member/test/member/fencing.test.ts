@@ -103,8 +103,8 @@ test("a fence agent releases what a member of another host held; nobody waits fo
   const [server, dead] = [await place.open({ fenceAgent: agent }), await place.open({ host: "another" })];
   await put(place, dead, "k");
   place.kill(dead);
-  await place.world.until(() => agent.asked.length === 1);
   await put(place, server, "k");
+  await place.world.until(() => agent.asked.length === 1);
 
   agent.answer(true);
   await place.world.until(() => server.host.events.includes("quarantine.released"));
@@ -117,8 +117,9 @@ test("an operator fences what is in quarantine, through any member", async () =>
   const place = await host();
   const [server, other] = [await place.open(), await place.open()];
   const dead = await place.open({ host: "another" });
+  await put(place, dead, "k");
   place.kill(dead);
-  await place.world.until(() => server.host.events.includes("member.evicted"));
+  await put(place, server, "k");
 
   const { blocks, wasMember } = await place.world.finish(
     other.member.fence(dead.member.rid, { operator: "ada" }),

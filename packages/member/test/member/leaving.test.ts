@@ -114,7 +114,7 @@ test("F6, F12: a member whose answer died with the last server sees on the volum
 
 test("F9: a member that died before it heard that it had joined is evicted in its time", async () => {
   const world = await MemberWorld.format();
-  const server = await world.open();
+  const server = await world.open({ timing: { ...DEFAULT_MEMBER_TIMING, courtesyMs: 1000 } });
   server.host.onLog = ({ facts }) => {
     if (facts.event === "member.joined") joining.host.kill();
   };
@@ -222,6 +222,7 @@ test("a server whose reign ended in the middle of a replay says farewell when no
     },
   });
   dying.host.kill();
+  const wanted = (await second.member.dataset()).get("d");
   await world.until(() => second.member.report().isServing);
   // The other voter has a head start, so the stalled server is not elected again.
   expect(server.host.events.filter((event) => event === "election.won")).toHaveLength(1);
@@ -234,7 +235,7 @@ test("a server whose reign ended in the middle of a replay says farewell when no
   await closing;
 
   expect(await members(world, second)).toEqual([second.member.rid]);
-  expect(await read(second, world, "d")).toBe("d".repeat(16_000));
+  expect(textOf(await world.finish(wanted))).toBe("d".repeat(16_000));
 });
 
 test("a member whose device never answers can be closed: it leaves without a word", async () => {

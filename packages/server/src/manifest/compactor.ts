@@ -67,6 +67,8 @@ export interface CompactorOptions {
   readonly dataBlocks: number;
   /** True while blocks of former members may still be recovered. {@link Compactor.freed} is called when an attempt ends, successful or not. */
   readonly isSpaceComing: () => boolean;
+  /** Called when a request waits for blocks, and repeatedly while free space is short. */
+  readonly onSpaceWanted?: () => void;
   /** Called when planning cannot go on: the server must stop. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
@@ -216,6 +218,7 @@ export class Compactor {
     const deadline = clock.now() + RECLAIM_MS;
     const cancel = clock.at(deadline, () => this.#wake());
     this.#wantedCount += 1;
+    this.#options.onSpaceWanted?.();
     try {
       if (!isForFlush) await this.#makeRoom();
       this.lookForWork();
@@ -313,6 +316,11 @@ export class Compactor {
     const running = this.#running.get(id);
     if (running?.worker === rid) this.#rest(running.job);
     this.lookForWork();
+  }
+
+  /** True if the member has a job, or a request waits for blocks that any member may hold. */
+  isWaitingFor(rid: bigint): boolean {
+    return this.#wantedCount > 0 || [...this.#running.values()].some(({ worker }) => worker === rid);
   }
 
   /** Forgets the jobs of a former member, so that others can take them. Their blocks are quarantined or freed with its other grants. */
@@ -448,6 +456,7 @@ export class Compactor {
     if (this.#askAgain !== undefined || this.#failure !== undefined) return;
     this.#askAgain = clock.at(clock.now() + ASK_AGAIN_MS, () => {
       this.#askAgain = undefined;
+      this.#options.onSpaceWanted?.();
       void this.#makeRoom().then(() => this.lookForWork());
     });
   }

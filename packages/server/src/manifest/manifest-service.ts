@@ -49,6 +49,10 @@ export class ManifestService implements Service {
     this.#options.compactor.memberGone(rid);
   }
 
+  isWanted(rid: bigint): boolean {
+    return this.#options.compactor.isWaitingFor(rid);
+  }
+
   close(error: unknown): void {
     this.#options.compactor.stop(error);
   }

@@ -58,6 +58,8 @@ export interface FarewellsOptions {
   readonly isLastTerm: () => boolean;
   readonly clock: Clock;
   readonly committer: Pick<Committer, "read" | "committed">;
+  /** True if a member is away. It cannot take part in an election then. */
+  readonly isAway: (rid: bigint) => boolean;
   /** A member has to wait before it may go. */
   readonly onHeld: (rid: bigint, request: FarewellRequest) => void;
   /** Commits the removal of a member. */
@@ -142,10 +144,11 @@ export class Farewells {
   }
 
   async #reviewAll(): Promise<void> {
-    const { own, isLastTerm, committer } = this.#options;
+    const { own, isLastTerm, isAway, committer } = this.#options;
     while (this.#isDue && this.#failure === undefined && this.#held.size > 0) {
       this.#isDue = false;
-      const members = await committer.read((trees) => trees.members.list());
+      const recorded = await committer.read((trees) => trees.members.list());
+      const members = new Map([...recorded].filter(([rid]) => !isAway(rid)));
       const going = allowedToLeave({
         leavers: this.#held,
         members,

@@ -47,6 +47,8 @@ export interface MemberServiceOptions {
   readonly clock: Pick<Clock, "wallMs">;
   /** A member left, and may have blocks in quarantine. */
   readonly onOwner: (rid: bigint) => void;
+  /** Awaited before every answer that gives a member a lease. */
+  readonly beforeLease?: (rid: bigint) => Promise<void>;
   readonly log: Logger;
 }
 
@@ -56,7 +58,7 @@ export type DrainReport = Pick<FarewellRequest, "mayBeWritten" | "isServing" | "
 /** The members of a volume, as its records name them. */
 export class MemberService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
-    [Command.renew, () => this.renew()],
+    [Command.renew, (rid) => this.renew(rid)],
     [Command.confirm, (rid) => this.confirm(rid)],
   ]);
   readonly #options: MemberServiceOptions;
@@ -92,7 +94,8 @@ export class MemberService implements Service {
   }
 
   /** Renews a lease, provided that this server had no successor when the request arrived (E8). */
-  async renew(): Promise<Uint8Array> {
+  async renew(rid: bigint): Promise<Uint8Array> {
+    await this.#options.beforeLease?.(rid);
     await this.#options.leadership.check();
     return EMPTY_BODY;
   }
@@ -208,7 +211,8 @@ export class MemberService implements Service {
    * seen here, or raises the generation beyond what is answered.
    */
   async #membership(rid: bigint): Promise<Membership> {
-    const { committer, leadership } = this.#options;
+    const { committer, leadership, beforeLease } = this.#options;
+    await beforeLease?.(rid);
     const { evictGeneration, votes } = await committer.read(async (trees) => {
       await livingMember(trees, rid);
       return committer.committed;

@@ -1,8 +1,8 @@
 /*
  * The membership service: members join, report their locks, say farewell, fall silent, or break the protocol.
  *
- * Three watches start an eviction: the roster (a deadline has passed), the process watch (the process has exited) and the wait for the
- * former server. Each calls `#evict`, at the end of this file, which has the steps in their order.
+ * Four parts start an eviction: the roster (a deadline has passed), courtesy (it has ended), the process watch (the process has exited) and
+ * the wait for the former server. Each calls `#evict`, at the end of this file, which has the steps in their order.
  *
  * A member's report of locks never overlaps its farewell, because locks reported during the farewell would never be released (F4 in
  * docs/protocols/leaving.md). A farewell therefore waits for earlier reports, and later reports are refused. A member that says farewell
@@ -10,12 +10,13 @@
  */
 import { copyBytes, type Deferred, deferred } from "@holdfast/environment";
 import { Command, EMPTY_BODY, FarewellRequest, Refusal, type MemberRecord } from "@holdfast/volume";
+import { Courtesy } from "./courtesy.ts";
 import { Evictions } from "./evictions.ts";
 import { Farewells } from "./farewells.ts";
 import { FencingService, type FencingServiceOptions } from "./fencing/fencing-service.ts";
 import { ProcessWatch } from "./fencing/process-watch.ts";
 import { FormerServer } from "./former-server.ts";
-import { RefusedError } from "../refusals.ts";
+import { refusalFor, RefusedError } from "../refusals.ts";
 import { MemberService } from "./member-service.ts";
 import type { Handler, Removal, Service, ServiceContext, Services } from "../service.ts";
 import type { Roster } from "./roster.ts";
@@ -44,6 +45,7 @@ export class Membership implements Service {
   readonly fencing: FencingService;
   readonly #options: MembershipOptions;
   readonly #members: MemberService;
+  readonly #courtesy: Courtesy;
   readonly #evictions: Evictions;
   readonly #processWatch: ProcessWatch;
   readonly #farewells: Farewells;
@@ -54,6 +56,8 @@ export class Membership implements Service {
   readonly #ownMember: Deferred<void> = deferred();
   #hasOwnArrived = false;
   #isSettled = false;
+  /** Evictions whose mark is being committed. */
+  #markingCount = 0;
 
   constructor(options: MembershipOptions) {
     this.#options = options;
@@ -62,20 +66,34 @@ export class Membership implements Service {
     this.#ownMember.promise.catch(() => {});
     this.roster = options.roster;
     this.roster.listen({
-      onRequestWaits: () => this.#formerServer.lockIsAwaited(),
-      onSilent: (rid) => {
-        this.#evict(rid).catch(options.onFatal);
+      onRequestWaits: () => {
+        this.#courtesy.requestWaits();
+        this.#formerServer.lockIsAwaited();
       },
+      onSilent: (rid) => {
+        if (this.#courtesy.begin(rid)) this.#farewells.review();
+        else this.#evict(rid).catch(options.onFatal);
+      },
+      onWanted: (rid, reason) => this.#courtesy.end(rid, reason),
       onAwaited: (rid) => {
         this.#processWatch.watch(rid).catch(options.onFatal);
       },
+    });
+    this.#courtesy = new Courtesy({
+      ...options,
+      isWanted: (rid) => options.services.isWanted(rid),
+      evict: (rid) => this.#evict(rid),
     });
     this.fencing = new FencingService({
       ...options,
       onConfirmed: (rid) => options.services.memberDead(rid),
       onLooked: () => options.compactor.freed(),
     });
-    this.#members = new MemberService({ ...options, onOwner: (rid) => this.fencing.left(rid) });
+    this.#members = new MemberService({
+      ...options,
+      onOwner: (rid) => this.fencing.left(rid),
+      beforeLease: (rid) => this.#courtesy.clearNote(rid),
+    });
     this.#evictions = new Evictions({
       ...options,
       rid: own,
@@ -93,6 +111,7 @@ export class Membership implements Service {
           return member === undefined ? undefined : { rid, process: member.process };
         }),
       isAwaited: (rid) => this.roster.isAwaited(rid),
+      isAway: (rid) => this.roster.isAway(rid),
       onGone: (rid) => {
         this.fencing.processExited(rid);
         // A dead process reads nothing, so its lease need not expire first.
@@ -104,6 +123,7 @@ export class Membership implements Service {
       isLastTerm,
       clock,
       committer,
+      isAway: (rid) => this.roster.isAway(rid),
       onHeld: (rid, request) => {
         this.#freeGrants(rid, request).catch(options.onFatal);
       },
@@ -137,15 +157,20 @@ export class Membership implements Service {
   /** True while blocks of dead members may still come back: after the replay of their journals and the evidence of their death. */
   get isSpaceComing(): boolean {
     return (
-      !this.#isSettled || this.roster.hasAwaitedMembers || this.#evictions.isRunning || this.fencing.isLooking
+      !this.#isSettled ||
+      this.roster.hasAwaitedMembers ||
+      this.#markingCount > 0 ||
+      this.#evictions.isRunning ||
+      this.fencing.isLooking
     );
   }
 
-  /** Starts waiting for the recorded members. Returns those whose eviction is unfinished. */
-  open(members: ReadonlyMap<bigint, MemberRecord>): readonly bigint[] {
+  /** Starts waiting for the recorded members, of which some are noted as `away`. Returns those whose eviction is unfinished. */
+  open(members: ReadonlyMap<bigint, MemberRecord>, away: readonly bigint[]): readonly bigint[] {
     const { former, isBehindOutage, services } = this.#options;
     const evicted = [...members].filter(([, record]) => record.isEvicted).map(([rid]) => rid);
     for (const rid of evicted) this.roster.bar(rid);
+    this.#courtesy.open(away);
     // Members under eviction are awaited too: their locks are released only when the eviction is complete.
     services.opened([...members.keys()]);
     this.roster.expect([...members.keys()].filter((rid) => !this.roster.isBarred(rid)));
@@ -168,9 +193,18 @@ export class Membership implements Service {
     compactor.freed();
   }
 
+  /** A member has connected. */
+  connected(rid: bigint): void {
+    this.roster.connected(rid);
+    this.#courtesy.connected(rid);
+    // A voter that returns may allow a held voter to leave.
+    this.#farewells.review();
+  }
+
   /** A member's connection is gone. */
   disconnected(rid: bigint): void {
     this.roster.disconnected(rid);
+    this.#courtesy.disconnected(rid);
     // If this is the former server, its report is no longer imminent.
     this.#formerServer.look();
   }
@@ -178,7 +212,7 @@ export class Membership implements Service {
   /** Admits a new member. */
   async join(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     this.#assertNotBarred(rid);
-    const reply = await this.#members.join(rid, body);
+    const reply = await this.#admit(rid, copyBytes(body));
     this.#assertNotBarred(rid);
     // A joining member holds no locks, even if a former server recorded it, so it has nothing to report.
     this.#enter(rid);
@@ -260,12 +294,25 @@ export class Membership implements Service {
   /** Stops all waiting and fails pending requests. */
   close(error: unknown): void {
     this.roster.close();
+    this.#courtesy.close();
     this.#formerServer.close();
     this.#farewells.close(error);
     this.#processWatch.close();
     this.fencing.close(error);
     this.#evictions.close().catch(this.#options.onFatal);
     this.#ownMember.reject(error);
+  }
+
+  /** On a full volume, a new member takes the place of one that is away. */
+  async #admit(rid: bigint, request: Uint8Array): Promise<Uint8Array> {
+    for (;;) {
+      try {
+        return await this.#members.join(rid, request);
+      } catch (error) {
+        const isFull = refusalFor(error) === Refusal.tooManyMembers;
+        if (!isFull || !(await this.#courtesy.endOldest())) throw error;
+      }
+    }
   }
 
   #reclaim(rid: bigint, part: Uint8Array): void {
@@ -319,6 +366,7 @@ export class Membership implements Service {
 
   #leave(rid: bigint, how: Removal): void {
     this.roster.leave(rid);
+    this.#courtesy.forget(rid);
     this.#options.services.memberRemoved(rid, how);
     this.#formerServer.look();
     this.#options.services.memberGone(rid);
@@ -337,7 +385,9 @@ export class Membership implements Service {
     const { sessions, services } = this.#options;
     // Bar it first: a report of locks that is in flight is then refused, by the roster or by the mark.
     this.roster.bar(rid);
+    this.#markingCount += 1;
     await this.#evictions.mark(rid, this.fencing.evidenceOf(rid));
+    this.#markingCount -= 1;
     sessions.evict(rid);
     // Reassign its compactions now: its results are no longer accepted, and the replay may need the space that they free.
     services.memberGone(rid);

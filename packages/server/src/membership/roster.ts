@@ -32,7 +32,7 @@ export interface RosterListener {
   /** A member's deadline has passed, so its lease is over. */
   readonly onSilent?: (rid: bigint) => void;
   /** A member that is away holds something that is needed. */
-  readonly onWanted?: (rid: bigint) => void;
+  readonly onWanted?: (rid: bigint, reason: "wanted" | "space") => void;
   /** A request waits for the end of the grace period. */
   readonly onRequestWaits?: () => void;
 }
@@ -124,6 +124,11 @@ export class Roster {
     this.#away.add(rid);
   }
 
+  /** The members that are away, longest first. */
+  get away(): ReadonlySet<bigint> {
+    return this.#away;
+  }
+
   /** True if the member is away. */
   isAway(rid: bigint): boolean {
     return this.#away.has(rid);
@@ -131,7 +136,12 @@ export class Roster {
 
   /** Says that something that a member holds is needed. If the member is away, it is evicted at once. */
   want(rid: bigint): void {
-    if (this.#away.has(rid)) this.#listener.onWanted?.(rid);
+    if (this.#away.has(rid)) this.#listener.onWanted?.(rid, "wanted");
+  }
+
+  /** Says that space is short. Members that are away can neither flush nor return blocks, so they are evicted. */
+  wantSpace(): void {
+    for (const rid of this.#away) this.#listener.onWanted?.(rid, "space");
   }
 
   /** Marks a member as present. It is awaited if its connection has broken in the meantime. */

@@ -144,6 +144,7 @@ export class ServerParts {
       call: this.#call,
       workers: () => this.roster.workers(),
       limits: compactorLimits,
+      onSpaceWanted: () => this.roster.wantSpace(),
       isSpaceComing: () => this.membership.isSpaceComing,
       onFatal,
       log,

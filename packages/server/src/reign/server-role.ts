@@ -139,7 +139,7 @@ export class ServerRole {
           const kept = role === undefined ? copyBytes(body) : body;
           whenBuilt((built) => built.#parts.router.receive(rid, command, kept, respond));
         },
-        onPeerUp: (rid) => whenBuilt((built) => built.#parts.roster.connected(rid)),
+        onPeerUp: (rid) => whenBuilt((built) => built.#parts.membership.connected(rid)),
         onPeerDown: (rid) => whenBuilt((built) => built.#parts.membership.disconnected(rid)),
         onPeerExpired: (rid) => whenBuilt((built) => built.#forgetExpiredSession(rid)),
       },
@@ -207,8 +207,9 @@ export class ServerRole {
     const { committer, region } = this.#parts;
     await upgradeVolume({ device, committer, leadership: this.#leadership, region, log });
     const members = await this.#parts.committer.read((trees) => trees.members.list());
+    const away = await committer.read((trees) => trees.members.away());
     if (this.#isEnded) return;
-    const evicted = this.#parts.membership.open(members);
+    const evicted = this.#parts.membership.open(members, away);
     log.info(
       {
         event: "server.opened",

@@ -78,6 +78,7 @@ const GRANT = 1;
 const RESULT = 2;
 const OWNER = 3;
 const LEASE = 4;
+const AWAY = 5;
 
 /** Reads and writes the members tree; changes belong to the commit that is being made. */
 export class MemberRecords {
@@ -111,6 +112,23 @@ export class MemberRecords {
       if (key[8] === RECORD) members.set(wordAt(key, 0), MemberRecord.decode(value));
     }
     return members;
+  }
+
+  /** Notes that a member is away and has no lease. */
+  async noteAway(rid: bigint): Promise<void> {
+    if ((await this.living(rid)) !== undefined) await this.#tree.put(keyOf(rid, AWAY), new Uint8Array(0));
+  }
+
+  /** Removes that note. */
+  async clearAway(rid: bigint): Promise<void> {
+    await this.#tree.delete(keyOf(rid, AWAY));
+  }
+
+  /** The members that are noted as away. */
+  async away(): Promise<readonly bigint[]> {
+    const rids: bigint[] = [];
+    for await (const { key } of this.#tree.scan()) if (key[8] === AWAY) rids.push(wordAt(key, 0));
+    return rids;
   }
 
   /** The record of an owner of quarantined blocks. */
@@ -218,6 +236,7 @@ export class MemberRecords {
   /** Removes everything of a member, its record last. */
   async remove(rid: bigint): Promise<void> {
     await this.#deleteRange(keyOf(rid, GRANT, 0n), keyOf(rid, RESULT, LAST_WORD));
+    await this.clearAway(rid);
     await this.#tree.delete(keyOf(rid, RECORD));
   }
 

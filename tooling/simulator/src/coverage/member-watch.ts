@@ -31,6 +31,7 @@ const MISSING_MANY = 2;
 /** Events that are points by themselves. */
 const POINTS: ReadonlyMap<unknown, string> = new Map([
   ["operation.repeated", "asked-again"],
+  ["member.returned", "courtesy-returned"],
   ["farewell.held", "farewell-held"],
   ["fence.not-confirmed", "not-confirmed"],
   ["quarantine.released", "quarantine-released"],
@@ -94,6 +95,9 @@ export class MemberWatch {
         break;
       case "session.refused":
         this.#count(REFUSALS.get(facts["refusal"]));
+        break;
+      case "member.courtesy-ended":
+        counters.add(`courtesy-ended-${String(facts["reason"])}`);
         break;
       case "member.confirmed-dead":
         this.#count(EVIDENCE.get(facts["kind"]));

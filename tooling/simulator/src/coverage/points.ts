@@ -95,6 +95,9 @@ export const COVERAGE_POINTS: readonly CoveragePoint[] = [
     "journal entry landed after an eviction",
   ]),
   common("journal-replayed", "the journal of a dead member held items that no segment held"),
+  common("courtesy-returned", "a member that was silent beyond its deadline went on"),
+  common("courtesy-ended-wanted", "a member that was away was evicted since one of its locks was wanted"),
+  rare("courtesy-ended-new-server", "a server did not wait for a member that was away under its predecessor"),
   rare("farewell-held", "a voter had to wait until it was dispensable"),
   // Fencing.
   common("confirmed-by-agent", "a fence agent confirmed the end of a member"),

@@ -42,6 +42,8 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "shipped-reads-validated" },
   { name: "shipped-reads-need-lease" },
   { name: "writes-keep-order" },
+  { name: "conflict-ends-courtesy", aim: ["--faults", "wall-jump"] },
+  { name: "no-courtesy-when-wanted", aim: ["--faults", "ghost-writes,crash"] },
   { name: "mark-before-replay" },
   { name: "replay-every-epoch" },
   { name: "quarantine" },

@@ -21,6 +21,9 @@ const OWN_RANGES = "ABCD";
 /** First characters of the keys of a group, two that few others use and one that clients use. */
 const GROUP_RANGES = ["Y", "Z", "a"];
 
+/** The key of visitors that fall silent, in a lock range of its own. */
+export const ABSENCE_KEY = "N-absence";
+
 /** The keys of one run. */
 export class KeySpace {
   /** Keys that all clients use. */
@@ -31,7 +34,7 @@ export class KeySpace {
   readonly #all: ReadonlySet<string>;
   readonly #stem: string;
 
-  constructor({ keyCount, rangeCount, groupCount, clientCount, keyStemBytes }: LoadConfig) {
+  constructor({ keyCount, rangeCount, groupCount, clientCount, keyStemBytes, visitorCount }: LoadConfig) {
     this.#stem = "/".repeat(keyStemBytes);
     this.common = Array.from({ length: keyCount }, (_, index) => {
       const first = String.fromCharCode(97 + (index % rangeCount) * 3);
@@ -42,7 +45,7 @@ export class KeySpace {
       keys: GROUP_RANGES.map((range) => `${range}${this.#stem}-group-${group}`),
     }));
     const own = Array.from({ length: clientCount }, (_, client) => this.own(client)).flat();
-    this.single = [...this.common, ...own];
+    this.single = [...this.common, ...own, ...(visitorCount > 0 ? [ABSENCE_KEY] : [])];
     this.#all = new Set([...this.single, ...this.groups.flatMap(({ keys }) => keys)]);
   }
 

@@ -4,6 +4,7 @@
  */
 import type { LoadConfig } from "../plan/run-config.ts";
 import type { RandomStream } from "../world/random-stream.ts";
+import { playAbsence } from "./absence.ts";
 import { ClientCalls, type ClientCallsOptions } from "./client-calls.ts";
 import type { KeyWrite } from "./cluster.ts";
 import { ContentionLoad } from "./contention-load.ts";
@@ -37,6 +38,9 @@ const VISIT_PAUSE_MAX_MS = 800;
 
 /** So many visitors just end instead of closing their member. */
 const RUDE_PROBABILITY = 0.3;
+
+/** So many visitors stand still for a while before their operation. */
+const ABSENCE_PROBABILITY = 0.2;
 
 /** Numbers of visitors among clients, behind those of all clients. */
 const FIRST_VISITOR = 1000;
@@ -119,6 +123,10 @@ export class Workload {
       fleet.start(host);
       const deadlineMs = world.nowMs + VISIT_PATIENCE_MS;
       while (host.member === undefined && world.nowMs < deadlineMs) await world.sleep(VISIT_POLL_MS);
+      if (host.member !== undefined && random.chance(ABSENCE_PROBABILITY)) {
+        const newWrite = (key: string): KeyWrite => this.#newWrite(key, random, 0);
+        await playAbsence(host, client, { world, fleet, calls: this.#calls, random, newWrite });
+      }
       if (host.member !== undefined) await this.#operate(client, host, random);
       if (host.member === undefined || random.chance(RUDE_PROBABILITY)) fleet.kill(host);
       else await fleet.leave(host);

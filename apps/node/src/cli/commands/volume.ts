@@ -115,8 +115,9 @@ function termsText({
   return `${termsUsed} of ${termsMax} used (${Math.floor((100 * termsUsed) / termsMax)} %)${advice}`;
 }
 
-function stateOf({ isEvicted, isConnected }: MemberStatus): string {
+function stateOf({ isEvicted, isAway, isConnected }: MemberStatus): string {
   if (isEvicted) return ", evicted: its locks wait until its journal is replayed";
+  if (isAway) return ", away: evicted as soon as something that it holds is needed";
   return isConnected ? "" : ", not connected";
 }
 

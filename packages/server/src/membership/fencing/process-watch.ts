@@ -2,9 +2,9 @@
  * Watches the processes of awaited members, so that the server stops waiting for one that has exited.
  *
  * A killed process disappears shortly after its connections break. The watch therefore checks at once, then at growing intervals while the
- * member is awaited. If it proves nothing, the member's deadline decides.
+ * member is awaited or away. If it proves nothing, the member's deadline decides.
  */
-import { type Clock, doubledPause, type Processes, sleep } from "@holdfast/environment";
+import { type Clock, deferred, doubledPause, type Processes } from "@holdfast/environment";
 import { isProvenGone, type MemberProcess, type ProcessRecord } from "@holdfast/volume";
 
 /** Pause after the first check. */
@@ -12,6 +12,9 @@ const FIRST_LOOK_MS = 5;
 
 /** Longest pause between two checks. */
 const LOOKS_APART_MAX_MS = 160;
+
+/** Pause between two checks of a member that is away: no request waits for it. */
+const AWAY_LOOKS_APART_MS = 1000;
 
 /** What a watch needs. */
 export interface ProcessWatchOptions {
@@ -23,7 +26,9 @@ export interface ProcessWatchOptions {
   readonly memberOf: (id: bigint) => Promise<MemberProcess | undefined>;
   /** True while a member is waited for. */
   readonly isAwaited: (rid: bigint) => boolean;
-  /** Called when the process of an awaited member has exited. */
+  /** True while a member is away. */
+  readonly isAway?: (rid: bigint) => boolean;
+  /** Called when the process of a watched member has exited. */
   readonly onGone: (rid: bigint) => void;
 }
 
@@ -31,6 +36,8 @@ export interface ProcessWatchOptions {
 export class ProcessWatch {
   readonly #options: ProcessWatchOptions;
   readonly #watched: Set<bigint> = new Set();
+  /** Functions that end the current pauses, by member. */
+  readonly #pauses: Map<bigint, () => void> = new Map();
   #isClosed = false;
 
   constructor(options: ProcessWatchOptions) {
@@ -38,11 +45,12 @@ export class ProcessWatch {
   }
 
   /**
-   * Watches a member for as long as it is awaited.
+   * Watches a member for as long as it is awaited or away.
    *
    * @throws what reading its record throws.
    */
   async watch(rid: bigint): Promise<void> {
+    this.#pauses.get(rid)?.();
     if (this.#options.processes === undefined || this.#watched.has(rid)) return;
     this.#watched.add(rid);
     try {
@@ -55,19 +63,31 @@ export class ProcessWatch {
   /** Stops all watches. */
   close(): void {
     this.#isClosed = true;
+    for (const end of this.#pauses.values()) end();
   }
 
   async #look(rid: bigint): Promise<void> {
-    const { clock, processes, own, memberOf, isAwaited, onGone } = this.#options;
+    const { processes, own, memberOf, isAwaited, isAway = () => false, onGone } = this.#options;
     const member = await memberOf(rid);
     if (member === undefined) return;
     let waitMs = FIRST_LOOK_MS;
-    while (isAwaited(rid) && !this.#isClosed) {
+    const isWatched = (): boolean => !this.#isClosed && (isAwaited(rid) || isAway(rid));
+    while (isWatched()) {
       const isGone = await isProvenGone(processes, own, member);
-      if (this.#isClosed || !isAwaited(rid)) return;
+      if (!isWatched()) return;
       if (isGone) return onGone(rid);
-      await sleep(clock, waitMs);
+      await this.#pause(rid, isAway(rid) ? AWAY_LOOKS_APART_MS : waitMs);
       waitMs = doubledPause(waitMs, LOOKS_APART_MAX_MS);
     }
+  }
+
+  async #pause(rid: bigint, ms: number): Promise<void> {
+    const { clock } = this.#options;
+    const over = deferred<void>();
+    const cancel = clock.at(clock.now() + ms, () => over.resolve());
+    this.#pauses.set(rid, () => over.resolve());
+    await over.promise;
+    this.#pauses.delete(rid);
+    cancel();
   }
 }

@@ -1,0 +1,19 @@
+import { expect, test } from "vitest";
+import { readTree } from "../src/index.ts";
+
+test("each rule, edge condition and possible scenario of the page on recovery has a test that carries its number", () => {
+  const tree = readTree();
+  const page = tree.find(({ path }) => path === "docs/protocols/recovery.md")?.text ?? "";
+  const [rules = "", edges = "", scenarios = ""] = page.split(/^\| (?:edge|scenario) \|/m);
+  const names = [...namesIn(rules, ""), ...namesIn(edges, "Edge "), ...namesIn(scenarios, "Recovery ")];
+
+  const carried = tree
+    .filter(({ path }) => path.endsWith(".test.ts"))
+    .flatMap(({ text }) => text.match(/\b(?:Y|Edge |Recovery )\d+(?=[,:] )/g) ?? []);
+
+  expect(new Set(carried)).toEqual(new Set(names));
+});
+
+function namesIn(table: string, prefix: string): readonly string[] {
+  return [...table.matchAll(/^\| (Y?\d+) \|(?!.*cannot happen)/gm)].map(([, number]) => `${prefix}${number}`);
+}
