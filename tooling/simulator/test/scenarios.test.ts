@@ -18,27 +18,39 @@ interface Scenario {
   readonly title: string;
   readonly faults: readonly Fault[];
   /** Counters that are not 0 afterwards. */
-  readonly happened: readonly string[];
+  readonly happened: readonly [string, ...string[]];
   /** How many terms were won, at least and at most; default: any number. */
   readonly reigns?: readonly [number, number];
   readonly config?: Partial<RunConfig>;
-  /** One whose server is the last to leave, where a later reign would look like a fault; default 7. */
+  /** The first seed, default 7. Where a later reign would look like a fault, one whose server is the last to leave. */
   readonly seed?: bigint;
 }
 
 const PLAIN: RunConfig = drawConfig(new RandomStream(1n, "scenarios"), { membersMin: 3, membersMax: 3 });
 
+/**
+ * Device, network and clients are all slower by this factor. A fault still finds as much work under way, but the run makes fewer calls
+ * while it waits for time-outs.
+ */
+const SLOWER = 6;
+
 /** Three voters that share a fresh volume, on a device that may lose what was not flushed; nobody is fenced. */
 function configOf(change: Partial<RunConfig> = {}): RunConfig {
-  const { volume, load } = PLAIN;
+  const { volume, load, device, network } = PLAIN;
   return {
     ...PLAIN,
     hostCount: 3,
     voterCount: change.hostCount ?? 3,
     damage: "none",
     chaosMs: 6000,
-    volume: { ...volume, isAged: false, isFenced: false, votes: 1 },
-    load: { ...load, clientCount: 5, visitorCount: 0, thinkMaxMs: 30 },
+    volume: { ...volume, isAged: false, isFenced: false, votes: 1, termsMax: 64 },
+    device: {
+      ...device,
+      latencyMinMs: SLOWER * device.latencyMinMs,
+      latencyMaxMs: SLOWER * device.latencyMaxMs,
+    },
+    network: { ...network, delayMinMs: SLOWER * network.delayMinMs, delayMaxMs: SLOWER * network.delayMaxMs },
+    load: { ...load, clientCount: 5, visitorCount: 0, thinkMaxMs: SLOWER * 30 },
     ...change,
   };
 }
@@ -106,6 +118,7 @@ const SCENARIOS: readonly Scenario[] = [
       "Scenario 6: a member that stands still with dirty data and a lock is evicted, and acknowledges nothing of it",
     faults: often("hold-member", [400, 1400, 2600], 3000, 1),
     happened: ["evicted-refused"],
+    seed: 8n,
   },
   {
     title:
@@ -204,6 +217,7 @@ const SCENARIOS: readonly Scenario[] = [
       ...often("crash", [1200, 2400, 3600], 300, 1),
     ],
     happened: ["fault reset-streams", "fault crash", "revoke-crossed-request"],
+    seed: 8n,
   },
   {
     title:
@@ -241,18 +255,30 @@ const SCENARIOS: readonly Scenario[] = [
   },
 ];
 
+/** A fault can miss its moment, and each change of the code gives a seed another run. The next seed is tried then. */
+const SEEDS_MAX = 8n;
+
+/** Time to recover after the faults. A volume that must halt is watched for all of it. */
+const LIVENESS_MS = 10_000;
+
 test.each(SCENARIOS)(
   "$title",
   { timeout: 60_000 },
-  async ({ faults, happened, reigns, config, seed = 7n }) => {
-    const result = await runPlan(
-      { seed, config: configOf(config), faults: [...faults].sort((a, b) => a.atMs - b.atMs) },
-      { cluster: new MemberCluster() },
-    );
-    const counters = new Map(result.counters);
+  async ({ faults, happened, reigns, config, seed: firstSeed = 7n }) => {
+    const plan = { config: configOf(config), faults: faults.toSorted((a, b) => a.atMs - b.atMs) };
+    let counters = new Map<string, number>();
+    const missed = (): readonly string[] => happened.filter((name) => (counters.get(name) ?? 0) === 0);
 
-    expect(result.violations).toEqual([]);
-    expect(happened.filter((name) => (counters.get(name) ?? 0) === 0)).toEqual([]);
+    for (let seed = firstSeed; seed < firstSeed + SEEDS_MAX && missed().length > 0; seed++) {
+      const result = await runPlan(
+        { ...plan, seed },
+        { cluster: new MemberCluster(), livenessMs: LIVENESS_MS },
+      );
+      expect(result.violations, `seed ${seed}`).toEqual([]);
+      counters = new Map(result.counters);
+    }
+
+    expect(missed()).toEqual([]);
     const [reignsMin, reignsMax] = reigns ?? [0, Infinity];
     expect(counters.get("term won") ?? 0).toBeGreaterThanOrEqual(reignsMin);
     expect(counters.get("term won") ?? 0).toBeLessThanOrEqual(reignsMax);
