@@ -105,6 +105,11 @@ export class Rewrites {
     return planOf(best, view, { roomBlocks, segmentBlocks: segmentBlocksOf(best.refs, segmentBlocks) });
   }
 
+  /** Calls of {@link plan} that it takes to look at every segment. */
+  partsOf(view: ManifestView): number {
+    return Math.ceil(view.segmentCount / LOOK_MAX);
+  }
+
   /** A rewrite is done: its outputs, or the inputs that stayed, are known to be free of what was newer then. */
   done(job: CompactionJob, result: CompactionResult): void {
     const outputBlocks = job.outputs.reduce((sum, { extent }) => sum + extent.lengthBlocks, 0);

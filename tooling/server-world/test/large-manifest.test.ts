@@ -1,6 +1,7 @@
 import { ManifestView } from "@holdfast/compaction";
 import { MIB } from "@holdfast/environment";
 import type { SegmentRef } from "@holdfast/segment";
+import { Refusal } from "@holdfast/volume";
 import { expect, test } from "vitest";
 import { ServerRig, ServerWorld, type TestServer } from "../src/index.ts";
 
@@ -100,3 +101,35 @@ test.each([
     await room;
   },
 );
+
+test("a large volume is not called full while deleted items lie at the far end of its manifest", async () => {
+  const server = await ServerRig.start(await ServerWorld.format(256 * MIB), 1n);
+  await server.join(A);
+  server.workers = [A];
+  const full = { extent: { start: 1n, lengthBlocks: 640 }, itemCount: 100 };
+  for (let from = 0; from < 4200; from += 300)
+    await server.server.committer.mutate(async ({ manifest }) => {
+      for (let number = from; number < from + 300; number += 1)
+        await manifest.add({ ...segment(5, number), ...full, tombstoneCount: number === 4199 ? 100 : 0 });
+    });
+
+  const reclaiming = server.compactor.reclaim(true);
+  await server.world.clock.advance(100);
+
+  expect(server.jobs).toMatchObject([{ job: { isRewrite: true, upper: [{ tombstoneCount: 100 }] } }]);
+  server.compactor.freed();
+  expect(await reclaiming).toBe(true);
+});
+
+test("a member that closes after an import, and so takes no more merges, causes no warning", async () => {
+  const server = await rig();
+  await server.join(A);
+  server.workers = [A];
+  await fill(server.server, 1, 11);
+  server.compactor.lookForWork();
+  await server.world.clock.advance(1);
+
+  server.jobs[0]?.answer(Refusal.busy);
+
+  expect(server.events.at(-1)).toBe("compaction.declined");
+});

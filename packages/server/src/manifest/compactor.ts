@@ -391,7 +391,16 @@ export class Compactor {
     const isUrgent = this.#wantedCount > 0;
     const merged = isUrgent && !this.#isLevelZeroFull ? "no-worker" : await this.#merge(view, worker);
     if (merged === "started") return merged;
-    const rewritten = await this.#rewrite(view, worker);
+    let rewritten = await this.#rewrite(view, worker);
+    // A request must not be refused for lack of space before all parts of a large manifest were searched.
+    for (
+      let part = 1;
+      part < this.#rewrites.partsOf(view) && rewritten !== "started" && this.#wantedCount > 0;
+      part += 1
+    ) {
+      await this.#options.clock.yield();
+      rewritten = await this.#rewrite(await this.#look(), worker);
+    }
     return rewritten === "no-worker" ? merged : rewritten;
   }
 
@@ -538,7 +547,13 @@ export class Compactor {
   /** A member did not take a job, or its answer to it is lost. */
   #refused(job: CompactionJob, worker: bigint, refusal: number): void {
     const { log, onFatal } = this.#options;
-    log.warn({ event: "compaction.refused", worker, job: job.id, refusal }, "a member refused a compaction");
+    if (refusal === Refusal.busy)
+      log.debug({ event: "compaction.declined", worker, job: job.id }, "a member takes no compaction now");
+    else
+      log.warn(
+        { event: "compaction.refused", worker, job: job.id, refusal },
+        "a member refused a compaction",
+      );
     this.#rest(job);
     // If the answer was lost, the worker may have taken the job and be writing. It then returns the blocks itself.
     const taking = refusal === CALL_ANSWER_DROPPED ? Promise.resolve() : this.#takeBack(job, worker);
