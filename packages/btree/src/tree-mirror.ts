@@ -79,7 +79,7 @@ export class TreeMirror {
   }
 
   async #visit(siblings: readonly BlockRef[], placeAt: (index: number) => Place, walk: Walk): Promise<void> {
-    await this.#fetch(
+    await this.#readAll(
       siblings.filter((ref) => (find(this.#held, ref) ?? find(this.#fetched, ref)) === undefined),
     );
     for (const [index, ref] of siblings.entries()) {
@@ -98,7 +98,7 @@ export class TreeMirror {
     }
   }
 
-  async #fetch(refs: readonly BlockRef[]): Promise<void> {
+  async #readAll(refs: readonly BlockRef[]): Promise<void> {
     for (let from = 0; from < refs.length; from += READS_MAX) {
       const reads = refs.slice(from, from + READS_MAX).map((ref) => this.#read(ref));
       for (const read of await Promise.allSettled(reads)) if (read.status === "rejected") throw read.reason;

@@ -66,7 +66,7 @@ export class Level {
   }
 
   /** The segments from position `from` up to, not including, `to`. */
-  slice(from = 0, to: number = this.length): SegmentRef[] {
+  slice(from: number, to: number = this.length): SegmentRef[] {
     const refs: SegmentRef[] = [];
     collect(this.#root, from, to, refs);
     return refs;

@@ -53,7 +53,7 @@ export class ManifestView {
 
   /** Segments by level, down to the deepest in use: level 0 newest first, others by key. The first use takes O(n); {@link level} does not. */
   get levels(): readonly (readonly SegmentRef[])[] {
-    this.#listed ??= this.#levels.map((level) => level.slice());
+    this.#listed ??= this.#levels.map((level) => level.slice(0));
     return this.#listed;
   }
 
@@ -181,7 +181,7 @@ export class ManifestView {
 
   /** Level 0 as an array: every read walks over it. */
   get #newest(): readonly SegmentRef[] {
-    this.#levelZero ??= this.level(0).slice();
+    this.#levelZero ??= this.level(0).slice(0);
     return this.#levelZero;
   }
 }

@@ -147,7 +147,7 @@ function busyCount(view: ManifestView, level: number, busy: BusySegments): numbe
   if ("get" in busy) return [...busy.values()].filter((ref) => ref.level === level && view.has(ref)).length;
   return view
     .level(level)
-    .slice()
+    .slice(0)
     .filter(({ id }) => busy.has(id)).length;
 }
 

@@ -207,6 +207,14 @@ describe("btree", () => {
   const anyKey = argument("key", new Uint8Array(1), "bytes");
   const calls = {
     get: { call: tree.get.bind(tree), arguments: [anyKey] },
+    TreeMirror: {
+      call: (given: typeof reader) => new btree.TreeMirror(given),
+      arguments: [argument("reader", reader)],
+    },
+    follow: {
+      call: (root: typeof NO_BLOCK) => new btree.TreeMirror(reader).follow(root),
+      arguments: [argument("root", NO_BLOCK)],
+    },
     floor: { call: tree.floor.bind(tree), arguments: [anyKey] },
     ceiling: { call: tree.ceiling.bind(tree), arguments: [anyKey] },
     put: { call: tree.put.bind(tree), arguments: [anyKey, argument("value", new Uint8Array(1), "bytes")] },
