@@ -59,13 +59,16 @@ export { type JournalReplay, type ReplayedJournal, replayJournal } from "./repla
 export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, SCAN_PREFETCH_MAX, type ScanOptions } from "./scan.ts";
 export type { OperationCaller, OperationExecutor } from "./served/executor.ts";
 export {
+  OFFERED_PARTS_MAX,
   OperateOutcome,
   OperateReply,
   OperateRequest,
+  type RangePart,
   type Shipment,
   type ShipmentResult,
   STARVING_FAILURES,
 } from "./served/messages.ts";
+export { partHas, partLockName, partOfLock } from "./served/parts.ts";
 export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./served/slots.ts";
 export { CACHE_BYTES_MIN, type CacheLimits, OPEN_SEGMENTS_MAX } from "./cache-budget.ts";
 export {

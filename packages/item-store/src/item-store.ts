@@ -399,10 +399,11 @@ export class ItemStore {
    * from the cache. The lock has no local holder during the call.
    */
   async invalidate(given: KeyRange, to: LockMode): Promise<void> {
-    const range = copyRange("range", given);
+    const lock = copyRange("range", given);
     if (typeof to !== "string" || !Object.hasOwn(LOCK_MODE_NUMBERS, to))
       throw wrongType("to", "a mode of locks", to);
     this.#checkFailure();
+    const range = this.#router.parts.revoked(lock);
     if (to === "null") this.gates.revoked(range.start);
     await this.#memtables.flushRange(range);
     if (to === "null") this.#cache.drop(range, this.#ranges);

@@ -1,4 +1,5 @@
 export type { Claim } from "./lock-entry.ts";
+export type { LockPart, SplitLock } from "./lock-families.ts";
 export * from "./lock-server.ts";
 export type { LeaseStore, NamedLockServerOptions, RecordedLease } from "./driver/named-lock-options.ts";
 export { NamedLockServer } from "./driver/named-lock-server.ts";

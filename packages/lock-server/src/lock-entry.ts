@@ -24,6 +24,8 @@ export interface Holder {
 export interface WaitingRequest {
   readonly rid: bigint;
   readonly request: number;
+  /** Rises with each request to this server. */
+  readonly order: number;
   readonly mode: LockMode;
 }
 

@@ -11,11 +11,19 @@
  *      removed. Before `begin-recovery` nobody knows who they are, so nothing is granted either.
  *   4. Locks are given up by conflict, by their holder, or when the holder is removed; never for want of memory, and
  *      never because a connection is gone.
+ *   5. A lock and its parts (lock-families.ts) share one order of requests, and are never held together.
  *
  * Effects happen in the order returned, and those for one member reach it in that order: it may see a grant and right
  * behind it the invalidation of that grant. Nothing here reads a clock, a socket or a disk.
  */
-import { bigintIn, checkFields, integerIn, type OptionChecks, U64_MAX } from "@holdfast/environment";
+import {
+  bigintIn,
+  checkFields,
+  checkFunction,
+  integerIn,
+  type OptionChecks,
+  U64_MAX,
+} from "@holdfast/environment";
 import {
   conflictTarget,
   covers,
@@ -26,6 +34,7 @@ import {
   writeSeqOf,
 } from "@holdfast/lock-protocol";
 import { type Claim, type Holder, LockEntry } from "./lock-entry.ts";
+import { LockFamilies, type LockPart, type SplitLock } from "./lock-families.ts";
 import { LocksByMember } from "./locks-by-member.ts";
 
 /** Settings of one term's lock service. */
@@ -34,6 +43,8 @@ export interface LockServerConfig {
   readonly term: bigint;
   /** Most locks the table may hold; a request that needs one more is refused. */
   readonly locksMax: number;
+  /** Recognizes the locks that stand for a part of another lock. By default there are none. */
+  readonly partOf?: ((range: LockRange) => LockPart | undefined) | undefined;
 }
 
 /** What a lock server may be told. */
@@ -46,6 +57,8 @@ export type LockServerEvent =
       readonly range: LockRange;
       readonly mode: LockMode;
     }
+  /** A member's waiting request is refused after all; nothing happens without one. */
+  | { readonly type: "dismiss"; readonly rid: bigint; readonly range: LockRange; readonly refusal: number }
   /** A member answered an invalidation and now holds `mode`. */
   | {
       readonly type: "invalidated";
@@ -101,6 +114,7 @@ export interface LockServerCounts {
 const CONFIG: OptionChecks<LockServerConfig> = {
   term: bigintIn(0n, U64_MAX),
   locksMax: integerIn(0, Infinity),
+  partOf: (name, value) => (value === undefined ? undefined : checkFunction(name, value)),
 };
 
 /** The lock table as one server keeps it. */
@@ -108,6 +122,7 @@ export class LockServer {
   readonly #config: LockServerConfig;
   readonly #locks: Map<string, LockEntry> = new Map();
   readonly #ranges: RangeIndex = new RangeIndex();
+  readonly #families: LockFamilies = new LockFamilies(this.#locks);
   readonly #byMember: LocksByMember = new LocksByMember();
   /** Members whose report is awaited. */
   readonly #awaited: Set<bigint> = new Set();
@@ -115,6 +130,7 @@ export class LockServer {
   readonly #condemned: Set<bigint> = new Set();
   #phase: "new" | "recovering" | "open" = "new";
   #writeCounter = 0n;
+  #requestsTotal = 0;
   #grantsTotal = 0;
   #invalidationsTotal = 0;
 
@@ -129,6 +145,9 @@ export class LockServer {
     switch (event.type) {
       case "request":
         this.#request(event, effects);
+        break;
+      case "dismiss":
+        this.#dismiss(event, effects);
         break;
       case "invalidated":
         this.#invalidated(event, effects);
@@ -165,6 +184,11 @@ export class LockServer {
     return this.#byMember.of(rid).some((lock) => lock.holders.get(rid)?.target !== undefined);
   }
 
+  /** The locks of which members hold parts. */
+  get splitLocks(): readonly SplitLock[] {
+    return this.#families.list();
+  }
+
   /** What is in the table now. Walks it. */
   counts(): LockServerCounts {
     let holderCount = 0;
@@ -197,8 +221,22 @@ export class LockServer {
       effects.push({ type: "reject-peer", rid, reason: "two requests for one lock at a time" });
       return;
     }
-    lock.requests.push({ rid, request, mode });
+    this.#requestsTotal += 1;
+    lock.requests.push({ rid, request, order: this.#requestsTotal, mode });
     this.#byMember.add(rid, lock);
+    this.#advance(lock, effects);
+  }
+
+  #dismiss(
+    { rid, range, refusal }: LockServerEvent & { type: "dismiss" },
+    effects: LockServerEffect[],
+  ): void {
+    const lock = this.#locks.get(range.id);
+    const waiting = lock?.requests.find((request) => request.rid === rid);
+    if (lock === undefined || waiting === undefined) return;
+    lock.requests = lock.requests.filter((request) => request !== waiting);
+    this.#byMember.prune(rid, lock);
+    effects.push({ type: "refuse", rid, request: waiting.request, refusal });
     this.#advance(lock, effects);
   }
 
@@ -220,23 +258,50 @@ export class LockServer {
     this.#advance(lock, effects);
   }
 
-  /** Rule 1: grants what can be granted in order, and starts what the first request needs. */
+  /** Advances a lock that has changed, and the locks of its family that may have waited for it. */
   #advance(lock: LockEntry, effects: LockServerEffect[]): void {
+    const family = this.#families.familyOf(lock);
+    this.#advanceOne(lock, effects);
+    for (let seen = -1; seen !== this.#grantsTotal;) {
+      seen = this.#grantsTotal;
+      for (const other of family) if (other.requests.length > 0) this.#advanceOne(other, effects);
+    }
+  }
+
+  /** Rule 5: true if the family lets a request be granted. Revokes the grants in its way once it is the oldest. */
+  #clearFamily(lock: LockEntry, order: number, effects: LockServerEffect[]): boolean {
+    const excluded = this.#families.excludedBy(lock);
+    if (excluded.some(({ requests: [first] }) => first !== undefined && first.order < order)) return false;
+    // Also those of the requesting member: its cache must not outlive a change of the bounds.
+    for (const other of excluded)
+      if (other.invalidationCount === 0) this.#invalidateFor(other, undefined, "write", effects);
+    return excluded.every(({ holders }) => holders.size === 0);
+  }
+
+  /** Rule 1: grants what can be granted in order, and starts what the first request needs. */
+  #advanceOne(lock: LockEntry, effects: LockServerEffect[]): void {
     while (this.#phase === "open" && lock.invalidationCount === 0) {
       const first = lock.requests[0];
       if (first === undefined) break;
+      if (first.mode !== "null" && !this.#clearFamily(lock, first.order, effects)) break;
       this.#invalidateFor(lock, first.rid, first.mode, effects);
       if (lock.invalidationCount > 0) break;
       lock.requests.shift();
       this.#grant(lock, first, effects);
     }
-    if (lock.isEmpty) {
+    if (lock.isEmpty && this.#locks.get(lock.range.id) === lock) {
+      this.#families.delete(lock);
       this.#locks.delete(lock.range.id);
       this.#ranges.delete(lock.range);
     }
   }
 
-  #invalidateFor(lock: LockEntry, rid: bigint, mode: LockMode, effects: LockServerEffect[]): void {
+  #invalidateFor(
+    lock: LockEntry,
+    rid: bigint | undefined,
+    mode: LockMode,
+    effects: LockServerEffect[],
+  ): void {
     if (mode === "null") return;
     for (const [other, holder] of lock.rivalsOf(mode)) {
       const target = other === rid ? undefined : conflictTarget(holder.mode, mode);
@@ -329,8 +394,9 @@ export class LockServer {
   }
 
   #remove(rid: bigint, effects: LockServerEffect[]): void {
-    for (const lock of this.#byMember.of(rid)) {
-      const waiting = lock.remove(rid);
+    // All at once: advancing one lock of a family could grant the member another.
+    const removals = this.#byMember.of(rid).map((lock) => ({ lock, waiting: lock.remove(rid) }));
+    for (const { lock, waiting } of removals) {
       this.#byMember.prune(rid, lock);
       if (waiting === "untouched") continue;
       for (const { request } of waiting)
@@ -351,6 +417,8 @@ export class LockServer {
     const lock = new LockEntry(range);
     this.#locks.set(range.id, lock);
     this.#ranges.add(range);
+    const part = this.#config.partOf?.(range);
+    if (part !== undefined) this.#families.add(lock, part);
     return lock;
   }
 }

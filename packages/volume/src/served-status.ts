@@ -4,13 +4,15 @@ import { message, type MessageCodec, uint, uint64 } from "@holdfast/wire-format"
 /** Ranges that are served at a time: all fit one status. Others keep passing their locks. */
 export const SERVED_RANGES_MAX = 4096;
 
-/** A lock range whose operations the server executes. */
+/** A lock range whose operations the server executes, or that is split among members. */
 export interface ServedRangeStatus {
   /** Number of its dataset. */
   readonly dataset: bigint;
   /** The first byte of its keys. */
   readonly firstByte: number;
-  /** Time since it was last delegated as a whole. */
+  /** Members that hold a part of it; 0 while it is served. */
+  readonly parts: number;
+  /** How long it has been served; 0 while it is split. */
   readonly seconds: number;
   /** Operations that have come to the server in that time. */
   readonly operations: bigint;
@@ -20,6 +22,7 @@ export interface ServedRangeStatus {
 export const ServedRangeStatus: MessageCodec<ServedRangeStatus> = message("ServedRangeStatus", {
   dataset: uint64,
   firstByte: uint,
+  parts: uint,
   seconds: uint,
   operations: uint64,
 });

@@ -69,6 +69,27 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
     edits: [{ file: `${SERVED}/executor.ts`, text: "if (ports.lease.isValid)", replacement: "" }],
   },
   {
+    rule: "parts-exclude-whole",
+    omission: "a range is granted while members hold parts of it",
+    edits: [
+      {
+        file: "packages/lock-server/src/lock-server.ts",
+        text: "excluded.every(({ holders }) => holders.size === 0)",
+        replacement: "true",
+      },
+    ],
+  },
+  {
+    rule: "part-bounds",
+    omission: "a member uses its part for keys outside it",
+    edits: [{ file: `${SERVED}/parts.ts`, text: "!partHas(own.part, key)", replacement: "false" }],
+  },
+  {
+    rule: "part-is-flushed",
+    omission: "a part is given up without recording and dropping its items",
+    edits: [{ file: `${SERVED}/parts.ts`, text: "return whole;", replacement: "return lock;" }],
+  },
+  {
     rule: "writes-keep-order",
     omission: "a write does not wait for earlier writes of its member to the same range",
     edits: [

@@ -12,10 +12,7 @@ export function servedLines(served: Served): readonly string[] {
   const busiest = served.toSorted((a, b) => Number(b.operations - a.operations)).slice(0, LINES_MAX);
   return [
     `served    ${served.length} ${served.length === 1 ? "range" : "ranges"} in which several members write`,
-    ...busiest.map(
-      ({ dataset, firstByte, seconds, operations }) =>
-        `  dataset ${dataset === MAIN_DATASET ? "main" : `number ${dataset}`}, keys that begin with ${byteText(firstByte)}: ${operations} operations in ${seconds} s`,
-    ),
+    ...busiest.map(rangeLine),
     ...(served.length > LINES_MAX ? [`  and ${served.length - LINES_MAX} more`] : []),
   ];
 }
@@ -27,6 +24,15 @@ export function servedDocument(served: Served): readonly object[] {
     dataset: Number(range.dataset),
     operations: Number(range.operations),
   }));
+}
+
+function rangeLine({ dataset, firstByte, parts, seconds, operations }: Served[number]): string {
+  const name = dataset === MAIN_DATASET ? "main" : `number ${dataset}`;
+  const state =
+    parts === 0
+      ? `${operations} operations in ${seconds} s`
+      : `split, ${parts} ${parts === 1 ? "part" : "parts"} held`;
+  return `  dataset ${name}, keys that begin with ${byteText(firstByte)}: ${state}`;
 }
 
 function byteText(byte: number): string {

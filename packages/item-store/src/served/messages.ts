@@ -6,6 +6,7 @@ import {
   binary,
   bool,
   type Key,
+  KEY_BYTES_MAX,
   keyKind,
   type KeyRange,
   message,
@@ -65,6 +66,8 @@ export const OperateOutcome = {
   declined: 2,
   /** The operation was meant for an earlier server. Its slot tells whether that server executed it. */
   otherTerm: 3,
+  /** None of its ranges is served. The caller asks for their locks again, or for the offered parts. */
+  delegated: 4,
 } as const;
 
 /** The result of executing a shipment. */
@@ -76,10 +79,23 @@ export interface ShipmentResult {
   readonly turn?: bigint | undefined;
 }
 
+/** One member's part of a split range: the keys from `from` on that sort before `before`. The bounds are any bytes. */
+export interface RangePart {
+  /** The name of its lock. */
+  readonly lock: Key;
+  readonly from: Uint8Array;
+  readonly before: Uint8Array | undefined;
+}
+
+/** Parts offered in one answer, so that their bounds fit it. */
+export const OFFERED_PARTS_MAX = 256;
+
 /** The result with the server's advice. */
 export interface OperateReply extends ShipmentResult {
   /** First keys of those ranges of the operation that are served. */
   readonly served: readonly Key[];
+  /** The caller's parts of those that are split. */
+  readonly parts: readonly RangePart[];
 }
 
 /** Nothing was done. */
@@ -110,6 +126,14 @@ export const OperateReply: MessageCodec<OperateReply> = message("OperateReply", 
   items,
   turn: optional(uint64),
   served: array(keyKind, ITEMS_MAX),
+  parts: array(
+    message<RangePart>("RangePart", {
+      lock: keyKind,
+      from: binary(KEY_BYTES_MAX),
+      before: optional(binary(KEY_BYTES_MAX)),
+    }),
+    OFFERED_PARTS_MAX,
+  ),
 });
 
 /** Bytes that items count against {@link SHIPPED_BYTES_MAX}. */

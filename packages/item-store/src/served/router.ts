@@ -20,7 +20,8 @@ import {
   shippedBytes,
   STARVING_FAILURES,
 } from "./messages.ts";
-import type { Shipping } from "./shipping.ts";
+import { OwnParts } from "./parts.ts";
+import type { Departure, Shipping } from "./shipping.ts";
 
 /** Ranges remembered as served. Forgetting one costs a refused request for its lock. */
 const ADVICE_MAX = 4096;
@@ -29,12 +30,8 @@ const ADVICE_MAX = 4096;
 const ROUNDS_MAX = 4;
 
 /** A call that needs locks. */
-export interface Call {
+export interface Call extends Departure {
   readonly wanted: ReadonlyMap<CachedRange, LockMode>;
-  readonly shipment: Shipment;
-  readonly signal: AbortSignal | undefined;
-  /** Supplies a larger shipment when the call leaves. The answer is then awaited even if `signal` aborts. */
-  readonly gather?: () => Shipment;
 }
 
 /** The locks for a call, or its result from the server: `done` or `conflict`. */
@@ -44,19 +41,26 @@ export type Route =
 
 /** Routes the calls of one store. */
 export class Router {
+  readonly parts: OwnParts;
   readonly #ports: StorePorts;
   readonly #shipping: Shipping;
   readonly #served: Set<string> = new Set();
   #adviceTerm = 0n;
 
   constructor(ports: StorePorts, shipping: Shipping) {
+    this.parts = new OwnParts(ports.locks);
     this.#ports = ports;
     this.#shipping = shipping;
   }
 
   /** The lock for reading one key, if it is cached. */
-  tryRead(_key: Key, range: CachedRange): StoreLockHold | undefined {
-    return this.#ports.locks.tryAcquire(range.range, "read");
+  tryRead(key: Key, range: CachedRange): StoreLockHold | undefined {
+    return this.#ports.locks.tryAcquire(range.range, "read") ?? this.#tryReadPart(key, range);
+  }
+
+  /** A cached lock that covers those of `keys` that lie in `range`: that of the range, or of this member's part. */
+  tryFor(range: LockRange, mode: LockMode, keys: () => readonly Key[]): StoreLockHold | undefined {
+    return this.#ports.locks.tryAcquire(range, mode) ?? this.parts.tryAcquire(range, mode, keys);
   }
 
   /** The lock for reading one key, or its value from the server. */
@@ -75,7 +79,7 @@ export class Router {
     if (this.needsServer(call)) return undefined;
     const held = new Map<CachedRange, StoreLockHold>();
     for (const [range, mode] of call.wanted) {
-      const hold = this.#ports.locks.tryAcquire(range.range, mode);
+      const hold = this.tryFor(range.range, mode, () => keysOf(call.shipment));
       if (hold === undefined) {
         releaseAll(held);
         return undefined;
@@ -121,6 +125,11 @@ export class Router {
     return hold;
   }
 
+  /** Apart from {@link tryRead}, so that a warm read allocates no closure. */
+  #tryReadPart(key: Key, { range }: CachedRange): StoreLockHold | undefined {
+    return this.parts.tryAcquire(range, "read", () => [key]);
+  }
+
   async #followAdvice(server: StoreServer, call: Call): Promise<Route | undefined> {
     for (let round = 1; round <= ROUNDS_MAX; round += 1) {
       const held = this.needsServer(call) || this.#lacksServed(call) ? undefined : await this.#ask(call);
@@ -128,6 +137,7 @@ export class Router {
       const result = await this.#ship(server, call);
       for (const { range } of call.wanted.keys()) this.#advice.delete(range.id);
       for (const start of result.served) this.#advise(lockIdOf({ start, end: start }));
+      for (const part of result.parts) await this.parts.adopt(server, part, call.signal);
       if (result.outcome === OperateOutcome.declined) break;
       if (result.outcome === OperateOutcome.done || result.outcome === OperateOutcome.conflict)
         return { result };
@@ -135,17 +145,18 @@ export class Router {
     return undefined;
   }
 
-  #ship(server: StoreServer, { shipment, signal, gather }: Call): Promise<OperateReply> {
-    if (gather !== undefined) return this.#shipping.ship(server, gather(), undefined);
+  #ship(server: StoreServer, call: Call): Promise<OperateReply> {
+    const { signal, gather } = call;
+    const answered = this.#shipping.ship(server, call);
     const cancelled = (): Error => new CancelledError("the operation", { cause: signal?.reason });
-    return unlessAborted(this.#shipping.ship(server, shipment, signal), signal, cancelled);
+    return gather === undefined ? unlessAborted(answered, signal, cancelled) : answered;
   }
 
   /** Checked before any request: a lock fetched for a call that is then shipped would be revoked at once. */
   #lacksServed(call: Call): boolean {
     for (const [range, mode] of call.wanted) {
       if (!this.#advice.has(range.range.id)) continue;
-      const hold = this.#ports.locks.tryAcquire(range.range, mode);
+      const hold = this.tryFor(range.range, mode, () => keysOf(call.shipment));
       if (hold === undefined) return true;
       hold.release();
     }
@@ -158,7 +169,7 @@ export class Router {
     try {
       for (const [range, mode] of inKeyOrder(call.wanted)) {
         const hold =
-          this.#ports.locks.tryAcquire(range.range, mode) ??
+          this.tryFor(range.range, mode, () => keysOf(call.shipment)) ??
           (await this.acquireUnlessServed(range.range, mode, call.signal));
         if (hold === undefined) return undefined;
         held.set(range, hold);
@@ -181,4 +192,8 @@ export class Router {
     if (this.#advice.size >= ADVICE_MAX) this.#served.clear();
     this.#served.add(id);
   }
+}
+
+function keysOf({ reads, writes, scan }: Shipment): readonly Key[] {
+  return scan === undefined ? [...reads, ...writes].map(({ key }) => key) : [scan.start, scan.end];
 }

@@ -35,10 +35,7 @@ export async function* routedPages(
   options: ScanOptions,
 ): AsyncGenerator<readonly ScanItem[]> {
   let begun: KeyRange | undefined;
-  const sources = {
-    ...scan.sources,
-    ports: { ...scan.sources.ports, locks: politeLocks(scan, () => begun) },
-  };
+  const sources = politeSources(scan, () => begun);
   let [left, limit] = [ranges, options.limit ?? Infinity];
   while (left.length > 0 && limit > 0) {
     try {
@@ -62,24 +59,33 @@ export async function* routedPages(
 }
 
 /** @param begun - The range of the last page. The walk insists if it needs that lock again, so that no item comes twice. */
-function politeLocks({ sources, router }: Scan, begun: () => KeyRange | undefined): StoreLocks {
-  const { locks } = sources.ports;
-  return {
-    tryAcquire: (range, mode) => locks.tryAcquire(range, mode),
+function politeSources(
+  { sources, router, range: wanted }: Scan,
+  begun: () => KeyRange | undefined,
+): ScanSources {
+  const { ports } = sources;
+  const locks: StoreLocks = {
+    tryAcquire: (range, mode) =>
+      router.tryFor(lockRange(range), mode, () => {
+        const { start, end } = within(wanted, range);
+        return [start, end];
+      }),
     async acquire(range, mode, signal) {
-      if (range === begun()) return await locks.acquire(range, mode, signal);
+      if (range === begun()) return await ports.locks.acquire(range, mode, signal);
       const hold = await router.acquireUnlessServed(lockRange(range), mode, signal);
       if (hold === undefined) throw new ServedRange(range);
       return hold;
     },
   };
+  return { ...sources, ports: { ...ports, locks } };
 }
 
 async function* servedPages(
-  { sources, router, range }: Scan,
+  scan: Scan,
   served: CachedRange,
   options: ScanOptions & { readonly limit: number },
 ): AsyncGenerator<readonly ScanItem[]> {
+  const { sources, router, range } = scan;
   const { isReverse = false, pageItemsMax = Infinity, signal } = options;
   // One item more than an answer takes, so that a longer range is declined rather than cut.
   const limit = Math.min(options.limit, SCAN_PAGE_ITEMS_MAX + 1);
@@ -87,7 +93,12 @@ async function* servedPages(
   const { held, result } = await router.route({ wanted: new Map([[served, "read"]]), shipment, signal });
   if (held !== undefined) {
     releaseAll(held);
-    return yield* scanPages(sources, range, [served], options);
+    return yield* scanPages(
+      politeSources(scan, () => served.range),
+      range,
+      [served],
+      options,
+    );
   }
   const items = result.items.flatMap(({ key, value }) => (value === undefined ? [] : [{ key, value }]));
   for (let from = 0; from < items.length; from += pageItemsMax) {

@@ -24,6 +24,14 @@ export interface ShippingSources extends Pick<
   checkFailure(): void;
 }
 
+/** An operation that is about to leave. */
+export interface Departure {
+  readonly shipment: Shipment;
+  readonly signal: AbortSignal | undefined;
+  /** Supplies a larger shipment at the last moment. Its answer is awaited even if `signal` aborts. */
+  readonly gather?: () => Shipment;
+}
+
 /** The operations that one member has sent. */
 export class Shipping {
   readonly #sources: ShippingSources;
@@ -42,11 +50,7 @@ export class Shipping {
    *
    * @throws {@link OutcomeUnknownError}; what ended the store.
    */
-  async ship(
-    server: StoreServer,
-    shipment: Shipment,
-    signal: AbortSignal | undefined,
-  ): Promise<OperateReply> {
+  async ship(server: StoreServer, { shipment, signal, gather }: Departure): Promise<OperateReply> {
     const isWrite = shipment.writes.length > 0;
     const window = isWrite || shipment.failureCount !== undefined ? this.#slots : this.#reads;
     const slot = await window.take(shipment.turn === undefined ? "ordinary" : "urgent");
@@ -55,7 +59,7 @@ export class Shipping {
       this.#sources.check();
       checkLive(signal, "the operation");
       this.#sequence += 1n;
-      const { reads, writes, scan, failureCount, turn } = shipment;
+      const { reads, writes, scan, failureCount, turn } = gather?.() ?? shipment;
       const term = this.#sources.ports.term();
       const request = { reads, writes, scan, failureCount, turn, term, slot, sequence: this.#sequence };
       if (!isWrite) return await server.operate(request);

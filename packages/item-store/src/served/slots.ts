@@ -13,7 +13,7 @@ import type { Operation } from "../group-commit.ts";
 import { LOCK_PREFIX_BYTES, lockRangeOf } from "../lock-ranges.ts";
 import type { OperateRequest } from "./messages.ts";
 
-/** Zone of the slots. */
+/** Zone of the slots, and of the names of parts. */
 export const SERVED_ZONE = 3;
 
 /** Slots of one member, and so its shipped writes that may be unanswered. */

@@ -66,7 +66,7 @@ export class WriteOrder {
       if (held !== undefined) carried = [];
       return held;
     } catch (error) {
-      // Only a wait for locks is cancelled, so the others were not written.
+      // Only a wait before the departure is cancelled, so the others were not written.
       if (error instanceof CancelledError) carried = [];
       throw error;
     } finally {

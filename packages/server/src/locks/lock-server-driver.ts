@@ -6,6 +6,7 @@
  * server is deposed: the driver stops permanently.
  */
 import { type Cancel, type Clock, invariant, type Logger } from "@holdfast/environment";
+import { partOfLock } from "@holdfast/item-store";
 import {
   covers,
   Invalidate,
@@ -18,7 +19,13 @@ import {
   ReclaimRequest,
 } from "@holdfast/lock-protocol";
 import { CALL_OVERLOADED } from "@holdfast/net-reliable";
-import { type Claim, LockServer, type LockServerCounts, type LockServerEffect } from "@holdfast/lock-server";
+import {
+  type Claim,
+  LockServer,
+  type LockServerCounts,
+  type LockServerEffect,
+  type SplitLock,
+} from "@holdfast/lock-server";
 import { compareBytes, equalBytes, type KeyRange } from "@holdfast/wire-format";
 import { decodeIfValid, type Respond, SESSION_ERRORS_MIN } from "@holdfast/volume";
 import { FullWindows } from "./full-windows.ts";
@@ -65,6 +72,8 @@ export interface ReclaimOutcome {
 export interface LockServerDriver {
   /** Takes a LOCK request; `respond` is called once, when the lock is granted or refused. */
   handleRequest(rid: bigint, body: Uint8Array, respond: Respond): void;
+  /** Refuses a member's request as served, if it still waits. */
+  dismiss(rid: bigint, range: LockRange): void;
   /** Takes a RECLAIM request of an awaited member. */
   handleReclaim(rid: bigint, body: Uint8Array): ReclaimOutcome;
   /** Names the members that may hold locks from earlier terms. Call it once, even with an empty list: no lock is granted before. */
@@ -79,6 +88,8 @@ export interface LockServerDriver {
   pendingRecovery(): readonly bigint[];
   /** Drops pending effects and sends nothing further. */
   stop(): void;
+  /** The locks of which members hold parts. */
+  splitLocks(): readonly SplitLock[];
   stats(): LockServerCounts;
 }
 
@@ -101,7 +112,11 @@ class Driver implements LockServerDriver {
 
   constructor(options: LockServerOptions) {
     this.#options = options;
-    this.#machine = new LockServer({ term: options.term, locksMax: options.locksMax ?? LOCKS_MAX });
+    this.#machine = new LockServer({
+      term: options.term,
+      locksMax: options.locksMax ?? LOCKS_MAX,
+      partOf: partOfLock,
+    });
     this.#fullWindows = new FullWindows(options.clock, (invalidations) => this.#post(invalidations));
   }
 
@@ -159,6 +174,14 @@ class Driver implements LockServerDriver {
     this.#fullWindows.close();
     this.#effects.length = 0;
     this.#responds.clear();
+  }
+
+  dismiss(rid: bigint, range: LockRange): void {
+    this.#post(this.#machine.handle({ type: "dismiss", rid, range, refusal: LOCK_REFUSALS.served }));
+  }
+
+  splitLocks(): readonly SplitLock[] {
+    return this.#machine.splitLocks;
   }
 
   stats(): LockServerCounts {

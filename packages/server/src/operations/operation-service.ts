@@ -4,9 +4,6 @@
  */
 import { type Aborter, invariant, makeAborter } from "@holdfast/environment";
 import {
-  datasetOf,
-  LOCK_PREFIX_BYTES,
-  LockRanges,
   OperateOutcome,
   OperateReply,
   OperateRequest,
@@ -15,14 +12,12 @@ import {
   type Shipment,
   type ShipmentResult,
   SLOTS_PER_MEMBER,
-  STARVING_FAILURES,
 } from "@holdfast/item-store";
-import { LOCK_REFUSALS, type LockRange, LockRequest } from "@holdfast/lock-protocol";
-import { Command, decodeIfValid, EMPTY_BODY, type Respond, type ServedRangeStatus } from "@holdfast/volume";
-import type { Key } from "@holdfast/wire-format";
+import type { LockRange } from "@holdfast/lock-protocol";
+import { Command, type ServedRangeStatus } from "@holdfast/volume";
 import type { DirectHandler, Handler, Service, ServiceContext } from "../service.ts";
+import { Advice } from "./advice.ts";
 import type { NearServer, OperationHost } from "./operation-host.ts";
-import { RangePolicy, type RangeUse } from "./range-policy.ts";
 
 /** The operations of one reign. */
 export class OperationService implements Service, NearServer {
@@ -33,12 +28,17 @@ export class OperationService implements Service, NearServer {
     ],
   ]);
   readonly directCommands: ReadonlyMap<number, DirectHandler> = new Map<number, DirectHandler>([
-    [Command.lockUnlessServed, (rid, body, respond) => this.#lock(rid, body, respond)],
+    [
+      Command.lockUnlessServed,
+      (rid, body, respond) =>
+        this.#canServe
+          ? this.#advice.lock(rid, body, respond)
+          : this.#context.locks.handleRequest(rid, body, respond),
+    ],
   ]);
   readonly #context: ServiceContext;
   readonly #host: OperationHost | undefined;
-  readonly #policy: RangePolicy;
-  readonly #ranges: LockRanges = new LockRanges(() => 0);
+  readonly #advice: Advice;
   readonly #callers: Map<bigint, OperationCaller & { readonly aborter: Aborter }> = new Map();
   /** The members that may still look at their slots. */
   readonly #members: Set<bigint> = new Set();
@@ -51,14 +51,7 @@ export class OperationService implements Service, NearServer {
   constructor(context: ServiceContext) {
     this.#context = context;
     this.#host = context.operationHost;
-    this.#policy = new RangePolicy({
-      isPresent: (rid) => context.roster.isPresent(rid),
-      onChange: (range, state, reason) =>
-        context.log.debug(
-          { event: "range.changed", ...nameOf(range), state, reason },
-          "a range changed its state",
-        ),
-    });
+    this.#advice = new Advice(context);
   }
 
   opened(members: readonly bigint[]): void {
@@ -90,32 +83,20 @@ export class OperationService implements Service, NearServer {
   }
 
   isServed(range: LockRange): boolean {
-    return !this.#policy.isIdle && this.#canServe && this.#policy.isServed(range, this.#context.clock.now());
+    return this.#canServe && this.#advice.isServed(range);
   }
 
   servedRanges(): readonly ServedRangeStatus[] {
-    const now = this.#context.clock.now();
-    return this.#policy.list(now).map(({ range, sinceMs, operationCount }) => ({
-      ...nameOf(range),
-      seconds: Math.floor((now - sinceMs) / 1000),
-      operations: BigInt(operationCount),
-    }));
+    return this.#advice.status();
   }
 
   async execute(rid: bigint, shipment: Shipment, slot?: OperateRequest): Promise<OperateReply> {
-    const now = this.#context.clock.now();
-    const uses = this.#usesOf(shipment);
-    const isStarving = (shipment.failureCount ?? 0) >= STARVING_FAILURES;
-    for (const use of uses) {
-      if (isStarving) this.#policy.serve(use.range, "starving", now);
-      this.#policy.used(rid, use, now);
-    }
-    const served = uses.filter(({ range }) => this.isServed(range)).map(({ range }) => range.start);
+    if (!this.#canServe) return emptyReply(OperateOutcome.declined);
+    const { served, parts } = this.#advice.consider(rid, shipment);
     // Old advice must not take a lock away from a member that uses it alone.
-    if (served.length === 0) return { outcome: OperateOutcome.declined, items: [], served };
-    for (const { range, isWrite } of uses) if (isWrite && !this.isServed(range)) this.#takes(range, now);
+    if (served.length === 0) return { ...emptyReply(OperateOutcome.delegated), parts };
     const { outcome, items, turn } = await this.#run(this.#callerOf(rid), shipment, slot);
-    return { outcome, items, turn, served };
+    return { outcome, items, turn, served, parts };
   }
 
   get #canServe(): boolean {
@@ -123,8 +104,7 @@ export class OperationService implements Service, NearServer {
   }
 
   async #operate(rid: bigint, request: OperateRequest): Promise<OperateReply> {
-    if (request.term !== this.#context.leadership.term)
-      return { outcome: OperateOutcome.otherTerm, items: [], served: [] };
+    if (request.term !== this.#context.leadership.term) return emptyReply(OperateOutcome.otherTerm);
     if (request.slot >= SLOTS_PER_MEMBER) throw new RangeError(`there is no slot ${request.slot}`);
     return await this.execute(rid, request, request);
   }
@@ -145,41 +125,6 @@ export class OperationService implements Service, NearServer {
       if (isWrite || this.#executor === undefined) this.#context.onFatal(error);
       throw error;
     }
-  }
-
-  #lock(rid: bigint, body: Uint8Array, respond: Respond): void {
-    const { locks, clock } = this.#context;
-    const request = decodeIfValid(LockRequest, body);
-    if (request === undefined || request.mode === "null") return locks.handleRequest(rid, body, respond);
-    const { range } = this.#ranges.of(request.start);
-    const isWrite = request.mode === "write";
-    if (isWrite && this.#canServe) this.#policy.writeWanted(rid, range, clock.now());
-    if (this.isServed(range)) return respond(LOCK_REFUSALS.served, EMPTY_BODY);
-    locks.handleRequest(rid, body, (error, grant) => {
-      if (error === 0 && isWrite) this.#policy.writeGranted(rid, range, clock.now());
-      respond(error, grant);
-    });
-  }
-
-  /** The own member needs a delegated range for an operation. A range that often goes with a served one thus becomes served too. */
-  #takes(range: LockRange, now: number): void {
-    if (this.#host === undefined) return;
-    this.#policy.writeWanted(this.#host.rid, range, now);
-    this.#policy.writeGranted(this.#host.rid, range, now);
-  }
-
-  #usesOf({ reads, writes, scan }: Shipment): readonly RangeUse[] {
-    const uses = new Map<string, RangeUse>();
-    const useOf = (key: Key): RangeUse => {
-      const { range } = this.#ranges.of(key);
-      const use = uses.get(range.id) ?? { range, isWrite: false };
-      uses.set(range.id, use);
-      return use;
-    };
-    for (const key of scan === undefined ? [] : [scan.start, scan.end]) useOf(key);
-    for (const { key } of reads) useOf(key);
-    for (const { key } of writes) useOf(key).isWrite = true;
-    return [...uses.values()];
   }
 
   #callerOf(rid: bigint): OperationCaller {
@@ -210,6 +155,6 @@ export class OperationService implements Service, NearServer {
   }
 }
 
-function nameOf({ start }: LockRange): Pick<ServedRangeStatus, "dataset" | "firstByte"> {
-  return { dataset: datasetOf(start), firstByte: start[LOCK_PREFIX_BYTES - 1] ?? 0 };
+function emptyReply(outcome: number): OperateReply {
+  return { outcome, items: [], served: [], parts: [] };
 }

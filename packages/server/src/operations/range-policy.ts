@@ -1,180 +1,204 @@
 /*
- * Decides which lock ranges are served (D2, D3 in docs/protocols/served-ranges.md).
+ * The states of contended lock ranges: served, split, and delegated again (D3, D21, D23 in docs/protocols/served-ranges.md).
  *
- * The decision is only advice, so it lives in memory and ends with the reign. Nothing here has a timer: a range is reviewed when it is used.
+ * A state is only advice, so it lives in memory and ends with the reign. Nothing here has a timer: a range is reviewed when it is used.
  */
-import type { LockRange } from "@holdfast/lock-protocol";
+import { doubledPause } from "@holdfast/environment";
+import { partHas, type RangePart } from "@holdfast/item-store";
+import { type LockRange, writeSeqOf } from "@holdfast/lock-protocol";
 import { SERVED_RANGES_MAX } from "@holdfast/volume";
+import type { KeyRange } from "@holdfast/wire-format";
+import { Spans } from "./spans.ts";
 
-/** A range is served at this many quick changes of its writer in a row. */
-const HAND_OVERS = 4;
-
-/** A change is quick if it is requested within this time of the last grant. The hand-over itself may take any time. */
-const QUICK_MS = 300;
-
-/** How long one writer must be alone, or reads must prevail, before a range is delegated again. */
+/** How long one writer must be alone before a range is delegated again. */
 const PATIENCE_MS_MIN = 1000;
 
-/** The patience doubles up to this whenever a range is served again within this time. */
-const PATIENCE_MS_MAX = 60_000;
+/** With fewer writes than these, a writer may be alone by chance. */
+const LONE_WRITES_MIN = 8;
+
+/** How long members must keep to separate keys before a range is split. */
+const APART_MS_MIN = 500;
+
+/** Both times double, up to this, whenever a change is undone within this time. */
+const MEMORY_MS = 60_000;
 
 /** A shipped read costs as much as hundreds of cached ones. */
 const READS_PER_WRITE_MAX = 100;
 
-/** A range without operations for this long is delegated. */
+/** Reads and writes are compared over this time. */
+const WINDOW_MS = 1000;
+
+/** A range without a shipped write for this long is forgotten. Members keep the parts that they hold. */
 const SILENCE_MS = 10_000;
 
-/** Ranges with a history. Beyond this all are forgotten, which only delays a decision. */
+/** Ranges with a history. Beyond this all are forgotten. */
 const HISTORIES_MAX = 65_536;
 
-/** A range that is served. */
+/** A range that is served or split. */
 export interface Serving {
   readonly range: LockRange;
   readonly sinceMs: number;
-  readonly patienceMs: number;
+  readonly history: History;
   operationCount: number;
-  usedMs: number;
-  /** The last writer, and since when no other has written. */
-  alone: { readonly rid: bigint; readonly sinceMs: number } | undefined;
+  writtenMs: number;
+  /** The last writer, and what it has done since another one wrote. */
+  alone: { readonly rid: bigint; readonly sinceMs: number; writeCount: number } | undefined;
   window: { readonly sinceMs: number; readCount: number; writeCount: number };
+  spans: Spans;
+  /** The part of each member while the range is split. */
+  parts: ReadonlyMap<bigint, RangePart> | undefined;
 }
 
 /** What an operation does in one range. */
 export interface RangeUse {
   readonly range: LockRange;
-  isWrite: boolean;
+  /** Its least and greatest key there. */
+  readonly keys: KeyRange;
+  readonly isWrite: boolean;
 }
 
-/** Why a range changed its state. */
-export type RangeChange = "contended" | "starving" | "one-writer" | "mostly-reads" | "silence";
+/** A change of a range's state, with its reason. */
+export type RangeChange =
+  | { readonly state: "served"; readonly reason: "contended" | "starving" | "crossed" }
+  | { readonly state: "split"; readonly reason: "apart" }
+  | { readonly state: "delegated"; readonly reason: "one-writer" | "mostly-reads" | "silence" };
 
 interface History {
-  writer: bigint | undefined;
-  grantedMs: number;
-  handOverCount: number;
   patienceMs: number;
   delegatedMs: number;
-}
-
-/** What a policy needs. */
-export interface RangePolicyOptions {
-  readonly isPresent: (rid: bigint) => boolean;
-  readonly onChange: (range: LockRange, state: "served" | "delegated", reason: RangeChange) => void;
+  apartMs: number;
+  splitMs: number;
 }
 
 /** The states of the ranges in one reign. */
 export class RangePolicy {
-  readonly #options: RangePolicyOptions;
+  readonly #term: bigint;
+  readonly #onChange: (range: LockRange, change: RangeChange) => void;
   readonly #histories: Map<string, History> = new Map();
-  readonly #served: Map<string, Serving> = new Map();
+  readonly #servings: Map<string, Serving> = new Map();
+  #splitCount = 0n;
 
-  constructor(options: RangePolicyOptions) {
-    this.#options = options;
+  constructor(term: bigint, onChange: (range: LockRange, change: RangeChange) => void) {
+    this.#term = term;
+    this.#onChange = onChange;
   }
 
   /** True while all ranges are delegated. */
   get isIdle(): boolean {
-    return this.#served.size === 0;
+    return this.#servings.size === 0;
   }
 
-  /** True if operations on the range should come to the server. */
-  isServed(range: LockRange, now: number): boolean {
-    return this.#find(range, now) !== undefined;
-  }
-
-  /** The served ranges. */
-  list(now: number): readonly Serving[] {
-    return [...this.#served.values()].filter(({ range }) => this.isServed(range, now));
-  }
-
-  /** A member that would follow advice asks for WRITE. */
-  writeWanted(rid: bigint, range: LockRange, now: number): void {
-    const history = this.#histories.get(range.id);
-    if (history?.writer === undefined || history.writer === rid || this.isServed(range, now)) return;
-    const isQuick = now - history.grantedMs < QUICK_MS && this.#options.isPresent(history.writer);
-    history.handOverCount = isQuick ? history.handOverCount + 1 : 1;
-    if (history.handOverCount >= HAND_OVERS) this.serve(range, "contended", now);
-  }
-
-  /** A member was granted WRITE. */
-  writeGranted(rid: bigint, range: LockRange, now: number): void {
-    const history = this.#historyOf(range);
-    history.writer = rid;
-    history.grantedMs = now;
-  }
-
-  /** Serves a range from now on, for at least its patience. */
-  serve(range: LockRange, reason: "contended" | "starving", now: number): void {
-    const known = this.#find(range, now);
-    const window = { sinceMs: now, readCount: 0, writeCount: 0 };
-    if (known !== undefined) {
-      known.alone = undefined;
-      known.window = window;
-      return;
-    }
-    if (this.#served.size >= SERVED_RANGES_MAX && this.list(now).length >= SERVED_RANGES_MAX) return;
-    const history = this.#historyOf(range);
-    const isRelapse = now - history.delegatedMs < PATIENCE_MS_MAX;
-    const patienceMs = isRelapse ? Math.min(2 * history.patienceMs, PATIENCE_MS_MAX) : PATIENCE_MS_MIN;
-    history.patienceMs = patienceMs;
-    const serving = {
-      range,
-      sinceMs: now,
-      patienceMs,
-      operationCount: 0,
-      usedMs: now,
-      alone: undefined,
-      window,
-    };
-    this.#served.set(range.id, serving);
-    this.#options.onChange(range, "served", reason);
-  }
-
-  /** An operation has arrived. */
-  used(rid: bigint, use: RangeUse, now: number): void {
-    const serving = this.#find(use.range, now);
-    if (serving === undefined) return;
-    const { window, patienceMs } = serving;
-    serving.operationCount += 1;
-    serving.usedMs = now;
-    if (use.isWrite) {
-      window.writeCount += 1;
-      if (serving.alone?.rid !== rid) serving.alone = { rid, sinceMs: now };
-      if (now - serving.alone.sinceMs >= patienceMs) return this.#delegate(serving, "one-writer", now);
-    } else window.readCount += 1;
-    if (now - window.sinceMs < patienceMs) return;
-    if (window.readCount >= READS_PER_WRITE_MAX * window.writeCount)
-      this.#delegate(serving, "mostly-reads", now);
-    else serving.window = { sinceMs: now, readCount: 0, writeCount: 0 };
-  }
-
-  #find(range: LockRange, now: number): Serving | undefined {
-    const serving = this.#served.get(range.id);
-    if (serving === undefined || now - serving.usedMs < SILENCE_MS) return serving;
-    this.#delegate(serving, "silence", serving.usedMs + SILENCE_MS);
+  /** The state of a range; undefined if it is delegated. */
+  find(range: LockRange, now: number): Serving | undefined {
+    const serving = this.#servings.get(range.id);
+    if (serving === undefined || now - serving.writtenMs < SILENCE_MS) return serving;
+    if (serving.parts === undefined) this.#delegate(serving, "silence", serving.writtenMs + SILENCE_MS);
+    else this.#servings.delete(range.id);
     return undefined;
   }
 
-  #delegate({ range }: Serving, reason: RangeChange, atMs: number): void {
-    const history = this.#historyOf(range);
-    history.handOverCount = 0;
+  /** The ranges that are not delegated. */
+  list(now: number): readonly Serving[] {
+    return [...this.#servings.values()].filter(({ range }) => this.find(range, now) !== undefined);
+  }
+
+  /** Serves a range from now on, and starts all its observations afresh. */
+  serve(range: LockRange, reason: "contended" | "starving" | "crossed", now: number): void {
+    const known = this.find(range, now);
+    const isFull = (): boolean =>
+      this.#servings.size >= SERVED_RANGES_MAX && this.list(now).length >= SERVED_RANGES_MAX;
+    if (known === undefined && isFull()) return;
+    const history = known?.history ?? this.#historyOf(range);
+    this.#servings.set(range.id, {
+      range,
+      history,
+      sinceMs: known?.sinceMs ?? now,
+      operationCount: known?.operationCount ?? 0,
+      writtenMs: now,
+      alone: undefined,
+      window: { sinceMs: now, readCount: 0, writeCount: 0 },
+      spans: new Spans(now),
+      parts: undefined,
+    });
+    if (known !== undefined && known.parts === undefined) return;
+    if (known === undefined)
+      history.patienceMs =
+        now - history.delegatedMs < MEMORY_MS ? doubledPause(history.patienceMs, MEMORY_MS) : PATIENCE_MS_MIN;
+    history.apartMs =
+      now - history.splitMs < MEMORY_MS ? doubledPause(history.apartMs, MEMORY_MS) : APART_MS_MIN;
+    this.#onChange(range, { state: "served", reason });
+  }
+
+  /** An operation has arrived. If the range is split afterwards, the member's part has the operation's keys. */
+  used(rid: bigint, use: RangeUse, now: number): void {
+    const serving = this.find(use.range, now);
+    if (serving === undefined) return;
+    serving.operationCount += 1;
+    if (serving.parts !== undefined) {
+      const part = serving.parts.get(rid);
+      const isInside = part !== undefined && partHas(part, use.keys.start) && partHas(part, use.keys.end);
+      return isInside ? undefined : this.serve(use.range, "crossed", now);
+    }
+    if (use.isWrite && isLoneWrite(serving, rid, now)) this.#delegate(serving, "one-writer", now);
+    else if (isMostlyRead(serving, use, now)) this.#delegate(serving, "mostly-reads", now);
+    else this.#splitIfApart(serving, { rid, keys: use.keys }, now);
+  }
+
+  #splitIfApart(
+    serving: Serving,
+    { rid, keys }: { readonly rid: bigint; readonly keys: KeyRange },
+    now: number,
+  ): void {
+    const { spans, history, range } = serving;
+    spans.add(rid, keys);
+    if (now - spans.sinceMs < history.apartMs || !spans.isConclusive) return;
+    this.#splitCount += 1n;
+    serving.parts = spans.divide(range, writeSeqOf(this.#term, this.#splitCount));
+    serving.spans = new Spans(now);
+    if (serving.parts === undefined) return;
+    history.splitMs = now;
+    this.#onChange(range, { state: "split", reason: "apart" });
+  }
+
+  #delegate(
+    { range, history }: Serving,
+    reason: "one-writer" | "mostly-reads" | "silence",
+    atMs: number,
+  ): void {
     history.delegatedMs = atMs;
-    this.#served.delete(range.id);
-    this.#options.onChange(range, "delegated", reason);
+    this.#servings.delete(range.id);
+    this.#onChange(range, { state: "delegated", reason });
   }
 
   #historyOf({ id }: LockRange): History {
-    const known = this.#histories.get(id);
-    if (known !== undefined) return known;
     if (this.#histories.size >= HISTORIES_MAX) this.#histories.clear();
-    const history = {
-      writer: undefined,
-      grantedMs: 0,
-      handOverCount: 0,
+    const history = this.#histories.get(id) ?? {
       patienceMs: 0,
       delegatedMs: -Infinity,
+      apartMs: 0,
+      splitMs: -Infinity,
     };
     this.#histories.set(id, history);
     return history;
   }
+}
+
+/** Counts a write; true if its member has been the only writer for long enough. */
+function isLoneWrite(serving: Serving, rid: bigint, now: number): boolean {
+  serving.writtenMs = now;
+  if (serving.alone?.rid !== rid) serving.alone = { rid, sinceMs: now, writeCount: 0 };
+  serving.alone.writeCount += 1;
+  return (
+    serving.alone.writeCount >= LONE_WRITES_MIN && now - serving.alone.sinceMs >= serving.history.patienceMs
+  );
+}
+
+/** Counts an operation; true at the end of a window in which reads have prevailed. */
+function isMostlyRead(serving: Serving, { isWrite }: RangeUse, now: number): boolean {
+  const { window } = serving;
+  if (isWrite) window.writeCount += 1;
+  else window.readCount += 1;
+  if (now - window.sinceMs < WINDOW_MS) return false;
+  serving.window = { sinceMs: now, readCount: 0, writeCount: 0 };
+  return window.readCount >= READS_PER_WRITE_MAX * Math.max(1, window.writeCount);
 }

@@ -3,7 +3,9 @@
 /** The points of served ranges. */
 export const SERVED_POINTS: readonly { name: string; frequency: "common" | "rare"; what: string }[] = [
   { name: "range-served", frequency: "common", what: "the server began to serve a range" },
-  { name: "range-delegated", frequency: "common", what: "a served range was delegated again" },
+  { name: "range-split", frequency: "common", what: "a range was split among its members" },
+  { name: "split-crossed", frequency: "common", what: "an operation ended a split" },
+  { name: "range-delegated", frequency: "rare", what: "a served range was delegated again" },
   {
     name: "shipped-write-found",
     frequency: "common",
@@ -16,7 +18,7 @@ export const SERVED_POINTS: readonly { name: string; frequency: "common" | "rare
   },
   {
     name: "operation-declined",
-    frequency: "common",
+    frequency: "rare",
     what: "a server gave up an operation that it had begun",
   },
 ];
@@ -25,9 +27,10 @@ export const SERVED_POINTS: readonly { name: string; frequency: "common" | "rare
 export function servedPointOf({
   event,
   state,
+  reason,
   wasExecuted,
 }: Readonly<Record<string, unknown>>): string | undefined {
-  if (event === "range.changed") return `range-${String(state)}`;
+  if (event === "range.changed") return reason === "crossed" ? "split-crossed" : `range-${String(state)}`;
   if (event === "operation.resolved")
     return wasExecuted === true ? "shipped-write-found" : "shipped-write-repeated";
   return event === "operation.declined" ? "operation-declined" : undefined;

@@ -45,6 +45,9 @@ export const AIMED_HANDLERS: Readonly<Record<AimedFault, FaultHandler>> = {
     field.isolate(server, EVICTION_MS + strike.fault.lastsMs / 5);
     ambush(field, strike).killClaimant(server);
   },
+  "stop-server-at-entry": async (field, strike) => {
+    ambush(field, strike).stopAtEntry(await field.server(strike.victim), strike.fault);
+  },
   "crash-at-write": (field, strike) => lieInWait(field, strike, "crash-at-write"),
   "pause-at-write": (field, strike) => lieInWait(field, strike, "pause-at-write"),
   "power-loss-at-write": (field, strike) => lieInWait(field, strike, "power-loss-at-write"),

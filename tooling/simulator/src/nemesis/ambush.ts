@@ -77,6 +77,15 @@ export class Ambush {
     );
   }
 
+  /** A member dies, or one time in four is stopped, with its next journal entry on the disk. */
+  stopAtEntry(victim: Host, { choice, lastsMs }: Fault): void {
+    const isPaused = (choice & 0x300) === 0;
+    this.#wait(isPaused ? "submitted" : "landing", { kind: "journal", skippedCount: 0 }, (host) => {
+      if (host !== victim) return undefined;
+      return isPaused ? this.#pause(host, lastsMs / 8) : this.#killSoon(host, false);
+    });
+  }
+
   /** Sets the trap of a fault; true if only an election makes the write it waits for. */
   lieInWait({ kind, choice, lastsMs }: WaitingFault): boolean {
     const awaited = AWAITED_KINDS[choice % AWAITED_KINDS.length] ?? "record";

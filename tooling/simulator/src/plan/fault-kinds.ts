@@ -89,6 +89,8 @@ const AIMED_FAULTS = [
   "pause-at-write",
   /** All lose power while a write of a drawn kind lands. */
   "power-loss-at-write",
+  /** The server dies or is stopped as its next journal entry lands: the writes that it has executed for others get no answer. */
+  "stop-server-at-entry",
 ] as const;
 
 /** Damage that a lying device does; see atlas/ for what it may strike. */

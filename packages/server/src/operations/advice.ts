@@ -1,0 +1,160 @@
+/*
+ * Tells members where to do their work: it refuses the locks of served ranges, and decides whether an operation is executed here.
+ */
+import {
+  datasetOf,
+  LOCK_PREFIX_BYTES,
+  LockRanges,
+  OFFERED_PARTS_MAX,
+  type OperateReply,
+  partOfLock,
+  type Shipment,
+  STARVING_FAILURES,
+} from "@holdfast/item-store";
+import { LOCK_REFUSALS, type LockRange, LockRequest } from "@holdfast/lock-protocol";
+import {
+  decodeIfValid,
+  EMPTY_BODY,
+  type Respond,
+  SERVED_RANGES_MAX,
+  type ServedRangeStatus,
+} from "@holdfast/volume";
+import { equalBytes, type Key } from "@holdfast/wire-format";
+import type { ServiceContext } from "../service.ts";
+import { type HandOver, HandOvers } from "./hand-overs.ts";
+import { RangePolicy, type RangeUse } from "./range-policy.ts";
+import { hullOf } from "./spans.ts";
+
+/** The advice of one reign. */
+export class Advice {
+  readonly #context: ServiceContext;
+  readonly #policy: RangePolicy;
+  readonly #handOvers: HandOvers;
+  /** The members whose requests wait and may be refused as served, by range. */
+  readonly #waiting: Map<string, Set<bigint>> = new Map();
+  readonly #ranges: LockRanges = new LockRanges(() => 0);
+
+  constructor(context: ServiceContext) {
+    const { leadership, roster, locks, log } = context;
+    this.#context = context;
+    this.#handOvers = new HandOvers((rid) => roster.isPresent(rid < 0n ? -rid : rid));
+    this.#policy = new RangePolicy(leadership.term, (range, change) => {
+      this.#handOvers.forget(range);
+      // Each would cost one more hand-over before the server gets the lock.
+      if (change.state === "served")
+        for (const rid of this.#waiting.get(range.id) ?? []) locks.dismiss(rid, range);
+      log.debug({ event: "range.changed", ...nameOf(range), ...change }, "a range changed its state");
+    });
+  }
+
+  /** True if the server executes the operations on this range. */
+  isServed(range: LockRange): boolean {
+    if (this.#policy.isIdle) return false;
+    const serving = this.#policy.find(range, this.#context.clock.now());
+    return serving !== undefined && serving.parts === undefined;
+  }
+
+  /** The served ranges, and the split ones as the lock table has them: parts outlive advice. */
+  status(): readonly ServedRangeStatus[] {
+    const now = this.#context.clock.now();
+    const ranges = new Map<string, ServedRangeStatus>();
+    for (const { range, sinceMs, operationCount } of this.#policy.list(now)) {
+      const seconds = Math.floor((now - sinceMs) / 1000);
+      if (this.isServed(range))
+        ranges.set(range.id, { ...nameOf(range), parts: 0, seconds, operations: BigInt(operationCount) });
+    }
+    for (const { whole, partCount } of this.#context.locks.splitLocks())
+      ranges.set(whole.id, { ...nameOf(whole), parts: partCount, seconds: 0, operations: 0n });
+    return [...ranges.values()].slice(0, SERVED_RANGES_MAX);
+  }
+
+  /** Takes a request for a lock that may be refused as served. */
+  lock(rid: bigint, body: Uint8Array, respond: Respond): void {
+    const { locks, clock } = this.#context;
+    const request = decodeIfValid(LockRequest, body);
+    if (request === undefined || request.mode === "null") return locks.handleRequest(rid, body, respond);
+    const whole = partOfLock(request)?.whole;
+    const range = whole ?? this.#ranges.of(request.start).range;
+    const handOver = whole === undefined && request.mode === "write" ? this.#takes(rid, range) : undefined;
+    const stopWaiting = whole === undefined ? this.#wait(rid, range) : undefined;
+    const answer: Respond = (error, grant) => {
+      stopWaiting?.();
+      handOver?.end(clock.now());
+      respond(error, grant);
+    };
+    const serving = this.#policy.find(range, clock.now());
+    const offered = serving?.parts?.get(rid)?.lock;
+    const isWelcome =
+      whole === undefined
+        ? serving === undefined
+        : offered !== undefined && equalBytes(offered, request.start);
+    if (isWelcome) locks.handleRequest(rid, body, answer);
+    else answer(LOCK_REFUSALS.served, EMPTY_BODY);
+  }
+
+  /** Counts an operation. The server should execute it if one of its ranges is served. */
+  consider(rid: bigint, shipment: Shipment): Pick<OperateReply, "served" | "parts"> {
+    const now = this.#context.clock.now();
+    const uses = this.#usesOf(shipment);
+    for (const use of uses) {
+      if ((shipment.failureCount ?? 0) >= STARVING_FAILURES) this.#policy.serve(use.range, "starving", now);
+      // Only the server can end a turn, so such an operation fits no part.
+      this.#policy.used(rid, shipment.turn === undefined ? use : { ...use, keys: use.range }, now);
+    }
+    if (!uses.some(({ range }) => this.isServed(range)))
+      return {
+        served: [],
+        parts: uses
+          .flatMap(({ range }) => this.#policy.find(range, now)?.parts?.get(rid) ?? [])
+          .slice(0, OFFERED_PARTS_MAX),
+      };
+    for (const { range, isWrite } of uses) {
+      if (this.#policy.find(range, now)?.parts !== undefined) this.#policy.serve(range, "crossed", now);
+      // A delegated range that often goes with a served one thus becomes served too.
+      else if (isWrite) this.#takes(-rid, range)?.end(now);
+    }
+    return {
+      served: uses.filter(({ range }) => this.isServed(range)).map(({ range }) => range.start),
+      parts: [],
+    };
+  }
+
+  #wait(rid: bigint, { id }: LockRange): () => void {
+    const waiting = this.#waiting.get(id) ?? new Set();
+    this.#waiting.set(id, waiting.add(rid));
+    return () => {
+      waiting.delete(rid);
+      if (waiting.size === 0) this.#waiting.delete(id);
+    };
+  }
+
+  /** A member needs WRITE; a negated `rid` stands for the server on its behalf. Undefined unless the range is delegated. */
+  #takes(rid: bigint, range: LockRange): HandOver | undefined {
+    const now = this.#context.clock.now();
+    if (this.#policy.find(range, now) !== undefined) return undefined;
+    const handOver = this.#handOvers.begin(rid, range, now);
+    if (handOver.isContended) this.#policy.serve(range, "contended", now);
+    return handOver;
+  }
+
+  #usesOf({ reads, writes, scan }: Shipment): readonly RangeUse[] {
+    const uses = new Map<string, RangeUse>();
+    const add = (key: Key, access: "read" | "write"): void => {
+      const { range } = this.#ranges.of(key);
+      const keys = { start: key, end: key };
+      uses.set(range.id, {
+        range,
+        keys: hullOf(uses.get(range.id)?.keys ?? keys, keys),
+        isWrite: access === "write",
+      });
+    };
+    for (const key of scan === undefined ? [] : [scan.start, scan.end]) add(key, "read");
+    for (const { key } of reads) add(key, "read");
+    for (const { key } of writes) add(key, "write");
+    return [...uses.values()];
+  }
+}
+
+function nameOf({ start }: LockRange): Pick<ServedRangeStatus, "dataset" | "firstByte"> {
+  return { dataset: datasetOf(start), firstByte: start[LOCK_PREFIX_BYTES - 1] ?? 0 };
+}

@@ -1,0 +1,70 @@
+/*
+ * Notices members that keep taking WRITE locks from each other (D2).
+ *
+ * Hand-overs are counted per dataset. Members that write at random into 256 ranges spend all their time on hand-overs, although each single
+ * lock moves rarely.
+ */
+import { LOCK_PREFIX_BYTES } from "@holdfast/item-store";
+import type { LockRange } from "@holdfast/lock-protocol";
+
+/** So many hand-overs in a row, each to another member than the last, are contention. */
+const STREAK_MIN = 4;
+
+/** A pause of this length between two hand-overs ends a streak. A hand-over itself may take any time. */
+const PAUSE_MS = 300;
+
+/** Ranges whose writer is remembered. Beyond this all are forgotten, which only delays a decision. */
+const WRITERS_MAX = 65_536;
+
+interface Streak {
+  taker: bigint | undefined;
+  count: number;
+  pendingCount: number;
+  endedMs: number;
+}
+
+/** A request for WRITE. */
+export interface HandOver {
+  readonly isContended: boolean;
+  /** Call it when the request is answered. */
+  end(now: number): void;
+}
+
+const NO_HAND_OVER: HandOver = { isContended: false, end: () => {} };
+
+/** The hand-overs of one reign. */
+export class HandOvers {
+  readonly #isPresent: (rid: bigint) => boolean;
+  readonly #writers: Map<string, bigint> = new Map();
+  readonly #streaks: Map<string, Streak> = new Map();
+
+  constructor(isPresent: (rid: bigint) => boolean) {
+    this.#isPresent = isPresent;
+  }
+
+  /** A member asks for WRITE on a delegated range. */
+  begin(rid: bigint, { id }: LockRange, now: number): HandOver {
+    const writer = this.#writers.get(id);
+    if (this.#writers.size >= WRITERS_MAX) for (const map of [this.#writers, this.#streaks]) map.clear();
+    this.#writers.set(id, rid);
+    if (writer === undefined || writer === rid || !this.#isPresent(writer)) return NO_HAND_OVER;
+    const family = id.slice(0, LOCK_PREFIX_BYTES - 1);
+    const streak = this.#streaks.get(family) ?? { taker: undefined, count: 0, pendingCount: 0, endedMs: now };
+    this.#streaks.set(family, streak);
+    if (streak.pendingCount === 0 && now - streak.endedMs >= PAUSE_MS) streak.count = 0;
+    // Two hand-overs at a time are evidence enough.
+    if (streak.taker !== rid || streak.count === 0) streak.count += streak.pendingCount > 0 ? STREAK_MIN : 1;
+    streak.taker = rid;
+    streak.pendingCount += 1;
+    const end = (endedMs: number): void => {
+      streak.pendingCount -= 1;
+      streak.endedMs = endedMs;
+    };
+    return { isContended: streak.count >= STREAK_MIN, end };
+  }
+
+  /** Forgets a range's writer, so that the first request after serving is no hand-over. */
+  forget({ id }: LockRange): void {
+    this.#writers.delete(id);
+  }
+}
