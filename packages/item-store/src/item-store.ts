@@ -201,7 +201,7 @@ export class ItemStore {
       checkFailure: () => this.#checkFailure(),
     });
     this.#router = new Router(ports, this.#shipping);
-    this.#order = new WriteOrder(this.#router);
+    this.#order = new WriteOrder(this.#router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX);
     this.#executor = new Executor({
       ...this.#transactionSources(() => this.#check()),
       known: (key) => this.#known(key),
@@ -305,7 +305,11 @@ export class ItemStore {
       return committed;
     };
     if (this.#ports.server === undefined) await commit(await acquireAll(this.#ports.locks, wanted, signal));
-    else await this.#order.write({ wanted, shipment: { reads: [], writes: operations }, signal }, commit);
+    else
+      await this.#order.write(
+        { wanted, shipment: { reads: [], writes: operations }, itemsBytes, signal },
+        commit,
+      );
   }
 
   /**

@@ -212,6 +212,7 @@ export function openMember(
   options: Partial<ItemStoreOptions> & {
     halfBlocks?: number;
     pledgedBlocks?: number;
+    ports?: Partial<StorePorts>;
   } = {},
 ): Member {
   const halfBlocks = options.halfBlocks ?? 64;
@@ -292,7 +293,7 @@ export function openMember(
     rid,
     journal,
     halfLengths: [],
-    store: new ItemStore(ports, { ...options, journal }),
+    store: new ItemStore({ ...ports, ...options.ports }, { ...options, journal }),
     checkCommitted: async () => {
       if (server.evicted.has(rid)) throw new EvictedForTest("evicted");
     },

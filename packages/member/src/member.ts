@@ -57,6 +57,7 @@ import type { MergeRunner } from "./client/compaction-worker.ts";
 import { leaveInOrder, type LeavingStep } from "./leaving.ts";
 import type { NamedLocks } from "./locks/named-locks.ts";
 import { type MemberParts, openParts } from "./member-parts.ts";
+import { withDatasetNames } from "./served-names.ts";
 import type { CompactorLimits } from "@holdfast/server";
 
 /**
@@ -268,7 +269,8 @@ export class Member {
   /** Asks the server for the volume's status; waits until there is a server. @throws {@link CancelledError} when `signal` aborts. */
   async status(signal?: AbortSignal): Promise<StatusReply> {
     checkSignal("signal", signal);
-    return StatusReply.decode(await this.#parts.link.request(Command.status, EMPTY_BODY, signal));
+    const status = StatusReply.decode(await this.#parts.link.request(Command.status, EMPTY_BODY, signal));
+    return await withDatasetNames(status, this.#catalog, this.#parts.clock);
   }
 
   /**

@@ -1,13 +1,15 @@
 /* What `status` says about contended lock ranges (docs/protocols/served-ranges.md). */
-import { message, type MessageCodec, uint, uint64 } from "@holdfast/wire-format";
+import { message, type MessageCodec, string, uint, uint64 } from "@holdfast/wire-format";
 
 /** Ranges that are served at a time: all fit one status. Others keep passing their locks. */
-export const SERVED_RANGES_MAX = 4096;
+export const SERVED_RANGES_MAX = 2048;
 
 /** A lock range whose operations the server executes, or that is split among members. */
 export interface ServedRangeStatus {
   /** Number of its dataset. */
   readonly dataset: bigint;
+  /** Empty if the dataset was destroyed, or the catalog could not be read in time. */
+  readonly datasetName: string;
   /** The first byte of its keys. */
   readonly firstByte: number;
   /** Members that hold a part of it; 0 while it is served. */
@@ -21,6 +23,7 @@ export interface ServedRangeStatus {
 /** Codec of a served range. */
 export const ServedRangeStatus: MessageCodec<ServedRangeStatus> = message("ServedRangeStatus", {
   dataset: uint64,
+  datasetName: string(255),
   firstByte: uint,
   parts: uint,
   seconds: uint,

@@ -46,7 +46,18 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
   },
   {
     rule: "served-under-lock",
-    omission: "a range is delegated while the server still executes operations in it",
+    omission: "a range is delegated to a member while the server still executes writes in it",
+    edits: [
+      {
+        file: `${SERVED}/executor.ts`,
+        text: 'want(wanted, range, "write")',
+        replacement: 'want(wanted, range, "read")',
+      },
+    ],
+  },
+  {
+    rule: "served-until-committed",
+    omission: "the server hands a range on before the writes that it has accepted are committed",
     edits: [
       { file: `${SERVED}/rounds.ts`, text: "releaseAll(write.held);", replacement: "" },
       {

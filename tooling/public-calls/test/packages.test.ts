@@ -383,7 +383,7 @@ describe("item-store", async () => {
     calls,
     `
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
-    entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf Remains
+    entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf partHas partLockName partOfLock Remains
     parseJournalHalf replayJournal visitItems writeSegments
   `,
   );

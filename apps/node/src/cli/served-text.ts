@@ -1,5 +1,5 @@
 /* Served ranges in the output of `status`. */
-import { MAIN_DATASET, type StatusReply } from "@holdfast/member";
+import type { StatusReply } from "@holdfast/member";
 
 type Served = StatusReply["served"];
 
@@ -26,8 +26,8 @@ export function servedDocument(served: Served): readonly object[] {
   }));
 }
 
-function rangeLine({ dataset, firstByte, parts, seconds, operations }: Served[number]): string {
-  const name = dataset === MAIN_DATASET ? "main" : `number ${dataset}`;
+function rangeLine({ dataset, datasetName, firstByte, parts, seconds, operations }: Served[number]): string {
+  const name = datasetName === "" ? `number ${dataset}` : datasetName;
   const state =
     parts === 0
       ? `${operations} operations in ${seconds} s`

@@ -137,6 +137,12 @@ export class Catalog {
     return await (this.#store.gates?.of(CATALOG).inside(read, signal) ?? read());
   }
 
+  /** The created datasets with their numbers, for display: one that is being renamed may come twice, or not at all. */
+  async *entries(signal: AbortSignal): AsyncGenerator<CatalogEntry & { readonly name: string }> {
+    for await (const { key, value } of this.#items.scan({ ...ALL_NAMES, signal }))
+      yield { ...CatalogEntry.decode(value), name: utf8.decode(key) };
+  }
+
   /** Like {@link Dataset.transaction}, over any datasets of this store. */
   transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, signal?: AbortSignal): Promise<T> {
     return transactAcross(this.#store, run, signal);

@@ -5,7 +5,7 @@
  * share one journal write, and none can survive without those that it has read. No await lies between the validation and the submission.
  */
 import { type Deferred, deferred } from "@holdfast/environment";
-import { CommitQueueFullError, StoreClosedError } from "../errors.ts";
+import { CommitQueueFullError, StoreClosedError, ValueTooLongError } from "../errors.ts";
 import { GROUP_BYTES_MAX, type Operation } from "../group-commit.ts";
 import { isSameValue } from "../one-moment.ts";
 import { isShortOfSpace } from "../shortage.ts";
@@ -184,5 +184,8 @@ function verdictOf({ write, overtakenAt }: Entry, values: Values): Verdict {
 
 /** True for the errors that come before anything is written. */
 function isRefusal(error: unknown): boolean {
-  return isShortOfSpace(error) || error instanceof CommitQueueFullError || error instanceof StoreClosedError;
+  return (
+    isShortOfSpace(error) ||
+    [CommitQueueFullError, StoreClosedError, ValueTooLongError].some((kind) => error instanceof kind)
+  );
 }

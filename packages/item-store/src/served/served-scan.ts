@@ -108,8 +108,11 @@ async function* servedPages(
 }
 
 function rangeOfPage(ranges: readonly CachedRange[], page: readonly ScanItem[]): KeyRange | undefined {
-  const byteOf = (key: Uint8Array | undefined): number => key?.[LOCK_PREFIX_BYTES - 1] ?? 0;
   return ranges[byteOf(page.at(-1)?.key) - byteOf(ranges[0]?.range.start)]?.range;
+}
+
+function byteOf(key: Uint8Array | undefined): number {
+  return key?.[LOCK_PREFIX_BYTES - 1] ?? 0;
 }
 
 function within(a: KeyRange, b: KeyRange): KeyRange {

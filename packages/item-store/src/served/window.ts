@@ -9,12 +9,28 @@ const RESERVED_COUNT = 16;
 
 type Waiter = (slot: number) => void;
 
+/** A queue of two stacks: `shift` of a long array moves all its entries. */
+class Line {
+  #front: Waiter[] = [];
+  #back: Waiter[] = [];
+
+  push(waiter: Waiter): void {
+    this.#back.push(waiter);
+  }
+
+  shift(): Waiter | undefined {
+    if (this.#front.length === 0 && this.#back.length > 0)
+      [this.#front, this.#back] = [this.#back.toReversed(), []];
+    return this.#front.pop();
+  }
+}
+
 /** The numbers 0 … {@link SLOTS_PER_MEMBER} − 1. */
 export class Window {
   /** A stack: few numbers are ever used while few operations overlap. */
   readonly #free: number[] = Array.from({ length: SLOTS_PER_MEMBER }, (_, slot) => slot).toReversed();
-  readonly #urgent: Waiter[] = [];
-  readonly #ordinary: Waiter[] = [];
+  readonly #urgent: Line = new Line();
+  readonly #ordinary: Line = new Line();
 
   /** Waits for a number. */
   take(priority: "urgent" | "ordinary"): Promise<number> {

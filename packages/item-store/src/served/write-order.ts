@@ -5,13 +5,20 @@
  * server. A write that is shipped takes those behind it along, so many concurrent writes cost one message and one slot.
  */
 import { CancelledError, checkLive, unlessAborted } from "@holdfast/environment";
+import { CommitQueueFullError } from "../errors.ts";
 import type { HeldLocks } from "../submit.ts";
 import { type Shipment, SHIPPED_BYTES_MAX, shippedBytes } from "./messages.ts";
 import { NameQueues, type Place } from "./name-queues.ts";
 import type { Call, Router } from "./router.ts";
 
+/** A call that only writes. */
+export interface WriteCall extends Call {
+  /** Bytes that it takes in a journal entry. */
+  readonly itemsBytes: number;
+}
+
 interface Write {
-  readonly call: Call;
+  readonly call: WriteCall;
   /** The route of the earlier write that took this one along, if that route decided its outcome. */
   carrier?: Promise<unknown>;
 }
@@ -23,17 +30,28 @@ type Commit = (held: HeldLocks) => Promise<void>;
 export class WriteOrder {
   readonly #router: Router;
   readonly #queues: NameQueues<Write> = new NameQueues();
+  readonly #bytesMax: number;
+  #queuedBytes = 0;
 
-  constructor(router: Router) {
+  /** @param bytesMax - Bytes of writes that may wait, as before the journal. */
+  constructor(router: Router, bytesMax: number) {
     this.#router = router;
+    this.#bytesMax = bytesMax;
   }
 
-  /** Resolves when the write is committed, by `commit` or by the server. */
-  write(call: Call, commit: Commit): Promise<void> {
+  /**
+   * Resolves when the write is committed, by `commit` or by the server.
+   *
+   * @throws {@link CommitQueueFullError} at once.
+   */
+  write(call: WriteCall, commit: Commit): Promise<void> {
     const names = Array.from(call.wanted.keys(), ({ range }) => range.id);
     const held = names.some((name) => this.#queues.has(name)) ? undefined : this.#router.tryAcquire(call);
     if (held !== undefined) return commit(held);
-    const { signal } = call;
+    const { signal, itemsBytes } = call;
+    if (this.#queuedBytes > 0 && this.#queuedBytes + itemsBytes > this.#bytesMax)
+      throw new CommitQueueFullError(this.#queuedBytes, this.#bytesMax);
+    this.#queuedBytes += itemsBytes;
     const cancelled = (): Error => new CancelledError("the commit", { cause: signal?.reason });
     return unlessAborted(this.#inTurn(this.#queues.enter(names, { call }), commit), signal, cancelled);
   }
@@ -46,6 +64,7 @@ export class WriteOrder {
       const held = committed === undefined ? await this.#route(place) : undefined;
       if (held !== undefined) committed = commit(held);
     } finally {
+      this.#queuedBytes -= place.item.call.itemsBytes;
       this.#queues.leave(place);
     }
     await committed;

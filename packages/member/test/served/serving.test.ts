@@ -245,3 +245,15 @@ test("a fetched lock is used for 10 ms before it goes on", async () => {
   expect(seen).toBeGreaterThanOrEqual(7);
   expect(seen).toBeLessThanOrEqual(10);
 });
+
+test("status names the dataset of a served range", async () => {
+  const { crowd, one } = await gather();
+  await crowd.finish(one.member.createDataset("Jobs"));
+
+  await crowd.each(async ({ member }) => {
+    const jobs = await member.dataset("Jobs");
+    await crowd.repeat(80, () => jobs.put("next", ""), 5);
+  });
+
+  expect(await crowd.served()).toMatchObject([{ datasetName: "Jobs" }]);
+});

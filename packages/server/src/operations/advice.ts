@@ -61,10 +61,22 @@ export class Advice {
     for (const { range, sinceMs, operationCount } of this.#policy.list(now)) {
       const seconds = Math.floor((now - sinceMs) / 1000);
       if (this.isServed(range))
-        ranges.set(range.id, { ...nameOf(range), parts: 0, seconds, operations: BigInt(operationCount) });
+        ranges.set(range.id, {
+          ...nameOf(range),
+          datasetName: "",
+          parts: 0,
+          seconds,
+          operations: BigInt(operationCount),
+        });
     }
     for (const { whole, partCount } of this.#context.locks.splitLocks())
-      ranges.set(whole.id, { ...nameOf(whole), parts: partCount, seconds: 0, operations: 0n });
+      ranges.set(whole.id, {
+        ...nameOf(whole),
+        datasetName: "",
+        parts: partCount,
+        seconds: 0,
+        operations: 0n,
+      });
     return [...ranges.values()].slice(0, SERVED_RANGES_MAX);
   }
 

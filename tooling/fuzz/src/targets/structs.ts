@@ -2,6 +2,7 @@
  * Structs and messages: whatever arrives is refused, or is a value that the codec gives back.
  */
 import { CompactionJob, CompactionResult } from "@holdfast/compaction";
+import { OperateReply, OperateRequest } from "@holdfast/item-store";
 import { Invalidate, LockGrant, LockReport, LockRequest, ReclaimRequest } from "@holdfast/lock-protocol";
 import { SegmentRef } from "@holdfast/segment";
 import { equalBytes } from "@holdfast/wire-format";
@@ -43,7 +44,19 @@ export function structTargets(): readonly FuzzTarget[] {
   const grant = { start, mode: "write" as const, writeSeq: 9n, term: 2n, manifestVersion: 7n };
   const request = { start, end, mode: "write" as const, held: "null" as const };
   const report = { start, end, mode: "read" as const, writeSeq: 3n };
+  const items = [{ key: start, value: end }, { key: end }];
+  const scan = { start, end, limit: 9, isReverse: true };
+  const operation = { term: 2n, slot: 1, sequence: 5n, reads: items, writes: items, scan, failureCount: 1 };
+  const answer = {
+    outcome: 1,
+    items,
+    turn: 3n,
+    served: [start],
+    parts: [{ lock: start, from: start, before: end }],
+  };
   return [
+    roundTrip("operations", 3, OperateRequest.encode(operation), OperateRequest),
+    roundTrip("answers to operations", 3, OperateReply.encode(answer), OperateReply),
     roundTrip("lock requests", 2, LockRequest.encode(request), LockRequest),
     roundTrip("lock grants", 2, LockGrant.encode(grant), LockGrant),
     roundTrip(

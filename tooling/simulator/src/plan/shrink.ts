@@ -124,6 +124,7 @@ const CHANGES: readonly ((config: RunConfig) => RunConfig | undefined)[] = [
       ? undefined
       : { ...config, sessions: { ...sessions, callerCount: sessions.callerCount - 1 } };
   },
+  (config) => (config.contenderCount === 0 ? undefined : { ...config, contenderCount: 0 }),
   (config) => fewer(config, "clientCount"),
   (config) => fewer(config, "groupCount"),
   (config) => fewer(config, "keyCount"),

@@ -1,6 +1,7 @@
 /*
  * Clients that contend, each through one member, in a dataset of their own. They increment one ledger, and write neighbouring keys of one
- * lock range. Now and then they touch a neighbour's keys, so ranges keep changing their state.
+ * lock range. Now and then they touch a neighbour's keys, or write more than can be shipped, so ranges
+ * keep changing their state.
  */
 import { utf8 } from "@holdfast/environment";
 import { DatasetKeys, type ItemStore, prefixRange, userKeyBytes } from "@holdfast/item-store";
@@ -24,6 +25,11 @@ const THINK_MAX_MS = 25;
 
 /** Rare enough that neighbours are often left alone for a second. */
 const TRESPASS_PROBABILITY = 0.01;
+
+/** Deletions that make a write too large to ship, so that it insists on its lock. */
+const BALLAST = Array.from({ length: 250 }, () => ({ key: KEYS.key(NEIGHBOURHOOD.padEnd(1024, "~")) }));
+
+const BALLAST_PROBABILITY = 0.03;
 
 /** The contending clients of one run. */
 export class ContentionLoad {
@@ -65,7 +71,7 @@ export class ContentionLoad {
     if (random.chance(0.4)) return await this.#count(host, client);
     const isTrespassing = random.chance(TRESPASS_PROBABILITY);
     const key = (isTrespassing ? random.pick(this.#keys) : this.#keys[client]) ?? "";
-    if (random.chance(0.5)) return await this.#write(host, client, key, random.between(1, 2));
+    if (random.chance(0.5)) return await this.#write(host, client, key, random);
     if (random.chance(0.7)) return await this.#get(host, client, key);
     await this.#scan(host, client, isTrespassing ? NEIGHBOURHOOD : this.#prefixOf(client));
   }
@@ -85,14 +91,23 @@ export class ContentionLoad {
   }
 
   /** Writes several values to one key, without an await between them. */
-  async #write(host: Host, client: number, key: string, count: number): Promise<void> {
+  async #write(host: Host, client: number, key: string, random: RandomStream): Promise<void> {
+    const count = random.between(1, 2);
+    const ballast = count > 1 && random.chance(BALLAST_PROBABILITY) ? BALLAST : [];
     const values = Array.from({ length: count }, (_, index) => `n${this.#valueCount + index}`);
     this.#valueCount += count;
     const operations = values.map((value, index) =>
       this.#options.recorder.begin(FIRST_CLIENT + 2 * client + index, [{ key, operation: "write", value }]),
     );
     const end = await this.#call(host, "neighbour write", (store) =>
-      Promise.all(values.map((value) => store.transact([{ key: KEYS.key(key), value: utf8.encode(value) }]))),
+      Promise.all(
+        values.map((value, index) =>
+          store.transact([
+            { key: KEYS.key(key), value: utf8.encode(value) },
+            ...(index === 0 ? ballast : []),
+          ]),
+        ),
+      ),
     );
     if (end.type !== "value") return operations.forEach((operation) => operation.forget());
     for (const operation of operations) operation.succeed();

@@ -1,0 +1,94 @@
+/* A store that serves every range, and one that ships to it, with the faults that need exact timing. */
+import { deferred, makeAborter } from "@holdfast/environment";
+import {
+  type ItemStoreOptions,
+  type OperationCaller,
+  type OperationExecutor,
+  SLOT_RANGE,
+  type StoreServer,
+} from "../src/index.ts";
+import { fromText, key, type Member, openMember, Server, text } from "./world.ts";
+
+/** Two members. `host` executes what `guest` ships. */
+export class ServedRig {
+  readonly server: Server = new Server(8 * 1024 * 1024);
+  readonly host: Member;
+  readonly guest: Member;
+  readonly executor: Promise<OperationExecutor>;
+  readonly caller: OperationCaller = { rid: 2n, term: 1n, signal: makeAborter().signal, onError: () => {} };
+  hostTerm = 1n;
+
+  constructor(limits: Partial<ItemStoreOptions> = {}) {
+    const offered = deferred<OperationExecutor>();
+    this.executor = offered.promise;
+    const server: StoreServer = {
+      acquireUnlessServed: () => Promise.resolve(undefined),
+      isServedHere: () => false,
+      offer: (executor) => offered.resolve(executor),
+      operate: async (request) => ({
+        ...(await (await this.executor).execute(request, this.caller, request)),
+        served: [],
+        parts: [],
+      }),
+    };
+    this.host = openMember(this.server, 1n, { ...limits, ports: { server, term: () => this.hostTerm } });
+    this.guest = openMember(this.server, 2n, { ...limits, ports: { server } });
+  }
+
+  put(value: string, { store }: Member = this.guest): Promise<void> {
+    return store.transact([{ key: key("k"), value: text(value) }]);
+  }
+
+  /** Holds the host's next journal write before its check. */
+  holdCheck(): { readonly reached: Promise<void>; pass(): void } {
+    const [reached, passed] = [deferred<void>(), deferred<void>()];
+    this.host.checkCommitted = () => {
+      reached.resolve();
+      return passed.promise;
+    };
+    return { reached: reached.promise, pass: () => passed.resolve() };
+  }
+}
+
+/** The member that writes a put whose server joins a later term while the put waits for its lock. */
+export async function writerAfterTheTerm(): Promise<string> {
+  const rig = new ServedRig();
+  const holder = openMember(rig.server, 3n);
+  await rig.put("held", holder);
+  holder.beforeRecord = async () => {
+    rig.hostTerm = 2n;
+  };
+  await rig.put("shipped");
+  return rig.host.checkCount > 0 ? "host" : "guest";
+}
+
+/** The renewals of an ended lease that precede the answer to a shipped read. */
+export async function renewalsBeforeAnswer(): Promise<number> {
+  const rig = new ServedRig();
+  rig.host.isLeaseValid = false;
+  await rig.guest.store.get(key("k"));
+  return rig.host.renewalCount;
+}
+
+/** The slots that a sweep leaves to a member. */
+export async function slotsAfterSweep(): Promise<number> {
+  const rig = new ServedRig();
+  await rig.put("shipped");
+  await (await rig.executor).sweep(new Set([rig.guest.rid]), rig.caller);
+  let count = 0;
+  for await (const page of rig.guest.store.scan(SLOT_RANGE)) count += page.length;
+  return count;
+}
+
+/** What a member reads that asks for the lock while a shipped write is on its way to the journal. */
+export async function readBehindShippedWrite(): Promise<string | undefined> {
+  const rig = new ServedRig();
+  const check = rig.holdCheck();
+  const put = rig.put("shipped");
+  await check.reached;
+  const read = openMember(rig.server, 3n).store.get(key("k"));
+  await rig.server.clock.yield();
+  check.pass();
+  await put;
+  return fromText(await read);
+}

@@ -1,0 +1,116 @@
+import { importMutant } from "@holdfast/mutants";
+import { expect, test } from "vitest";
+import * as rigs from "./served-rig.ts";
+import { fromText, key, text } from "./world.ts";
+
+const RULES = [
+  [
+    "D1: a range is not handed on before its shipped writes are committed",
+    "served-until-committed",
+    "readBehindShippedWrite",
+    "shipped",
+  ],
+  ["D8: a sweep leaves the slots of members", "slots-outlive-callers", "slotsAfterSweep", 1],
+  [
+    "D9: a lock of a later term serves no operation of an earlier one",
+    "operations-end-with-term",
+    "writerAfterTheTerm",
+    "guest",
+  ],
+  ["D15: a shipped read waits for the server's lease", "shipped-reads-need-lease", "renewalsBeforeAnswer", 1],
+] as const;
+
+const original = { ...rigs };
+const mutant = await importMutant<typeof rigs>(
+  new URL("served-rig.ts", import.meta.url),
+  RULES.map(([, rule]) => rule),
+);
+
+test.each(RULES)("%s, unless %s is broken", async (_, _rule, story, expected) => {
+  expect(await original[story]()).toBe(expected);
+  expect(await mutant[story]()).not.toBe(expected);
+});
+
+test("D10: on a full volume a shipped put is refused as full, and a deletion still works", async () => {
+  const rig = new rigs.ServedRig();
+  rig.server.isFull = true;
+  rig.host.pledgedBlocks = 0;
+  rig.guest.pledgedBlocks = 0;
+
+  const outcomes = await Promise.allSettled([
+    rig.put("v"),
+    rig.guest.store.transact([{ key: key("other") }]),
+  ]);
+
+  expect(outcomes).toMatchObject([{ reason: { code: "ERR_HOLDFAST_NO_SPACE" } }, { status: "fulfilled" }]);
+  expect(rig.host.checkCount).toBe(0);
+});
+
+test("D10: a write whose outcome cannot be learned says so, and is not repeated", async () => {
+  const rig = new rigs.ServedRig();
+  const cause = new Error("the check failed");
+  rig.host.checkCommitted = () => Promise.reject(cause);
+
+  await expect(rig.put("v")).rejects.toMatchObject({ code: "ERR_HOLDFAST_OUTCOME_UNKNOWN", cause });
+  expect(rig.guest.checkCount).toBe(0);
+});
+
+test("D19: a transaction that has only read a tentative value ends no sooner than its write", async () => {
+  const rig = new rigs.ServedRig();
+  const check = rig.holdCheck();
+  const events: unknown[] = [];
+  const put = rig.put("taken");
+  await check.reached;
+
+  const claim = rig.guest.store
+    .transaction(async (transaction) => {
+      const owner = fromText(await transaction.get(key("k")));
+      events.push(owner);
+      if (owner === undefined) transaction.put(key("k"), text("mine"));
+    })
+    .then(() => events.push("ended"));
+  for (let turn = 0; turn < 5; turn += 1) await rig.server.clock.yield();
+  events.push("checked");
+  check.pass();
+  await Promise.all([put, claim]);
+
+  expect(events).toEqual([undefined, "taken", "checked", "ended"]);
+});
+
+test("a value that is too long for the volume is refused, and does not end the server", async () => {
+  const rig = new rigs.ServedRig({ valueBytesMax: 70_000 });
+
+  await expect(rig.put("v".repeat(70_001))).rejects.toMatchObject({ code: "ERR_HOLDFAST_VALUE_TOO_LONG" });
+});
+
+test("D16: puts that are not awaited share messages, and are refused beyond the queue's limit", async () => {
+  const rig = new rigs.ServedRig({ queueBytesMax: 20_000 });
+
+  const outcomes = await Promise.allSettled(Array.from({ length: 1000 }, (_, index) => rig.put(`${index}`)));
+
+  const last = outcomes.findLastIndex(({ status }) => status === "fulfilled");
+  expect(outcomes[last + 1]).toMatchObject({ reason: { code: "ERR_HOLDFAST_COMMIT_QUEUE_FULL" } });
+  expect(fromText(await rig.guest.store.get(key("k")))).toBe(`${last}`);
+  expect(rig.host.checkCount).toBe(1);
+  await rig.put("there is room again");
+});
+
+test("a put that is cancelled while it waits for a slot never leaves", async () => {
+  const rig = new rigs.ServedRig();
+  const { store } = rig.guest;
+  const check = rig.holdCheck();
+  const aborter = new AbortController();
+  const others = Array.from({ length: 64 }, () =>
+    store.transaction(async (transaction) => transaction.del(key("other"))),
+  );
+  await check.reached;
+  const put = store.transact([{ key: key("k"), value: text("late") }], aborter.signal);
+  await rig.server.clock.yield();
+
+  aborter.abort();
+  await expect(put).rejects.toMatchObject({ code: "ERR_HOLDFAST_CANCELLED" });
+  check.pass();
+  await Promise.all([...others, store.transact([{ key: key("k2") }])]);
+
+  expect(await store.get(key("k"))).toBeUndefined();
+});
