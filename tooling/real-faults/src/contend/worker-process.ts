@@ -20,9 +20,11 @@ const ending = new AbortController();
 process.on("disconnect", () => process.exit(1));
 const logged = (facts: object): void =>
   note({ type: "logged", text: inspect(facts, { breakLength: Infinity }) });
+const debug = (facts: { readonly event?: string }): void =>
+  facts.event === "range.changed" ? logged(facts) : undefined;
 const volume = await openVolume(url, {
   name,
-  log: { debug: () => {}, info: logged, warn: logged, error: logged },
+  log: { debug, info: logged, warn: logged, error: logged },
 });
 const books = await Books.open(volume);
 process.on("message", (order) =>
