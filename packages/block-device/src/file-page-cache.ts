@@ -6,6 +6,7 @@
  */
 import { readSync } from "node:fs";
 import { performance } from "node:perf_hooks";
+import { setImmediate } from "node:timers/promises";
 import type { PageCache } from "@holdfast/environment";
 import { ResidentPages } from "./resident-pages.ts";
 import { usableMemoryBytes } from "./system-facts.ts";
@@ -33,14 +34,21 @@ export class FilePageCache implements PageCache {
   readonly #file: CachedFile;
   readonly #pages: ResidentPages = new ResidentPages(usableMemoryBytes() * MEMORY_SHARE);
   #turnEndMs: number | undefined;
+  #nextTurn: Promise<void> = Promise.resolve();
 
   constructor(file: CachedFile) {
     this.#file = file;
   }
 
   async read(offsetBytes: bigint, into: Uint8Array): Promise<void> {
+    const range = { position: Number(offsetBytes), lengthBytes: into.length };
+    if (this.#turnEndMs !== undefined && this.#pages.has(range, performance.now())) {
+      // Only this turn's time is used up, and the next turn is nearer than a thread.
+      await this.#nextTurn;
+      if (this.tryRead(offsetBytes, into)) return;
+    }
     await this.#file.read(offsetBytes, into);
-    this.#pages.add({ position: Number(offsetBytes), lengthBytes: into.length }, performance.now());
+    this.#pages.add(range, performance.now());
   }
 
   tryRead(offsetBytes: bigint, into: Uint8Array): boolean {
@@ -72,7 +80,7 @@ export class FilePageCache implements PageCache {
   }
 
   #beginTurn(nowMs: number): number {
-    setImmediate(() => {
+    this.#nextTurn = setImmediate().then(() => {
       this.#turnEndMs = undefined;
     });
     this.#turnEndMs = nowMs + TURN_MS;

@@ -37,9 +37,10 @@ describe.runIf(await isLocalFile(tmpdir()))("a local file", () => {
 
     let count = 0;
     while (count < 100_000 && cache.tryRead(0n, into)) count += 1;
+    await cache.read(0n, into.fill(0));
     await setImmediate();
-    await cache.read(0n, into);
 
+    expect(into[0]).toBe(7);
     expect(count).toBeLessThan(100_000);
     expect(cache.tryRead(0n, into)).toBe(true);
   });

@@ -5,6 +5,7 @@ import { ITEM_MUTATIONS } from "./item-mutations.ts";
 import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import type { Mutation } from "./mutation.ts";
+import { SEGMENT_MUTATIONS } from "./segment-mutations.ts";
 import { SERVED_MUTATIONS } from "./served-mutations.ts";
 
 /** All mutations, grouped by package. */
@@ -220,6 +221,7 @@ export const MUTATIONS: readonly Mutation[] = [
     ],
   },
   ...ITEM_MUTATIONS,
+  ...SEGMENT_MUTATIONS,
   {
     rule: "journal-check",
     omission: "a member acknowledges without looking whether it was evicted",

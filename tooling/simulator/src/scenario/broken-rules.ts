@@ -16,6 +16,7 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "commit-check" },
   { name: "check-next-term-only", aim: ["--faults", "stumbling-election"] },
   { name: "splitter" },
+  { name: "page-cache-verified" },
   { name: "answer-before-commit" },
   { name: "one-record-half", aim: ["--faults", "power-loss-at-write,crash-at-write"] },
   { name: "metadata-outside-grant" },

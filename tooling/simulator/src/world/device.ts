@@ -2,9 +2,10 @@
  * The shared disk as one process sees it: the BlockDevice port.
  */
 import { BLOCK_BYTES, deferred, DeviceError } from "@holdfast/environment";
-import type { BlockDevice, WriteOptions } from "@holdfast/environment";
+import type { BlockDevice, PageCache, WriteOptions } from "@holdfast/environment";
 import type { SimulatedDisk } from "./disk.ts";
 import { SECTOR_BYTES } from "./medium.ts";
+import { misleadingPageCache } from "./page-cache.ts";
 import type { SimulatedProcess } from "./process.ts";
 
 /** Half of the completions reach their process in the instant of the landing, the rest up to this much later. */
@@ -16,6 +17,7 @@ export class SimulatedDevice implements BlockDevice {
   readonly sizeBytes: bigint;
   readonly sectorBytes: number = SECTOR_BYTES;
   readonly isLocal: boolean = true;
+  readonly pageCache: PageCache = misleadingPageCache(this);
   readonly #disk: SimulatedDisk;
   readonly #process: SimulatedProcess;
   #isClosed = false;

@@ -1,0 +1,24 @@
+/*
+ * The rules of reading segments.
+ */
+import type { Mutation } from "./mutation.ts";
+
+/** Mutations of readers. */
+export const SEGMENT_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: "page-cache-verified",
+    omission: "a reader believes a data block from the page cache",
+    edits: [
+      {
+        file: "packages/segment/src/stored-blocks.ts",
+        text: "const block = this.#verified(number, space);",
+        replacement: "const block = openDataBlock(space.view, undefined, number);",
+      },
+      {
+        file: "packages/segment/src/data-block.ts",
+        text: "view.getBigUint64(0, true) === segment &&",
+        replacement: "(segment === undefined || view.getBigUint64(0, true) === segment) &&",
+      },
+    ],
+  },
+];
