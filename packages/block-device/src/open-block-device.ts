@@ -24,7 +24,7 @@ import { NamedFile } from "./named-file.ts";
 import { isNbdUrl } from "./nbd/nbd-url.ts";
 import { openNbdDevice } from "./nbd/open-nbd-device.ts";
 import type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";
-import { diskFacts, isLocalFile } from "./system-facts.ts";
+import { allowsCachedReads, diskFacts, isLocalFile } from "./system-facts.ts";
 
 const SECTOR_BYTES_MIN = 512;
 const SECTOR_BYTES_MAX = 4096;
@@ -107,7 +107,7 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
     const name = facts.isFile()
       ? await NamedFile.of({ url, path, descriptor, log, isLocal: found.isLocal })
       : undefined;
-    const isCached = options.usesPageCache === true && facts.isFile() && found.isLocal;
+    const isCached = options.usesPageCache === true && facts.isFile() && (await allowsCachedReads(path));
     const cachedDescriptor = isCached ? await openDescriptor(path, constants.O_RDONLY) : undefined;
     return new FileDevice(
       { url, identity, name, ...found, ...descriptors, cachedDescriptor, sizeBytes },

@@ -10,7 +10,7 @@ export interface OpenOptions {
    * protected from both while it is open. Files and memory have no such guard and ignore it. Default false.
    */
   readonly isExclusive?: boolean;
-  /** True: a file on a local file system gets a `pageCache`. Other devices ignore it. Default false. */
+  /** True: a file on ext4, XFS or tmpfs gets a `pageCache`. Other devices ignore it. Default false. */
   readonly usesPageCache?: boolean;
   /** Time limits of an NBD device; other devices have none. */
   readonly nbd?: NbdLimits;

@@ -21,6 +21,18 @@ const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
   0xef53, 0x58465342, 0x9123683e, 0xf2f52010, 0x2fc12fc1, 0x01021994, 0x794c7630,
 ]);
 
+/**
+ * ext, XFS and tmpfs. A direct write first drops the cached pages of its range; if that fails, it becomes a buffered write or the next flush
+ * reports EIO. It fails for pages that are dirty or that the file system holds on to, and reading leaves none such on these three.
+ */
+const MIXING_FILE_SYSTEMS: ReadonlySet<number> = new Set([0xef53, 0x58465342, 0x01021994]);
+
+/** True if reads of `path` through the page cache do not disturb direct writes to it. */
+export async function allowsCachedReads(path: string): Promise<boolean> {
+  const { type } = await statfs(path);
+  return MIXING_FILE_SYSTEMS.has(type >>> 0);
+}
+
 /** Bytes of memory that this process may use: the machine's, or the limit of its container if that is less. */
 export function usableMemoryBytes(): number {
   // Without a limit Node.js says undefined, 0 or 2^64, by its version.

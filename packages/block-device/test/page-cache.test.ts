@@ -6,7 +6,7 @@ import type { PageCache } from "@holdfast/environment";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type OpenedBlockDevice, openBlockDevice } from "../src/index.ts";
 import { ResidentPages } from "../src/resident-pages.ts";
-import { isLocalFile } from "../src/system-facts.ts";
+import { allowsCachedReads } from "../src/system-facts.ts";
 
 const into = new Uint8Array(4096);
 
@@ -22,7 +22,7 @@ async function opened(): Promise<{ device: OpenedBlockDevice; cache: PageCache }
   return { device, cache };
 }
 
-describe.runIf(await isLocalFile(tmpdir()))("a local file", () => {
+describe.runIf(await allowsCachedReads(tmpdir()))("a local file", () => {
   test("gives at once only what was read before and not forgotten", async () => {
     const { cache } = await opened();
 
@@ -43,6 +43,19 @@ describe.runIf(await isLocalFile(tmpdir()))("a local file", () => {
     expect(into[0]).toBe(7);
     expect(count).toBeLessThan(100_000);
     expect(cache.tryRead(0n, into)).toBe(true);
+  });
+
+  test("shows each write to the next direct read, and flushes, while its pages are being read", async () => {
+    const { device, cache } = await opened();
+
+    for (let round = 0; round < 30; round += 1) {
+      const written = device.write(0n, new Uint8Array(4096).fill(round), { isDurable: round % 2 === 0 });
+      await Promise.all([written, cache.read(0n, new Uint8Array(8192))]);
+      await device.read(0n, into);
+      expect([into[0], into[4095]]).toEqual([round, round]);
+    }
+
+    await expect(device.flush()).resolves.toBeUndefined();
   });
 
   test.each([
