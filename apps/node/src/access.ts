@@ -1,6 +1,7 @@
 /*
  * What the commands need of a volume, whether this process is a member or talks to one.
  */
+import type { LockList } from "@holdfast/lock-protocol";
 import type { Change, Entry, StatusReply, TuneRequest, FenceReply, FenceRequest } from "@holdfast/member";
 
 /** Which items to read; see the scan command. */
@@ -25,6 +26,8 @@ export interface Access {
   renameDataset(name: string, newName: string): Promise<void>;
   destroyDataset(name: string): Promise<void>;
   status(): Promise<StatusReply>;
+  /** The named locks whose names begin with `prefix`. */
+  locks(prefix: string): Promise<LockList>;
   tune(change: TuneRequest): Promise<void>;
   fence(request: FenceRequest): Promise<FenceReply>;
   close(): Promise<void>;

@@ -5,6 +5,7 @@
  */
 import { copyBytes } from "@holdfast/environment";
 import { compareBytes } from "@holdfast/wire-format";
+import type { LockList } from "@holdfast/lock-protocol";
 import {
   type Change,
   type Dataset,
@@ -96,6 +97,13 @@ export class RestingAccess implements Access {
 
   async destroyDataset(name: string): Promise<void> {
     return (await this.#join()).destroyDataset(name);
+  }
+
+  locks(prefix: string): Promise<LockList> {
+    return this.#read(
+      () => Promise.resolve<LockList>({ locks: [], omittedCount: 0, cycles: [], recoveryMs: 0 }),
+      (access) => access.locks(prefix),
+    );
   }
 
   async tune(change: TuneRequest): Promise<void> {

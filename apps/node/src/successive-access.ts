@@ -2,6 +2,7 @@
  * Access through one membership after another: what is asked for between two of them waits a little for the next one.
  */
 import { type Deferred, deferred, firstCause, HoldfastError } from "@holdfast/environment";
+import type { LockList } from "@holdfast/lock-protocol";
 import type { Change, Entry, FenceReply, FenceRequest, StatusReply, TuneRequest } from "@holdfast/member";
 import type { Access, AccessScan } from "./access.ts";
 import type { Volume } from "./open-volume.ts";
@@ -73,6 +74,10 @@ export class SuccessiveAccess implements Access {
 
   async status(): Promise<StatusReply> {
     return (await this.#now()).status();
+  }
+
+  async locks(prefix: string): Promise<LockList> {
+    return (await this.#now()).locks(prefix);
   }
 
   async tune(change: TuneRequest): Promise<void> {

@@ -1,3 +1,4 @@
+import type { LockList } from "@holdfast/lock-protocol";
 import type {
   Change,
   Dataset,
@@ -54,6 +55,10 @@ export class VolumeAccess implements Access {
 
   fence({ rid, ...options }: FenceRequest): Promise<FenceReply> {
     return this.#volume.fence(rid, options);
+  }
+
+  locks(prefix: string): Promise<LockList> {
+    return this.#volume.locks({ prefix });
   }
 
   tune(change: TuneRequest): Promise<void> {

@@ -19,6 +19,7 @@ import {
   utf8,
   wrongType,
 } from "@holdfast/environment";
+import { LockList, NamesQuery } from "@holdfast/lock-protocol";
 import {
   type Change,
   DatasetError,
@@ -230,6 +231,10 @@ export class AdminClient implements Access {
 
   async fence(request: FenceRequest): Promise<FenceReply> {
     return FenceReply.decode(await this.#ask(AdminCommand.fence, FenceRequest.encode(request)));
+  }
+
+  async locks(prefix: string): Promise<LockList> {
+    return LockList.decode(await this.#ask(AdminCommand.locks, NamesQuery.encode({ prefix })));
   }
 
   async tune(change: TuneRequest): Promise<void> {

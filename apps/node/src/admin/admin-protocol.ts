@@ -39,6 +39,7 @@ export const AdminCommand = {
   fence: 8,
   renameDataset: 20,
   destroyDataset: 21,
+  locks: 11,
 } as const;
 
 /** Error field of an answer whose body is an {@link AdminFailure}. */

@@ -2,6 +2,7 @@
  * Serves one-shot commands of the same user from a running member.
  */
 import { copyBytes, HoldfastError, type Logger, utf8 } from "@holdfast/environment";
+import { LockList, NamesQuery } from "@holdfast/lock-protocol";
 import { type Entry, StatusReply, TuneRequest, FenceReply, FenceRequest } from "@holdfast/member";
 import {
   type Respond,
@@ -112,6 +113,8 @@ async function answer(access: Access, command: number, body: Uint8Array): Promis
       return new Uint8Array(0);
     case AdminCommand.status:
       return StatusReply.encode(await access.status());
+    case AdminCommand.locks:
+      return LockList.encode(await access.locks(NamesQuery.decode(body).prefix));
     case AdminCommand.fence:
       return FenceReply.encode(await access.fence(FenceRequest.decode(body)));
     case AdminCommand.tune:

@@ -3,6 +3,7 @@
  *
  * What was asked then may or may not happen.
  */
+import type { LockList } from "@holdfast/lock-protocol";
 import type { Change, Entry, StatusReply, TuneRequest, FenceReply, FenceRequest } from "@holdfast/member";
 import { unlessAborted } from "@holdfast/environment";
 import type { Access, AccessScan } from "../access.ts";
@@ -70,6 +71,10 @@ export class PatientAccess implements Access {
 
   fence(request: FenceRequest): Promise<FenceReply> {
     return this.#wait(this.#inner.fence(request), this.#signal);
+  }
+
+  locks(prefix: string): Promise<LockList> {
+    return this.#wait(this.#inner.locks(prefix), this.#signal);
   }
 
   tune(change: TuneRequest): Promise<void> {

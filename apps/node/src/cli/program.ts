@@ -6,6 +6,7 @@ import { Command, CommanderError, Option } from "commander";
 import { DEFAULT_LISTEN_ADDRESS } from "../listen-address.ts";
 import type { DatasetCommand } from "./commands/dataset.ts";
 import type { ItemsTarget } from "./commands/items.ts";
+import { addLockCommand } from "./commands/lock-options.ts";
 import { addReplicateCommands } from "./commands/replicate-options.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
 import { KEY_ENCODINGS, type KeyEncoding, parseKey } from "./key-encoding.ts";
@@ -96,6 +97,12 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addUpkeepCommands(program);
   addItemCommands(program);
   addBulkCommands(program);
+  addLockCommand(program, URL_TEXT, exit);
+  common(program.command("locks").description("show the holders and waiters of named locks"))
+    .option("--prefix <text>", "only names that begin with it")
+    .action(async (url: string, { prefix = "", ...options }: CommonOptions & { prefix?: string }) =>
+      (await import("./commands/locks.ts")).runLocks({ url, prefix }, reachOf(options)),
+    );
   addReplicateCommands(program, exit);
   program
     .command("run")

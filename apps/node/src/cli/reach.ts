@@ -10,7 +10,7 @@ import type { Access } from "../access.ts";
 import { adminIdentity } from "../admin/admin-identity.ts";
 import { AdminClient } from "../admin/admin-client.ts";
 import { isAbandoned, removeSocket, socketAddresses } from "../admin/admin-socket.ts";
-import { openVolume } from "../open-volume.ts";
+import { openVolume, type OpenVolumeOptions, type Volume } from "../open-volume.ts";
 import { RestingAccess } from "../resting-access.ts";
 import { type LocalSuper, superOf } from "../super-of.ts";
 import { VolumeAccess } from "../volume-access.ts";
@@ -33,6 +33,12 @@ export interface ReachOptions {
 
 /** What a command needs of a volume. */
 export type Purpose = "reading" | "any";
+
+/** How a command becomes a member. */
+export interface JoinOptions extends ReachOptions {
+  readonly purpose: Purpose;
+  readonly own?: Pick<OpenVolumeOptions, "name" | "lockLeaseMs">;
+}
 
 /** A member that runs greets within milliseconds; one that is frozen is passed over. */
 const GREETING_LIMIT_MS = 3000;
@@ -114,7 +120,7 @@ async function reach(
   const local =
     options.campaignVotes === undefined ? await reachLocalMember(url, found, options, ending) : undefined;
   if (local !== undefined) return local;
-  const join = (): Promise<Access> => joinVolume(url, found, options, ending);
+  const join = async (): Promise<Access> => new VolumeAccess(await joinVolume(url, found, options, ending));
   const resting = options.purpose === "reading" ? await openAtRest(url, found, join) : undefined;
   return resting ?? (await join());
 }
@@ -163,12 +169,12 @@ async function openAtRest(
 }
 
 /** Becomes a member: where nobody serves, this process does, and first recovers what members that were killed had written. */
-async function joinVolume(
+export async function joinVolume(
   url: string,
   { superBlock, device }: LocalSuper,
-  { waitMs, listen, isJson, campaignVotes, purpose }: ReachOptions & { readonly purpose: Purpose },
+  { waitMs, listen, isJson, campaignVotes, purpose, own }: JoinOptions,
   ending: AbortSignal,
-): Promise<Access> {
+): Promise<Volume> {
   const signal = signalWithin(waitMs, ending);
   const tell = (message: string): void => printWarning(isJson, message);
   const onRecovery = (): void => {
@@ -180,8 +186,7 @@ async function joinVolume(
   const log = new Obstacles({ url, tell, onRecovery });
   try {
     const votes = campaignVotes === undefined ? {} : { votes: campaignVotes };
-    const volume = await openVolume(url, { listen, log, fsid: superBlock.fsid, device, signal, ...votes });
-    return new VolumeAccess(volume);
+    return await openVolume(url, { ...own, listen, log, fsid: superBlock.fsid, device, signal, ...votes });
   } catch (error) {
     ending.throwIfAborted();
     if (purpose === "reading" && error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_OPEN")

@@ -1,0 +1,77 @@
+/* What `holdfast lock` takes. */
+import { type Command, Option } from "commander";
+import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
+import { ExitCode, UsageError } from "../exit-codes.ts";
+import { parseCount } from "../size.ts";
+
+interface LockFlags {
+  readonly shared?: boolean;
+  readonly try?: boolean;
+  readonly wait?: string;
+  readonly busyCode: string;
+  readonly lease: string;
+  readonly name?: string;
+  readonly listen: string;
+  readonly json?: boolean;
+}
+
+/** Without `--wait` a server is awaited as long as by other commands. */
+const SERVER_WAIT_MS = 15_000;
+
+const AFTER_HELP = `
+Example:
+  holdfast lock ./volume.hf backup -- rsync -a /srv/ /mnt/backup/
+
+The command finds the fencing token in HOLDFAST_LOCK_TOKEN, and is stopped if the lock is lost. The exit code is the command's,
+or 4 if the lock was not granted, 5 if it was lost, 126 or 127 if the command cannot be started.`;
+
+/** Adds `lock` to the program. */
+export function addLockCommand(program: Command, urlText: string, exit: (code: number) => void): void {
+  program
+    .command("lock")
+    .description("run a command while holding a named lock")
+    .usage("[options] <url> <name> -- <command...>")
+    .argument("<url>", urlText)
+    .argument("<name>", "name of the lock, 1 to 1024 bytes")
+    .argument("<command...>", "program and arguments; no shell reads them")
+    .option("--shared", "share the lock with other shared holders")
+    .addOption(new Option("--try", "give up at once if the lock is taken").conflicts("wait"))
+    .option(
+      "--wait <seconds>",
+      "give up after so long; default never, but 15 for the first answer of a server",
+    )
+    .option(
+      "--busy-code <code>",
+      "exit code after giving up; 0 also prints nothing",
+      String(ExitCode.unavailable),
+    )
+    .option("--lease <seconds>", "how long others wait if this process falls silent", "5")
+    .option("--name <name>", "name of this process in lists; default host/process")
+    .option("--listen <address>", "where to listen if this command has to serve", DEFAULT_LISTEN_ADDRESS)
+    .option("--json", "print errors as JSON")
+    .addHelpText("after", AFTER_HELP)
+    .action(async (url: string, name: string, words: string[], flags: LockFlags) => {
+      // Otherwise an option of the command could be taken for one of ours.
+      if (program.args.at(-words.length - 1) !== "--")
+        throw new UsageError('write "--" between the name of the lock and the command');
+      if (words[0] === "") throw new UsageError("the command is an empty word; is a variable not set?");
+      const { wait, listen, json = false } = flags;
+      const waitMs =
+        wait === undefined ? undefined : 1000 * parseCount("--wait", wait, { least: 1, most: 86_400 });
+      const { runLock } = await import("./lock.ts");
+      const code = await runLock(
+        {
+          url,
+          name,
+          words,
+          mode: flags.shared === true ? "shared" : "exclusive",
+          timeoutMs: flags.try === true ? 0 : waitMs,
+          busyCode: parseCount("--busy-code", flags.busyCode, { least: 0, most: 255 }),
+          leaseMs: 1000 * parseCount("--lease", flags.lease, { least: 1, most: 600 }),
+          member: flags.name,
+        },
+        { waitMs: waitMs ?? SERVER_WAIT_MS, listen, isJson: json },
+      );
+      exit(code);
+    });
+}
