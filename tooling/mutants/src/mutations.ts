@@ -7,9 +7,11 @@ import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { SEGMENT_MUTATIONS } from "./segment-mutations.ts";
 import { SERVED_MUTATIONS } from "./served-mutations.ts";
+import { NAMED_LOCK_MUTATIONS } from "./named-lock-mutations.ts";
 
 /** All mutations, grouped by package. */
 export const MUTATIONS: readonly Mutation[] = [
+  ...NAMED_LOCK_MUTATIONS,
   {
     rule: "splitter",
     omission: "a candidate does not back off from a term that another one announced",

@@ -96,6 +96,8 @@ export interface RunConfig {
   readonly sessions: SessionsConfig;
   /** Clocks run so much faster or slower than the world, at most. */
   readonly driftPpmMax: number;
+  /** Tasks in each member that take named locks. */
+  readonly lockerCount: number;
   readonly damage: DamageScope;
   /** Length of the chaos, milliseconds. */
   readonly chaosMs: number;
@@ -152,6 +154,7 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
     },
     sessions: drawSessions(random.fork("sessions")),
     driftPpmMax: drift.chance(RARE) ? 1000 : 200,
+    lockerCount: random.fork("lockers").pick([0, 0, 1, 2]) ?? 0,
     damage: drawDamage(random.fork("damage")),
     chaosMs: wishes.chaosMs ?? Math.round(random.fork("chaos").range(CHAOS_MIN_MS, CHAOS_MAX_MS)),
   };

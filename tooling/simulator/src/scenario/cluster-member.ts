@@ -21,6 +21,7 @@ import { VolumeAnatomy } from "../atlas/volume-anatomy.ts";
 import { ElectionWatch } from "../coverage/election-watch.ts";
 import { MemberWatch } from "../coverage/member-watch.ts";
 import { TrafficWatch } from "../coverage/traffic-watch.ts";
+import { LockLoad } from "../locks/lock-load.ts";
 import { audit } from "../shadow/audit.ts";
 import type { BlockRun } from "../shadow/block-runs.ts";
 import { type CommittedVolume, ShadowMap } from "../shadow/shadow-map.ts";
@@ -59,6 +60,7 @@ export class MemberCluster implements Cluster {
   #world: ClusterWorld | undefined;
   #judges: Judges | undefined;
   #datasets: DatasetLoad | undefined;
+  #lockLoad: LockLoad | undefined;
   #commitCount = 0;
 
   readonly anatomy: Anatomy = {
@@ -70,6 +72,7 @@ export class MemberCluster implements Cluster {
   useWorld(world: ClusterWorld): void {
     this.#world = world;
     this.#datasets = new DatasetLoad(world);
+    this.#lockLoad = new LockLoad(world);
   }
 
   readonly judgeLanding = (write: LandingWrite): string | undefined => {
@@ -78,7 +81,11 @@ export class MemberCluster implements Cluster {
   };
 
   leftovers(): readonly string[] {
-    return [...this.#quarantined(), ...(this.#datasets?.leftovers() ?? [])];
+    return [
+      ...this.#quarantined(),
+      ...(this.#datasets?.leftovers() ?? []),
+      ...(this.#lockLoad?.leftovers() ?? []),
+    ];
   }
 
   /** Blocks of dead members that an agent could have confirmed. */
@@ -151,6 +158,7 @@ export class MemberCluster implements Cluster {
       log: this.#overheard(ports.log, process),
       ...(listenAddress === undefined ? {} : { listenAddress }),
       name: process.name,
+      lockLeaseMs: this.#lockLoad?.leaseOf(process),
       storeLimits: {
         memtableBytesMax: volume?.memtableBytes,
         readCacheBytesMax: volume?.readCacheBytes,
@@ -160,6 +168,7 @@ export class MemberCluster implements Cluster {
     });
     process.rid = member.rid;
     this.#datasets?.join(member, ports.clock);
+    this.#lockLoad?.start({ process, clock: ports.clock, locks: member.namedLocks });
     return new SimulatedMember(member, await member.dataset(), () => this.#acknowledged(member.rid));
   }
 

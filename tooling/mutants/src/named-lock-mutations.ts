@@ -1,0 +1,105 @@
+/* The rules of named locks (K in docs/protocols/named-locks.md). */
+import type { Mutation } from "./mutation.ts";
+
+/** Mutations of named locks. */
+export const NAMED_LOCK_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: "names-exclude",
+    omission: "a shared named lock is granted beside an exclusive holder",
+    edits: [
+      {
+        file: "packages/lock-server/src/named/name-table.ts",
+        text: "entry.exclusiveCount === 0",
+        replacement: "true",
+      },
+    ],
+  },
+  {
+    rule: "name-tokens-rise",
+    omission: "each server counts the tokens of named locks from the start",
+    edits: [
+      {
+        file: "packages/lock-server/src/named/name-table.ts",
+        text: "writeSeqOf(this.#term,",
+        replacement: "writeSeqOf(1n,",
+      },
+    ],
+  },
+  {
+    rule: "name-lease-lapses",
+    omission: "a client trusts its named locks for longer than its lease",
+    edits: [
+      {
+        file: "packages/lock-client/src/driver/lock-lease.ts",
+        text: "askedMs + TRUSTED_PART * this.lengthMs",
+        replacement: "askedMs + 2 * this.lengthMs",
+      },
+    ],
+  },
+  {
+    rule: "late-name-grant",
+    omission: "a client accepts a grant that arrives after its lease",
+    edits: [
+      {
+        file: "packages/lock-client/src/driver/named-lock-client.ts",
+        text: "if (!this.#lease.check()) return;",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "name-renewal-checks",
+    omission: "a superseded server renews leases on named locks",
+    edits: [
+      {
+        file: "packages/lock-server/src/driver/named-lock-server.ts",
+        text: "this.#afterCheck(confirm);",
+        replacement: "confirm();",
+      },
+    ],
+  },
+  {
+    rule: "names-wait-for-reports",
+    omission: "a new server grants named locks without waiting for recorded leases",
+    edits: [
+      {
+        file: "packages/lock-server/src/driver/named-lock-server.ts",
+        text: "this.#awaited.size > 0 ||",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "name-expiry-checks",
+    omission: "a superseded server frees the named locks of a client that has moved to its successor",
+    edits: [
+      {
+        file: "packages/lock-server/src/driver/named-lock-server.ts",
+        text: "else this.#afterCheck(expire);",
+        replacement: "else expire();",
+      },
+    ],
+  },
+  {
+    rule: "name-lease-outlives-eviction",
+    omission: "an eviction frees named locks before their lease is over",
+    edits: [
+      {
+        file: "packages/server/src/named-locks/named-lock-service.ts",
+        text: 'if (how === "left")',
+        replacement: "if (true)",
+      },
+    ],
+  },
+  {
+    rule: "name-deadlocks",
+    omission: "a claim that closes a cycle waits",
+    edits: [
+      {
+        file: "packages/lock-server/src/named/name-table.ts",
+        text: "this.#deadlocks.closedBy(claim)",
+        replacement: "undefined",
+      },
+    ],
+  },
+];
