@@ -90,6 +90,7 @@ const token: Kind<bigint> = {
   pack: (value) => TokenParts.pack({ term: termOfWriteSeq(value), counter: value & COUNTER_MASK }),
   unpack(data) {
     const { term, counter } = TokenParts.unpack(data);
+    if (counter > COUNTER_MASK) throw new RangeError("the counter of a token has more than 40 bits");
     return (term << WRITE_SEQ_COUNTER_BITS) | counter;
   },
 };

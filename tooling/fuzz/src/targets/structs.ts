@@ -3,7 +3,15 @@
  */
 import { CompactionJob, CompactionResult } from "@holdfast/compaction";
 import { OperateReply, OperateRequest } from "@holdfast/item-store";
-import { Invalidate, LockGrant, LockReport, LockRequest, ReclaimRequest } from "@holdfast/lock-protocol";
+import {
+  Invalidate,
+  LockGrant,
+  LockReport,
+  LockRequest,
+  NameClaim,
+  NamesReport,
+  ReclaimRequest,
+} from "@holdfast/lock-protocol";
 import { SegmentRef } from "@holdfast/segment";
 import { equalBytes } from "@holdfast/wire-format";
 import { FindingError, type FuzzTarget, verdictOf } from "../target.ts";
@@ -71,6 +79,25 @@ export function structTargets(): readonly FuzzTarget[] {
       4,
       ReclaimRequest.encode({ locks: [report, report], isLast: true }),
       ReclaimRequest,
+    ),
+    roundTrip(
+      "claims of names",
+      2,
+      NameClaim.encode({ id: 1, name: "job", mode: "shared", mayWait: true, holding: [3n << 40n] }),
+      NameClaim,
+    ),
+    roundTrip(
+      "reports of names",
+      2,
+      NamesReport.encode({
+        term: 2n,
+        member: "ada",
+        leaseMs: 5000,
+        held: [{ id: 1, name: "job", mode: "exclusive", token: 5n, forMs: 9 }],
+        isFirst: true,
+        isLast: true,
+      }),
+      NamesReport,
     ),
     roundTrip("segment references", 3, SegmentRef.encode(sampleSegment()), SegmentRef),
     roundTrip("segment references with long keys", 3, SegmentRef.encode(sampleLongSegment()), SegmentRef),
