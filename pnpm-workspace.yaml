@@ -22,6 +22,7 @@ catalog:
   "@msgpack/msgpack": 3.1.3
   "@redis/client": 6.4.0
   "@types/node": 20.19.43
+  "@types/pg": 8.23.1
   "@types/ws": 8.18.2
   "@vitest/coverage-v8": 4.1.12
   "@types/cli-progress": 3.11.6
@@ -30,6 +31,7 @@ catalog:
   cli-progress: 3.12.0
   commander: 14.0.3
   fast-check: 4.10.2
+  pg: 8.23.1
   pino: 10.4.0
   # Vitest brings the same one.
   rolldown: 1.2.19

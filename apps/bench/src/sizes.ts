@@ -57,6 +57,8 @@ export interface LocksSizes {
   readonly firstUses: number;
   /** Writes of each of the two members that take the lock from each other. */
   readonly handovers: number;
+  /** False leaves out PostgreSQL and Redis, which take seconds to start. */
+  readonly hasPeers: boolean;
   readonly volumeBytes: bigint;
 }
 
@@ -130,8 +132,8 @@ export const FULL_SIZES: Sizes = {
   messaging: { durationMs: 300, rampMs: 100, rounds: 15, resets: 15 },
   streams: { totalBytes: 512 << 20, rounds: 31 },
   items: { items: 200_000, batchItems: 1000, gets: 200_000, singlePuts: 2000, volumeBytes: 512n * MIB },
-  locks: { cachedUses: 1_000_000, firstUses: 256, handovers: 200, volumeBytes: 256n * MIB },
   reads: { items: 1_000_000, urls: 2_000_000, cacheBytes: 16 << 20, gets: 100_000, volumeBytes: 1536n * MIB },
+  locks: { cachedUses: 1_000_000, firstUses: 256, handovers: 200, hasPeers: true, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 200_000 },
   failover: { runs: 30, volumeBytes: 1024n * MIB },
   contention: { durationMs: 4000, volumeBytes: 512n * MIB },
@@ -154,8 +156,8 @@ export const QUICK_SIZES: Sizes = {
   messaging: { durationMs: 100, rampMs: 100, rounds: 5, resets: 5 },
   streams: { totalBytes: 256 << 20, rounds: 5 },
   items: { items: 50_000, batchItems: 1000, gets: 50_000, singlePuts: 500, volumeBytes: 256n * MIB },
-  locks: { cachedUses: 300_000, firstUses: 256, handovers: 50, volumeBytes: 256n * MIB },
   reads: { items: 200_000, urls: 200_000, cacheBytes: 4 << 20, gets: 20_000, volumeBytes: 512n * MIB },
+  locks: { cachedUses: 300_000, firstUses: 256, handovers: 50, hasPeers: true, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 50_000 },
   failover: { runs: 3, volumeBytes: 1024n * MIB },
   contention: { durationMs: 1000, volumeBytes: 256n * MIB },

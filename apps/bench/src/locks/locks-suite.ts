@@ -1,8 +1,7 @@
 /*
  * Locks, as far as a user of a volume meets them: cached, asked of the server, and taken from each other.
  *
- * Two members in two processes; the one in the child was first and serves. No other lock service is installed here,
- * so there is no peer to stand beside.
+ * Two members in two processes; the one in the child was first and serves. Only the rows of named locks have peers.
  */
 import { join } from "node:path";
 import { type Dataset, makeVolume, openVolume, type Volume } from "holdfast";
@@ -11,6 +10,7 @@ import { measureRow, median, nextTurn, ratePerSecond, type Row } from "../contes
 import { withDirectory } from "../scratch.ts";
 import type { LocksSizes } from "../sizes.ts";
 import { makeCachedLock, useCachedLock } from "./cached-lock.ts";
+import { measureHandOvers } from "./hand-overs.ts";
 
 const SHARED_KEY = "shared";
 
@@ -24,9 +24,10 @@ export function measureLocks(sizes: LocksSizes, runs: number): Promise<readonly 
     await makeVolume(url, { sizeBytes: sizes.volumeBytes });
     const { child } = await startChild("locks/member-process.js", [url]);
     try {
+      const handOvers = await measureHandOvers({ servedUrl: url, sizes, runs });
       const volume = await openVolume(url);
       try {
-        return await rowsOf(volume, child, sizes, runs);
+        return [...(await rowsOf(volume, child, sizes, runs)), ...handOvers];
       } finally {
         await volume.close();
       }

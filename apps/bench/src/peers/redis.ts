@@ -3,10 +3,11 @@
  */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import type { Readable } from "node:stream";
+import { join } from "node:path";
 import { createClient, type RedisClientType } from "@redis/client";
 import { withDirectory } from "../scratch.ts";
 import { freePort } from "./free-port.ts";
+import { untilReady } from "./until-ready.ts";
 
 /** When the server answers a write: after an fsync of its log, or without keeping it on disk. */
 export type RedisDurability = "fsync-always" | "memory";
@@ -19,18 +20,15 @@ const SETTINGS: Readonly<Record<RedisDurability, readonly string[]>> = {
   memory: ["--appendonly", "no"],
 };
 
-/** How long the server may take to start. */
-const START_MS = 30_000;
-
 /** True if the program is installed. */
 export function hasRedis(): boolean {
   return spawnSync("redis-server", ["--version"]).status === 0;
 }
 
-/** Runs `work` with the URL of a new, empty server. Where Redis is not installed it says so, and the URL is undefined. */
+/** Runs `work` with the URL and the Unix socket of a new, empty server. Where Redis is not installed it says so, and the URL is undefined. */
 export function withRedis<T>(
   durability: RedisDurability,
-  work: (url: string | undefined) => Promise<T>,
+  work: (url: string | undefined, socketPath?: string) => Promise<T>,
 ): Promise<T> {
   if (!hasRedis()) {
     process.stderr.write("redis-server is not installed: Redis is left out\n");
@@ -38,7 +36,10 @@ export function withRedis<T>(
   }
   return withDirectory(async (directory) => {
     const port = String(await freePort());
+    const socketPath = join(directory, "socket");
     const words = [
+      "--unixsocket",
+      socketPath,
       "--bind",
       "127.0.0.1",
       "--port",
@@ -52,8 +53,8 @@ export function withRedis<T>(
     const server = spawn("redis-server", words, { stdio: ["ignore", "pipe", "inherit"] });
     const exited = once(server, "exit");
     try {
-      await untilReady(server.stdout);
-      return await work(`redis://127.0.0.1:${port}`);
+      await untilReady("redis-server", server.stdout);
+      return await work(`redis://127.0.0.1:${port}`, socketPath);
     } finally {
       server.kill("SIGKILL");
       await exited;
@@ -66,17 +67,4 @@ export async function connectRedis(url: string): Promise<RedisConnection> {
   const connection: RedisConnection = createClient({ url, socket: { reconnectStrategy: false } });
   await connection.connect();
   return connection;
-}
-
-/** Reads the server's log instead of trying its port, which another program may have taken. */
-function untilReady(log: Readable): Promise<void> {
-  return new Promise((resolve, reject) => {
-    let said = "";
-    const fail = (): void => reject(new Error(`redis-server did not start:\n${said}`));
-    setTimeout(fail, START_MS).unref();
-    log.on("end", fail).on("data", (chunk) => {
-      said += String(chunk);
-      if (/ready to accept connections/i.test(said)) resolve();
-    });
-  });
 }

@@ -1,0 +1,69 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { makeVolume } from "holdfast";
+import { afterAll, describe, expect, test, vi } from "vitest";
+import { Child, EXAMPLES } from "./child.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "holdfast-locks-"));
+const children: Child[] = [];
+
+afterAll(async () => {
+  for (const child of children) child.process.kill("SIGKILL");
+  await Promise.all(children.map((child) => child.ended()));
+  rmSync(folder, { recursive: true });
+  vi.unstubAllEnvs();
+});
+
+function start(example: string, ...args: readonly string[]): Child {
+  const child = new Child(example, args);
+  children.push(child);
+  return child;
+}
+
+async function volume(name: string): Promise<string> {
+  await makeVolume(join(folder, name), { sizeBytes: 16n << 20n });
+  return join(folder, name);
+}
+
+describe.concurrent("programs with named locks", () => {
+  test("a cron goes on when its leader is killed, and runs no tick twice", async () => {
+    const url = await volume("cron.hf");
+    const first = start("cron.mjs", url, "200");
+    await first.printed(/tick/);
+    const second = start("cron.mjs", url, "200");
+    await second.printed(/standing by/);
+
+    first.process.kill("SIGKILL");
+    await second.printed(/tick/);
+
+    const ticks = `${first.output}${second.output}`.match(/tick \d+/g);
+    expect(ticks).toEqual([...new Set(ticks)].toSorted());
+  });
+
+  test("the late write of a paused worker is refused by its token, and no update is lost", async () => {
+    const pool = start("worker-pool.mjs", await volume("pool.hf"), join(folder, "count.json"));
+
+    await pool.printed(/wrote 2/);
+
+    expect(await pool.ended()).toBe(0);
+    expect(pool.output.match(/^\w+ \d/gm)).toEqual(["wrote 1", "refused 1", "wrote 2"]);
+  });
+
+  test("a client and a server need no volume", async () => {
+    vi.stubEnv("SESSION_KEY", "a secret of at least sixteen bytes");
+    const address = `unix:${join(folder, "locks.socket")}`;
+    start("locks-server.mjs", address);
+    const client = start("locks-client.mjs", address);
+
+    await client.printed(/printing with token \d+/);
+
+    expect(await client.ended()).toBe(0);
+  });
+}, 30_000);
+
+test.each(["client", "server"])("the README of lock-%s shows the program that runs here", (side) => {
+  const program = readFileSync(join(EXAMPLES, `locks-${side}.mjs`), "utf8");
+
+  expect(readFileSync(join(EXAMPLES, `../../packages/lock-${side}/README.md`), "utf8")).toContain(program);
+});
