@@ -45,6 +45,8 @@ export interface Shipment {
   readonly failureCount?: number | undefined;
   /** The turn that the caller has. */
   readonly turn?: bigint | undefined;
+  /** First keys of those of its ranges that an earlier server was serving just now. */
+  readonly inherited?: readonly Key[] | undefined;
 }
 
 /** A shipment on the wire. */
@@ -118,6 +120,7 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   ),
   failureCount: optional(uint),
   turn: optional(uint64),
+  inherited: optional(array(keyKind, ITEMS_MAX)),
 });
 
 /** Codec of its answer. */

@@ -26,6 +26,9 @@ import type { Departure, Shipping } from "./shipping.ts";
 /** Ranges remembered as served. Forgetting one costs a refused request for its lock. */
 const ADVICE_MAX = 4096;
 
+/** Advice of this age is still passed on to the next server. Finding contention again would cost hand-overs in every range. */
+const INHERITED_MS_MAX = 10_000;
+
 /** Times that one call is shipped without a result before it insists. */
 const ROUNDS_MAX = 4;
 
@@ -44,8 +47,8 @@ export class Router {
   readonly parts: OwnParts;
   readonly #ports: StorePorts;
   readonly #shipping: Shipping;
-  readonly #served: Set<string> = new Set();
-  #adviceTerm = 0n;
+  /** The served ranges, and when a server last said so. */
+  readonly #advice: Map<string, { readonly term: bigint; readonly atMs: number }> = new Map();
 
   constructor(ports: StorePorts, shipping: Shipping) {
     this.parts = new OwnParts(ports.locks);
@@ -135,7 +138,9 @@ export class Router {
       const held = this.needsServer(call) || this.#lacksServed(call) ? undefined : await this.#ask(call);
       if (held !== undefined) return { held };
       const result = await this.#ship(server, call);
-      for (const { range } of call.wanted.keys()) this.#advice.delete(range.id);
+      // A closing server has no advice, nor has one that was asked in place of its predecessor.
+      const isAdvice = result.outcome === OperateOutcome.delegated || result.served.length > 0;
+      if (isAdvice) for (const { range } of call.wanted.keys()) this.#advice.delete(range.id);
       for (const start of result.served) this.#advise(lockIdOf({ start, end: start }));
       for (const part of result.parts) await this.parts.adopt(server, part, call.signal);
       if (result.outcome === OperateOutcome.declined) break;
@@ -147,7 +152,7 @@ export class Router {
 
   #ship(server: StoreServer, call: Call): Promise<OperateReply> {
     const { signal, gather } = call;
-    const answered = this.#shipping.ship(server, call);
+    const answered = this.#shipping.ship(server, call, this.#inherited(call));
     const cancelled = (): Error => new CancelledError("the operation", { cause: signal?.reason });
     return gather === undefined ? unlessAborted(answered, signal, cancelled) : answered;
   }
@@ -180,17 +185,19 @@ export class Router {
     }
   }
 
-  /** The served ranges. Advice ends with the term. */
-  get #advice(): Set<string> {
-    const term = this.#ports.term();
-    if (term !== this.#adviceTerm) this.#served.clear();
-    this.#adviceTerm = term;
-    return this.#served;
+  #inherited({ wanted }: Call): readonly Key[] {
+    const [term, now] = [this.#ports.term(), this.#ports.clock.now()];
+    return [...wanted.keys()].flatMap(({ range }) => {
+      const advice = this.#advice.get(range.id);
+      return advice !== undefined && advice.term < term && now - advice.atMs < INHERITED_MS_MAX
+        ? [range.start]
+        : [];
+    });
   }
 
   #advise(id: string): void {
-    if (this.#advice.size >= ADVICE_MAX) this.#served.clear();
-    this.#served.add(id);
+    if (this.#advice.size >= ADVICE_MAX) this.#advice.clear();
+    this.#advice.set(id, { term: this.#ports.term(), atMs: this.#ports.clock.now() });
   }
 }
 

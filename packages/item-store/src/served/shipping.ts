@@ -50,7 +50,11 @@ export class Shipping {
    *
    * @throws {@link OutcomeUnknownError}; what ended the store.
    */
-  async ship(server: StoreServer, { shipment, signal, gather }: Departure): Promise<OperateReply> {
+  async ship(
+    server: StoreServer,
+    { shipment, signal, gather }: Departure,
+    inherited: readonly Key[],
+  ): Promise<OperateReply> {
     const isWrite = shipment.writes.length > 0;
     const window = isWrite || shipment.failureCount !== undefined ? this.#slots : this.#reads;
     const slot = await window.take(shipment.turn === undefined ? "ordinary" : "urgent");
@@ -61,7 +65,17 @@ export class Shipping {
       this.#sequence += 1n;
       const { reads, writes, scan, failureCount, turn } = gather?.() ?? shipment;
       const term = this.#sources.ports.term();
-      const request = { reads, writes, scan, failureCount, turn, term, slot, sequence: this.#sequence };
+      const request = {
+        reads,
+        writes,
+        scan,
+        failureCount,
+        turn,
+        inherited,
+        term,
+        slot,
+        sequence: this.#sequence,
+      };
       if (!isWrite) return await server.operate(request);
       answered = this.#write(server, request);
       this.#writes.add(answered);

@@ -129,3 +129,14 @@ test("D12: members that open a fresh volume together may write at once", async (
 
   expect(await world.finish(Promise.all([0, 1, 2, 3].map(visit)))).toEqual(["4", "4", "4", "4"]);
 });
+
+test("the next server serves a range at once, without hand-overs to find it", async () => {
+  const { crowd, server, one, other } = await gather();
+  await crowd.contend();
+  server.host.kill();
+
+  await crowd.finish(increment(one));
+
+  const lines = [...one.host.lines, ...other.host.lines].map(({ facts }) => facts);
+  expect(lines.filter(({ event }) => event === "range.changed")).toMatchObject([{ reason: "inherited" }]);
+});

@@ -257,3 +257,15 @@ test("status names the dataset of a served range", async () => {
 
   expect(await crowd.served()).toMatchObject([{ datasetName: "Jobs" }]);
 });
+
+test("a range that members write along with a served one becomes served, however slowly they come", async () => {
+  const { crowd, one, other } = await gather();
+  await crowd.contend();
+  const changes = ["counter", "tally"].map((key) => ({ key, value: "1" }));
+
+  await crowd.finish(one.items.batch(changes));
+  await crowd.finish(crowd.sleep(400));
+  await crowd.finish(other.items.batch(changes));
+
+  expect(await crowd.states()).toEqual(["c served", "t served"]);
+});

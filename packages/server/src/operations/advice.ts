@@ -37,7 +37,7 @@ export class Advice {
   constructor(context: ServiceContext) {
     const { leadership, roster, locks, log } = context;
     this.#context = context;
-    this.#handOvers = new HandOvers((rid) => roster.isPresent(rid < 0n ? -rid : rid));
+    this.#handOvers = new HandOvers((rid) => roster.isPresent(rid));
     this.#policy = new RangePolicy(leadership.term, (range, change) => {
       this.#handOvers.forget(range);
       // Each would cost one more hand-over before the server gets the lock.
@@ -108,6 +108,7 @@ export class Advice {
   consider(rid: bigint, shipment: Shipment): Pick<OperateReply, "served" | "parts"> {
     const now = this.#context.clock.now();
     const uses = this.#usesOf(shipment);
+    for (const start of shipment.inherited ?? []) this.#policy.inherit(this.#ranges.of(start).range, now);
     for (const use of uses) {
       if ((shipment.failureCount ?? 0) >= STARVING_FAILURES) this.#policy.serve(use.range, "starving", now);
       // Only the server can end a turn, so such an operation fits no part.

@@ -13,6 +13,12 @@ const STREAK_MIN = 4;
 /** A pause of this length between two hand-overs ends a streak. A hand-over itself may take any time. */
 const PAUSE_MS = 300;
 
+/** On a slow device a pause must also last as long as so many hand-overs: transactions wait for their other locks in between. */
+const PAUSE_HAND_OVERS = 4;
+
+/** If the server writes a range for two members within this time, their reads should not take the lock from it. */
+const SHIPPED_PAUSE_MS = 5000;
+
 /** Ranges whose writer is remembered. Beyond this all are forgotten, which only delays a decision. */
 const WRITERS_MAX = 65_536;
 
@@ -20,7 +26,8 @@ interface Streak {
   taker: bigint | undefined;
   count: number;
   pendingCount: number;
-  endedMs: number;
+  /** When it ends, unless a hand-over is under way. */
+  untilMs: number;
 }
 
 /** A request for WRITE. */
@@ -35,30 +42,40 @@ const NO_HAND_OVER: HandOver = { isContended: false, end: () => {} };
 /** The hand-overs of one reign. */
 export class HandOvers {
   readonly #isPresent: (rid: bigint) => boolean;
-  readonly #writers: Map<string, bigint> = new Map();
+  readonly #writers: Map<string, { readonly rid: bigint; readonly atMs: number }> = new Map();
   readonly #streaks: Map<string, Streak> = new Map();
 
   constructor(isPresent: (rid: bigint) => boolean) {
     this.#isPresent = isPresent;
   }
 
-  /** A member asks for WRITE on a delegated range. */
+  /** A member asks for WRITE on a delegated range. A negated `rid` stands for the server on that member's behalf. */
   begin(rid: bigint, { id }: LockRange, now: number): HandOver {
     const writer = this.#writers.get(id);
     if (this.#writers.size >= WRITERS_MAX) for (const map of [this.#writers, this.#streaks]) map.clear();
-    this.#writers.set(id, rid);
-    if (writer === undefined || writer === rid || !this.#isPresent(writer)) return NO_HAND_OVER;
+    this.#writers.set(id, { rid, atMs: now });
+    if (
+      writer === undefined ||
+      writer.rid === rid ||
+      !this.#isPresent(writer.rid < 0n ? -writer.rid : writer.rid)
+    )
+      return NO_HAND_OVER;
+    if (rid < 0n && writer.rid < 0n)
+      return { ...NO_HAND_OVER, isContended: now - writer.atMs < SHIPPED_PAUSE_MS };
     const family = id.slice(0, LOCK_PREFIX_BYTES - 1);
-    const streak = this.#streaks.get(family) ?? { taker: undefined, count: 0, pendingCount: 0, endedMs: now };
+    const streak = this.#streaks.get(family) ?? { taker: undefined, count: 0, pendingCount: 0, untilMs: now };
     this.#streaks.set(family, streak);
-    if (streak.pendingCount === 0 && now - streak.endedMs >= PAUSE_MS) streak.count = 0;
+    if (streak.pendingCount === 0 && now >= streak.untilMs) streak.count = 0;
     // Two hand-overs at a time are evidence enough.
     if (streak.taker !== rid || streak.count === 0) streak.count += streak.pendingCount > 0 ? STREAK_MIN : 1;
     streak.taker = rid;
     streak.pendingCount += 1;
     const end = (endedMs: number): void => {
       streak.pendingCount -= 1;
-      streak.endedMs = endedMs;
+      streak.untilMs = Math.max(
+        streak.untilMs,
+        endedMs + Math.max(PAUSE_MS, PAUSE_HAND_OVERS * (endedMs - now)),
+      );
     };
     return { isContended: streak.count >= STREAK_MIN, end };
   }

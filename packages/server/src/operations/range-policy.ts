@@ -57,9 +57,11 @@ export interface RangeUse {
   readonly isWrite: boolean;
 }
 
+type ServingReason = "contended" | "starving" | "crossed" | "inherited";
+
 /** A change of a range's state, with its reason. */
 export type RangeChange =
-  | { readonly state: "served"; readonly reason: "contended" | "starving" | "crossed" }
+  | { readonly state: "served"; readonly reason: ServingReason }
   | { readonly state: "split"; readonly reason: "apart" }
   | { readonly state: "delegated"; readonly reason: "one-writer" | "mostly-reads" | "silence" };
 
@@ -103,7 +105,7 @@ export class RangePolicy {
   }
 
   /** Serves a range from now on, and starts all its observations afresh. */
-  serve(range: LockRange, reason: "contended" | "starving" | "crossed", now: number): void {
+  serve(range: LockRange, reason: ServingReason, now: number): void {
     const known = this.find(range, now);
     const isFull = (): boolean =>
       this.#servings.size >= SERVED_RANGES_MAX && this.list(now).length >= SERVED_RANGES_MAX;
@@ -127,6 +129,11 @@ export class RangePolicy {
     history.apartMs =
       now - history.splitMs < MEMORY_MS ? doubledPause(history.apartMs, MEMORY_MS) : APART_MS_MIN;
     this.#onChange(range, { state: "served", reason });
+  }
+
+  /** Serves a range that the former server has served, unless this one has already decided about it. */
+  inherit(range: LockRange, now: number): void {
+    if (!this.#histories.has(range.id)) this.serve(range, "inherited", now);
   }
 
   /** An operation has arrived. If the range is split afterwards, the member's part has the operation's keys. */

@@ -126,3 +126,15 @@ test.each([
 
   expect(found).toBe(contendedAt);
 });
+
+test("D2: contention is noticed on a device where a hand-over takes half a second", () => {
+  const handOvers = new HandOvers(() => true);
+
+  const found = [1n, 2n, 1n, 2n, 1n].map((rid, index) => {
+    const handOver = handOvers.begin(rid, range, index * 2000);
+    handOver.end(index * 2000 + 500);
+    return handOver.isContended;
+  });
+
+  expect(found.indexOf(true)).toBe(4);
+});
