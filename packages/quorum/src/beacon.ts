@@ -11,7 +11,7 @@ import { unlessDamaged } from "./unless-damaged.ts";
 
 /** Something new and unpredictable on a device. */
 export interface DeviceBeacon {
-  /** Random: says where it stands. */
+  /** Says where it stands. */
   readonly id: bigint;
   /** Random, {@link BEACON_SECRET_BYTES} bytes. */
   readonly secret: Uint8Array;

@@ -26,6 +26,7 @@ import { FailingDials } from "./failing-dials.ts";
 import { Introductions } from "./introductions.ts";
 import { LogLimit } from "./log-limit.ts";
 import { Requests } from "./requests.ts";
+import { AttemptPace } from "./attempt-pace.ts";
 import { type SessionPorts, failLater, randomRid, refuseUnknown, withLog } from "./session-ports.ts";
 import { ClientStreams } from "./stream-client.ts";
 import type { ReceivedStream, StreamRequestOptions } from "./stream-ports.ts";
@@ -38,6 +39,7 @@ export class ClientDriver implements ClientSession {
   readonly #findServer: () => Promise<string | undefined>;
   readonly #ports: Required<SessionPorts>;
   readonly #machine: ClientMachine;
+  readonly #pace: AttemptPace = new AttemptPace();
   readonly #backoff: Backoff;
   readonly #requests: Requests;
   readonly #streams: ClientStreams;
@@ -139,9 +141,13 @@ export class ClientDriver implements ClientSession {
     this.#cancelTimer();
     this.#isLooking = true;
     this.#cancelLook();
+    if (this.#pace.begin() === "redial") return this.#dial(this.#address, attempt);
+    const { clock } = this.#ports;
+    const sinceMs = clock.now();
     this.#findServer().then(
       (address) => {
         if (attempt !== this.#attempt) return;
+        this.#pace.searched(clock.now() - sinceMs);
         if (address === undefined) this.#startLater();
         else this.#dial(address, attempt);
       },
@@ -172,6 +178,7 @@ export class ClientDriver implements ClientSession {
   }
 
   seek(): void {
+    this.#pace.settled();
     if (this.#isLooking && !this.#isClosed) this.start();
   }
 
@@ -216,25 +223,19 @@ export class ClientDriver implements ClientSession {
     const { clock, random } = this.#ports;
     this.#cancelTimer();
     this.#isLooking = true;
-    this.#cancelTimer = clock.at(clock.now() + this.#backoff.next(random.u32()), () => this.start());
+    const pauseMs = this.#backoff.next(random.u32()) * this.#pace.backoffFactor;
+    this.#cancelTimer = clock.at(clock.now() + pauseMs, () => this.start());
   }
 
   /** Dials; from here to the accepted greeting there are `greetingTimeoutMs`. */
   #dial(address: string, attempt: number): void {
-    const { clock, transport } = this.#ports;
+    const { transport } = this.#ports;
     this.#isLooking = false;
     this.#address = address;
     const giveUp = makeAborter();
     this.#giveUpDialling = () => giveUp.abort();
     this.#cancelTimer();
-    this.#cancelTimer = clock.at(clock.now() + this.#timing.greetingTimeoutMs, () => {
-      this.#counts.greetingTimedOutCount += 1;
-      this.#dials.failed({ event: "session.greeting-timed-out", address }, "server does not greet");
-      this.#attempt += 1;
-      this.#giveUpDialling();
-      if (this.#stream === undefined) this.#startLater();
-      else this.#hangUp(this.#stream);
-    });
+    this.#awaitGreeting(address);
     this.#lookAgain(address, attempt, this.#timing.heartbeatMs / 2);
     transport.dial(address, giveUp.signal).then(
       (stream) => {
@@ -249,12 +250,30 @@ export class ClientDriver implements ClientSession {
     );
   }
 
+  #awaitGreeting(address: string): void {
+    const { clock } = this.#ports;
+    this.#cancelTimer = clock.at(clock.now() + this.#timing.greetingTimeoutMs, () => {
+      this.#counts.greetingTimedOutCount += 1;
+      this.#dials.failed({ event: "session.greeting-timed-out", address }, "server does not greet");
+      if (this.#stream !== undefined && this.#pace.timedOut() === "wait") return this.#awaitGreeting(address);
+      this.#attempt += 1;
+      this.#giveUpDialling();
+      if (this.#stream === undefined) this.#startLater();
+      else this.#hangUp(this.#stream);
+    });
+  }
+
   /** A server that stands still greets nobody, and meanwhile another one may have taken its place. */
   #lookAgain(address: string, attempt: number, afterMs: number): void {
     const { clock, log } = this.#ports;
     this.#cancelLook();
-    this.#cancelLook = clock.at(clock.now() + afterMs, () => {
-      if (attempt !== this.#attempt) return;
+    const { reconnectMaxMs, greetingTimeoutMs } = this.#timing;
+    const pauseMs = Math.max(
+      Math.min(afterMs, reconnectMaxMs),
+      Math.min(this.#pace.searchPauseMs, 2 * greetingTimeoutMs),
+    );
+    this.#cancelLook = clock.at(clock.now() + pauseMs, () => {
+      if (attempt !== this.#attempt || this.#pace.isServerThere) return;
       this.#findServer().then(
         (found) => {
           if (attempt !== this.#attempt || this.isConnected) return;
@@ -269,6 +288,7 @@ export class ClientDriver implements ClientSession {
   }
 
   #turnTo(address: string): void {
+    this.#pace.settled();
     this.#attempt += 1;
     this.#giveUpDialling();
     this.#cancelTimer();
@@ -300,10 +320,12 @@ export class ClientDriver implements ClientSession {
     const now = this.#ports.clock.now();
     // What this brings leaves at its end, without a microtask.
     this.#isFlushDue = true;
+    if (!this.#machine.isOpen) this.#pace.answered();
     try {
       this.#machine.receive(bytes, now);
     } catch (error) {
       this.#isFlushDue = false;
+      this.#pace.settled();
       this.#hangUp(stream);
       if (!isPeersFault(error)) throw error;
       const reason = cutReason(error);
@@ -331,6 +353,7 @@ export class ClientDriver implements ClientSession {
         if (this.#stream !== stream) return;
         const facts = { event: "session.beacon-unreadable", address: this.#address, err: error };
         this.#warnings.warn(facts, "cannot see whether the server shares our device");
+        this.#pace.settled();
         this.#hangUp(stream);
       },
     );
@@ -339,6 +362,7 @@ export class ClientDriver implements ClientSession {
   #greeted(term: bigint, isNew: boolean, needsIntroduction: boolean): void {
     this.#counts.greetedCount += 1;
     this.#backoff.accepted();
+    this.#pace.settled();
     this.#dials.ended();
     this.#cancelTimer();
     this.#cancelLook();
@@ -367,6 +391,7 @@ export class ClientDriver implements ClientSession {
 
   #refused(code: number, isProven: boolean, isDeviceShown: boolean): void {
     this.#counts.refusedCount += 1;
+    this.#pace.settled();
     const facts = { event: "session.refused", refusal: refusalName(code), isProven };
     if (isProven && isDeviceShown && isFinalRefusal(code)) {
       this.#ports.log.error(facts, "server refused us for good");

@@ -23,6 +23,7 @@ export class Beacons {
   #notBeforeMs = Number.NEGATIVE_INFINITY;
   /** Settles when nothing is being written. */
   #writing: Promise<unknown> = Promise.resolve();
+  #lastId: bigint | undefined;
   /** The one that has not begun to be written. */
   #next: Promise<DeviceBeacon> | undefined;
 
@@ -60,9 +61,16 @@ export class Beacons {
     this.#notBeforeMs = clock.now() + BEACON_PAUSE_MS;
   }
 
+  /** Ids follow each other, so a beacon stays until all other places were used: longer than a greeting may take. */
+  #nextId(): bigint {
+    this.#lastId =
+      this.#lastId === undefined ? this.#ports.random.u64() : BigInt.asUintN(64, this.#lastId + 1n);
+    return this.#lastId;
+  }
+
   async #write(): Promise<DeviceBeacon> {
     const { device, random } = this.#ports;
-    const beacon = { id: random.u64(), secret: random.bytes(BEACON_SECRET_BYTES) };
+    const beacon = { id: this.#nextId(), secret: random.bytes(BEACON_SECRET_BYTES) };
     const writes = beaconBlocks(this.#region, beacon.id).map((block) =>
       device.write(blockOffset(block), sealBeacon(this.#region, block, beacon), { isDurable: false }),
     );

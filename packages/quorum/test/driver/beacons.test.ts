@@ -72,3 +72,15 @@ test("a beacon that cannot be written is told to who waits for it, and the next 
 
   expect((await within(world, beacons.leave())).secret).toHaveLength(32);
 });
+
+test("a slow member of a crowd finds its beacon although later ones have filled all other places", async () => {
+  const world = new World();
+  const beacons = new Beacons(REGION, world.ports());
+  const left = [];
+
+  for (let count = 0; count < REGION.hintsCount / 2; count += 1)
+    left.push(await within(world, beacons.leave()));
+
+  const found = Promise.all(left.map(({ id }) => findBeacon(REGION, world.ports().device, id)));
+  expect(await within(world, found)).toEqual(left.map(({ secret }) => secret));
+});
