@@ -130,6 +130,23 @@ test("Y7: a server that stood still during the grace period reads the waiting re
   await clock.advance(50);
   expect(silent).toEqual([]);
 
-  await clock.advance(1000);
+  Object.assign(clock, { now });
+  await clock.advance(100);
+  expect(silent).toEqual([MEMBER]);
+});
+
+test("Y7: a missing crowd has more time than a missing member, until most of it has reported", async () => {
+  const { clock, silent, roster } = fixture();
+  const crowd = Array.from({ length: 1000 }, (_, index) => BigInt(100 + index));
+  roster.expect([MEMBER, ...crowd]);
+  await clock.advance(200);
+  expect(silent).toEqual([]);
+
+  for (const rid of crowd) {
+    roster.reporting(rid);
+    roster.enter(rid);
+  }
+  await clock.advance(30);
+
   expect(silent).toEqual([MEMBER]);
 });

@@ -14,7 +14,7 @@ export interface MemberTiming {
   readonly quorum: QuorumTiming;
   /** How long a new server waits for members to report their locks. It waits longer while reports keep arriving. */
   readonly recoveryMs: number;
-  /** The limit of that wait; ten times `recoveryMs` unless given. */
+  /** The limit of that wait; 30 times `recoveryMs` unless given. */
   readonly recoveryMaxMs?: number;
   /** How long a server waits for a member whose connection broke. */
   readonly memberTimeoutMs: number;
@@ -77,7 +77,7 @@ export function courtesyMsOf(timing: Pick<MemberTiming, "courtesyMs">): number {
 
 /** The longest grace period. */
 export function recoveryMaxMsOf(timing: Pick<MemberTiming, "recoveryMs" | "recoveryMaxMs">): number {
-  return timing.recoveryMaxMs ?? 10 * timing.recoveryMs;
+  return timing.recoveryMaxMs ?? 30 * timing.recoveryMs;
 }
 
 /** How long a member waits, by its own clock, for a lease of another one to be over. */

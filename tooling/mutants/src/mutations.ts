@@ -294,6 +294,11 @@ export const MUTATIONS: readonly Mutation[] = [
         text: "clock.now() + timing.recoveryMs",
         replacement: "clock.now() + 1",
       },
+      {
+        file: "packages/server/src/membership/grace-period.ts",
+        text: "this.#endMs > dueMs",
+        replacement: "false",
+      },
     ],
   },
   ...COURTESY_MUTATIONS,

@@ -327,3 +327,13 @@ test("stopped, it fails waiting requests, plans nothing more and keeps no timer"
   await expect(server.compactor.roomInLevelZero()).rejects.toBe(stopped);
   expect([stopped, undefined]).toContain((await outcome) instanceof Uint8Array ? undefined : await outcome);
 });
+
+test("Y2: a member is wanted for as long as it owes a compaction", async () => {
+  const server = await rig();
+  const sent = await firstJob(server);
+  expect([server.services.isWanted(A), server.services.isWanted(B)]).toEqual([false, true]);
+
+  await server.compacted(B, sent.job.id, await work(server, sent));
+
+  expect(server.services.isWanted(B)).toBe(false);
+});

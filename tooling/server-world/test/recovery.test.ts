@@ -3,9 +3,16 @@ import { deferred, MIB } from "@holdfast/environment";
 import { ReclaimRequest } from "@holdfast/lock-protocol";
 import { SeededRandom } from "@holdfast/memory-ports";
 import { COMMAND_FAREWELL } from "@holdfast/net-reliable";
-import { Command, DEFAULT_MEMBER_TIMING, FenceRequest, recoveryMaxMsOf, Refusal } from "@holdfast/volume";
+import {
+  Command,
+  DEFAULT_MEMBER_TIMING,
+  FenceRequest,
+  MEMBERS_MAX,
+  recoveryMaxMsOf,
+  Refusal,
+} from "@holdfast/volume";
 import { expect, test } from "vitest";
-import { FAREWELL, JOIN, OWN, rangeOf } from "../src/index.ts";
+import { FAREWELL, JOIN, OWN, rangeOf, ServerRig } from "../src/index.ts";
 import { type Asked, RecoveryStage } from "./recovery-stage.ts";
 
 const { recoveryMs, memberTimeoutMs } = DEFAULT_MEMBER_TIMING;
@@ -414,3 +421,22 @@ test.each([1, 2, 3, 4, 5, 6])(
     expect(tokenOf(A)).toBeGreaterThan(0n);
   },
 );
+
+test("Y4: on a volume with the most members, a new one takes the place of one that is away", async () => {
+  const { volume, x } = await held();
+  const { committer, trees } = (await ServerRig.start(volume.stage.world, OWN)).server;
+  const record = await trees.members.get(A);
+  if (record === undefined) throw new Error("it never joined");
+  const others = Array.from({ length: MEMBERS_MAX - 2 }, (_, index) => BigInt(100 + index));
+  await Promise.all(others.map((rid) => committer.mutate(({ members }) => members.put(rid, record))));
+  await volume.crash();
+  await volume.report(A, [x]);
+  expect(await volume.peer(B).ask(Command.join, JOIN)).toBe(Refusal.tooManyMembers);
+  volume.silence(A);
+  await volume.wait(memberTimeoutMs + 30);
+
+  expect(await volume.peer(B).ask(Command.join, JOIN)).toBe(0);
+
+  expect(await volume.peer(C).ask(Command.join, JOIN)).toBe(Refusal.tooManyMembers);
+  expect(await volume.members()).not.toContain(A);
+});

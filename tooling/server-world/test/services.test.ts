@@ -107,9 +107,11 @@ test("a volume has no more members than one status can name", async () => {
     await server.server.committer.mutate(async (trees) => {
       for (const rid of rids.slice(from, from + 64)) await trees.members.put(rid, record);
     });
+  // A server does not expect records that it has not admitted itself.
+  const next = await ServerRig.start(server.world, 2n);
 
-  await expect(server.join(B)).rejects.toMatchObject({ facts: { refusal: Refusal.tooManyMembers } });
-  await expect(server.join(A)).resolves.toMatchObject({ number: 1 });
+  await expect(next.join(B)).rejects.toMatchObject({ facts: { refusal: Refusal.tooManyMembers } });
+  await expect(next.join(A)).resolves.toMatchObject({ number: 1 });
 });
 
 test("numbers of members end before they meet those of compactions", async () => {

@@ -2,13 +2,17 @@
  * The time in which the recorded members report their locks to a new server (Y7 and Y8 in docs/protocols/recovery.md).
  *
  * It lasts `recoveryMs`, which outlasts every lease of an earlier server. Beyond that it lasts while reports keep arriving: a member that
- * is still missing then may only be queued behind the others. It never exceeds `recoveryMaxMs`, and it ends when no member is missing.
+ * is still missing then may only be queued behind the others. The more members are missing, the longer the pause between reports may be,
+ * because all of them search for the server on one device. The period never exceeds `recoveryMaxMs`, and it ends when no member is missing.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 import { type MemberTiming, recoveryMaxMsOf } from "@holdfast/volume";
 
 /** Share of `recoveryMs` that remains at least after a report. Prompt reports thus do not prolong the wait for a dead member. */
 const EXTENSION_SHARE = 0.5;
+
+/** Share of `recoveryMs` by which each missing member adds to that. */
+const MEMBER_SHARE = 0.01;
 
 /** Options of {@link GracePeriod}. */
 export interface GracePeriodOptions {
@@ -23,7 +27,7 @@ export class GracePeriod {
   readonly #options: GracePeriodOptions;
   readonly #extensionMs: number;
   #missing: Set<bigint> = new Set();
-  #endMs = 0;
+  #heardMs = 0;
   #latestEndMs = 0;
   #cancelTimer: Cancel = () => {};
 
@@ -41,14 +45,14 @@ export class GracePeriod {
   begin(members: readonly bigint[]): void {
     const { clock, timing } = this.#options;
     this.#missing = new Set(members);
-    this.#endMs = clock.now() + timing.recoveryMs;
+    this.#heardMs = clock.now();
     this.#latestEndMs = clock.now() + recoveryMaxMsOf(timing);
-    if (members.length > 0) this.#arm();
+    if (members.length > 0) this.#lookAt(clock.now() + timing.recoveryMs);
   }
 
   /** Notes progress of a member's report. */
   heard(rid: bigint): void {
-    if (this.#missing.has(rid)) this.#extend();
+    if (this.#missing.has(rid)) this.#heardMs = this.#options.clock.now();
   }
 
   /** Stops waiting for a member. */
@@ -63,18 +67,19 @@ export class GracePeriod {
     this.#cancelTimer();
   }
 
-  #extend(): void {
-    const extendedMs = Math.min(this.#options.clock.now() + this.#extensionMs, this.#latestEndMs);
-    this.#endMs = Math.max(this.#endMs, extendedMs);
+  get #endMs(): number {
+    const crowdMs = this.#missing.size * MEMBER_SHARE * this.#options.timing.recoveryMs;
+    return Math.min(this.#heardMs + this.#extensionMs + crowdMs, this.#latestEndMs);
   }
 
-  #arm(): void {
+  #lookAt(dueMs: number): void {
     const { clock, onMissed } = this.#options;
-    const dueMs = this.#endMs;
     this.#cancelTimer = clock.at(dueMs, () => {
+      const now = clock.now();
       // A late timer shows that this process stood still. Reports may be waiting unread.
-      if (clock.now() - dueMs > this.#extensionMs / 2) this.#extend();
-      if (this.#endMs > dueMs) return this.#arm();
+      if (now - dueMs > this.#extensionMs / 2) this.#heardMs = now;
+      // In steps, because the end comes nearer when fewer members are missing.
+      if (this.#endMs > dueMs) return this.#lookAt(Math.min(this.#endMs, now + this.#extensionMs));
       const missed = [...this.#missing];
       this.#missing.clear();
       for (const rid of missed) onMissed(rid);

@@ -63,6 +63,8 @@ export class MemberService implements Service {
   ]);
   readonly #options: MemberServiceOptions;
   readonly #operations: Operations;
+  /** An upper bound on the number of members. */
+  #countMax: number = MEMBERS_MAX;
 
   constructor(options: MemberServiceOptions) {
     this.#options = options;
@@ -177,7 +179,7 @@ export class MemberService implements Service {
   async #admit(trees: VolumeTrees, rid: bigint, request: JoinRequest): Promise<MemberRecord> {
     const { sizes, leadership } = this.#options;
     const number = trees.state.nextMember;
-    if (number > MEMBER_NUMBER_MAX || (await trees.members.list()).size >= MEMBERS_MAX)
+    if (number > MEMBER_NUMBER_MAX || (await this.#isFull(trees)))
       throw new RefusedError(
         Refusal.tooManyMembers,
         `the volume has ${MEMBERS_MAX} members, or had too many`,
@@ -203,7 +205,14 @@ export class MemberService implements Service {
       process: request.process,
     };
     await trees.members.put(rid, record);
+    this.#countMax += 1;
     return record;
+  }
+
+  /** Counts the members only when the limit may be reached, so that a crowd joins in linear time. */
+  async #isFull(trees: VolumeTrees): Promise<boolean> {
+    if (this.#countMax >= MEMBERS_MAX) this.#countMax = (await trees.members.list()).size;
+    return this.#countMax >= MEMBERS_MAX;
   }
 
   /**

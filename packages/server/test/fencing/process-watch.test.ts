@@ -94,3 +94,16 @@ test.each([
 
   expect(gone).toEqual([]);
 });
+
+test("watching a thousand members does not keep a new server from their reports", async () => {
+  const { clock, processes, awaited, watch } = stage();
+  for (let rid = 1n; rid <= 1000n; rid++) awaited.add(rid);
+  const watching = [...awaited].map((rid) => watch.watch(rid));
+
+  await clock.advance(1000);
+  watch.close();
+  await Promise.all(watching);
+
+  expect(processes.looks).toBeLessThan(300);
+  expect(clock.timersCount).toBe(0);
+});

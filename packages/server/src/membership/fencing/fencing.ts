@@ -84,6 +84,8 @@ export class Fencing {
   readonly #agents: Set<Fence> = new Set();
   #isClosed = false;
   #isSweeping = false;
+  /** Releases that run or wait for their turn. */
+  #releaseCount = 0;
 
   constructor(options: FencingOptions) {
     this.#options = options;
@@ -211,29 +213,36 @@ export class Fencing {
 
   /** Frees the blocks of an owner that is confirmed dead, and removes its record. */
   async #release(rid: bigint): Promise<void> {
-    await this.#releasing.run(async () => {
-      const { committer, log } = this.#options;
-      const reached = await committer.read((trees) => trees.reachedElsewhere());
-      const before = committer.committed.quarantine.blocks;
-      let from: bigint | undefined = 0n;
-      while (from !== undefined && !this.#isClosed) {
-        const step: ReleaseStep = { owner: rid, reached, from };
-        from = await committer.mutate(async (trees): Promise<bigint | undefined> => {
-          const owner = await trees.members.owner(rid);
-          const isMember = (await trees.members.get(rid)) !== undefined;
-          if (owner === undefined || owner.evidence.kind === "none" || isMember) return undefined;
-          const next = await releaseSome(trees, step);
-          if (next === undefined && !(await trees.isQuarantined(rid))) await trees.members.removeOwner(rid);
-          return next;
-        });
-      }
-      this.#attempts.delete(rid);
-      this.#problems.delete(rid);
-      const blocks = before - committer.committed.quarantine.blocks;
-      if (blocks > 0) log.info({ event: "quarantine.released", rid, blocks }, "quarantined blocks came back");
-      await this.#releaseRetained(reached);
-    });
-    await this.#tidy();
+    this.#releaseCount += 1;
+    await this.#releasing
+      .run(async () => {
+        const { committer, log } = this.#options;
+        const reached = await committer.read((trees) => trees.reachedElsewhere());
+        const before = committer.committed.quarantine.blocks;
+        let from: bigint | undefined = 0n;
+        while (from !== undefined && !this.#isClosed) {
+          const step: ReleaseStep = { owner: rid, reached, from };
+          from = await committer.mutate(async (trees): Promise<bigint | undefined> => {
+            const owner = await trees.members.owner(rid);
+            const isMember = (await trees.members.get(rid)) !== undefined;
+            if (owner === undefined || owner.evidence.kind === "none" || isMember) return undefined;
+            const next = await releaseSome(trees, step);
+            if (next === undefined && !(await trees.isQuarantined(rid))) await trees.members.removeOwner(rid);
+            return next;
+          });
+        }
+        this.#attempts.delete(rid);
+        this.#problems.delete(rid);
+        const blocks = before - committer.committed.quarantine.blocks;
+        if (blocks > 0)
+          log.info({ event: "quarantine.released", rid, blocks }, "quarantined blocks came back");
+        await this.#releaseRetained(reached);
+      })
+      .finally(() => {
+        this.#releaseCount -= 1;
+      });
+    // It lists all members, so a crowd of releases shares one.
+    if (this.#releaseCount === 0) await this.#tidy();
   }
 
   /** Removes stale sockets. A dead member's socket is evidence, so it stays until the member's blocks are released. */

@@ -16,6 +16,12 @@ const LOOKS_APART_MAX_MS = 160;
 /** Pause between two checks of a member that is away: no request waits for it. */
 const AWAY_LOOKS_APART_MS = 1000;
 
+/** Watches that run at full speed. */
+const PROMPT_WATCHES_MAX = 16;
+
+/** Delay of each check for each further watch. A new server watches all members, and must keep its time for their reports. */
+const CROWD_DELAY_MS = 4;
+
 /** What a watch needs. */
 export interface ProcessWatchOptions {
   readonly clock: Clock;
@@ -66,17 +72,23 @@ export class ProcessWatch {
     for (const end of this.#pauses.values()) end();
   }
 
+  get #crowdMs(): number {
+    return CROWD_DELAY_MS * (this.#watched.size - PROMPT_WATCHES_MAX);
+  }
+
   async #look(rid: bigint): Promise<void> {
     const { processes, own, memberOf, isAwaited, isAway = () => false, onGone } = this.#options;
+    const crowdMs = this.#crowdMs;
     const member = await memberOf(rid);
     if (member === undefined) return;
     let waitMs = FIRST_LOOK_MS;
     const isWatched = (): boolean => !this.#isClosed && (isAwaited(rid) || isAway(rid));
+    if (crowdMs > 0 && isWatched()) await this.#pause(rid, crowdMs);
     while (isWatched()) {
       const isGone = await isProvenGone(processes, own, member);
       if (!isWatched()) return;
       if (isGone) return onGone(rid);
-      await this.#pause(rid, isAway(rid) ? AWAY_LOOKS_APART_MS : waitMs);
+      await this.#pause(rid, Math.max(this.#crowdMs, isAway(rid) ? AWAY_LOOKS_APART_MS : waitMs));
       waitMs = doubledPause(waitMs, LOOKS_APART_MAX_MS);
     }
   }
