@@ -65,8 +65,9 @@ export function ownKey(name: string, key: unknown): Key {
  *
  * @throws {@link ValueTooLongError} `ERR_HOLDFAST_VALUE_TOO_LONG`.
  */
-export function ownValue(name: string, value: unknown): Uint8Array {
+export function ownValue(name: string, value: unknown, bytesLimit: number): Uint8Array {
   checkValue(name, value);
+  if (value.length > bytesLimit) throw new ValueTooLongError(value.length, bytesLimit);
   return copyBytes(value);
 }
 
@@ -115,13 +116,13 @@ export function ownScanOptions(options: unknown): ScanOptions {
 }
 
 /** Wraps a transaction for its body. Arguments and results are copied, so that the body cannot alter recorded reads. */
-export function guardedTransaction(inner: Transaction): Transaction {
+export function guardedTransaction(inner: Transaction, valueBytesMax: number): Transaction {
   return {
     async get(key) {
       const value = await inner.get(ownKey("key", key));
       return value && copyBytes(value);
     },
-    put: (key, value) => inner.put(ownKey("key", key), ownValue("value", value)),
+    put: (key, value) => inner.put(ownKey("key", key), ownValue("value", value, valueBytesMax)),
     del: (key) => inner.del(ownKey("key", key)),
   };
 }

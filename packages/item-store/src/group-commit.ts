@@ -10,7 +10,7 @@
  */
 import type { Mutex } from "@holdfast/environment";
 import type { Key } from "@holdfast/wire-format";
-import { CommitQueueFullError, ValueTooLongError } from "./errors.ts";
+import { CommitQueueFullError } from "./errors.ts";
 import type { Journal } from "./journal.ts";
 import type { EntrySize, Memtables } from "./memtables.ts";
 import { isShortOfSpace } from "./shortage.ts";
@@ -48,7 +48,6 @@ export interface GroupCommitOptions {
   /** Held for each group, so that other holders never see a group half applied. */
   readonly turn: Mutex;
   readonly queueBytesMax: number;
-  readonly valueBytesMax: number;
   checkCommitted(): Promise<void>;
   /** Told once when a group failed. */
   failed(error: unknown): void;
@@ -89,10 +88,9 @@ export class GroupCommit {
    */
   submit(submission: Submission): void {
     if (this.#closed !== undefined) throw this.#closed;
-    const { queueBytesMax, valueBytesMax } = this.#options;
+    const { queueBytesMax } = this.#options;
     const { operations, itemsBytes, isDeletesOnly } = submission;
     const longestValueBytes = operations.reduce((most, { value }) => Math.max(most, value?.length ?? 0), 0);
-    if (longestValueBytes > valueBytesMax) throw new ValueTooLongError(longestValueBytes, valueBytesMax);
     if (this.#queuedBytes > 0 && this.#queuedBytes + submission.itemsBytes > queueBytesMax)
       throw new CommitQueueFullError(this.#queuedBytes, queueBytesMax);
     this.#position += 1;

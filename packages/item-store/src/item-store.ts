@@ -187,7 +187,6 @@ export class ItemStore {
       memtables: this.#memtables,
       turn,
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
-      valueBytesMax: this.#valueBytesMax,
       checkCommitted: () => ports.checkCommitted(),
       failed,
     });
@@ -326,7 +325,11 @@ export class ItemStore {
     this.#warmReadCount += 1;
     if (this.#warmReadCount % WARM_READS_PER_TURN === 0) await this.#ports.clock.yield();
     const sources = this.#transactionSources(check);
-    return await runTransaction(sources, (transaction) => run(guardedTransaction(transaction)), signal);
+    return await runTransaction(
+      sources,
+      (transaction) => run(guardedTransaction(transaction, this.#valueBytesMax)),
+      signal,
+    );
   }
 
   #transactionSources(check: () => void): TransactionSources {

@@ -12,7 +12,6 @@ import {
   NoSpaceError,
   type NoSpaceErrorCode,
 } from "@holdfast/volume";
-import { SpaceFragmentedError } from "@holdfast/item-store";
 import { SEGMENT_BLOCKS_MIN } from "@holdfast/segment";
 import { DoubtfulBlocks } from "./doubtful-blocks.ts";
 import { giveBack } from "./give-back.ts";
@@ -115,7 +114,7 @@ export class MemberSpace {
   /**
    * Like {@link ensure}, for {@link blocksInLongRuns}.
    *
-   * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE`; {@link SpaceFragmentedError} when the server has only short runs.
+   * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE`, also when the server has only short runs.
    */
   async ensureLongRuns(blocks: number, endBlocks: number): Promise<void> {
     await this.#filling.run(async () => {
@@ -123,7 +122,8 @@ export class MemberSpace {
         const missing = Math.max(endBlocks, blocks - this.blocksInLongRuns(endBlocks)) + endBlocks;
         const extent = await this.#request(Math.max(missing, Math.min(this.#pool.refillBlocks, blocks)));
         if (extent === undefined) throw new NoSpaceError(missing, "this member", this.#shortage);
-        if (extent.lengthBlocks < 2 * endBlocks) throw new SpaceFragmentedError(extent.lengthBlocks, missing);
+        if (extent.lengthBlocks < 2 * endBlocks)
+          throw new NoSpaceError(missing, "a large write, in one run", this.#shortage);
       }
     });
   }

@@ -68,6 +68,10 @@ test("a small volume refuses a long value with its own limit and the remedy, and
     await expect(world.finish(data.put("k", new Uint8Array(lengthBytes)))).rejects.toThrow(
       `a value has at most 102400 bytes on this volume, this one has ${lengthBytes}: volumes of 256 MiB or more take values of 1 MiB`,
     );
+  const inTransaction = data.transaction(async (transaction) =>
+    transaction.put("k", new Uint8Array(102_401)),
+  );
+  await expect(world.finish(inTransaction)).rejects.toMatchObject({ code: "ERR_HOLDFAST_VALUE_TOO_LONG" });
   await world.finish(data.put("k", new Uint8Array(102_400)));
 
   expect((await world.finish(data.get("k")))?.length).toBe(102_400);
