@@ -202,6 +202,11 @@ export class ItemTable {
     return new TableCursor(this, [run], this.#rowsView, range, false);
   }
 
+  /** Sorts the rows in short steps with `pause` between them. A cursor that is made afterwards costs no sorting. */
+  sort(pause: () => Promise<void>): Promise<void> {
+    return this.#order.prepare(this, this.#count, pause);
+  }
+
   #slotOf(key: Key, hash: number): number {
     const slots = this.#slots;
     const mask = slots.length - 1;

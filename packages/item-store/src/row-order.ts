@@ -6,7 +6,7 @@
  * newest (greatest number) comes first.
  */
 import { KEY_BYTES } from "@holdfast/wire-format";
-import { type RowKeys, sortRows } from "./row-sort.ts";
+import { type RowKeys, sortRows, sortRowsInSteps } from "./row-sort.ts";
 
 /** Bytes of a row in memory: the key's head, and the `seq` little-endian. */
 export const ROW_STRIDE_BYTES: number = KEY_BYTES + 8;
@@ -34,7 +34,16 @@ export class RowOrder {
     return runs;
   }
 
-  /** The same as one run. */
+  /** Does the work of {@link settle} in short steps. */
+  async prepare(keys: RowKeys, count: number, pause: () => Promise<void>): Promise<void> {
+    if (count === this.#ordered && this.#runs.length <= 1) return;
+    const run = await sortRowsInSteps(keys, count, pause);
+    // Runs that were made meanwhile are dropped; rows behind `count` are then sorted again.
+    this.#runs = [run];
+    this.#ordered = count;
+  }
+
+  /** Rows 0 … `count`−1 as one run. */
   settle(keys: RowKeys, count: number): Uint32Array {
     let runs = this.runs(keys, count);
     while (runs.length > 1) {

@@ -19,14 +19,42 @@ export interface RowKeys {
 /** Below this many rows, inserting each beats four passes over 256 counters. */
 const COUNTED_ROWS_MIN = 48;
 
+/** Looks at a row in one step of a sort: about half a millisecond. A pass over a longer group is one step. */
+const LOOKS_PER_STEP = 16_384;
+
 /** Rows `from` … `to`−1 in order. */
 export function sortRows(keys: RowKeys, from: number, to: number): Uint32Array {
-  const order = new Uint32Array(to - from);
-  // Newest first. All steps are stable, so the versions of one key need no sorting.
-  for (let index = 0; index < order.length; index += 1) order[index] = to - 1 - index;
+  const order = newestFirst(from, to);
   if (order.length < COUNTED_ROWS_MIN) return order.sort((a, b) => keys.compare(a, b));
-  new RowSort(keys, order).sort(0, order.length, 0);
+  const steps = new RowSort(keys, order).steps();
+  while (steps.next().done !== true);
   return order;
+}
+
+/** The first `count` rows in order. Awaits `pause` between steps, so that other events get their turn. */
+export async function sortRowsInSteps(
+  keys: RowKeys,
+  count: number,
+  pause: () => Promise<void>,
+): Promise<Uint32Array> {
+  const order = newestFirst(0, count);
+  const steps = new RowSort(keys, order).steps();
+  while (steps.next().done !== true) await pause();
+  return order;
+}
+
+/** All passes are stable, so the versions of one key keep this order. */
+function newestFirst(from: number, to: number): Uint32Array {
+  const order = new Uint32Array(to - from);
+  for (let index = 0; index < order.length; index += 1) order[index] = to - 1 - index;
+  return order;
+}
+
+/** Places `start` … `end`−1 of the order, whose keys agree before `offset`. */
+interface Group {
+  readonly start: number;
+  readonly end: number;
+  readonly offset: number;
 }
 
 class RowSort {
@@ -36,6 +64,7 @@ class RowSort {
   readonly #nextOrder: Uint32Array;
   readonly #nextWords: Uint32Array;
   readonly #starts: Uint32Array = new Uint32Array(257);
+  #lookCount = 0;
 
   constructor(keys: RowKeys, order: Uint32Array) {
     this.#keys = keys;
@@ -45,19 +74,36 @@ class RowSort {
     this.#nextWords = new Uint32Array(order.length);
   }
 
-  /** Sorts places `start` … `end`−1, whose keys agree before `offset`. The longest key bounds the depth of calls. */
-  sort(start: number, end: number, offset: number): void {
+  *steps(): Generator<void, void, void> {
+    const groups: Group[] = [{ start: 0, end: this.#order.length, offset: 0 }];
+    for (let group = groups.pop(); group !== undefined; group = groups.pop()) {
+      const { start, end, offset } = group;
+      const hasEnded = this.#hasEnded(start, end, offset);
+      const differingBits = this.#loadWords(start, end, hasEnded ? undefined : offset);
+      if (this.#endsStep(group)) yield;
+      const isSmall = end - start < COUNTED_ROWS_MIN;
+      if (isSmall) this.#insertEach(start, end);
+      for (let shift = 0; !isSmall && shift < 32; shift += 8) {
+        if (((differingBits >>> shift) & 0xff) === 0) continue;
+        this.#countByte(start, end, shift);
+        if (this.#endsStep(group)) yield;
+      }
+      if (!hasEnded) this.#addTies(group, groups);
+    }
+  }
+
+  #endsStep({ start, end }: Group): boolean {
+    this.#lookCount += end - start;
+    if (this.#lookCount < LOOKS_PER_STEP) return false;
+    this.#lookCount = 0;
+    return true;
+  }
+
+  #addTies({ start, end, offset }: Group, groups: Group[]): void {
     const words = this.#words;
-    const hasEnded = this.#hasEnded(start, end, offset);
-    const differingBits = this.#loadWords(start, end, hasEnded ? undefined : offset);
-    if (end - start < COUNTED_ROWS_MIN) this.#insertEach(start, end);
-    else
-      for (let shift = 0; shift < 32; shift += 8)
-        if (((differingBits >>> shift) & 0xff) !== 0) this.#countByte(start, end, shift);
-    if (hasEnded) return;
     for (let first = start, index = start + 1; index <= end; index += 1) {
       if (index < end && words[index] === words[first]) continue;
-      if (index - first > 1) this.sort(first, index, offset + 4);
+      if (index - first > 1) groups.push({ start: first, end: index, offset: offset + 4 });
       first = index;
     }
   }

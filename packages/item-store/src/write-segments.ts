@@ -22,8 +22,8 @@ import { JOURNAL_ITEM_BYTES } from "./journal-format.ts";
 import { isShortOfSpace } from "./shortage.ts";
 import type { TableCursor } from "./table-cursor.ts";
 
-/** Items packed between two turns of other events: a few milliseconds of work. */
-const ITEMS_PER_TURN = 8192;
+/** Items packed between two turns of other events: under a millisecond of work. */
+const ITEMS_PER_TURN = 1024;
 
 /** Extents too small for one item that are put aside before the space counts as too fragmented. */
 const SMALL_EXTENTS_MAX = 8;
@@ -93,6 +93,8 @@ export async function writeSegments(table: ItemTable, target: SegmentTarget): Pr
 }
 
 async function writeAll(table: ItemTable, target: SegmentTarget, segments: SegmentRef[]): Promise<void> {
+  await table.sort(() => target.clock.yield());
+  let buffer = new Uint8Array(0);
   const cursor = table.wholeCursor({ start: FIRST_KEY, end: LAST_KEY });
   let remainingBytes = itemsBytesOf(table);
   let hasItem = cursor.nextSync();
@@ -100,6 +102,8 @@ async function writeAll(table: ItemTable, target: SegmentTarget, segments: Segme
     if (segments.length === TABLE_SEGMENTS_MAX)
       throw new SpaceFragmentedError(segments.at(-1)?.extent.lengthBlocks ?? 0, blocksFor(remainingBytes));
     const extent = await takeExtent(target.space, remainingBytes, cursor.position);
+    if (buffer.length < extent.lengthBlocks * BLOCK_BYTES)
+      buffer = new Uint8Array(extent.lengthBlocks * BLOCK_BYTES);
     const writer = new SegmentWriter({
       device: target.device,
       fsid: target.fsid,
@@ -108,6 +112,7 @@ async function writeAll(table: ItemTable, target: SegmentTarget, segments: Segme
       id: target.nextSegmentId(),
       level: 0,
       extent,
+      buffer,
     });
     try {
       hasItem = await fill(writer, cursor, target.clock);

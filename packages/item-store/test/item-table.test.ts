@@ -123,3 +123,20 @@ test("an empty value that follows a full chunk is not taken for a deletion", () 
     expect(table.valueAt(table.find(key(`empty-${index}`)))).toEqual(new Uint8Array(0));
   }
 });
+
+test("a large table is sorted in steps, and can be read and written between them", async () => {
+  const table = new ItemTable();
+  for (let index = 0; index < 6000; index += 1) table.put(key(`${(index * 7919) % 6000}`), 1n, undefined);
+  let pauseCount = 0;
+
+  await table.sort(async () => {
+    pauseCount += 1;
+    table.put(key(`${pauseCount}-late`), 2n, undefined);
+    table.hasIn(WHOLE);
+  });
+
+  const names = list(table.wholeCursor(WHOLE)).map(([name]) => name);
+  expect(pauseCount).toBeGreaterThan(1);
+  expect(names).toHaveLength(6000 + pauseCount);
+  expect(names).toEqual(names.toSorted());
+});
