@@ -32,6 +32,9 @@ const INHERITED_MS_MAX = 10_000;
 /** Times that one call is shipped without a result before it insists. */
 const ROUNDS_MAX = 4;
 
+/** From this many locks on, a call asks for them together. */
+const ASK_AHEAD_MIN = 16;
+
 /** A call that needs locks. */
 export interface Call extends Departure {
   readonly wanted: ReadonlyMap<CachedRange, LockMode>;
@@ -49,6 +52,7 @@ export class Router {
   readonly #shipping: Shipping;
   /** The served ranges, and when a server last said so. */
   readonly #advice: Map<string, { readonly term: bigint; readonly atMs: number }> = new Map();
+  readonly #askedAhead: WeakSet<CachedRange> = new WeakSet();
 
   constructor(ports: StorePorts, shipping: Shipping) {
     this.parts = new OwnParts(ports.locks);
@@ -106,6 +110,7 @@ export class Router {
   async route(call: Call): Promise<Route> {
     const cached = this.tryAcquire(call);
     if (cached !== undefined) return { held: cached };
+    if (call.wanted.size >= ASK_AHEAD_MIN && !this.#lacksServed(call)) this.#askAhead(call);
     const { server, locks } = this.#ports;
     const { reads, writes } = call.shipment;
     const isShippable =
@@ -131,6 +136,22 @@ export class Router {
   /** Apart from {@link tryRead}, so that a warm read allocates no closure. */
   #tryReadPart(key: Key, { range }: CachedRange): StoreLockHold | undefined {
     return this.parts.tryAcquire(range, "read", () => [key]);
+  }
+
+  /**
+   * Fetches locks into the cache in one round trip. None is held, so their order cannot deadlock. Only the first use of a range does this:
+   * a lock that was lost since is contended, and might be lost again before its turn.
+   */
+  #askAhead({ wanted, signal }: Call): void {
+    for (const [range, mode] of wanted) {
+      if (this.#askedAhead.has(range)) continue;
+      this.#askedAhead.add(range);
+      this.acquireUnlessServed(range.range, mode, signal).then(
+        (hold) => hold?.release(),
+        // The call asks again when it needs the lock, and gets the error then.
+        () => {},
+      );
+    }
   }
 
   async #followAdvice(server: StoreServer, call: Call): Promise<Route | undefined> {
