@@ -20,7 +20,11 @@ export interface RequestTarget {
   readonly sectorBytes: number;
 }
 
-const WRITE_OPTIONS: OptionChecks<WriteOptions> = { isDurable: checkBoolean, repeated: checkFunction };
+const WRITE_OPTIONS: OptionChecks<WriteOptions> = {
+  isDurable: checkBoolean,
+  repeated: checkFunction,
+  visible: checkFunction,
+};
 
 /** Refuses what does not say how a write must be completed. */
 export function checkWriteOptions(options: unknown): void {

@@ -92,7 +92,12 @@ export class FileDevice implements OpenedBlockDevice {
       const request = { verb: "write", offsetBytes, lengthBytes: bytes.length };
       throw requestError("ERR_HOLDFAST_DEVICE_WRITE", this.url, request, "it was opened for reading only");
     }
-    await this.#track(this.#inPieces(offsetBytes, bytes, "write", descriptor));
+    const { isDurable, visible } = options;
+    // A disk may be reached over a network, and lose its cache unnoticed between a write and a flush.
+    const isLocalFile = this.isLocal && this.isDirect && this.#name !== undefined;
+    if (isDurable && visible !== undefined && isLocalFile)
+      await this.#track(this.#writeThenSync(offsetBytes, bytes, { descriptor, visible }));
+    else await this.#track(this.#inPieces(offsetBytes, bytes, "write", descriptor));
   }
 
   async flush(): Promise<void> {
@@ -108,6 +113,24 @@ export class FileDevice implements OpenedBlockDevice {
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
+  }
+
+  /** The two steps of a durable write, apart. It syncs the durable descriptor, so that it takes no error away from a `flush`. */
+  async #writeThenSync(
+    offsetBytes: bigint,
+    bytes: Uint8Array,
+    { descriptor, visible }: { readonly descriptor: number; readonly visible: () => void },
+  ): Promise<void> {
+    await this.#inPieces(offsetBytes, bytes, "write", this.#descriptor);
+    const synced = syncDescriptor(descriptor).catch((cause: unknown) => {
+      const request = { verb: "write", offsetBytes, lengthBytes: bytes.length };
+      throw requestError("ERR_HOLDFAST_DEVICE_WRITE", this.url, request, reasonOf(cause), cause);
+    });
+    try {
+      visible();
+    } finally {
+      await synced;
+    }
   }
 
   async #sync(): Promise<void> {

@@ -141,3 +141,21 @@ describe("requests", () => {
     await device.close();
   });
 });
+
+test("a durable write to a local file tells when another opener can read it", async () => {
+  const path = join(directory, "visible");
+  await createVolumeFile(path, 8192n);
+  const [writer, reader] = [await openBlockDevice(path), await openBlockDevice(path)];
+  const found = new Uint8Array(4096);
+  const reads: Promise<void>[] = [];
+
+  await writer.write(0n, pattern(4096, 3), {
+    isDurable: true,
+    visible: () => void reads.push(reader.read(0n, found)),
+  });
+
+  expect(reads).toHaveLength(writer.isLocal && writer.isDirect ? 1 : 0);
+  await (reads[0] ?? reader.read(0n, found));
+  expect(sameBytes(found, pattern(4096, 3))).toBe(true);
+  await Promise.all([writer.close(), reader.close()]);
+});

@@ -44,7 +44,12 @@ export interface WriteOptions {
    * attempt may then still land at any time, so the caller must ensure that nothing different is ever written to these bytes. Without this
    * option such a write fails.
    */
-  readonly repeated?: () => void;
+  readonly repeated?: (() => void) | undefined;
+  /**
+   * A device may call this once during a durable write, when the bytes are not yet stable but every later read of any process finds them.
+   * If they are lost after that, the write must not resolve.
+   */
+  readonly visible?: (() => void) | undefined;
 }
 
 /**

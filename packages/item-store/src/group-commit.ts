@@ -1,7 +1,7 @@
 /*
  * Group commit: transactions queue, and all that are waiting when the journal becomes free form one entry.
  *
- * Each group goes through these steps: write the journal entry durably; check that this member was not evicted before the write completed;
+ * Each group goes through these steps: write the journal entry durably; check that this member was not evicted before the entry could be read;
  * put the items into the memtable; answer the transactions. Queue order, journal order and order of effect are the same, and no reader sees
  * an unacknowledged write.
  *
@@ -148,12 +148,11 @@ export class GroupCommit {
   }
 
   async #commitGroup(): Promise<void> {
-    const { journal, memtables } = this.#options;
+    const { memtables } = this.#options;
     await this.#makeRoom();
     const group = this.#takeGroup();
     if (group.length === 0) return;
-    await journal.append();
-    await this.#check();
+    await this.#appendAndCheck();
     // The store may have failed during the wait; this group has then been rejected already.
     if (this.#failure !== undefined) return;
     for (const { submission } of group)
@@ -164,6 +163,19 @@ export class GroupCommit {
     memtables.applied();
     this.#finish(group);
     for (const { submission } of group) submission.done();
+  }
+
+  /** The check begins when a replay would find the entry. On some devices that is before it is durable, and the two waits overlap. */
+  async #appendAndCheck(): Promise<void> {
+    let checked: Promise<void> | undefined;
+    const beginCheck = (): void => {
+      checked ??= this.#check();
+      // Awaited below, unless the write fails: that error comes first.
+      checked.catch(() => {});
+    };
+    await this.#options.journal.append(beginCheck);
+    beginCheck();
+    await checked;
   }
 
   async #check(): Promise<void> {

@@ -165,9 +165,10 @@ export class Journal {
   /**
    * Writes the entry that was built; resolves when it is on stable storage.
    *
+   * @param visible - Called earlier, when a replay would find the entry, if the device can tell.
    * @throws {@link JournalWriteError} `ERR_HOLDFAST_JOURNAL_WRITE`: the outcome is unknown and nothing may follow.
    */
-  async append(): Promise<void> {
+  async append(visible?: () => void): Promise<void> {
     invariant(!this.#isWriting, "one journal entry is written at a time, and none after a failed one");
     const { block, checksum } = this.entry.finish({
       fsid: this.#fsid,
@@ -180,10 +181,12 @@ export class Journal {
     const lengthBlocks = block.length / BLOCK_BYTES;
     invariant(lengthBlocks <= this.freeBlocks, "a journal entry stays within its half");
     this.#isWriting = true;
+    this.#before = this.#newest;
+    this.#newest = { epoch: this.#epoch, address, checksum };
     try {
       const epoch = this.#epoch;
       const repeated = (): void => void this.#doubtfulEpochs.add(epoch);
-      const options = this.#canMove ? { isDurable: true, repeated } : { isDurable: true };
+      const options = { isDurable: true, repeated: this.#canMove ? repeated : undefined, visible };
       await this.#device.write(blockOffset(address), block, options);
     } catch (cause) {
       throw new JournalWriteError(this.#epoch, address, { cause });
@@ -193,8 +196,6 @@ export class Journal {
     this.#writtenBlocks += lengthBlocks;
     this.#index += 1;
     this.#previous = checksum;
-    this.#before = this.#newest;
-    this.#newest = { epoch: this.#epoch, address, checksum };
   }
 
   /**

@@ -27,4 +27,15 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  {
+    rule: "check-after-write",
+    omission: "a member checks for its eviction while its journal write is still on its way",
+    edits: [
+      {
+        file: "packages/item-store/src/journal.ts",
+        text: "await this.#device.write(",
+        replacement: "visible?.(); await this.#device.write(",
+      },
+    ],
+  },
 ];

@@ -230,8 +230,8 @@ export const MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/item-store/src/group-commit.ts",
-        text: "await this.#check();",
-        replacement: "",
+        text: "checked ??= this.#check();",
+        replacement: "checked ??= Promise.resolve();",
       },
     ],
   },

@@ -1,7 +1,7 @@
 /*
  * The check after every journal write (W1 in ARCHITECTURE.md): announce, then read.
  *
- * The member reads the device after its write has completed. The read must show the term in which the member was counted in, no
+ * The member reads the device once its write is visible to others. The read must show the term in which the member was counted in, no
  * announcement of a later term, and no eviction of the member. Any later replay of the journal then sees the write.
  *
  * If a later term is announced, the write waits until that term's server has counted the member in. The check is then repeated.

@@ -24,6 +24,7 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "retain-reached-nodes" },
   { name: "journal-check", aim: ["--faults", "hold-member"] },
   { name: "superseded-term-waits", aim: ["--faults", "hold-member", "--chaos", "8000"] },
+  { name: "check-after-write", aim: ["--faults", "hold-member"] },
   { name: "tails-in-memtables" },
   { name: "tails-in-merges" },
   { name: "session-dedupe" },

@@ -52,8 +52,16 @@ export class SimulatedDevice implements BlockDevice {
     const offset = Number(offsetBytes);
     if (this.#process.isDead) return done.promise;
     const isFailing = this.#disk.chanceOfError("write", this.#process);
-    const { isDurable, repeated } = options;
-    const landed = (): void => this.#complete(() => done.resolve());
+    const { isDurable, repeated, visible } = options;
+    const resolve = (): void => this.#complete(() => done.resolve());
+    const landed = (): void => {
+      // Only some devices tell when a write is visible.
+      if (visible === undefined || this.#process.random.chance(0.5)) return resolve();
+      this.#complete(() => {
+        visible();
+        this.#disk.world.after(this.#disk.latencyMs(0, this.#process), resolve);
+      });
+    };
     // A failed write may land all the same, whole, at any time: it stays submitted.
     this.#disk.submit({
       process: this.#process,
