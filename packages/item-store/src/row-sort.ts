@@ -83,8 +83,8 @@ class RowSort {
       if (this.#endsStep(group)) yield;
       const isSmall = end - start < COUNTED_ROWS_MIN;
       if (isSmall) this.#insertEach(start, end);
-      for (let shift = 0; !isSmall && shift < 32; shift += 8) {
-        if (((differingBits >>> shift) & 0xff) === 0) continue;
+      for (let shift = 0; shift < 32; shift += 8) {
+        if (isSmall || ((differingBits >>> shift) & 0xff) === 0) continue;
         this.#countByte(start, end, shift);
         if (this.#endsStep(group)) yield;
       }

@@ -145,7 +145,7 @@ export class Dataset {
   /**
    * The value of a key, undefined if there is none.
    *
-   * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when the key is empty or has more than 21 bytes.
+   * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when the key is empty or has more than 1,024 bytes.
    */
   get(key: Bytes, signal?: AbortSignal): Promise<Uint8Array | undefined> {
     let own: Key;

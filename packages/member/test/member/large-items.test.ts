@@ -76,3 +76,20 @@ test("a small volume refuses a long value with its own limit and the remedy, and
 
   expect((await world.finish(data.get("k")))?.length).toBe(102_400);
 });
+
+test("a volume that fills up with its longest values refuses the next one, and keeps the others when their writer dies", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 32 * MIB });
+  const server = await world.open();
+  const writer = await world.open();
+  const data = await world.finish(writer.member.dataset());
+  let count = 0;
+  const fill = async (): Promise<void> => {
+    for (; ; count += 1) await world.finish(data.put(`k${1000 + count}`, new Uint8Array(208_896)));
+  };
+
+  await expect(fill()).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
+  writer.host.kill();
+
+  expect(count).toBeGreaterThan(40);
+  expect(await world.finish(keysOf(await world.finish(server.member.dataset()), {}))).toHaveLength(count);
+});
