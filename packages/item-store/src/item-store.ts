@@ -201,10 +201,12 @@ export class ItemStore {
     });
     this.#router = new Router(ports, this.#shipping);
     this.#order = new WriteOrder(this.#router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX);
+    const unleased = { ...ports, lease: { isValid: true, valid: () => Promise.resolve() } };
     this.#executor = new Executor({
       ...this.#transactionSources(() => this.#check()),
       known: (key) => this.#known(key),
-      scan: (range, given) => scanPages(this.#scanSources(given), range, this.#ranges.within(range), given),
+      scan: (range, given) =>
+        scanPages({ ...this.#scanSources(given), ports: unleased }, range, this.#ranges.within(range), given),
       onWrite: () => {
         this.#servingEpoch = this.#journal.epoch;
       },

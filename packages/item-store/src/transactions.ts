@@ -45,7 +45,7 @@ export const TRANSACTION_READS_MAX = 65_536;
 const EAGER_ATTEMPTS = 3;
 
 /** Attempts after which turns at the server have their full length. */
-const PATIENT_ATTEMPTS = 7;
+const PATIENT_ATTEMPTS = 6;
 
 /** Longest pause between two attempts, in milliseconds; the pauses are random below a bound that doubles up to it. */
 const PAUSE_MS_MAX = 32;
@@ -87,7 +87,8 @@ export async function runTransaction<T>(
   signal: AbortSignal | undefined,
 ): Promise<T> {
   const { ports, commits, turns } = sources;
-  let found = NOTHING_FOUND;
+  const guess = sources.router.lastWrites.take();
+  let found: Found = guess === undefined ? NOTHING_FOUND : { values: guess, isOfOneMoment: false };
   let isSlow = false;
   let endTurn: (() => void) | undefined;
   try {
@@ -231,6 +232,8 @@ class Attempt implements Transaction, Watcher {
     if (this.isOvertaken && !router.needsServer(call)) return false;
     const itemsBytes = checkedSizeBytes(operations, itemsBytesMax);
     const { held, result } = await router.route(call);
+    if (result?.outcome === OperateOutcome.done && this.#given.turn !== undefined)
+      router.lastWrites.remember(this.#byName(operations));
     if (held === undefined) return this.#isDone(result);
     // Another attempt may have committed while this one was coming back from its await: look once more.
     const isValid = (await this.#validate(held)) && !this.isOvertaken;

@@ -15,8 +15,17 @@ export class ServedRig {
   readonly host: Member;
   readonly guest: Member;
   readonly executor: Promise<OperationExecutor>;
-  readonly caller: OperationCaller = { rid: 2n, term: 1n, signal: makeAborter().signal, onError: () => {} };
+  readonly caller: OperationCaller = {
+    rid: 2n,
+    term: 1n,
+    signal: makeAborter().signal,
+    onError: () => {},
+    confirmReign: async () => {
+      this.confirmCount += 1;
+    },
+  };
   hostTerm = 1n;
+  confirmCount = 0;
 
   constructor(limits: Partial<ItemStoreOptions> = {}) {
     const offered = deferred<OperationExecutor>();
@@ -62,12 +71,13 @@ export async function writerAfterTheTerm(): Promise<string> {
   return rig.host.checkCount > 0 ? "host" : "guest";
 }
 
-/** The renewals of an ended lease that precede the answer to a shipped read. */
-export async function renewalsBeforeAnswer(): Promise<number> {
+/** The checks of the reign that a shipped get and a shipped scan cause while the lease stays over. */
+export async function checksWithoutLease(): Promise<number> {
   const rig = new ServedRig();
   rig.host.isLeaseValid = false;
   await rig.guest.store.get(key("k"));
-  return rig.host.renewalCount;
+  await rig.guest.store.scan({ start: key("k"), end: key("kz") }).next();
+  return rig.confirmCount;
 }
 
 /** The slots that a sweep leaves to a member. */

@@ -17,7 +17,12 @@ const RULES = [
     "writerAfterTheTerm",
     "guest",
   ],
-  ["D15: a shipped read waits for the server's lease", "shipped-reads-need-lease", "renewalsBeforeAnswer", 1],
+  [
+    "D15: without a lease the reign is checked for each read",
+    "shipped-reads-need-lease",
+    "checksWithoutLease",
+    2,
+  ],
 ] as const;
 
 const original = { ...rigs };

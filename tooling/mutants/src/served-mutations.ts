@@ -77,7 +77,9 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
   {
     rule: "shipped-reads-need-lease",
     omission: "a server answers reads after its own lease has ended",
-    edits: [{ file: `${SERVED}/executor.ts`, text: "if (ports.lease.isValid)", replacement: "" }],
+    edits: [
+      { file: `${SERVED}/executor.ts`, text: "!this.#sources.ports.lease.isValid", replacement: "false" },
+    ],
   },
   {
     rule: "parts-exclude-whole",

@@ -42,6 +42,8 @@ export interface OperationCaller {
   readonly term: bigint;
   /** Aborts when the member is gone or the reign is over. */
   readonly signal: AbortSignal;
+  /** Resolves if the server had no successor at the time of the call. */
+  readonly confirmReign: () => Promise<void>;
   /** Told of an error for which an operation is declined. */
   readonly onError: (error: unknown) => void;
 }
@@ -70,7 +72,7 @@ export interface ExecutorSources extends RoundSources {
   readonly ports: StorePorts;
   /** Looks a key up in memory, if its lock is cached and the lease is valid. */
   known(key: Key): Lookup;
-  /** Scans under locks. */
+  /** Scans under locks, without a look at the lease. */
   scan(range: KeyRange, options: ScanOptions): AsyncIterable<readonly ScanItem[]>;
   /** Called for each shipped write. */
   onWrite(): void;
@@ -114,7 +116,7 @@ export class Executor implements OperationExecutor {
   ): Promise<ShipmentResult> {
     await this.#sources.commits.settled(this.#drainedPosition);
     if (!this.#isLive(caller)) return DECLINED;
-    if (scan !== undefined) return (await attempt(this.#scan(scan, caller), caller)) ?? DECLINED;
+    if (scan !== undefined) return (await this.#confirmed(this.#scan(scan, caller), caller)) ?? DECLINED;
     const recorded =
       slot === undefined || writes.length === 0 ? writes : [...writes, slotItem(caller.rid, slot)];
     const work = { caller, reads: reads.map(named), writes: recorded.map(named), failureCount };
@@ -223,7 +225,7 @@ export class Executor implements OperationExecutor {
   ): Promise<ShipmentResult> {
     const { caller, reads, failureCount } = work;
     if (turn !== undefined) await this.#awaitTentative(reads);
-    const items = await attempt(this.#atOneMoment(reads, caller), caller);
+    const items = await this.#confirmed(this.#atOneMoment(reads, caller), caller);
     if (turn !== undefined) this.#kept.queues.leave(turn);
     if (items === undefined || shippedBytes(items) > SHIPPED_BYTES_MAX) return DECLINED;
     const isSettled =
@@ -267,18 +269,22 @@ export class Executor implements OperationExecutor {
     );
     const wanted = new Map<CachedRange, LockMode>();
     for (const { range } of past.values()) want(wanted, range, "read");
-    for (;;) {
-      const held = await acquireAll(ports.locks, wanted, signal);
-      try {
-        const now = await readAtOneMoment(past, reads);
-        if (now === undefined) return undefined;
-        // D15: checked after the data was fetched.
-        if (ports.lease.isValid) return items.map(({ name, key }) => ({ key, value: now.get(name)?.value }));
-      } finally {
-        releaseAll(held);
-      }
-      await ports.lease.valid(signal);
+    const held = await acquireAll(ports.locks, wanted, signal);
+    try {
+      const now = await readAtOneMoment(past, reads);
+      return now && items.map(({ name, key }) => ({ key, value: now.get(name)?.value }));
+    } finally {
+      releaseAll(held);
     }
+  }
+
+  /** D15. Waiting for a renewal would not do: on a slow device the server's short lease is over before each renewal arrives. */
+  #confirmed<T>(reading: Promise<T>, caller: OperationCaller): Promise<T | undefined> {
+    const confirm = async (found: T): Promise<T> => {
+      if (!this.#sources.ports.lease.isValid) await caller.confirmReign();
+      return found;
+    };
+    return attempt(reading.then(confirm), caller);
   }
 
   async #scan(

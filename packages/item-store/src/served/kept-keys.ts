@@ -7,8 +7,8 @@
 import { type Cancel, type Clock, doublingPause } from "@holdfast/environment";
 import { NameQueues, type Place } from "./name-queues.ts";
 
-/** Length of a turn after the first failure. It doubles with each further one. */
-const KEPT_MS_MIN = 20;
+/** Length of a turn after the first failure: enough for a round trip on a busy machine. It doubles with each further one. */
+const KEPT_MS_MIN = 50;
 
 /** The longest turn. A slower body gets none. */
 export const KEPT_MS_MAX = 1000;

@@ -20,6 +20,7 @@ import {
   shippedBytes,
   STARVING_FAILURES,
 } from "./messages.ts";
+import { LastWrites } from "./last-writes.ts";
 import { OwnParts } from "./parts.ts";
 import type { Departure, Shipping } from "./shipping.ts";
 
@@ -48,6 +49,7 @@ export type Route =
 /** Routes the calls of one store. */
 export class Router {
   readonly parts: OwnParts;
+  readonly lastWrites: LastWrites;
   readonly #ports: StorePorts;
   readonly #shipping: Shipping;
   /** The served ranges, and when a server last said so. */
@@ -56,6 +58,7 @@ export class Router {
 
   constructor(ports: StorePorts, shipping: Shipping) {
     this.parts = new OwnParts(ports.locks);
+    this.lastWrites = new LastWrites(ports.clock);
     this.#ports = ports;
     this.#shipping = shipping;
   }

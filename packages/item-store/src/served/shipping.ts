@@ -110,15 +110,12 @@ export class Shipping {
     // The former server may have been this member. Its own lock would not wait for its journal.
     await commits.settled(commits.position);
     const range = ranges.of(key);
-    for (;;) {
-      const hold = await ports.locks.acquire(range.range, "read");
-      try {
-        const value = await reads.get(key, range);
-        if (ports.lease.isValid) return value;
-      } finally {
-        hold.release();
-      }
-      await ports.lease.valid();
+    // No lease is needed: the slot can be stale only after an eviction, and then nothing is repeated.
+    const hold = await ports.locks.acquire(range.range, "read");
+    try {
+      return await reads.get(key, range);
+    } finally {
+      hold.release();
     }
   }
 }

@@ -211,8 +211,8 @@ test("D19: a body that never ends holds other writers up for one turn only", asy
 
   await crowd.finish(other.items.put("counter", "6"));
 
-  expect(crowd.world.clock.now() - sinceMs).toBeGreaterThan(10);
-  expect(crowd.world.clock.now() - sinceMs).toBeLessThanOrEqual(30);
+  expect(crowd.world.clock.now() - sinceMs).toBeGreaterThan(40);
+  expect(crowd.world.clock.now() - sinceMs).toBeLessThanOrEqual(60);
 });
 
 test("overlapping reads of one key in a transaction give one value", async () => {
@@ -268,4 +268,17 @@ test("a range that members write along with a served one becomes served, however
   await crowd.finish(other.items.batch(changes));
 
   expect(await crowd.states()).toEqual(["c served", "t served"]);
+});
+
+test("an increment in a loop beside others costs two operations", async () => {
+  const { crowd, one } = await gather(4);
+  await crowd.contend();
+  const operations = async (): Promise<number> => Number((await crowd.served())[0]?.operations);
+  const before = await operations();
+
+  await crowd.finish(
+    Promise.all(crowd.members.slice(1).map((member) => crowd.repeat(100, () => increment(member)))),
+  );
+
+  expect(((await operations()) - before) / Number(await crowd.read(one))).toBeLessThan(2.2);
 });

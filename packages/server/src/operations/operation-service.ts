@@ -134,7 +134,14 @@ export class OperationService implements Service, NearServer {
     const aborter = makeAborter();
     const onError = (err: unknown): void =>
       log.debug({ event: "operation.declined", rid, err }, "a member must do its operation itself");
-    const caller = { rid, term: leadership.term, signal: aborter.signal, aborter, onError };
+    const caller = {
+      rid,
+      term: leadership.term,
+      signal: aborter.signal,
+      aborter,
+      onError,
+      confirmReign: () => leadership.check(),
+    };
     this.#callers.set(rid, caller);
     return caller;
   }
