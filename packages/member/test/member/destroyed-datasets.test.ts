@@ -205,3 +205,24 @@ test("main, unknown names and names in use are refused", async () => {
       code: "ERR_HOLDFAST_DATASET_EXISTS",
     });
 });
+
+test("X1: writers whose range is served fail when their dataset is destroyed, and leave no item", async () => {
+  const { world, server, user } = await stage();
+  const destructions: Promise<void>[] = [];
+  server.host.onLog = ({ facts }) => {
+    if (facts.event === "range.changed" && destructions.length === 0)
+      destructions.push(server.member.destroyDataset("old"));
+  };
+
+  const writers = [user, await world.open()].map(async ({ member }) => {
+    const old = await member.dataset("old");
+    for (let count = 0; count < 1000; count += 1) await old.put("k", String(count));
+  });
+
+  expect(await world.finish(Promise.allSettled(writers))).toMatchObject([
+    { reason: DESTROYED },
+    { reason: DESTROYED },
+  ]);
+  await world.finish(Promise.all(destructions));
+  expect(await remains(world, server)).toEqual([]);
+});
