@@ -13,6 +13,12 @@ import { Dataset } from "./dataset.ts";
 /** Bytes of keys in one batch of deletions: it fits the shortest journal, which cannot grow on a full volume. */
 const BATCH_KEY_BYTES = 16_384;
 
+/** Locks that are asked for at a time. All 256 at once would hold up the server's other work. */
+const RECALLS_AT_ONCE = 32;
+
+/** Fewer items than these are deleted sooner than they are written out and dropped. */
+const FLUSH_BYTES_MIN = 1_048_576;
+
 /** What the removal needs of the server of this process. Both calls reject if another server has followed it. */
 export interface RemainsServer {
   /** Takes the segments that hold only items of this dataset out of the manifest. */
@@ -50,7 +56,7 @@ export class Remains {
     // First, because the next step may need the space.
     await this.#server.dropSegments(dataset);
     if (await this.#recall(dataset)) {
-      await this.#store.flush();
+      if (this.#store.stats().memtableBytes >= FLUSH_BYTES_MIN) await this.#store.flush();
       await this.#server.dropSegments(dataset);
       await this.#deleteAll(datasetRange(dataset));
     }
@@ -63,13 +69,16 @@ export class Remains {
 
   /** Reads under each lock, which makes other members write their items into segments. False if there is no item. */
   async #recall(dataset: bigint): Promise<boolean> {
-    const found = Array.from({ length: 256 }, async (_, byte) => {
-      const range = prefixRange(dataset, Uint8Array.of(byte));
-      for await (const page of this.#store.scan(range, { limit: 1, signal: this.#signal }))
-        return page.length > 0;
-      return false;
+    let hasItems = false;
+    const lanes = Array.from({ length: RECALLS_AT_ONCE }, async (_, lane) => {
+      for (let byte = lane; byte <= 0xff; byte += RECALLS_AT_ONCE) {
+        const range = prefixRange(dataset, Uint8Array.of(byte));
+        for await (const page of this.#store.scan(range, { limit: 1, signal: this.#signal }))
+          hasItems ||= page.length > 0;
+      }
     });
-    return (await Promise.all(found)).includes(true);
+    await Promise.all(lanes);
+    return hasItems;
   }
 
   async #deleteAll(range: KeyRange): Promise<void> {
