@@ -1,3 +1,4 @@
+export * from "./hand-over-messages.ts";
 export * from "./lock-errors.ts";
 export * from "./lock-messages.ts";
 export * from "./lock-mode.ts";

@@ -15,6 +15,7 @@ import {
   uint,
   uint64,
 } from "@holdfast/wire-format";
+import { NameGrant, NamesRelease } from "./hand-over-messages.ts";
 import { termOfWriteSeq, WRITE_SEQ_COUNTER_BITS } from "./write-seq.ts";
 
 /** Command numbers of named locks on a session. */
@@ -149,24 +150,6 @@ export const NameClaim: MessageCodec<NameClaim> = message("NameClaim", {
   mode,
   mayWait: bool,
   holding: array(token, NAMED_LOCK_LIMITS.holding),
-});
-
-/** The answer to a claim. */
-export interface NameGrant {
-  readonly token: bigint;
-}
-
-/** Codec of {@link NameGrant}. */
-export const NameGrant: MessageCodec<NameGrant> = message("NameGrant", { token });
-
-/** Ends claims, whether they hold or wait. */
-export interface NamesRelease {
-  readonly ids: readonly number[];
-}
-
-/** Codec of {@link NamesRelease}. */
-export const NamesRelease: MessageCodec<NamesRelease> = message("NamesRelease", {
-  ids: array(uint, NAMED_LOCK_LIMITS.released),
 });
 
 /** One step of a cycle: a member holds one lock and waits for the lock that the next step holds. */

@@ -49,7 +49,7 @@ export interface NamedLockServerOptions {
 
 const OPTIONS: OptionChecks<NamedLockServerOptions> = {
   term: bigintIn(1n, U64_MAX),
-  clock: objectWith("now", "at"),
+  clock: objectWith("now", "at", "yield"),
   log: objectWith("debug", "info", "warn", "error"),
   leaseMaxMs: integerIn(1, LOCK_LEASE_MAX_MS),
   store: objectWith("list", "put", "remove"),

@@ -6,6 +6,7 @@
  */
 import { type Cancel, copyBytes } from "@holdfast/environment";
 import {
+  type BodyCodec,
   DEFAULT_LOCK_LEASE_MS,
   LOCK_REFUSALS,
   LockList,
@@ -19,7 +20,7 @@ import {
   WaitCycle,
   wireDuration,
 } from "@holdfast/lock-protocol";
-import { type MessageCodec, MessageError } from "@holdfast/wire-format";
+import { MessageError } from "@holdfast/wire-format";
 import type { Claim } from "../named/claim.ts";
 import { listNames } from "../named/list-names.ts";
 import { type Decision, NameTable } from "../named/name-table.ts";
@@ -103,8 +104,9 @@ export class NamedLockServer {
         return decoded(NameClaim, body, respond, (claim) => this.#claim(lessee, claim, respond));
       case NAMED_LOCK_COMMANDS.releaseNames:
         return decoded(NamesRelease, body, respond, ({ ids }) => {
-          this.#release(lessee, ids);
-          respond(0, EMPTY);
+          // The next holder goes first. Otherwise this answer would be written before its grant.
+          if (this.#release(lessee, ids)) this.#after(this.#options.clock.yield(), () => respond(0, EMPTY));
+          else respond(0, EMPTY);
         });
       case NAMED_LOCK_COMMANDS.renewNames:
         return this.#renew(lessee, respond);
@@ -266,7 +268,8 @@ export class NamedLockServer {
     this.#answer(this.#table.add(claim, sinceMs));
   }
 
-  #release(lessee: Lessee, ids: Iterable<number>): void {
+  /** True if a lock has gone to a waiter. */
+  #release(lessee: Lessee, ids: Iterable<number>): boolean {
     const claims: ServedClaim[] = [];
     for (const id of ids) {
       const claim = lessee.claims.get(id);
@@ -275,9 +278,11 @@ export class NamedLockServer {
       claims.push(claim);
       this.#forget(claim);
     }
-    this.#answer(this.#table.remove(claims, this.#options.clock.now()));
+    const grants = this.#table.remove(claims, this.#options.clock.now());
+    this.#answer(grants);
     for (const { token, respond } of claims)
       if (token === undefined) respond?.(NAMED_LOCK_REFUSALS.taken, EMPTY);
+    return grants.length > 0;
   }
 
   #answer(decisions: readonly Decision<ServedClaim>[]): void {
@@ -353,12 +358,7 @@ export class NamedLockServer {
   }
 }
 
-function decoded<V>(
-  codec: MessageCodec<V>,
-  body: Uint8Array,
-  respond: Respond,
-  use: (value: V) => void,
-): void {
+function decoded<V>(codec: BodyCodec<V>, body: Uint8Array, respond: Respond, use: (value: V) => void): void {
   let value: V;
   try {
     value = codec.decode(body);
