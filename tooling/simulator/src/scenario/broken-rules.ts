@@ -41,7 +41,7 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "served-under-lock", aim: ["--faults", "wall-jump"] },
   { name: "shipped-reads-validated", aim: ["--faults", "wall-jump"] },
   { name: "writes-keep-order", aim: ["--faults", "wall-jump"] },
-  { name: "conflict-ends-courtesy", aim: ["--faults", "wall-jump"] },
+  { name: "conflict-ends-courtesy", aim: ["--chaos", "500"] },
   { name: "no-courtesy-when-wanted", aim: ["--faults", "ghost-writes,crash"] },
   { name: "parts-exclude-whole", aim: ["--faults", "wall-jump"] },
   { name: "part-bounds", aim: ["--faults", "wall-jump"] },

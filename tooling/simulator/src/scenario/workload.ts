@@ -78,7 +78,7 @@ export class Workload {
     );
   }
 
-  /** No client begins another call. */
+  /** No client begins another call, and each visitor comes one last time. */
   stop(): void {
     this.#isStopping = true;
   }
@@ -117,13 +117,14 @@ export class Workload {
 
   async #visit(host: Host, client: number, random: RandomStream): Promise<void> {
     const { world, fleet } = this.#options;
-    while (true) {
+    for (let isLast = false; !isLast;) {
       await world.sleep(random.range(0, VISIT_PAUSE_MAX_MS));
-      if (this.#isStopping) return;
+      // Under faults few servers outlast an absence, so one more follows them.
+      isLast = this.#isStopping;
       fleet.start(host);
       const deadlineMs = world.nowMs + VISIT_PATIENCE_MS;
       while (host.member === undefined && world.nowMs < deadlineMs) await world.sleep(VISIT_POLL_MS);
-      if (host.member !== undefined && random.chance(ABSENCE_PROBABILITY)) {
+      if (host.member !== undefined && (isLast || random.chance(ABSENCE_PROBABILITY))) {
         const newWrite = (key: string): KeyWrite => this.#newWrite(key, random, 0);
         await playAbsence(host, client, { world, fleet, calls: this.#calls, random, newWrite });
       }
