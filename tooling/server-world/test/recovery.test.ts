@@ -3,10 +3,12 @@ import { deferred, MIB } from "@holdfast/environment";
 import { ReclaimRequest } from "@holdfast/lock-protocol";
 import { SeededRandom } from "@holdfast/memory-ports";
 import { COMMAND_FAREWELL } from "@holdfast/net-reliable";
+import { REPLAYS_MAX } from "@holdfast/server";
 import {
   Command,
   DEFAULT_MEMBER_TIMING,
   FenceRequest,
+  JoinReply,
   MEMBERS_MAX,
   recoveryMaxMsOf,
   Refusal,
@@ -439,4 +441,22 @@ test("Y4: on a volume with the most members, a new one takes the place of one th
 
   expect(await volume.peer(C).ask(Command.join, JOIN)).toBe(Refusal.tooManyMembers);
   expect(await volume.members()).not.toContain(A);
+});
+
+test("the journals of a crowd that is evicted at once are not all in memory together", async () => {
+  const crowd = Array.from({ length: REPLAYS_MAX + 3 }, (_, index) => BigInt(100 + index));
+  const volume = await RecoveryStage.start(crowd, 64 * MIB);
+  const replies = Promise.all(crowd.map((rid) => volume.peer(rid).session.request(Command.join, JOIN)));
+  await volume.wait(30);
+  const unread = new Set((await replies).map((reply) => JoinReply.decode(reply).journal[0]?.start));
+  await volume.crash();
+  const reading = deferred<void>();
+  volume.stage.world.device.onRead = (block) => (unread.delete(block) ? reading.promise : undefined);
+
+  await volume.wait(recoveryMs + 30);
+  expect(unread.size).toBe(3);
+
+  reading.resolve();
+  await volume.wait(30);
+  expect(await volume.members()).toEqual([]);
 });

@@ -48,6 +48,9 @@ export interface EvictionsOptions {
 /** Delay before an eviction that lacked space is retried. */
 const RETRY_MS = 1000;
 
+/** Replays at a time. Each holds a journal in memory, and a whole crowd may be evicted at once. */
+export const REPLAYS_MAX = 8;
+
 /** Members that one line of the log names. */
 const WAITING_LOGGED_MAX = 64;
 
@@ -68,6 +71,9 @@ export class Evictions {
   /** Evictions that wait for space, those that wait longest first. */
   readonly #waiting: Set<bigint> = new Set();
   readonly #retries: Deadlines;
+  #replayCount = 0;
+  /** Functions that start the replays above the limit. */
+  readonly #queued: (() => void)[] = [];
   #isClosing = false;
 
   constructor(options: EvictionsOptions) {
@@ -127,7 +133,7 @@ export class Evictions {
     const { committer, log, onDone } = this.#options;
     const record = await committer.read((trees) => trees.members.get(rid));
     if (record !== undefined) {
-      const replayed = await this.#replay(rid, record);
+      const replayed = await this.#replayInTurn(rid, record);
       if (replayed === undefined) return this.#retries.arm(rid, RETRY_MS);
       await this.#quarantineGrants(rid);
       await this.#remove(rid, record, replayed);
@@ -140,6 +146,21 @@ export class Evictions {
     // Also when the record was already gone: only the first entry of this set logs for all, so it must not be stale.
     this.#waiting.delete(rid);
     onDone(rid);
+  }
+
+  async #replayInTurn(rid: bigint, record: MemberRecord): Promise<Replayed | undefined> {
+    this.#replayCount += 1;
+    try {
+      if (this.#replayCount > REPLAYS_MAX) {
+        await new Promise<void>((resolve) => this.#queued.push(resolve));
+        // The next server starts from the mark.
+        if (this.#isClosing) return undefined;
+      }
+      return await this.#replay(rid, record);
+    } finally {
+      this.#replayCount -= 1;
+      this.#queued.shift()?.();
+    }
   }
 
   /** Step 2. Undefined when there is no space; nothing is left of the attempt then. */
