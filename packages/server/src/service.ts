@@ -59,8 +59,6 @@ export interface Service {
   /** Its requests, by command number. */
   readonly commands: ReadonlyMap<number, Handler>;
   readonly directCommands?: ReadonlyMap<number, DirectHandler>;
-  /** Parts of a report to a new server. They are accepted from recorded members, present or not, and prolong the grace period. */
-  readonly reportCommands?: ReadonlyMap<number, Handler>;
   /**
    * The opening is recorded, so commits are possible. Called before the first request. Each of `members` may hold locks of an earlier
    * server until it has entered or is removed.
@@ -72,8 +70,6 @@ export interface Service {
   memberGone?(rid: bigint): void;
   /** A member's locks may go to others. It may be called several times for one member. */
   memberRemoved?(rid: bigint, how: Removal): void;
-  /** Evidence of death was committed for a member that was evicted without any. */
-  memberDead?(rid: bigint): void;
   /** True while something waits for this member. A service that has this hook also calls `roster.want` when such a wait begins. */
   isWanted?(rid: bigint): boolean;
   /** The reign is over. */
@@ -85,18 +81,15 @@ export class Services implements Service {
   readonly #services: readonly Service[];
   readonly commands: ReadonlyMap<number, Handler>;
   readonly directCommands: ReadonlyMap<number, DirectHandler>;
-  readonly reportCommands: ReadonlyMap<number, Handler>;
 
   constructor(services: readonly Service[]) {
     this.#services = services;
     const plain = services.flatMap(({ commands }) => [...commands]);
     const direct = services.flatMap(({ directCommands = [] }) => [...directCommands]);
-    const reports = services.flatMap(({ reportCommands = [] }) => [...reportCommands]);
-    const numbers = [...plain, ...direct, ...reports].map(([command]) => command);
+    const numbers = [...plain, ...direct].map(([command]) => command);
     invariant(new Set(numbers).size === numbers.length, "each command belongs to one service");
     this.commands = new Map(plain);
     this.directCommands = new Map(direct);
-    this.reportCommands = new Map(reports);
   }
 
   opened(members: readonly bigint[]): void {
@@ -125,10 +118,6 @@ export class Services implements Service {
 
   memberRemoved(rid: bigint, how: Removal): void {
     for (const service of this.#services) service.memberRemoved?.(rid, how);
-  }
-
-  memberDead(rid: bigint): void {
-    for (const service of this.#services) service.memberDead?.(rid);
   }
 
   isWanted(rid: bigint): boolean {

@@ -23,7 +23,7 @@ import type { Roster } from "./roster.ts";
 
 /** Options of {@link Membership}. */
 export interface MembershipOptions
-  extends ServiceContext, Omit<FencingServiceOptions, "roster" | "onLooked" | "onConfirmed"> {
+  extends ServiceContext, Omit<FencingServiceOptions, "roster" | "onLooked"> {
   /** The server's own member. */
   readonly own: bigint;
   /** True if the server's term is the last one before a renewal. */
@@ -86,7 +86,6 @@ export class Membership implements Service {
     });
     this.fencing = new FencingService({
       ...options,
-      onConfirmed: (rid) => options.services.memberDead(rid),
       onLooked: () => options.compactor.freed(),
     });
     this.#members = new MemberService({
@@ -221,21 +220,8 @@ export class Membership implements Service {
     return reply;
   }
 
-  /** Takes a part of a member's report of locks on ranges. The last part completes its report to all services. */
+  /** Takes a part of a member's report of locks on ranges, after its earlier parts. */
   reclaim(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
-    return this.report(rid, body, (_, part, confirmation) => {
-      // If the member is already present, only the answer was lost.
-      if (!this.roster.isPresent(rid)) this.#reclaim(rid, part);
-      return Promise.resolve(confirmation);
-    });
-  }
-
-  /** Passes a part of a report to `take`, after the earlier parts and after confirming that its sender is a member. */
-  report(
-    rid: bigint,
-    body: Uint8Array,
-    take: (rid: bigint, part: Uint8Array, confirmation: Uint8Array) => Promise<Uint8Array>,
-  ): Promise<Uint8Array> {
     const part = copyBytes(body);
     this.roster.reporting(rid);
     const before = this.#reports.get(rid) ?? Promise.resolve();
@@ -245,7 +231,9 @@ export class Membership implements Service {
       this.#assertNotBarred(rid);
       // The time that this server took is not the member's delay.
       this.roster.reporting(rid);
-      return await take(rid, part, confirmation);
+      // If the member is already present, only the answer was lost.
+      if (!this.roster.isPresent(rid)) this.#reclaim(rid, part);
+      return confirmation;
     });
     const ended = report.then(
       () => {},

@@ -86,8 +86,6 @@ export class RequestRouter {
 
   #toService(rid: bigint, command: number, body: Uint8Array, respond: Respond): void {
     const { membership, services } = this.#options;
-    const report = services.reportCommands.get(command);
-    if (report !== undefined) return this.#answer(respond, membership.report(rid, body, report));
     if (!membership.roster.isPresent(rid)) return respond(Refusal.evicted, EMPTY_BODY);
     const direct = services.directCommands.get(command);
     if (direct !== undefined) return direct(rid, body, respond);

@@ -27,7 +27,7 @@ export interface UpgradeOptions {
 /** Upgrades the volume to {@link FORMAT_VERSION}, unless it already has that version. */
 export async function upgradeVolume(options: UpgradeOptions): Promise<void> {
   const { device, committer, leadership, region, log } = options;
-  const { formatVersion, release } = committer.committed;
+  const { formatVersion } = committer.committed;
   if (formatVersion === FORMAT_VERSION) return;
   const { superBlock } = await readSuperToRenew(device, VOLUME_FORMAT_HASH);
   if (superBlock.formatVersion !== FORMAT_VERSION) {
@@ -50,7 +50,6 @@ export async function upgradeVolume(options: UpgradeOptions): Promise<void> {
       event: "volume.upgraded",
       from: formatVersion,
       to: FORMAT_VERSION,
-      formerRelease: release,
       release: RELEASE,
     },
     "the volume has the format of this release now, and earlier ones cannot open it any more",

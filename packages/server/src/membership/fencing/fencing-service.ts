@@ -24,8 +24,6 @@ export interface FencingServiceOptions {
   readonly roster: Pick<Roster, "isConnected" | "condemn">;
   /** Called after each attempt to release a former member's blocks. */
   readonly onLooked: () => void;
-  /** Called when evidence of death is committed for a former member. */
-  readonly onConfirmed: (rid: bigint) => void;
   /** Called when background work fails. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;

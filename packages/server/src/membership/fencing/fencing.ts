@@ -47,8 +47,6 @@ export interface FencingOptions {
   readonly committer: Committer;
   /** Called after each attempt to release an owner's blocks. */
   readonly onLooked: () => void;
-  /** Called when evidence of death is committed for a former member. */
-  readonly onConfirmed?: (rid: bigint) => void;
   /** Called when background work fails. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
@@ -123,7 +121,6 @@ export class Fencing {
     if (owner === undefined) return false;
     if (owner.evidence.kind === "none") {
       log.info({ event: "member.confirmed-dead", rid, ...evidence }, "a member will never write again");
-      this.#options.onConfirmed?.(rid);
     }
     await this.#release(rid);
     return true;
