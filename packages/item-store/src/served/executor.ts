@@ -28,6 +28,7 @@ import {
   shippedBytes,
   type ShippedScan,
 } from "./messages.ts";
+import { RoundPace } from "./round-pace.ts";
 import type { Place } from "./name-queues.ts";
 import { type LockedWrite, type NamedItem, Rounds, type RoundSources, type Verdict } from "./rounds.ts";
 import { ownerOfSlot, SLOT_RANGE, slotItem, SLOTS_PER_MEMBER } from "./slots.ts";
@@ -93,6 +94,7 @@ interface Tentative {
 /** The executor of one store. */
 export class Executor implements OperationExecutor {
   readonly #sources: ExecutorSources;
+  readonly #pace: RoundPace;
   readonly #rounds: Rounds;
   readonly #kept: KeptKeys;
   readonly #tentative: Map<string, Tentative> = new Map();
@@ -101,7 +103,8 @@ export class Executor implements OperationExecutor {
 
   constructor(sources: ExecutorSources) {
     this.#sources = sources;
-    this.#rounds = new Rounds(sources);
+    this.#pace = new RoundPace(sources.ports.clock);
+    this.#rounds = new Rounds(sources, this.#pace);
     this.#kept = new KeptKeys(sources.ports.clock);
   }
 
@@ -163,6 +166,7 @@ export class Executor implements OperationExecutor {
     turn: Place<bigint> | undefined,
   ): Promise<ShipmentResult> {
     const { queues } = this.#kept;
+    if (turn !== undefined) this.#pace.turnUsed();
     const place = turn ?? queues.enter(names, work.caller.rid);
     if (place.blockedCount > 0) await place.ready?.promise;
     const isPromising = work.reads.every((read) => this.#isExpected(read));

@@ -13,6 +13,7 @@ import { type HeldLocks, releaseAll, submit } from "../submit.ts";
 import type { TransactionSources } from "../transactions.ts";
 import type { Watcher } from "../watches.ts";
 import { SHIPPED_BYTES_MAX } from "./messages.ts";
+import type { RoundPace } from "./round-pace.ts";
 
 /** An item with the name of its key. */
 export interface NamedItem extends Operation {
@@ -53,10 +54,12 @@ type Values = Map<string, Uint8Array | undefined>;
 /** The rounds of one store. */
 export class Rounds {
   readonly #sources: RoundSources;
+  readonly #pace: RoundPace;
   #waiting: Entry[] = [];
   #isRunning = false;
 
-  constructor(sources: RoundSources) {
+  constructor(sources: RoundSources, pace: RoundPace) {
+    this.#pace = pace;
     this.#sources = sources;
   }
 
@@ -68,6 +71,7 @@ export class Rounds {
   async commit(write: LockedWrite): Promise<Verdict> {
     const verdict = deferred<Verdict>();
     this.#waiting.push({ write, verdict, overtakenAt: undefined });
+    this.#pace.arrived(this.#waiting.length);
     if (!this.#isRunning) void this.#run();
     try {
       return await verdict.promise;
@@ -78,15 +82,16 @@ export class Rounds {
 
   async #run(): Promise<void> {
     this.#isRunning = true;
-    // Operations that arrived together join the first round.
-    await Promise.resolve();
     while (this.#waiting.length > 0) {
+      // Even without a wait, operations that arrived together join this round.
+      await this.#pace.gathered(this.#waiting.length);
       const round = this.#take();
       try {
         await this.#play(round);
       } catch (error) {
         for (const { verdict } of round) verdict.reject(error);
       }
+      this.#pace.played(round.length + this.#waiting.length);
     }
     this.#isRunning = false;
   }
