@@ -219,6 +219,32 @@ test("a member that needs the rests of many chunks on a full volume waits for on
   expect(await server.missingBlocks()).toBe(1);
 });
 
+test("a volume is not filled so far, through rests of chunks, that deletions make no room", async () => {
+  const server = await rig(16 * MIB);
+  await server.join(A);
+  const { start } = await server.take(A, CHUNK_BLOCKS);
+  const takeAll = async (): Promise<void> => {
+    for (;;) await server.take(A, CHUNK_BLOCKS);
+  };
+  await expect(takeAll()).rejects.toBeInstanceOf(NoSpaceError);
+  const blocks = 4 * CHUNK_BLOCKS;
+  const flush = {
+    operation: 10_000n,
+    seen: 0n,
+    blocks,
+    leastBlocks: blocks,
+    isOptional: false,
+    isWhole: false,
+  };
+  const reserved = ExtentMessage.decode(await server.space.take(A, TakeExtentRequest.encode(flush)));
+  await server.give(A, [{ start, lengthBlocks: 40 }]);
+
+  await expect(server.take(A, 300)).rejects.toBeInstanceOf(NoSpaceError);
+  await server.give(A, [reserved]);
+
+  expect(await server.take(A, 300)).toEqual({ start, lengthBlocks: 40 });
+});
+
 test("an operation that one server applied and the next one is asked for again happens once", async () => {
   const server = await rig();
   await server.join(A);

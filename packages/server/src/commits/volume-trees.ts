@@ -294,6 +294,11 @@ export class VolumeTrees {
     return Math.max(0, (await this.free.wholeBlocks()) - keptBlocks);
   }
 
+  /** True if more blocks are free, in pieces of any length, than new data must leave. */
+  get hasSpareBlocks(): boolean {
+    return this.free.freeBlocks > this.#options.sizes.kept.data;
+  }
+
   /** Keeps an extent from allocation until its owner is confirmed dead or, under {@link NOBODY}, until no tree reaches it. */
   async quarantine(extent: Extent, owner: bigint, term: bigint): Promise<void> {
     await this.#trees.quarantine.put(

@@ -92,6 +92,8 @@ export class SpaceService implements Service {
    * @throws `shortage` when there is none.
    */
   async #grantRest(trees: VolumeTrees, rid: bigint, shortage: NoSpaceError): Promise<Uint8Array> {
+    // Compaction moves items from remainders into reserved chunks. Filling the remainders again each time would use up the reserves.
+    if (!trees.hasSpareBlocks) throw shortage;
     const grants = await trees.members.grants(rid);
     const extent = await trees.free.allocateRest(grants.slice(0, NEIGHBOURS_MAX));
     if (extent === undefined) throw shortage;
