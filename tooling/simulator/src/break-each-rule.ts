@@ -4,6 +4,7 @@
 import { loadSimulator } from "./load-simulator.ts";
 import { BREAKABLE_RULES, type BreakableRule } from "./scenario/broken-rules.ts";
 import { parseSimulateArguments } from "./scenario/command-line.ts";
+import type { ScenarioResult } from "./scenario/run-scenario.ts";
 
 /** Several times the seeds that the best hidden rule needs: any change of the code gives each seed another run. */
 const SEEDS_MAX = 200;
@@ -29,14 +30,26 @@ async function main(names: readonly string[]): Promise<number> {
 
 /** Describes the first violation without the rule, and the arguments that repeat it. */
 async function findViolation({ name, aim = [] }: BreakableRule): Promise<string | undefined> {
-  const { MemberCluster, runSeeds } = await loadSimulator(new Set([name]));
-  const { last } = await runSeeds({
-    arguments: parseSimulateArguments(["--seeds", String(SEEDS_MAX), ...aim]),
-    makeCluster: () => new MemberCluster(),
-    onProgress: () => {},
-  });
+  const last = await lastRun(new Set([name]), ["--seeds", String(SEEDS_MAX), ...aim]);
   const violation = last?.violations[0];
   if (last === undefined || violation === undefined) return undefined;
+  const words = ["--seed", String(last.seed), ...aim];
+  // A fault of the intact code must not count as the catch.
+  const own = (await lastRun(new Set(), words))?.violations[0];
+  if (own !== undefined) throw new Error(`${words.join(" ")} fails with all rules intact: ${own.message}`);
   const [summary] = violation.message.split("\n");
-  return `${["--seed", last.seed, ...aim].join(" ")}\n  ${violation.type}: ${summary}`;
+  return `${words.join(" ")}\n  ${violation.type}: ${summary}`;
+}
+
+async function lastRun(
+  broken: ReadonlySet<BreakableRule["name"]>,
+  words: readonly string[],
+): Promise<ScenarioResult | undefined> {
+  const simulator = await loadSimulator(broken);
+  const { last } = await simulator.runSeeds({
+    arguments: parseSimulateArguments(words),
+    makeCluster: () => new simulator.MemberCluster(),
+    onProgress: () => {},
+  });
+  return last;
 }

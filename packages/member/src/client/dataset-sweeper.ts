@@ -39,7 +39,7 @@ const RETRY_MS_MAX = 60_000;
 
 /** What a sweeper works with. */
 export interface DatasetSweeperOptions {
-  readonly link: Pick<ServerLink, "request">;
+  readonly link: Pick<ServerLink, "request" | "termAfter">;
   readonly clock: Clock;
   readonly log: Logger;
   /** The time limit of closing. */
@@ -112,6 +112,8 @@ export class DatasetSweeper {
       this.#isDue = false;
       this.#cancelRetry();
       try {
+        // The link may still lead to the former server, whose refusal would look like that of a successor.
+        await this.#options.link.termAfter(term - 1n);
         await this.#sweep(store, this.#serverOf(term));
         this.#failureCount = 0;
       } catch (error) {
