@@ -1,0 +1,113 @@
+/*
+ * The port through which a cache fetches objects.
+ *
+ * One rule carries it: every byte that `read` yields belongs to the version that was asked for. A cache may therefore keep the
+ * beginning of a read that failed, and may join ranges that different processes fetched at different times.
+ *
+ * An origin makes one attempt for each call. Pauses and further attempts are the caller's job.
+ */
+import { type ErrorCategory, HoldfastError } from "./holdfast-error.ts";
+
+/** The longest `version` and `contentType` of an {@link OriginObject}, in bytes of UTF-8. Both are stored with each object. */
+export const ORIGIN_TEXT_BYTES_MAX = 255;
+
+/** The longest {@link Origin.address}, in bytes of UTF-8. It is stored with the cache. */
+export const ORIGIN_ADDRESS_BYTES_MAX = 1024;
+
+/** The present version of an object at its origin. */
+export interface OriginObject {
+  /** In bytes. */
+  readonly size: number;
+  /** Opaque, not empty, and equal in every process. It changes whenever the bytes change. */
+  readonly version: string;
+  /** False if each read costs as much as a read from byte 0. Such an object is best fetched by one read. Default: true. */
+  readonly hasRanges?: boolean | undefined;
+  /** The digest that the origin states for the whole object, as 64 lower-case hexadecimal digits. The caller verifies it. */
+  readonly sha256?: string | undefined;
+  /** A media type, in printable ASCII. */
+  readonly contentType?: string | undefined;
+  /** The time of the last change, in milliseconds since 1970. */
+  readonly modifiedMs?: number | undefined;
+  /** For how many milliseconds the origin allows this answer to be used without asking again, if it says so. */
+  readonly freshMs?: number | undefined;
+}
+
+/** An entry of a folder at an origin. Its name is complete, and ends with "/" for a folder. */
+export type OriginEntry =
+  | { readonly type: "folder"; readonly name: string }
+  | {
+      readonly type: "object";
+      readonly name: string;
+      readonly size: number;
+      readonly modifiedMs?: number | undefined;
+    };
+
+/** Where the objects of a cache come from. Calls fail with {@link OriginError}, or with `CancelledError` when their signal aborts. */
+export interface Origin {
+  /** Tells other processes how to open this origin. It is stored on the volume and shown, so it holds no secret. */
+  readonly address?: string | undefined;
+
+  /**
+   * Looks up the present version of an object.
+   *
+   * @param onProgress - Called while a long look-up advances. If a server states no size or no validator, the origin reads the whole
+   * object to find them.
+   */
+  describe(name: string, signal: AbortSignal, onProgress?: () => void): Promise<OriginObject>;
+
+  /**
+   * Yields exactly the bytes from `start` up to `end` (exclusive, at most the size) of one version, or fails. The origin does not change
+   * a chunk after yielding it. An empty chunk reports progress while the origin passes over bytes that were not asked for.
+   */
+  read(
+    name: string,
+    version: string,
+    start: number,
+    end: number,
+    signal: AbortSignal,
+  ): AsyncIterable<Uint8Array>;
+
+  /** Lists what lies directly in `folder` ("" or a name that ends with "/"), ordered by UTF-8 bytes. A missing folder is empty. */
+  list?(folder: string, signal: AbortSignal): AsyncIterable<OriginEntry>;
+
+  /** Releases connections and files. A later call opens them again. The code that made the origin closes it. */
+  close?(): Promise<void>;
+}
+
+/** Codes of {@link OriginError}. */
+export type OriginErrorCode =
+  /** Passing: no connection, no answer in time, an answer cut short, an overloaded server. */
+  | "ERR_HOLDFAST_ORIGIN_UNAVAILABLE"
+  /** Permanent: the origin has no object of this name, or cannot have one. */
+  | "ERR_HOLDFAST_ORIGIN_NOT_FOUND"
+  /** Permanent for this version: the origin has another one now. */
+  | "ERR_HOLDFAST_ORIGIN_CHANGED"
+  /** Permanent for this process: it lacks credentials, permission or trust in a certificate. Another process may succeed. */
+  | "ERR_HOLDFAST_ORIGIN_DENIED"
+  /** Permanent: the answer cannot be used, such as a forbidden redirect or bytes that contradict their digest. */
+  | "ERR_HOLDFAST_ORIGIN_INVALID";
+
+/** Facts of an {@link OriginError}. */
+export type OriginFacts = {
+  readonly origin?: string;
+  readonly name?: string;
+  /** The status of an HTTP answer. */
+  readonly status?: number;
+  /** The pause that the origin asks for before the next attempt. */
+  readonly retryAfterMs?: number;
+};
+
+const CATEGORIES: Readonly<Record<OriginErrorCode, ErrorCategory>> = {
+  ERR_HOLDFAST_ORIGIN_UNAVAILABLE: "retry",
+  ERR_HOLDFAST_ORIGIN_NOT_FOUND: "usage",
+  ERR_HOLDFAST_ORIGIN_CHANGED: "conflict",
+  ERR_HOLDFAST_ORIGIN_DENIED: "usage",
+  ERR_HOLDFAST_ORIGIN_INVALID: "protocol",
+};
+
+/** An origin did not deliver. The message and the facts hold no secret, so they may be passed to other members. */
+export class OriginError extends HoldfastError<OriginErrorCode, OriginFacts> {
+  constructor(code: OriginErrorCode, message: string, facts: OriginFacts = {}, options?: ErrorOptions) {
+    super(code, CATEGORIES[code], message, facts, options);
+  }
+}
