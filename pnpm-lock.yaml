@@ -581,6 +581,9 @@ importers:
       '@holdfast/net-reliable':
         specifier: workspace:^
         version: link:../net-reliable
+      '@holdfast/object-store':
+        specifier: workspace:^
+        version: link:../object-store
       '@holdfast/quorum':
         specifier: workspace:^
         version: link:../quorum
@@ -643,6 +646,31 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/object-store:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:^
+        version: link:../environment
+      '@holdfast/wire-format':
+        specifier: workspace:^
+        version: link:../wire-format
+    devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
@@ -782,6 +810,9 @@ importers:
       '@holdfast/net-reliable':
         specifier: workspace:^
         version: link:../net-reliable
+      '@holdfast/object-store':
+        specifier: workspace:^
+        version: link:../object-store
       '@holdfast/quorum':
         specifier: workspace:^
         version: link:../quorum
@@ -834,6 +865,9 @@ importers:
       '@holdfast/net-reliable':
         specifier: workspace:^
         version: link:../net-reliable
+      '@holdfast/object-store':
+        specifier: workspace:^
+        version: link:../object-store
       '@holdfast/quorum':
         specifier: workspace:^
         version: link:../quorum

@@ -10,6 +10,13 @@ export const uint: Kind<number> = {
   unpack: checkedUint,
 };
 
+/** Unsigned integer up to 2^53−1, a number. */
+export const uint53: Kind<number> = {
+  kind: "uint53",
+  pack: checkedUint53,
+  unpack: checkedUint53,
+};
+
 /** Unsigned 64-bit integer, a bigint. */
 export const uint64: Kind<bigint> = {
   kind: "uint64",
@@ -82,6 +89,12 @@ function checkedUint(value: unknown): number {
   if (typeof value !== "number" || !Number.isInteger(value) || value < 0 || value > 0xffff_ffff) {
     throw new RangeError("not an unsigned 32-bit integer");
   }
+  return value;
+}
+
+function checkedUint53(value: unknown): number {
+  if (typeof value !== "number" || !Number.isSafeInteger(value) || value < 0)
+    throw new RangeError("not an unsigned 53-bit integer");
   return value;
 }
 

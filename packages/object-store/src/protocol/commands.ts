@@ -1,0 +1,109 @@
+import type { Format } from "@holdfast/wire-format";
+import {
+  ListObjectsReply,
+  ListObjectsRequest,
+  ListedObject,
+  LocateRequest,
+  LocatedExtents,
+  ObjectPin,
+  OpenObjectReply,
+  OpenObjectRequest,
+  PinReport,
+  UnpinRequest,
+} from "./read-messages.ts";
+import {
+  DropStoreRequest,
+  PutStoreRequest,
+  StoreOutcome,
+  StoreState,
+  StoresReply,
+  StoresRequest,
+} from "./store-messages.ts";
+import {
+  AbandonDraftRequest,
+  DeleteObjectRequest,
+  ForgetExtentRequest,
+  PublishObjectRequest,
+  RecordExtentsReply,
+  RecordExtentsRequest,
+  RemovalReply,
+  TakeObjectBlocksRequest,
+} from "./write-messages.ts";
+
+/** Numbers of the requests about objects, each with its body and its answer. */
+export const ObjectCommand = {
+  /** StoresRequest → StoresReply */
+  stores: 40,
+  /** PutStoreRequest → StoreOutcome */
+  putStore: 41,
+  /** DropStoreRequest → StoreOutcome */
+  dropStore: 42,
+  /** TakeObjectBlocksRequest → ExtentMessage */
+  takeBlocks: 43,
+  /** RecordExtentsRequest → RecordExtentsReply */
+  record: 44,
+  /** PublishObjectRequest → ObjectHead */
+  publish: 45,
+  /** AbandonDraftRequest → RemovalReply */
+  abandon: 46,
+  /** DeleteObjectRequest → RemovalReply */
+  delete: 47,
+  /** ForgetExtentRequest → RemovalReply */
+  forget: 48,
+  /** OpenObjectRequest → OpenObjectReply */
+  open: 49,
+  /** ObjectPin → OpenObjectReply */
+  pin: 50,
+  /** LocateRequest → LocatedExtents */
+  locate: 51,
+  /** UnpinRequest → nothing */
+  unpin: 52,
+  /** ListObjectsRequest → ListObjectsReply */
+  list: 53,
+  /** From the server to a member: nothing → PinReport */
+  reportPins: 54,
+} as const;
+
+/** Why a request about objects was refused. */
+export const ObjectRefusal = {
+  unknownStore: 0x160,
+  unknownObject: 0x161,
+  /** `ifAbsent` does not hold. */
+  exists: 0x162,
+  /** `ifVersion` does not hold. */
+  otherVersion: 0x163,
+  /** The store would exceed its `limitBytes`. */
+  overLimit: 0x164,
+  tooManyStores: 0x165,
+  tooManyPins: 0x166,
+  /** An append to a cached object, or a hole in an object that is not cached. */
+  wrongKind: 0x167,
+} as const;
+
+/** The formats of all messages about objects. */
+export const OBJECT_MESSAGE_FORMATS: readonly Format[] = [
+  OpenObjectRequest,
+  ObjectPin,
+  LocateRequest,
+  LocatedExtents,
+  OpenObjectReply,
+  UnpinRequest,
+  PinReport,
+  ListObjectsRequest,
+  ListedObject,
+  ListObjectsReply,
+  StoreState,
+  StoresRequest,
+  StoresReply,
+  PutStoreRequest,
+  StoreOutcome,
+  DropStoreRequest,
+  TakeObjectBlocksRequest,
+  RecordExtentsRequest,
+  RecordExtentsReply,
+  PublishObjectRequest,
+  AbandonDraftRequest,
+  DeleteObjectRequest,
+  ForgetExtentRequest,
+  RemovalReply,
+];

@@ -1,0 +1,148 @@
+/* Messages that find objects and keep them readable (docs/protocols/objects.md). */
+import { array, bool, type MessageCodec, message, optional, uint, uint53 } from "@holdfast/wire-format";
+import { OBJECT_NAME_BYTES_MAX, LOCATED_EXTENTS_MAX, LISTED_OBJECTS_MAX, OBJECT_PINS_MAX } from "./limits.ts";
+import { ObjectExtent, ObjectHead } from "./records.ts";
+import { utf8Text } from "./utf8-text.ts";
+
+/** Looks a name up, and pins its object. */
+export interface OpenObjectRequest {
+  readonly store: number;
+  readonly name: string;
+  /** A number that the sender never uses twice. 0 asks for the head alone, and pins nothing. */
+  readonly pin: number;
+}
+
+/** Codec of {@link OpenObjectRequest}. */
+export const OpenObjectRequest: MessageCodec<OpenObjectRequest> = message<OpenObjectRequest>(
+  "OpenObjectRequest",
+  {
+    store: uint53,
+    name: utf8Text(OBJECT_NAME_BYTES_MAX),
+    pin: uint53,
+  },
+);
+
+/** Keeps the blocks of an object from being freed. As a request, it opens an object by its id. */
+export interface ObjectPin {
+  readonly pin: number;
+  readonly object: number;
+}
+
+/** Codec of {@link ObjectPin}. */
+export const ObjectPin: MessageCodec<ObjectPin> = message<ObjectPin>("ObjectPin", {
+  pin: uint53,
+  object: uint53,
+});
+
+/** Asks for the extents that overlap a range of a pinned object. */
+export interface LocateRequest {
+  readonly object: number;
+  readonly start: number;
+  /** Exclusive. */
+  readonly end: number;
+}
+
+/** Codec of {@link LocateRequest}. */
+export const LocateRequest: MessageCodec<LocateRequest> = message<LocateRequest>("LocateRequest", {
+  object: uint53,
+  start: uint53,
+  end: uint53,
+});
+
+/** Extents in the order of their offsets. */
+export interface LocatedExtents {
+  readonly extents: readonly ObjectExtent[];
+  /** The answer is complete up to this offset: what it lacks below is a hole. */
+  readonly end: number;
+}
+
+/** Codec of {@link LocatedExtents}. */
+export const LocatedExtents: MessageCodec<LocatedExtents> = message<LocatedExtents>("LocatedExtents", {
+  extents: array(ObjectExtent, LOCATED_EXTENTS_MAX),
+  end: uint53,
+});
+
+/** An object and its first extents. */
+export interface OpenObjectReply {
+  /** Undefined if there is no such object. Nothing is pinned then. */
+  readonly head?: ObjectHead | undefined;
+  readonly located: LocatedExtents;
+}
+
+/** Codec of {@link OpenObjectReply}. */
+export const OpenObjectReply: MessageCodec<OpenObjectReply> = message<OpenObjectReply>("OpenObjectReply", {
+  head: optional(ObjectHead),
+  located: LocatedExtents,
+});
+
+/** Gives up pins whose requests have been answered. */
+export interface UnpinRequest {
+  readonly pins: readonly number[];
+}
+
+/** Codec of {@link UnpinRequest}. */
+export const UnpinRequest: MessageCodec<UnpinRequest> = message<UnpinRequest>("UnpinRequest", {
+  pins: array(uint53, OBJECT_PINS_MAX),
+});
+
+/** A member's pins, for a new server. */
+export interface PinReport {
+  readonly pins: readonly ObjectPin[];
+}
+
+/** Codec of {@link PinReport}. */
+export const PinReport: MessageCodec<PinReport> = message<PinReport>("PinReport", {
+  pins: array(ObjectPin, OBJECT_PINS_MAX),
+});
+
+/** Asks for names in the order of their UTF-8 bytes. */
+export interface ListObjectsRequest {
+  readonly store: number;
+  readonly prefix: string;
+  /** Only entries with greater names; empty for all. */
+  readonly after: string;
+  /** At least 1. An answer has at most {@link LISTED_OBJECTS_MAX} entries. */
+  readonly limit: number;
+  /** True: names with a "/" behind the prefix are listed as one folder, which ends with that "/". */
+  readonly isFolded: boolean;
+}
+
+/** Codec of {@link ListObjectsRequest}. */
+export const ListObjectsRequest: MessageCodec<ListObjectsRequest> = message<ListObjectsRequest>(
+  "ListObjectsRequest",
+  {
+    store: uint53,
+    prefix: utf8Text(OBJECT_NAME_BYTES_MAX),
+    after: utf8Text(OBJECT_NAME_BYTES_MAX),
+    limit: uint,
+    isFolded: bool,
+  },
+);
+
+/** An entry of a listing. */
+export interface ListedObject {
+  readonly name: string;
+  /** Undefined for a folder. */
+  readonly head?: ObjectHead | undefined;
+}
+
+/** Codec of {@link ListedObject}. */
+export const ListedObject: MessageCodec<ListedObject> = message<ListedObject>("ListedObject", {
+  name: utf8Text(OBJECT_NAME_BYTES_MAX),
+  head: optional(ObjectHead),
+});
+
+/** One page of a listing. */
+export interface ListObjectsReply {
+  readonly entries: readonly ListedObject[];
+  readonly hasMore: boolean;
+}
+
+/** Codec of {@link ListObjectsReply}. */
+export const ListObjectsReply: MessageCodec<ListObjectsReply> = message<ListObjectsReply>(
+  "ListObjectsReply",
+  {
+    entries: array(ListedObject, LISTED_OBJECTS_MAX),
+    hasMore: bool,
+  },
+);

@@ -1,0 +1,128 @@
+/* Values that both the objects tree and messages hold (docs/formats/objects.md). */
+import {
+  binary,
+  bool,
+  type MessageCodec,
+  message,
+  optional,
+  uint,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format";
+import {
+  ORIGIN_ADDRESS_BYTES_MAX,
+  OBJECT_LABEL_BYTES_MAX,
+  CACHE_NOTE_BYTES_MAX,
+  EXTENT_SEAL_BYTES_MAX,
+} from "./limits.ts";
+import { utf8Text } from "./utf8-text.ts";
+
+/** A range of an object, and the blocks that hold it. */
+export interface ObjectExtent {
+  /** First byte within the object. An append moves it, so no checksum may depend on it. */
+  readonly offset: number;
+  /** Bytes of data, at least 1. */
+  readonly bytes: number;
+  readonly start: bigint;
+  /** 0 if the seal is the data itself. */
+  readonly lengthBlocks: number;
+  /** What a reader verifies the blocks with. The server does not look into it. */
+  readonly seal: Uint8Array;
+}
+
+/** Codec of {@link ObjectExtent}. */
+export const ObjectExtent: MessageCodec<ObjectExtent> = message<ObjectExtent>("ObjectExtent", {
+  offset: uint53,
+  bytes: uint,
+  start: uint64,
+  lengthBlocks: uint,
+  seal: binary(EXTENT_SEAL_BYTES_MAX),
+});
+
+/** What the writer or the origin says about one version of an object. */
+export interface ObjectAttributes {
+  readonly size: number;
+  readonly version: string;
+  /** Milliseconds since 1970. */
+  readonly modifiedMs: number;
+  readonly contentType?: string | undefined;
+  readonly sha256?: Uint8Array | undefined;
+  /** Belongs to the cache. The objects service does not look into it. */
+  readonly note?: Uint8Array | undefined;
+}
+
+/** Codec of {@link ObjectAttributes}. */
+export const ObjectAttributes: MessageCodec<ObjectAttributes> = message<ObjectAttributes>(
+  "ObjectAttributes",
+  {
+    size: uint53,
+    version: utf8Text(OBJECT_LABEL_BYTES_MAX),
+    modifiedMs: uint53,
+    contentType: optional(utf8Text(OBJECT_LABEL_BYTES_MAX)),
+    sha256: optional(binary(32)),
+    note: optional(binary(CACHE_NOTE_BYTES_MAX)),
+  },
+);
+
+/** An object without its extents. */
+export interface ObjectHead {
+  /** Never given twice on a volume. An append keeps it, a replacement does not. */
+  readonly id: number;
+  readonly store: number;
+  readonly attributes: ObjectAttributes;
+  /** Bytes that its extents hold. */
+  readonly filledBytes: number;
+  /** Blocks of its extents. */
+  readonly blocks: number;
+  /** False for a draft, and for an object that was deleted or replaced. */
+  readonly isNamed: boolean;
+  /** True if an origin has its bytes: it may have holes, and any member may fill them. */
+  readonly isCached: boolean;
+  /** The last recorded use of a cached object, in milliseconds since 1970; otherwise 0. */
+  readonly usedMs: number;
+}
+
+/** Codec of {@link ObjectHead}. */
+export const ObjectHead: MessageCodec<ObjectHead> = message<ObjectHead>("ObjectHead", {
+  id: uint53,
+  store: uint53,
+  attributes: ObjectAttributes,
+  filledBytes: uint53,
+  blocks: uint53,
+  isNamed: bool,
+  isCached: bool,
+  usedMs: uint53,
+});
+
+/** The settings of a store. */
+export interface StoreSettings {
+  /** Address of its origin, without secrets. */
+  readonly origin?: string | undefined;
+  /** Limit of {@link StoreCounts.filledBytes}. */
+  readonly limitBytes?: number | undefined;
+  /** Belongs to the cache. The objects service does not look into it. */
+  readonly note?: Uint8Array | undefined;
+}
+
+/** Codec of {@link StoreSettings}. */
+export const StoreSettings: MessageCodec<StoreSettings> = message<StoreSettings>("StoreSettings", {
+  origin: optional(utf8Text(ORIGIN_ADDRESS_BYTES_MAX)),
+  limitBytes: optional(uint53),
+  note: optional(binary(CACHE_NOTE_BYTES_MAX)),
+});
+
+/** Sums over the named objects of a store. */
+export interface StoreCounts {
+  readonly objectCount: number;
+  readonly sizeBytes: number;
+  readonly filledBytes: number;
+  readonly blocks: number;
+}
+
+/** Codec of {@link StoreCounts}. */
+export const StoreCounts: MessageCodec<StoreCounts> = message<StoreCounts>("StoreCounts", {
+  objectCount: uint53,
+  sizeBytes: uint53,
+  filledBytes: uint53,
+  blocks: uint53,
+});

@@ -1,0 +1,92 @@
+/* Messages about whole stores (docs/protocols/objects.md). */
+import { array, bool, type MessageCodec, message, optional, uint53 } from "@holdfast/wire-format";
+import { STORE_NAME_BYTES_MAX, OBJECT_STORES_MAX } from "./limits.ts";
+import { NUMBERED, type Numbered } from "./numbered.ts";
+import { StoreSettings, StoreCounts } from "./records.ts";
+import { utf8Text } from "./utf8-text.ts";
+
+/** A store as the server knows it. */
+export interface StoreState {
+  /** Never given twice on a volume. */
+  readonly id: number;
+  readonly name: string;
+  readonly settings: StoreSettings;
+  readonly counts: StoreCounts;
+}
+
+/** Codec of {@link StoreState}. */
+export const StoreState: MessageCodec<StoreState> = message<StoreState>("StoreState", {
+  id: uint53,
+  name: utf8Text(STORE_NAME_BYTES_MAX),
+  settings: StoreSettings,
+  counts: StoreCounts,
+});
+
+/** Asks for one store, or for all. */
+export interface StoresRequest {
+  readonly name?: string | undefined;
+}
+
+/** Codec of {@link StoresRequest}. */
+export const StoresRequest: MessageCodec<StoresRequest> = message<StoresRequest>("StoresRequest", {
+  name: optional(utf8Text(STORE_NAME_BYTES_MAX)),
+});
+
+/** The stores that were asked for, in the order of their names. */
+export interface StoresReply {
+  readonly stores: readonly StoreState[];
+  /** What objects may still take of the volume. */
+  readonly roomBytes: number;
+}
+
+/** Codec of {@link StoresReply}. */
+export const StoresReply: MessageCodec<StoresReply> = message<StoresReply>("StoresReply", {
+  stores: array(StoreState, OBJECT_STORES_MAX),
+  roomBytes: uint53,
+});
+
+/** Creates a store, or replaces its settings. */
+export interface PutStoreRequest extends Numbered {
+  readonly name: string;
+  readonly settings: StoreSettings;
+  /** False: a missing store is refused. */
+  readonly mayCreate: boolean;
+  /** False: an existing store keeps its settings. */
+  readonly mayChange: boolean;
+}
+
+/** Codec of {@link PutStoreRequest}. */
+export const PutStoreRequest: MessageCodec<PutStoreRequest> = message<PutStoreRequest>("PutStoreRequest", {
+  ...NUMBERED,
+  name: utf8Text(STORE_NAME_BYTES_MAX),
+  settings: StoreSettings,
+  mayCreate: bool,
+  mayChange: bool,
+});
+
+/** The result of a change of a store. */
+export interface StoreOutcome {
+  /** 0 if there was none to drop. */
+  readonly store: number;
+  readonly isCreated: boolean;
+}
+
+/** Codec of {@link StoreOutcome}. */
+export const StoreOutcome: MessageCodec<StoreOutcome> = message<StoreOutcome>("StoreOutcome", {
+  store: uint53,
+  isCreated: bool,
+});
+
+/** Drops a store with all its objects. Its name is free at once. */
+export interface DropStoreRequest extends Numbered {
+  readonly name: string;
+}
+
+/** Codec of {@link DropStoreRequest}. */
+export const DropStoreRequest: MessageCodec<DropStoreRequest> = message<DropStoreRequest>(
+  "DropStoreRequest",
+  {
+    ...NUMBERED,
+    name: utf8Text(STORE_NAME_BYTES_MAX),
+  },
+);

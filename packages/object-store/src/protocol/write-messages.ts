@@ -1,0 +1,162 @@
+/* Messages that change objects (docs/protocols/objects.md). A refused request has changed nothing: its blocks stay with the sender. */
+import {
+  array,
+  bool,
+  type MessageCodec,
+  message,
+  optional,
+  uint,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format";
+import { OBJECT_NAME_BYTES_MAX, OBJECT_LABEL_BYTES_MAX, RECORDED_EXTENTS_MAX } from "./limits.ts";
+import { NUMBERED, type Numbered } from "./numbered.ts";
+import { ObjectAttributes, ObjectExtent } from "./records.ts";
+import { utf8Text } from "./utf8-text.ts";
+
+/** Asks for blocks that items can spare. The answer is an extent, which may be shorter, or rounded up to whole chunks. */
+export interface TakeObjectBlocksRequest extends Numbered {
+  readonly blocks: number;
+}
+
+/** Codec of {@link TakeObjectBlocksRequest}. */
+export const TakeObjectBlocksRequest: MessageCodec<TakeObjectBlocksRequest> =
+  message<TakeObjectBlocksRequest>("TakeObjectBlocksRequest", {
+    ...NUMBERED,
+    blocks: uint,
+  });
+
+/** Adds extents, in any order, to a draft of the sender or to a cached object. */
+export interface RecordExtentsRequest extends Numbered {
+  readonly store: number;
+  /** 0 creates a draft. */
+  readonly object: number;
+  /** Durable, and in blocks that the sender holds. */
+  readonly extents: readonly ObjectExtent[];
+}
+
+/** Codec of {@link RecordExtentsRequest}. */
+export const RecordExtentsRequest: MessageCodec<RecordExtentsRequest> = message<RecordExtentsRequest>(
+  "RecordExtentsRequest",
+  {
+    ...NUMBERED,
+    store: uint53,
+    object: uint53,
+    extents: array(ObjectExtent, RECORDED_EXTENTS_MAX),
+  },
+);
+
+/** The result of recording extents. */
+export interface RecordExtentsReply {
+  readonly object: number;
+  /** For each extent; false if a cached object already has a byte of it. The sender keeps those blocks. */
+  readonly taken: readonly boolean[];
+}
+
+/** Codec of {@link RecordExtentsReply}. */
+export const RecordExtentsReply: MessageCodec<RecordExtentsReply> = message<RecordExtentsReply>(
+  "RecordExtentsReply",
+  {
+    object: uint53,
+    taken: array(bool, RECORDED_EXTENTS_MAX),
+  },
+);
+
+/** Names an object, and drops the one that had the name. */
+export interface PublishObjectRequest extends Numbered {
+  readonly store: number;
+  readonly name: string;
+  /** 0 if `extents` are all that the object has. */
+  readonly draft: number;
+  /** Durable, and in blocks that the sender holds. */
+  readonly extents: readonly ObjectExtent[];
+  /** In an append, the size and all offsets count the new bytes only. */
+  readonly attributes: ObjectAttributes;
+  /** True: the bytes go behind those that the name has, if it exists. The digest is removed then. */
+  readonly isAppend: boolean;
+  /** See {@link ObjectHead.isCached}. */
+  readonly isCached: boolean;
+  /** True: refused if the name exists. */
+  readonly ifAbsent: boolean;
+  /** Refused unless the name has this version. */
+  readonly ifVersion?: string | undefined;
+}
+
+/** Codec of {@link PublishObjectRequest}. */
+export const PublishObjectRequest: MessageCodec<PublishObjectRequest> = message<PublishObjectRequest>(
+  "PublishObjectRequest",
+  {
+    ...NUMBERED,
+    store: uint53,
+    name: utf8Text(OBJECT_NAME_BYTES_MAX),
+    draft: uint53,
+    extents: array(ObjectExtent, RECORDED_EXTENTS_MAX),
+    attributes: ObjectAttributes,
+    isAppend: bool,
+    isCached: bool,
+    ifAbsent: bool,
+    ifVersion: optional(utf8Text(OBJECT_LABEL_BYTES_MAX)),
+  },
+);
+
+/** Drops a draft of the sender, if it exists. */
+export interface AbandonDraftRequest extends Numbered {
+  readonly draft: number;
+}
+
+/** Codec of {@link AbandonDraftRequest}. */
+export const AbandonDraftRequest: MessageCodec<AbandonDraftRequest> = message<AbandonDraftRequest>(
+  "AbandonDraftRequest",
+  {
+    ...NUMBERED,
+    draft: uint53,
+  },
+);
+
+/** Removes a name and drops its object. */
+export interface DeleteObjectRequest extends Numbered {
+  readonly store: number;
+  readonly name: string;
+  /** Refused unless the name has this version. */
+  readonly ifVersion?: string | undefined;
+}
+
+/** Codec of {@link DeleteObjectRequest}. */
+export const DeleteObjectRequest: MessageCodec<DeleteObjectRequest> = message<DeleteObjectRequest>(
+  "DeleteObjectRequest",
+  {
+    ...NUMBERED,
+    store: uint53,
+    name: utf8Text(OBJECT_NAME_BYTES_MAX),
+    ifVersion: optional(utf8Text(OBJECT_LABEL_BYTES_MAX)),
+  },
+);
+
+/** Makes a hole of a damaged extent of a cached object. */
+export interface ForgetExtentRequest extends Numbered {
+  readonly object: number;
+  readonly offset: number;
+  /** Its first block. An extent that has replaced the damaged one stays. */
+  readonly start: bigint;
+}
+
+/** Codec of {@link ForgetExtentRequest}. */
+export const ForgetExtentRequest: MessageCodec<ForgetExtentRequest> = message<ForgetExtentRequest>(
+  "ForgetExtentRequest",
+  {
+    ...NUMBERED,
+    object: uint53,
+    offset: uint53,
+    start: uint64,
+  },
+);
+
+/** The result of a request that removes something. */
+export interface RemovalReply {
+  readonly wasThere: boolean;
+}
+
+/** Codec of {@link RemovalReply}. */
+export const RemovalReply: MessageCodec<RemovalReply> = message<RemovalReply>("RemovalReply", {
+  wasThere: bool,
+});

@@ -1,0 +1,56 @@
+/* The values that only the objects tree holds (docs/formats/objects.md). */
+import { type MessageCodec, message, optional, uint53 } from "@holdfast/wire-format";
+import { ObjectExtent, StoreSettings } from "../protocol/records.ts";
+
+/** Counters of the whole tree. */
+export interface ObjectTotals {
+  /** The newest id of a store, an object or a table of names. */
+  readonly lastId: number;
+  /** All blocks that the tree owns, whether their objects have names or not. */
+  readonly blocks: number;
+}
+
+/** Codec of {@link ObjectTotals}. */
+export const ObjectTotals: MessageCodec<ObjectTotals> = message<ObjectTotals>("ObjectTotals", {
+  lastId: uint53,
+  blocks: uint53,
+});
+
+/** The value under the name of a store. */
+export interface StoreEntry {
+  readonly id: number;
+  readonly settings: StoreSettings;
+}
+
+/** Codec of {@link StoreEntry}. */
+export const StoreEntry: MessageCodec<StoreEntry> = message<StoreEntry>("StoreEntry", {
+  id: uint53,
+  settings: StoreSettings,
+});
+
+/** The value under one part of a name. */
+export interface NameEntry {
+  /** The object whose name ends here; 0 if none. */
+  readonly object: number;
+  /** The table in which longer names continue; 0 if none. */
+  readonly table: number;
+}
+
+/** Codec of {@link NameEntry}. */
+export const NameEntry: MessageCodec<NameEntry> = message<NameEntry>("NameEntry", {
+  object: uint53,
+  table: uint53,
+});
+
+/** A range of an object: one extent, or all extents of an appended draft. */
+export interface RangeEntry {
+  readonly extent?: ObjectExtent | undefined;
+  /** The id under which the extents are, with offsets from the start of the range; 0 beside an extent. */
+  readonly draft: number;
+}
+
+/** Codec of {@link RangeEntry}. */
+export const RangeEntry: MessageCodec<RangeEntry> = message<RangeEntry>("RangeEntry", {
+  extent: optional(ObjectExtent),
+  draft: uint53,
+});
