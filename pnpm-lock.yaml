@@ -226,6 +226,9 @@ importers:
       '@holdfast/net-reliable':
         specifier: workspace:^
         version: link:../../packages/net-reliable
+      '@holdfast/object-store':
+        specifier: workspace:^
+        version: link:../../packages/object-store
       '@holdfast/platform-node':
         specifier: workspace:^
         version: link:../../packages/platform-node

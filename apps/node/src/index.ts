@@ -39,6 +39,35 @@ export type {
   TryLockOptions,
 } from "@holdfast/lock-client";
 export { DeadlockError, type LockList, LockLostError, LockTimeoutError } from "@holdfast/lock-protocol";
+export {
+  type AppendOptions,
+  type CacheStatus,
+  type CacheWait,
+  type DeleteOptions,
+  type FetchOptions,
+  type FillOptions,
+  type FolderEntry,
+  type ListFolderOptions,
+  type ListObjectsOptions,
+  type ObjectInfo,
+  type ObjectProgress,
+  type ObjectReference,
+  type ObjectSource,
+  type ObjectStore,
+  type ObjectStoreInfo,
+  type ObjectStoreOptions,
+  type OpenObject,
+  type OpenObjectOptions,
+  type PutOptions,
+  type RangeOptions,
+  type ReadOptions,
+  type WaitOptions,
+  type WarmOptions,
+  ObjectDamagedError,
+  ObjectError,
+  objectReference,
+  parseObjectReference,
+} from "@holdfast/object-store";
 export { type MakeVolumeOptions, makeVolume } from "./make-volume.ts";
 export { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 export { renewTerms, type RenewTermsOptions } from "./renew-terms.ts";

@@ -51,6 +51,7 @@ import {
   type FenceOptions,
   type FenceReply,
 } from "@holdfast/member";
+import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
 import { defaultCacheBytes } from "./cache-size.ts";
 import { processesBeside } from "./device-holders.ts";
 import { ThreadedMerges } from "./merges/threaded-merges.ts";
@@ -195,6 +196,21 @@ export class Volume implements AsyncDisposable {
   /** Names of all datasets, in order. */
   datasets(signal?: AbortSignal): Promise<readonly string[]> {
     return this.#member.datasets(signal);
+  }
+
+  /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
+  objects(name: string, options?: ObjectStoreOptions): Promise<ObjectStore> {
+    return this.#member.objects(name, options);
+  }
+
+  /** All object stores, in the order of their names. */
+  objectStores(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]> {
+    return this.#member.objectStores(options);
+  }
+
+  /** Drops a store with all its objects, for good; false if there was none. Its space returns in the background. */
+  dropObjectStore(name: string, options?: WaitOptions): Promise<boolean> {
+    return this.#member.dropObjectStore(name, options);
   }
 
   /**

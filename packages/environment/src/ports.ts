@@ -195,10 +195,20 @@ export interface MemberSockets {
   tidy(isNeeded: (rid: bigint) => boolean): Promise<void>;
 }
 
-/** Keyed hashing; the one piece of cryptography that packages need. */
+/** A hash that is computed in steps. */
+export interface Digest {
+  /** The caller may reuse `bytes` afterwards. */
+  update(bytes: Uint8Array): unknown;
+  /** Called once, at the end. */
+  digest(): Uint8Array;
+}
+
+/** The hashes that packages need. */
 export interface Cryptography {
   /** HMAC-SHA-256 (RFC 2104), 32 bytes. */
   hmacSha256(key: Uint8Array, message: Uint8Array): Uint8Array;
+  /** Begins a SHA-256. Only the digests of objects need it. */
+  sha256?(): Digest;
 }
 
 /** Facts first, a short lower-case sentence last; the shape of a pino logger. */

@@ -19,6 +19,7 @@ import {
 import { ItemStore, JournalLostError, type JournalRegion } from "@holdfast/item-store";
 import type { NamedLockClient } from "@holdfast/lock-client";
 import type { Respond } from "@holdfast/net-reliable";
+import { ObjectCommand, PinReport } from "@holdfast/object-store";
 import {
   type CommitRecord,
   CorruptionError,
@@ -76,6 +77,7 @@ import type { LockClientDriver } from "./locks/locking.ts";
 import { createNamedLocks } from "./locks/named-locks.ts";
 import { TENURE_MS } from "./locks/tenures.ts";
 import type { OpenMemberOptions } from "./member.ts";
+import { MemberObjects } from "./objects/member-objects.ts";
 import { Reign } from "./reign.ts";
 import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch } from "@holdfast/server";
 
@@ -163,6 +165,7 @@ export class MemberParts {
   #wonTerm = 0n;
   #hasWarnedOfCopy = false;
   #store: ItemStore | undefined;
+  #objects: MemberObjects | undefined;
   #cancelCheck: Cancel = () => {};
   /** True once the farewell was answered and no write of this member can still land. */
   #isForgotten = false;
@@ -270,6 +273,22 @@ export class MemberParts {
     this.#store = store;
     this.sweeper.start(store);
     return store;
+  }
+
+  /** The object stores, created at their first use. */
+  get objects(): MemberObjects {
+    this.#objects ??= new MemberObjects({
+      ...this.#options,
+      link: this.link,
+      doubtful: this.#writes.doubtful,
+      refillBlocks: this.#sizes.pool.refillBlocks,
+    });
+    return this.#objects;
+  }
+
+  /** Ends the use of objects, if there was any. */
+  async closeObjects(): Promise<void> {
+    await this.#objects?.close();
   }
 
   /** Hands over the server role, disconnects and stops listening. */
@@ -457,6 +476,7 @@ export class MemberParts {
     this.#locks.loseAll(error);
     this.namedLocks.fail(error);
     this.#store?.fail(error);
+    this.#objects?.fail(error);
     this.worker.cancel();
     this.reign
       ?.stop()
@@ -575,7 +595,12 @@ export class MemberParts {
     else if (command === Command.compact) this.worker.accept(body, respond);
     else if (command === Command.makeRoom) this.#makeRoom(respond);
     else if (command === Command.serverLeaves) this.#serverLeaves(body, respond);
+    else if (command === ObjectCommand.reportPins) void this.#reportPins(respond);
     else respond(Refusal.unknownCommand, EMPTY_BODY);
+  }
+
+  async #reportPins(respond: Respond): Promise<void> {
+    respond(0, PinReport.encode({ pins: (await this.#objects?.pins()) ?? [] }));
   }
 
   /** The server disconnects after this message, and the search for the next one begins. A voter need not wait for a timeout. */
@@ -588,7 +613,7 @@ export class MemberParts {
   /** Returns blocks that other members need. The server goes on after the answer, or after a timeout. */
   #makeRoom(respond: Respond): void {
     const made = async (): Promise<void> => this.space.release((await this.#store?.makeRoom()) ?? 0);
-    made().then(
+    Promise.all([made(), this.#objects?.makeRoom()]).then(
       () => respond(0, EMPTY_BODY),
       // The store or the membership has ended. Both are reported elsewhere.
       () => respond(Refusal.busy, EMPTY_BODY),

@@ -31,6 +31,13 @@ import {
   type VolumeTransaction,
 } from "@holdfast/item-store";
 import type { SessionPorts } from "@holdfast/net-reliable";
+import type {
+  ObjectLimits,
+  ObjectStore,
+  ObjectStoreInfo,
+  ObjectStoreOptions,
+  WaitOptions,
+} from "@holdfast/object-store";
 import { AwaitedServer } from "./awaited-server.ts";
 import {
   ClosedError,
@@ -90,6 +97,7 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   /** Overrides the volume's number of votes for this member's campaigns; for tools that replace the only voter. */
   readonly votes?: number;
   readonly storeLimits?: Omit<ItemStoreOptions, "journal">;
+  readonly objectLimits?: Partial<ObjectLimits>;
   readonly compactorLimits?: CompactorLimits;
   /** Cancels the wait for a server. */
   readonly signal?: AbortSignal;
@@ -253,6 +261,21 @@ export class Member {
     return this.#catalog.list(signal);
   }
 
+  /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
+  async objects(name: string, options?: ObjectStoreOptions): Promise<ObjectStore> {
+    return await this.#objects.open(name, options);
+  }
+
+  /** All object stores, in the order of their names. */
+  async objectStores(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]> {
+    return await this.#objects.list(options);
+  }
+
+  /** Drops a store with all its objects, for good; false if there was none. Its space returns in the background. */
+  async dropObjectStore(name: string, options?: WaitOptions): Promise<boolean> {
+    return await this.#objects.drop(name, options);
+  }
+
   /** Returns the local state, without a request to the server. */
   report(): MemberReport {
     const { link, reign } = this.#parts;
@@ -342,6 +365,11 @@ export class Member {
     await this.#parts.abandon();
   }
 
+  get #objects(): MemberParts["objects"] {
+    if (this.#closing !== undefined) throw new ClosedError();
+    return this.#parts.objects;
+  }
+
   async #close({ signal }: CloseOptions): Promise<void> {
     const { link, space, sweeper, worker, clock, log, timing } = this.#parts;
     // Holders are told now. The farewell frees their locks, after the writes that are under way.
@@ -349,6 +377,7 @@ export class Member {
     const steps: readonly LeavingStep[] = [
       ...sweeper.leave(),
       { name: "write-back", run: () => this.store.close() },
+      { name: "objects", run: () => this.#parts.closeObjects() },
       { name: "compactions", run: () => worker.stop(timing.closeMs / 2) },
       { name: "blocks", run: () => space.settled() },
       { name: "farewell", run: () => this.#parts.farewell() },

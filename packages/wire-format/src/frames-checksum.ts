@@ -18,8 +18,8 @@ export const WIDE_BYTES_MIN = 1024;
 /** Checksum of the bytes `start..end`, 0 … 2^32−1. */
 export type FramesChecksum = (space: FrameSpace, start: number, end: number) => number;
 
-/** In JavaScript it takes ten times as long. */
-const wideMixing: LanesMixing = {
+/** The step of XXH32, for 32 lanes. In JavaScript it takes ten times as long. */
+export const wideMixing: LanesMixing = {
   step: (lanes, words) => vector.timesP1(vector.rotateBits(vector.add(lanes, vector.timesP2(words)), 13)),
   mixStripe: (lanes, bytes, start) => {
     for (let at = 0; at < STRIPE_BYTES; at += 4) {

@@ -3,7 +3,7 @@
  */
 import { type Cryptography, MIB, utf8 } from "@holdfast/environment";
 import { ManualClock, MemoryNetwork, SeededRandom, MemoryDevice } from "@holdfast/memory-ports";
-import { createHmac } from "node:crypto";
+import { createHash, createHmac } from "node:crypto";
 import { formatVolume, type Member, openMember, type OpenMemberOptions } from "../../src/index.ts";
 import type { EventLoop } from "./event-loop.ts";
 import { Host } from "./host.ts";
@@ -24,6 +24,7 @@ export type TestOptions = Partial<Omit<OpenMemberOptions, "listenAddress">> & {
 };
 
 const cryptography: Cryptography = {
+  sha256: () => createHash("sha256"),
   hmacSha256: (key, message) => createHmac("sha256", key).update(message).digest(),
 };
 

@@ -1,0 +1,181 @@
+/*
+ * The object stores of one member, and the parts that they share. A member creates this at its first use of objects.
+ */
+import {
+  type Aborter,
+  type BlockDevice,
+  type Clock,
+  type Cryptography,
+  type Logger,
+  makeAborter,
+  MIB,
+  type Random,
+} from "@holdfast/environment";
+import {
+  BufferPool,
+  cancellable,
+  checkStoreName,
+  EXTENT_SEAL_BYTES_MAX,
+  ExtentReader,
+  IdleTimer,
+  OBJECT_EXTENT_BYTES_MAX,
+  type ObjectLimits,
+  type ObjectPin,
+  ObjectRefusal,
+  type ObjectStore,
+  type ObjectStoreInfo,
+  type ObjectStoreOptions,
+  Slots,
+  type StoreSettings,
+  type StoreState,
+  type WaitOptions,
+  WRITING_BYTES_MAX,
+} from "@holdfast/object-store";
+import { ClosedError } from "@holdfast/volume";
+import type { DoubtfulBlocks } from "../client/doubtful-blocks.ts";
+import type { ServerLink } from "../client/server-link.ts";
+import { BlockPool } from "./block-pool.ts";
+import { checkedStore } from "./checked-store.ts";
+import { ObjectClient, refusalError } from "./object-client.ts";
+import { storeInfo } from "./object-info.ts";
+import { ownOptions, STORE, WAIT } from "./object-options.ts";
+import { Pins } from "./pins.ts";
+import { PlainStore, type StoreParts } from "./plain-store.ts";
+import { Uploads } from "./uploads.ts";
+
+/** Buffers, windows and tables are released after this time without reads and writes. */
+const MEMORY_IDLE_MS = 5000;
+
+/** What {@link MemberObjects} needs. */
+export interface MemberObjectsOptions {
+  readonly device: BlockDevice;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly cryptography: Cryptography;
+  readonly log: Logger;
+  readonly link: ServerLink;
+  readonly doubtful: DoubtfulBlocks;
+  /** The blocks that a member of this volume takes at a time. */
+  readonly refillBlocks: number;
+  readonly objectLimits?: Partial<ObjectLimits>;
+}
+
+/** The objects of one member. */
+export class MemberObjects {
+  readonly #parts: StoreParts;
+  readonly #blocks: BlockPool;
+  readonly #memoryIdle: IdleTimer;
+  readonly #buffers: BufferPool = new BufferPool();
+  readonly #ending: Aborter = makeAborter();
+
+  constructor(options: MemberObjectsOptions) {
+    const { device, clock, log, link } = options;
+    const limits: ObjectLimits = {
+      extentBytesMax: OBJECT_EXTENT_BYTES_MAX,
+      writeBytes: MIB,
+      inlineBytesMax: EXTENT_SEAL_BYTES_MAX,
+      grantBlocksMax: options.refillBlocks,
+      ...options.objectLimits,
+    };
+    const client = new ObjectClient(link);
+    const ended = this.#ending.signal;
+    const buffers = this.#buffers;
+    const used = (): void => this.#memoryIdle.use();
+    this.#memoryIdle = new IdleTimer(clock, MEMORY_IDLE_MS, () => this.#releaseMemory());
+    this.#blocks = new BlockPool({ ...options, client, ended, grantBlocksMax: limits.grantBlocksMax });
+    const writer = { blocks: this.#blocks, buffers, writing: new Slots(WRITING_BYTES_MAX), limits };
+    this.#parts = {
+      client,
+      ended,
+      pins: new Pins(client, clock, log),
+      uploads: new Uploads({ ...options, ...writer, client, ended, onDone: used }),
+      extents: new ExtentReader(device, clock, buffers),
+      onRead: used,
+    };
+  }
+
+  /** Opens a store, and creates it if need be. */
+  async open(name: string, given?: ObjectStoreOptions): Promise<ObjectStore> {
+    checkStoreName("name", name);
+    const options = ownOptions(given, STORE);
+    const state = await cancellable(this.#settle(name, options), options.signal, "opening the object store");
+    return checkedStore(new PlainStore(state, this.#parts));
+  }
+
+  async list(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]> {
+    const { stores, roomBytes } = await this.#parts.client.stores({}, ownOptions(options, WAIT));
+    return stores.map((state) => storeInfo(state, roomBytes));
+  }
+
+  async drop(name: string, options?: WaitOptions): Promise<boolean> {
+    checkStoreName("name", name);
+    const { signal } = ownOptions(options, WAIT);
+    return await cancellable(
+      this.#parts.client.dropStore(name, { signal }),
+      signal,
+      "dropping the object store",
+    );
+  }
+
+  /** The pins to report to a new server. */
+  pins(): Promise<readonly ObjectPin[]> {
+    return this.#parts.pins.report();
+  }
+
+  /** Returns unused blocks, because another member needs them. */
+  makeRoom(): Promise<void> {
+    return this.#blocks.release();
+  }
+
+  /** Fails reads and unfinished uploads. Resolves when no write is in flight and all blocks are returned. */
+  async close(): Promise<void> {
+    this.fail(new ClosedError());
+    await this.#parts.uploads.settled();
+    await this.#blocks.release();
+  }
+
+  /** Ends all use, with the error that ended the membership. */
+  fail(error: Error): void {
+    this.#ending.abort(error);
+    this.#parts.pins.clear();
+    this.#blocks.stop();
+    this.#memoryIdle.stop();
+    this.#releaseMemory();
+  }
+
+  /** Makes a store exist with the wanted settings. Commits nothing if it does already. */
+  async #settle(name: string, options: ObjectStoreOptions): Promise<StoreState> {
+    const { client } = this.#parts;
+    const asking = { place: { store: name }, signal: options.signal };
+    const find = async (): Promise<StoreState | undefined> =>
+      (await client.stores({ name }, asking)).stores[0];
+    let state = await find();
+    if (state === undefined && options.create !== false) {
+      await client.putStore(
+        { name, settings: wantedSettings(undefined, options), mayCreate: true, mayChange: false },
+        asking,
+      );
+      state = await find();
+    }
+    if (state === undefined) throw refusalError(ObjectRefusal.unknownStore, asking.place);
+    const settings = wantedSettings(state, options);
+    if (!isSameSettings(settings, state.settings))
+      await client.putStore({ name, settings, mayCreate: false, mayChange: true }, asking);
+    return { ...state, settings };
+  }
+
+  #releaseMemory(): void {
+    this.#parts.extents.clear();
+    this.#buffers.clear();
+  }
+}
+
+/** Options that were left out keep their stored values. */
+function wantedSettings(state: StoreState | undefined, options: ObjectStoreOptions): StoreSettings {
+  const limit = Number(options.limitBytes ?? state?.settings.limitBytes ?? Infinity);
+  return { ...state?.settings, limitBytes: limit === Infinity ? undefined : limit };
+}
+
+function isSameSettings(a: StoreSettings, b: StoreSettings): boolean {
+  return a.origin === b.origin && a.limitBytes === b.limitBytes && a.note?.join() === b.note?.join();
+}

@@ -1,0 +1,193 @@
+/*
+ * A member's requests about objects, with refusals as errors that name the object.
+ *
+ * A signal stops an operation only before it is sent. Afterwards the caller must learn the outcome, which says who owns the blocks.
+ */
+import type { Extent } from "@holdfast/alloc-extent";
+import { checkLive } from "@holdfast/environment";
+import {
+  AbandonDraftRequest,
+  cancellable,
+  DeleteObjectRequest,
+  DropStoreRequest,
+  ListObjectsReply,
+  ListObjectsRequest,
+  LocatedExtents,
+  LocateRequest,
+  OBJECT_PINS_MAX,
+  OBJECT_STORES_MAX,
+  ObjectCommand,
+  ObjectError,
+  type ObjectErrorCode,
+  ObjectHead,
+  type ObjectPlace,
+  ObjectRefusal,
+  OpenObjectReply,
+  OpenObjectRequest,
+  PublishObjectRequest,
+  PutStoreRequest,
+  RecordExtentsReply,
+  RecordExtentsRequest,
+  RemovalReply,
+  Slots,
+  StoreOutcome,
+  StoresReply,
+  StoresRequest,
+  TakeObjectBlocksRequest,
+  UnpinRequest,
+} from "@holdfast/object-store";
+import { ExtentMessage, type Operation, OperationRefusedError } from "@holdfast/volume";
+import type { ServerLink } from "../client/server-link.ts";
+
+/** Operations in flight, and as many other requests. More wait here, so that locks and leases still fit into the session. */
+const IN_FLIGHT_MAX = 64;
+
+const REFUSALS: ReadonlyMap<number, readonly [ObjectErrorCode, string]> = new Map([
+  [ObjectRefusal.unknownStore, ["ERR_HOLDFAST_OBJECT_STORE_UNKNOWN", "does not exist"]],
+  [ObjectRefusal.unknownObject, ["ERR_HOLDFAST_OBJECT_GONE", "was removed while it was in use"]],
+  [ObjectRefusal.exists, ["ERR_HOLDFAST_OBJECT_EXISTS", "exists already"]],
+  [ObjectRefusal.otherVersion, ["ERR_HOLDFAST_OBJECT_VERSION", "does not have the expected version"]],
+  [
+    ObjectRefusal.overLimit,
+    ["ERR_HOLDFAST_OBJECT_STORE_FULL", "would exceed the store's limit: delete objects or raise the limit"],
+  ],
+  [
+    ObjectRefusal.tooManyStores,
+    ["ERR_HOLDFAST_OBJECT_LIMIT", `cannot be created: a volume has at most ${OBJECT_STORES_MAX} stores`],
+  ],
+  [
+    ObjectRefusal.tooManyPins,
+    ["ERR_HOLDFAST_OBJECT_LIMIT", `cannot be opened: this member has ${OBJECT_PINS_MAX} open objects`],
+  ],
+  [ObjectRefusal.wrongKind, ["ERR_HOLDFAST_OBJECT_STORE_KIND", "comes from an origin and cannot be changed"]],
+]);
+
+/** What a request is about, and its signal. */
+export interface Asking {
+  readonly place?: ObjectPlace;
+  readonly signal?: AbortSignal | undefined;
+}
+
+type Unnumbered<T> = Omit<T, keyof Operation>;
+
+/** The error for an {@link ObjectRefusal}; undefined for any other number. */
+export function refusalError(refusal: number, place: ObjectPlace): ObjectError | undefined {
+  const known = REFUSALS.get(refusal);
+  if (known === undefined) return undefined;
+  return new ObjectError(
+    known[0],
+    refusal === ObjectRefusal.unknownStore ? { store: place.store } : place,
+    known[1],
+  );
+}
+
+/** Typed calls of the server's objects service. */
+export class ObjectClient {
+  readonly #link: Pick<ServerLink, "request" | "operation">;
+  readonly #requests: Slots = new Slots(IN_FLIGHT_MAX);
+  readonly #operations: Slots = new Slots(IN_FLIGHT_MAX);
+
+  constructor(link: Pick<ServerLink, "request" | "operation">) {
+    this.#link = link;
+  }
+
+  async stores(request: StoresRequest, asking: Asking): Promise<StoresReply> {
+    return StoresReply.decode(
+      await this.#request(ObjectCommand.stores, StoresRequest.encode(request), asking),
+    );
+  }
+
+  async open(request: OpenObjectRequest, asking: Asking): Promise<OpenObjectReply> {
+    return OpenObjectReply.decode(
+      await this.#request(ObjectCommand.open, OpenObjectRequest.encode(request), asking),
+    );
+  }
+
+  async locate(request: LocateRequest, asking: Asking): Promise<LocatedExtents> {
+    return LocatedExtents.decode(
+      await this.#request(ObjectCommand.locate, LocateRequest.encode(request), asking),
+    );
+  }
+
+  async list(request: ListObjectsRequest, asking: Asking): Promise<ListObjectsReply> {
+    return ListObjectsReply.decode(
+      await this.#request(ObjectCommand.list, ListObjectsRequest.encode(request), asking),
+    );
+  }
+
+  /** Overtakes waiting requests, which may need these pins. */
+  async unpin(pins: readonly number[]): Promise<void> {
+    await this.#link.request(ObjectCommand.unpin, UnpinRequest.encode({ pins }));
+  }
+
+  async putStore(request: Unnumbered<PutStoreRequest>, asking: Asking): Promise<StoreOutcome> {
+    const encode = (numbers: Operation): Uint8Array => PutStoreRequest.encode({ ...numbers, ...request });
+    return StoreOutcome.decode(await this.#operation(ObjectCommand.putStore, encode, asking));
+  }
+
+  async dropStore(name: string, asking: Asking): Promise<boolean> {
+    const encode = (numbers: Operation): Uint8Array => DropStoreRequest.encode({ ...numbers, name });
+    return StoreOutcome.decode(await this.#operation(ObjectCommand.dropStore, encode, asking)).store !== 0;
+  }
+
+  async takeBlocks(request: Unnumbered<TakeObjectBlocksRequest>): Promise<Extent> {
+    const encode = (numbers: Operation): Uint8Array =>
+      TakeObjectBlocksRequest.encode({ ...numbers, ...request });
+    return ExtentMessage.decode(await this.#link.operation(ObjectCommand.takeBlocks, encode));
+  }
+
+  async record(request: Unnumbered<RecordExtentsRequest>, asking: Asking): Promise<RecordExtentsReply> {
+    const encode = (numbers: Operation): Uint8Array =>
+      RecordExtentsRequest.encode({ ...numbers, ...request });
+    return RecordExtentsReply.decode(await this.#operation(ObjectCommand.record, encode, asking));
+  }
+
+  async publish(request: Unnumbered<PublishObjectRequest>, asking: Asking): Promise<ObjectHead> {
+    const encode = (numbers: Operation): Uint8Array =>
+      PublishObjectRequest.encode({ ...numbers, ...request });
+    return ObjectHead.decode(await this.#operation(ObjectCommand.publish, encode, asking));
+  }
+
+  async abandon(draft: number): Promise<void> {
+    await this.#operation(
+      ObjectCommand.abandon,
+      (numbers) => AbandonDraftRequest.encode({ ...numbers, draft }),
+      {},
+    );
+  }
+
+  async delete(request: Unnumbered<DeleteObjectRequest>, asking: Asking): Promise<boolean> {
+    const encode = (numbers: Operation): Uint8Array => DeleteObjectRequest.encode({ ...numbers, ...request });
+    return RemovalReply.decode(await this.#operation(ObjectCommand.delete, encode, asking)).wasThere;
+  }
+
+  #request(command: number, body: Uint8Array, asking: Asking): Promise<Uint8Array> {
+    const answer = send(this.#requests, asking, () => this.#link.request(command, body, asking.signal));
+    return cancellable(answer, asking.signal, "the request");
+  }
+
+  #operation(
+    command: number,
+    encode: (numbers: Operation) => Uint8Array,
+    asking: Asking,
+  ): Promise<Uint8Array> {
+    return send(this.#operations, asking, () => this.#link.operation(command, encode));
+  }
+}
+
+async function send(
+  slots: Slots,
+  { place, signal }: Asking,
+  call: () => Promise<Uint8Array>,
+): Promise<Uint8Array> {
+  await slots.take(1);
+  try {
+    checkLive(signal, "the request");
+    return await call();
+  } catch (error) {
+    if (!(error instanceof OperationRefusedError) || place === undefined) throw error;
+    throw refusalError(error.facts.refusal, place) ?? error;
+  } finally {
+    slots.give(1);
+  }
+}

@@ -1,0 +1,37 @@
+/* Turns the server's records into what callers see. */
+import { BLOCK_BYTES } from "@holdfast/environment";
+import type { ObjectHead, ObjectInfo, ObjectStoreInfo, StoreState } from "@holdfast/object-store";
+
+/** The public description of an object. */
+export function objectInfo(name: string, { attributes, filledBytes }: ObjectHead): ObjectInfo {
+  const { size, version, modifiedMs, contentType, sha256 } = attributes;
+  return {
+    name,
+    size,
+    version,
+    modifiedMs,
+    ...(contentType === undefined ? {} : { contentType }),
+    ...(sha256 === undefined ? {} : { sha256: hexOf(sha256) }),
+    filledBytes,
+  };
+}
+
+/** The public description of a store. */
+export function storeInfo({ name, settings, counts }: StoreState, roomBytes: number): ObjectStoreInfo {
+  const { origin, limitBytes, note } = settings;
+  return {
+    name,
+    objectsCount: counts.objectCount,
+    filledBytes: counts.filledBytes,
+    usedBytes: counts.blocks * BLOCK_BYTES,
+    freeBytes: Math.max(0, Math.min(roomBytes, (limitBytes ?? Infinity) - counts.filledBytes)),
+    ...(limitBytes === undefined ? {} : { limitBytes }),
+    isCache: origin !== undefined || note !== undefined,
+    ...(origin === undefined ? {} : { origin }),
+  };
+}
+
+/** Bytes as lower-case hexadecimal digits. */
+export function hexOf(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
+}

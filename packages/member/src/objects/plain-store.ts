@@ -1,0 +1,225 @@
+/*
+ * A store without an origin. A cache builds on it. Arguments have been checked before they arrive here.
+ */
+import {
+  type AppendOptions,
+  cancellable,
+  type DeleteOptions,
+  type ExtentReader,
+  type FolderEntry,
+  type Gaps,
+  LISTED_OBJECTS_MAX,
+  type ListedObject,
+  type ListFolderOptions,
+  type ListObjectsOptions,
+  ObjectError,
+  type ObjectHead,
+  type ObjectInfo,
+  type ObjectPlace,
+  ObjectReader,
+  ObjectRefusal,
+  type ObjectSource,
+  type ObjectStore,
+  type ObjectStoreInfo,
+  type OpenObject,
+  type OpenObjectOptions,
+  type PutOptions,
+  type ReadOptions,
+  type StoreState,
+  type WaitOptions,
+} from "@holdfast/object-store";
+import { type ObjectClient, refusalError } from "./object-client.ts";
+import { objectInfo, storeInfo } from "./object-info.ts";
+import type { Pins } from "./pins.ts";
+import type { RangeOutcome, Uploads } from "./uploads.ts";
+import { readByName, streamByName } from "./whole-reads.ts";
+
+/** What the stores of one member share. */
+export interface StoreParts {
+  readonly client: ObjectClient;
+  readonly pins: Pins;
+  readonly uploads: Uploads;
+  readonly extents: ExtentReader;
+  /** Aborts when the member leaves. */
+  readonly ended: AbortSignal;
+  readonly onRead: () => void;
+}
+
+/** How a cache opens an object. */
+export interface InnerOpenOptions extends OpenObjectOptions {
+  readonly gaps?: ((head: ObjectHead) => Gaps | undefined) | undefined;
+}
+
+/** The objects that the volume holds for one store. */
+export class PlainStore implements ObjectStore {
+  readonly id: number;
+  readonly name: string;
+  /** As it was when the store was opened. */
+  readonly state: StoreState;
+  readonly #parts: StoreParts;
+
+  constructor(state: StoreState, parts: StoreParts) {
+    this.id = state.id;
+    this.name = state.name;
+    this.state = state;
+    this.#parts = parts;
+  }
+
+  async put(name: string, source: ObjectSource, options: PutOptions = {}): Promise<ObjectInfo> {
+    const upload = { ...options, store: this.id, place: this.#place(name), isAppend: false };
+    return objectInfo(name, await this.#parts.uploads.put(upload, source));
+  }
+
+  async append(name: string, source: ObjectSource, options: AppendOptions = {}): Promise<ObjectInfo> {
+    const upload = { ...options, store: this.id, place: this.#place(name), isAppend: true };
+    return objectInfo(name, await this.#parts.uploads.put(upload, source));
+  }
+
+  /** Writes and records a range of a cached object. Blocks that the server does not take return to the pool. */
+  writeRange(
+    object: number,
+    offset: number,
+    chunks: readonly Uint8Array[],
+    signal?: AbortSignal,
+  ): Promise<RangeOutcome> {
+    return this.#parts.uploads.writeRange(
+      { store: this.id, place: { store: this.name }, object, offset, signal },
+      chunks,
+    );
+  }
+
+  /** The server's record of a name. */
+  async head(name: string, { signal }: WaitOptions = {}): Promise<ObjectHead | undefined> {
+    const reply = await this.#parts.client.open(
+      { store: this.id, name, pin: 0 },
+      { place: this.#place(name), signal },
+    );
+    return reply.head;
+  }
+
+  async stat(name: string, options?: WaitOptions): Promise<ObjectInfo | undefined> {
+    const head = await this.head(name, options);
+    return head === undefined ? undefined : objectInfo(name, head);
+  }
+
+  async *list(options: ListObjectsOptions = {}): AsyncGenerator<ObjectInfo, void, void> {
+    for await (const page of this.#pages({ ...options, isFolded: false }))
+      for (const { name, head } of page) if (head !== undefined) yield objectInfo(name, head);
+  }
+
+  async *listFolder(
+    prefix: string,
+    options: ListFolderOptions = {},
+  ): AsyncGenerator<FolderEntry, void, void> {
+    for await (const page of this.#pages({ ...options, prefix, isFolded: true }))
+      for (const { name, head } of page)
+        yield head === undefined ? { type: "folder", name } : { type: "object", ...objectInfo(name, head) };
+  }
+
+  async open(name: string, { version, signal, gaps }: InnerOpenOptions = {}): Promise<OpenObject> {
+    const { pins, extents, ended, onRead } = this.#parts;
+    const place = this.#place(name);
+    const pinned = await pins.pin(this.id, place, signal);
+    if (pinned === undefined) throw this.#unknown(name);
+    const { head, map } = pinned;
+    if (version !== undefined && version !== head.attributes.version) {
+      pins.release(pinned);
+      throw refusalError(ObjectRefusal.otherVersion, place);
+    }
+    const reader = new ObjectReader({
+      place,
+      size: head.attributes.size,
+      map,
+      extents,
+      gaps: gaps?.(head),
+      ended,
+      onRead,
+    });
+    // A stream refers to the reader, and may outlive the handle.
+    pins.tieTo(pinned, reader);
+    const close = (): Promise<void> => {
+      reader.close();
+      pins.release(pinned);
+      return Promise.resolve();
+    };
+    return {
+      ...objectInfo(name, head),
+      read: (offset, into, options = {}) => reader.read(Number(offset), into, options),
+      stream: (options = {}) => reader.stream(options),
+      close,
+      [Symbol.asyncDispose]: close,
+    };
+  }
+
+  read(name: string, options?: ReadOptions): Promise<Uint8Array> {
+    return readByName(this, name, options);
+  }
+
+  stream(name: string, options?: ReadOptions): AsyncIterableIterator<Uint8Array> {
+    return streamByName(this, name, options);
+  }
+
+  delete(name: string, { ifVersion, signal }: DeleteOptions = {}): Promise<boolean> {
+    const deleting = this.#parts.client.delete(
+      { store: this.id, name, ifVersion },
+      { place: this.#place(name), signal },
+    );
+    return cancellable(deleting, signal, "deleting the object");
+  }
+
+  async usage({ signal }: WaitOptions = {}): Promise<ObjectStoreInfo> {
+    const { stores, roomBytes } = await this.#parts.client.stores({ name: this.name }, { signal });
+    const [state] = stores;
+    if (state?.id !== this.id) throw refusalError(ObjectRefusal.unknownStore, { store: this.name });
+    return storeInfo(state, roomBytes);
+  }
+
+  /** Objects without an origin are always whole. */
+  async warm(name: string, options?: WaitOptions): Promise<ObjectInfo> {
+    const info = await this.stat(name, options);
+    if (info === undefined) throw this.#unknown(name);
+    return info;
+  }
+
+  fill(): Promise<never> {
+    return Promise.reject(this.#noCache());
+  }
+
+  cacheStatus(): Promise<never> {
+    return Promise.reject(this.#noCache());
+  }
+
+  async *#pages(
+    options: ListObjectsOptions & { readonly isFolded: boolean },
+  ): AsyncGenerator<readonly ListedObject[], void, void> {
+    const { prefix = "", isFolded, signal } = options;
+    for (let { after = "", limit = Infinity } = options; limit > 0;) {
+      const request = { store: this.id, prefix, after, limit: Math.min(limit, LISTED_OBJECTS_MAX), isFolded };
+      const { entries, hasMore } = await this.#parts.client.list(request, {
+        place: { store: this.name },
+        signal,
+      });
+      yield entries;
+      const final = entries.at(-1);
+      if (!hasMore || final === undefined) return;
+      after = final.name;
+      limit -= entries.length;
+    }
+  }
+
+  #place(name: string): Required<ObjectPlace> {
+    return { store: this.name, name };
+  }
+
+  #unknown(name: string): ObjectError {
+    return new ObjectError("ERR_HOLDFAST_OBJECT_UNKNOWN", this.#place(name), "does not exist");
+  }
+
+  #noCache(): ObjectError {
+    return new ObjectError(
+      "ERR_HOLDFAST_OBJECT_STORE_KIND",
+      { store: this.name },
+      "is not a cache: it has no origin",
+    );
+  }
+}

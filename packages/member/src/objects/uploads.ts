@@ -1,0 +1,242 @@
+/*
+ * Puts, appends, and ranges of cached objects: writes the bytes, then hands their extents to the server.
+ *
+ * Blocks are reused only if the server certainly did not take them. A cancelled call returns at once, and cleans up in the background.
+ */
+import {
+  BLOCK_BYTES,
+  CancelledError,
+  type Clock,
+  type Cryptography,
+  type Digest,
+  MIB,
+  onAbort,
+  makeAborter,
+  type Random,
+  unlessAborted,
+} from "@holdfast/environment";
+import {
+  cancellable,
+  ObjectError,
+  type ObjectExtent,
+  type ObjectHead,
+  type ObjectPlace,
+  ObjectRefusal,
+  type ObjectSource,
+  ObjectWriter,
+  type PutOptions,
+  SourceReader,
+  type WriterPorts,
+} from "@holdfast/object-store";
+import { NoSpaceError } from "@holdfast/volume";
+import { type ObjectClient, refusalError } from "./object-client.ts";
+import { hexOf } from "./object-info.ts";
+
+/** Up to this size, writing in vain is cheaper than asking the server first. */
+const UNASKED_BYTES_MAX: number = MIB;
+
+const VERSION_BYTES = 16;
+
+/** What {@link Uploads} needs. */
+export interface UploadPorts extends WriterPorts {
+  readonly client: ObjectClient;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly cryptography: Cryptography;
+  /** Aborts when the member leaves. */
+  readonly ended: AbortSignal;
+  /** Called after each upload. */
+  readonly onDone: () => void;
+}
+
+/** A put or an append. */
+export interface Upload extends PutOptions {
+  readonly store: number;
+  readonly place: Required<ObjectPlace>;
+  readonly isAppend: boolean;
+}
+
+/** Where a range of a cached object belongs. */
+export interface RangeUpload {
+  readonly store: number;
+  readonly place: ObjectPlace;
+  readonly object: number;
+  readonly offset: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** "exists": some of the range was recorded before, and other parts may still be missing. "gone": the object has been freed. */
+export type RangeOutcome = "recorded" | "exists" | "gone";
+
+/** The writes of objects by one member. */
+export class Uploads {
+  readonly #ports: UploadPorts;
+  readonly #running: Set<Promise<unknown>> = new Set();
+
+  constructor(ports: UploadPorts) {
+    this.#ports = ports;
+  }
+
+  put(upload: Upload, source: ObjectSource): Promise<ObjectHead> {
+    return this.#run(source, upload.signal, (reader, signal) => this.#put(upload, reader, signal));
+  }
+
+  /** Writes and records a range. The caller leaves `chunks` unchanged until the call settles. */
+  writeRange(range: RangeUpload, chunks: readonly Uint8Array[]): Promise<RangeOutcome> {
+    const { store, place, object, offset } = range;
+    const { client, blocks } = this.#ports;
+    const size = chunks.reduce((sum, { length }) => sum + length, 0);
+    let outcome: RangeOutcome = "recorded";
+    const record = async (extents: readonly ObjectExtent[]): Promise<void> => {
+      const { taken } = await this.#handOver(extents, client.record({ store, object, extents }, { place }));
+      for (const extent of extents.filter((_, index) => taken[index] === false)) blocks.put(extent);
+      if (taken.includes(false)) outcome = "exists";
+    };
+    return this.#run(chunks, range.signal, async (reader, signal) => {
+      try {
+        const written = await new ObjectWriter(this.#ports, { place, offset, size, signal, record }).write(
+          reader,
+        );
+        await record(written.extents);
+        return outcome;
+      } catch (error) {
+        const code = error instanceof ObjectError ? error.code : undefined;
+        if (code === "ERR_HOLDFAST_OBJECT_GONE" || code === "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN")
+          return "gone";
+        throw error;
+      }
+    });
+  }
+
+  /** Resolves when all uploads have ended, with their writes. */
+  async settled(): Promise<void> {
+    await Promise.allSettled(this.#running);
+  }
+
+  async #run<T>(
+    source: ObjectSource,
+    signal: AbortSignal | undefined,
+    work: (reader: SourceReader, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
+    const { clock, ended, onDone } = this.#ports;
+    const stop = makeAborter();
+    const reader = new SourceReader(source, clock, stop.signal);
+    const watches = [signal, ended].map((cause) => onAbort(cause, () => stop.abort(cause?.reason)));
+    const running = work(reader, stop.signal).finally(() => {
+      this.#running.delete(running);
+      for (const unwatch of watches) unwatch();
+      onDone();
+    });
+    this.#running.add(running);
+    try {
+      return await cancellable(running, signal, "writing the object");
+    } finally {
+      reader.close();
+    }
+  }
+
+  async #put(upload: Upload, reader: SourceReader, signal: AbortSignal): Promise<ObjectHead> {
+    const { client, clock, random, blocks, ended } = this.#ports;
+    const { store, place, isAppend, contentType, ifAbsent = false, ifVersion, onProgress } = upload;
+    const totalBytes = upload.size === undefined ? undefined : Number(upload.size);
+    const digest = this.#digestFor(upload);
+    if ((totalBytes ?? Infinity) > UNASKED_BYTES_MAX)
+      await unlessAborted(this.#refuseEarly(upload), signal, () => signal.reason);
+    let draft = 0;
+    let doneBytes = 0;
+    const writer = new ObjectWriter(this.#ports, {
+      place,
+      offset: 0,
+      size: totalBytes,
+      signal,
+      onBytes: (bytes) => {
+        digest?.update(bytes);
+        doneBytes += bytes.length;
+        onProgress?.({ doneBytes, totalBytes });
+      },
+      record: async (extents) => {
+        draft = (await this.#handOver(extents, client.record({ store, object: draft, extents }, { place })))
+          .object;
+      },
+    });
+    try {
+      const { size, extents } = await writer.write(reader);
+      const sha256 = digest?.digest();
+      if (
+        sha256 !== undefined &&
+        typeof upload.sha256 === "string" &&
+        hexOf(sha256) !== upload.sha256.toLowerCase()
+      ) {
+        for (const extent of extents) blocks.put(extent);
+        throw new ObjectError(
+          "ERR_HOLDFAST_OBJECT_DIGEST",
+          place,
+          `was not written: its SHA-256 is ${hexOf(sha256)}, not ${upload.sha256}`,
+        );
+      }
+      const version = hexOf(random.bytes(VERSION_BYTES));
+      const attributes = {
+        size,
+        version,
+        modifiedMs: Math.max(0, Math.floor(clock.wallMs())),
+        contentType,
+        sha256,
+      };
+      const request = {
+        store,
+        name: place.name,
+        draft,
+        extents,
+        attributes,
+        isAppend,
+        isCached: false,
+        ifAbsent,
+        ifVersion,
+      };
+      const head = await this.#handOver(extents, client.publish(request, { place, signal: upload.signal }));
+      draft = 0;
+      // A write to a file that was removed or replaced must not be acknowledged.
+      await this.#ports.device.checkName?.();
+      return head;
+    } catch (error) {
+      // The server drops the drafts of a member that has left.
+      if (draft !== 0 && !ended.aborted) await client.abandon(draft);
+      throw error;
+    }
+  }
+
+  /** Spares a long upload that cannot succeed. The server checks again when the object is published. */
+  async #refuseEarly({ store, place, size, ifAbsent, ifVersion }: Upload): Promise<void> {
+    const { client, device } = this.#ports;
+    if (ifAbsent === true || ifVersion !== undefined) {
+      const { head } = await client.open({ store, name: place.name, pin: 0 }, { place });
+      if (ifAbsent === true && head !== undefined) throw refusalError(ObjectRefusal.exists, place);
+      if (ifVersion !== undefined && head?.attributes.version !== ifVersion)
+        throw refusalError(ObjectRefusal.otherVersion, place);
+    }
+    if (size === undefined) return;
+    if (size > device.sizeBytes) throw new NoSpaceError(Math.ceil(Number(size) / BLOCK_BYTES), "an object");
+    const [state] = (await client.stores({ name: place.store }, {})).stores;
+    if (state?.id !== store) throw refusalError(ObjectRefusal.unknownStore, place);
+    if (size > (state.settings.limitBytes ?? Infinity)) throw refusalError(ObjectRefusal.overLimit, place);
+  }
+
+  #digestFor({ sha256 = false }: Upload): Digest | undefined {
+    if (sha256 === false) return undefined;
+    const digest = this.#ports.cryptography.sha256?.();
+    if (digest === undefined) throw new TypeError("sha256 needs a cryptography port that has sha256");
+    return digest;
+  }
+
+  /** Awaits an operation that carries extents. They return to the pool if it was refused or never sent. */
+  async #handOver<T>(extents: readonly ObjectExtent[], operation: Promise<T>): Promise<T> {
+    try {
+      return await operation;
+    } catch (error) {
+      const isUntaken =
+        error instanceof ObjectError || error instanceof NoSpaceError || error instanceof CancelledError;
+      if (isUntaken) for (const extent of extents) this.#ports.blocks.put(extent);
+      throw error;
+    }
+  }
+}

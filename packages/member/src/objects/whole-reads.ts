@@ -1,0 +1,45 @@
+/* Reads by name: open, read, close. */
+import { ObjectError, type ObjectStore, type ReadOptions } from "@holdfast/object-store";
+
+/** Most bytes that `read` returns, as for `readFile` of Node.js. */
+const READ_BYTES_MAX: number = 2 ** 31;
+
+type Opener = Pick<ObjectStore, "name" | "open">;
+
+/** {@link ObjectStore.read} in terms of `open`. */
+export async function readByName(
+  store: Opener,
+  name: string,
+  options: ReadOptions = {},
+): Promise<Uint8Array> {
+  const object = await store.open(name, options);
+  try {
+    const start = Number(options.start ?? 0);
+    const length = Math.max(0, Math.min(object.size, Number(options.end ?? Infinity)) - start);
+    if (length > READ_BYTES_MAX)
+      throw new ObjectError(
+        "ERR_HOLDFAST_OBJECT_LIMIT",
+        { store: store.name, name },
+        `has ${length} bytes to read, more than 2 GiB: use a stream or ranges`,
+      );
+    const bytes = new Uint8Array(length);
+    await object.read(start, bytes, options);
+    return bytes;
+  } finally {
+    await object.close();
+  }
+}
+
+/** {@link ObjectStore.stream} in terms of `open`. */
+export async function* streamByName(
+  store: Opener,
+  name: string,
+  options: ReadOptions = {},
+): AsyncGenerator<Uint8Array, void, void> {
+  const object = await store.open(name, options);
+  try {
+    yield* object.stream(options);
+  } finally {
+    await object.close();
+  }
+}

@@ -1,0 +1,198 @@
+/*
+ * The public interface of object stores. Sizes and offsets are safe integers; calls also accept them as bigints.
+ */
+/// <reference lib="esnext.disposable" preserve="true" />
+import type { Origin } from "@holdfast/environment";
+import type { CacheStatus, CacheWait } from "./cache-status.ts";
+
+/** The options of every call that may wait. */
+export interface WaitOptions {
+  /** Cancels the call. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The options of a call that may wait for a cache's origin. */
+export interface FetchOptions extends WaitOptions {
+  /** Called now and then while a long wait lasts, with its reason. */
+  readonly onWait?: ((wait: CacheWait) => void) | undefined;
+}
+
+/** How to open a store. */
+export interface ObjectStoreOptions extends WaitOptions {
+  /** False: fails if the store does not exist. True by default. */
+  readonly create?: boolean | undefined;
+  /** The most bytes that the store may hold; `Infinity` removes the limit. It is kept on the volume. */
+  readonly limitBytes?: number | bigint | undefined;
+  /** Makes a new store a cache of this origin, given as an object or by its address. */
+  readonly origin?: Origin | string | undefined;
+  /** How long a cache trusts a version without asking its origin; 60,000 by default. It is kept on the volume. */
+  readonly maxAgeMs?: number | undefined;
+  /** When a cache compares an object with the origin's digest: once it is whole (the default), or before the first byte is read. */
+  readonly verify?: "at-end" | "first" | undefined;
+  /** False: this process never contacts the origin, and waits for other members to do so. */
+  readonly fetch?: boolean | undefined;
+}
+
+/** One version of an object. */
+export interface ObjectInfo {
+  readonly name: string;
+  /** In bytes. */
+  readonly size: number;
+  /** Opaque text. It changes with each `put` and `append`. */
+  readonly version: string;
+  /** Milliseconds since 1970, by the clock of the writer or the origin. */
+  readonly modifiedMs: number;
+  readonly contentType?: string;
+  /** 64 lower-case hexadecimal digits; present if the writer or the origin supplied the digest. */
+  readonly sha256?: string;
+  /** Bytes that are on the volume. Less than `size` only in a cache. */
+  readonly filledBytes: number;
+}
+
+/** The bytes of an object. Strings are stored as UTF-8. An iterable may reuse its buffer when it is asked for the next chunk. */
+export type ObjectSource =
+  | Uint8Array
+  | string
+  | Iterable<Uint8Array | string>
+  | AsyncIterable<Uint8Array | string>;
+
+/** How far a transfer has come. */
+export interface ObjectProgress {
+  readonly doneBytes: number;
+  /** Undefined if the size is unknown. */
+  readonly totalBytes: number | undefined;
+}
+
+/** The options of a transfer. */
+export interface TransferOptions extends WaitOptions {
+  readonly onProgress?: ((progress: ObjectProgress) => void) | undefined;
+}
+
+/** How to append. */
+export interface AppendOptions extends TransferOptions {
+  /** The number of bytes that the source must have. */
+  readonly size?: number | bigint | undefined;
+  /** The media type of a new object. */
+  readonly contentType?: string | undefined;
+  /** Fails unless the name has this version. */
+  readonly ifVersion?: string | undefined;
+}
+
+/** How to store an object. */
+export interface PutOptions extends AppendOptions {
+  /** The digest that the source must have, in hexadecimal; or true to compute it. It is stored with the object. */
+  readonly sha256?: string | boolean | undefined;
+  /** Fails if the name exists. */
+  readonly ifAbsent?: boolean | undefined;
+}
+
+/** How to delete an object. */
+export interface DeleteOptions extends WaitOptions {
+  /** Fails unless the name has this version. */
+  readonly ifVersion?: string | undefined;
+}
+
+/** How to open an object. */
+export interface OpenObjectOptions extends FetchOptions {
+  /** Fails unless the name has this version. */
+  readonly version?: string | undefined;
+}
+
+/** A range of bytes. The part beyond the end of the object is ignored. */
+export interface RangeOptions extends FetchOptions {
+  /** 0 by default. */
+  readonly start?: number | bigint | undefined;
+  /** Exclusive; the object's size by default. */
+  readonly end?: number | bigint | undefined;
+}
+
+/** How to read an object by its name. */
+export interface ReadOptions extends RangeOptions, OpenObjectOptions {}
+
+/** Which part of an object to fetch. */
+export interface WarmOptions extends RangeOptions, TransferOptions {}
+
+/** How to fetch for other members. */
+export interface FillOptions extends WaitOptions {
+  readonly onFetched?:
+    | ((range: { readonly name: string; readonly start: number; readonly end: number }) => void)
+    | undefined;
+}
+
+/** Which part of a folder to list. */
+export interface ListFolderOptions extends FetchOptions {
+  /** Starts after this name. */
+  readonly after?: string | undefined;
+  /** The most entries; no limit by default. */
+  readonly limit?: number | undefined;
+  /** True: a cache lists the objects that it holds, without asking its origin. */
+  readonly cached?: boolean | undefined;
+}
+
+/** Which objects to list. */
+export interface ListObjectsOptions extends ListFolderOptions {
+  readonly prefix?: string | undefined;
+}
+
+/** An entry of a folder. Names are whole, with the prefix; the name of a folder ends with "/". */
+export type FolderEntry =
+  | ({ readonly type: "object" } & ObjectInfo)
+  | { readonly type: "folder"; readonly name: string };
+
+/** A store and the space that it takes. */
+export interface ObjectStoreInfo {
+  readonly name: string;
+  readonly objectsCount: number;
+  /** Bytes of its objects that are on the volume. The limit applies to this number. */
+  readonly filledBytes: number;
+  /** The blocks that hold them, in bytes. */
+  readonly usedBytes: number;
+  /** What the volume and the limit leave for more. */
+  readonly freeBytes: number;
+  readonly limitBytes?: number;
+  readonly isCache: boolean;
+  /** The address of a cache's origin, if it has one. */
+  readonly origin?: string;
+}
+
+/** One version of an object. It stays readable until it is closed, even if its name is replaced or deleted. */
+export interface OpenObject extends ObjectInfo, AsyncDisposable {
+  /**
+   * Fills `into` from `offset`, and resolves with the number of bytes: fewer than `into` holds only at the end of the object. Only
+   * verified bytes reach `into`, and none after the call has settled. Calls may overlap.
+   */
+  read(offset: number | bigint, into: Uint8Array, options?: FetchOptions): Promise<number>;
+  /** A range in chunks of at most 1 MiB, which the caller may keep. */
+  stream(options?: RangeOptions): AsyncIterableIterator<Uint8Array>;
+  /** Reads in progress fail. Idempotent. */
+  close(): Promise<void>;
+}
+
+/** Named objects of any size. Calls throw {@link ObjectError}, and reads also {@link ObjectDamagedError}. */
+export interface ObjectStore {
+  readonly name: string;
+  /** Stores or replaces an object. It appears whole or not at all, and is durable when the call resolves. */
+  put(name: string, source: ObjectSource, options?: PutOptions): Promise<ObjectInfo>;
+  /** Adds bytes to the end of an object, all or none. A missing object is created. */
+  append(name: string, source: ObjectSource, options?: AppendOptions): Promise<ObjectInfo>;
+  /** Undefined if there is no such object. A cache asks its origin about a name that it lacks. */
+  stat(name: string, options?: FetchOptions): Promise<ObjectInfo | undefined>;
+  /** Objects in the order of their names' UTF-8 bytes. A listing is no snapshot. */
+  list(options?: ListObjectsOptions): AsyncIterableIterator<ObjectInfo>;
+  /** Like {@link list}, but names with a "/" after the prefix are folded into folders. */
+  listFolder(prefix: string, options?: ListFolderOptions): AsyncIterableIterator<FolderEntry>;
+  /** Opens an object for several reads of one version. */
+  open(name: string, options?: OpenObjectOptions): Promise<OpenObject>;
+  /** An object or a range of it, in new memory. */
+  read(name: string, options?: ReadOptions): Promise<Uint8Array>;
+  /** Like {@link OpenObject.stream}. The object is opened when the first chunk is requested. */
+  stream(name: string, options?: ReadOptions): AsyncIterableIterator<Uint8Array>;
+  /** False if there was no such object. The space returns when the last reader has closed the object. */
+  delete(name: string, options?: DeleteOptions): Promise<boolean>;
+  usage(options?: WaitOptions): Promise<ObjectStoreInfo>;
+  /** Fetches the parts of an object that a cache lacks. */
+  warm(name: string, options?: WarmOptions): Promise<ObjectInfo>;
+  /** Fetches from a cache's origin for other members, until `signal` aborts. */
+  fill(options?: FillOptions): Promise<void>;
+  cacheStatus(options?: WaitOptions): Promise<CacheStatus>;
+}

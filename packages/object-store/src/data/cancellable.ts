@@ -1,0 +1,22 @@
+import { CancelledError, makeAborter, onAbort, unlessAborted } from "@holdfast/environment";
+
+/** Waits for `work` unless the caller cancels. `what` names the work in the {@link CancelledError}. */
+export function cancellable<T>(work: Promise<T>, signal: AbortSignal | undefined, what: string): Promise<T> {
+  return unlessAborted(work, signal, () => new CancelledError(what, { cause: signal?.reason }));
+}
+
+/** Runs `work` with a signal that aborts with the first of `signals`. It leaves no listener behind. */
+export async function withAnySignal<T>(
+  signals: readonly (AbortSignal | undefined)[],
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  const given = signals.filter((signal) => signal !== undefined);
+  if (given.length === 1 && given[0] !== undefined) return await work(given[0]);
+  const any = makeAborter();
+  const watches = given.map((signal) => onAbort(signal, () => any.abort(signal.reason)));
+  try {
+    return await work(any.signal);
+  } finally {
+    for (const unwatch of watches) unwatch();
+  }
+}

@@ -1,0 +1,42 @@
+/*
+ * The 64-bit checksum of a piece. The piece is mixed into 32 lanes by the step of XXH32. The lanes, followed by the bytes that fill no
+ * stripe, are hashed twice by XXH32: with the length as seed, and with its complement.
+ *
+ * Damage within one word is always found. A stale or misplaced sector changes every lane, and passes with a probability of about 2^-64.
+ */
+import {
+  type FrameSpace,
+  initialLanes,
+  makeLanes,
+  STRIPE_BYTES,
+  webAssemblyHost,
+  wideMixing,
+  xxhash32,
+} from "@holdfast/wire-format";
+
+type Checksum = (space: FrameSpace, start: number, end: number) => bigint;
+
+let checksum: Checksum | undefined;
+
+/** The checksum of the bytes `start..end`. */
+export function pieceChecksum(space: FrameSpace, start: number, end: number): bigint {
+  checksum ??= makeChecksum();
+  return checksum(space, start, end);
+}
+
+function makeChecksum(): Checksum {
+  const { buffer, mix } = makeLanes(wideMixing, webAssemblyHost());
+  const view = new DataView(buffer);
+  const state = new Uint8Array(buffer, 0, 2 * STRIPE_BYTES);
+  const initial = initialLanes();
+  return (space, start, end) => {
+    const length = end - start;
+    const restBytes = length % STRIPE_BYTES;
+    state.set(initial);
+    mix(space, start, end - restBytes);
+    if (restBytes > 0) state.set(space.bytes.subarray(end - restBytes, end), STRIPE_BYTES);
+    const low = xxhash32(view, 0, STRIPE_BYTES + restBytes, length);
+    const high = xxhash32(view, 0, STRIPE_BYTES + restBytes, ~length);
+    return (BigInt(high) << 32n) | BigInt(low);
+  };
+}

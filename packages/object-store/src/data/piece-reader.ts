@@ -1,0 +1,101 @@
+/*
+ * Reads pieces of extents from the device, and verifies them against the seal. A verified piece is right even if its blocks were freed
+ * meanwhile, so reading needs neither a lock nor a lease.
+ */
+import { BLOCK_BYTES, type BlockDevice, blockOffset, DeviceError, MIB } from "@holdfast/environment";
+import { frameSpace, hash128 } from "@holdfast/wire-format";
+import type { ObjectExtent } from "../protocol/records.ts";
+import type { BufferPool } from "./buffer-pool.ts";
+import { PIECE_BYTES, TABLE_COPIES, tableBlocks, tableBytes, wholeBlocks } from "./extent-layout.ts";
+import { pieceChecksum } from "./piece-checksum.ts";
+import { Slots } from "./slots.ts";
+
+/** Bytes that all readers of a member have in flight. */
+const READING_BYTES_MAX: number = 6 * MIB;
+
+/** Tables in memory: 16 MiB at most, which cover 128 GiB of data. */
+const TABLES_MAX = 2048;
+
+/** Pieces in a buffer, which the receiver returns to the pool. */
+export interface Pieces {
+  readonly buffer: Uint8Array;
+  /** The bytes before the first piece that failed its check. */
+  readonly verifiedBytes: number;
+}
+
+/** The verified reads of one member. */
+export class PieceReader {
+  readonly #device: BlockDevice;
+  readonly #buffers: BufferPool;
+  readonly #reading: Slots = new Slots(READING_BYTES_MAX);
+  readonly #tables: Map<ObjectExtent, Promise<DataView | undefined>> = new Map();
+
+  constructor(device: BlockDevice, buffers: BufferPool) {
+    this.#device = device;
+    this.#buffers = buffers;
+  }
+
+  /** Reads the whole pieces `start..end` of an extent, 1 MiB at most. Undefined if its table is damaged. */
+  async read(extent: ObjectExtent, start: number, end: number): Promise<Pieces | undefined> {
+    const table = await this.#tableOf(extent);
+    if (table === undefined) return undefined;
+    const length = end - start;
+    const weight = Math.max(PIECE_BYTES, length);
+    const turn = this.#reading.take(weight);
+    if (turn !== undefined) await turn;
+    const buffer = this.#buffers.take(length);
+    try {
+      await this.#device.read(
+        blockOffset(extent.start) + BigInt(start),
+        buffer.subarray(0, wholeBlocks(length) * BLOCK_BYTES),
+      );
+    } finally {
+      this.#reading.give(weight);
+    }
+    const space = frameSpace(buffer);
+    for (let at = 0; at < length; at += PIECE_BYTES) {
+      const checksum = pieceChecksum(space, at, Math.min(length, at + PIECE_BYTES));
+      if (checksum !== table.getBigUint64(tableBytes(start + at), true)) return { buffer, verifiedBytes: at };
+    }
+    return { buffer, verifiedBytes: length };
+  }
+
+  clear(): void {
+    this.#tables.clear();
+  }
+
+  #tableOf(extent: ObjectExtent): Promise<DataView | undefined> | DataView | undefined {
+    const { seal, bytes } = extent;
+    if (tableBlocks(bytes) === 0)
+      return seal.length === tableBytes(bytes) ? frameSpace(seal).view : undefined;
+    const known = this.#tables.get(extent);
+    if (known !== undefined) return known;
+    const [oldest] = this.#tables.keys();
+    if (oldest !== undefined && this.#tables.size >= TABLES_MAX) this.#tables.delete(oldest);
+    const loading = this.#load(extent);
+    this.#tables.set(extent, loading);
+    const forget = (): boolean => this.#tables.delete(extent);
+    loading.then((table) => table ?? forget(), forget);
+    return loading;
+  }
+
+  async #load({ start, bytes, seal }: ObjectExtent): Promise<DataView | undefined> {
+    const blocks = new Uint8Array(tableBlocks(bytes) * BLOCK_BYTES);
+    let failure: DeviceError | undefined;
+    for (let copy = 0; copy < TABLE_COPIES; copy += 1) {
+      try {
+        await this.#device.read(
+          blockOffset(start + BigInt(wholeBlocks(bytes) + copy * tableBlocks(bytes))),
+          blocks,
+        );
+        const hash = hash128(blocks.subarray(0, tableBytes(bytes)));
+        if (hash.every((byte, index) => byte === seal[index])) return new DataView(blocks.buffer);
+      } catch (error) {
+        if (!(error instanceof DeviceError)) throw error;
+        failure = error;
+      }
+    }
+    if (failure !== undefined) throw failure;
+    return undefined;
+  }
+}
