@@ -10,7 +10,7 @@
  * Each time may leave blocks in quarantine until this process has ended, so it does this only so often.
  */
 import { deferred, DeviceError, doubledPause, type Logger, sleep } from "@holdfast/environment";
-import { FenceRefusedError } from "@holdfast/member";
+import { EvictedError, FenceRefusedError } from "@holdfast/member";
 import { nodePorts } from "@holdfast/platform-node";
 import type { Volume } from "./open-volume.ts";
 import { SuccessiveAccess } from "./successive-access.ts";
@@ -42,6 +42,8 @@ export interface LastingOptions {
   readonly log: Logger;
   /** Ends a pause, and an opening. */
   readonly signal: AbortSignal;
+  /** Also opens the volume again after an eviction. */
+  readonly outlastsEvictions?: boolean;
 }
 
 /** One membership of several. */
@@ -105,10 +107,11 @@ export class LastingMembership {
   }
 
   async #openAgain(reason: Error, firstPauseMs: number): Promise<[Opened, number]> {
-    const { log, signal } = this.#options;
+    const { log, signal, outlastsEvictions = false } = this.#options;
     let error: unknown = reason;
     for (let pauseMs = firstPauseMs; ; pauseMs = doubledPause(pauseMs, PAUSE_MAX_MS)) {
-      if (!isOfDevice(error) || this.#quarantinedCount >= MEMBERSHIPS_MAX) throw error;
+      const isPassing = isOfDevice(error) || (outlastsEvictions && error instanceof EvictedError);
+      if (!isPassing || this.#quarantinedCount >= MEMBERSHIPS_MAX) throw error;
       log.warn({ event: "run.reopens", err: error, pauseMs }, "the volume is opened again");
       await sleep(nodePorts.clock, pauseMs, signal);
       try {

@@ -1,0 +1,115 @@
+/*
+ * A store whose reads outlast a membership. An open object is found again by its name and version, so two versions never mix.
+ */
+import {
+  type ListFolderOptions,
+  ObjectError,
+  type ObjectStore,
+  type ObjectStoreOptions,
+  type OpenObject,
+  type OpenObjectOptions,
+} from "@holdfast/object-store";
+import type { Volume } from "../open-volume.ts";
+import { Renewed, type Successive } from "./renewed.ts";
+
+type Stores = Renewed<Volume, ObjectStore>;
+
+/** Opens a store under the current membership, and again under each later one. */
+export async function lastingStore(
+  volumes: Successive<Volume>,
+  storeName: string,
+  first: ObjectStoreOptions,
+): Promise<ObjectStore> {
+  let opening = first;
+  const stores: Stores = new Renewed(volumes, (volume) => volume.objects(storeName, opening));
+  await stores.current(first.signal);
+  // A later opening must not undo what others have changed since.
+  opening = { ...first, create: false, limitBytes: undefined, maxAgeMs: undefined, signal: undefined };
+  return {
+    name: storeName,
+    put: (name, source, options) => stores.once((store) => store.put(name, source, options), options?.signal),
+    append: (name, source, options) =>
+      stores.once((store) => store.append(name, source, options), options?.signal),
+    delete: (name, options) => stores.once((store) => store.delete(name, options), options?.signal),
+    stat: (name, options) => stores.repeat((store) => store.stat(name, options), options?.signal),
+    read: (name, options) => stores.repeat((store) => store.read(name, options), options?.signal),
+    warm: (name, options) => stores.repeat((store) => store.warm(name, options), options?.signal),
+    usage: (options) => stores.repeat((store) => store.usage(options), options?.signal),
+    fill: (options) => stores.repeat((store) => store.fill(options), options?.signal),
+    cacheStatus: (options) => stores.repeat((store) => store.cacheStatus(options), options?.signal),
+    list: (options = {}) => listing(stores, options, (store, rest) => store.list(rest)),
+    listFolder: (prefix, options = {}) =>
+      listing(stores, options, (store, rest) => store.listFolder(prefix, rest)),
+    open: (name, options = {}) => lastingObject(stores, name, options),
+    async *stream(name, options = {}) {
+      const object = await lastingObject(stores, name, options);
+      try {
+        yield* object.stream(options);
+      } finally {
+        await object.close();
+      }
+    },
+  };
+}
+
+async function* listing<Entry extends { readonly name: string }>(
+  stores: Stores,
+  options: ListFolderOptions,
+  list: (store: ObjectStore, rest: ListFolderOptions) => AsyncIterable<Entry>,
+): AsyncGenerator<Entry, void, void> {
+  let { after, limit = Infinity } = options;
+  for await (const entry of stores.resume(
+    (store) => list(store, { ...options, after, limit }),
+    options.signal,
+  )) {
+    after = entry.name;
+    limit -= 1;
+    yield entry;
+  }
+}
+
+async function lastingObject(stores: Stores, name: string, first: OpenObjectOptions): Promise<OpenObject> {
+  let latest: OpenObject | undefined;
+  let isClosed = false;
+  const close = async (): Promise<void> => {
+    isClosed = true;
+    await latest?.close();
+  };
+  const objects = new Renewed(stores, async (store) => {
+    latest = await (latest === undefined ? store.open(name, first) : openAgain(store, latest));
+    if (isClosed) await latest.close();
+    return latest;
+  });
+  const { value: info } = await objects.current(first.signal).catch(async (error: unknown) => {
+    await close();
+    throw error;
+  });
+  return {
+    ...info,
+    read: (offset, into, options) =>
+      objects.repeat((object) => object.read(offset, into, options), options?.signal),
+    async *stream(options = {}) {
+      let { start = 0 } = options;
+      for await (const chunk of objects.resume(
+        (object) => object.stream({ ...options, start }),
+        options.signal,
+      )) {
+        start = Number(start) + chunk.length;
+        yield chunk;
+      }
+    },
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+async function openAgain(store: ObjectStore, { name, version }: OpenObject): Promise<OpenObject> {
+  try {
+    return await store.open(name, { version });
+  } catch (cause) {
+    const code = cause instanceof ObjectError ? cause.code : undefined;
+    if (code !== "ERR_HOLDFAST_OBJECT_UNKNOWN" && code !== "ERR_HOLDFAST_OBJECT_VERSION") throw cause;
+    const predicate = "was changed or deleted, and this process lost the former version with its membership";
+    throw new ObjectError("ERR_HOLDFAST_OBJECT_GONE", { store: store.name, name }, predicate, { cause });
+  }
+}
