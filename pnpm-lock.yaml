@@ -211,6 +211,9 @@ importers:
       '@holdfast/environment':
         specifier: workspace:^
         version: link:../../packages/environment
+      '@holdfast/fuse':
+        specifier: workspace:^
+        version: link:../../packages/fuse
       '@holdfast/item-store':
         specifier: workspace:^
         version: link:../../packages/item-store
@@ -423,6 +426,25 @@ importers:
         version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
   packages/environment:
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/fuse:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:^
+        version: link:../environment
     devDependencies:
       '@holdfast/tsconfig':
         specifier: workspace:*
@@ -1179,6 +1201,9 @@ importers:
       '@holdfast/dataset-endpoints':
         specifier: workspace:^
         version: link:../../packages/dataset-endpoints
+      '@holdfast/fuse':
+        specifier: workspace:*
+        version: link:../../packages/fuse
       '@holdfast/item-store':
         specifier: workspace:^
         version: link:../../packages/item-store

@@ -4,6 +4,7 @@ import * as allocExtent from "@holdfast/alloc-extent";
 import * as blockDevice from "@holdfast/block-device";
 import * as btree from "@holdfast/btree";
 import * as datasetEndpoints from "@holdfast/dataset-endpoints";
+import * as fuse from "@holdfast/fuse";
 import * as itemStore from "@holdfast/item-store";
 import { LockClient, NamedLockClient } from "@holdfast/lock-client";
 import { LockRange } from "@holdfast/lock-protocol";
@@ -71,6 +72,25 @@ describe("block-device", async () => {
     InFlight Negotiation ReplyParser devicePath isOnLocalDisk
   `,
   );
+});
+
+describe("fuse", () => {
+  const directory = argument("directory", "/nowhere/folder", "text");
+  const fileSystem = { stat: () => {}, list: () => {}, open: () => {} };
+  const calls = {
+    mount: { call: fuse.mount, arguments: [directory, argument("fileSystem", fileSystem), options] },
+    mountSupervised: {
+      call: fuse.mountSupervised,
+      arguments: [directory, argument("nodeArguments", ["serve.js"]), options],
+    },
+    serveMount: {
+      call: fuse.serveMount,
+      arguments: [argument("start", () => fileSystem, "function"), options],
+    },
+    whyNoMounts: { call: fuse.whyNoMounts, arguments: [] },
+  };
+  testRefusals(calls);
+  testForgotten(fuse, calls, "");
 });
 
 describe("platform-node", () => {
