@@ -1299,6 +1299,9 @@ importers:
       '@holdfast/net-reliable':
         specifier: workspace:^
         version: link:../../packages/net-reliable
+      '@holdfast/object-store':
+        specifier: workspace:^
+        version: link:../../packages/object-store
       '@holdfast/quorum':
         specifier: workspace:^
         version: link:../../packages/quorum

@@ -210,6 +210,27 @@ export class FreeSpace {
     });
   }
 
+  /** The longest settled run within a short range, for {@link remove}; undefined when there is none. */
+  async longestWithin(range: Extent): Promise<Extent | undefined> {
+    checkExtent(range);
+    const [start, end] = [range.start, extentEnd(range)];
+    let best: Candidate | undefined;
+    for await (const entry of this.#tree.scan({
+      from: startKey(0n),
+      to: startKey(end - 1n),
+      isReverse: true,
+    })) {
+      const extent = extentByStart(entry);
+      if (extent === undefined || extentEnd(extent) <= start) break;
+      const part = extentBetween(
+        extent.start > start ? extent.start : start,
+        extentEnd(extent) < end ? extentEnd(extent) : end,
+      );
+      for (const run of this.#unsettled.gapsIn(part)) best = longer(best, { extent, run });
+    }
+    return best?.run;
+  }
+
   /**
    * Gives blocks back; they are allocatable after the commit being prepared.
    *

@@ -11,8 +11,8 @@ import { type ErrorCategory, HoldfastError } from "./holdfast-error.ts";
 /** The longest `version` and `contentType` of an {@link OriginObject}, in bytes of UTF-8. Both are stored with each object. */
 export const ORIGIN_TEXT_BYTES_MAX = 255;
 
-/** The longest {@link Origin.address}, in bytes of UTF-8. It is stored with the cache. */
-export const ORIGIN_ADDRESS_BYTES_MAX = 1024;
+/** The longest {@link Origin.address}, in bytes of UTF-8. It is stored with the cache, in one value of a tree. */
+export const ORIGIN_ADDRESS_BYTES_MAX = 900;
 
 /** The present version of an object at its origin. */
 export interface OriginObject {

@@ -2,6 +2,8 @@ import { RangeLockService } from "./locks/range-lock-service.ts";
 import { DatasetService } from "./datasets/dataset-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
 import { NamedLockService } from "./named-locks/named-lock-service.ts";
+import { ObjectReaderService } from "./objects/reader-service.ts";
+import { ObjectWriterService } from "./objects/writer-service.ts";
 import { OperationService } from "./operations/operation-service.ts";
 import { type Service, type ServiceContext, Services } from "./service.ts";
 import { SpaceService } from "./space/space-service.ts";
@@ -14,6 +16,8 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   DatasetService,
   ManifestService,
   OperationService,
+  ObjectReaderService,
+  ObjectWriterService,
 ];
 
 /** Creates the services of one reign. */

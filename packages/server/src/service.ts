@@ -16,6 +16,7 @@ import type { Operations } from "./commits/operations.ts";
 import type { LockServerDriver } from "./locks/lock-server-driver.ts";
 import type { Compactor } from "./manifest/compactor.ts";
 import type { Roster } from "./membership/roster.ts";
+import type { Objects } from "./objects/objects.ts";
 import type { OperationHost } from "./operations/operation-host.ts";
 import { RefusedError } from "./refusals.ts";
 
@@ -29,6 +30,7 @@ export interface ServiceContext {
   readonly committer: Committer;
   readonly operations: Operations;
   readonly compactor: Compactor;
+  readonly objects: Objects;
   readonly roster: Roster;
   /** The table of locks on ranges of keys. */
   readonly locks: LockServerDriver;

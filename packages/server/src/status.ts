@@ -80,6 +80,7 @@ export async function volumeStatusOf(
     freeBlocks: BigInt(trees.free.freeBlocks),
     reservedBlocks: BigInt(Math.min(trees.free.freeBlocks, sizesFor(layout.dataCount).kept.data)),
     itemBlocks: BigInt(used.items),
+    objectBlocks: BigInt(used.objects),
     journalBlocks: BigInt(used.journals),
     grantedBlocks: BigInt(used.granted),
     metadataBlocks: BigInt(used.metadata),

@@ -16,6 +16,7 @@ import {
   CatalogEntry,
 } from "@holdfast/item-store";
 import { BeaconCall, Challenge, Greeting, Sighting, Welcome } from "@holdfast/net-reliable";
+import { OBJECT_MESSAGE_FORMATS, OBJECT_TREE_FORMATS } from "@holdfast/object-store";
 import { QUORUM_FORMATS } from "@holdfast/quorum";
 import { SEGMENT_FORMAT, SegmentFooter, SegmentRef } from "@holdfast/segment";
 import { BlockHeader, BlockRef, type Format, formatHash } from "@holdfast/wire-format";
@@ -57,6 +58,7 @@ export const VOLUME_FORMATS: readonly Format[] = [
   FREE_SPACE_FORMAT,
   QuarantineValue,
   TREE_NODE_FORMAT,
+  ...OBJECT_TREE_FORMATS,
   ...QUORUM_FORMATS,
   SEGMENT_FORMAT,
   SegmentRef,
@@ -75,6 +77,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   Welcome,
   ...LOCK_FORMATS,
   ...NAMED_LOCK_FORMATS,
+  ...OBJECT_MESSAGE_FORMATS,
   OperateRequest,
   OperateReply,
   CompactionJob,

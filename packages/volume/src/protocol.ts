@@ -13,7 +13,7 @@ import { ProcessMessage, type ProcessRecord } from "./process-record.ts";
 import { SERVED_RANGES_MAX, ServedRangeStatus } from "./served-status.ts";
 import { array, binary, bool, type MessageCodec, message, string, uint, uint64 } from "@holdfast/wire-format";
 
-/** Numbers of the requests; a number is never given twice. Named locks have 23 to 27 (`NAMED_LOCK_COMMANDS`). */
+/** Numbers of the requests; a number is never given twice. Named locks have 23 to 27 (`NAMED_LOCK_COMMANDS`), objects 40 to 59. */
 export const Command = {
   join: 1,
   reclaim: 2,
@@ -398,6 +398,8 @@ export interface StatusReply {
   readonly reservedBlocks: bigint;
   /** Segments: items, their older versions, and what was deleted and not dropped yet. */
   readonly itemBlocks: bigint;
+  /** Objects, including unfinished ones and deleted ones that are still open. */
+  readonly objectBlocks: bigint;
   readonly journalBlocks: bigint;
   /** Given to members for what they write out next. */
   readonly grantedBlocks: bigint;
@@ -433,6 +435,7 @@ export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   freeBlocks: uint64,
   reservedBlocks: uint64,
   itemBlocks: uint64,
+  objectBlocks: uint64,
   journalBlocks: uint64,
   grantedBlocks: uint64,
   metadataBlocks: uint64,

@@ -24,7 +24,13 @@ export async function withSpares(
   const state = VolumeState.decode(payload);
   if (state.spares.length > 0) return payload;
   const reached: bigint[] = [];
-  for (const root of [state.freeRoot, state.manifestRoot, state.membersRoot, state.quarantineRoot])
+  for (const root of [
+    state.freeRoot,
+    state.manifestRoot,
+    state.membersRoot,
+    state.quarantineRoot,
+    state.objectsRoot,
+  ])
     for await (const block of new BTree(root, nodes).reachedBlocks()) reached.push(block);
   const isSpare = ({ start, lengthBlocks }: OrphanedGrant): boolean =>
     lengthBlocks * 2 >= grantBlocks &&

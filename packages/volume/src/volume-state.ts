@@ -78,6 +78,8 @@ export interface VolumeState extends FirstVolumeState {
   readonly cut: number;
   /** The tree of datasets and their snapshots; no block on a volume without snapshots. */
   readonly datasetsRoot: BlockRef;
+  /** Object stores, their names and extents; no block on a volume that never had a store. */
+  readonly objectsRoot: BlockRef;
 }
 
 /** The fields that the state has in every format version. */
@@ -147,6 +149,7 @@ const newest: StructCodec<VolumeState> = struct("VolumeState", {
   release: text(RELEASE_BYTES_MAX),
   cut: u32,
   datasetsRoot: BlockRef,
+  objectsRoot: BlockRef,
 });
 
 /** Layout of the state. Writes each state in the layout of its format version, and reads older and later ones. */
@@ -164,6 +167,7 @@ function decodeState(payload: Uint8Array): VolumeState {
       release: FIRST_RELEASE,
       cut: 0,
       datasetsRoot: NO_BLOCK,
+      objectsRoot: NO_BLOCK,
     };
   return newest.decode(payload.subarray(0, newest.sizeBytes));
 }
@@ -191,6 +195,7 @@ export const EMPTY_STATE: VolumeState = {
   release: RELEASE,
   cut: 0,
   datasetsRoot: NO_BLOCK,
+  objectsRoot: NO_BLOCK,
 };
 
 /** The evict generation of an encoded state, read without decoding the rest: members look at it after each write. */

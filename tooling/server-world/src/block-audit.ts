@@ -26,8 +26,8 @@ export async function auditBlocks(
   }
   if (at !== layout.dataBlock + layout.dataCount) complaints.push(`the last owner ends at ${at}`);
   const places = runs.filter(({ owner }) => owner.startsWith("metadata"));
-  const { freeRoot, manifestRoot, membersRoot, quarantineRoot } = committer.committed;
-  for (const root of [freeRoot, manifestRoot, membersRoot, quarantineRoot]) {
+  const { freeRoot, manifestRoot, membersRoot, quarantineRoot, objectsRoot } = committer.committed;
+  for (const root of [freeRoot, manifestRoot, membersRoot, quarantineRoot, objectsRoot]) {
     for await (const node of new BTree(root, new NodeStore(world.device, world.fsid)).reachedBlocks())
       if (!places.some((place) => node >= place.start && node < place.start + BigInt(place.lengthBlocks)))
         complaints.push(`node ${node} stands where no metadata may`);
@@ -38,10 +38,12 @@ export async function auditBlocks(
 
 async function ownedRuns(trees: TestServer["trees"], mkfsNode: bigint): Promise<readonly OwnedRun[]> {
   const runs: OwnedRun[] = [];
-  for await (const { owner, extent } of grantedRuns(trees, mkfsNode)) runs.push({ owner, ...extent });
+  for await (const { owner, extent } of grantedRuns(trees, mkfsNode)) runs.push({ ...extent, owner });
   for await (const { owner, extent } of trees.quarantined())
     runs.push({ owner: `metadata of ${owner} in quarantine`, ...extent });
   for (const { id, extent } of await trees.manifest.list()) runs.push({ owner: `segment ${id}`, ...extent });
+  for await (const { object, extent } of trees.objects.ownedRuns())
+    runs.push({ owner: `object ${object}`, ...extent });
   for await (const { start, lengthBlocks } of trees.free.extents())
     runs.push({ owner: "free space", start, lengthBlocks });
   return runs;

@@ -7,9 +7,6 @@ export const STORE_NAME_BYTES_MAX = 128;
 /** Stores on one volume: all of them fit one answer. */
 export const OBJECT_STORES_MAX = 512;
 
-/** Longest address of an origin: the settings of a store are one value of the tree. */
-export const ORIGIN_ADDRESS_BYTES_MAX = 900;
-
 /** Longest version, and longest content type, in bytes of UTF-8. */
 export const OBJECT_LABEL_BYTES_MAX = 255;
 

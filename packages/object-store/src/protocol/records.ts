@@ -1,4 +1,5 @@
 /* Values that both the objects tree and messages hold (docs/formats/objects.md). */
+import { ORIGIN_ADDRESS_BYTES_MAX } from "@holdfast/environment";
 import {
   binary,
   bool,
@@ -9,12 +10,7 @@ import {
   uint53,
   uint64,
 } from "@holdfast/wire-format";
-import {
-  ORIGIN_ADDRESS_BYTES_MAX,
-  OBJECT_LABEL_BYTES_MAX,
-  CACHE_NOTE_BYTES_MAX,
-  EXTENT_SEAL_BYTES_MAX,
-} from "./limits.ts";
+import { OBJECT_LABEL_BYTES_MAX, CACHE_NOTE_BYTES_MAX, EXTENT_SEAL_BYTES_MAX } from "./limits.ts";
 import { utf8Text } from "./utf8-text.ts";
 
 /** A range of an object, and the blocks that hold it. */

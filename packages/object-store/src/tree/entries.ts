@@ -3,7 +3,7 @@ import { checkBytes, utf8 } from "@holdfast/environment";
 import type { Format } from "@holdfast/wire-format";
 import { type ObjectExtent, ObjectHead, StoreCounts } from "../protocol/records.ts";
 import { NAME_PART_BYTES, ObjectKey, ObjectSection } from "./keys.ts";
-import { NameEntry, ObjectTotals, RangeEntry, StoreEntry } from "./values.ts";
+import { ChunkEntry, NameEntry, ObjectTotals, RangeEntry, StoreEntry } from "./values.ts";
 
 /** One entry. Exactly those with an `extent` own blocks. */
 export type ObjectTreeEntry =
@@ -13,6 +13,7 @@ export type ObjectTreeEntry =
   | { readonly type: "dropped-store"; readonly store: number }
   | { readonly type: "draft"; readonly owner: bigint; readonly object: number }
   | { readonly type: "dropped"; readonly object: number }
+  | ({ readonly type: "chunk"; readonly start: bigint } & ChunkEntry)
   | { readonly type: "use"; readonly store: number; readonly object: number; readonly name: string }
   | ({ readonly type: "name"; readonly parent: number; readonly part: Uint8Array } & NameEntry)
   | { readonly type: "head"; readonly head: ObjectHead }
@@ -25,6 +26,7 @@ export const OBJECT_TREE_FORMATS: readonly Format[] = [
   ObjectTotals,
   StoreCounts,
   StoreEntry,
+  ChunkEntry,
   NameEntry,
   ObjectHead,
   RangeEntry,
@@ -48,6 +50,8 @@ export function objectTreeEntry(key: Uint8Array, value: Uint8Array): ObjectTreeE
       return { type: "draft", owner: ObjectKey.word(key, 0), object: word(1) };
     case ObjectSection.dropped:
       return { type: "dropped", object: word(0) };
+    case ObjectSection.chunk:
+      return { type: "chunk", start: ObjectKey.word(key, 0), ...ChunkEntry.decode(value) };
     case ObjectSection.use:
       return { type: "use", store: word(0), object: word(2), name: nameOf(value) };
     case ObjectSection.name:

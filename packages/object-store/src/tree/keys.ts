@@ -8,9 +8,10 @@ export const ObjectSection = {
   droppedStore: 3,
   draft: 4,
   dropped: 5,
-  use: 6,
-  name: 7,
-  object: 8,
+  chunk: 6,
+  use: 7,
+  name: 8,
+  object: 9,
 } as const;
 
 /** Bytes of a name that one key holds. The rest of a longer name is in a further table. */

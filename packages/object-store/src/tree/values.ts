@@ -1,5 +1,5 @@
 /* The values that only the objects tree holds (docs/formats/objects.md). */
-import { type MessageCodec, message, optional, uint53 } from "@holdfast/wire-format";
+import { type MessageCodec, message, optional, uint, uint53, uint64 } from "@holdfast/wire-format";
 import { ObjectExtent, StoreSettings } from "../protocol/records.ts";
 
 /** Counters of the whole tree. */
@@ -8,12 +8,15 @@ export interface ObjectTotals {
   readonly lastId: number;
   /** All blocks that the tree owns, whether their objects have names or not. */
   readonly blocks: number;
+  /** First block of the chunk in which objects last gained or lost blocks. */
+  readonly lastChunk: bigint;
 }
 
 /** Codec of {@link ObjectTotals}. */
 export const ObjectTotals: MessageCodec<ObjectTotals> = message<ObjectTotals>("ObjectTotals", {
   lastId: uint53,
   blocks: uint53,
+  lastChunk: uint64,
 });
 
 /** The value under the name of a store. */
@@ -54,3 +57,11 @@ export const RangeEntry: MessageCodec<RangeEntry> = message<RangeEntry>("RangeEn
   extent: optional(ObjectExtent),
   draft: uint53,
 });
+
+/** The value for a chunk of which objects own a part. */
+export interface ChunkEntry {
+  readonly ownedBlocks: number;
+}
+
+/** Codec of {@link ChunkEntry}. */
+export const ChunkEntry: MessageCodec<ChunkEntry> = message<ChunkEntry>("ChunkEntry", { ownedBlocks: uint });

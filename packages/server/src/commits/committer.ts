@@ -46,6 +46,11 @@ export class Committer {
     return this.#committed;
   }
 
+  /** True once no further change can be committed. */
+  get isStopped(): boolean {
+    return this.#failure !== undefined;
+  }
+
   /** Records written by this server. */
   get commits(): number {
     return this.#commits;
@@ -85,6 +90,20 @@ export class Committer {
   /** Runs `look` while no change is being made. */
   read<T>(look: (trees: VolumeTrees) => Promise<T>): Promise<T> {
     return this.#mutex.run(() => look(this.#options.trees));
+  }
+
+  /** Like {@link read}, but returns or throws only when all that `look` saw is committed, and no successor can have changed it before. */
+  async readCommitted<T>(look: (trees: VolumeTrees) => Promise<T>): Promise<T> {
+    let isDirty = false;
+    try {
+      return await this.read((trees) => {
+        isDirty = trees.isDirty;
+        return look(trees);
+      });
+    } finally {
+      this.#assertAlive();
+      await (isDirty ? this.#nextCommit() : this.#options.leadership.check());
+    }
   }
 
   /** Makes the last commit of a resigning server, which publishes no address and returns unused blocks. Later changes fail with `error`. */

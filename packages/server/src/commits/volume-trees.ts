@@ -1,5 +1,5 @@
 /*
- * The server's working copy of the volume's metadata: four trees, the free space, and the blocks granted for metadata.
+ * The server's working copy of the volume's metadata: five trees, the free space, and the blocks granted for metadata.
  *
  * A node is written only to a block that an earlier committed record granted to this server (S1 in ARCHITECTURE.md). An extent taken in one
  * commit is therefore usable from the next commit on, and the server always takes enough in advance. The opening commit changes no tree: it
@@ -38,8 +38,8 @@ import {
   MemberRecords,
   LONG_HALF_ROOM,
   NoSpaceError,
-  type NoSpaceErrorCode,
 } from "@holdfast/volume";
+import { ObjectTree } from "../objects/tree/object-tree.ts";
 import type { FormerServerFacts } from "../reign/former-servers.ts";
 import { type PendingChanges, WorkingManifest } from "./working-manifest.ts";
 
@@ -94,12 +94,14 @@ export class VolumeTrees {
   readonly members: MemberRecords;
   readonly manifest: WorkingManifest;
   readonly free: FreeSpace;
+  readonly objects: ObjectTree;
   readonly #options: VolumeTreesOptions;
   readonly #trees: {
     readonly free: BTree;
     readonly manifest: BTree;
     readonly members: BTree;
     readonly quarantine: BTree;
+    readonly objects: BTree;
   };
   readonly #metadata: MetadataGrant;
   #state: VolumeState;
@@ -122,8 +124,10 @@ export class VolumeTrees {
       manifest: open(opened.manifestRoot),
       members: open(opened.membersRoot),
       quarantine: open(opened.quarantineRoot),
+      objects: open(opened.objectsRoot),
     };
     this.members = new MemberRecords(this.#trees.members);
+    this.objects = new ObjectTree(this.#trees.objects);
     this.manifest = new WorkingManifest(this.#trees.manifest, reader);
     this.free = new FreeSpace(this.#trees.free, data, opened.free, CHUNK_BLOCKS);
     this.#metadata = new MetadataGrant();
@@ -172,9 +176,8 @@ export class VolumeTrees {
 
   /** Captures the state for {@link restore}. */
   snapshot(): VolumeTreesSnapshot {
-    const { free, manifest, members, quarantine } = this.#trees;
     return {
-      trees: [free, manifest, members, quarantine].map((tree) => tree.snapshot()),
+      trees: Object.values(this.#trees).map((tree) => tree.snapshot()),
       free: this.free.snapshot(),
       manifest: this.manifest.snapshot(),
       state: this.#state,
@@ -184,8 +187,7 @@ export class VolumeTrees {
 
   /** Undoes every change since the snapshot; no commit may lie between. */
   restore(snapshot: VolumeTreesSnapshot): void {
-    const { free, manifest, members, quarantine } = this.#trees;
-    [free, manifest, members, quarantine].forEach((tree, index) => {
+    Object.values(this.#trees).forEach((tree, index) => {
       const saved = snapshot.trees[index];
       invariant(saved !== undefined, "a snapshot holds one entry per tree");
       tree.restore(saved);
@@ -218,8 +220,7 @@ export class VolumeTrees {
         ? (await this.roomFor("data")) >= LONG_HALF_ROOM * blocks
         : (await this.roomFor("accepted")) >= blocks;
     const extent = hasRoom ? await this.free.allocate(blocks) : undefined;
-    if (extent === undefined || extent.lengthBlocks < blocks)
-      throw new NoSpaceError(blocks, what, this.#shortage);
+    if (extent === undefined || extent.lengthBlocks < blocks) throw this.noSpace(blocks, what);
     return extent;
   }
 
@@ -237,7 +238,7 @@ export class VolumeTrees {
       const splinter =
         use === "accepted" ? await this.free.allocateSplinter(blocks, SEGMENT_BLOCKS_MIN) : undefined;
       if (splinter !== undefined) return splinter;
-      throw new NoSpaceError(blocks, what, this.#shortage);
+      throw this.noSpace(blocks, what);
     }
     return await this.take(Math.min(blocks, roomBlocks), what);
   }
@@ -272,7 +273,7 @@ export class VolumeTrees {
     // The blocks never come back, so they must not be those that a full volume needs to become emptier.
     const extent = await this.takeFor("data", mostBlocks, "term slots");
     if (extent.lengthBlocks < leastBlocks || this.#grants.length >= METADATA_GRANTS_MAX)
-      throw new NoSpaceError(leastBlocks, "term slots", this.#shortage);
+      throw this.noSpace(leastBlocks, "term slots");
     this.#newSlots = extent;
     return extent;
   }
@@ -289,9 +290,23 @@ export class VolumeTrees {
     const { freeBlocks } = this.free;
     const keptBlocks = this.#options.sizes.kept[use];
     const plenty = this.#options.data.lengthBlocks / PLENTY_SHARE;
+    // Small objects can leave any share of a volume in splinters. A free extent has at most two.
+    const hasFewSplinters =
+      this.#state.objectsRoot.address === 0n || 2 * CHUNK_BLOCKS * this.free.counters.extentCount < plenty;
     // Counting whole chunks reads much of a large tree once, which a new server need not wait for.
-    if (freeBlocks - keptBlocks > 2 * plenty) return Math.floor(freeBlocks - keptBlocks - plenty);
+    if (hasFewSplinters && freeBlocks - keptBlocks > 2 * plenty)
+      return Math.floor(freeBlocks - keptBlocks - plenty);
     return Math.max(0, (await this.free.wholeBlocks()) - keptBlocks);
+  }
+
+  /** The error for a lack of blocks. Its code says whether fencing would help. */
+  noSpace(blocks: number, what: string): NoSpaceError {
+    const isMuch = isQuarantineAlarming(this.#state.quarantine, this.#options.data.lengthBlocks);
+    return new NoSpaceError(
+      blocks,
+      what,
+      isMuch ? "ERR_HOLDFAST_SPACE_QUARANTINED" : "ERR_HOLDFAST_NO_SPACE",
+    );
   }
 
   /** True if more blocks are free, in pieces of any length, than new data must leave. */
@@ -418,12 +433,13 @@ export class VolumeTrees {
     // The term is in the high bits, the commit's number in the low bits: nodes of different commits never share a seq.
     const seq = (term << 40n) | this.#seq;
     this.#seq += 1n;
-    const { free, manifest, members, quarantine } = this.#trees;
+    const { free, manifest, members, quarantine, objects } = this.#trees;
     const roots = {
       freeRoot: await free.flush(writer, seq),
       manifestRoot: await manifest.flush(writer, seq),
       membersRoot: await members.flush(writer, seq),
       quarantineRoot: await quarantine.flush(writer, seq),
+      objectsRoot: await objects.flush(writer, seq),
     };
     const state = {
       ...this.#state,
@@ -478,14 +494,8 @@ export class VolumeTrees {
     return this.#newSlots === undefined ? grants : [...grants, this.#newSlots];
   }
 
-  get #shortage(): NoSpaceErrorCode {
-    const isMuch = isQuarantineAlarming(this.#state.quarantine, this.#options.data.lengthBlocks);
-    return isMuch ? "ERR_HOLDFAST_SPACE_QUARANTINED" : "ERR_HOLDFAST_NO_SPACE";
-  }
-
   get #dirtyNodes(): number {
-    const { free, manifest, members, quarantine } = this.#trees;
-    return free.dirtyNodeCount + manifest.dirtyNodeCount + members.dirtyNodeCount + quarantine.dirtyNodeCount;
+    return Object.values(this.#trees).reduce((sum, tree) => sum + tree.dirtyNodeCount, 0);
   }
 
   /** Takes the next metadata extent while the present ones still hold what this commit and the next need. */

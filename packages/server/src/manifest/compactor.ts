@@ -69,6 +69,8 @@ export interface CompactorOptions {
   readonly isSpaceComing: () => boolean;
   /** Called when a request waits for blocks, and repeatedly while free space is short. */
   readonly onSpaceWanted?: () => void;
+  /** Evicts cached objects. Resolves with true if that freed blocks. */
+  readonly shrinkCaches?: () => Promise<boolean>;
   /** Called when planning cannot go on: the server must stop. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
@@ -215,6 +217,7 @@ export class Compactor {
     const before = this.#gainCount;
     // Blocks that the latest changes freed become available with their commit.
     if (await committer.settleFreed()) return true;
+    if ((await this.#options.shrinkCaches?.()) === true) return true;
     const deadline = clock.now() + RECLAIM_MS;
     const cancel = clock.at(deadline, () => this.#wake());
     this.#wantedCount += 1;

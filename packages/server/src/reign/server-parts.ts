@@ -1,7 +1,8 @@
 /*
- * Builds the parts of one server, from the bottom up: roster, commits, compactor, lock table, services, membership, router.
+ * Builds the parts of one server, from the bottom up: roster, commits, compactor, lock table, objects, services, membership, router.
  *
- * A part calls only parts that were built before it. The exceptions are the callbacks to `membership` in this file, and the watchdog's query.
+ * A part calls only parts that were built before it. The exceptions are the callbacks to `membership` and `objects` in this file, and the
+ * watchdog's query.
  */
 import type { ServerSessions } from "@holdfast/net-reliable";
 import { Beacons, isLastTerm, type Leadership, type QuorumRegion } from "@holdfast/quorum";
@@ -19,6 +20,7 @@ import { Membership } from "../membership/membership.ts";
 import { Roster } from "../membership/roster.ts";
 import { Committer } from "../commits/committer.ts";
 import { Compactor } from "../manifest/compactor.ts";
+import { Objects } from "../objects/objects.ts";
 import { DeviceWatch } from "./device-watch.ts";
 import { openingState } from "./opening.ts";
 import { RequestRouter } from "./request-router.ts";
@@ -45,6 +47,7 @@ export class ServerParts {
   readonly roster: Roster;
   readonly committer: Committer;
   readonly compactor: Compactor;
+  readonly objects: Objects;
   readonly services: Services;
   readonly locks: LockServerDriver;
   readonly membership: Membership;
@@ -89,7 +92,7 @@ export class ServerParts {
     this.committer = this.#makeCommitter(watch);
     this.compactor = this.#makeCompactor();
     this.locks = this.#makeLocks();
-    const context: ServiceContext = {
+    const common = {
       device: watch.device,
       fsid: options.superBlock.fsid,
       process: options.process,
@@ -108,6 +111,8 @@ export class ServerParts {
       log,
       onFatal,
     };
+    this.objects = new Objects(common);
+    const context: ServiceContext = { ...common, objects: this.objects };
     this.services = createServices(context);
     this.membership = this.#makeMembership(context);
     this.router = this.#makeRequestRouter();
@@ -145,7 +150,8 @@ export class ServerParts {
       workers: () => this.roster.workers(),
       limits: compactorLimits,
       onSpaceWanted: () => this.roster.wantSpace(),
-      isSpaceComing: () => this.membership.isSpaceComing,
+      isSpaceComing: () => this.membership.isSpaceComing || this.objects.reaper.isRunning,
+      shrinkCaches: () => this.objects.space.shrinkCaches(),
       onFatal,
       log,
     });

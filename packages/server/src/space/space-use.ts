@@ -9,7 +9,7 @@ import type { StoredExtent } from "@holdfast/volume";
 import { NOBODY, type VolumeTrees } from "../commits/volume-trees.ts";
 
 /** The uses of blocks. */
-export type SpaceUse = "items" | "journals" | "granted" | "metadata" | "quarantine";
+export type SpaceUse = "items" | "objects" | "journals" | "granted" | "metadata" | "quarantine";
 
 /** A run of blocks in use. */
 export interface UsedRun {
@@ -21,7 +21,7 @@ export interface UsedRun {
 
 /**
  * Every run of blocks that members and the server may write to, in no order; `mkfsNode` is the one node that belongs to no server. The
- * rest that is not free are segments and the quarantine.
+ * rest that is not free are segments, objects and the quarantine.
  */
 export async function* grantedRuns(
   trees: VolumeTrees,
@@ -51,6 +51,7 @@ export async function spaceUse(
   const { quarantine, retained } = trees.state;
   const blocks = {
     items: view.blocks,
+    objects: (await trees.objects.ledger.totals()).blocks,
     journals: 0,
     granted: 0,
     // Retained blocks count as metadata: the server keeps them until no tree reaches them.

@@ -129,9 +129,16 @@ function votesText({ votes, members, server }: Pick<StatusReply, "votes" | "memb
 }
 
 /** What is neither free nor in quarantine. */
-function usesText({ itemBlocks, journalBlocks, grantedBlocks, metadataBlocks }: StatusReply): string {
+function usesText({
+  itemBlocks,
+  objectBlocks,
+  journalBlocks,
+  grantedBlocks,
+  metadataBlocks,
+}: StatusReply): string {
   return [
     `items ${sizeOf(itemBlocks)}`,
+    ...(objectBlocks > 0n ? [`objects ${sizeOf(objectBlocks)}`] : []),
     `journals ${sizeOf(journalBlocks)}`,
     `given to members ${sizeOf(grantedBlocks)}`,
     `metadata ${sizeOf(metadataBlocks)}`,
@@ -150,6 +157,7 @@ function numbers(status: StatusReply): object {
     freeBlocks: Number(status.freeBlocks),
     reservedBlocks: Number(status.reservedBlocks),
     itemBlocks: Number(status.itemBlocks),
+    objectBlocks: Number(status.objectBlocks),
     journalBlocks: Number(status.journalBlocks),
     grantedBlocks: Number(status.grantedBlocks),
     metadataBlocks: Number(status.metadataBlocks),

@@ -1,0 +1,77 @@
+/* One change of the objects tree, with what has to follow its commit. If the change is undone, this is discarded with it. */
+import type { ObjectExtent, ObjectHead } from "@holdfast/object-store";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import type { ObjectTree } from "./tree/object-tree.ts";
+
+/** What other services hear about objects, each time after the commit. */
+export interface ObjectListener {
+  /** Holes of a cached object were filled by the member `rid`. */
+  onRecorded?(head: ObjectHead, extents: readonly ObjectExtent[], rid: bigint): void;
+  /** An extent of a cached object became a hole. */
+  onForgotten?(object: number, extent: ObjectExtent): void;
+  /** A member has pinned an object. */
+  onOpened?(head: ObjectHead): void;
+  /** An object has lost its name. It remains while it is pinned. */
+  onUnnamed?(head: ObjectHead): void;
+  /** An object exists no more. */
+  onDropped?(object: number): void;
+  onStoreChanged?(store: number): void;
+  onStoreDropped?(store: number): void;
+  /** The volume lacks so many blocks. Resolves with true if something was evicted. It must not wait for space itself. */
+  shrink?(blocks: number): Promise<boolean>;
+}
+
+/** Steps of bulk work in one change: other changes wait meanwhile. */
+const STEPS_PER_CHANGE = 512;
+
+/** A change that is being made. */
+export class ObjectChange {
+  readonly trees: VolumeTrees;
+  readonly tree: ObjectTree;
+  /** Milliseconds since 1970. */
+  readonly nowMs: number;
+  readonly news: ((listener: ObjectListener) => void)[] = [];
+  /** Dropped objects that this change is to free, and has not freed yet. */
+  readonly dropped: Set<number> = new Set();
+  #hasFreed = false;
+  #stepCount = 0;
+
+  constructor(trees: VolumeTrees, nowMs: number) {
+    this.trees = trees;
+    this.tree = trees.objects;
+    this.nowMs = nowMs;
+  }
+
+  /** True if blocks became free. */
+  get hasFreed(): boolean {
+    return this.#hasFreed;
+  }
+
+  /** Counts a step of bulk work. False if it has to wait for another change; the first step never does. */
+  takeStep(): boolean {
+    this.#stepCount += 1;
+    return this.#stepCount === 1 || (this.#stepCount <= STEPS_PER_CHANGE && !this.trees.isCrowded);
+  }
+
+  /** Drops a named object. */
+  async unname(head: ObjectHead, name: string): Promise<void> {
+    await this.tree.unname(head, name);
+    this.dropped.add(head.id);
+    this.news.push((listener) => listener.onUnnamed?.(head));
+  }
+
+  /** Drops a draft. False if `owner` has no such draft. */
+  async abandon(owner: bigint, draft: number): Promise<boolean> {
+    if (!(await this.tree.drafts.delete(owner, draft))) return false;
+    await this.tree.dropped.add(draft);
+    this.dropped.add(draft);
+    return true;
+  }
+
+  /** Frees the blocks of an extent that has left the tree. */
+  async free({ start, lengthBlocks }: ObjectExtent): Promise<void> {
+    if (lengthBlocks === 0) return;
+    await this.trees.free.add({ start, lengthBlocks });
+    this.#hasFreed = true;
+  }
+}

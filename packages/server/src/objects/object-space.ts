@@ -1,0 +1,128 @@
+/*
+ * The part of a volume that objects may take.
+ *
+ * O10: objects leave a margin of whole chunks above all reserves, so items can be written on a volume that is full of objects. Their data
+ * stops at the margin. Their tree may use half of it, so that data which was written can still be named. Small objects share chunks with
+ * each other only: one in the rest of a segment's chunk would keep compaction from gaining that chunk.
+ */
+import { type Extent, MEMBER_GRANT_BLOCKS_MAX } from "@holdfast/alloc-extent";
+import { HoldfastError } from "@holdfast/environment";
+import { CHUNK_BLOCKS } from "@holdfast/segment";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import type { ServiceContext } from "../service.ts";
+import type { ObjectListener } from "./object-change.ts";
+
+/** Shared chunks that are searched before a small request breaks a whole chunk, and before a request is refused. */
+const SEARCHED_CHUNKS = 64;
+const SEARCHED_CHUNKS_MAX = 4096;
+
+/** Times that caches are asked to shrink for one shortage. Evicting small objects may free no whole chunk at first. */
+const SHRINK_ROUNDS_MAX = 64;
+
+type Context = Pick<ServiceContext, "committer" | "compactor" | "sizes" | "log">;
+
+/** The space of objects at one server. */
+export class ObjectSpace {
+  readonly #context: Context;
+  readonly #listeners: readonly ObjectListener[];
+  #shrinking: Promise<boolean> | undefined;
+
+  constructor(context: Context, listeners: readonly ObjectListener[]) {
+    this.#context = context;
+    this.#listeners = listeners;
+  }
+
+  /** Blocks of whole chunks that objects may take now. */
+  async roomBlocks(trees: VolumeTrees): Promise<number> {
+    const blocks = Math.max(0, await this.#aboveMargin(trees));
+    return blocks - (blocks % CHUNK_BLOCKS);
+  }
+
+  /** Takes free blocks for data. @throws `NoSpaceError` */
+  async take(trees: VolumeTrees, wanted: number): Promise<Extent> {
+    if (wanted < 1) throw new RangeError("a grant has at least one block");
+    const blocks = Math.min(wanted, MEMBER_GRANT_BLOCKS_MAX);
+    const fitting = await takeRest(trees, { blocks, leastBlocks: blocks, chunksMax: SEARCHED_CHUNKS });
+    if (fitting !== undefined) return fitting;
+    const roomBlocks = await this.roomBlocks(trees);
+    const extent =
+      roomBlocks > 0
+        ? await trees.take(Math.min(blocks, roomBlocks), "objects")
+        : await takeRest(trees, { blocks, leastBlocks: 1, chunksMax: SEARCHED_CHUNKS_MAX });
+    if (extent === undefined) throw trees.noSpace(blocks, "objects");
+    return extent;
+  }
+
+  /** @throws `NoSpaceError` when the objects tree may not grow. */
+  async checkGrowth(trees: VolumeTrees): Promise<void> {
+    if ((await this.#aboveMargin(trees)) < -this.#marginBlocks / 2)
+      throw trees.noSpace(1, "names of objects");
+  }
+
+  /** Has caches evict until the margin is free again. True if that freed blocks. Concurrent calls share one run. */
+  shrinkCaches(): Promise<boolean> {
+    this.#shrinking ??= this.#shrink()
+      .catch((error: unknown) => this.#shrinkFailed(error))
+      .finally(() => {
+        this.#shrinking = undefined;
+      });
+    return this.#shrinking;
+  }
+
+  async #shrink(): Promise<boolean> {
+    const { committer, sizes } = this.#context;
+    if (committer.committed.objectsRoot.address === 0n) return false;
+    const freeBefore = committer.committed.free.freeBlocks;
+    for (let round = 0; round < SHRINK_ROUNDS_MAX; round += 1) {
+      const spareBlocks = await committer.read((trees) => this.#aboveMargin(trees));
+      // The first round also serves a request that needs more than the margin, or one long run.
+      if (round > 0 && spareBlocks >= CHUNK_BLOCKS) return true;
+      const blocks = sizes.pool.refillBlocks + Math.max(0, -spareBlocks);
+      const evicted = await Promise.all(this.#listeners.map(async (listener) => listener.shrink?.(blocks)));
+      if (!evicted.includes(true)) break;
+    }
+    return committer.committed.free.freeBlocks > freeBefore;
+  }
+
+  /** Items that wait for space must not fail with a fault of the objects tree: compaction may still help them. */
+  #shrinkFailed(error: unknown): false {
+    const { committer, log } = this.#context;
+    if (committer.isStopped || !(error instanceof HoldfastError)) throw error;
+    log.warn({ event: "objects.freeing-waits", err: error }, "caches could not shrink");
+    return false;
+  }
+
+  /** Below `scarceBlocks` compaction would rewrite segments in vain. The tree grows by whole grants. */
+  get #marginBlocks(): number {
+    const { compactor, sizes } = this.#context;
+    return Math.ceil(compactor.scarceBlocks) + sizes.pool.refillBlocks + sizes.grantBlocks;
+  }
+
+  async #aboveMargin(trees: VolumeTrees): Promise<number> {
+    return (await trees.free.wholeBlocks()) - this.#context.sizes.kept.data - this.#marginBlocks;
+  }
+}
+
+/** Takes free blocks in a chunk that already holds objects. */
+async function takeRest(
+  trees: VolumeTrees,
+  {
+    blocks,
+    leastBlocks,
+    chunksMax,
+  }: { readonly blocks: number; readonly leastBlocks: number; readonly chunksMax: number },
+): Promise<Extent | undefined> {
+  if (leastBlocks >= CHUNK_BLOCKS) return undefined;
+  let count = 0;
+  for await (const { chunk, ownedBlocks } of trees.objects.ledger.sharedChunks()) {
+    count += 1;
+    if (count > chunksMax) break;
+    if (CHUNK_BLOCKS - ownedBlocks < leastBlocks) continue;
+    const rest = await trees.free.longestWithin(chunk);
+    if (rest === undefined || rest.lengthBlocks < leastBlocks) continue;
+    const taken = { start: rest.start, lengthBlocks: Math.min(blocks, rest.lengthBlocks) };
+    await trees.free.remove(taken);
+    return taken;
+  }
+  return undefined;
+}

@@ -1,0 +1,183 @@
+/*
+ * Finishes what one commit could not: frees large or pinned objects, empties dropped stores, and drops the drafts of members that are gone.
+ *
+ * O7: all of this work is marked in the tree, and a mark goes with the last step. Any server can continue it, and steps may be repeated.
+ * A failure delays freeing and nothing else, so items stay available on a volume whose objects tree has a damaged leaf.
+ */
+import { type Cancel, doublingPause, HoldfastError, invariant, utf8 } from "@holdfast/environment";
+import { ObjectKey } from "@holdfast/object-store";
+import type { ServiceContext } from "../service.ts";
+import type { ObjectChange } from "./object-change.ts";
+import type { Apply, ObjectCommits } from "./object-commits.ts";
+import { firstOf } from "./tree/key-range.ts";
+
+/** Bounds of the pause before failed work is tried again. */
+const RETRY_MS = 1000;
+const RETRY_MAX_MS = 60_000;
+
+/** Dropped objects that one change takes up. */
+const OBJECTS_PER_CHANGE = 256;
+
+type Context = Pick<ServiceContext, "committer" | "compactor" | "clock" | "log" | "onFatal">;
+
+/** The reaper of one server. None of its promises rejects. */
+export class Reaper {
+  /** Members whose drafts may still be published. */
+  readonly writers: Set<bigint> = new Set();
+  readonly #context: Context;
+  readonly #commits: ObjectCommits;
+  /** Dropped objects that wait for their readers. */
+  readonly #waiting: Set<number> = new Set();
+  #runningCount = 0;
+  #failureCount = 0;
+  #cancelRetry: Cancel | undefined;
+  #isSweeping = false;
+  #isSweepDue = false;
+  #isClosed = false;
+
+  constructor(context: Context, commits: ObjectCommits) {
+    this.#context = context;
+    this.#commits = commits;
+  }
+
+  /** True while blocks may become free without any further event. */
+  get isRunning(): boolean {
+    return this.#runningCount > 0;
+  }
+
+  /** Frees dropped objects. Those that are pinned are freed later. */
+  async free(objects: readonly number[]): Promise<void> {
+    if (objects.length > 0) await this.#run(() => this.#free(objects));
+  }
+
+  /** Frees the dropped ones of some objects that have lost their last pin. */
+  released(objects: readonly number[]): Promise<void> {
+    return this.free(objects.filter((object) => this.#waiting.has(object)));
+  }
+
+  /** Drops and frees the objects of a dropped store. */
+  emptyStore(store: number): Promise<void> {
+    return this.#run(() => this.#repeat((change) => this.#dropFromStore(change, store)));
+  }
+
+  /** Does all marked work in the background. */
+  sweep(): void {
+    if (this.#isClosed || this.#context.committer.committed.objectsRoot.address === 0n) return;
+    this.#isSweepDue = true;
+    if (this.#isSweeping) return;
+    this.#isSweeping = true;
+    void this.#run(async () => {
+      try {
+        while (this.#isSweepDue) await this.#sweepOnce();
+      } finally {
+        this.#isSweeping = false;
+      }
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelRetry?.();
+  }
+
+  async #sweepOnce(): Promise<void> {
+    this.#isSweepDue = false;
+    await this.#repeat((change) => this.#dropOrphans(change));
+    await this.#repeat((change) => this.#takeUpDropped(change));
+    await this.#repeat(async (change) => {
+      const mark = await firstOf(change.tree.droppedStores.keys());
+      if (mark !== undefined) await this.#dropFromStore(change, Number(ObjectKey.word(mark, 0)));
+      return mark !== undefined;
+    });
+    this.#failureCount = 0;
+  }
+
+  /** Commits steps until one says that no work is left. */
+  async #repeat(step: Apply<boolean>): Promise<void> {
+    for (let hasMore = true; hasMore;) {
+      const { value, dropped } = await this.#commits.mutate(step);
+      await this.#free(dropped);
+      hasMore = value;
+    }
+  }
+
+  async #free(objects: readonly number[]): Promise<void> {
+    for (let left = objects; ;) {
+      const due = left.filter((object) => this.#isDue(object));
+      if (due.length === 0) return;
+      const { dropped } = await this.#commits.mutate(async (change) => {
+        for (const object of due) change.dropped.add(object);
+      });
+      left = dropped;
+    }
+  }
+
+  /** True if a dropped object can be freed now. Otherwise it is remembered. */
+  #isDue(object: number): boolean {
+    const isDue = this.#commits.mayFree(object);
+    if (isDue) this.#waiting.delete(object);
+    else this.#waiting.add(object);
+    return isDue;
+  }
+
+  async #dropOrphans(change: ObjectChange): Promise<boolean> {
+    for await (const mark of change.tree.drafts.keys()) {
+      const owner = ObjectKey.word(mark, 0);
+      if (this.writers.has(owner)) continue;
+      if (!change.takeStep()) return true;
+      await change.abandon(owner, Number(ObjectKey.word(mark, 1)));
+    }
+    return false;
+  }
+
+  async #takeUpDropped(change: ObjectChange): Promise<boolean> {
+    for await (const mark of change.tree.dropped.keys()) {
+      const object = Number(ObjectKey.word(mark, 0));
+      if (this.#isDue(object)) change.dropped.add(object);
+      if (change.dropped.size === OBJECTS_PER_CHANGE) return true;
+    }
+    return false;
+  }
+
+  async #dropFromStore(change: ObjectChange, store: number): Promise<boolean> {
+    const { tree } = change;
+    for await (const { name, object } of tree.names.scan(store)) {
+      if (!change.takeStep()) return true;
+      const head = await tree.head(object);
+      invariant(head !== undefined, "each name has an object");
+      await change.unname(head, utf8.decode(name));
+      await this.#commits.freeDropped(change);
+    }
+    await tree.droppedStores.delete(store);
+    return false;
+  }
+
+  async #run(work: () => Promise<void>): Promise<void> {
+    this.#runningCount += 1;
+    try {
+      await work();
+    } catch (error) {
+      this.#failed(error);
+    }
+    this.#runningCount -= 1;
+    // Requests that wait for space look again.
+    if (!this.#isClosed) this.#context.compactor.lookForWork();
+  }
+
+  #failed(error: unknown): void {
+    const { committer, clock, log, onFatal } = this.#context;
+    // The next server starts from the marks.
+    if (this.#isClosed || committer.isStopped) return;
+    if (!(error instanceof HoldfastError)) return onFatal(error);
+    if (this.#cancelRetry !== undefined) return;
+    log.warn({ event: "objects.freeing-waits", err: error }, "the space of dropped objects comes back later");
+    this.#failureCount += 1;
+    this.#cancelRetry = clock.at(
+      clock.now() + doublingPause(this.#failureCount, RETRY_MS, RETRY_MAX_MS),
+      () => {
+        this.#cancelRetry = undefined;
+        this.sweep();
+      },
+    );
+  }
+}

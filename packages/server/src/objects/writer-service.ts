@@ -1,0 +1,112 @@
+/* The requests that change objects and stores, and the life of drafts (docs/protocols/objects.md). Removals work on a full volume. */
+import {
+  AbandonDraftRequest,
+  DeleteObjectRequest,
+  DropStoreRequest,
+  ForgetExtentRequest,
+  ObjectCommand,
+  ObjectHead,
+  PublishObjectRequest,
+  PutStoreRequest,
+  RecordExtentsReply,
+  RecordExtentsRequest,
+  RemovalReply,
+  StoreOutcome,
+  TakeObjectBlocksRequest,
+} from "@holdfast/object-store";
+import { ExtentMessage, type Operation } from "@holdfast/volume";
+import type { MessageCodec } from "@holdfast/wire-format";
+import type { Handler, Service, ServiceContext } from "../service.ts";
+import { deleteObject, publishObject } from "./naming.ts";
+import type { ObjectChange } from "./object-change.ts";
+import type { Objects } from "./objects.ts";
+import { forgetExtent } from "./recording.ts";
+import { dropStore, putStore } from "./stores.ts";
+
+/** The writers of objects at one server. */
+export class ObjectWriterService implements Service {
+  readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
+    [ObjectCommand.putStore, (rid, body) => this.#putStore(rid, PutStoreRequest.decode(body))],
+    [ObjectCommand.dropStore, (rid, body) => this.#dropStore(rid, DropStoreRequest.decode(body))],
+    [ObjectCommand.takeBlocks, (rid, body) => this.#takeBlocks(rid, TakeObjectBlocksRequest.decode(body))],
+    [ObjectCommand.record, (rid, body) => this.#record(rid, RecordExtentsRequest.decode(body))],
+    [ObjectCommand.publish, (rid, body) => this.#publish(rid, PublishObjectRequest.decode(body))],
+    [
+      ObjectCommand.abandon,
+      this.#removal(AbandonDraftRequest, (change, { draft }, rid) => change.abandon(rid, draft)),
+    ],
+    [ObjectCommand.delete, this.#removal(DeleteObjectRequest, deleteObject)],
+    [ObjectCommand.forget, this.#removal(ForgetExtentRequest, forgetExtent)],
+  ]);
+  readonly #context: ServiceContext;
+  readonly #objects: Objects;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+    this.#objects = context.objects;
+  }
+
+  opened(members: readonly bigint[]): void {
+    for (const rid of members) if (!this.#context.roster.isBarred(rid)) this.memberEntered(rid);
+    this.#objects.reaper.sweep();
+  }
+
+  memberEntered(rid: bigint): void {
+    this.#objects.reaper.writers.add(rid);
+  }
+
+  memberGone(rid: bigint): void {
+    this.#objects.reaper.writers.delete(rid);
+    this.#objects.reaper.sweep();
+  }
+
+  close(): void {
+    this.#objects.reaper.close();
+  }
+
+  /** Needs no margin: the number of stores is limited, and a store must open on a full volume. */
+  #putStore(rid: bigint, request: PutStoreRequest): Promise<Uint8Array> {
+    return this.#objects.operate(rid, request, async (change) =>
+      StoreOutcome.encode(await putStore(change, request)),
+    );
+  }
+
+  async #dropStore(rid: bigint, request: DropStoreRequest): Promise<Uint8Array> {
+    const reply = await this.#objects.operate(rid, request, async (change) =>
+      StoreOutcome.encode(await dropStore(change, request.name)),
+    );
+    const { store } = StoreOutcome.decode(reply);
+    if (store !== 0) await this.#objects.reaper.emptyStore(store);
+    return reply;
+  }
+
+  #takeBlocks(rid: bigint, request: TakeObjectBlocksRequest): Promise<Uint8Array> {
+    return this.#objects.grow(rid, request, async ({ trees }) => {
+      const extent = await this.#objects.space.take(trees, request.blocks);
+      await trees.members.grant(rid, extent);
+      return ExtentMessage.encode(extent);
+    });
+  }
+
+  async #record(rid: bigint, request: RecordExtentsRequest): Promise<Uint8Array> {
+    return RecordExtentsReply.encode(await this.#objects.record(rid, request));
+  }
+
+  #publish(rid: bigint, request: PublishObjectRequest): Promise<Uint8Array> {
+    return this.#objects.grow(rid, request, async (change) =>
+      ObjectHead.encode(await publishObject(change, { ...request, rid })),
+    );
+  }
+
+  #removal<Request extends Operation>(
+    codec: MessageCodec<Request>,
+    remove: (change: ObjectChange, request: Request, rid: bigint) => Promise<boolean>,
+  ): Handler {
+    return (rid, body) => {
+      const request = codec.decode(body);
+      return this.#objects.operate(rid, request, async (change) =>
+        RemovalReply.encode({ wasThere: await remove(change, request, rid) }),
+      );
+    };
+  }
+}
