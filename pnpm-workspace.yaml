@@ -17,6 +17,7 @@ publicHoistPattern:
     vitest,
   ]
 catalog:
+  "@aws-sdk/client-s3": 3.1194.0
   "@exodus/bytes": 1.16.0
   "@grpc/grpc-js": 1.14.7
   "@msgpack/msgpack": 3.1.3

@@ -68,6 +68,16 @@ export {
   objectReference,
   parseObjectReference,
 } from "@holdfast/object-store";
+export { type Origin, type OriginEntry, OriginError, type OriginObject } from "@holdfast/environment";
+export {
+  directoryOrigin,
+  type DirectoryOriginOptions,
+  httpOrigin,
+  type HttpOriginOptions,
+  s3Origin,
+  type S3OriginOptions,
+} from "@holdfast/origins";
+export { openOrigin } from "./origins/open-origin.ts";
 export { type MakeVolumeOptions, makeVolume } from "./make-volume.ts";
 export { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 export { renewTerms, type RenewTermsOptions } from "./renew-terms.ts";

@@ -14,6 +14,17 @@ export const ORIGIN_TEXT_BYTES_MAX = 255;
 /** The longest {@link Origin.address}, in bytes of UTF-8. It is stored with the cache, in one value of a tree. */
 export const ORIGIN_ADDRESS_BYTES_MAX = 900;
 
+/**
+ * Ends the address of an HTTP origin that needs more than its address, such as credentials. A process that lacks them must not ask: many
+ * servers answer strangers with "not found" or with a login page.
+ */
+export const PRIVATE_MARK = "#private";
+
+/** True if two addresses name the same objects. */
+export function isSameOrigin(one: string, other: string): boolean {
+  return unmarked(one) === unmarked(other);
+}
+
 /** The present version of an object at its origin. */
 export interface OriginObject {
   /** In bytes. */
@@ -110,4 +121,8 @@ export class OriginError extends HoldfastError<OriginErrorCode, OriginFacts> {
   constructor(code: OriginErrorCode, message: string, facts: OriginFacts = {}, options?: ErrorOptions) {
     super(code, CATEGORIES[code], message, facts, options);
   }
+}
+
+function unmarked(address: string): string {
+  return /^https?:/.test(address) ? address.replace(PRIVATE_MARK, "") : address;
 }

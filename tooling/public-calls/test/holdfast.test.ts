@@ -29,6 +29,16 @@ const calls: Readonly<Record<string, PublicCall>> = {
   openVolume: { call: holdfast.openVolume, arguments: [url, options] },
   makeVolume: { call: holdfast.makeVolume, arguments: [url, options] },
   renewTerms: { call: holdfast.renewTerms, arguments: [url, options] },
+  httpOrigin: {
+    call: holdfast.httpOrigin,
+    arguments: [argument("url", "http://127.0.0.1/", "text"), options],
+  },
+  s3Origin: { call: holdfast.s3Origin, arguments: [argument("url", "s3://bucket", "text"), options] },
+  directoryOrigin: {
+    call: holdfast.directoryOrigin,
+    arguments: [argument("path", "files", "text"), options],
+  },
+  openOrigin: { call: holdfast.openOrigin, arguments: [argument("address", "files", "text"), options] },
   connectToMember: {
     call: holdfast.connectToMember,
     arguments: [url, argument("socket", "unix:/nowhere", "text")],

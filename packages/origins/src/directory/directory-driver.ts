@@ -1,0 +1,181 @@
+/*
+ * An origin of files.
+ *
+ * A write changes a file's times before its bytes. So a chunk belongs to a version if the file still has that version after the chunk
+ * was read. The version includes the change time, which programs cannot set back.
+ */
+import { type BigIntStats, constants } from "node:fs";
+import { type FileHandle, open, readdir, readlink, realpath, stat } from "node:fs/promises";
+import { dirname, join, sep } from "node:path";
+import {
+  checkLive,
+  integerIn,
+  type Origin,
+  type OriginEntry,
+  OriginError,
+  type OriginObject,
+} from "@holdfast/environment";
+import { codeOf, Failures } from "../failures.ts";
+import { fileChunks } from "../file-chunks.ts";
+import { checkName, inByteOrder, staysInside } from "../names.ts";
+import { pause } from "../pause.ts";
+
+/** Two writes within one step of a file system's clock leave equal times. The step is a kernel tick, or up to two seconds. */
+const TIME_STEP_MS = { fine: 20, coarse: 2000 };
+
+/** Enough to keep the threads of Node.js busy. */
+const STATS_AT_ONCE = 32;
+
+const MISSING = new Set(["ENOENT", "ENOTDIR", "ELOOP", "ENAMETOOLONG"]);
+const FORBIDDEN = new Set(["EACCES", "EPERM"]);
+
+/** The driver behind `directoryOrigin`. */
+export class DirectoryDriver implements Origin {
+  readonly address: string;
+  readonly #root: string;
+  readonly #isPublicOnly: boolean;
+
+  constructor({ address, root, isPublicOnly }: { address: string; root: string; isPublicOnly: boolean }) {
+    this.#isPublicOnly = isPublicOnly;
+    this.address = address;
+    this.#root = root;
+  }
+
+  async describe(name: string, signal: AbortSignal): Promise<OriginObject> {
+    const failures = new Failures({ origin: this.address, name });
+    let file: FileHandle | undefined;
+    try {
+      file = await this.#open(name, failures);
+      const stats = await file.stat({ bigint: true });
+      const version = versionOf(stats);
+      const stepMs = stats.ctimeNs % 1_000_000_000n === 0n ? TIME_STEP_MS.coarse : TIME_STEP_MS.fine;
+      if (Math.abs(Date.now() - Number(stats.ctimeMs)) < stepMs) {
+        await pause(stepMs, signal);
+        if (versionOf(await file.stat({ bigint: true })) !== version)
+          throw failures.unavailable("the file is being written");
+      }
+      return { size: Number(stats.size), version, modifiedMs: Math.max(0, Number(stats.mtimeMs)) };
+    } catch (error) {
+      throw failureOf(error, failures);
+    } finally {
+      await file?.close();
+    }
+  }
+
+  async *read(name: string, version: string, start: number, end: number): AsyncIterable<Uint8Array> {
+    const failures = new Failures({ origin: this.address, name });
+    let file: FileHandle | undefined;
+    try {
+      file = await this.#open(name, failures);
+      const stats = await file.stat({ bigint: true });
+      if (versionOf(stats) !== version) throw failures.changed();
+      integerIn(start, Number(stats.size))("end", end);
+      for await (const chunk of fileChunks(file, { start, end }, failures)) {
+        if (versionOf(await file.stat({ bigint: true })) !== version) throw failures.changed();
+        yield chunk;
+      }
+    } catch (error) {
+      throw failureOf(error, failures);
+    } finally {
+      await file?.close();
+    }
+  }
+
+  async *list(folder: string, signal: AbortSignal): AsyncIterable<OriginEntry> {
+    if (!staysInside(folder) || folder.includes("//")) return;
+    const failures = new Failures({ origin: this.address, name: folder });
+    const entries: OriginEntry[] = [];
+    try {
+      const root = await this.#realRoot(failures);
+      const path = await realpath(join(root, folder));
+      if (!(path + sep).startsWith(root)) return;
+      await this.#checkPublic(path, failures);
+      const names = await readdir(path);
+      for (let index = 0; index < names.length; index += STATS_AT_ONCE) {
+        checkLive(signal, "the listing");
+        const found = await Promise.all(
+          names.slice(index, index + STATS_AT_ONCE).map((name) => entryOf(root, folder + name)),
+        );
+        entries.push(...found.filter((entry) => entry !== undefined));
+      }
+    } catch (error) {
+      if (!MISSING.has(codeOf(error))) throw failureOf(error, failures);
+    }
+    yield* inByteOrder(entries);
+  }
+
+  async #open(name: string, failures: Failures): Promise<FileHandle> {
+    checkName(name, failures);
+    const root = await this.#realRoot(failures);
+    const path = await realpath(join(root, name));
+    // Opening a device can have effects, so the type is checked first.
+    if (/\/(?:\/|$)/.test(name) || !path.startsWith(root) || !(await stat(path)).isFile())
+      throw noFile(failures);
+    const file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+    try {
+      // A folder on the way may have become a link since the check. Linux tells which file was really opened.
+      const opened = await readlink(`/proc/self/fd/${file.fd}`).catch(() => realpath(path));
+      if (!opened.startsWith(root) || !(await file.stat()).isFile()) throw noFile(failures);
+      await this.#checkPublic(opened, failures, file);
+      return file;
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+  }
+
+  async #checkPublic(path: string, failures: Failures, file?: FileHandle): Promise<void> {
+    if (!this.#isPublicOnly) return;
+    let isPublic = ((await (file?.stat() ?? stat(path))).mode & constants.S_IROTH) !== 0;
+    for (let below = path; isPublic && below !== dirname(below); below = dirname(below))
+      isPublic = ((await stat(dirname(below))).mode & constants.S_IXOTH) !== 0;
+    if (!isPublic)
+      throw failures.denied(
+        "not every user may read it; give this process the origin's address, or list that in HOLDFAST_ORIGINS",
+      );
+  }
+
+  /** Ends with a separator. A missing root says nothing about the objects: another host may have it. */
+  async #realRoot(failures: Failures): Promise<string> {
+    try {
+      return join(await realpath(this.#root + sep), sep);
+    } catch (error) {
+      throw MISSING.has(codeOf(error)) ? failures.denied(`this host has no directory ${this.#root}`) : error;
+    }
+  }
+}
+
+function versionOf({ size, ino, mtimeNs, ctimeNs }: BigIntStats): string {
+  return [size, ino, mtimeNs, ctimeNs].map((number) => number.toString(16)).join("-");
+}
+
+/** Undefined for anything that cannot be fetched by this name. */
+async function entryOf(root: string, name: string): Promise<OriginEntry | undefined> {
+  try {
+    const path = await realpath(join(root, name));
+    if (!path.startsWith(root) || !staysInside(name)) return undefined;
+    const stats = await stat(path);
+    if (stats.isFile())
+      return { type: "object", name, size: stats.size, modifiedMs: Math.max(0, Math.floor(stats.mtimeMs)) };
+    // A link to a folder above itself would make the tree endless.
+    const isLoop = ((await realpath(join(root, name, ".."))) + sep).startsWith(path + sep);
+    return stats.isDirectory() && !isLoop ? { type: "folder", name: `${name}/` } : undefined;
+  } catch (error) {
+    if (MISSING.has(codeOf(error)) || FORBIDDEN.has(codeOf(error))) return undefined;
+    throw error;
+  }
+}
+
+/** One message for all cases, so that it tells nothing about files outside the root. */
+function noFile(failures: Failures): Error {
+  return failures.notFound("the directory holds no regular file of this name");
+}
+
+function failureOf(error: unknown, failures: Failures): unknown {
+  const code = codeOf(error);
+  if (error instanceof OriginError || code === "") return error;
+  if (MISSING.has(code)) return noFile(failures);
+  return FORBIDDEN.has(code)
+    ? failures.denied(`permission is denied (${code})`)
+    : failures.unavailable(`the file system reports ${code}`);
+}

@@ -1,0 +1,94 @@
+import { OriginError, type OriginErrorCode, type OriginFacts } from "@holdfast/environment";
+
+/** A server cannot stop a cache for longer than this with one answer. */
+const RETRY_AFTER_MS_MAX = 3_600_000;
+
+/** The codes with which Node.js refuses a certificate. */
+const UNTRUSTED = /CERT|^UNABLE_TO_VERIFY|^INVALID_(?:CA|PURPOSE)$/;
+
+/** Makes the errors of one call, which all name its origin and its object. */
+export class Failures {
+  readonly #origin: string;
+  readonly #name: string;
+
+  constructor({ origin, name }: { readonly origin: string; readonly name: string }) {
+    this.#origin = origin;
+    this.#name = name;
+  }
+
+  unavailable(why: string, facts?: OriginFacts): OriginError {
+    return this.#error("ERR_HOLDFAST_ORIGIN_UNAVAILABLE", `is unavailable: ${why}`, facts);
+  }
+
+  notFound(why: string, facts?: OriginFacts): OriginError {
+    return this.#error("ERR_HOLDFAST_ORIGIN_NOT_FOUND", `was not found: ${why}`, facts);
+  }
+
+  changed(): OriginError {
+    return this.#error("ERR_HOLDFAST_ORIGIN_CHANGED", "has changed since it was opened");
+  }
+
+  denied(why: string, facts?: OriginFacts): OriginError {
+    return this.#error("ERR_HOLDFAST_ORIGIN_DENIED", `cannot be fetched by this process: ${why}`, facts);
+  }
+
+  invalid(why: string, facts?: OriginFacts): OriginError {
+    return this.#error("ERR_HOLDFAST_ORIGIN_INVALID", `cannot be fetched: ${why}`, facts);
+  }
+
+  /** The error for an HTTP status. The server's own words are left out, since they may repeat a secret. */
+  ofStatus(status: number, headers: { readonly [name: string]: unknown } = {}): OriginError {
+    const why = `the server answered ${status}`;
+    if ([404, 410, 414].includes(status)) return this.notFound(why, { status });
+    if (status === 412 || status === 416) return this.changed();
+    const retryAfterMs = pauseAskedFor(headers);
+    // Some servers report a rate limit as 403 with a pause.
+    if (retryAfterMs !== undefined && status >= 403) return this.unavailable(why, { status, retryAfterMs });
+    if ([401, 403, 407].includes(status))
+      return this.denied(`${why}; credentials are missing or not accepted`, { status });
+    const isPassing =
+      [408, 421, 425, 429].includes(status) || (status >= 500 && status !== 501 && status !== 505);
+    return isPassing ? this.unavailable(why, { status }) : this.invalid(why, { status });
+  }
+
+  /** The error for a failed connection or transfer. The cause is not kept, since it may hold the request with its credentials. */
+  ofTransfer(error: unknown): OriginError {
+    if (error instanceof OriginError) return error;
+    const code = codeOf(error);
+    const why = (error instanceof Error && error.message.trim()) || code;
+    if (UNTRUSTED.test(code))
+      return this.denied(
+        `the server's certificate is not trusted (${code}); name its authority in a CA file`,
+      );
+    if (code.startsWith("HPE_") && code !== "HPE_INVALID_EOF_STATE")
+      return this.invalid(`the answer is not valid HTTP (${code})`);
+    if (code === "EPROTO") return this.invalid("the TLS handshake failed; the server may speak plain HTTP");
+    if (code === "Z_DATA_ERROR" || code.startsWith("ERR__ERROR_FORMAT"))
+      return this.invalid("the answer is not in the content coding that it states");
+    return this.unavailable(code === "ECONNRESET" ? "the connection was cut" : why);
+  }
+
+  #error(code: OriginErrorCode, what: string, facts?: OriginFacts): OriginError {
+    const [origin, name] = [this.#origin, this.#name];
+    return new OriginError(code, `${JSON.stringify(name)} at ${origin} ${what}`, { origin, name, ...facts });
+  }
+}
+
+/** The `code` of a system error, or "". */
+export function codeOf(error: unknown): string {
+  return error instanceof Error && "code" in error ? String(error.code) : "";
+}
+
+/** Reads `Retry-After` (RFC 9110, 10.2.3). A date is measured against the server's own clock. */
+function pauseAskedFor({
+  "retry-after": after,
+  date,
+}: {
+  readonly [name: string]: unknown;
+}): number | undefined {
+  if (typeof after !== "string") return undefined;
+  const ms = /^\d+$/.test(after)
+    ? Number(after) * 1000
+    : Date.parse(after) - (Date.parse(String(date)) || Date.now());
+  return Number.isNaN(ms) ? undefined : Math.min(Math.max(ms, 0), RETRY_AFTER_MS_MAX);
+}

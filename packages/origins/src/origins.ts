@@ -1,0 +1,159 @@
+/*
+ * Makes origins: checks their settings at once, and loads their drivers at the first request.
+ *
+ * An address or a header may hold a secret, so no message here quotes one.
+ */
+import { resolve } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import {
+  checkBoolean,
+  checkOptions,
+  checkText,
+  integerIn,
+  objectWith,
+  type Origin,
+  outOfRange,
+  PRIVATE_MARK,
+} from "@holdfast/environment";
+import { lazyOrigin } from "./lazy-origin.ts";
+
+/** Settings of {@link httpOrigin}. None of them is stored on the volume. */
+export interface HttpOriginOptions {
+  /** Sent to the host and port of the address, and never along a redirect to another. */
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** A PEM file with the authorities to trust in addition to those that Node.js brings. */
+  readonly caFile?: string | undefined;
+  /** A server that may receive the credentials when a registry names it for tokens, such as `https://auth.docker.io`. */
+  readonly tokenServer?: string | undefined;
+  /** A request fails when the server is silent for so many milliseconds; 30,000 by default. */
+  readonly silenceMs?: number | undefined;
+  /** Room in the temporary directory for objects that come without a size or a validator; 8 GiB by default. */
+  readonly spoolBytes?: number | undefined;
+  /** An `http.Agent` that makes the connections, through a proxy for example. Its owner destroys it. */
+  readonly agent?: object | undefined;
+}
+
+/** Settings of {@link directoryOrigin}. */
+export interface DirectoryOriginOptions {
+  /** True: refuses files and folders that not every user of this host may read. */
+  readonly isPublicOnly?: boolean | undefined;
+}
+
+/** Settings of {@link s3Origin}. The AWS SDK looks for missing ones in its usual places. */
+export interface S3OriginOptions {
+  /** The URL of a server other than Amazon's. It becomes part of the address. */
+  readonly endpoint?: string | undefined;
+  /** It becomes part of the address. */
+  readonly region?: string | undefined;
+  readonly credentials?:
+    | { readonly accessKeyId: string; readonly secretAccessKey: string; readonly sessionToken?: string }
+    | undefined;
+  /** A request fails when the server is silent for so many milliseconds; 30,000 by default. */
+  readonly silenceMs?: number | undefined;
+}
+
+const checkSilence = integerIn(1, 0x7fff_ffff);
+
+/** These decide which bytes an answer holds. */
+const OWN_HEADERS = /^(?:range|if-.*|accept-encoding|content-length|transfer-encoding|connection|upgrade)$/i;
+
+/**
+ * The objects below an `http:` or `https:` URL. A user name, a password and a query are sent with each request, and are left out of
+ * `address`.
+ *
+ * @example
+ * await volume.objects("models", { origin: httpOrigin("https://example.org/models/") });
+ */
+export function httpOrigin(url: string, options: HttpOriginOptions = {}): Origin {
+  const base = httpUrl("url", url);
+  checkOptions<HttpOriginOptions>("options", options, {
+    headers: checkHeaders,
+    caFile: checkText,
+    tokenServer: httpUrl,
+    silenceMs: checkSilence,
+    spoolBytes: integerIn(0, Infinity),
+    agent: objectWith("addRequest"),
+  });
+  if (!base.pathname.endsWith("/")) base.pathname += "/";
+  const settings = { ...options, headers: { ...options.headers } };
+  const isPlain =
+    base.username + base.password + base.search === "" && Object.keys(settings.headers).length === 0;
+  const address = base.origin + base.pathname + (isPlain && base.hash !== PRIVATE_MARK ? "" : PRIVATE_MARK);
+  const { list: _none, ...origin } = lazyOrigin(address, async () => {
+    const { openHttpDriver } = await import("./http/http-driver.ts");
+    return await openHttpDriver(base, settings);
+  });
+  return origin;
+}
+
+/** The regular files below a directory, given as a path or a `file:` URL. No name and no link leads out of it. */
+export function directoryOrigin(path: string, options: DirectoryOriginOptions = {}): Origin {
+  checkText("path", path);
+  checkOptions<DirectoryOriginOptions>("options", options, { isPublicOnly: checkBoolean });
+  const { isPublicOnly = false } = options;
+  if (path === "" || path.includes("\0")) throw outOfRange("path", "the path of a directory", path);
+  const root = resolve(path.startsWith("file://") ? fileURLToPath(path) : path.replace(/^file:/, ""));
+  const address = pathToFileURL(root).href.replace(/\/?$/, "/");
+  return lazyOrigin(address, async () => {
+    const { DirectoryDriver } = await import("./directory/directory-driver.ts");
+    return new DirectoryDriver({ address, root, isPublicOnly });
+  });
+}
+
+/** The objects below `s3://BUCKET/FOLDER/`, optionally with `?endpoint=URL&region=NAME`. It needs the package `@aws-sdk/client-s3`. */
+export function s3Origin(url: string, options: S3OriginOptions = {}): Origin {
+  checkText("url", url);
+  checkOptions<S3OriginOptions>("options", options, {
+    endpoint: httpUrl,
+    region: checkText,
+    credentials: checkCredentials,
+    silenceMs: checkSilence,
+  });
+  const [, bucket, folder = "", search] = /^s3:\/\/(\w[\w.-]*)(?:\/([^?]*))?(\?.*)?$/i.exec(url) ?? [];
+  const query = new URLSearchParams(search);
+  if (bucket === undefined || [...query.keys()].some((key) => key !== "endpoint" && key !== "region"))
+    throw new RangeError("url must be s3://BUCKET/FOLDER/, optionally with ?endpoint=URL&region=NAME");
+  const prefix = folder === "" ? "" : folder.replace(/\/?$/, "/");
+  const endpoint = plainEndpoint(options.endpoint ?? query.get("endpoint") ?? undefined);
+  const region = options.region ?? query.get("region") ?? undefined;
+  if (region !== undefined && !/^[\w-]+$/.test(region)) throw outOfRange("region", "a name", region);
+  const shown = [endpoint && `endpoint=${endpoint}`, region && `region=${region}`].filter(Boolean).join("&");
+  const address = `s3://${bucket}/${prefix}${shown && `?${shown}`}`;
+  const settings = { ...options, address, bucket, prefix, endpoint, region };
+  return lazyOrigin(address, async () => {
+    const { openS3Driver } = await import("./s3/s3-driver.ts");
+    return await openS3Driver(settings);
+  });
+}
+
+function httpUrl(name: string, value: unknown): URL {
+  checkText(name, value);
+  if (!/^https?:\/\/[^/]/i.test(value) || !URL.canParse(value))
+    throw new RangeError(`${name} must be a URL that begins with http:// or https://`);
+  return new URL(value);
+}
+
+function plainEndpoint(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined;
+  const { href, origin, pathname } = httpUrl("endpoint", text);
+  if (href !== origin + pathname) throw new RangeError("endpoint must have no credentials and no query");
+  return href.replace(/\/$/, "");
+}
+
+function checkHeaders(name: string, headers: unknown): void {
+  if (Object.prototype.toString.call(headers) !== "[object Object]")
+    throw new TypeError(`${name} must be a plain object of names and values`);
+  for (const [field, value] of Object.entries(headers as object)) {
+    if (!/^[\w!#$%&'*+.^`|~-]+$/.test(field))
+      throw new RangeError(`${name} has a name that HTTP does not allow`);
+    if (OWN_HEADERS.test(field)) throw new RangeError(`${name} must not have ${field}: the origin sets it`);
+    if (typeof value !== "string" || /[^\t -~]/.test(value))
+      throw new TypeError(`${name}.${field} must be one line of ASCII text`);
+  }
+}
+
+function checkCredentials(name: string, value: unknown): void {
+  const { accessKeyId, secretAccessKey } = Object(value) as Record<string, unknown>;
+  if (typeof accessKeyId !== "string" || typeof secretAccessKey !== "string")
+    throw new TypeError(`${name} must have the texts accessKeyId and secretAccessKey`);
+}
