@@ -51,6 +51,9 @@ catalogs:
     fast-check:
       specifier: 4.10.2
       version: 4.10.2
+    mrmime:
+      specifier: 2.0.1
+      version: 2.0.1
     pg:
       specifier: 8.23.1
       version: 8.23.1
@@ -95,6 +98,9 @@ importers:
       commander:
         specifier: 14.0.3
         version: 14.0.3
+      mrmime:
+        specifier: 2.0.1
+        version: 2.0.1
       pino:
         specifier: 10.4.0
         version: 10.4.0
@@ -256,6 +262,9 @@ importers:
       commander:
         specifier: 'catalog:'
         version: 14.0.3
+      mrmime:
+        specifier: 'catalog:'
+        version: 2.0.1
       pino:
         specifier: 'catalog:'
         version: 10.4.0
@@ -1306,6 +1315,9 @@ importers:
       '@holdfast/file-systems':
         specifier: workspace:*
         version: link:../file-systems
+      '@holdfast/test-origin':
+        specifier: workspace:*
+        version: link:../test-origin
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../tsconfig
@@ -3147,6 +3159,10 @@ packages:
   mri@1.2.0:
     resolution: {integrity: sha512-tzzskb3bG8LvYGFF/mDTpq3jpI6Q9wc3LEmBaghu+DdCssd1FakN7Bc0hVNmEyGq1bq3RgfkCb3cmQLpNPOroA==}
     engines: {node: '>=4'}
+
+  mrmime@2.0.1:
+    resolution: {integrity: sha512-Y3wQdFg2Va6etvQ5I82yUhGdsKrcYox6p7FfL1LbK2J4V01F9TGlepTIhnK24t7koZibmg82KGglhA1XK5IsLQ==}
+    engines: {node: '>=10'}
 
   mz@2.7.0:
     resolution: {integrity: sha512-z81GNO7nnYMEhrGh9LeymoE4+Yr0Wn5McHIZMK5cfQCl+NDX08sCZgUc9/6MHni9IWuFLm1Z3HTCXu2z9fN62Q==}
@@ -5166,6 +5182,8 @@ snapshots:
   module-error@1.0.2: {}
 
   mri@1.2.0: {}
+
+  mrmime@2.0.1: {}
 
   mz@2.7.0:
     dependencies:

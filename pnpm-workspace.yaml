@@ -32,6 +32,7 @@ catalog:
   cli-progress: 3.12.0
   commander: 14.0.3
   fast-check: 4.10.2
+  mrmime: 2.0.1
   pg: 8.23.1
   pino: 10.4.0
   # Vitest brings the same one.

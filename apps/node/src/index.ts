@@ -78,6 +78,8 @@ export {
   type S3OriginOptions,
 } from "@holdfast/origins";
 export { openOrigin } from "./origins/open-origin.ts";
+export { createObjectHandler } from "./http/object-handler.ts";
+export type { ObjectHandlerOptions } from "./http/responder.ts";
 export { type MakeVolumeOptions, makeVolume } from "./make-volume.ts";
 export { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 export { renewTerms, type RenewTermsOptions } from "./renew-terms.ts";

@@ -39,6 +39,10 @@ const calls: Readonly<Record<string, PublicCall>> = {
     arguments: [argument("path", "files", "text"), options],
   },
   openOrigin: { call: holdfast.openOrigin, arguments: [argument("address", "files", "text"), options] },
+  createObjectHandler: {
+    call: holdfast.createObjectHandler,
+    arguments: [argument("volume", volume), options],
+  },
   connectToMember: {
     call: holdfast.connectToMember,
     arguments: [url, argument("socket", "unix:/nowhere", "text")],

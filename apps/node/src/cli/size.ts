@@ -28,7 +28,7 @@ export function parseCacheSize(text: string): number {
 }
 
 /** `1.5 GiB` and the like. */
-export function formatSize(bytes: bigint): string {
+export function formatSize(bytes: bigint | number): string {
   let [value, unit] = [Number(bytes), "B"];
   for (const next of ["KiB", "MiB", "GiB", "TiB"]) {
     if (value < 1024) break;

@@ -1,0 +1,78 @@
+/* The request handler for programs. The code that answers is loaded only when a handler is made. */
+import type { RequestListener } from "node:http";
+import {
+  type Check,
+  checkBoolean,
+  checkOptions,
+  checkText,
+  integerIn,
+  numberIn,
+  objectWith,
+  type OptionChecks,
+  outOfRange,
+  wrongType,
+} from "@holdfast/environment";
+import type { ObjectHandlerOptions } from "./responder.ts";
+import type { StoreSource } from "./served-stores.ts";
+
+const checkTime = numberIn(1, 0x7fff_ffff);
+
+const OPTIONS: OptionChecks<ObjectHandlerOptions> = {
+  stores: listOf(checkText),
+  root: checkText,
+  rewriteLinks: checkBoolean,
+  publicUrl: checkPublicUrl,
+  allowedHosts: listOf(checkHostName),
+  requestsMax: integerIn(1, 1_000_000),
+  waitMs: checkTime,
+  stallMs: checkTime,
+  log: objectWith("debug", "info", "warn", "error"),
+};
+
+/**
+ * Makes a handler that serves the objects of a volume read-only, as `holdfast serve` does. It checks no credentials.
+ *
+ * @example
+ * createServer(createObjectHandler(volume, { stores: ["models"] })).listen(8080, "127.0.0.1");
+ */
+export function createObjectHandler(
+  volume: StoreSource,
+  options: ObjectHandlerOptions = {},
+): RequestListener {
+  objectWith("objects", "objectStores")("volume", volume);
+  checkOptions<ObjectHandlerOptions>("options", options, OPTIONS);
+  if (options.root !== undefined && options.stores !== undefined)
+    throw new TypeError("options.root and options.stores exclude each other");
+  const own = {
+    ...options,
+    stores: structuredClone(options.stores),
+    allowedHosts: structuredClone(options.allowedHosts),
+  };
+  const loading = import("./responder.ts").then(({ Responder }) => new Responder(volume, own));
+  return (request, response) => {
+    loading
+      .then((responder) => responder.respond(request, response))
+      .catch((error: Error) => response.destroy(error));
+  };
+}
+
+/** Checks an entry of `allowedHosts`. */
+export function checkHostName(name: string, value: unknown): void {
+  checkText(name, value);
+  if (!/^(?:\*|[\w.-]+)$/.test(value))
+    throw outOfRange(name, 'a host name without scheme and port, or "*"', value);
+}
+
+/** Checks `publicUrl`. */
+export function checkPublicUrl(name: string, value: unknown): void {
+  checkText(name, value);
+  if (!/^https?:\/\//i.test(value) || !URL.canParse(value))
+    throw outOfRange(name, "an http or https URL", value);
+}
+
+function listOf(check: Check): Check {
+  return (name, value) => {
+    if (!Array.isArray(value)) throw wrongType(name, "an array", value);
+    for (const [index, entry] of value.entries()) check(`${name}[${index}]`, entry);
+  };
+}

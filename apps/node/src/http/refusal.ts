@@ -1,0 +1,47 @@
+/* Which status an error gets, and how much of it a client is told. */
+import { HoldfastError } from "@holdfast/environment";
+
+/** An answer other than the content. Its message is meant for the client. */
+export class Refusal extends Error {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** Messages of other errors name devices and origins, so a client gets only their code. */
+export function refusalFor(error: unknown): Refusal {
+  if (error instanceof Refusal) return error;
+  // The store refuses a name that it cannot have.
+  if (error instanceof RangeError) return new Refusal(400, error.message);
+  if (isMissingStore(error)) return new Refusal(404, "there is no such store");
+  if (isMissingObject(error)) return new Refusal(404, "there is no such object");
+  if (!(error instanceof HoldfastError)) return new Refusal(500, "internal error; see the server's log");
+  const hint = `(${error.code}); see the server's log`;
+  if (error.code.startsWith("ERR_HOLDFAST_ORIGIN_"))
+    return new Refusal(502, `the origin did not deliver the object ${hint}`);
+  return ["retry", "fenced", "conflict"].includes(error.category)
+    ? new Refusal(503, `the object cannot be read now ${hint}`)
+    : new Refusal(500, `the object cannot be read ${hint}`);
+}
+
+/** True if neither the store nor its origin has the name. */
+export function isMissingObject(error: unknown): boolean {
+  return hasCode(error, "ERR_HOLDFAST_OBJECT_UNKNOWN", "ERR_HOLDFAST_ORIGIN_NOT_FOUND");
+}
+
+/** True if the store never existed, or was dropped. */
+export function isMissingStore(error: unknown): boolean {
+  return hasCode(error, "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN");
+}
+
+/** True if the opened version can no longer be read, while another one may be. */
+export function isOutdated(error: unknown): boolean {
+  return hasCode(error, "ERR_HOLDFAST_ORIGIN_CHANGED", "ERR_HOLDFAST_OBJECT_GONE");
+}
+
+function hasCode(error: unknown, ...codes: readonly string[]): boolean {
+  return error instanceof HoldfastError && codes.includes(error.code);
+}

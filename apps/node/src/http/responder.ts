@@ -1,0 +1,109 @@
+/* Admits requests, and turns failures into answers. A response that fails after its head is cut off, so that no client takes it for whole. */
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { CancelledError, type Logger, SILENT_LOGGER } from "@holdfast/environment";
+import { visible } from "../cli/text-table.ts";
+import { prefersJson } from "./content-type.ts";
+import { Exchange, type Patience } from "./exchange.ts";
+import { checkHost } from "./host-check.ts";
+import { Refusal, refusalFor } from "./refusal.ts";
+import { targetOf } from "./request-target.ts";
+import { type RouteOptions, Router } from "./router.ts";
+import type { StoreSource } from "./served-stores.ts";
+
+/** How to serve objects. */
+export interface ObjectHandlerOptions extends RouteOptions {
+  /** Host names to answer for beside IP addresses and "localhost"; "*" allows all. */
+  readonly allowedHosts?: readonly string[] | undefined;
+  /** Requests that are answered at a time; further ones get 503. Default 1,024. */
+  readonly requestsMax?: number | undefined;
+  /** Gives a request up when the volume or the origin delivers nothing for so long. Default 300,000. */
+  readonly waitMs?: number | undefined;
+  /** Disconnects a client that reads nothing for so long. Default 60,000. */
+  readonly stallMs?: number | undefined;
+  /** Gets failures as warnings, and each request at the level debug. */
+  readonly log?: Logger | undefined;
+}
+
+const ALLOW = { Allow: "GET, HEAD, OPTIONS" };
+
+/** Answers the requests of one handler. */
+export class Responder {
+  readonly #router: Router;
+  readonly #allowedHosts: readonly string[];
+  readonly #requestsMax: number;
+  readonly #patience: Patience;
+  readonly #log: Logger;
+  #requestsCount = 0;
+
+  constructor(source: StoreSource, options: ObjectHandlerOptions) {
+    const {
+      allowedHosts = [],
+      requestsMax = 1024,
+      waitMs = 300_000,
+      stallMs = 60_000,
+      log = SILENT_LOGGER,
+    } = options;
+    const url = options.publicUrl === undefined ? undefined : new URL(options.publicUrl);
+    this.#router = new Router(source, { ...options, publicUrl: url && url.origin + url.pathname });
+    this.#allowedHosts = url === undefined ? allowedHosts : [...allowedHosts, url.hostname];
+    this.#requestsMax = requestsMax;
+    this.#patience = { waitMs, stallMs };
+    this.#log = log;
+  }
+
+  async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const startMs = performance.now();
+    // A query may hold a client's token.
+    const facts = { method: request.method, path: request.url?.split("?", 1)[0] };
+    const exchange = new Exchange(request, response, {
+      ...this.#patience,
+      onWait: (wait) => this.#log.warn({ event: "http.waiting", ...facts, ...wait }, "a request waits"),
+    });
+    this.#requestsCount += 1;
+    try {
+      await this.#admit(exchange);
+    } catch (thrown) {
+      const error: unknown = exchange.signal.aborted ? exchange.signal.reason : thrown;
+      if (exchange.signal.aborted && error instanceof CancelledError) return;
+      const refusal = refusalFor(error);
+      if (refusal.status >= 500 || response.headersSent)
+        this.#log.warn({ event: "http.failed", ...facts, err: error }, "a request failed");
+      if (!response.headersSent) refuse(exchange, refusal);
+      else if (!response.writableEnded) response.destroy();
+    } finally {
+      this.#requestsCount -= 1;
+      exchange.finish();
+      const outcome = {
+        status: response.headersSent ? response.statusCode : undefined,
+        isComplete: response.writableEnded,
+        sentBytes: exchange.sentBytes,
+        elapsedMs: Math.round(performance.now() - startMs),
+      };
+      this.#log.debug({ event: "http.answered", ...facts, ...outcome }, "a request has ended");
+    }
+  }
+
+  async #admit(exchange: Exchange): Promise<void> {
+    const { request } = exchange;
+    if (request.method === "OPTIONS") return exchange.answer(204, ALLOW);
+    const target = targetOf(request);
+    checkHost(target.authority, this.#allowedHosts);
+    if (request.method !== "GET" && request.method !== "HEAD")
+      throw new Refusal(405, "this server is read-only");
+    if (this.#requestsCount > this.#requestsMax)
+      throw new Refusal(503, `this server answers at most ${this.#requestsMax} requests at a time`);
+    await exchange.begin();
+    await this.#router.route(exchange, target);
+  }
+}
+
+function refuse(exchange: Exchange, { status, message }: Refusal): void {
+  const isJson = prefersJson(exchange.request.headers.accept);
+  const headers = {
+    "Content-Type": isJson ? "application/json" : "text/plain; charset=utf-8",
+    "Cache-Control": "no-store",
+    ...(status === 405 ? ALLOW : {}),
+    ...(status === 503 ? { "Retry-After": "1" } : {}),
+  };
+  exchange.answer(status, headers, `${isJson ? JSON.stringify({ error: message }) : visible(message)}\n`);
+}

@@ -1,0 +1,115 @@
+/* Finds what a path stands for: the list of stores, a folder, or an object. */
+import type { OpenObject } from "@holdfast/object-store";
+import { contentTypeOf } from "./content-type.ts";
+import type { Exchange } from "./exchange.ts";
+import { isMissingObject, isMissingStore, isOutdated, Refusal } from "./refusal.ts";
+import { isRegistryContent } from "./registry-headers.ts";
+import { nameOf, type RequestTarget } from "./request-target.ts";
+import { isIndexType, type LinkMap } from "./rewrite-links.ts";
+import { type Place, sendFolder, sendStores } from "./send-listing.ts";
+import { sendObject } from "./send-object.ts";
+import { ServedStores, type StoreSource } from "./served-stores.ts";
+
+/** What is served where. */
+export interface RouteOptions {
+  /** Serves only these stores, each at `/STORE/`. By default all stores are served. */
+  readonly stores?: readonly string[] | undefined;
+  /** Serves only this store, at `/`. */
+  readonly root?: string | undefined;
+  /** In the HTML and JSON of caches, turns links to the origins of served caches into links to this server. */
+  readonly rewriteLinks?: boolean | undefined;
+  /** The URL at which clients reach the handler, for rewritten links. By default it is made from the `Host` header. */
+  readonly publicUrl?: string | undefined;
+}
+
+/** Answers GET and HEAD. */
+export class Router {
+  readonly #stores: ServedStores;
+  readonly #options: RouteOptions;
+
+  constructor(source: StoreSource, options: RouteOptions) {
+    this.#stores = new ServedStores(source, options.root === undefined ? options.stores : [options.root]);
+    this.#options = options;
+  }
+
+  async route(exchange: Exchange, target: RequestTarget): Promise<void> {
+    const name = this.#options.root ?? nameOf(target.path.split("/", 1).join(""));
+    if (name === "" && target.path === "")
+      return sendStores(exchange, await this.#stores.list(exchange.signal), target.query);
+    try {
+      await this.#routeInStore(exchange, target, name);
+    } catch (error) {
+      if (exchange.sentBytes > 0 || !(isMissingStore(error) || isOutdated(error))) throw error;
+      // The client has seen nothing of the former store or version, so it can have the present one.
+      this.#stores.forget(name);
+      await this.#routeInStore(exchange, target, name);
+    }
+  }
+
+  async #routeInStore(exchange: Exchange, target: RequestTarget, storeName: string): Promise<void> {
+    const store = await this.#stores.open(storeName, exchange.signal);
+    const isAtRoot = this.#options.root !== undefined;
+    if (!isAtRoot && !target.path.includes("/")) return redirectToFolder(exchange, target);
+    const path = isAtRoot ? target.path : target.path.slice(target.path.indexOf("/") + 1);
+    const place: Place = { store, path, query: target.query, isAtRoot };
+    const name = nameOf(path);
+    if (name === "" || (name.endsWith("/") && target.query.has("list"))) return sendFolder(exchange, place);
+    let object: OpenObject;
+    try {
+      object = await store.open(name, exchange.options);
+    } catch (error) {
+      if (!isMissingObject(error)) throw error;
+      if (name.endsWith("/")) return sendFolder(exchange, place);
+      if (await isFolderForBrowser(exchange, place)) return redirectToFolder(exchange, target);
+      throw new Refusal(404, "there is no such object");
+    }
+    try {
+      const isRewritten =
+        this.#options.rewriteLinks === true && isIndexType(contentTypeOf(object)) && !isRegistryContent(name);
+      await sendObject(
+        exchange,
+        object,
+        isRewritten ? await this.#links(exchange, target, storeName) : undefined,
+      );
+    } finally {
+      await object.close();
+    }
+  }
+
+  /** Undefined unless the store is a cache of an HTTP origin. */
+  async #links(
+    { request, signal }: Exchange,
+    { authority }: RequestTarget,
+    storeName: string,
+  ): Promise<LinkMap | undefined> {
+    const { root, publicUrl = `${"encrypted" in request.socket ? "https" : "http"}://${authority}` } =
+      this.#options;
+    const caches = (await this.#stores.list(signal)).filter(({ origin = "" }) => /^https?:/.test(origin));
+    const own = caches.find(({ name }) => name === storeName);
+    if (own === undefined) return undefined;
+    const base = withSlash(publicUrl);
+    // Of two caches with one origin, the page's own cache wins.
+    return new Map(
+      [...caches, own].map(({ name, origin = "" }) => [
+        withSlash(origin.replace(/[?#].*/s, "")),
+        root === undefined ? `${base}${encodeURIComponent(name)}/` : base,
+      ]),
+    );
+  }
+}
+
+/** People leave the final slash away. A program that asks for a missing object must get 404, and no listing in its place. */
+async function isFolderForBrowser({ request, options }: Exchange, { store, path }: Place): Promise<boolean> {
+  if (request.headers.accept?.startsWith("text/html") !== true) return false;
+  for await (const _ of store.listFolder(`${nameOf(path)}/`, { ...options, limit: 1 })) return true;
+  return false;
+}
+
+function redirectToFolder(exchange: Exchange, { path, query }: RequestTarget): void {
+  const last = encodeURIComponent(nameOf(path.slice(path.lastIndexOf("/") + 1)));
+  exchange.answer(302, { Location: `./${last}/${query.size === 0 ? "" : `?${String(query)}`}` });
+}
+
+function withSlash(url: string): string {
+  return url.endsWith("/") ? url : `${url}/`;
+}
