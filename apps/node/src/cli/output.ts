@@ -43,8 +43,13 @@ export function printWarning(isJson: boolean, message: string): void {
  * Writes to stdout and waits when the reader is slow; resolves false once the reader is gone (`| head`).
  */
 export function writeOut(text: string | Uint8Array): Promise<boolean> {
+  return writeTo(standardOutput(), text);
+}
+
+/** The same for another pipe. */
+export function writeTo(stream: NodeJS.WritableStream, text: string | Uint8Array): Promise<boolean> {
   return new Promise((resolve, reject) => {
-    standardOutput().write(text, (error) => {
+    stream.write(text, (error) => {
       if (error === undefined || error === null) resolve(true);
       else if (isReaderGone(error)) resolve(false);
       else reject(error);

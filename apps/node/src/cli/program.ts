@@ -7,6 +7,7 @@ import { DEFAULT_LISTEN_ADDRESS } from "../listen-address.ts";
 import type { DatasetCommand } from "./commands/dataset.ts";
 import type { ItemsTarget } from "./commands/items.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
+import { addObjectCommands } from "./commands/object-options.ts";
 import { addReplicateCommands } from "./commands/replicate-options.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
 import { KEY_ENCODINGS, type KeyEncoding, parseKey } from "./key-encoding.ts";
@@ -51,7 +52,7 @@ First steps:
   holdfast scan ./volume.hf
 
 Data goes to standard output, everything else to standard error. Exit codes: 0 done, 1 failure, 2 mistake in the call,
-3 no such key, dataset or member, 4 no server in time, 5 evicted, 130 SIGINT, 143 SIGTERM.`;
+3 no such key, dataset, object or member, 4 no server in time, 5 evicted, 130 SIGINT, 143 SIGTERM.`;
 
 // Loaded on demand: help and mistakes need none of them.
 const volumeCommands = (): Promise<typeof import("./commands/volume.ts")> => import("./commands/volume.ts");
@@ -97,6 +98,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addUpkeepCommands(program);
   addItemCommands(program);
   addBulkCommands(program);
+  addObjectCommands(program, URL_TEXT);
   addLockCommand(program, URL_TEXT, exit);
   common(program.command("locks").description("show the holders and waiters of named locks"))
     .option("--prefix <text>", "only names that begin with it")

@@ -72,7 +72,7 @@ export function withAccess<T>(
 }
 
 /** A command that was told to end finishes what is under way, but does not wait for a reader of its output that has stopped. */
-async function unlessStuck<T>(work: Promise<T>, ending: AbortSignal): Promise<T> {
+export async function unlessStuck<T>(work: Promise<T>, ending: AbortSignal): Promise<T> {
   const stuck = deferred<never>();
   let timer: NodeJS.Timeout | undefined;
   const arm = (): void => {
@@ -88,7 +88,11 @@ async function unlessStuck<T>(work: Promise<T>, ending: AbortSignal): Promise<T>
 }
 
 /** What went wrong first is what the user is told as the error. */
-async function useAndLeave<T>(access: Access, isJson: boolean, use: () => Promise<T>): Promise<T> {
+export async function useAndLeave<T>(
+  access: Pick<Access, "close">,
+  isJson: boolean,
+  use: () => Promise<T>,
+): Promise<T> {
   let result: T;
   try {
     result = await use();
@@ -169,12 +173,23 @@ async function openAtRest(
 }
 
 /** Becomes a member: where nobody serves, this process does, and first recovers what members that were killed had written. */
-export async function joinVolume(
+export function joinVolume(
   url: string,
-  { superBlock, device }: LocalSuper,
-  { waitMs, listen, isJson, campaignVotes, purpose, own }: JoinOptions,
+  found: LocalSuper,
+  options: JoinOptions,
   ending: AbortSignal,
 ): Promise<Volume> {
+  return joinWith(openVolume, { ...options, url, found }, ending);
+}
+
+/** The same with another way to open the volume. */
+export async function joinWith<T>(
+  open: (url: string, options: OpenVolumeOptions) => Promise<T>,
+  options: JoinOptions & { readonly url: string; readonly found: LocalSuper },
+  ending: AbortSignal,
+): Promise<T> {
+  const { url, waitMs, listen, isJson, campaignVotes, purpose, own } = options;
+  const { superBlock, device } = options.found;
   const signal = signalWithin(waitMs, ending);
   const tell = (message: string): void => printWarning(isJson, message);
   const onRecovery = (): void => {
@@ -186,7 +201,7 @@ export async function joinVolume(
   const log = new Obstacles({ url, tell, onRecovery });
   try {
     const votes = campaignVotes === undefined ? {} : { votes: campaignVotes };
-    return await openVolume(url, { ...own, listen, log, fsid: superBlock.fsid, device, signal, ...votes });
+    return await open(url, { ...own, listen, log, fsid: superBlock.fsid, device, signal, ...votes });
   } catch (error) {
     ending.throwIfAborted();
     if (purpose === "reading" && error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_OPEN")

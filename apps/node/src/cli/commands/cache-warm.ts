@@ -1,0 +1,122 @@
+/* `holdfast cache warm`. An object that fails does not keep the others from being fetched. */
+import { OriginError } from "@holdfast/environment";
+import { checkObjectName, ObjectError, type ObjectProgress, type ObjectStore } from "@holdfast/object-store";
+import { transferText, withByteProgress } from "../byte-progress.ts";
+import { NotFoundError, UsageError } from "../exit-codes.ts";
+import { type OriginFlags, withOrigin } from "../origin-flags.ts";
+import { print, printError, printWarning } from "../output.ts";
+import { formatSize } from "../size.ts";
+import { type CallOptions, type StoreCommand, withStores } from "../with-stores.ts";
+import { openCache } from "./cache.ts";
+
+/** The options of `warm`. */
+export interface WarmFlags extends OriginFlags {
+  readonly prefix?: string;
+}
+
+/** Hides the round trips of small objects. */
+const OBJECTS_AT_A_TIME = 8;
+
+/** Fetches the named objects, or those with a prefix. */
+export function runCacheWarm(
+  command: StoreCommand,
+  names: readonly string[],
+  flags: WarmFlags,
+): Promise<void> {
+  const { store, isJson, isQuiet } = command;
+  const { prefix } = flags;
+  if (names.length > 0 === (prefix !== undefined))
+    throw new UsageError(
+      'give either names of objects or --prefix; --prefix "" is all that the origin lists',
+    );
+  for (const name of names) checkObjectName("a name", name);
+  return withOrigin(flags, (origin) =>
+    withStores(command, async (volume, options) => {
+      const cache = await openCache(volume, store, { origin, signal: options.signal });
+      const wanted = (async function* () {
+        yield* new Set(names);
+        if (prefix !== undefined) for await (const { name } of cache.list({ ...options, prefix })) yield name;
+      })();
+      const [{ failure, ...counts }, transfer] = await withByteProgress(store, command, (report) =>
+        warmAll(cache, wanted, { options, report, isJson }),
+      );
+      const { objectsCount, size } = counts;
+      if (objectsCount === 0)
+        throw (
+          failure ??
+          new NotFoundError(
+            `cache "${store}" lists no object that begins with "${prefix}"; an HTTP origin cannot be listed, so give names for it`,
+          )
+        );
+      const line = `warmed ${objectsCount} ${objectsCount === 1 ? "object" : "objects"} of ${formatSize(size)}; fetched ${transferText(transfer)}`;
+      await print(isJson, { store, ...counts, ...transfer }, isQuiet ? [] : [line]);
+      const { usedBytes } = await cache.usage({ signal: options.signal });
+      if (usedBytes < size)
+        printWarning(
+          isJson,
+          `the cache holds only ${formatSize(usedBytes)} of that: raise its --limit, or free space on the volume`,
+        );
+      if (failure !== undefined) throw failure;
+    }),
+  );
+}
+
+interface Warming {
+  readonly options: CallOptions;
+  readonly report: (progress: ObjectProgress) => void;
+  readonly isJson: boolean;
+}
+
+interface Outcome {
+  objectsCount: number;
+  failedCount: number;
+  size: number;
+  /** The last one; the earlier ones are printed. */
+  failure?: Error;
+}
+
+/** Progress counts only bytes that were missing, so that the rate is that of the origin. */
+async function warmAll(
+  cache: ObjectStore,
+  names: AsyncGenerator<string>,
+  { options, report, isJson }: Warming,
+): Promise<Outcome> {
+  const outcome: Outcome = { objectsCount: 0, failedCount: 0, size: 0 };
+  let [doneBytes, totalBytes, isTotalKnown] = [0, 0, false];
+  const warmOne = async (name: string): Promise<void> => {
+    const before = await cache.stat(name, options);
+    let filledBytes = before?.filledBytes ?? 0;
+    totalBytes += (before?.size ?? 0) - filledBytes;
+    const advanceTo = (bytes: number): void => {
+      doneBytes += Math.max(0, bytes - filledBytes);
+      filledBytes = Math.max(filledBytes, bytes);
+      report({ doneBytes, totalBytes: isTotalKnown ? totalBytes : undefined });
+    };
+    const { size } = await cache.warm(name, {
+      ...options,
+      onProgress: (progress) => advanceTo(progress.doneBytes),
+    });
+    advanceTo(size);
+    outcome.objectsCount += 1;
+    outcome.size += size;
+  };
+  const noteFailure = (error: unknown): void => {
+    if (
+      !(
+        error instanceof OriginError ||
+        (error instanceof ObjectError && error.code !== "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN")
+      )
+    )
+      throw error;
+    if (outcome.failure !== undefined) printError(isJson, outcome.failure);
+    outcome.failure = error;
+    outcome.failedCount += 1;
+  };
+  await Promise.all(
+    Array.from({ length: OBJECTS_AT_A_TIME }, async () => {
+      for await (const name of names) await warmOne(name).catch(noteFailure);
+      isTotalKnown = true;
+    }),
+  );
+  return outcome;
+}

@@ -1,0 +1,53 @@
+/* The origin that a user names on the command line, with its credentials. */
+import { readFileSync } from "node:fs";
+import type { Origin } from "@holdfast/environment";
+import { openOrigin } from "../origins/open-origin.ts";
+import { FileError, UsageError } from "./exit-codes.ts";
+
+/** `--origin`, `--header` and `--ca-file`. */
+export interface OriginFlags {
+  readonly origin?: string;
+  readonly header?: readonly string[];
+  readonly caFile?: string;
+}
+
+/** Runs `use` with the named origin, or with undefined if none is named. */
+export async function withOrigin<T>(
+  { origin: address, header = [], caFile }: OriginFlags,
+  use: (origin: Origin | undefined) => Promise<T>,
+): Promise<T> {
+  if (address === undefined) {
+    // Every member can change the stored address, so it must not decide where credentials go.
+    if (header.length > 0 || caFile !== undefined)
+      throw new UsageError("--header and --ca-file need --origin, the address that they are meant for");
+    return use(undefined);
+  }
+  const origin = openOrigin(address, {
+    ...(header.length === 0 ? {} : { headers: Object.fromEntries(header.flatMap(linesOf).map(parseHeader)) }),
+    ...(caFile === undefined ? {} : { caFile }),
+  });
+  try {
+    return await use(origin);
+  } finally {
+    await origin.close?.();
+  }
+}
+
+function linesOf(word: string): readonly string[] {
+  if (!word.startsWith("@")) return [word];
+  try {
+    return readFileSync(word.slice(1), "utf8")
+      .split(/\r?\n/)
+      .filter((line) => line.trim() !== "");
+  } catch (error) {
+    throw new FileError("read", word.slice(1), error);
+  }
+}
+
+function parseHeader(line: string): readonly [name: string, value: string] {
+  const [, name, value] = /^([\w.-]+):([\t -~]+)$/.exec(line) ?? [];
+  // The line may be a secret, so it is not repeated.
+  if (name === undefined || value === undefined)
+    throw new UsageError('--header takes "NAME: VALUE" in ASCII, or @FILE with such lines');
+  return [name, value.trim()];
+}
