@@ -2,6 +2,7 @@
  * How much each suite does.
  */
 import type { LargeSizes } from "./large/large-suite.ts";
+import type { ObjectsSizes } from "./objects/objects-suite.ts";
 
 /** Work of the messaging suite. */
 export interface MessagingSizes {
@@ -117,6 +118,7 @@ export interface Sizes {
   readonly reads: ReadsSizes;
   readonly locks: LocksSizes;
   readonly segments: SegmentsSizes;
+  readonly objects: ObjectsSizes;
   readonly failover: FailoverSizes;
   readonly contention: ContentionSizes;
   readonly large: LargeSizes;
@@ -135,6 +137,7 @@ export const FULL_SIZES: Sizes = {
   reads: { items: 1_000_000, urls: 2_000_000, cacheBytes: 16 << 20, gets: 100_000, volumeBytes: 1536n * MIB },
   locks: { cachedUses: 1_000_000, firstUses: 256, handovers: 200, hasPeers: true, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 200_000 },
+  objects: { largeMiB: 4096, randomReads: 30_000, smallObjects: 2000 },
   failover: { runs: 30, volumeBytes: 1024n * MIB },
   contention: { durationMs: 4000, volumeBytes: 512n * MIB },
   large: {
@@ -159,6 +162,7 @@ export const QUICK_SIZES: Sizes = {
   reads: { items: 200_000, urls: 200_000, cacheBytes: 4 << 20, gets: 20_000, volumeBytes: 512n * MIB },
   locks: { cachedUses: 300_000, firstUses: 256, handovers: 50, hasPeers: true, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 50_000 },
+  objects: { largeMiB: 512, randomReads: 8000, smallObjects: 500 },
   failover: { runs: 3, volumeBytes: 1024n * MIB },
   contention: { durationMs: 1000, volumeBytes: 256n * MIB },
   large: {

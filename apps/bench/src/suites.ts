@@ -6,6 +6,7 @@ import { measureLarge } from "./large/large-suite.ts";
 import { measureReads } from "./items/reads-suite.ts";
 import { measureLocks } from "./locks/locks-suite.ts";
 import { measureMessaging } from "./messaging/messaging-suite.ts";
+import { measureObjects } from "./objects/objects-suite.ts";
 import { measureReplication } from "./replication/replication-suite.ts";
 import { measureSessions } from "./sessions/sessions-suite.ts";
 import { measureSegments } from "./segments/segments-suite.ts";
@@ -21,6 +22,7 @@ export type SuiteName =
   | "items"
   | "reads"
   | "segments"
+  | "objects"
   | "large"
   | "failover"
   | "sessions"
@@ -34,6 +36,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   contention: ({ contention, runs }) => measureContention(contention, runs),
   items: ({ items, runs }) => measureItems(items, runs),
   reads: ({ reads, runs }) => measureReads(reads, runs),
+  objects: ({ objects, runs }) => measureObjects(objects, runs),
   failover: ({ failover }) => measureFailover(failover),
   large: ({ large }) => measureLarge(large),
   sessions: ({ sessions }) => measureSessions(sessions),
@@ -50,6 +53,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "items",
   "reads",
   "segments",
+  "objects",
   "large",
   "failover",
   "sessions",

@@ -19,6 +19,7 @@ const TINY: Sizes = {
   reads: { items: 200, urls: 100, cacheBytes: 1 << 20, gets: 40, volumeBytes: 16n * MIB },
   locks: { cachedUses: 1000, firstUses: 4, handovers: 2, hasPeers: false, volumeBytes: 160n * MIB },
   segments: { itemsPerSegment: 500, gets: 500 },
+  objects: { largeMiB: 4, randomReads: 16, smallObjects: 4 },
   failover: { runs: 1, volumeBytes: 160n * MIB },
   contention: { durationMs: 5, volumeBytes: 160n * MIB },
   large: {
@@ -42,6 +43,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   items: ["classic-level"],
   reads: ["classic-level", "keys of 16 bytes"],
   segments: ["plain merge in memory"],
+  objects: ["dd, direct", "direct reads of a file", "files, synced and renamed", "files in the page cache"],
   large: ["at rest"],
   sessions: ["bare echo"],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
