@@ -7,6 +7,9 @@ const URL = "memory:public-calls?size=64M";
 await holdfast.makeVolume(URL);
 const volume = await holdfast.openVolume(URL);
 const dataset = await volume.dataset();
+const store = await volume.objects("store");
+const stored = await store.put("name", "bytes");
+const object = await store.open("name");
 
 afterAll(async () => {
   await volume.close();
@@ -79,6 +82,17 @@ const calls: Readonly<Record<string, PublicCall>> = {
   "Volume.tryLock": { call: volume.tryLock.bind(volume), arguments: [lockName, options] },
   "Volume.leader": { call: volume.leader.bind(volume), arguments: [lockName, options] },
   "Volume.locks": { call: volume.locks.bind(volume), arguments: [options] },
+  "Volume.objects": { call: volume.objects.bind(volume), arguments: [lockName, options] },
+  "Volume.objectStores": { call: volume.objectStores.bind(volume), arguments: [options] },
+  "Volume.dropObjectStore": { call: volume.dropObjectStore.bind(volume), arguments: [lockName, options] },
+  objectReference: {
+    call: holdfast.objectReference,
+    arguments: [argument("store", "store", "text"), argument("object", stored)],
+  },
+  parseObjectReference: {
+    call: holdfast.parseObjectReference,
+    arguments: [argument("value", new Uint8Array(1), "bytes")],
+  },
   "Volume.close": { call: volume.close.bind(volume), arguments: [options] },
   "Dataset.get": { call: dataset.get.bind(dataset), arguments: [key, signal] },
   "Dataset.getMany": {
@@ -174,6 +188,59 @@ testRefusals({
     argument("value", "value", "text", "bytes", "undefined"),
   ]),
   "DatasetTransaction.put": { call: write, arguments: [key, value] },
+});
+
+const source = argument("source", "bytes", "text", "bytes");
+const offset = (option: string) => argument(option, 0, "count", "bigint", "undefined");
+const text = (option: string) => argument(option, "text", "text", "undefined");
+
+testRefusals({
+  "ObjectStore.put": { call: store.put.bind(store), arguments: [lockName, source, options] },
+  "ObjectStore.append": { call: store.append.bind(store), arguments: [lockName, source, options] },
+  "ObjectStore.stat": { call: store.stat.bind(store), arguments: [lockName, options] },
+  "ObjectStore.open": { call: store.open.bind(store), arguments: [lockName, options] },
+  "ObjectStore.read": { call: store.read.bind(store), arguments: [lockName, options] },
+  "ObjectStore.stream": { call: store.stream.bind(store), arguments: [lockName, options] },
+  "ObjectStore.delete": { call: store.delete.bind(store), arguments: [lockName, options] },
+  "ObjectStore.warm": { call: store.warm.bind(store), arguments: [lockName, options] },
+  "ObjectStore.listFolder": {
+    call: store.listFolder.bind(store),
+    arguments: [argument("prefix", "", "text"), options],
+  },
+  "ObjectStore.list": { call: store.list.bind(store), arguments: [options] },
+  "ObjectStore.usage": { call: store.usage.bind(store), arguments: [options] },
+  "ObjectStore.fill": { call: store.fill.bind(store), arguments: [options] },
+  "ObjectStore.cacheStatus": { call: store.cacheStatus.bind(store), arguments: [options] },
+  "OpenObject.read": {
+    call: object.read.bind(object),
+    arguments: [
+      argument("offset", 0, "count", "bigint"),
+      argument("into", new Uint8Array(1), "bytes"),
+      options,
+    ],
+  },
+  ...optionsOf("OpenObject.stream", (given) => object.stream(given), [
+    offset("start"),
+    offset("end"),
+    signal,
+  ]),
+  ...optionsOf("Volume.objects", (given) => volume.objects("store", given), [
+    offset("limitBytes"),
+    text("origin"),
+    argument("create", true, "boolean", "undefined"),
+  ]),
+  ...optionsOf("ObjectStore.put", (given) => store.put("name", "", given), [
+    offset("size"),
+    text("contentType"),
+    text("ifVersion"),
+    argument("sha256", true, "boolean", "undefined"),
+    argument("ifAbsent", true, "boolean", "undefined"),
+  ]),
+  ...optionsOf("ObjectStore.list", (given) => store.list(given), [
+    text("prefix"),
+    text("after"),
+    argument("limit", 1, "count", "undefined"),
+  ]),
 });
 
 test("no public call is missing in the lists above", () => {

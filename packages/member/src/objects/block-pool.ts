@@ -20,6 +20,9 @@ const USEFUL_BLOCKS = 256;
 /** With more runs than this, the pool consists of leftovers and is returned. */
 const RUNS_MAX = 64;
 
+/** After this many grants that hold no piece, the volume counts as full. */
+const SHORT_GRANTS_MAX = 16;
+
 /** What a {@link BlockPool} needs. */
 export interface BlockPoolOptions {
   readonly client: ObjectClient;
@@ -80,7 +83,8 @@ export class BlockPool {
     const leastBlocks = PIECE_BYTES / BLOCK_BYTES;
     let run = this.#cut(blocks, USEFUL_BLOCKS);
     if (this.#free.extentCount > RUNS_MAX) void this.release();
-    while (run === undefined) {
+    for (let grants = 0; run === undefined; grants += 1) {
+      if (grants === SHORT_GRANTS_MAX) throw new NoSpaceError(blocks, "an object");
       if (ended.aborted) throw ended.reason;
       try {
         const granted = await client.takeBlocks({

@@ -13,6 +13,7 @@ type Step = IteratorResult<unknown>;
 /** The bytes of a source, in portions that the caller chooses. */
 export class SourceReader {
   readonly #iterator: Iterator<unknown> | AsyncIterator<unknown>;
+  readonly #source: object;
   readonly #clock: Clock;
   readonly #signal: AbortSignal;
   #first: Promise<Step> | undefined;
@@ -27,6 +28,7 @@ export class SourceReader {
     const chunks = typeof source === "string" || ArrayBuffer.isView(source) ? [source] : source;
     this.#iterator =
       Symbol.asyncIterator in chunks ? chunks[Symbol.asyncIterator]() : chunks[Symbol.iterator]();
+    this.#source = chunks;
     this.#clock = clock;
     this.#signal = signal;
     // A Node.js stream that fails before it is read ends the process. `hasMore` reports the failure.
@@ -60,6 +62,9 @@ export class SourceReader {
   close(): void {
     if (this.#isDone) return;
     this.#isDone = true;
+    // The iterator of a stalled Node.js stream would return only after its next chunk.
+    const source = this.#source;
+    if (this.#signal.aborted && "destroy" in source && typeof source.destroy === "function") source.destroy();
     // As in `for await`, the error that ended the reading takes precedence over an error of the clean-up.
     (async () => await this.#iterator.return?.())().catch(() => {});
   }

@@ -1,0 +1,20 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { makeVolume } from "holdfast";
+import { expect, onTestFinished, test } from "vitest";
+import { Child, EXAMPLES } from "./child.ts";
+
+test("the program in the manual of objects stores a file and prints it", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-objects-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const [url, path] = [join(folder, "objects.hf"), join(EXAMPLES, "objects.mjs")];
+  await makeVolume(url, { sizeBytes: 16n << 20n });
+
+  const child = new Child("objects.mjs", [url, path]);
+
+  await child.printed(/volume\.close/);
+  expect(await child.ended()).toBe(0);
+  expect(child.output).toBe(readFileSync(path, "utf8"));
+  expect(readFileSync(join(EXAMPLES, "../../docs/operations/objects.md"), "utf8")).toContain(child.output);
+}, 30_000);
