@@ -104,6 +104,8 @@ export interface RangeOptions extends FetchOptions {
   readonly start?: number | bigint | undefined;
   /** Exclusive; the object's size by default. */
   readonly end?: number | bigint | undefined;
+  /** For `stream`: supplies at least `length` bytes of memory for the chunk that has been requested. By default each chunk is new memory. */
+  readonly allocate?: ((length: number) => Uint8Array) | undefined;
 }
 
 /** How to read an object by its name. */

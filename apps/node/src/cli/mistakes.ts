@@ -61,6 +61,8 @@ function refuseValues(command: Command): void {
     if (argument.name() === "url" && typeof value === "string" && value.startsWith("memory:"))
       throw new UsageError(`${value} would end with this command: memory is for programs, give a path`);
     if (!BYTES.has(argument.name())) refuseRawBytes(`the ${argument.name()}`, value);
+    if (argument.name() === "store" && value === "")
+      throw new UsageError("the store is an empty word; is a variable not set?");
     if (PLACES.has(argument.name()) && value === "")
       throw new UsageError(`the ${argument.name()} is an empty word: give a path; is a variable not set?`);
   }

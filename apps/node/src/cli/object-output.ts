@@ -11,7 +11,7 @@ import { FileError } from "./exit-codes.ts";
 import { writeOut, writeTo } from "./output.ts";
 import { bytesOf } from "./typed-words.ts";
 
-/** Writes all chunks, or as many as the reader of a pipe takes before it leaves. */
+/** Writes all chunks, or as many as the reader of a pipe takes before it leaves. A chunk is done with when the next one is requested. */
 export type ObjectOutput = (chunks: AsyncIterable<Uint8Array>, signal: AbortSignal) => Promise<void>;
 
 /** True for the names of standard output. */

@@ -2,10 +2,11 @@
  * One request and its response. Every wait ends: when the client hangs up, when it stops reading, or when the store delivers nothing.
  */
 import { once } from "node:events";
-import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
+import { type IncomingMessage, type OutgoingHttpHeaders, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { CancelledError, onAbort } from "@holdfast/environment";
-import type { CacheWait, FetchOptions } from "@holdfast/object-store";
+import type { CacheWait, RangeOptions } from "@holdfast/object-store";
+import { reusedMemory } from "./chunk-memory.ts";
 import { Refusal } from "./refusal.ts";
 
 /** Longest waits, in milliseconds. */
@@ -26,7 +27,7 @@ const hangUps = new WeakMap<Socket, AbortSignal>();
 export class Exchange {
   readonly request: IncomingMessage;
   /** For each call of the store. */
-  readonly options: FetchOptions;
+  readonly options: RangeOptions;
   readonly #response: ServerResponse;
   readonly #patience: Patience;
   readonly #ending: AbortController = new AbortController();
@@ -47,7 +48,11 @@ export class Exchange {
       if (wait.reason !== reason) patience.onWait(wait);
       reason = wait.reason;
     };
-    this.options = { signal: this.signal, onWait };
+    // Middleware that replaces `write` may keep chunks.
+    const allocate = reusedMemory(
+      () => response.writableLength === 0 && response.write === ServerResponse.prototype.write,
+    );
+    this.options = { signal: this.signal, onWait, allocate };
     this.#unwatch = onAbort(hangUpOf(request.socket), () =>
       this.#ending.abort(new CancelledError("the request")),
     );

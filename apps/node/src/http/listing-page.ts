@@ -33,6 +33,7 @@ th, td { padding: .4rem .5rem; border-bottom: 1px solid #8886; text-align: right
 th:first-child { padding-left: 0; text-align: left }
 tbody th { font-weight: normal; white-space: pre-wrap }
 data { white-space: nowrap }
+@media (min-width: 36rem) { time, thead { white-space: nowrap } }
 `;
 
 /** The headers of such a page: it may use its own style and nothing else. */

@@ -1,8 +1,10 @@
 import { createHash } from "node:crypto";
 import { connect } from "node:net";
 import { buffer, text as textOf } from "node:stream/consumers";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { beforeAll, describe, expect, test } from "vitest";
-import { parseHttpAddress } from "../../src/http/listener.ts";
+import { listenHttp, parseHttpAddress } from "../../src/http/listener.ts";
+import { createObjectHandler } from "../../src/index.ts";
 import { serve, useVolume } from "./site.ts";
 
 const volume = useVolume();
@@ -138,6 +140,28 @@ test.each([
 
   expect(headers).toMatchObject({ "content-type": type, "x-content-type-options": "nosniff" });
   expect(headers["content-security-policy"]).toMatch(/^sandbox /);
+});
+
+test("middleware that keeps chunks finds them unchanged", async () => {
+  const handler = createObjectHandler(volume());
+  const kept: Uint8Array[] = [];
+  const listener = await listenHttp(
+    parseHttpAddress("0"),
+    (request, response) => {
+      const write = response.write.bind(response);
+      response.write = (chunk: Uint8Array) => {
+        kept.push(chunk);
+        return write(chunk);
+      };
+      handler(request, response);
+    },
+    SILENT_LOGGER,
+  );
+
+  await (await fetch(`${listener.url}files/large`, { headers: { range: "bytes=0-2999999" } })).arrayBuffer();
+  await listener.close(0);
+
+  expect(Buffer.concat(kept).equals(LARGE.subarray(0, 3_000_000))).toBe(true);
 });
 
 describe("listings", () => {

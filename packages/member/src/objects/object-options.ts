@@ -46,7 +46,12 @@ const checkBound: Check = (name, value) => {
 export const WAIT: OptionChecks<WaitOptions> = { signal: checkSignal };
 export const FETCH: OptionChecks<FetchOptions> = { ...WAIT, onWait: checkFunction };
 export const OPEN: OptionChecks<OpenObjectOptions> = { ...FETCH, version: checkLabel };
-export const RANGE: OptionChecks<RangeOptions> = { ...FETCH, start: checkOffset, end: checkBound };
+export const RANGE: OptionChecks<RangeOptions> = {
+  ...FETCH,
+  start: checkOffset,
+  end: checkBound,
+  allocate: checkFunction,
+};
 export const READ: OptionChecks<ReadOptions> = { ...OPEN, ...RANGE };
 export const WARM: OptionChecks<WarmOptions> = { ...RANGE, onProgress: checkFunction };
 export const FILL: OptionChecks<FillOptions> = { ...WAIT, onFetched: checkFunction };

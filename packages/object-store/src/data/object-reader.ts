@@ -82,7 +82,11 @@ export class ObjectReader {
     const end = Math.min(this.#options.size, Number(options.end ?? Infinity));
     const cursor = { at: Number(options.start ?? 0), end, aheadEnd: end, options };
     const chunks: Uint8Array[] = [];
-    const sink: Sink = (bytes) => chunks.push(new Uint8Array(bytes));
+    const sink: Sink = (bytes) => {
+      const given = options.allocate?.(bytes.length).subarray(0, bytes.length);
+      given?.set(bytes);
+      chunks.push(given ?? new Uint8Array(bytes));
+    };
     while (cursor.at < end) {
       await cancellable(this.#advance(cursor, sink), options.signal, "the read");
       yield* chunks.splice(0);

@@ -2,6 +2,7 @@
 import { isatty } from "node:tty";
 import { checkObjectName, type ObjectInfo, type ObjectProgress } from "@holdfast/object-store";
 import { type ByteRange, parseRangeSpec, type RangeSpec, rangeWithin } from "../../http/byte-ranges.ts";
+import { reusedMemory } from "../../http/chunk-memory.ts";
 import { type Transfer, transferText, withByteProgress } from "../byte-progress.ts";
 import { UsageError } from "../exit-codes.ts";
 import { openInput } from "../object-input.ts";
@@ -74,7 +75,11 @@ export async function runObjectGet(
       const range = rangeOf(spec, object.size);
       const [, transfer] = await withByteProgress(name, { ...command, isQuiet }, (report) =>
         output(
-          counted(object.stream({ ...options, ...range }), range.end - range.start, report),
+          counted(
+            object.stream({ ...options, ...range, allocate: reusedMemory(() => true) }),
+            range.end - range.start,
+            report,
+          ),
           options.signal,
         ),
       );
