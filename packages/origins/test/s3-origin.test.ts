@@ -10,6 +10,7 @@ import {
   DENIED,
   fetchText,
   INVALID,
+  NOT_FOUND,
   serve,
   signal,
   TEXT,
@@ -81,6 +82,12 @@ test.each<[Behaviour, object]>([
 
   await expect(fetchText(open(server.url))).rejects.toMatchObject(error);
   expect(server.requests).toHaveLength(2);
+});
+
+test("a key that the server does not allow is not taken for a lack of credentials", async () => {
+  const server = await serve(() => ({ status: 400, body: "<Error><Code>KeyTooLongError</Code></Error>" }));
+
+  await expect(fetchText(open(server.url))).rejects.toMatchObject(NOT_FOUND);
 });
 
 test("silence ends a request", async () => {

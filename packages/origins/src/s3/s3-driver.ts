@@ -43,7 +43,14 @@ class S3Driver implements Origin {
   async describe(name: string, signal: AbortSignal): Promise<OriginObject> {
     const call = this.#call(name, signal);
     const input = { ...this.#place(name, call), ChecksumMode: "ENABLED" };
-    const head = await ask(call, (options) => this.#client.headObject(input, options));
+    const head = await ask(call, (options) =>
+      this.#client.headObject(input, options).catch(async (error: SdkError) => {
+        // Status 400 has many reasons, and only the body of an answer to GET names one.
+        if (error.$response?.statusCode === 400)
+          (await this.#client.getObject(input, options)).Body?.destroy();
+        throw error;
+      }),
+    );
     const { ContentLength: size = NaN, ETag: tag = "" } = head;
     if (!Number.isSafeInteger(size) || !/^[!-~]{1,200}$/.test(tag) || tag.startsWith("W/"))
       throw call.failures.invalid("the server states no size or no strong entity tag");
@@ -154,7 +161,8 @@ function failureOf(error: SdkError, failures: Failures): Error {
   if (error.name.endsWith("ProviderError")) return failures.denied("it has no AWS credentials");
   const { statusCode: status = 0, headers } = error.$response ?? {};
   if (status < 300 || error.name === "RequestTimeout") return failures.ofTransfer(error);
-  // S3 answers so to an expired token, and an answer to HEAD has no body that would tell.
+  if (/KeyTooLong|InvalidObjectName|InvalidURI/.test(error.name))
+    return failures.notFound("the server allows no such key", { status });
   if (status === 400)
     return failures.denied(
       "the server answered 400; check the region, and whether the credentials have expired",
