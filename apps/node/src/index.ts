@@ -78,6 +78,7 @@ export {
   type S3OriginOptions,
 } from "@holdfast/origins";
 export { openOrigin } from "./origins/open-origin.ts";
+export { volumeOrigin } from "./origins/volume-origin.ts";
 export { createObjectHandler } from "./http/object-handler.ts";
 export type { ObjectHandlerOptions } from "./http/responder.ts";
 export { type MakeVolumeOptions, makeVolume } from "./make-volume.ts";

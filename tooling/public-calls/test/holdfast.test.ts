@@ -41,6 +41,10 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: holdfast.directoryOrigin,
     arguments: [argument("path", "files", "text"), options],
   },
+  volumeOrigin: {
+    call: (...given: [string, string]) => holdfast.volumeOrigin(...given),
+    arguments: [url, argument("store", "store", "text")],
+  },
   openOrigin: { call: holdfast.openOrigin, arguments: [argument("address", "files", "text"), options] },
   createObjectHandler: {
     call: holdfast.createObjectHandler,

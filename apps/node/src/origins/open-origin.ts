@@ -14,6 +14,7 @@ import {
   PRIVATE_MARK,
 } from "@holdfast/environment";
 import { directoryOrigin, httpOrigin, type HttpOriginOptions, lazyOrigin, s3Origin } from "@holdfast/origins";
+import { volumeOriginAt } from "./volume-origin.ts";
 
 const HTTP = /^https?:/i;
 
@@ -30,6 +31,8 @@ export function openOrigin(address: string, options: HttpOriginOptions = {}): Or
   if (options.caFile !== undefined || Object.keys(options.headers ?? {}).length > 0)
     throw new RangeError("headers and a CA file are for http:// and https:// origins only");
   if (/^s3:/i.test(address)) return s3Origin(address);
+  const volume = volumeOriginAt(address);
+  if (volume !== undefined) return volume;
   if (address === "" || /^(?!file:)[a-z][a-z\d+.-]+:/i.test(address))
     throw new RangeError(
       "address must be http(s)://HOST/PATH, s3://BUCKET/FOLDER, volume:URL#STORE or the path of a directory",
