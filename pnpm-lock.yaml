@@ -633,6 +633,9 @@ importers:
       '@holdfast/object-store':
         specifier: workspace:^
         version: link:../object-store
+      '@holdfast/on-demand':
+        specifier: workspace:^
+        version: link:../on-demand
       '@holdfast/quorum':
         specifier: workspace:^
         version: link:../quorum
@@ -707,6 +710,34 @@ importers:
       '@holdfast/environment':
         specifier: workspace:^
         version: link:../environment
+      '@holdfast/wire-format':
+        specifier: workspace:^
+        version: link:../wire-format
+    devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/on-demand:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:^
+        version: link:../environment
+      '@holdfast/object-store':
+        specifier: workspace:^
+        version: link:../object-store
       '@holdfast/wire-format':
         specifier: workspace:^
         version: link:../wire-format
@@ -890,6 +921,9 @@ importers:
       '@holdfast/object-store':
         specifier: workspace:^
         version: link:../object-store
+      '@holdfast/on-demand':
+        specifier: workspace:^
+        version: link:../on-demand
       '@holdfast/quorum':
         specifier: workspace:^
         version: link:../quorum
@@ -945,6 +979,9 @@ importers:
       '@holdfast/object-store':
         specifier: workspace:^
         version: link:../object-store
+      '@holdfast/on-demand':
+        specifier: workspace:^
+        version: link:../on-demand
       '@holdfast/quorum':
         specifier: workspace:^
         version: link:../quorum

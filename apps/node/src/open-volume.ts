@@ -54,6 +54,7 @@ import {
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
 import { defaultCacheBytes } from "./cache-size.ts";
 import { processesBeside } from "./device-holders.ts";
+import { openOrigin, storedOrigin } from "./origins/open-origin.ts";
 import { ThreadedMerges } from "./merges/threaded-merges.ts";
 import { openFenceAgent } from "./open-fence-agent.ts";
 import { openWithTerms } from "./opening-renewal.ts";
@@ -369,6 +370,7 @@ async function openOnce(url: string, options: OpenVolumeOptions, limit: OpeningL
       transport,
       log,
       merges: new ThreadedMerges(log),
+      origins: { given: openOrigin, stored: (address) => storedOrigin(address, url) },
       processes: processesBeside(device, superBlock, sockets?.processes ?? nodeProcesses),
       ...(sockets === undefined ? {} : { sockets }),
       ...(fenceAgent === undefined ? {} : { fenceAgent }),

@@ -39,6 +39,7 @@ import type {
   WaitOptions,
 } from "@holdfast/object-store";
 import { AwaitedServer } from "./awaited-server.ts";
+import type { FillingOptions } from "./filling/filling.ts";
 import {
   ClosedError,
   EvictedError,
@@ -74,7 +75,7 @@ import type { CompactorLimits } from "@holdfast/server";
 export const OPENINGS_MAX = 4;
 
 /** The ports and settings of a member. */
-export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOptions {
+export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOptions, FillingOptions {
   /** The volume; the member does not close it. */
   readonly device: BlockDevice;
   /** Detects that a process of this host has ended, and so can write no more. */

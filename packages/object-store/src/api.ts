@@ -25,7 +25,7 @@ export interface ObjectStoreOptions extends WaitOptions {
   readonly limitBytes?: number | bigint | undefined;
   /** Makes a new store a cache of this origin, given as an object or by its address. */
   readonly origin?: Origin | string | undefined;
-  /** How long a cache trusts a version without asking its origin; 60,000 by default. It is kept on the volume. */
+  /** How long a cache trusts a version without asking its origin; by default as the origin says, else 60,000. It is kept on the volume. */
   readonly maxAgeMs?: number | undefined;
   /** When a cache compares an object with the origin's digest: once it is whole (the default), or before the first byte is read. */
   readonly verify?: "at-end" | "first" | undefined;
@@ -183,6 +183,8 @@ export interface ObjectStore {
   list(options?: ListObjectsOptions): AsyncIterableIterator<ObjectInfo>;
   /** Like {@link list}, but names with a "/" after the prefix are folded into folders. */
   listFolder(prefix: string, options?: ListFolderOptions): AsyncIterableIterator<FolderEntry>;
+  /** False for a cache whose origin cannot list. Its listings then hold only the names that were read. */
+  canList(options?: FetchOptions): Promise<boolean>;
   /** Opens an object for several reads of one version. */
   open(name: string, options?: OpenObjectOptions): Promise<OpenObject>;
   /** An object or a range of it, in new memory. */

@@ -1,4 +1,5 @@
 import { RangeLockService } from "./locks/range-lock-service.ts";
+import { ClaimService } from "./claims/claim-service.ts";
 import { DatasetService } from "./datasets/dataset-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
 import { NamedLockService } from "./named-locks/named-lock-service.ts";
@@ -18,6 +19,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   OperationService,
   ObjectReaderService,
   ObjectWriterService,
+  ClaimService,
 ];
 
 /** Creates the services of one reign. */

@@ -68,6 +68,10 @@ export interface Service {
   opened?(members: readonly bigint[]): void;
   /** A member has joined, or has completed its report. */
   memberEntered?(rid: bigint): void;
+  /** A member has a connection again, or for the first time. */
+  memberConnected?(rid: bigint): void;
+  /** A member's connection is gone, or silent. It may return. */
+  memberDisconnected?(rid: bigint): void;
   /** A member is leaving or being evicted, and does no more work. It may be called several times for one member. */
   memberGone?(rid: bigint): void;
   /** A member's locks may go to others. It may be called several times for one member. */
@@ -112,6 +116,14 @@ export class Services implements Service {
 
   memberEntered(rid: bigint): void {
     for (const service of this.#services) service.memberEntered?.(rid);
+  }
+
+  memberConnected(rid: bigint): void {
+    for (const service of this.#services) service.memberConnected?.(rid);
+  }
+
+  memberDisconnected(rid: bigint): void {
+    for (const service of this.#services) service.memberDisconnected?.(rid);
   }
 
   memberGone(rid: bigint): void {

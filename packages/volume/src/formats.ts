@@ -17,6 +17,7 @@ import {
 } from "@holdfast/item-store";
 import { BeaconCall, Challenge, Greeting, Sighting, Welcome } from "@holdfast/net-reliable";
 import { OBJECT_MESSAGE_FORMATS, OBJECT_TREE_FORMATS } from "@holdfast/object-store";
+import { CacheNote, CLAIM_MESSAGES, ObjectNote } from "@holdfast/on-demand";
 import { QUORUM_FORMATS } from "@holdfast/quorum";
 import { SEGMENT_FORMAT, SegmentFooter, SegmentRef } from "@holdfast/segment";
 import { BlockHeader, BlockRef, type Format, formatHash } from "@holdfast/wire-format";
@@ -59,6 +60,8 @@ export const VOLUME_FORMATS: readonly Format[] = [
   QuarantineValue,
   TREE_NODE_FORMAT,
   ...OBJECT_TREE_FORMATS,
+  CacheNote,
+  ObjectNote,
   ...QUORUM_FORMATS,
   SEGMENT_FORMAT,
   SegmentRef,
@@ -78,6 +81,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ...LOCK_FORMATS,
   ...NAMED_LOCK_FORMATS,
   ...OBJECT_MESSAGE_FORMATS,
+  ...CLAIM_MESSAGES,
   OperateRequest,
   OperateReply,
   CompactionJob,

@@ -36,6 +36,7 @@ export async function lastingStore(
     warm: (name, options) => stores.repeat((store) => store.warm(name, options), options?.signal),
     usage: (options) => stores.repeat((store) => store.usage(options), options?.signal),
     fill: (options) => stores.repeat((store) => store.fill(options), options?.signal),
+    canList: (options) => stores.repeat((store) => store.canList(options), options?.signal),
     cacheStatus: (options) => stores.repeat((store) => store.cacheStatus(options), options?.signal),
     list: (options = {}) => listing(stores, options, (store, rest) => store.list(rest)),
     listFolder: (prefix, options = {}) =>

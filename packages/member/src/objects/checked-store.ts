@@ -45,6 +45,7 @@ export function checkedStore(store: ObjectStore): ObjectStore {
           return store.listFolder(prefix, ownOptions(options, FOLDER));
         }),
       ),
+    canList: async (options) => await store.canList(ownOptions(options, FETCH)),
     open: async (name, options) => checkedObject(await store.open(named(name), ownOptions(options, OPEN))),
     read: async (name, options) => await store.read(named(name), ownRange(options, READ)),
     stream: (name, options) => iterate(keepOutcome(() => store.stream(named(name), ownRange(options, READ)))),

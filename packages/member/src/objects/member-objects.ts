@@ -34,6 +34,8 @@ import {
 import { ClosedError } from "@holdfast/volume";
 import type { DoubtfulBlocks } from "../client/doubtful-blocks.ts";
 import type { ServerLink } from "../client/server-link.ts";
+import { type CacheOptions, cacheSettings } from "../filling/cache-settings.ts";
+import { Filling, type FillingOptions } from "../filling/filling.ts";
 import { BlockPool } from "./block-pool.ts";
 import { checkedStore } from "./checked-store.ts";
 import { ObjectClient, refusalError } from "./object-client.ts";
@@ -47,7 +49,7 @@ import { Uploads } from "./uploads.ts";
 const MEMORY_IDLE_MS = 5000;
 
 /** What {@link MemberObjects} needs. */
-export interface MemberObjectsOptions {
+export interface MemberObjectsOptions extends FillingOptions {
   readonly device: BlockDevice;
   readonly clock: Clock;
   readonly random: Random;
@@ -64,6 +66,7 @@ export interface MemberObjectsOptions {
 export class MemberObjects {
   readonly #parts: StoreParts;
   readonly #blocks: BlockPool;
+  readonly #filling: Filling;
   readonly #memoryIdle: IdleTimer;
   readonly #buffers: BufferPool = new BufferPool();
   readonly #ending: Aborter = makeAborter();
@@ -84,6 +87,7 @@ export class MemberObjects {
     this.#memoryIdle = new IdleTimer(clock, MEMORY_IDLE_MS, () => this.#releaseMemory());
     this.#blocks = new BlockPool({ ...options, client, ended, grantBlocksMax: limits.grantBlocksMax });
     const writer = { blocks: this.#blocks, buffers, writing: new Slots(WRITING_BYTES_MAX), limits };
+    this.#filling = new Filling({ ...options, client, ended });
     this.#parts = {
       client,
       ended,
@@ -97,9 +101,9 @@ export class MemberObjects {
   /** Opens a store, and creates it if need be. */
   async open(name: string, given?: ObjectStoreOptions): Promise<ObjectStore> {
     checkStoreName("name", name);
-    const options = ownOptions(given, STORE);
+    const options = this.#filling.withOrigin(ownOptions(given, STORE));
     const state = await cancellable(this.#settle(name, options), options.signal, "opening the object store");
-    return checkedStore(new PlainStore(state, this.#parts));
+    return checkedStore(this.#filling.storeOf(new PlainStore(state, this.#parts), options));
   }
 
   async list(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]> {
@@ -130,6 +134,7 @@ export class MemberObjects {
   /** Fails reads and unfinished uploads. Resolves when no write is in flight and all blocks are returned. */
   async close(): Promise<void> {
     this.fail(new ClosedError());
+    await this.#filling.close(new ClosedError());
     await this.#parts.uploads.settled();
     await this.#blocks.release();
   }
@@ -137,6 +142,7 @@ export class MemberObjects {
   /** Ends all use, with the error that ended the membership. */
   fail(error: Error): void {
     this.#ending.abort(error);
+    void this.#filling.close(error);
     this.#parts.pins.clear();
     this.#blocks.stop();
     this.#memoryIdle.stop();
@@ -144,7 +150,7 @@ export class MemberObjects {
   }
 
   /** Makes a store exist with the wanted settings. Commits nothing if it does already. */
-  async #settle(name: string, options: ObjectStoreOptions): Promise<StoreState> {
+  async #settle(name: string, options: CacheOptions): Promise<StoreState> {
     const { client } = this.#parts;
     const asking = { place: { store: name }, signal: options.signal };
     const find = async (): Promise<StoreState | undefined> =>
@@ -152,13 +158,13 @@ export class MemberObjects {
     let state = await find();
     if (state === undefined && options.create !== false) {
       await client.putStore(
-        { name, settings: wantedSettings(undefined, options), mayCreate: true, mayChange: false },
+        { name, settings: wantedSettings(name, undefined, options), mayCreate: true, mayChange: false },
         asking,
       );
       state = await find();
     }
     if (state === undefined) throw refusalError(ObjectRefusal.unknownStore, asking.place);
-    const settings = wantedSettings(state, options);
+    const settings = wantedSettings(name, state, options);
     if (!isSameSettings(settings, state.settings))
       await client.putStore({ name, settings, mayCreate: false, mayChange: true }, asking);
     return { ...state, settings };
@@ -171,9 +177,12 @@ export class MemberObjects {
 }
 
 /** Options that were left out keep their stored values. */
-function wantedSettings(state: StoreState | undefined, options: ObjectStoreOptions): StoreSettings {
+function wantedSettings(name: string, state: StoreState | undefined, options: CacheOptions): StoreSettings {
   const limit = Number(options.limitBytes ?? state?.settings.limitBytes ?? Infinity);
-  return { ...state?.settings, limitBytes: limit === Infinity ? undefined : limit };
+  return {
+    ...cacheSettings(name, state?.settings, options),
+    limitBytes: limit === Infinity ? undefined : limit,
+  };
 }
 
 function isSameSettings(a: StoreSettings, b: StoreSettings): boolean {

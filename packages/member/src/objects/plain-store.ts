@@ -116,6 +116,10 @@ export class PlainStore implements ObjectStore {
         yield head === undefined ? { type: "folder", name } : { type: "object", ...objectInfo(name, head) };
   }
 
+  canList(): Promise<boolean> {
+    return Promise.resolve(true);
+  }
+
   async open(name: string, { version, signal, gaps }: InnerOpenOptions = {}): Promise<OpenObject> {
     const { pins, extents, ended, onRead } = this.#parts;
     const place = this.#place(name);

@@ -196,6 +196,7 @@ export class Membership implements Service {
   connected(rid: bigint): void {
     this.roster.connected(rid);
     this.#courtesy.connected(rid);
+    this.#options.services.memberConnected(rid);
     // A voter that returns may allow a held voter to leave.
     this.#farewells.review();
   }
@@ -204,6 +205,7 @@ export class Membership implements Service {
   disconnected(rid: bigint): void {
     this.roster.disconnected(rid);
     this.#courtesy.disconnected(rid);
+    this.#options.services.memberDisconnected(rid);
     // If this is the former server, its report is no longer imminent.
     this.#formerServer.look();
   }

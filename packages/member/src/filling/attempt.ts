@@ -1,0 +1,88 @@
+/* One attempt at an origin. It renews its claim while it lives, and ends when the origin is silent, even if the origin ignores signals. */
+import {
+  type Aborter,
+  type Cancel,
+  type Clock,
+  makeAborter,
+  OriginError,
+  unlessAborted,
+} from "@holdfast/environment";
+
+/** Renewals within the time after which the server ends a claim. */
+const RENEWALS_COUNT = 4;
+
+/** The patience doubles with each failure, this often: an origin that needs a minute for its first byte is still read. */
+const DOUBLINGS_MAX = 3;
+
+/** What an attempt needs. */
+export interface AttemptOptions {
+  readonly clock: Clock;
+  readonly stallMs: number;
+  readonly failuresCount: number;
+  /** Resolves with false if the claim has ended. */
+  readonly renew: () => Promise<boolean>;
+}
+
+/** The life of one claim in the member that holds it. */
+export class Attempt {
+  readonly #options: AttemptOptions;
+  readonly #aborter: Aborter = makeAborter();
+  #silentRounds = 0;
+  #cancelTimer: Cancel;
+
+  constructor(options: AttemptOptions) {
+    this.#options = options;
+    this.#cancelTimer = this.#arm();
+  }
+
+  get signal(): AbortSignal {
+    return this.#aborter.signal;
+  }
+
+  /** Notes a sign of life. */
+  progressed(): void {
+    this.#silentRounds = 0;
+  }
+
+  /** Waits for the origin, but no longer than the attempt lasts. */
+  async within<T>(work: Promise<T>): Promise<T> {
+    const value = await unlessAborted(Promise.resolve(work), this.signal, () => this.signal.reason);
+    this.progressed();
+    return value;
+  }
+
+  /** Ends the attempt. Idempotent. */
+  end(reason: unknown): void {
+    this.#cancelTimer();
+    this.#aborter.abort(reason);
+  }
+
+  #arm(): Cancel {
+    const { clock, stallMs } = this.#options;
+    return clock.at(clock.now() + stallMs / RENEWALS_COUNT, () => this.#round());
+  }
+
+  #round(): void {
+    const { stallMs, failuresCount, renew } = this.#options;
+    const patience = 2 ** Math.min(failuresCount, DOUBLINGS_MAX);
+    this.#silentRounds += 1;
+    if (this.#silentRounds > RENEWALS_COUNT * patience)
+      return this.end(unavailable(`the fetch made no progress for ${(stallMs * patience) / 1000} s`));
+    this.#cancelTimer = this.#arm();
+    renew().then(
+      (isHeld) => {
+        if (!isHeld) this.end(unavailable("the claim has ended"));
+      },
+      (error: unknown) => this.end(error),
+    );
+  }
+}
+
+/** Tells an origin's iterator to stop. It may hang, and its errors concern a read that is over, so nothing waits for it. */
+export function abandon(iterator: AsyncIterator<unknown>): void {
+  void Promise.allSettled([iterator.return?.()]);
+}
+
+function unavailable(message: string): OriginError {
+  return new OriginError("ERR_HOLDFAST_ORIGIN_UNAVAILABLE", message);
+}

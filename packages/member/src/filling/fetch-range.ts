@@ -1,0 +1,93 @@
+/*
+ * Copies a claimed range from the origin to the volume.
+ *
+ * P6: the origin is asked for the version of the object that the bytes are recorded in. Another version is another object.
+ */
+import { type Clock, type Cryptography, type Origin, OriginError } from "@holdfast/environment";
+import type { ClaimedRange } from "@holdfast/on-demand";
+import { abandon, type Attempt } from "./attempt.ts";
+import { Batches, type BatchesOptions } from "./batches.ts";
+import { isSameDigest } from "./digests.ts";
+import { failureOf, WrongDigestError } from "./failures.ts";
+import type { FillLimits } from "./fill-limits.ts";
+
+/** One range, and the means to fetch it. */
+export interface RangeJob {
+  readonly origin: Origin;
+  readonly name: string;
+  readonly range: ClaimedRange;
+  readonly attempt: Attempt;
+  readonly clock: Clock;
+  readonly cryptography: Cryptography;
+  readonly limits: FillLimits;
+  readonly write: BatchesOptions["write"];
+}
+
+/** Fetches and records a range. No write is in progress when it settles. */
+export async function fetchRange(job: RangeJob): Promise<void> {
+  const { range, clock, limits, write } = job;
+  const isLong = range.end - range.start > limits.pieceBytesMax;
+  if (range.sha256 !== undefined && !isLong) return await fetchVerified(job, range.sha256);
+  const firstBytes = range.isResumed || isLong ? limits.pieceBytesMin : limits.pieceBytesMax;
+  const batches = new Batches({
+    clock,
+    write,
+    start: range.start,
+    firstBytes,
+    mostBytes: limits.pieceBytesMax,
+  });
+  try {
+    for await (const chunk of chunksOf(job)) if (!(await batches.add(chunk))) return await batches.discard();
+  } catch (error) {
+    await (failureOf(error).kind === "unavailable" ? batches.salvage() : batches.discard());
+    throw error;
+  }
+  await batches.complete();
+}
+
+/** P8: an object of one piece is compared with its digest before it is recorded. */
+async function fetchVerified(job: RangeJob, digest: Uint8Array): Promise<void> {
+  const hash = job.cryptography.sha256?.();
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of chunksOf(job)) {
+    hash?.update(chunk);
+    chunks.push(chunk);
+  }
+  if (hash !== undefined && !isSameDigest(hash.digest(), digest)) throw new WrongDigestError(job.name);
+  await job.write(0, chunks);
+}
+
+/** Exactly the bytes of the range, or an error. */
+async function* chunksOf({ origin, name, range, attempt }: RangeJob): AsyncGenerator<Uint8Array> {
+  const { version, start, end } = range;
+  const iterator = origin.read(name, version, start, end, attempt.signal)[Symbol.asyncIterator]();
+  const asked = `bytes ${start} to ${end} of ${JSON.stringify(name)}`;
+  let offset = start;
+  try {
+    for (
+      let next = await attempt.within(iterator.next());
+      next.done !== true;
+      next = await attempt.within(iterator.next())
+    ) {
+      if (!(next.value instanceof Uint8Array))
+        throw new OriginError(
+          "ERR_HOLDFAST_ORIGIN_INVALID",
+          `the origin yielded no Uint8Array for ${asked}`,
+          { name },
+        );
+      offset += next.value.length;
+      // The bytes so far may be those of another range, so the whole object has to go.
+      if (offset > end)
+        throw new OriginError("ERR_HOLDFAST_ORIGIN_CHANGED", `the origin sent more than ${asked}`, { name });
+      if (next.value.length > 0) yield next.value;
+    }
+  } finally {
+    abandon(iterator);
+  }
+  if (offset < end)
+    throw new OriginError(
+      "ERR_HOLDFAST_ORIGIN_UNAVAILABLE",
+      `the origin stopped at byte ${offset} of ${asked}`,
+      { name },
+    );
+}

@@ -1,0 +1,209 @@
+/* The fetching of one member for one cache. It keeps an offer at the server, and carries out the claims that answer it. */
+import {
+  type Clock,
+  type Cryptography,
+  type Deferred,
+  deferred,
+  InvariantError,
+  type Logger,
+  onAbort,
+  type Origin,
+  OriginError,
+} from "@holdfast/environment";
+import type { FillOptions } from "@holdfast/object-store";
+import {
+  type Claim,
+  ClaimCommand,
+  type ClaimedRange,
+  ClaimId,
+  ClaimReport,
+  type FetcherRole,
+  type FetchFailure,
+  OfferReply,
+  OfferRequest,
+  RenewalReply,
+} from "@holdfast/on-demand";
+import { Attempt } from "./attempt.ts";
+import type { CacheLink } from "./cache-link.ts";
+import { descriptionOf } from "./description.ts";
+import { failureOf, storingFailureOf } from "./failures.ts";
+import { fetchRange } from "./fetch-range.ts";
+import type { FillLimits } from "./fill-limits.ts";
+import { FolderPages } from "./folder-pages.ts";
+
+/** What a fetcher needs. */
+export interface FetcherOptions {
+  readonly link: CacheLink;
+  readonly clock: Clock;
+  readonly cryptography: Cryptography;
+  readonly log: Logger;
+  readonly limits: FillLimits;
+  /** Makes bytes durable and records them. False if the object has some of them already, or is gone. */
+  readonly write: (object: number, offset: number, chunks: readonly Uint8Array[]) => Promise<boolean>;
+}
+
+/** Tells an origin that a successful attempt needs it no more. */
+const OVER = new OriginError("ERR_HOLDFAST_ORIGIN_UNAVAILABLE", "the attempt is over");
+
+/** One member as a fetcher of one cache. */
+export class Fetcher {
+  /** The origin of the next claims. */
+  origin: Origin;
+  readonly #options: FetcherOptions;
+  readonly #pages: FolderPages;
+  readonly #running: Map<Attempt, Promise<void>> = new Map();
+  readonly #fills: Map<Deferred<void>, FillOptions> = new Map();
+  #role: FetcherRole = "none";
+  #offersCount = 0;
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(origin: Origin, options: FetcherOptions) {
+    this.origin = origin;
+    this.#options = options;
+    this.#pages = new FolderPages(options.clock);
+  }
+
+  /** Makes sure that the server knows this member's present role. */
+  enrol(): void {
+    const role = this.#fills.size > 0 ? "filler" : "reader";
+    if (role === this.#role || this.#failure !== undefined) return;
+    this.#role = role;
+    void this.#offer();
+  }
+
+  /** Fetches for all members until the signal aborts. */
+  async fill(options: FillOptions): Promise<void> {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    const done = deferred<void>();
+    this.#fills.set(done, options);
+    this.enrol();
+    const unwatch = onAbort(options.signal, () => done.resolve());
+    try {
+      await done.promise;
+    } finally {
+      unwatch();
+      this.#fills.delete(done);
+      if (this.#role !== "none") this.enrol();
+    }
+  }
+
+  /** Gives all claims back. Resolves when no write is in progress. */
+  async close(error: Error): Promise<void> {
+    const { link, limits } = this.#options;
+    if (this.#role !== "none")
+      link.notify(
+        ClaimCommand.offer,
+        OfferRequest.encode({ store: link.store, role: "none", stallMs: limits.stallMs }),
+      );
+    this.#failure ??= { error };
+    this.#stop(error);
+    await Promise.all(this.#running.values());
+  }
+
+  #stop(error: unknown): void {
+    this.#role = "none";
+    this.#offersCount += 1;
+    this.#pages.close();
+    for (const attempt of this.#running.keys()) attempt.end(error);
+    for (const done of this.#fills.keys()) done.reject(error);
+  }
+
+  /** Repeats an offer until another one replaces it. */
+  async #offer(): Promise<void> {
+    const { link, limits } = this.#options;
+    this.#offersCount += 1;
+    const own = this.#offersCount;
+    const body = OfferRequest.encode({ store: link.store, role: this.#role, stallMs: limits.stallMs });
+    try {
+      while (own === this.#offersCount) {
+        const { term, claims } = OfferReply.decode(await link.request(ClaimCommand.offer, body));
+        if (this.#failure === undefined) for (const claim of claims) this.#start(term, claim);
+      }
+    } catch (error) {
+      // The store or the membership is gone. Readers learn that from their own requests.
+      this.#stop(error);
+    }
+  }
+
+  #start(term: bigint, claim: Claim): void {
+    const { link, clock, limits } = this.#options;
+    const id = { store: link.store, term, claim: claim.claim };
+    const attempt = new Attempt({
+      clock,
+      stallMs: limits.stallMs,
+      failuresCount: claim.failuresCount,
+      renew: async () =>
+        RenewalReply.decode(await link.request(ClaimCommand.renew, ClaimId.encode(id))).isHeld,
+    });
+    this.#running.set(attempt, this.#run(id, claim, attempt));
+  }
+
+  async #run(id: ClaimId, claim: Claim, attempt: Attempt): Promise<void> {
+    const { link, log } = this.#options;
+    let report: Uint8Array;
+    try {
+      report = ClaimReport.encode({ id, ...(await this.#carryOut(claim, attempt)) });
+    } catch (error) {
+      if (error instanceof InvariantError) throw error;
+      const failure = failureOf(error);
+      log.debug({ event: "fetch.failed", object: claim.name, ...failure }, "a fetch failed");
+      report = ClaimReport.encode({ id, failure });
+    }
+    attempt.end(OVER);
+    this.#running.delete(attempt);
+    if (this.#failure === undefined) link.notify(ClaimCommand.report, report);
+  }
+
+  async #carryOut({ name, range, after }: Claim, attempt: Attempt): Promise<Omit<ClaimReport, "id">> {
+    const { origin } = this;
+    if (after !== undefined)
+      return { page: await this.#pages.read(origin, { folder: name, after }, attempt) };
+    if (range === undefined) {
+      const answer = await attempt.within(origin.describe(name, attempt.signal, () => attempt.progressed()));
+      return { description: descriptionOf(name, answer) };
+    }
+    return await this.#copy(name, range, attempt);
+  }
+
+  async #copy(name: string, range: ClaimedRange, attempt: Attempt): Promise<Pick<ClaimReport, "failure">> {
+    const { origin } = this;
+    let failure: FetchFailure | undefined;
+    const write = async (start: number, chunks: readonly Uint8Array[]): Promise<boolean> => {
+      if (this.#failure !== undefined) return false;
+      let isRecorded: boolean;
+      try {
+        isRecorded = await this.#options.write(range.object, start, chunks);
+      } catch (error) {
+        if (error instanceof InvariantError) throw error;
+        failure = storingFailureOf(error);
+        if (this.#failure === undefined)
+          this.#options.log.warn(
+            { event: "fetch.not-stored", object: name, err: error },
+            "fetched bytes could not be stored",
+          );
+        return false;
+      }
+      attempt.progressed();
+      if (isRecorded)
+        this.#tell({ name, start, end: chunks.reduce((end, { length }) => end + length, start) });
+      else
+        this.#options.log.debug(
+          { event: "fetch.superseded", object: name, start },
+          "the fetched bytes are not needed any more",
+        );
+      return isRecorded;
+    };
+    await fetchRange({ ...this.#options, origin, name, range, attempt, write });
+    return { failure };
+  }
+
+  #tell(range: { readonly name: string; readonly start: number; readonly end: number }): void {
+    for (const [done, { onFetched }] of this.#fills) {
+      try {
+        onFetched?.(range);
+      } catch (error) {
+        done.reject(error);
+      }
+    }
+  }
+}

@@ -1,0 +1,109 @@
+/* What all handles of one cache share within a member. */
+import type { Clock, Cryptography, Logger, Origin } from "@holdfast/environment";
+import {
+  type FetchOptions,
+  ObjectRefusal,
+  type StoreSettings,
+  type StoreState,
+  type WaitOptions,
+} from "@holdfast/object-store";
+import { cacheNoteOf, type WaitReply } from "@holdfast/on-demand";
+import type { ServerLink } from "../client/server-link.ts";
+import { type ObjectClient, refusalError } from "../objects/object-client.ts";
+import type { PlainStore } from "../objects/plain-store.ts";
+import { CacheLink } from "./cache-link.ts";
+import { DigestChecks } from "./digest-checks.ts";
+import { errorOf } from "./failures.ts";
+import { Fetcher } from "./fetcher.ts";
+import type { FillLimits } from "./fill-limits.ts";
+import { Waits, type Wish } from "./waits.ts";
+
+/** A maximum age that another process has set takes effect within this time. */
+const SETTINGS_MS = 10_000;
+
+/** What caches need of their member. */
+export interface CachePorts {
+  readonly link: Pick<ServerLink, "request">;
+  readonly client: ObjectClient;
+  readonly clock: Clock;
+  readonly cryptography: Cryptography;
+  readonly log: Logger;
+  readonly limits: FillLimits;
+  /** Aborts when the member leaves. */
+  readonly ended: AbortSignal;
+}
+
+/** One cache in one member. */
+export class MemberCache {
+  readonly plain: PlainStore;
+  readonly ports: CachePorts;
+  readonly link: CacheLink;
+  readonly digests: DigestChecks;
+  readonly #waits: Waits;
+  #fetcher: Fetcher | undefined;
+  #maxAgeMs: number | undefined;
+  #learnedMs = -Infinity;
+
+  constructor(plain: PlainStore, ports: CachePorts) {
+    this.plain = plain;
+    this.ports = ports;
+    this.link = new CacheLink(plain.state, ports.link, ports.log);
+    this.digests = new DigestChecks(this.link, ports.cryptography);
+    this.#waits = new Waits(this.link, ports.clock);
+  }
+
+  /** Undefined if this member has no origin. */
+  get fetcher(): Fetcher | undefined {
+    return this.#fetcher;
+  }
+
+  /** Sets the origin of all further fetches. */
+  fetchFrom(origin: Origin): void {
+    this.#fetcher ??= new Fetcher(origin, {
+      ...this.ports,
+      link: this.link,
+      write: async (object, offset, chunks) =>
+        (await this.plain.writeRange(object, offset, chunks)) === "recorded",
+    });
+    this.#fetcher.origin = origin;
+  }
+
+  learn(settings: StoreSettings): void {
+    this.#maxAgeMs = cacheNoteOf(settings).maxAgeMs;
+    this.#learnedMs = this.ports.clock.now();
+  }
+
+  /** The store as the server has it now. */
+  async state({ signal }: WaitOptions): Promise<StoreState> {
+    const { id, name } = this.plain;
+    const [state] = (await this.ports.client.stores({ name }, { signal })).stores;
+    if (state?.id !== id) throw refusalError(ObjectRefusal.unknownStore, { store: name });
+    this.learn(state.settings);
+    return state;
+  }
+
+  async maxAgeMs(options: WaitOptions): Promise<number | undefined> {
+    if (this.ports.clock.now() - this.#learnedMs >= SETTINGS_MS) await this.state(options);
+    return this.#maxAgeMs;
+  }
+
+  /** Resolves when the wish is fulfilled. @throws the permanent error of the fetch. */
+  async wait(wish: Wish, options: FetchOptions): Promise<WaitReply> {
+    if (this.ports.ended.aborted) throw this.ports.ended.reason;
+    if (wish.mayFetch) this.#fetcher?.enrol();
+    const reply = await this.#waits.wait(wish, options);
+    if (reply.failure !== undefined)
+      throw errorOf(reply.failure, { store: this.plain.name, name: wish.name });
+    return reply;
+  }
+
+  prefetch(wish: Wish): void {
+    if (wish.mayFetch) this.#fetcher?.enrol();
+    this.#waits.prefetch(wish);
+  }
+
+  async close(error: Error): Promise<void> {
+    this.#waits.close(error);
+    await this.#fetcher?.close(error);
+  }
+}

@@ -1,0 +1,183 @@
+/*
+ * The waits of one member in one cache. Equal wishes share one request. The server holds a limited number; further ones queue here, and
+ * take turns with those that the server has put off.
+ *
+ * An unanswered request goes to the next server by itself, so a change of servers needs no code here.
+ */
+import { CancelledError, checkLive, type Clock, deferred, onAbort } from "@holdfast/environment";
+import type { FetchOptions } from "@holdfast/object-store";
+import {
+  ClaimCommand,
+  HELD_WAITS_MAX,
+  type WaitCause,
+  WaitReply,
+  WaitRequest,
+  WithdrawRequest,
+} from "@holdfast/on-demand";
+import type { CacheLink } from "./cache-link.ts";
+
+/** How often queued readers are told why they wait. Each time costs a call for every one of them. */
+const QUEUED_NOTICE_MS = 10_000;
+
+/** What a reader waits for. */
+export type Wish = Pick<WaitRequest, "name" | "range" | "after" | "mayFetch"> & {
+  readonly hasStale?: boolean;
+};
+
+interface Reader {
+  readonly sinceMs: number;
+  readonly onWait: FetchOptions["onWait"];
+  readonly resolve: (reply: WaitReply) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+interface Lane {
+  readonly queued: Set<Wait>;
+  freeCount: number;
+}
+
+interface Wait {
+  readonly key: string;
+  readonly wish: Wish;
+  readonly sinceMs: number;
+  readonly readers: Set<Reader>;
+  ticket: number | undefined;
+}
+
+/** The waits of one member in one cache. */
+export class Waits {
+  readonly #link: CacheLink;
+  readonly #clock: Clock;
+  readonly #waits: Map<string, Wait> = new Map();
+  /** Waits that last must keep out neither new readers nor those that can go on with a stale version. */
+  readonly #lanes: Readonly<Record<"stale" | "first" | "again", Lane>> = {
+    stale: { queued: new Set(), freeCount: HELD_WAITS_MAX / 4 },
+    first: { queued: new Set(), freeCount: HELD_WAITS_MAX / 4 },
+    again: { queued: new Set(), freeCount: HELD_WAITS_MAX / 2 },
+  };
+  #lastTicket = 0;
+  #nextNoticeMs = -Infinity;
+
+  constructor(link: CacheLink, clock: Clock) {
+    this.#link = link;
+    this.#clock = clock;
+  }
+
+  /** Resolves when the wish is fulfilled, or with a permanent failure. */
+  async wait(wish: Wish, { signal, onWait }: FetchOptions): Promise<WaitReply> {
+    checkLive(signal, "the wait for the origin");
+    const { promise, resolve, reject } = deferred<WaitReply>();
+    const reader = { sinceMs: this.#clock.now(), onWait, resolve, reject };
+    const wait = this.#join(wish, reader);
+    const unwatch = onAbort(signal, () =>
+      reject(new CancelledError("the wait for the origin", { cause: signal?.reason })),
+    );
+    try {
+      return await promise;
+    } finally {
+      unwatch();
+      this.#leave(wait, reader);
+    }
+  }
+
+  /** Asks for a range without waiting for it. */
+  prefetch(wish: Wish): void {
+    this.#link.hint(
+      ClaimCommand.wait,
+      WaitRequest.encode({ ...wish, store: this.#link.store, ticket: 0, waitedMs: 0 }),
+    );
+  }
+
+  /** Fails all readers. */
+  close(error: Error): void {
+    for (const { readers } of this.#waits.values()) for (const reader of readers) reader.reject(error);
+  }
+
+  #join(wish: Wish, reader: Reader): Wait {
+    const { name, after, range, mayFetch } = wish;
+    const key = JSON.stringify([range?.object ?? name, range?.start ?? after, mayFetch]);
+    const wait = this.#waits.get(key) ?? {
+      key,
+      wish,
+      sinceMs: reader.sinceMs,
+      readers: new Set(),
+      ticket: undefined,
+    };
+    this.#waits.set(key, wait);
+    wait.readers.add(reader);
+    if (wait.readers.size === 1) this.#lanes[wish.hasStale === true ? "stale" : "first"].queued.add(wait);
+    this.#sendQueued();
+    return wait;
+  }
+
+  #leave(wait: Wait, reader: Reader): void {
+    wait.readers.delete(reader);
+    if (wait.readers.size > 0 || !this.#forget(wait) || wait.ticket === undefined) return;
+    this.#link.notify(
+      ClaimCommand.withdraw,
+      WithdrawRequest.encode({ store: this.#link.store, ticket: wait.ticket }),
+    );
+  }
+
+  /** False if the wait was already over. */
+  #forget(wait: Wait): boolean {
+    for (const { queued } of Object.values(this.#lanes)) queued.delete(wait);
+    return this.#waits.get(wait.key) === wait && this.#waits.delete(wait.key);
+  }
+
+  #sendQueued(): void {
+    for (const lane of Object.values(this.#lanes)) {
+      for (const wait of lane.queued) {
+        if (lane.freeCount === 0) break;
+        lane.queued.delete(wait);
+        void this.#ask(wait, lane);
+      }
+    }
+  }
+
+  async #ask(wait: Wait, lane: Lane): Promise<void> {
+    lane.freeCount -= 1;
+    this.#lastTicket += 1;
+    wait.ticket = this.#lastTicket;
+    const waitedMs = lane === this.#lanes.again ? Math.round(this.#clock.now() - wait.sinceMs) : 0;
+    try {
+      const request = { ...wait.wish, store: this.#link.store, ticket: wait.ticket, waitedMs };
+      this.#answered(
+        wait,
+        WaitReply.decode(await this.#link.request(ClaimCommand.wait, WaitRequest.encode(request))),
+      );
+    } catch (error) {
+      this.#forget(wait);
+      for (const reader of wait.readers) reader.reject(error);
+    }
+    lane.freeCount += 1;
+    this.#sendQueued();
+  }
+
+  #answered(wait: Wait, reply: WaitReply): void {
+    wait.ticket = undefined;
+    if (reply.cause === undefined || wait.readers.size === 0) {
+      this.#forget(wait);
+      for (const reader of wait.readers) reader.resolve(reply);
+      return;
+    }
+    if (this.#clock.now() >= this.#nextNoticeMs) {
+      this.#nextNoticeMs = this.#clock.now() + QUEUED_NOTICE_MS;
+      const message = `earlier reads of this process wait: ${reply.cause.message}`;
+      for (const { queued } of Object.values(this.#lanes))
+        for (const other of queued) this.#tell(other, { ...reply.cause, message });
+    }
+    this.#lanes.again.queued.add(wait);
+    this.#tell(wait, reply.cause);
+  }
+
+  #tell({ readers }: Wait, cause: WaitCause): void {
+    for (const { onWait, sinceMs, reject } of readers) {
+      try {
+        onWait?.({ ...cause, waitedMs: Math.round(this.#clock.now() - sinceMs) });
+      } catch (error) {
+        reject(error);
+      }
+    }
+  }
+}

@@ -1,0 +1,68 @@
+/* What goes into the claims of a cache, and what comes out. */
+import type { PiecePlan } from "../pieces.ts";
+import type { Claim } from "../protocol/claim-messages.ts";
+import type { FetcherRole } from "../protocol/kinds.ts";
+import type { FetchFailure, OriginPage, WaitReply } from "../protocol/wait-messages.ts";
+import type { ByteRange } from "../ranges.ts";
+
+/** One version of an object. Another version has another id. */
+export interface WantedObject {
+  readonly id: number;
+  readonly size: number;
+  readonly version: string;
+  readonly sha256?: Uint8Array | undefined;
+}
+
+/** A member's request. */
+export interface Asker {
+  readonly rid: bigint;
+  /** 0: nobody waits for the answer. */
+  readonly ticket: number;
+  readonly name: string;
+  readonly mayFetch: boolean;
+  readonly waitedMs: number;
+}
+
+/** A reader needs the byte at `offset`. `gaps` are the parts of the plan that the volume lacks. */
+export interface RangeWanted {
+  readonly type: "range-wanted";
+  readonly asker: Asker;
+  readonly object: WantedObject;
+  readonly offset: number;
+  readonly plan: PiecePlan;
+  readonly gaps: readonly ByteRange[];
+}
+
+/** What the driver may tell the claims. */
+export type ClaimsEvent =
+  | RangeWanted
+  /** With `hasStale`, an old version can be served, so the reader does not wait for an origin in trouble. */
+  | { readonly type: "name-wanted"; readonly asker: Asker; readonly hasStale: boolean }
+  | { readonly type: "page-wanted"; readonly asker: Asker; readonly after: string }
+  | { readonly type: "withdrawn"; readonly rid: bigint; readonly ticket: number }
+  | { readonly type: "offered"; readonly rid: bigint; readonly role: FetcherRole; readonly stallMs: number }
+  | { readonly type: "renewed"; readonly rid: bigint; readonly claim: number }
+  | {
+      readonly type: "reported";
+      readonly rid: bigint;
+      readonly claim: number;
+      readonly failure?: FetchFailure | undefined;
+      readonly page?: OriginPage | undefined;
+    }
+  /** A commit holds these bytes, whoever fetched them. */
+  | { readonly type: "recorded"; readonly object: number; readonly range: ByteRange }
+  | { readonly type: "object-dropped"; readonly object: number }
+  | { readonly type: "disconnected"; readonly rid: bigint }
+  /** `expectsFiller`: a filler has served this cache, so a reader that the origin denies waits for the next one. */
+  | { readonly type: "configured"; readonly capacityBytes: number; readonly expectsFiller: boolean }
+  | { readonly type: "tick" };
+
+/** How a claim ended. */
+export type ClaimEnd = "done" | "failed" | "returned" | "lost" | "stalled";
+
+/** What the claims may ask of the driver. */
+export type ClaimsEffect =
+  | { readonly type: "answer"; readonly rid: bigint; readonly ticket: number; readonly reply: WaitReply }
+  | { readonly type: "grant"; readonly rid: bigint; readonly claim: Claim }
+  | { readonly type: "end-claim"; readonly rid: bigint; readonly claim: number; readonly reason: ClaimEnd }
+  | { readonly type: "report-poison"; readonly name: string; readonly message: string };

@@ -1,0 +1,180 @@
+/*
+ * Chooses the next task, and the member that fetches it.
+ *
+ * Fillers are preferred. Without one, a task goes to a member that asked for it. A task stands in a queue of each candidate, so choosing
+ * never visits tasks that nobody can fetch.
+ */
+import { FETCHING_SHARE } from "../pieces.ts";
+import { MEMBER_CLAIMS_MAX } from "../protocol/claim-messages.ts";
+import { FairQueue } from "./fair-queue.ts";
+import { type Lane, laneOf, type Pace } from "./pace.ts";
+import type { Task } from "./task.ts";
+
+/** Claims in one cache, which limits the load on its origin. */
+const CACHE_CLAIMS_MAX = 32;
+
+/** The share of the claims that one name, or all tasks that are not urgent, may fill. The rest is kept for new readers. */
+const CROWD_SHARE = 0.75;
+
+/** Lanes in the order of their priority, each with the claims that one member may have in it. */
+const LANES: readonly (readonly [Lane, number])[] = [
+  ["suspect", 1],
+  ["retry", MEMBER_CLAIMS_MAX * CROWD_SHARE],
+  ["urgent", MEMBER_CLAIMS_MAX],
+  ["ahead", MEMBER_CLAIMS_MAX * CROWD_SHARE],
+];
+
+/** A member that fetches. */
+export interface Fetcher {
+  readonly rid: bigint;
+  readonly claims: Map<Task, Lane>;
+  readonly queues: Readonly<Record<Lane, FairQueue>>;
+  stallMs: number;
+}
+
+/** A task and the member that is to fetch it. */
+export interface Choice {
+  readonly task: Task;
+  readonly fetcher: Fetcher;
+}
+
+/** The queues of one cache. */
+export class Scheduler {
+  capacityBytes: number = Infinity;
+  readonly #pace: Pace;
+  readonly #fetchers: Map<bigint, Fetcher> = new Map();
+  readonly #fillers: Set<bigint> = new Set();
+  readonly #places: Map<Task, readonly FairQueue[]> = new Map();
+  readonly #claimed: Map<Task, Fetcher> = new Map();
+  #deadline = Infinity;
+
+  constructor(pace: Pace) {
+    this.#pace = pace;
+  }
+
+  /** When a pause ends that holds back a task. */
+  get deadline(): number {
+    return this.#deadline;
+  }
+
+  get fillers(): ReadonlySet<bigint> {
+    return this.#fillers;
+  }
+
+  /** Bytes that claims are going to add to the volume. */
+  get claimedBytes(): number {
+    let bytes = 0;
+    for (const task of this.#claimed.keys()) bytes += task.nextBytes;
+    return bytes;
+  }
+
+  /** Adds a fetcher, or changes it. True if the candidates of tasks may have changed. */
+  enrol(rid: bigint, role: "reader" | "filler", stallMs: number): boolean {
+    const known = this.#fetchers.get(rid);
+    const wasFiller = this.#fillers.has(rid);
+    if (role === "filler") this.#fillers.add(rid);
+    else this.#fillers.delete(rid);
+    if (known !== undefined) {
+      known.stallMs = stallMs;
+      return wasFiller !== (role === "filler");
+    }
+    const queues = {
+      suspect: new FairQueue(),
+      retry: new FairQueue(),
+      urgent: new FairQueue(),
+      ahead: new FairQueue(),
+    };
+    this.#fetchers.set(rid, { rid, stallMs, queues, claims: new Map() });
+    return true;
+  }
+
+  /** Removes a fetcher, and returns it. Its claims remain to be released. */
+  dismiss(rid: bigint): Fetcher | undefined {
+    const fetcher = this.#fetchers.get(rid);
+    this.#fetchers.delete(rid);
+    this.#fillers.delete(rid);
+    return fetcher;
+  }
+
+  /** The members that may get a task next. */
+  candidates(task: Task): readonly Fetcher[] {
+    const allowed = (rids: Iterable<bigint>): readonly Fetcher[] =>
+      [...rids].flatMap((rid) => (task.denied.has(rid) ? [] : (this.#fetchers.get(rid) ?? [])));
+    const groups = [allowed(this.#fillers), allowed(task.askers)];
+    const untried = groups.map((group) => group.filter(({ rid }) => !task.avoided.has(rid)));
+    return [...untried, ...groups].find((group) => group.length > 0) ?? [];
+  }
+
+  /** Queues a task, or moves it to the queues where it belongs now. */
+  enqueue(task: Task): void {
+    const places = new Set(this.candidates(task).map(({ queues }) => queues[laneOf(task)]));
+    for (const queue of this.#places.get(task) ?? []) if (!places.has(queue)) queue.delete(task);
+    for (const queue of places) queue.add(task);
+    this.#places.set(task, [...places]);
+  }
+
+  /** Takes a task out of all queues, and away from its fetcher. */
+  release(task: Task): void {
+    for (const queue of this.#places.get(task) ?? []) queue.delete(task);
+    this.#places.delete(task);
+    this.#claimed.get(task)?.claims.delete(task);
+    this.#claimed.delete(task);
+  }
+
+  /** Takes the next task out of the queues, and counts it as claimed. */
+  next(now: number): Choice | undefined {
+    this.#deadline = Infinity;
+    if (this.#places.size === 0) return undefined;
+    for (const [lane, claimsMax] of LANES) {
+      const choice = this.#choose(lane, claimsMax);
+      if (choice === undefined) continue;
+      const opensAt = this.#pace.opensAt(lane);
+      if (opensAt > now) this.#deadline = Math.min(this.#deadline, opensAt);
+      else return this.#take(choice, lane, now);
+    }
+    return undefined;
+  }
+
+  #take({ task, fetcher }: Choice, lane: Lane, now: number): Choice {
+    for (const queue of this.#places.get(task) ?? []) queue.rotate(task.question.name);
+    this.release(task);
+    this.#claimed.set(task, fetcher);
+    fetcher.claims.set(task, lane);
+    // Among equally busy members, the one that waited longest goes next.
+    this.#fetchers.delete(fetcher.rid);
+    this.#fetchers.set(fetcher.rid, fetcher);
+    this.#pace.granted(lane, now);
+    return { task, fetcher };
+  }
+
+  /** The least busy member that can take a task of a lane. */
+  #choose(lane: Lane, claimsMax: number): Choice | undefined {
+    const share = lane === "ahead" ? CROWD_SHARE : 1;
+    if (this.#claimed.size >= CACHE_CLAIMS_MAX * share) return undefined;
+    let best: Choice | undefined;
+    for (const fetcher of this.#fetchers.values()) {
+      const queue = fetcher.queues[lane];
+      if (queue.first === undefined) continue;
+      if (fetcher.claims.size >= (best?.fetcher.claims.size ?? MEMBER_CLAIMS_MAX * share)) continue;
+      if ([...fetcher.claims.values()].filter((held) => held === lane).length >= claimsMax) continue;
+      if (!this.#admits(fetcher, queue.first)) queue.rotate(queue.first.question.name);
+      if (this.#admits(fetcher, queue.first)) best = { task: queue.first, fetcher };
+    }
+    return best;
+  }
+
+  #admits(fetcher: Fetcher, task: Task): boolean {
+    const siblings = [...this.#claimed.keys()].filter(({ question }) => question.name === task.question.name);
+    const ownCount = siblings.filter((sibling) => fetcher.claims.has(sibling)).length;
+    if (ownCount >= MEMBER_CLAIMS_MAX * CROWD_SHARE || siblings.length >= CACHE_CLAIMS_MAX * CROWD_SHARE)
+      return false;
+    const shareBytes = this.capacityBytes * FETCHING_SHARE;
+    // An object without ranges is one claim of any length, which must not shut out all others.
+    const weightOf = ({ nextBytes }: Task): number => Math.min(nextBytes, shareBytes);
+    const bytes = [...this.#claimed.keys(), task].reduce((sum, each) => sum + weightOf(each), 0);
+    // The first fetch of an awaited name may exceed the share, so that one slow object does not hold up a small cache.
+    return (
+      task.nextBytes === 0 || bytes <= shareBytes * (siblings.length === 0 && task.waiters.size > 0 ? 2 : 1)
+    );
+  }
+}

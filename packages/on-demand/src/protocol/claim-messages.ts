@@ -1,0 +1,141 @@
+/* What fetchers and the claims service tell each other (docs/protocols/on-demand.md). */
+import { OBJECT_LABEL_BYTES_MAX, ObjectAttributes } from "@holdfast/object-store";
+import {
+  array,
+  binary,
+  bool,
+  type MessageCodec,
+  message,
+  optional,
+  string,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format";
+import { type FetcherRole, fetcherRole, objectName } from "./kinds.ts";
+import { FetchFailure, OriginPage } from "./wait-messages.ts";
+
+/** Claims of one member in one cache: enough requests to hide the latency of a distant origin. */
+export const MEMBER_CLAIMS_MAX = 8;
+
+/** Offers to fetch. The server answers when it has claims, or when the next offer replaces this one. */
+export interface OfferRequest {
+  readonly store: number;
+  readonly role: FetcherRole;
+  /** A claim of the sender ends after this long without a renewal. */
+  readonly stallMs: number;
+}
+
+/** Codec of {@link OfferRequest}. */
+export const OfferRequest: MessageCodec<OfferRequest> = message<OfferRequest>("OfferRequest", {
+  store: uint53,
+  role: fetcherRole,
+  stallMs: uint53,
+});
+
+/** Bytes to fetch. */
+export interface ClaimedRange {
+  readonly object: number;
+  readonly version: string;
+  readonly start: number;
+  readonly end: number;
+  /** Present if the range is a whole object that has a digest. */
+  readonly sha256?: Uint8Array | undefined;
+  /** True if an earlier fetcher was lost here. The first bytes are then recorded early. */
+  readonly isResumed: boolean;
+}
+
+/** Codec of {@link ClaimedRange}. */
+export const ClaimedRange: MessageCodec<ClaimedRange> = message<ClaimedRange>("ClaimedRange", {
+  object: uint53,
+  version: string(OBJECT_LABEL_BYTES_MAX),
+  start: uint53,
+  end: uint53,
+  sha256: optional(binary(32)),
+  isResumed: bool,
+});
+
+/** One request to the origin: for a range, for a page of a listing, or else for the present version of a name. */
+export interface Claim {
+  readonly claim: number;
+  readonly name: string;
+  readonly range?: ClaimedRange | undefined;
+  readonly after?: string | undefined;
+  /** Attempts in a row that have failed. */
+  readonly failuresCount: number;
+}
+
+/** Codec of {@link Claim}. */
+export const Claim: MessageCodec<Claim> = message<Claim>("Claim", {
+  claim: uint53,
+  name: objectName,
+  range: optional(ClaimedRange),
+  after: optional(objectName),
+  failuresCount: uint53,
+});
+
+/** New claims of the member. */
+export interface OfferReply {
+  readonly term: bigint;
+  readonly claims: readonly Claim[];
+}
+
+/** Codec of {@link OfferReply}. */
+export const OfferReply: MessageCodec<OfferReply> = message<OfferReply>("OfferReply", {
+  term: uint64,
+  claims: array(Claim, MEMBER_CLAIMS_MAX),
+});
+
+/** Names a claim. No two claims on a volume have the same one. */
+export interface ClaimId {
+  readonly store: number;
+  readonly term: bigint;
+  readonly claim: number;
+}
+
+/** Codec of {@link ClaimId}. */
+export const ClaimId: MessageCodec<ClaimId> = message<ClaimId>("ClaimId", {
+  store: uint53,
+  term: uint64,
+  claim: uint53,
+});
+
+/** The answer to a renewal. */
+export interface RenewalReply {
+  /** False: the fetcher should stop. */
+  readonly isHeld: boolean;
+}
+
+/** Codec of {@link RenewalReply}. */
+export const RenewalReply: MessageCodec<RenewalReply> = message<RenewalReply>("RenewalReply", {
+  isHeld: bool,
+});
+
+/** What an origin says about a name. */
+export interface Description {
+  readonly attributes: ObjectAttributes;
+  readonly hasRanges: boolean;
+  readonly freshMs?: number | undefined;
+}
+
+/** Codec of {@link Description}. */
+export const Description: MessageCodec<Description> = message<Description>("Description", {
+  attributes: ObjectAttributes,
+  hasRanges: bool,
+  freshMs: optional(uint53),
+});
+
+/** Ends a claim. Bytes count only if the objects service has recorded them. */
+export interface ClaimReport {
+  readonly id: ClaimId;
+  readonly failure?: FetchFailure | undefined;
+  readonly description?: Description | undefined;
+  readonly page?: OriginPage | undefined;
+}
+
+/** Codec of {@link ClaimReport}. */
+export const ClaimReport: MessageCodec<ClaimReport> = message<ClaimReport>("ClaimReport", {
+  id: ClaimId,
+  failure: optional(FetchFailure),
+  description: optional(Description),
+  page: optional(OriginPage),
+});

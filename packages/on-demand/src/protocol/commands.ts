@@ -1,0 +1,44 @@
+/* The commands of the claims service. Each may be repeated, also at another server. */
+import { ClaimId, ClaimReport, OfferReply, OfferRequest, RenewalReply } from "./claim-messages.ts";
+import { ActivityRequest, CacheActivity } from "./status-messages.ts";
+import { DamageNotice, ObjectNotice, WaitReply, WaitRequest, WithdrawRequest } from "./wait-messages.ts";
+
+/** Numbers of the commands. An answer is empty unless one is named. */
+export const ClaimCommand = {
+  /** {@link WaitRequest} → {@link WaitReply}. With ticket 0 it asks for prefetch, and is answered at once. */
+  wait: 60,
+  /** {@link WithdrawRequest} */
+  withdraw: 61,
+  /** {@link OfferRequest} → {@link OfferReply} */
+  offer: 62,
+  /** {@link ClaimId} → {@link RenewalReply} */
+  renew: 63,
+  /** {@link ClaimReport} */
+  report: 64,
+  /** {@link ObjectNotice}: the object is still being read. */
+  used: 65,
+  /** {@link ObjectNotice}: the object matches its digest. */
+  verified: 66,
+  /** {@link ObjectNotice}: the object contradicts its digest. */
+  refuted: 67,
+  /** {@link DamageNotice} */
+  damaged: 68,
+  /** {@link ActivityRequest} → {@link CacheActivity} */
+  activity: 69,
+} as const;
+
+/** The messages of these commands, for the hash of the protocol. */
+export const CLAIM_MESSAGES: readonly { readonly name: string; readonly signature: string }[] = [
+  WaitRequest,
+  WaitReply,
+  WithdrawRequest,
+  OfferRequest,
+  OfferReply,
+  ClaimId,
+  RenewalReply,
+  ClaimReport,
+  ObjectNotice,
+  DamageNotice,
+  ActivityRequest,
+  CacheActivity,
+];

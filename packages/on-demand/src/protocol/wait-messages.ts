@@ -1,0 +1,167 @@
+/* What readers ask of the claims service (docs/protocols/on-demand.md). */
+import type { CacheWaitReason } from "@holdfast/object-store";
+import { array, bool, type MessageCodec, message, optional, uint53, uint64 } from "@holdfast/wire-format";
+import { type FailureKind, failureKind, failureText, objectName, troubleText, waitReason } from "./kinds.ts";
+
+/** Entries of one page of an origin's listing: with the longest names they still fit a frame. */
+export const PAGE_ENTRIES_MAX = 256;
+
+/** Waits of one member in one cache that the server holds. Further ones queue in the member. */
+export const HELD_WAITS_MAX = 1024;
+
+/** A reader needs the byte at `start`, and will probably read on up to `end`. */
+export interface RangeWish {
+  readonly object: number;
+  readonly start: number;
+  readonly end: number;
+  /** Where its sequential reading began. */
+  readonly runStart: number;
+  readonly pieceBytesMin: number;
+  readonly pieceBytesMax: number;
+}
+
+/** Codec of {@link RangeWish}. */
+export const RangeWish: MessageCodec<RangeWish> = message<RangeWish>("RangeWish", {
+  object: uint53,
+  start: uint53,
+  end: uint53,
+  runStart: uint53,
+  pieceBytesMin: uint53,
+  pieceBytesMax: uint53,
+});
+
+/** Asks for a range, for a page of a listing, or else for the present version of a name. */
+export interface WaitRequest {
+  readonly store: number;
+  /** Names the wait. The sender never uses it twice. */
+  readonly ticket: number;
+  /** An object, or the folder to list. */
+  readonly name: string;
+  readonly range?: RangeWish | undefined;
+  /** Asks for the entries behind this name. */
+  readonly after?: string | undefined;
+  /** True if the sender may be told to fetch this. */
+  readonly mayFetch: boolean;
+  /** How long the reader has waited before this request. */
+  readonly waitedMs: number;
+}
+
+/** Codec of {@link WaitRequest}. */
+export const WaitRequest: MessageCodec<WaitRequest> = message<WaitRequest>("WaitRequest", {
+  store: uint53,
+  ticket: uint53,
+  name: objectName,
+  range: optional(RangeWish),
+  after: optional(objectName),
+  mayFetch: bool,
+  waitedMs: uint53,
+});
+
+/** Why a fetch failed. It holds no secret. */
+export interface FetchFailure {
+  readonly kind: FailureKind;
+  readonly message: string;
+  readonly retryAfterMs?: number | undefined;
+}
+
+/** Codec of {@link FetchFailure}. */
+export const FetchFailure: MessageCodec<FetchFailure> = message<FetchFailure>("FetchFailure", {
+  kind: failureKind,
+  message: failureText,
+  retryAfterMs: optional(uint53),
+});
+
+/** Why a wait lasts. */
+export interface WaitCause {
+  readonly reason: CacheWaitReason;
+  readonly message: string;
+}
+
+/** Codec of {@link WaitCause}. */
+export const WaitCause: MessageCodec<WaitCause> = message<WaitCause>("WaitCause", {
+  reason: waitReason,
+  message: troubleText,
+});
+
+/** An entry of an origin's folder. */
+export interface PageEntry {
+  readonly name: string;
+  /** Undefined for a folder. */
+  readonly size?: number | undefined;
+  readonly modifiedMs?: number | undefined;
+}
+
+/** Codec of {@link PageEntry}. */
+export const PageEntry: MessageCodec<PageEntry> = message<PageEntry>("PageEntry", {
+  name: objectName,
+  size: optional(uint53),
+  modifiedMs: optional(uint53),
+});
+
+/** A part of an origin's folder. */
+export interface OriginPage {
+  readonly entries: readonly PageEntry[];
+  readonly hasMore: boolean;
+}
+
+/** Codec of {@link OriginPage}. */
+export const OriginPage: MessageCodec<OriginPage> = message<OriginPage>("OriginPage", {
+  entries: array(PageEntry, PAGE_ENTRIES_MAX),
+  hasMore: bool,
+});
+
+/** Without a failure or a cause, the wish is fulfilled. */
+export interface WaitReply {
+  /** Waiting cannot help. */
+  readonly failure?: FetchFailure | undefined;
+  /** Not yet: ask again. */
+  readonly cause?: WaitCause | undefined;
+  /** Missing in the answer to a listing if the origin cannot list. */
+  readonly page?: OriginPage | undefined;
+}
+
+/** Codec of {@link WaitReply}. */
+export const WaitReply: MessageCodec<WaitReply> = message<WaitReply>("WaitReply", {
+  failure: optional(FetchFailure),
+  cause: optional(WaitCause),
+  page: optional(OriginPage),
+});
+
+/** Ends a wait that no reader needs any more. */
+export interface WithdrawRequest {
+  readonly store: number;
+  readonly ticket: number;
+}
+
+/** Codec of {@link WithdrawRequest}. */
+export const WithdrawRequest: MessageCodec<WithdrawRequest> = message<WithdrawRequest>("WithdrawRequest", {
+  store: uint53,
+  ticket: uint53,
+});
+
+/** Says something about an object; the command tells what. */
+export interface ObjectNotice {
+  readonly object: number;
+}
+
+/** Codec of {@link ObjectNotice}. */
+export const ObjectNotice: MessageCodec<ObjectNotice> = message<ObjectNotice>("ObjectNotice", {
+  object: uint53,
+});
+
+/** An extent did not match its checksums. */
+export interface DamageNotice {
+  readonly store: number;
+  readonly object: number;
+  readonly offset: number;
+  /** Its first block. */
+  readonly start: bigint;
+}
+
+/** Codec of {@link DamageNotice}. */
+export const DamageNotice: MessageCodec<DamageNotice> = message<DamageNotice>("DamageNotice", {
+  store: uint53,
+  object: uint53,
+  offset: uint53,
+  start: uint64,
+});

@@ -1,0 +1,82 @@
+/* The changes that caches make in the objects tree. */
+import type { ObjectHead } from "@holdfast/object-store";
+import { type Description, noteOf, ObjectNote } from "@holdfast/on-demand";
+import { NoSpaceError } from "@holdfast/volume";
+import { nameCached } from "../objects/naming.ts";
+import type { ObjectChange } from "../objects/object-change.ts";
+import type { Apply } from "../objects/object-commits.ts";
+import type { Objects } from "../objects/objects.ts";
+import { type ExtentPlace, forgetExtent } from "../objects/recording.ts";
+
+/** Commits a change, and frees what it has dropped. */
+export async function commitChange<T>(objects: Objects, apply: Apply<T>): Promise<T> {
+  const { value, dropped } = await objects.commits.mutate(apply);
+  await objects.reaper.free(dropped);
+  return value;
+}
+
+/** For upkeep that can wait for a later occasion: undefined if the volume has no room even for this change. */
+export async function unlessFull<T>(change: Promise<T>): Promise<T | undefined> {
+  try {
+    return await change;
+  } catch (error) {
+    if (error instanceof NoSpaceError) return undefined;
+    throw error;
+  }
+}
+
+/** Enters what the origin says about a name. P6: another version, size or digest makes another object. */
+export async function enterDescription(
+  change: ObjectChange,
+  place: { readonly store: number; readonly name: string },
+  { attributes, hasRanges, freshMs }: Description,
+): Promise<void> {
+  const found = await change.tree.find(place.store, place.name);
+  const old = found !== undefined && isSameContent(found.attributes, attributes) ? found : undefined;
+  if (old === undefined) await discard(change, found);
+  const isVerified = old !== undefined && noteOf(old).isVerified;
+  await nameCached(change, {
+    ...place,
+    attributes: {
+      ...attributes,
+      modifiedMs: attributes.modifiedMs || (old?.attributes.modifiedMs ?? change.nowMs),
+      sha256: attributes.sha256 ?? old?.attributes.sha256,
+      note: ObjectNote.encode({ checkedMs: change.nowMs, freshMs, hasRanges, isVerified }),
+    },
+  });
+}
+
+/** Takes its name from a cached object, if it still has one. The next reader asks the origin. */
+export async function discard(change: ObjectChange, head: ObjectHead | undefined): Promise<void> {
+  const name = head && (await change.tree.cachedName(head));
+  if (head !== undefined && name !== undefined) await change.unname(head, name);
+}
+
+/** Makes a hole of an extent. The bytes that fill it later have not been compared with the digest. */
+export async function punch(change: ObjectChange, place: ExtentPlace): Promise<boolean> {
+  if (!(await forgetExtent(change, place))) return false;
+  await noteVerified(change, { object: place.object, isVerified: false });
+  return true;
+}
+
+/** Notes whether an object matches its digest. An object with holes never counts as verified. */
+export async function noteVerified(
+  { tree }: ObjectChange,
+  verdict: { readonly object: number; readonly isVerified: boolean },
+): Promise<void> {
+  const head = await tree.head(verdict.object);
+  if (head?.isCached !== true) return;
+  const note = noteOf(head);
+  const isVerified = verdict.isVerified && head.filledBytes === head.attributes.size;
+  if (note.isVerified === isVerified) return;
+  await tree.putHead({
+    ...head,
+    attributes: { ...head.attributes, note: ObjectNote.encode({ ...note, isVerified }) },
+  });
+}
+
+function isSameContent(a: ObjectHead["attributes"], b: ObjectHead["attributes"]): boolean {
+  const isSameDigest =
+    a.sha256 === undefined || b.sha256 === undefined || a.sha256.join() === b.sha256.join();
+  return a.version === b.version && a.size === b.size && isSameDigest;
+}

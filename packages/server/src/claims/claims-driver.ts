@@ -1,0 +1,175 @@
+/* Runs the claims of one cache: holds the requests of readers and the offers of fetchers, and answers them as the machine decides. */
+import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
+import {
+  type Asker,
+  type Claim,
+  Claims,
+  type ClaimsEffect,
+  type ClaimsEvent,
+  HELD_WAITS_MAX,
+  type OfferRequest,
+  type WaitReply,
+} from "@holdfast/on-demand";
+import type { ServiceContext } from "../service.ts";
+
+/** What the driver needs. */
+export interface ClaimsDriverOptions extends Pick<ServiceContext, "clock" | "log" | "roster" | "onFatal"> {
+  readonly storeName: string;
+  /** Resolves when the cache has room for all claims. */
+  readonly makeRoom: () => Promise<void>;
+}
+
+interface Peer {
+  /** By ticket. */
+  readonly waits: Map<number, Deferred<WaitReply>>;
+  /** Granted, and not yet sent. */
+  readonly claims: Map<number, Claim>;
+  offer?: OfferRequest;
+  poll?: Deferred<readonly Claim[]> | undefined;
+}
+
+/** The driver of one cache. */
+export class ClaimsDriver {
+  readonly machine: Claims = new Claims();
+  readonly #options: ClaimsDriverOptions;
+  readonly #peers: Map<bigint, Peer> = new Map();
+  #timer: { readonly deadline: number; readonly cancel: Cancel } | undefined;
+  #isStopped = false;
+
+  constructor(options: ClaimsDriverOptions) {
+    this.#options = options;
+  }
+
+  post(event: ClaimsEvent): void {
+    if (this.#isStopped) return;
+    const { clock, onFatal } = this.#options;
+    const effects = this.machine.handle(event, clock.now());
+    for (const effect of effects) this.#perform(effect);
+    const grants = effects.filter((effect) => effect.type === "grant");
+    if (grants.length > 0) this.#deliver(grants).catch(onFatal);
+    const { deadline } = this.machine;
+    if (deadline >= (this.#timer?.deadline ?? Infinity)) return;
+    this.#timer?.cancel();
+    const cancel = clock.at(deadline, () => {
+      this.#timer = undefined;
+      this.post({ type: "tick" });
+    });
+    this.#timer = { deadline, cancel };
+  }
+
+  /** Posts a reader's request, and resolves with its answer. */
+  wait(event: ClaimsEvent & { readonly asker: Asker }): Promise<WaitReply> {
+    const { rid, ticket } = event.asker;
+    const { waits } = this.#peer(rid);
+    const answer = deferred<WaitReply>();
+    if (ticket === 0) answer.resolve({});
+    else if (waits.has(ticket) || waits.size >= HELD_WAITS_MAX)
+      throw new RangeError(`wait ${ticket} is repeated, or one too many`);
+    else waits.set(ticket, answer);
+    this.post(event);
+    return answer.promise;
+  }
+
+  /** Resolves with the member's next claims, or with none when another offer replaces this one. */
+  offer(rid: bigint, offer: OfferRequest): Promise<readonly Claim[]> {
+    const peer = this.#peer(rid);
+    const poll = deferred<readonly Claim[]>();
+    peer.poll?.resolve([]);
+    peer.offer = offer;
+    peer.poll = poll;
+    this.connected(rid);
+    if (offer.role === "none") poll.resolve([]);
+    else send(peer);
+    return poll.promise;
+  }
+
+  /** An offer outlasts a broken connection, but counts only while there is one. */
+  connected(rid: bigint): void {
+    const offer = this.#peers.get(rid)?.offer;
+    if (offer !== undefined && this.#options.roster.isConnected(rid))
+      this.post({ type: "offered", rid, role: offer.role, stallMs: offer.stallMs });
+  }
+
+  /** Forgets a member, and fails its requests with `error`. */
+  remove(rid: bigint, error: unknown): void {
+    const peer = this.#peers.get(rid);
+    if (peer === undefined) return;
+    this.#peers.delete(rid);
+    this.post({ type: "disconnected", rid });
+    peer.poll?.reject(error);
+    for (const [ticket, answer] of peer.waits) {
+      this.post({ type: "withdrawn", rid, ticket });
+      answer.reject(error);
+    }
+  }
+
+  /** Stops, and leaves all requests unanswered: they go to the next server. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  /** Stops, and fails all requests. */
+  fail(error: unknown): void {
+    this.stop();
+    for (const rid of this.#peers.keys()) this.remove(rid, error);
+  }
+
+  #peer(rid: bigint): Peer {
+    const peer = this.#peers.get(rid) ?? { waits: new Map(), claims: new Map() };
+    this.#peers.set(rid, peer);
+    return peer;
+  }
+
+  #perform(effect: ClaimsEffect): void {
+    const { log, storeName: store } = this.#options;
+    switch (effect.type) {
+      case "answer": {
+        const waits = this.#peers.get(effect.rid)?.waits;
+        waits?.get(effect.ticket)?.resolve(effect.reply);
+        waits?.delete(effect.ticket);
+        return;
+      }
+      case "grant": {
+        const { claim, name, range } = effect.claim;
+        return log.debug(
+          {
+            event: "claim.granted",
+            store,
+            rid: effect.rid,
+            claim,
+            object: name,
+            start: range?.start,
+            end: range?.end,
+          },
+          "a member is to fetch",
+        );
+      }
+      case "end-claim": {
+        const { rid, claim, reason } = effect;
+        this.#peers.get(rid)?.claims.delete(claim);
+        return log.debug({ event: "claim.ended", store, rid, claim, reason }, "a claim has ended");
+      }
+      case "report-poison":
+        return log.warn(
+          { event: "cache.poisoned", store, object: effect.name, reason: effect.message },
+          "fetchers keep dying at the same place",
+        );
+    }
+  }
+
+  async #deliver(grants: readonly { readonly rid: bigint; readonly claim: Claim }[]): Promise<void> {
+    if (grants.some(({ claim }) => claim.range !== undefined)) await this.#options.makeRoom();
+    if (this.#isStopped) return;
+    const held = grants.filter(({ rid, claim }) => this.machine.held(rid, claim.claim) !== undefined);
+    for (const { rid, claim } of held) this.#peer(rid).claims.set(claim.claim, claim);
+    for (const { rid } of held) send(this.#peer(rid));
+  }
+}
+
+function send(peer: Peer): void {
+  if (peer.poll === undefined || peer.claims.size === 0) return;
+  peer.poll.resolve([...peer.claims.values()]);
+  peer.poll = undefined;
+  peer.claims.clear();
+}

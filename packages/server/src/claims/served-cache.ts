@@ -1,0 +1,214 @@
+/*
+ * One cache at the server: compares the wishes of readers with the tree, and commits what fetchers report.
+ *
+ * P7: a wish is compared with the tree and given to the claims while no change can happen. So a record either shows in the tree, or
+ * reaches the claims after the wish, and no reader misses its answer. That answer needs no check: it only tells the reader to look again.
+ */
+import { BLOCK_BYTES, MIB } from "@holdfast/environment";
+import {
+  LOCATED_EXTENTS_MAX,
+  type ObjectExtent,
+  type ObjectHead,
+  type StoreSettings,
+  type StoreState,
+} from "@holdfast/object-store";
+import {
+  type Asker,
+  type ByteRange,
+  cacheNoteOf,
+  type Claim,
+  type ClaimReport,
+  isFresh,
+  noteOf,
+  planPieces,
+  type RangeWish,
+  type WaitReply,
+  type WaitRequest,
+} from "@holdfast/on-demand";
+import { NoSpaceError } from "@holdfast/volume";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import type { ObjectChange } from "../objects/object-change.ts";
+import type { ObjectTree } from "../objects/tree/object-tree.ts";
+import type { ServiceContext } from "../service.ts";
+import { withSpace } from "../space/with-space.ts";
+import { commitChange, discard, enterDescription } from "./cache-changes.ts";
+import { ClaimsDriver } from "./claims-driver.ts";
+import type { Evictor } from "./evictor.ts";
+import { MissingNames } from "./missing-names.ts";
+import { RecentExtents } from "./recent-extents.ts";
+
+/** How often the room on the volume is measured. */
+const MEASURE_MS = 1000;
+
+/** An answer that comes later. The wrapper keeps the caller from waiting for it while changes are held up. */
+export interface Later<T> {
+  readonly answer: T | Promise<T>;
+}
+
+/** One cache during one reign. */
+export class ServedCache {
+  readonly driver: ClaimsDriver;
+  readonly recent: RecentExtents = new RecentExtents();
+  readonly counts: { evictedBytes: number; damagedCount: number } = { evictedBytes: 0, damagedCount: 0 };
+  readonly #context: ServiceContext;
+  readonly #evictor: Evictor;
+  readonly #store: number;
+  readonly #missing: MissingNames = new MissingNames();
+  #settings: StoreSettings;
+  #room = { bytes: 0, untilMs: -Infinity };
+  #nextTrim: Promise<void> | undefined;
+
+  constructor(context: ServiceContext, evictor: Evictor, state: StoreState) {
+    this.#context = context;
+    this.#evictor = evictor;
+    this.#store = state.id;
+    this.#settings = state.settings;
+    this.driver = new ClaimsDriver({ ...context, storeName: state.name, makeRoom: () => this.trim() });
+  }
+
+  /** Takes over the present settings, and the room that caches have on the volume. */
+  async configure(trees: VolumeTrees, { settings }: StoreState): Promise<void> {
+    const { clock, objects } = this.#context;
+    this.#settings = settings;
+    if (clock.now() >= this.#room.untilMs) {
+      const caches = (await trees.objects.stores.list()).filter((store) => store.settings.note !== undefined);
+      const blocks = caches.reduce(
+        (sum, { counts }) => sum + counts.blocks,
+        await objects.space.roomBlocks(trees),
+      );
+      this.#room = { bytes: Math.max(MIB, blocks * BLOCK_BYTES), untilMs: clock.now() + MEASURE_MS };
+    }
+    const capacityBytes = this.#capacityBytes;
+    this.recent.fit(capacityBytes);
+    this.driver.post({
+      type: "configured",
+      capacityBytes,
+      expectsFiller: cacheNoteOf(settings).expectsFiller,
+    });
+  }
+
+  /** Takes a reader's request. Call it while the tree cannot change. */
+  async wait(tree: ObjectTree, rid: bigint, request: WaitRequest): Promise<Later<WaitReply>> {
+    const { clock } = this.#context;
+    const { name, ticket, mayFetch, waitedMs, range, after } = request;
+    const asker = { rid, name, ticket, mayFetch, waitedMs };
+    if (range !== undefined) return await this.#waitForRange(tree, asker, range);
+    if (ticket === 0) throw new RangeError("only a range can be prefetched");
+    if (after !== undefined) return { answer: this.driver.wait({ type: "page-wanted", asker, after }) };
+    const { maxAgeMs } = cacheNoteOf(this.#settings);
+    const head = await tree.find(this.#store, name);
+    if (head !== undefined && isFresh(noteOf(head), maxAgeMs, clock.wallMs())) return { answer: {} };
+    const failure = head === undefined ? this.#missing.find(name, { now: clock.now(), maxAgeMs }) : undefined;
+    if (failure !== undefined) return { answer: { failure } };
+    return { answer: this.driver.wait({ type: "name-wanted", asker, hasStale: head !== undefined }) };
+  }
+
+  /** Ends a claim. Readers hear of the outcome only after its commit. */
+  async report(rid: bigint, report: ClaimReport): Promise<void> {
+    const { objects, compactor, clock, onFatal } = this.#context;
+    const { id, page, description } = report;
+    let { failure } = report;
+    const claim = this.driver.machine.held(rid, id.claim);
+    if (claim === undefined) return;
+    try {
+      if (description !== undefined || failure?.kind === "not-found" || failure?.kind === "changed")
+        await withSpace(compactor, false, () =>
+          commitChange(objects, async (change) => {
+            // P5: the answer of a fetcher that was stopped may be older than the one that the tree has by now.
+            if (this.driver.machine.held(rid, id.claim) !== undefined)
+              await this.#enter(change, claim, report);
+          }),
+        );
+    } catch (error) {
+      if (!(error instanceof NoSpaceError)) throw error;
+      failure = {
+        kind: error.code === "ERR_HOLDFAST_NO_SPACE" ? "full" : "quarantined",
+        message: error.message,
+      };
+    }
+    if (failure?.kind === "not-found" && isAboutName(claim))
+      this.#missing.add(claim.name, failure, clock.now());
+    this.driver.post({ type: "reported", rid, claim: id.claim, failure, page });
+    if (description !== undefined) this.trim().catch(onFatal);
+  }
+
+  /** A commit has filled holes. */
+  recorded(head: ObjectHead, extents: readonly ObjectExtent[]): void {
+    for (const extent of extents) {
+      this.recent.add(head.id, extent);
+      this.driver.post({
+        type: "recorded",
+        object: head.id,
+        range: { start: extent.offset, end: extent.offset + extent.bytes },
+      });
+    }
+    this.recent.fit(this.#capacityBytes);
+    // No room was made for the bytes of a claim that had ended.
+    this.trim().catch(this.#context.onFatal);
+  }
+
+  /** Keeps the limit. Callers share a run that has not begun yet. */
+  async trim(): Promise<void> {
+    if (this.#settings.limitBytes === undefined) return;
+    await (this.#nextTrim ??= this.#evictor.trim(this.#store, () => {
+      this.#nextTrim = undefined;
+      return this.driver.machine.claimedBytes;
+    }));
+  }
+
+  get #capacityBytes(): number {
+    return Math.min(this.#settings.limitBytes ?? Infinity, this.#room.bytes);
+  }
+
+  async #waitForRange(tree: ObjectTree, asker: Asker, wish: RangeWish): Promise<Later<WaitReply>> {
+    const head = await tree.head(wish.object);
+    // The reader learns from its next look that the object is gone.
+    if (head === undefined) return { answer: {} };
+    const { size, version, sha256 } = head.attributes;
+    if (head.store !== this.#store || wish.start >= size)
+      throw new RangeError(`this cache has no byte ${wish.start} of object ${head.id}`);
+    const plan = planPieces(
+      { size, hasRanges: noteOf(head).hasRanges, hasDigest: sha256 !== undefined },
+      wish,
+      this.#capacityBytes,
+    );
+    const gaps = await gapsIn(tree, head.id, plan);
+    const object = { id: head.id, size, version, sha256 };
+    return {
+      answer: this.driver.wait({ type: "range-wanted", asker, object, offset: wish.start, plan, gaps }),
+    };
+  }
+
+  async #enter(change: ObjectChange, claim: Claim, { description }: ClaimReport): Promise<void> {
+    const { tree } = change;
+    if (claim.range !== undefined) return await discard(change, await tree.head(claim.range.object));
+    if (!isAboutName(claim)) return;
+    const old = await tree.find(this.#store, claim.name);
+    if (description === undefined) return await discard(change, old);
+    if (old === undefined) await this.#context.objects.space.checkGrowth(change.trees);
+    await enterDescription(change, { store: this.#store, name: claim.name }, description);
+  }
+}
+
+function isAboutName({ range, after }: Claim): boolean {
+  return range === undefined && after === undefined;
+}
+
+/** The parts of a range that no extent holds. */
+async function gapsIn(
+  tree: ObjectTree,
+  object: number,
+  { start, end }: ByteRange,
+): Promise<readonly ByteRange[]> {
+  const gaps: ByteRange[] = [];
+  let covered = start;
+  for (let from = start; from < end;) {
+    const located = await tree.extents.locate({ object, start: from, end }, LOCATED_EXTENTS_MAX);
+    for (const { offset, bytes } of located.extents) {
+      if (offset > covered) gaps.push({ start: covered, end: offset });
+      covered = offset + bytes;
+    }
+    from = located.end;
+  }
+  return covered < end ? [...gaps, { start: covered, end }] : gaps;
+}
