@@ -11,7 +11,7 @@
  */
 import { type BrokenRules, checkNoBrokenRules } from "@holdfast/environment";
 import { ExtentError, GrantExhaustedError } from "./errors.ts";
-import { type Extent, checkExtent } from "./extent.ts";
+import { type Extent, checkExtent, extentBetween, extentEnd, extentsOverlap } from "./extent.ts";
 import { ExtentSet } from "./extent-set.ts";
 import { UnsettledBlocks, type UnsettledSnapshot } from "./unsettled.ts";
 
@@ -71,6 +71,23 @@ export class MetadataGrant {
   giveUp(extent: Extent): void {
     this.#available.remove(extent);
     this.#grants.remove(extent);
+  }
+
+  /**
+   * Takes blocks out of the grants, used or not, between two commits. They are like a predecessor's from now on.
+   *
+   * @throws {@link ExtentError} `ERR_HOLDFAST_EXTENT_ABSENT` when a block of it is no grant of ours, or waits for a commit.
+   */
+  retire(extent: Extent): void {
+    checkExtent(extent);
+    if (this.#unsettled.overlaps(extent))
+      throw new ExtentError("ERR_HOLDFAST_EXTENT_ABSENT", extent, "waits for a commit");
+    this.#grants.remove(extent);
+    for (const run of this.unused().filter((other) => extentsOverlap(other, extent))) {
+      const start = run.start > extent.start ? run.start : extent.start;
+      const end = extentEnd(run) < extentEnd(extent) ? extentEnd(run) : extentEnd(extent);
+      this.#available.remove(extentBetween(start, end));
+    }
   }
 
   /**

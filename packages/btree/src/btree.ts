@@ -179,7 +179,24 @@ export class BTree {
    * @throws as {@link get}, at any step.
    */
   reachedBlocks(): AsyncGenerator<bigint, void, void> {
-    return reachedBlocks(this.#state.root, this.#source);
+    return reachedBlocks(this.#state.root, this.#source, (block) => block);
+  }
+
+  /**
+   * For each node that stands in one of `blocks`, a key whose path leads through it. Reads branches only.
+   *
+   * @throws as {@link get}, at any step.
+   */
+  async *keysThrough(blocks: ReadonlySet<bigint>): AsyncGenerator<Uint8Array, void, void> {
+    objectWith("has")("blocks", blocks);
+    yield* reachedBlocks(this.#state.root, this.#source, (block, { lower }) =>
+      blocks.has(block) ? copyBytes(lower) : undefined,
+    );
+  }
+
+  /** Has the next flush move the nodes on the path to a key, which need not exist. No entry changes. @throws as {@link get}. */
+  async rewrite(key: Uint8Array): Promise<void> {
+    await this.#change({ key: ownKey(key), value: "same" });
   }
 
   /**

@@ -57,10 +57,10 @@ interface Step {
   readonly index: number;
 }
 
-/** What to do at a key: set a value, or delete with undefined. */
+/** What to do at a key: set a value, delete with undefined, or only make the path dirty. */
 export interface Change {
   readonly key: Uint8Array;
-  readonly value: Uint8Array | undefined;
+  readonly value: Uint8Array | undefined | "same";
 }
 
 /**
@@ -195,6 +195,7 @@ class TreeEdit {
 const EMPTY_LEAF: Leaf = { type: "leaf", level: 0, keys: [], values: [], bytes: NODE_HEADER_BYTES };
 
 function changeLeaf(leaf: Leaf, { key, value }: Change): Leaf | undefined {
+  if (value === "same") return leaf === EMPTY_LEAF ? undefined : { ...leaf };
   const index = lowerBound(leaf.keys, key);
   const present = leaf.keys[index];
   const isPresent = present !== undefined && equalBytes(present, key);

@@ -88,6 +88,7 @@ export class BlockPool {
       if (ended.aborted) throw ended.reason;
       try {
         const granted = await client.takeBlocks({
+          leastBlocks: Math.min(blocks, leastBlocks),
           blocks: Math.max(blocks, Math.min(grantBlocksMax, this.#wantedBlocks)),
         });
         this.#free.add(granted);

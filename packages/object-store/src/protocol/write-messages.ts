@@ -17,6 +17,8 @@ import { utf8Text } from "./utf8-text.ts";
 /** Asks for blocks that items can spare. The answer is an extent, which may be shorter, or rounded up to whole chunks. */
 export interface TakeObjectBlocksRequest extends Numbered {
   readonly blocks: number;
+  /** The shortest run that is of use when no whole chunk is left. */
+  readonly leastBlocks: number;
 }
 
 /** Codec of {@link TakeObjectBlocksRequest}. */
@@ -24,6 +26,7 @@ export const TakeObjectBlocksRequest: MessageCodec<TakeObjectBlocksRequest> =
   message<TakeObjectBlocksRequest>("TakeObjectBlocksRequest", {
     ...NUMBERED,
     blocks: uint,
+    leastBlocks: uint,
   });
 
 /** Adds extents, in any order, to a draft of the sender or to a cached object. */

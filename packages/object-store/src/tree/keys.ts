@@ -19,14 +19,20 @@ export const NAME_PART_BYTES = 176;
 
 const WORD_BYTES = 8;
 
+// A view of each new key would cost more than the search for it.
+const wordBytes = new Uint8Array(WORD_BYTES);
+const wordView = new DataView(wordBytes.buffer);
+
 /** Builds and reads keys. */
 export const ObjectKey = {
   /** The key of these words and this text. */
   of(section: number, words: readonly (number | bigint)[] = [], text: ArrayLike<number> = []): Uint8Array {
     const key = new Uint8Array(1 + WORD_BYTES * words.length + text.length);
-    const view = new DataView(key.buffer);
     key[0] = section;
-    words.forEach((word, index) => view.setBigUint64(1 + WORD_BYTES * index, BigInt(word)));
+    words.forEach((word, index) => {
+      wordView.setBigUint64(0, BigInt(word));
+      key.set(wordBytes, 1 + WORD_BYTES * index);
+    });
     key.set(text, key.length - text.length);
     return key;
   },

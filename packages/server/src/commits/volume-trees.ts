@@ -39,8 +39,9 @@ import {
   LONG_HALF_ROOM,
   NoSpaceError,
 } from "@holdfast/volume";
-import { ObjectTree } from "../objects/tree/object-tree.ts";
+import { hasObjects, ObjectTree } from "../objects/tree/object-tree.ts";
 import type { FormerServerFacts } from "../reign/former-servers.ts";
+import { surplusGrant } from "./surplus-grants.ts";
 import { type PendingChanges, WorkingManifest } from "./working-manifest.ts";
 
 /** Options of {@link VolumeTrees}. */
@@ -111,6 +112,9 @@ export class VolumeTrees {
   #seq = 1n;
   #isResigning = false;
   #droppedElsewhere = 0;
+  #reachedElsewhereCount = 0;
+  /** First blocks of the grants that were retired since {@link reachedElsewhere} looked. */
+  readonly #newlyRetired: Set<bigint> = new Set();
 
   constructor(options: VolumeTreesOptions, opened: VolumeState) {
     const { device, fsid, data } = options;
@@ -292,7 +296,7 @@ export class VolumeTrees {
     const plenty = this.#options.data.lengthBlocks / PLENTY_SHARE;
     // Small objects can leave any share of a volume in splinters. A free extent has at most two.
     const hasFewSplinters =
-      this.#state.objectsRoot.address === 0n || 2 * CHUNK_BLOCKS * this.free.counters.extentCount < plenty;
+      !hasObjects(this.#state) || 2 * CHUNK_BLOCKS * this.free.counters.extentCount < plenty;
     // Counting whole chunks reads much of a large tree once, which a new server need not wait for.
     if (hasFewSplinters && freeBlocks - keptBlocks > 2 * plenty)
       return Math.floor(freeBlocks - keptBlocks - plenty);
@@ -347,7 +351,7 @@ export class VolumeTrees {
 
   /**
    * The blocks outside this server's grants that trees reach, sorted. The set only shrinks, because a server writes nodes only to its own
-   * grants.
+   * grants; but see {@link isNewlyRetired}.
    */
   async reachedElsewhere(): Promise<readonly bigint[]> {
     const blocks: bigint[] = [];
@@ -355,10 +359,41 @@ export class VolumeTrees {
       for await (const block of tree.reachedBlocks()) if (!this.#metadata.holds(block)) blocks.push(block);
     }
     this.#droppedElsewhere = 0;
+    this.#reachedElsewhereCount = blocks.length;
+    this.#newlyRetired.clear();
     return blocks.sort((a, b) => (a < b ? -1 : 1));
   }
 
-  /** Nodes outside own grants that trees have dropped since {@link reachedElsewhere} looked. */
+  /**
+   * Replacing a node frees no block while its server is not confirmed dead. So changes of a large tree stop before the room for a new
+   * member is gone: that member may have come to confirm the death.
+   *
+   * @throws {@link NoSpaceError} `ERR_HOLDFAST_SPACE_QUARANTINED`
+   */
+  async checkRoomForCopies(): Promise<void> {
+    const { quarantine, retained } = this.#state;
+    const nodeCount = Math.min(quarantine.blocks, this.#reachedElsewhereCount - retained.blocks);
+    if (nodeCount > this.#options.sizes.grantBlocks && (await this.roomFor("merge")) === 0)
+      throw new NoSpaceError(this.#dirtyNodes, "metadata", "ERR_HOLDFAST_SPACE_QUARANTINED");
+  }
+
+  /** True if a retained extent was still a grant when {@link reachedElsewhere} looked, which therefore lacks its nodes. */
+  isNewlyRetired({ start }: Extent): boolean {
+    return this.#newlyRetired.has(start);
+  }
+
+  /** Changes that move the nodes in these blocks to this server's grants. Members read the manifest, so its nodes stay. */
+  async movesOf(blocks: ReadonlySet<bigint>): Promise<readonly (() => Promise<void>)[]> {
+    const moves: (() => Promise<void>)[] = [];
+    if (blocks.size === 0) return moves;
+    const { free, members, quarantine, objects } = this.#trees;
+    for (const tree of [free, members, quarantine, objects]) {
+      for await (const key of tree.keysThrough(blocks)) moves.push(() => tree.rewrite(key));
+    }
+    return moves;
+  }
+
+  /** Blocks outside own grants that may have become unused since {@link reachedElsewhere} looked. */
   get droppedElsewhere(): number {
     return this.#droppedElsewhere;
   }
@@ -498,16 +533,36 @@ export class VolumeTrees {
     return Object.values(this.#trees).reduce((sum, tree) => sum + tree.dirtyNodeCount, 0);
   }
 
+  /** Makes a grant retained, for a sweep to free what no tree reaches. No write to it is in flight between two commits. */
+  async #retireSurplus(): Promise<void> {
+    if (this.#dirtyNodes + 2 * GRANT_AHEAD_NODES > this.#metadata.availableBlocks) return;
+    const surplus = surplusGrant(this.#metadata, this.#dirtyNodes + this.#options.sizes.grantBlocks);
+    if (surplus === undefined) return;
+    const { availableBlocks } = this.#metadata;
+    this.#metadata.retire(surplus);
+    this.#newlyRetired.add(surplus.start);
+    this.#droppedElsewhere += availableBlocks - this.#metadata.availableBlocks;
+    await this.quarantine(surplus, NOBODY, this.#options.term);
+  }
+
   /** Takes the next metadata extent while the present ones still hold what this commit and the next need. */
   async #grantAhead(): Promise<void> {
     if (this.#isResigning) return;
     const { grantBlocks } = this.#options.sizes;
     const lowBlocks = grantBlocks / 2;
+    if (hasObjects(this.#state)) await this.#retireSurplus();
     const grants = this.#grants.length;
     if (this.#metadata.availableBlocks - this.#dirtyNodes < lowBlocks && grants < METADATA_GRANTS_MAX) {
       // Later grants are larger, so that the list in the record never fills up.
       const wanted = Math.min(grantBlocks << Math.floor(grants / 8), SERVER_GRANT_BLOCKS_MAX);
-      const extent = await this.free.allocate(wanted, this.#options.sizes.keptRunBlocks);
+      // A large objects tree must not take the room of items in one step.
+      const mostBlocks = hasObjects(this.#state)
+        ? Math.max(grantBlocks, Math.floor((await this.roomFor("data")) / PLENTY_SHARE))
+        : wanted;
+      const extent = await this.free.allocate(
+        Math.min(wanted, mostBlocks),
+        this.#options.sizes.keptRunBlocks,
+      );
       if (extent !== undefined) this.#metadata.addGrant(extent);
     }
     const needed = this.#dirtyNodes;

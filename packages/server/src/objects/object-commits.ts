@@ -22,15 +22,25 @@ export interface Committed<T> {
   readonly dropped: readonly number[];
 }
 
-type Context = Pick<ServiceContext, "committer" | "operations" | "compactor" | "clock" | "onFatal">;
+/** What commits of objects need. */
+export interface CommitsContext extends Pick<
+  ServiceContext,
+  "committer" | "operations" | "compactor" | "clock" | "onFatal"
+> {
+  /** The sweep of retained nodes that is under way. */
+  readonly nodeSweep: () => Promise<void> | undefined;
+}
+
+/** Undoes a change that has to wait for a sweep. */
+const POSTPONED = new Error("the change waits for a sweep of retained nodes");
 
 /** The way of all changes into the objects tree. */
 export class ObjectCommits {
   readonly listeners: ObjectListener[] = [];
-  readonly #context: Context;
+  readonly #context: CommitsContext;
   readonly #pins: Pins;
 
-  constructor(context: Context, pins: Pins) {
+  constructor(context: CommitsContext, pins: Pins) {
     this.#context = context;
     this.#pins = pins;
   }
@@ -70,14 +80,24 @@ export class ObjectCommits {
     commit: (change: (trees: VolumeTrees) => Promise<T>) => Promise<T>,
     apply: Apply<T>,
   ): Promise<Committed<T>> {
-    const { committer, compactor, clock } = this.#context;
+    const { committer, compactor, clock, nodeSweep } = this.#context;
     let change: ObjectChange | undefined;
-    const value = await commit(async (trees) => {
-      change = new ObjectChange(trees, Math.max(0, Math.floor(clock.wallMs())));
-      const made = await apply(change);
-      await this.freeDropped(change);
-      return made;
-    }).catch((refusal: unknown) => committer.readCommitted<T>(() => Promise.reject(refusal)));
+    let value: T;
+    try {
+      value = await commit(async (trees) => {
+        // Even a deletion copies nodes. On a full volume, deletions that outran the freeing of the originals would use up the reserves.
+        if (nodeSweep() !== undefined && (await trees.roomFor("data")) === 0) throw POSTPONED;
+        change = new ObjectChange(trees, Math.max(0, Math.floor(clock.wallMs())));
+        const made = await apply(change);
+        await this.freeDropped(change);
+        await trees.checkRoomForCopies();
+        return made;
+      });
+    } catch (refusal) {
+      if (refusal !== POSTPONED) return await committer.readCommitted(() => Promise.reject(refusal));
+      await nodeSweep();
+      return await this.#commit(commit, apply);
+    }
     if (change?.hasFreed === true) compactor.freed();
     for (const news of change?.news ?? []) this.tell(news);
     return { value, dropped: [...(change?.dropped ?? [])] };

@@ -7,10 +7,12 @@
  */
 import { type Extent, MEMBER_GRANT_BLOCKS_MAX } from "@holdfast/alloc-extent";
 import { HoldfastError } from "@holdfast/environment";
+import type { TakeObjectBlocksRequest } from "@holdfast/object-store";
 import { CHUNK_BLOCKS } from "@holdfast/segment";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import type { ServiceContext } from "../service.ts";
 import type { ObjectListener } from "./object-change.ts";
+import { hasObjects } from "./tree/object-tree.ts";
 
 /** Shared chunks that are searched before a small request breaks a whole chunk, and before a request is refused. */
 const SEARCHED_CHUNKS = 64;
@@ -39,7 +41,7 @@ export class ObjectSpace {
   }
 
   /** Takes free blocks for data. @throws `NoSpaceError` */
-  async take(trees: VolumeTrees, wanted: number): Promise<Extent> {
+  async take(trees: VolumeTrees, { blocks: wanted, leastBlocks }: TakeObjectBlocksRequest): Promise<Extent> {
     if (wanted < 1) throw new RangeError("a grant has at least one block");
     const blocks = Math.min(wanted, MEMBER_GRANT_BLOCKS_MAX);
     const fitting = await takeRest(trees, { blocks, leastBlocks: blocks, chunksMax: SEARCHED_CHUNKS });
@@ -48,7 +50,7 @@ export class ObjectSpace {
     const extent =
       roomBlocks > 0
         ? await trees.take(Math.min(blocks, roomBlocks), "objects")
-        : await takeRest(trees, { blocks, leastBlocks: 1, chunksMax: SEARCHED_CHUNKS_MAX });
+        : await takeRest(trees, { blocks, leastBlocks, chunksMax: SEARCHED_CHUNKS_MAX });
     if (extent === undefined) throw trees.noSpace(blocks, "objects");
     return extent;
   }
@@ -71,7 +73,7 @@ export class ObjectSpace {
 
   async #shrink(): Promise<boolean> {
     const { committer, sizes } = this.#context;
-    if (committer.committed.objectsRoot.address === 0n) return false;
+    if (!hasObjects(committer.committed)) return false;
     const freeBefore = committer.committed.free.freeBlocks;
     for (let round = 0; round < SHRINK_ROUNDS_MAX; round += 1) {
       const spareBlocks = await committer.read((trees) => this.#aboveMargin(trees));

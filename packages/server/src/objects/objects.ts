@@ -15,24 +15,21 @@ import {
   type RecordExtentsRequest,
   type StoreState,
 } from "@holdfast/object-store";
-import { type Operation, Refusal } from "@holdfast/volume";
+import { NoSpaceError, type Operation, Refusal } from "@holdfast/volume";
 import { RefusedError } from "../refusals.ts";
 import type { ServiceContext } from "../service.ts";
 import { withSpace } from "../space/with-space.ts";
 import { nameCached } from "./naming.ts";
 import type { ObjectChange, ObjectListener } from "./object-change.ts";
-import { type Apply, type Committed, ObjectCommits } from "./object-commits.ts";
+import { type Apply, type CommitsContext, type Committed, ObjectCommits } from "./object-commits.ts";
 import { ObjectSpace } from "./object-space.ts";
 import { Pins } from "./pins.ts";
 import { Reaper } from "./reaper.ts";
 import { type ExtentPlace, forgetExtent, recordExtents } from "./recording.ts";
 import { knownStore } from "./stores.ts";
-import type { ObjectTree } from "./tree/object-tree.ts";
+import { hasObjects, type ObjectTree } from "./tree/object-tree.ts";
 
-type Context = Pick<
-  ServiceContext,
-  "committer" | "operations" | "compactor" | "roster" | "sizes" | "clock" | "log" | "onFatal"
->;
+type Context = CommitsContext & Pick<ServiceContext, "roster" | "sizes" | "log">;
 
 /** The objects at one server. */
 export class Objects {
@@ -47,6 +44,16 @@ export class Objects {
     this.commits = new ObjectCommits(context, this.pins);
     this.reaper = new Reaper(context, this.commits);
     this.space = new ObjectSpace(context, this.commits.listeners);
+  }
+
+  /** True while blocks of objects, or of their tree, are being freed, or may be as soon as all pins are known. */
+  get isSpaceComing(): boolean {
+    const { committer, nodeSweep } = this.#context;
+    return (
+      this.reaper.isRunning ||
+      !this.pins.isComplete ||
+      (hasObjects(committer.committed) && nodeSweep() !== undefined)
+    );
   }
 
   listen(listener: ObjectListener): void {
@@ -132,7 +139,7 @@ export class Objects {
 
   /** The same for an operation that needs space. It waits while space is being made. */
   grow(rid: bigint, operation: Operation, apply: Apply<Uint8Array>): Promise<Uint8Array> {
-    return withSpace(this.#context.compactor, false, () =>
+    return this.#withSpace(() =>
       this.operate(rid, operation, async (change) => {
         await this.space.checkGrowth(change.trees);
         return await apply(change);
@@ -154,7 +161,7 @@ export class Objects {
 
   /** See {@link nameCached}. */
   ensureCached(store: number, name: string, attributes: ObjectAttributes): Promise<ObjectHead> {
-    return withSpace(this.#context.compactor, false, () =>
+    return this.#withSpace(() =>
       this.#mutate(async (change) => {
         if ((await change.tree.find(store, name)) === undefined) await this.space.checkGrowth(change.trees);
         return await nameCached(change, { store, name, attributes });
@@ -206,6 +213,16 @@ export class Objects {
           if (head !== undefined) await apply(change, head);
         }
       });
+    }
+  }
+
+  /** A refusal waits for a commit (O9), which may free blocks before the wait for them begins. So one more attempt follows that wait. */
+  async #withSpace<T>(change: () => Promise<T>): Promise<T> {
+    try {
+      return await withSpace(this.#context.compactor, false, change);
+    } catch (error) {
+      if (!(error instanceof NoSpaceError)) throw error;
+      return await change();
     }
   }
 

@@ -22,7 +22,7 @@ import type { Handler, Service, ServiceContext } from "../service.ts";
 import { listObjects } from "./listing.ts";
 import type { Objects } from "./objects.ts";
 import { knownStore } from "./stores.ts";
-import type { ObjectTree } from "./tree/object-tree.ts";
+import { hasObjects, type ObjectTree } from "./tree/object-tree.ts";
 
 /** Extents in the answer to an opening. Most objects have no more, and a reader of a large one may start elsewhere. */
 const FIRST_EXTENTS_MAX = 32;
@@ -54,7 +54,7 @@ export class ObjectReaderService implements Service {
 
   opened(members: readonly bigint[]): void {
     const { committer, roster } = this.#context;
-    if (committer.committed.objectsRoot.address === 0n) return;
+    if (!hasObjects(committer.committed)) return;
     for (const rid of members) if (!roster.isBarred(rid)) this.#objects.pins.expect(rid);
   }
 

@@ -10,6 +10,7 @@ import type { ServiceContext } from "../service.ts";
 import type { ObjectChange } from "./object-change.ts";
 import type { Apply, ObjectCommits } from "./object-commits.ts";
 import { firstOf } from "./tree/key-range.ts";
+import { hasObjects } from "./tree/object-tree.ts";
 
 /** Bounds of the pause before failed work is tried again. */
 const RETRY_MS = 1000;
@@ -62,7 +63,7 @@ export class Reaper {
 
   /** Does all marked work in the background. */
   sweep(): void {
-    if (this.#isClosed || this.#context.committer.committed.objectsRoot.address === 0n) return;
+    if (this.#isClosed || !hasObjects(this.#context.committer.committed)) return;
     this.#isSweepDue = true;
     if (this.#isSweeping) return;
     this.#isSweeping = true;

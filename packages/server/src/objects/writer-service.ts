@@ -82,7 +82,7 @@ export class ObjectWriterService implements Service {
 
   #takeBlocks(rid: bigint, request: TakeObjectBlocksRequest): Promise<Uint8Array> {
     return this.#objects.grow(rid, request, async ({ trees }) => {
-      const extent = await this.#objects.space.take(trees, request.blocks);
+      const extent = await this.#objects.space.take(trees, request);
       await trees.members.grant(rid, extent);
       return ExtentMessage.encode(extent);
     });

@@ -111,7 +111,7 @@ export class ServerParts {
       log,
       onFatal,
     };
-    this.objects = new Objects(common);
+    this.objects = new Objects({ ...common, nodeSweep: () => this.membership.fencing.sweeping });
     const context: ServiceContext = { ...common, objects: this.objects };
     this.services = createServices(context);
     this.membership = this.#makeMembership(context);
@@ -150,7 +150,7 @@ export class ServerParts {
       workers: () => this.roster.workers(),
       limits: compactorLimits,
       onSpaceWanted: () => this.roster.wantSpace(),
-      isSpaceComing: () => this.membership.isSpaceComing || this.objects.reaper.isRunning,
+      isSpaceComing: () => this.membership.isSpaceComing || this.objects.isSpaceComing,
       shrinkCaches: () => this.objects.space.shrinkCaches(),
       onFatal,
       log,

@@ -110,3 +110,16 @@ test("a pin beyond the limit is refused until another is given up", async () => 
   await own.unpin(2);
   expect(await refusalOf(own.open("a", 1))).toBe(0);
 });
+
+test("a put on a full volume waits for space that a late report of pins holds back", async () => {
+  const stage = await ObjectStage.start();
+  const { own } = stage;
+  await own.put("all", 16_384);
+  const report = deferred<readonly ObjectPin[]>();
+  own.report = report.promise;
+  await stage.failOver();
+  await own.delete("all");
+  stage.world.clock.at(stage.world.clock.now() + 200, () => report.resolve([]));
+
+  expect(await own.put("next", 64)).toMatchObject({ blocks: 64 });
+});

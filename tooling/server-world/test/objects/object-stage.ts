@@ -13,6 +13,7 @@ import {
   NodeStore,
   type Operation,
   StatusReply,
+  TakeExtentRequest,
 } from "@holdfast/volume";
 import { auditBlocks, JOIN, NO_LOCKS, OWN, type Peer, ServerWorld, Stage } from "../../src/index.ts";
 
@@ -87,9 +88,14 @@ export class Client {
     return wire.StoresReply.decode(await this.ask(ObjectCommand.stores, wire.StoresRequest.encode({})));
   }
 
-  async take(blocks: number): Promise<ExtentMessage> {
-    const body = wire.TakeObjectBlocksRequest.encode({ ...this.next(), blocks });
+  async take(blocks: number, leastBlocks = 1): Promise<ExtentMessage> {
+    const body = wire.TakeObjectBlocksRequest.encode({ ...this.next(), blocks, leastBlocks });
     return ExtentMessage.decode(await this.ask(ObjectCommand.takeBlocks, body));
+  }
+
+  async takeForItems(blocks: number): Promise<ExtentMessage> {
+    const request = { ...this.next(), blocks, leastBlocks: 0, isOptional: false, isWhole: false };
+    return ExtentMessage.decode(await this.ask(Command.takeExtent, TakeExtentRequest.encode(request)));
   }
 
   async give(extent: ExtentMessage): Promise<void> {
@@ -226,6 +232,12 @@ export class ObjectStage extends Stage {
     this.role = await this.serve();
     for (const client of [this.own, ...others]) await client.ask(Command.reclaim, NO_LOCKS);
     await this.world.clock.advance(30);
+  }
+
+  /** The same after a resignation, so that the blocks of the former reign need no fencing. */
+  async handOver(): Promise<void> {
+    await this.finish(this.role.resign());
+    await this.failOver();
   }
 
   /** Moves the clock until `work` has ended. */

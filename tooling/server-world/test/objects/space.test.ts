@@ -1,12 +1,7 @@
 import { ObjectRefusal } from "@holdfast/object-store";
-import { Command, ExtentMessage, Refusal, TakeExtentRequest } from "@holdfast/volume";
+import { Refusal } from "@holdfast/volume";
 import { expect, test } from "vitest";
-import { type Client, inlineByte, ObjectStage, refusalOf } from "./object-stage.ts";
-
-async function takeForItems(client: Client, blocks: number): Promise<ExtentMessage> {
-  const request = { ...client.next(), blocks, leastBlocks: 0, isOptional: false, isWhole: false };
-  return ExtentMessage.decode(await client.ask(Command.takeExtent, TakeExtentRequest.encode(request)));
-}
+import { inlineByte, ObjectStage, refusalOf } from "./object-stage.ts";
 
 test("objects leave room for items, and are deleted when items have used it up", async () => {
   const { own } = await ObjectStage.start();
@@ -14,7 +9,7 @@ test("objects leave room for items, and are deleted when items have used it up",
   expect(await own.put("all", 16_384)).toMatchObject({ filledBytes: roomBytes });
 
   expect(await refusalOf(own.take(1))).toBe(Refusal.noSpace);
-  expect((await takeForItems(own, 16_384)).lengthBlocks).toBeGreaterThan(512);
+  expect((await own.takeForItems(16_384)).lengthBlocks).toBeGreaterThan(512);
   expect(await refusalOf(own.publish("empty", []))).toBe(Refusal.noSpace);
   const status = await own.status();
   const used = status.objectBlocks + status.journalBlocks + status.grantedBlocks + status.metadataBlocks;
@@ -27,7 +22,7 @@ test("objects leave room for items, and are deleted when items have used it up",
 test("small objects share chunks with each other, not with items, and their holes are used again", async () => {
   const stage = await ObjectStage.start();
   const { own } = stage;
-  const items = await takeForItems(own, 64);
+  const items = await own.takeForItems(64);
   await own.give({ start: items.start + 1n, lengthBlocks: 63 });
   const { roomBytes } = await own.stores();
 
@@ -36,6 +31,7 @@ test("small objects share chunks with each other, not with items, and their hole
   await own.put("rest", 16_384);
   await own.delete("small-3");
 
+  expect(await refusalOf(own.take(100, 16))).toBe(Refusal.noSpace);
   expect(await own.put("last", 100)).toMatchObject({ blocks: 8 });
   expect(await stage.audit()).not.toContain("chunk");
 });
@@ -67,4 +63,11 @@ test("a dropped store leaves nothing, and its id never reaches a new store of it
   expect(await own.putStore("s")).toMatchObject({ isCreated: true });
   expect(await refusalOf(own.publish("a", []))).toBe(ObjectRefusal.unknownStore);
   expect(await stage.audit()).toEqual(["totals", "counts", "store"]);
+});
+
+test("a put does not fail for space that is freed in the same commit as its refusal", async () => {
+  const { own } = await ObjectStage.start();
+  await own.put("all", 16_384);
+
+  expect(await Promise.all([refusalOf(own.take(64)), own.delete("all")])).toEqual([0, true]);
 });

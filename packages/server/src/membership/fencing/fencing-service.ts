@@ -54,6 +54,11 @@ export class FencingService {
     return this.#fencing.isLooking;
   }
 
+  /** The sweep of retained nodes that is under way. */
+  get sweeping(): Promise<void> | undefined {
+    return this.#fencing.sweeping;
+  }
+
   /** Fences a member at an operator's request. */
   fence(body: Uint8Array): Promise<Uint8Array> {
     return this.#operator.fence(body);

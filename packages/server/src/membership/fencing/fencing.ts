@@ -33,6 +33,8 @@ import {
 import type { Committer } from "../../commits/committer.ts";
 import { Deadlines } from "../deadlines.ts";
 import { NOBODY } from "../../commits/volume-trees.ts";
+import { hasObjects } from "../../objects/tree/object-tree.ts";
+import { packNodes } from "./node-packing.ts";
 import { type ReleaseStep, releaseSome } from "./release.ts";
 
 /** What fencing needs. */
@@ -45,7 +47,7 @@ export interface FencingOptions {
   readonly sockets: MemberSockets | undefined;
   readonly clock: Clock;
   readonly committer: Committer;
-  /** Called after each attempt to release an owner's blocks. */
+  /** Called after each attempt to release an owner's blocks, or nodes of the objects tree. */
   readonly onLooked: () => void;
   /** Called when background work fails. */
   readonly onFatal: (error: unknown) => void;
@@ -67,6 +69,9 @@ const AGENTS_MAX = 4;
 /** Nodes dropped elsewhere after which a sweep is worth its walk through the branches of the trees. */
 const SWEEP_AFTER_NODES = 64;
 
+/** The walk takes longer in large trees, so a sweep also waits until 1/n of the retained nodes are dropped. */
+const SWEEP_AFTER_SHARE = 64;
+
 /** Looks for evidence and releases blocks. */
 export class Fencing {
   readonly #options: FencingOptions;
@@ -81,7 +86,7 @@ export class Fencing {
   /** Agents at work. */
   readonly #agents: Set<Fence> = new Set();
   #isClosed = false;
-  #isSweeping = false;
+  #sweeping: Promise<void> | undefined;
   /** Releases that run or wait for their turn. */
   #releaseCount = 0;
 
@@ -93,6 +98,11 @@ export class Fencing {
   /** True while a search for evidence, or the release after it, is running. */
   get isLooking(): boolean {
     return this.#searching.size > 0;
+  }
+
+  /** The sweep of retained nodes that is under way. */
+  get sweeping(): Promise<void> | undefined {
+    return this.#sweeping;
   }
 
   /** Resumes the work of former servers: searches evidence for each owner, and sweeps the retained nodes. */
@@ -138,7 +148,7 @@ export class Fencing {
 
   /** Called after each commit, with the number of nodes that trees have dropped outside this server's grants. */
   recorded(droppedNodes: number): void {
-    if (droppedNodes >= SWEEP_AFTER_NODES && !this.#isSweeping && !this.#isClosed)
+    if (this.#isSweepDue(droppedNodes) && this.#sweeping === undefined && !this.#isClosed)
       this.#inBackground(this.#sweep());
   }
 
@@ -252,16 +262,35 @@ export class Fencing {
     await sockets.tidy((rid) => known.has(rid));
   }
 
+  #isSweepDue(droppedNodes: number): boolean {
+    const { retained } = this.#options.committer.committed;
+    return droppedNodes >= Math.max(SWEEP_AFTER_NODES, retained.blocks / SWEEP_AFTER_SHARE);
+  }
+
+  /** Makes one round, and starts the next if no later commit may come to do so. */
   async #sweep(): Promise<void> {
-    this.#isSweeping = true;
+    let hasMore = false;
+    const round = this.#releasing.run(async () => {
+      hasMore = await this.#sweepRound();
+    });
+    this.#sweeping = round;
     try {
-      await this.#releasing.run(async () => {
-        const reached = await this.#options.committer.read((trees) => trees.reachedElsewhere());
-        await this.#releaseRetained(reached);
-      });
+      await round;
     } finally {
-      this.#isSweeping = false;
+      if (this.#sweeping === round) this.#sweeping = undefined;
     }
+    if (hasObjects(this.#options.committer.committed)) this.#options.onLooked();
+    if (hasMore && this.#sweeping === undefined && !this.#isClosed) this.#inBackground(this.#sweep());
+  }
+
+  /** True if another round has work. */
+  async #sweepRound(): Promise<boolean> {
+    const { committer } = this.#options;
+    const look = (): Promise<readonly bigint[]> => committer.read((trees) => trees.reachedElsewhere());
+    const reached = await look();
+    const hasPacked = hasObjects(committer.committed) && (await packNodes(this.#options, reached));
+    await this.#releaseRetained(hasPacked ? await look() : reached);
+    return hasPacked || (await committer.read(async (trees) => this.#isSweepDue(trees.droppedElsewhere)));
   }
 
   /** Frees nodes of former servers that trees reach no more. */

@@ -6,7 +6,7 @@
  *
  * A retained block is a tree node. It is not freed when a newer node replaces it, but by the next sweep, which finds it unreachable. A
  * server writes nodes only to its own grants, so an unreachable block elsewhere stays unreachable, and the findings of a sweep remain valid
- * while it runs.
+ * while it runs. They do not cover a grant that the server retires meanwhile, which waits for the next sweep (O11).
  */
 import { type Extent, extentBetween, extentEnd, type QuarantineEntry } from "@holdfast/alloc-extent";
 import { NOBODY, type VolumeTrees } from "../../commits/volume-trees.ts";
@@ -38,6 +38,7 @@ export async function releaseSome(
   }
   let left = PIECES_PER_CHANGE;
   for (const entry of entries) {
+    if (trees.isNewlyRetired(entry.extent)) continue;
     const pieces = piecesOf(entry.extent, reached);
     if (owner === NOBODY && pieces.every(({ isReached }) => isReached)) continue;
     if (left === 0) return entry.extent.start;

@@ -8,12 +8,18 @@ import type { Extent } from "@holdfast/alloc-extent";
 import type { BTree } from "@holdfast/btree";
 import { utf8 } from "@holdfast/environment";
 import { ObjectHead, ObjectKey, ObjectSection, objectTreeEntry } from "@holdfast/object-store";
+import type { VolumeState } from "@holdfast/volume";
 import { ExtentMap } from "./extent-map.ts";
 import { keysUnder } from "./key-range.ts";
 import { Ledger } from "./ledger.ts";
 import { Marks } from "./marks.ts";
 import { NameTables } from "./name-tables.ts";
 import { StoreTable } from "./store-table.ts";
+
+/** True if a volume has ever had a store. */
+export function hasObjects({ objectsRoot }: VolumeState): boolean {
+  return objectsRoot.address !== 0n;
+}
 
 /** The heads of objects, and the other sections of their tree. */
 export class ObjectTree {
