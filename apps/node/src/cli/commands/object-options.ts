@@ -1,4 +1,4 @@
-/* What `holdfast object`, `cache`, `fill` and `serve` take. What they do is loaded on demand. */
+/* What `holdfast object`, `cache`, `fill`, `serve` and `mount` take. What they do is loaded on demand. */
 import { type Command, Option } from "commander";
 import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
 import type { ServiceCommand } from "../lasting-service.ts";
@@ -7,6 +7,7 @@ import { parseCount } from "../size.ts";
 import type { StoreCommand, StoresCommand } from "../with-stores.ts";
 import type { WarmFlags } from "./cache-warm.ts";
 import type { CreateFlags } from "./cache.ts";
+import type { MountFlags } from "./mount.ts";
 import type { ListFlags, RemoveFlags } from "./object-names.ts";
 import type { GetFlags, PutFlags } from "./object-transfer.ts";
 import type { ServeFlags } from "./serve.ts";
@@ -219,7 +220,7 @@ function addServices(add: AddCommand): void {
     .action(async (url: string, stores: string[], flags: ServiceFlags & ServeFlags) =>
       (await import("./serve.ts")).runServe(serviceCommand(url, flags), stores, flags),
     );
-  for (const command of [fill, serve])
+  for (const command of [fill, serve, addMount(add)])
     command
       .option("--listen <address>", "where other members reach this one", DEFAULT_LISTEN_ADDRESS)
       .option("--no-vote", "never be the volume's server, and never vote")
@@ -231,6 +232,19 @@ function addServices(add: AddCommand): void {
           .default("info"),
       )
       .option("--json", "print JSON");
+}
+
+function addMount(add: AddCommand): Command {
+  return withCredentials(add("mount", "show a store or a cache as read-only files, until SIGTERM or umount"))
+    .argument("<store>", STORE_TEXT)
+    .argument("<directory>", "an empty directory")
+    .option("--allow-other", "let all users read the files")
+    .option("--executable", "let the files be run as programs")
+    .option("--grace <seconds>", "time for programs to finish with the files after SIGTERM", "5")
+    .addOption(new Option("--serving").hideHelp())
+    .action(async (url: string, store: string, directory: string, flags: ServiceFlags & MountFlags) =>
+      (await import("./mount.ts")).runMount({ ...serviceCommand(url, flags), store, directory }, flags),
+    );
 }
 
 function withCredentials(command: Command): Command {

@@ -1,0 +1,80 @@
+/*
+ * `holdfast mount`. The process that the user starts is the supervisor; it runs the same command line again with `--serving`.
+ */
+import { CancelledError, onAbort } from "@holdfast/environment";
+import { mountSupervised } from "@holdfast/fuse";
+import { END_SIGNALS, withEnding } from "../ending.ts";
+import type { ServiceCommand } from "../lasting-service.ts";
+import { LogOutput } from "../log-output.ts";
+import { makeLog } from "../make-log.ts";
+import { type OriginFlags, withOrigin } from "../origin-flags.ts";
+import { textOf } from "../output.ts";
+import { parseCount } from "../size.ts";
+
+/** What to mount where. */
+export interface MountCommand extends ServiceCommand {
+  readonly store: string;
+  readonly directory: string;
+}
+
+/** The options of `holdfast mount` that other services lack. */
+export interface MountFlags extends OriginFlags {
+  readonly allowOther?: boolean;
+  readonly executable?: boolean;
+  readonly grace: string;
+  readonly serving?: boolean;
+}
+
+/** Runs until a signal or `umount` ends the mount. */
+export function runMount(command: MountCommand, flags: MountFlags): Promise<void> {
+  // The supervisor opens the origin too, so that it reports mistakes in these options itself.
+  return withOrigin(flags, async (origin) => {
+    if (flags.serving !== true) return supervise(command, flags);
+    const { serveStore } = await import("../../mount/serve-store.ts");
+    const log = makeLog(command.logLevel);
+    await withEnding((signal) =>
+      serveStore({ ...command, origin, isExecutable: flags.executable ?? false, log, signal }),
+    );
+  });
+}
+
+async function supervise(
+  { store, directory: path, logLevel, isJson }: MountCommand,
+  flags: MountFlags,
+): Promise<void> {
+  const graceMs = 1000 * parseCount("--grace", flags.grace, { least: 0, most: 86_400 });
+  const { first, second } = watchSignals();
+  try {
+    const mounted = await mountSupervised(path, servingArguments(), {
+      name: "holdfast",
+      source: `holdfast:${store}`,
+      allowsOthers: flags.allowOther ?? false,
+      log: makeLog(logLevel),
+      signal: first,
+    });
+    const { directory, servingPid } = mounted;
+    const { pid } = process;
+    new LogOutput(1).write(
+      textOf(isJson, { directory, store, pid, servingPid }, [
+        `store "${store}" is mounted at ${directory} by process ${pid}; unmount it with SIGTERM`,
+      ]),
+    );
+    await Promise.race([mounted.ended, new Promise<void>((resolve) => onAbort(first, resolve))]);
+    await mounted.unmount({ graceMs, signal: second });
+  } catch (error) {
+    if (!(first.aborted && error instanceof CancelledError)) throw error;
+  }
+}
+
+/** Dying of a second signal, or of a closed terminal, would leave a dead mount behind. */
+function watchSignals(): { readonly first: AbortSignal; readonly second: AbortSignal } {
+  const [first, second] = [new AbortController(), new AbortController()];
+  for (const signal of [...END_SIGNALS, "SIGHUP"])
+    process.on(signal, () => (first.signal.aborted ? second : first).abort());
+  return { first: first.signal, second: second.signal };
+}
+
+function servingArguments(): readonly string[] {
+  const [, program = "", ...words] = process.argv;
+  return [...process.execArgv, program, "mount", "--serving", ...words.slice(words.indexOf("mount") + 1)];
+}
