@@ -43,7 +43,11 @@ export function planPieces(shape: ObjectShape, wish: RangeWish, capacityBytes: n
   });
   // A small object with a digest comes in one piece, so that the fetcher can verify it before any reader sees it.
   const isOnePiece = !shape.hasRanges || (shape.hasDigest && size <= wish.pieceBytesMax);
-  if (isOnePiece && size <= capacityBytes) return plan(size, size, size);
+  if (isOnePiece && size <= capacityBytes) {
+    // Looking at everything behind a sequential reader, at each of its waits, would take quadratic time.
+    const start = wish.runStart < wish.start ? roundDown(wish.start, PIECE_UNIT_BYTES) : 0;
+    return { ...plan(size, size, size), start: shape.hasRanges ? 0 : start };
+  }
   if (!shape.hasRanges) return plan(2 * shareBytes, 2 * shareBytes, wish.start);
   const mostBytes = pieceWithin(Math.min(wish.pieceBytesMax, shareBytes / 2));
   const leastBytes = Math.min(pieceWithin(wish.pieceBytesMin), mostBytes);

@@ -1,6 +1,13 @@
 /* Supplies what one open object lacks: waits for holes, prefetches for sequential readers, and has damage fetched again. */
 import type { FetchOptions, Gaps, ObjectExtent, ObjectHead } from "@holdfast/object-store";
-import { type AheadRange, ClaimCommand, DamageNotice, ObjectNotice, ReadAhead } from "@holdfast/on-demand";
+import {
+  type AheadRange,
+  ClaimCommand,
+  DamageNotice,
+  noteOf,
+  ObjectNotice,
+  ReadAhead,
+} from "@holdfast/on-demand";
 import type { MemberCache } from "./member-cache.ts";
 import type { Wish } from "./waits.ts";
 
@@ -13,6 +20,8 @@ export class ObjectGaps implements Gaps {
   readonly #cache: MemberCache;
   readonly #asker: Pick<Wish, "name" | "mayFetch">;
   readonly #ahead: ReadAhead;
+  /** Without ranges, the first wait has everything fetched. */
+  readonly #hasRanges: boolean;
   #hasHoles: boolean;
   #noticedMs: number;
 
@@ -22,6 +31,7 @@ export class ObjectGaps implements Gaps {
     this.#cache = cache;
     this.#asker = asker;
     this.#ahead = new ReadAhead({ size, aheadBytesMax: cache.ports.limits.aheadBytesMax });
+    this.#hasRanges = noteOf(head).hasRanges;
     this.#hasHoles = head.filledBytes < size;
     this.#noticedMs = cache.ports.clock.now();
   }
@@ -29,7 +39,7 @@ export class ObjectGaps implements Gaps {
   reading(start: number, end: number, wantedEnd: number): void {
     const { link, ports } = this.#cache;
     const ahead = this.#ahead.read({ start, end }, wantedEnd);
-    if (ahead !== undefined && this.#hasHoles) this.#cache.prefetch(this.#wish(ahead));
+    if (ahead !== undefined && this.#hasHoles && this.#hasRanges) this.#cache.prefetch(this.#wish(ahead));
     if (ports.clock.now() - this.#noticedMs < USE_NOTICE_MS) return;
     this.#noticedMs = ports.clock.now();
     link.hint(ClaimCommand.used, ObjectNotice.encode({ object: this.head.id }));

@@ -4,7 +4,14 @@
  *
  * An unanswered request goes to the next server by itself, so a change of servers needs no code here.
  */
-import { CancelledError, checkLive, type Clock, deferred, onAbort } from "@holdfast/environment";
+import {
+  CancelledError,
+  checkLive,
+  type Clock,
+  type Deferred,
+  deferred,
+  onAbort,
+} from "@holdfast/environment";
 import type { FetchOptions } from "@holdfast/object-store";
 import {
   ClaimCommand,
@@ -24,11 +31,9 @@ export type Wish = Pick<WaitRequest, "name" | "range" | "after" | "mayFetch"> & 
   readonly hasStale?: boolean;
 };
 
-interface Reader {
+interface Reader extends Deferred<WaitReply> {
   readonly sinceMs: number;
   readonly onWait: FetchOptions["onWait"];
-  readonly resolve: (reply: WaitReply) => void;
-  readonly reject: (error: unknown) => void;
 }
 
 interface Lane {
@@ -66,14 +71,14 @@ export class Waits {
   /** Resolves when the wish is fulfilled, or with a permanent failure. */
   async wait(wish: Wish, { signal, onWait }: FetchOptions): Promise<WaitReply> {
     checkLive(signal, "the wait for the origin");
-    const { promise, resolve, reject } = deferred<WaitReply>();
-    const reader = { sinceMs: this.#clock.now(), onWait, resolve, reject };
+
+    const reader = { ...deferred<WaitReply>(), sinceMs: this.#clock.now(), onWait };
     const wait = this.#join(wish, reader);
     const unwatch = onAbort(signal, () =>
-      reject(new CancelledError("the wait for the origin", { cause: signal?.reason })),
+      reader.reject(new CancelledError("the wait for the origin", { cause: signal?.reason })),
     );
     try {
-      return await promise;
+      return await reader.promise;
     } finally {
       unwatch();
       this.#leave(wait, reader);
@@ -172,11 +177,12 @@ export class Waits {
   }
 
   #tell({ readers }: Wait, cause: WaitCause): void {
-    for (const { onWait, sinceMs, reject } of readers) {
+    for (const reader of readers) {
+      const { onWait, sinceMs } = reader;
       try {
         onWait?.({ ...cause, waitedMs: Math.round(this.#clock.now() - sinceMs) });
       } catch (error) {
-        reject(error);
+        reader.reject(error);
       }
     }
   }

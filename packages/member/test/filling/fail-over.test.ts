@@ -11,7 +11,11 @@ test("fillers that die at each step of their work fail no reader, and waste at m
     for (const fatal of ["describe", "chunk", "before-write", "after-write"]) {
       const died = deferred<void>();
       const step = (name: string): Promise<void> =>
-        name === fatal ? sleep(1).then(died.resolve).then(never) : Promise.resolve();
+        name === fatal
+          ? sleep(1)
+              .then(() => died.resolve())
+              .then(never)
+          : Promise.resolve();
       origin.onDescribe = () => step("describe");
       origin.onChunk = (chunk) => step("chunk").then(() => chunk);
       const device = deviceWith(world.device, {
@@ -85,7 +89,7 @@ test("the late answer to a former server's claim does not bring an old version b
     origin.onDescribe = () => {
       if (first.host.isDead)
         return sleep(1)
-          .then(askedAgain.resolve)
+          .then(() => askedAgain.resolve())
           .then(() => sleep(100));
       first.host.kill();
       origin.set("a", 2);
@@ -113,12 +117,12 @@ test("a reader without credentials fails, unless the cache has had a filler: the
 
 test("more waiters than the server holds keep out no cached read, and are all served in the end", () =>
   withCache({}, async ({ origin, cache, join, filler, sleep }) => {
-    origin.set("a", PIECE);
+    origin.set("a", 900);
     const sum = origin.set("cached", 10, { freshMs: 0 });
     await Promise.all([cache.stat("a"), cache.warm("cached")]);
     const reader = (await join({})).cache;
     const object = await reader.open("a");
-    const into = new Uint8Array(1200);
+    const into = new Uint8Array(900);
     const reads = Promise.all(
       Array.from(into, (_, offset) => object.read(offset, into.subarray(offset, offset + 1))),
     );

@@ -1,7 +1,7 @@
 import { MIB } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { collect, failure, PIECE } from "../objects/store-rig.ts";
-import { digest, never, originError, withCache } from "./cache-rig.ts";
+import { digest, MemoryOrigin, never, originError, withCache } from "./cache-rig.ts";
 
 test("readers in several members cause one fetch of each byte", () =>
   withCache({}, async ({ origin, cache, join }) => {
@@ -36,6 +36,17 @@ test("an object without ranges comes by one request, and is readable while it ar
     await cache.read("a", { end: 10 });
     expect(origin.counts.bytes).toBeLessThan(3 * PIECE);
     expect([digest(await cache.read("a")), origin.counts.reads]).toEqual([sum, 1]);
+  }));
+
+test("an object without ranges is fetched by the member that described it, which may hold its bytes", () =>
+  withCache({}, async ({ origin, cache, join }) => {
+    const sum = origin.set("a", 1000, { hasRanges: false });
+    const unused = new MemoryOrigin();
+    await cache.stat("a");
+    expect([digest(await (await join({ origin: unused })).cache.read("a")), unused.counts.reads]).toEqual([
+      sum,
+      0,
+    ]);
   }));
 
 test("errors, short answers and a hanging origin only delay a reader, which learns why", () =>

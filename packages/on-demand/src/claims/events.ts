@@ -11,6 +11,8 @@ export interface WantedObject {
   readonly size: number;
   readonly version: string;
   readonly sha256?: Uint8Array | undefined;
+  /** The member that may hold its bytes already, because it had to read them to describe it. */
+  readonly describer?: bigint | undefined;
 }
 
 /** A member's request. */

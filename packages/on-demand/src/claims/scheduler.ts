@@ -102,7 +102,9 @@ export class Scheduler {
       [...rids].flatMap((rid) => (task.denied.has(rid) ? [] : (this.#fetchers.get(rid) ?? [])));
     const groups = [allowed(this.#fillers), allowed(task.askers)];
     const untried = groups.map((group) => group.filter(({ rid }) => !task.avoided.has(rid)));
-    return [...untried, ...groups].find((group) => group.length > 0) ?? [];
+    const describer = task.question.object?.describer;
+    const favoured = describer === undefined || task.avoided.has(describer) ? [] : allowed([describer]);
+    return [favoured, ...untried, ...groups].find((group) => group.length > 0) ?? [];
   }
 
   /** Queues a task, or moves it to the queues where it belongs now. */

@@ -15,7 +15,7 @@ import type { Uses } from "./uses.ts";
 /** A limited cache keeps one name for each block of its limit, but at least this many. Names without data take space too. */
 const NAMES_MIN = 1024;
 
-/** A name without data stays this long, because its reader is about to open it. */
+/** A name without data is not evicted for bytes during this time, because its reader is about to open it. */
 const NEW_NAME_MS = 10_000;
 
 /** Victims of one commit. */
@@ -136,7 +136,8 @@ export class Evictor {
   async *#victimsIn({ tree, nowMs }: ObjectChange, head: ObjectHead, demand: Demand): AsyncGenerator<Victim> {
     const { objects, isRecent } = this.#options;
     const isOpen = objects.isPinned(head.id);
-    if (head.filledBytes === 0 && Math.abs(nowMs - head.usedMs) < NEW_NAME_MS) return;
+    if (demand.namesCount <= 0 && head.filledBytes === 0 && Math.abs(nowMs - head.usedMs) < NEW_NAME_MS)
+      return;
     const from = (start: number): Promise<ObjectExtent | undefined> =>
       tree.extents.firstIn({ object: head.id, start, end: head.attributes.size });
     for (

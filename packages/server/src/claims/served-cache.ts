@@ -40,6 +40,9 @@ import { RecentExtents } from "./recent-extents.ts";
 /** How often the room on the volume is measured. */
 const MEASURE_MS = 1000;
 
+/** Describers that are remembered. The first read follows a description at once. */
+const DESCRIBERS_MAX = 256;
+
 /** An answer that comes later. The wrapper keeps the caller from waiting for it while changes are held up. */
 export interface Later<T> {
   readonly answer: T | Promise<T>;
@@ -54,6 +57,8 @@ export class ServedCache {
   readonly #evictor: Evictor;
   readonly #store: number;
   readonly #missing: MissingNames = new MissingNames();
+  /** For objects without ranges, by name. */
+  readonly #describers: Map<string, bigint> = new Map();
   #settings: StoreSettings;
   #room = { bytes: 0, untilMs: -Infinity };
   #nextTrim: Promise<void> | undefined;
@@ -128,6 +133,7 @@ export class ServedCache {
     }
     if (failure?.kind === "not-found" && isAboutName(claim))
       this.#missing.add(claim.name, failure, clock.now());
+    if (description?.hasRanges === false) this.#noteDescriber(claim.name, rid);
     this.driver.post({ type: "reported", rid, claim: id.claim, failure, page });
     if (description !== undefined) this.trim().catch(onFatal);
   }
@@ -160,6 +166,12 @@ export class ServedCache {
     return Math.min(this.#settings.limitBytes ?? Infinity, this.#room.bytes);
   }
 
+  #noteDescriber(name: string, rid: bigint): void {
+    this.#describers.delete(name);
+    const [oldest = name] = this.#describers.set(name, rid).keys();
+    if (this.#describers.size > DESCRIBERS_MAX) this.#describers.delete(oldest);
+  }
+
   async #waitForRange(tree: ObjectTree, asker: Asker, wish: RangeWish): Promise<Later<WaitReply>> {
     const head = await tree.head(wish.object);
     // The reader learns from its next look that the object is gone.
@@ -173,7 +185,7 @@ export class ServedCache {
       this.#capacityBytes,
     );
     const gaps = await gapsIn(tree, head.id, plan);
-    const object = { id: head.id, size, version, sha256 };
+    const object = { id: head.id, size, version, sha256, describer: this.#describers.get(asker.name) };
     return {
       answer: this.driver.wait({ type: "range-wanted", asker, object, offset: wish.start, plan, gaps }),
     };
