@@ -159,6 +159,9 @@ importers:
       '@holdfast/segment':
         specifier: workspace:*
         version: link:../../packages/segment
+      '@holdfast/test-origin':
+        specifier: workspace:*
+        version: link:../../tooling/test-origin
       '@holdfast/wire-format':
         specifier: workspace:*
         version: link:../../packages/wire-format
@@ -1345,6 +1348,9 @@ importers:
 
   tooling/real-faults:
     dependencies:
+      '@holdfast/test-origin':
+        specifier: workspace:*
+        version: link:../test-origin
       holdfast:
         specifier: workspace:*
         version: link:../../apps/node
@@ -1352,9 +1358,6 @@ importers:
       '@holdfast/file-systems':
         specifier: workspace:*
         version: link:../file-systems
-      '@holdfast/test-origin':
-        specifier: workspace:*
-        version: link:../test-origin
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../tsconfig

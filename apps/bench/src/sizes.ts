@@ -1,6 +1,7 @@
 /*
  * How much each suite does.
  */
+import type { CacheSizes } from "./cache/cache-suite.ts";
 import type { LargeSizes } from "./large/large-suite.ts";
 import type { ObjectsSizes } from "./objects/objects-suite.ts";
 
@@ -120,6 +121,7 @@ export interface Sizes {
   readonly segments: SegmentsSizes;
   readonly objects: ObjectsSizes;
   readonly failover: FailoverSizes;
+  readonly cache: CacheSizes;
   readonly contention: ContentionSizes;
   readonly large: LargeSizes;
   readonly sessions: SessionsSizes;
@@ -138,6 +140,7 @@ export const FULL_SIZES: Sizes = {
   locks: { cachedUses: 1_000_000, firstUses: 256, handovers: 200, hasPeers: true, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 200_000 },
   objects: { largeMiB: 4096, randomReads: 30_000, smallObjects: 2000 },
+  cache: { objectMiB: 1024, readers: 50, processes: 4, rounds: 3 },
   failover: { runs: 30, volumeBytes: 1024n * MIB },
   contention: { durationMs: 4000, volumeBytes: 512n * MIB },
   large: {
@@ -163,6 +166,7 @@ export const QUICK_SIZES: Sizes = {
   locks: { cachedUses: 300_000, firstUses: 256, handovers: 50, hasPeers: true, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 50_000 },
   objects: { largeMiB: 512, randomReads: 8000, smallObjects: 500 },
+  cache: { objectMiB: 64, readers: 50, processes: 4, rounds: 1 },
   failover: { runs: 3, volumeBytes: 1024n * MIB },
   contention: { durationMs: 1000, volumeBytes: 256n * MIB },
   large: {

@@ -1,3 +1,4 @@
+import { measureCache } from "./cache/cache-suite.ts";
 import { measureContention } from "./contention/contention-suite.ts";
 import type { Row } from "./contest.ts";
 import { measureFailover } from "./failover/failover-suite.ts";
@@ -26,6 +27,7 @@ export type SuiteName =
   | "large"
   | "failover"
   | "sessions"
+  | "cache"
   | "replication";
 
 /** Each suite by its name, in the order in which `all` runs them. */
@@ -40,6 +42,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   failover: ({ failover }) => measureFailover(failover),
   large: ({ large }) => measureLarge(large),
   sessions: ({ sessions }) => measureSessions(sessions),
+  cache: ({ cache }) => measureCache(cache),
   segments: ({ segments, runs }) => measureSegments(segments, runs),
   replication: ({ replication }) => measureReplication(replication),
 };
@@ -57,5 +60,6 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "large",
   "failover",
   "sessions",
+  "cache",
   "replication",
 ];

@@ -1,6 +1,7 @@
 import { obstacleToBtrfs } from "@holdfast/file-systems";
 import { beforeAll, expect, test } from "vitest";
 import { hasEtcd } from "../src/failover/etcd.ts";
+import { hasNginx } from "../src/peers/nginx.ts";
 import { hasRedis } from "../src/peers/redis.ts";
 import { isInstalled } from "../src/replication/arena.ts";
 import { type Row, type Sizes, SUITE_NAMES, SUITES, type SuiteName } from "../src/index.ts";
@@ -20,6 +21,7 @@ const TINY: Sizes = {
   locks: { cachedUses: 1000, firstUses: 4, handovers: 2, hasPeers: false, volumeBytes: 160n * MIB },
   segments: { itemsPerSegment: 500, gets: 500 },
   objects: { largeMiB: 4, randomReads: 16, smallObjects: 4 },
+  cache: { objectMiB: 1, readers: 2, processes: 1, rounds: 1 },
   failover: { runs: 1, volumeBytes: 160n * MIB },
   contention: { durationMs: 5, volumeBytes: 160n * MIB },
   large: {
@@ -47,6 +49,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   large: ["at rest"],
   sessions: ["bare echo"],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
+  cache: hasNginx() ? ["nginx"] : [],
   failover: hasEtcd() ? ["etcd, leader killed"] : [],
   replication:
     obstacleToBtrfs() === undefined

@@ -1,0 +1,105 @@
+/*
+ * The volume, the origin and the processes of a run.
+ */
+import { type ChildProcess, fork } from "node:child_process";
+import { once } from "node:events";
+import { join } from "node:path";
+import { generatedContent, startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
+import { makeVolume, openVolume } from "holdfast";
+import {
+  OBJECT,
+  type Order,
+  type Span,
+  type Report,
+  type Role,
+  type Scene,
+  STORE,
+  WARM_UP,
+} from "./orders.ts";
+
+const PROGRAM = new URL("../../dist/filling/actor-process.js", import.meta.url);
+const MIB = 1 << 20;
+
+/** Room for the blocks of killed members, so that the cache never evicts. */
+const SPARE_MIB = 2048;
+
+/** A member in a process of its own. */
+export interface Actor {
+  readonly pid: number;
+  /** One order at a time. */
+  ask(order: Order): Promise<boolean>;
+  signal(name: "SIGKILL" | "SIGSTOP" | "SIGCONT"): void;
+}
+
+/** Starts processes, and ends all of them with the run. */
+export class Cast {
+  readonly scene: Scene;
+  readonly origin: TestOrigin;
+  /** Rejects when a process ends that was not killed. */
+  readonly failure: Promise<never>;
+  readonly #living: Set<ChildProcess> = new Set();
+  #fail: (error: Error) => void = () => {};
+  #isOver = false;
+
+  private constructor(scene: Scene, origin: TestOrigin) {
+    this.scene = scene;
+    this.origin = origin;
+    this.failure = new Promise((_resolve, reject) => (this.#fail = reject));
+  }
+
+  /** Makes a volume in `directory`, with an empty cache of a new origin. */
+  static async prepare(directory: string, sizeBytes: number): Promise<Cast> {
+    const url = join(directory, "volume.hf");
+    await makeVolume(url, { sizeBytes: BigInt((Math.ceil((1.5 * sizeBytes) / MIB) + SPARE_MIB) * MIB) });
+    const volume = await openVolume(url);
+    const origin = await startTestOrigin({
+      [OBJECT]: generatedContent(sizeBytes),
+      [WARM_UP]: generatedContent(8 * MIB, 1),
+    });
+    try {
+      await volume.objects(STORE, { origin: origin.url }).finally(() => volume.close());
+    } catch (error) {
+      await origin.close();
+      throw error;
+    }
+    return new Cast({ url, originUrl: origin.url, sizeBytes, logPath: join(directory, "log") }, origin);
+  }
+
+  /** Resolves when the process has opened the cache. */
+  async start(role: Role, onRead?: (read: Span) => void): Promise<Actor> {
+    if (this.#isOver) throw new Error("the run is over");
+    const child = fork(PROGRAM, [JSON.stringify({ ...this.scene, role })], { execArgv: [] });
+    let answer: ((value: boolean) => void) | undefined;
+    let isKilled = false;
+    const answered = (): Promise<boolean> =>
+      Promise.race([new Promise<boolean>((resolve) => (answer = resolve)), this.failure]);
+    this.#living.add(child);
+    child.on("message", (report: Report) =>
+      typeof report === "boolean" ? answer?.(report) : onRead?.(report),
+    );
+    child.on("error", this.#fail).on("exit", (code, signal) => {
+      this.#living.delete(child);
+      if (!isKilled) this.#fail(new Error(`${role} ${child.pid} ended with ${signal ?? code}`));
+    });
+    await answered();
+    return {
+      pid: child.pid ?? NaN,
+      ask(order) {
+        child.send(order);
+        return answered();
+      },
+      signal(name) {
+        isKilled ||= name === "SIGKILL";
+        child.kill(name);
+      },
+    };
+  }
+
+  async close(): Promise<void> {
+    this.#isOver = true;
+    await Promise.all(
+      [...this.#living].filter((child) => child.kill("SIGKILL")).map((child) => once(child, "exit")),
+    );
+    await this.origin.close();
+  }
+}

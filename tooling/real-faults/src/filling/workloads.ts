@@ -1,0 +1,116 @@
+/*
+ * The two ways of reading under kills: through the library, and through a mount.
+ */
+import { execFile, spawn } from "node:child_process";
+import { createHash } from "node:crypto";
+import { on, once } from "node:events";
+import { appendFileSync } from "node:fs";
+import { mkdir, readFile } from "node:fs/promises";
+import { createRequire } from "node:module";
+import { availableParallelism } from "node:os";
+import { dirname, join } from "node:path";
+import { createInterface } from "node:readline";
+import { promisify } from "node:util";
+import { generatedContent } from "@holdfast/test-origin";
+import type { Actor, Cast } from "./cast.ts";
+import { OBJECT, type Span, STORE } from "./orders.ts";
+
+const COMMAND = join(dirname(createRequire(import.meta.url).resolve("holdfast")), "main.js");
+const HASHED_BYTES = 512 * 1024;
+
+/** Readers at work, and the processes that fetch for them one after the other. */
+export interface Workload {
+  /** Reads everything. Rejects on a wrong byte or an error. */
+  read(): Promise<unknown>;
+  /** The bytes that the readers have read so far, on average. */
+  readBytes(): Promise<number>;
+  nextFetcher(): Promise<Pick<Actor, "pid" | "signal">>;
+  close(): Promise<void>;
+}
+
+/**
+ * Processes read random ranges. A process takes longer to start than a fetcher lives, so fetchers start in batches and wait as spares.
+ * Nothing is fetched while a batch starts: every byte arrives under kills.
+ */
+export async function randomRanges(
+  cast: Cast,
+  counts: { readonly readers: number; readonly spares: number },
+  onRead: (read: Span) => void,
+): Promise<Workload> {
+  let readBytes = 0;
+  const count = (read: Span): void => {
+    readBytes += read.end - read.start;
+    onRead(read);
+  };
+  const readers = await Promise.all(
+    Array.from({ length: counts.readers }, () => cast.start("reader", count)),
+  );
+  const spares: Actor[] = [];
+  const nextFetcher = async (): Promise<Actor> => {
+    const spare = spares.pop();
+    if (spare !== undefined) return await spare.ask("fill").then(() => spare);
+    while (spares.length < counts.spares) {
+      const length = Math.min(availableParallelism(), counts.spares - spares.length);
+      spares.push(...(await Promise.all(Array.from({ length }, () => cast.start("fetcher")))));
+    }
+    return await nextFetcher();
+  };
+  return {
+    read: () => Promise.all(readers.map((reader) => reader.ask("read"))),
+    readBytes: async () => readBytes / readers.length,
+    nextFetcher,
+    close: async () => {},
+  };
+}
+
+/** `md5sum` reads a mounted file. The process that serves the mount is also the one that fetches. */
+export async function md5sumOnMount({ scene }: Cast): Promise<Workload> {
+  const content = generatedContent(scene.sizeBytes);
+  const hash = createHash("md5");
+  for (let start = 0; start < content.length; start += HASHED_BYTES)
+    hash.update(content.subarray(start, start + HASHED_BYTES));
+  const expected = hash.digest("hex");
+
+  const directory = join(dirname(scene.url), "mount");
+  await mkdir(directory);
+  const mount = spawn(process.execPath, [
+    COMMAND,
+    "mount",
+    scene.url,
+    STORE,
+    directory,
+    "--no-vote",
+    "--json",
+  ]);
+  const exited = once(mount, "close");
+  const gone = exited.then(() => Promise.reject(new Error(`the mount has ended; see ${scene.logPath}`)));
+  const log = createInterface(mount.stderr).on("line", (line) => appendFileSync(scene.logPath, `${line}\n`));
+  const lines = on(log, "line");
+  await Promise.race([once(mount.stdout, "data"), gone]);
+  const summing = promisify(execFile)("md5sum", [join(directory, OBJECT)]);
+  return {
+    async read() {
+      const { stdout } = await summing;
+      if (!stdout.startsWith(expected))
+        throw new Error(`md5sum printed ${stdout.trim()} instead of ${expected}`);
+    },
+    async readBytes() {
+      // The file goes when md5sum ends.
+      const counters = await readFile(`/proc/${summing.child.pid}/io`, "utf8").catch(() => "");
+      return Number(/rchar: (\d+)/.exec(counters)?.[1] ?? scene.sizeBytes);
+    },
+    async nextFetcher() {
+      for (;;) {
+        const line = String((await Promise.race([lines.next(), gone])).value);
+        if (!line.includes('"mount.serving"')) continue;
+        const { servingPid: pid } = JSON.parse(line) as { servingPid: number };
+        return { pid, signal: (name) => void process.kill(pid, name) };
+      }
+    },
+    async close() {
+      summing.child.kill("SIGKILL");
+      mount.kill("SIGTERM");
+      await exited;
+    },
+  };
+}
