@@ -54,3 +54,20 @@ test("a tree of one leaf reaches one block, an empty one none", async () => {
   expect(await reached(tree)).toEqual([tree.root.address]);
   expect(await reached(new BTree(NO_BLOCK, store))).toEqual([]);
 });
+
+test("rewriting the keys through some blocks moves these nodes, and changes no entry", async () => {
+  const store = new BlockStore();
+  const tree = await flushed(store, 300);
+  const before = await reached(tree);
+  const vacated = new Set(before.filter((_, index) => index % 5 === 0));
+
+  for await (const key of tree.keysThrough(vacated)) await tree.rewrite(key);
+  await tree.flush(store, 2n);
+
+  const after = await reached(tree);
+  expect(after.filter((block) => vacated.has(block))).toEqual([]);
+  expect(after.some((block) => before.includes(block))).toBe(true);
+  const values: Uint8Array[] = [];
+  for await (const { value } of tree.scan()) values.push(value);
+  expect(values).toEqual(Array.from({ length: 300 }, (_, number) => bytesOf(number)));
+});

@@ -65,8 +65,12 @@ test(
 
     const second = await world.open();
     await world.finish((await second.member.dataset()).put("item/", "new"));
+    await world.finish(second.member.objects("files").then((store) => store.put("a", "x".repeat(5000))));
     await world.close(first, second);
     const third = await world.open();
+    expect(await world.finish(third.member.objects("files").then((store) => store.read("a")))).toHaveLength(
+      5000,
+    );
     expect(await itemsOf(world, third)).toEqual([["item/", "new"], ...ITEMS]);
     expect(third.host.events).not.toContain("volume.upgraded");
   },
