@@ -43,7 +43,7 @@ export interface ObjectAttributes {
   readonly modifiedMs: number;
   readonly contentType?: string | undefined;
   readonly sha256?: Uint8Array | undefined;
-  /** Belongs to the cache. The objects service does not look into it. */
+  /** Belongs to the cache, which declares its format. */
   readonly note?: Uint8Array | undefined;
 }
 
@@ -96,7 +96,7 @@ export interface StoreSettings {
   readonly origin?: string | undefined;
   /** Limit of {@link StoreCounts.filledBytes}. */
   readonly limitBytes?: number | undefined;
-  /** Belongs to the cache. The objects service does not look into it. */
+  /** Belongs to the cache, which declares its format. */
   readonly note?: Uint8Array | undefined;
 }
 

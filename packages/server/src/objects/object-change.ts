@@ -7,8 +7,6 @@ import type { ObjectTree } from "./tree/object-tree.ts";
 export interface ObjectListener {
   /** Holes of a cached object were filled by the member `rid`. */
   onRecorded?(head: ObjectHead, extents: readonly ObjectExtent[], rid: bigint): void;
-  /** An extent of a cached object became a hole. */
-  onForgotten?(object: number, extent: ObjectExtent): void;
   /** A member has pinned an object. */
   onOpened?(head: ObjectHead): void;
   /** An object has lost its name. It remains while it is pinned. */

@@ -10,8 +10,8 @@ import { RefusedError } from "../refusals.ts";
 export class Pins {
   /** For each member, the object of each pin. */
   readonly #members: Map<bigint, Map<number, number>> = new Map();
-  /** For each object, the number of pins of each member. */
-  readonly #objects: Map<number, Map<bigint, number>> = new Map();
+  /** For each object, the number of its pins. */
+  readonly #objects: Map<number, number> = new Map();
   /** Members whose report is due, each with the pins that it has given up: such a request may overtake the report. */
   readonly #unreported: Map<bigint, Set<number>> = new Map();
 
@@ -23,10 +23,6 @@ export class Pins {
   /** True if an object has a known pin. */
   has(object: number): boolean {
     return this.#objects.has(object);
-  }
-
-  holdersOf(object: number): readonly bigint[] {
-    return [...(this.#objects.get(object)?.keys() ?? [])];
   }
 
   /** Notes that a member may hold pins of a former server. */
@@ -65,7 +61,7 @@ export class Pins {
       const object = held?.get(pin);
       if (object === undefined) continue;
       held?.delete(pin);
-      this.#count(object, rid, -1);
+      this.#count(object, -1);
       if (!this.has(object)) released.push(object);
     }
     return released;
@@ -73,7 +69,7 @@ export class Pins {
 
   removeMember(rid: bigint): void {
     this.#unreported.delete(rid);
-    for (const object of this.#members.get(rid)?.values() ?? []) this.#count(object, rid, -1);
+    for (const object of this.#members.get(rid)?.values() ?? []) this.#count(object, -1);
     this.#members.delete(rid);
   }
 
@@ -81,15 +77,12 @@ export class Pins {
     const held = this.#members.get(rid) ?? new Map<number, number>();
     if (held.has(pin)) return;
     this.#members.set(rid, held.set(pin, object));
-    this.#count(object, rid, 1);
+    this.#count(object, 1);
   }
 
-  #count(object: number, rid: bigint, sign: 1 | -1): void {
-    const holders = this.#objects.get(object) ?? new Map<bigint, number>();
-    const count = (holders.get(rid) ?? 0) + sign;
-    if (count === 0) holders.delete(rid);
-    else holders.set(rid, count);
-    if (holders.size === 0) this.#objects.delete(object);
-    else this.#objects.set(object, holders);
+  #count(object: number, sign: 1 | -1): void {
+    const count = (this.#objects.get(object) ?? 0) + sign;
+    if (count === 0) this.#objects.delete(object);
+    else this.#objects.set(object, count);
   }
 }

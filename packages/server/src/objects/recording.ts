@@ -90,7 +90,6 @@ export async function forgetExtent(
   await tree.extents.remove(object, extent);
   await tree.putHead(counted(head, [extent], -1));
   await change.free(extent);
-  change.news.push((listener) => listener.onForgotten?.(object, extent));
   return true;
 }
 

@@ -14,13 +14,14 @@ import {
   StoreOutcome,
   TakeObjectBlocksRequest,
 } from "@holdfast/object-store";
+import { CacheNote, ObjectNote } from "@holdfast/on-demand";
 import { ExtentMessage, type Operation } from "@holdfast/volume";
 import type { MessageCodec } from "@holdfast/wire-format";
 import type { Handler, Service, ServiceContext } from "../service.ts";
 import { deleteObject, publishObject } from "./naming.ts";
 import type { ObjectChange } from "./object-change.ts";
 import type { Objects } from "./objects.ts";
-import { forgetExtent } from "./recording.ts";
+import { forgetExtent, recordExtents } from "./recording.ts";
 import { dropStore, putStore } from "./stores.ts";
 
 /** The writers of objects at one server. */
@@ -66,6 +67,7 @@ export class ObjectWriterService implements Service {
 
   /** Needs no margin: the number of stores is limited, and a store must open on a full volume. */
   #putStore(rid: bigint, request: PutStoreRequest): Promise<Uint8Array> {
+    checkNote(CacheNote, request.settings.note);
     return this.#objects.operate(rid, request, async (change) =>
       StoreOutcome.encode(await putStore(change, request)),
     );
@@ -88,11 +90,14 @@ export class ObjectWriterService implements Service {
     });
   }
 
-  async #record(rid: bigint, request: RecordExtentsRequest): Promise<Uint8Array> {
-    return RecordExtentsReply.encode(await this.#objects.record(rid, request));
+  #record(rid: bigint, request: RecordExtentsRequest): Promise<Uint8Array> {
+    return this.#objects.grow(rid, request, async (change) =>
+      RecordExtentsReply.encode(await recordExtents(change, rid, request)),
+    );
   }
 
   #publish(rid: bigint, request: PublishObjectRequest): Promise<Uint8Array> {
+    checkNote(ObjectNote, request.attributes.note);
     return this.#objects.grow(rid, request, async (change) =>
       ObjectHead.encode(await publishObject(change, { ...request, rid })),
     );
@@ -109,4 +114,9 @@ export class ObjectWriterService implements Service {
       );
     };
   }
+}
+
+/** Keeps a malformed note of a faulty member out of the tree, where it would end each reign that looks at the cache. */
+function checkNote<Note>(codec: MessageCodec<Note>, note: Uint8Array | undefined): void {
+  if (note !== undefined) codec.decode(note);
 }

@@ -58,6 +58,7 @@ test("a tree that has filled the volume gives its space back while its server go
 
 test("changes of a tree in quarantine leave room for a member that comes to fence", async () => {
   const stage = await ObjectStage.start(16 * MIB);
+  await stage.own.put("data", 512);
   const count = await fill(stage.own);
   await stage.failOver();
   await stage.own.takeForItems(16_384);

@@ -1,5 +1,9 @@
+import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree";
 import {
+  CACHE_NOTE_BYTES_MAX,
   NAME_PART_BYTES,
+  ObjectHead,
+  StoreEntry,
   ObjectCommand,
   ObjectRefusal,
   OpenObjectRequest,
@@ -128,26 +132,35 @@ test.each([
   expect(await stage.own.peer.ask(command, body)).toBeUndefined();
 });
 
-test("the longest attributes and settings are kept", async () => {
+test("the longest attributes and settings are kept, and leave room for the longest note", async () => {
   const { own } = await ObjectStage.start();
-  const [label, note] = ["x".repeat(255), new Uint8Array(64)];
+  const label = "x".repeat(255);
   const attributes = {
     size: 2 ** 50,
     modifiedMs: 2 ** 50,
     version: label,
     contentType: label,
     sha256: new Uint8Array(32),
-    note,
   };
-  const settings = { origin: "o".repeat(900), limitBytes: 2 ** 50, note };
+  const settings = { origin: "o".repeat(900), limitBytes: 2 ** 50 };
 
   await own.putStore("n".repeat(128), { settings });
   await own.putStore("n".repeat(128), { mayChange: false });
+  const head = await own.publish("n".repeat(1024), [], { attributes, isCached: true });
 
   expect((await own.stores()).stores[0]?.settings).toEqual(settings);
-  expect(await own.publish("n".repeat(1024), [], { attributes, isCached: true })).toMatchObject({
-    attributes,
-  });
+  expect(head.attributes).toEqual(attributes);
+  for (const { length } of [ObjectHead.encode(head), StoreEntry.encode({ id: 2 ** 50, settings })])
+    expect(length + CACHE_NOTE_BYTES_MAX).toBeLessThan(TREE_VALUE_BYTES_MAX);
+});
+
+test("a malformed note of a cache does not end the reign", async () => {
+  const stage = await ObjectStage.start();
+  const note = new Uint8Array(CACHE_NOTE_BYTES_MAX);
+
+  expect(await refusalOf(stage.own.putStore("s", { settings: { note } }))).toBe(Refusal.malformed);
+  expect(await refusalOf(stage.own.publish("a", [], { note, isCached: true }))).toBe(Refusal.malformed);
+  expect(await stage.audit()).toEqual(NO_OBJECTS);
 });
 
 test("a latecomer to a range of a cached object keeps its blocks, and a forgotten range can be filled again", async () => {

@@ -246,6 +246,7 @@ export class ObjectStage extends Stage {
     for (;;) {
       this.#tick ??= this.world.clock.advance(5).finally(() => (this.#tick = undefined));
       await this.#tick;
+      if (this.ended.length > 0) throw new Error("the reign has ended", { cause: this.ended[0] });
       if ((await Promise.race([ended, Promise.resolve()])) !== undefined) return await work;
     }
   }
