@@ -73,6 +73,14 @@ test("a process that crashes leaves no mount behind", async () => {
   expect(rig.isMounted).toBe(false);
 });
 
+test("mounting does not hang if PATH leads into the mount", async () => {
+  const rig = new MountRig();
+
+  expect(await rig.run(`PATH=$PWD/bin:$PATH; ${mountAnd('console.log("mounted"); process.exit()')}`)).toBe(
+    "mounted",
+  );
+});
+
 test("the mount of a killed process is removed by the next one", async () => {
   const rig = new MountRig();
   await rig.run(mountAnd('process.kill(process.pid, "SIGKILL")'));

@@ -7,7 +7,8 @@ export type CommandLine = readonly [string, ...string[]];
 
 /** System programs get no secrets, and speak English, since some of their messages are matched. */
 export const PROGRAM_ENVIRONMENT: { readonly PATH: string; readonly LC_ALL: string } = {
-  PATH: process.env["PATH"] ?? "/usr/bin:/bin",
+  // The user's PATH may lead into the mount, which cannot answer before these programs run.
+  PATH: `/usr/bin:/bin:${process.env["PATH"] ?? "/usr/local/bin"}`,
   LC_ALL: "C",
 };
 
