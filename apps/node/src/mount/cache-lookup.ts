@@ -48,7 +48,7 @@ async function givesWayToFolder(
   try {
     return (await askOrigin(cache, name, { signal })) ?? isPage;
   } catch (error) {
-    if (signal.aborted && options.signal?.aborted !== true) return false;
+    if (signal.aborted && options.signal?.aborted !== true) return isPage;
     throw error;
   }
 }
