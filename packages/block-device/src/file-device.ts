@@ -8,6 +8,7 @@
  */
 import { type PageCache, type WriteOptions, checkBytes } from "@holdfast/environment";
 import { invariant } from "@holdfast/environment";
+import { isPageAligned } from "@holdfast/wire-format";
 import type { AlignedPool } from "./aligned-pool.ts";
 import { checkRequest, checkWriteOptions, graver, reasonOf, requestError } from "./device-request.ts";
 import { closeDescriptor, readWhole, syncDescriptor, writeWhole } from "./file-handle.ts";
@@ -187,24 +188,24 @@ export class FileDevice implements OpenedBlockDevice {
     descriptor: number,
   ): Promise<void> {
     if (bytes.length === 0) return;
-    const { memory } = this.#pool;
-    const taken = this.#pool.take(bytes.length);
+    const taken = isPageAligned(bytes) ? undefined : this.#pool.take(bytes.length);
     const slot = taken instanceof Promise ? await taken : taken;
-    const transfer = { descriptor, memory, start: slot.start, lengthBytes: bytes.length, position };
+    const memory = slot === undefined ? bytes : this.#pool.memory;
+    const transfer = { descriptor, memory, start: slot?.start ?? 0, lengthBytes: bytes.length, position };
     try {
       if (verb === "write") {
-        memory.set(bytes, slot.start);
+        if (slot !== undefined) memory.set(bytes, slot.start);
         await writeWhole(transfer);
       } else {
         await readWhole(transfer);
-        bytes.set(memory.subarray(slot.start, slot.start + bytes.length));
+        if (slot !== undefined) bytes.set(memory.subarray(slot.start, slot.start + bytes.length));
       }
     } catch (cause) {
       const request = { verb, offsetBytes: BigInt(position), lengthBytes: bytes.length };
       const code = verb === "read" ? "ERR_HOLDFAST_DEVICE_READ" : "ERR_HOLDFAST_DEVICE_WRITE";
       throw requestError(code, this.url, request, reasonOf(cause), cause);
     } finally {
-      this.#pool.give(slot);
+      if (slot !== undefined) this.#pool.give(slot);
     }
   }
 }

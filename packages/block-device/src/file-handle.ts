@@ -25,7 +25,7 @@ export const syncDescriptor: (descriptor: number) => Promise<void> = promisify(
 /** A range of memory and the place on the device it belongs to. */
 export interface Transfer {
   readonly descriptor: number;
-  readonly memory: Buffer;
+  readonly memory: Uint8Array;
   readonly start: number;
   readonly lengthBytes: number;
   /** Byte offset on the device. */
@@ -44,7 +44,7 @@ export function writeWhole(transfer: Transfer): Promise<void> {
 
 type SystemCall = (
   descriptor: number,
-  memory: Buffer,
+  memory: Uint8Array,
   start: number,
   length: number,
   position: number,

@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { pattern, sameBytes } from "@holdfast/conformance";
+import { isPageAligned, makeLanes, webAssemblyHost, wideMixing } from "@holdfast/wire-format";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createVolumeFile, openBlockDevice } from "../src/index.ts";
 
@@ -159,3 +160,25 @@ test("a durable write to a local file tells when another opener can read it", as
   expect(sameBytes(found, pattern(4096, 3))).toBe(true);
   await Promise.all([writer.close(), reader.close()]);
 });
+
+test.each([0, 1])(
+  "bytes that lie %i bytes behind the start of a page are written and read",
+  async (shift) => {
+    const path = join(directory, `aligned-${shift}`);
+    await createVolumeFile(path, BigInt(MIB));
+    const device = await openBlockDevice(path);
+    const { buffer } = makeLanes(wideMixing, webAssemblyHost());
+    const [source, target] = [
+      new Uint8Array(buffer, 4096 + shift, 8192),
+      new Uint8Array(buffer, 16_384 + shift, 8192),
+    ];
+    source.set(source.map((_, index) => index % 251));
+
+    await device.write(4096n, source, { isDurable: false });
+    await device.read(4096n, target);
+    await device.close();
+
+    expect(isPageAligned(source)).toBe(shift === 0);
+    expect(Buffer.compare(source, target)).toBe(0);
+  },
+);

@@ -1,5 +1,6 @@
 import { BLOCK_BYTES, MIB } from "@holdfast/environment";
 import { ManualClock, MemoryDevice } from "@holdfast/memory-ports";
+import { isPageAligned } from "@holdfast/wire-format";
 import { expect, test } from "vitest";
 import {
   BufferPool,
@@ -129,4 +130,32 @@ test("the known extents of an object are bounded", () => {
     map.learn(offset, { extents: [{ offset, bytes: 1, start: 0n, lengthBlocks: 0, seal }], end: offset + 1 });
 
   expect([map.find(0), map.find(8999)?.offset]).toEqual([undefined, 8999]);
+});
+
+test("under sustained use buffers are reused and fit direct I/O, up to the size of the arena", () => {
+  const pool = new BufferPool();
+
+  const buffers = Array.from({ length: 66 }, () => pool.take(MIB - 1));
+  for (const buffer of buffers) pool.give(buffer);
+
+  const offsets = buffers.filter(isPageAligned).map(({ byteOffset }) => byteOffset);
+  expect(new Set(offsets).size).toBe(56);
+  expect(buffers.includes(pool.take(MIB))).toBe(true);
+  pool.clear();
+  expect(buffers.includes(pool.take(MIB))).toBe(false);
+});
+
+test("stalled readers share one budget for reading ahead, and lose their part after a second", async () => {
+  const { device, extents } = await write(DATA.subarray(0, BLOCK_BYTES), Infinity);
+  const reader = new ExtentReader(device, clock, new BufferPool());
+  let readsCount = 0;
+  device.onRead = () => void (readsCount += 1);
+  const crowd = async (): Promise<number> => {
+    for (let count = 0; count < 100; count += 1)
+      for (const extent of extents) reader.readAhead({ extent: { ...extent }, start: 0, end: BLOCK_BYTES });
+    await clock.advance(600);
+    return readsCount;
+  };
+
+  expect([await crowd(), await crowd(), await crowd()]).toEqual([16, 16, 32]);
 });

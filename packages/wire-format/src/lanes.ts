@@ -49,6 +49,13 @@ export function webAssemblyHost(): WebAssemblyHost | undefined {
   return (globalThis as { readonly WebAssembly?: WebAssemblyHost }).WebAssembly;
 }
 
+const alignedMemories: WeakSet<ArrayBufferLike> = new WeakSet();
+
+/** True if the bytes lie in the memory of some lanes, at a multiple of 4096. Direct I/O can then use them without a copy. */
+export function isPageAligned(bytes: Uint8Array): boolean {
+  return bytes.byteOffset % 4096 === 0 && alignedMemories.has(bytes.buffer);
+}
+
 /** The lanes of nothing: no two equal, so that words cannot change places unseen. */
 export function initialLanes(): Uint8Array {
   const view = new DataView(new ArrayBuffer(STRIPE_BYTES));
@@ -72,6 +79,7 @@ export function makeLanes(
   if (memory === undefined) return inJavaScript(mixing);
   const { mix } = new host.Instance(new host.Module(code), { lanes: { memory } }).exports;
   const { buffer } = memory;
+  alignedMemories.add(buffer);
   const scratch = new Uint8Array(buffer, STRIPE_BYTES, SCRATCH_BYTES);
   return {
     buffer,

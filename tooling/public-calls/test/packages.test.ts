@@ -438,7 +438,7 @@ describe("wire-format", () => {
     FrameParser array batchLength batchRecvSeq batchSeq binary blob bytes checkKey checkRange
     compareBytes copyRange counterAt crc32c crc32cOfView decodeFrame encodeFrame equalBytes
     formatHash frameBytesAt frameIdAt frameSpace framesChecksum hash128 initialLanes keyAfter
-    checkShortKey isKey nextKey previousKey
+    checkShortKey isKey isPageAligned nextKey previousKey
     keyBefore list makeLanes message openReferencedBlock optional parseFrame
     putCounter rangeHas rangesOverlap readVerified refTo resealBlock reusedFrame 
     string text toHex verifyBatch webAssemblyHost wideChecksum writeBatchHeader writeFrame

@@ -92,7 +92,7 @@ export class MemberObjects {
       client,
       ended,
       pins: new Pins(client, clock, log),
-      uploads: new Uploads({ ...options, ...writer, client, ended, onDone: used }),
+      uploads: new Uploads({ ...options, ...writer, client, ended, onUse: used }),
       extents: new ExtentReader(device, clock, buffers),
       onRead: used,
     };

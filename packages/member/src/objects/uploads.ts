@@ -45,8 +45,8 @@ export interface UploadPorts extends WriterPorts {
   readonly cryptography: Cryptography;
   /** Aborts when the member leaves. */
   readonly ended: AbortSignal;
-  /** Called after each upload. */
-  readonly onDone: () => void;
+  /** Called whenever buffers have been used. */
+  readonly onUse: () => void;
 }
 
 /** A put or an append. */
@@ -118,14 +118,14 @@ export class Uploads {
     signal: AbortSignal | undefined,
     work: (reader: SourceReader, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    const { clock, ended, onDone } = this.#ports;
+    const { clock, ended, onUse } = this.#ports;
     const stop = makeAborter();
     const reader = new SourceReader(source, clock, stop.signal);
     const watches = [signal, ended].map((cause) => onAbort(cause, () => stop.abort(cause?.reason)));
     const running = work(reader, stop.signal).finally(() => {
       this.#running.delete(running);
       for (const unwatch of watches) unwatch();
-      onDone();
+      onUse();
     });
     this.#running.add(running);
     try {
@@ -150,6 +150,7 @@ export class Uploads {
       size: totalBytes,
       signal,
       onBytes: (bytes) => {
+        this.#ports.onUse();
         digest?.update(bytes);
         doneBytes += bytes.length;
         onProgress?.({ doneBytes, totalBytes });

@@ -129,8 +129,11 @@ export class ExtentReader {
       const pieces = await this.#pieces.read(extent, first, final);
       if (pieces !== undefined) {
         const { buffer, verifiedBytes } = pieces;
-        if (verifiedBytes > 0) sink(buffer.subarray(start - first, Math.min(verifiedBytes, end - first)));
-        this.#buffers.give(buffer);
+        try {
+          if (verifiedBytes > 0) sink(buffer.subarray(start - first, Math.min(verifiedBytes, end - first)));
+        } finally {
+          this.#buffers.give(buffer);
+        }
         if (verifiedBytes > 0) return undefined;
       }
       if (attempt < READ_ATTEMPTS) continue;
@@ -146,7 +149,11 @@ export class ExtentReader {
 
   #load({ extent, start, end }: ExtentRange): Window {
     const loaded = this.#pieces.read(extent, start, end).then(
-      (pieces) => (pieces?.verifiedBytes === end - start ? pieces.buffer : undefined),
+      (pieces) => {
+        if (pieces === undefined || pieces.verifiedBytes === end - start) return pieces?.buffer;
+        this.#buffers.give(pieces.buffer);
+        return undefined;
+      },
       // The failure may lie outside a reader's range. Each reader repeats the read for its own pieces, and gets the error there.
       () => undefined,
     );

@@ -126,11 +126,24 @@ export class ObjectWriter {
     const { buffers, limits } = this.#ports;
     const wantedBytes = Math.min(limits.writeBytes, (this.#size ?? Infinity) - this.#doneBytes);
     const buffer = buffers.take(wantedBytes);
+    try {
+      const length = await this.#gather(source, buffer.subarray(0, wantedBytes));
+      this.#check();
+      this.#job.onBytes?.(buffer.subarray(0, length));
+      if (this.#doneBytes + length <= limits.inlineBytesMax) this.#keepInline(buffer.slice(0, length));
+      else await this.#store(buffer.fill(0, length, wholeBlocks(length) * BLOCK_BYTES), length);
+    } finally {
+      void Promise.all(this.#writes).then(() => buffers.give(buffer));
+    }
+  }
+
+  /** Fills `buffer` unless the source ends first, and learns or checks the size. */
+  async #gather(source: SourceReader, buffer: Uint8Array): Promise<number> {
     let length = 0;
     let hasMore = true;
-    while (hasMore && length < wantedBytes) {
+    while (hasMore && length < buffer.length) {
       this.#check();
-      const bytes = source.take(wantedBytes - length);
+      const bytes = source.take(buffer.length - length);
       buffer.set(bytes, length);
       length += bytes.length;
       hasMore = await source.hasMore();
@@ -138,11 +151,7 @@ export class ObjectWriter {
     const end = this.#doneBytes + length;
     if (!hasMore) this.#size ??= end;
     if (hasMore === (end === this.#size)) throw this.#wrongSize(hasMore ? "more" : `only ${end}`);
-    this.#check();
-    this.#job.onBytes?.(buffer.subarray(0, length));
-    if (end <= limits.inlineBytesMax) this.#keepInline(buffer.slice(0, length));
-    else await this.#store(buffer.fill(0, length, wholeBlocks(length) * BLOCK_BYTES), length);
-    void Promise.all(this.#writes).then(() => buffers.give(buffer));
+    return length;
   }
 
   #keepInline(seal: Uint8Array): void {

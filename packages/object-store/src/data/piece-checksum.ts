@@ -7,6 +7,7 @@
 import {
   type FrameSpace,
   initialLanes,
+  type Lanes,
   makeLanes,
   STRIPE_BYTES,
   webAssemblyHost,
@@ -16,16 +17,27 @@ import {
 
 type Checksum = (space: FrameSpace, start: number, end: number) => bigint;
 
-let checksum: Checksum | undefined;
+/** The start of their memory belongs to the lanes. */
+const LANES_BYTES: number = 64 * 1024;
+
+const inPlace: WeakMap<ArrayBufferLike, Checksum> = new WeakMap();
+let byCopy: Checksum | undefined;
 
 /** The checksum of the bytes `start..end`. */
 export function pieceChecksum(space: FrameSpace, start: number, end: number): bigint {
-  checksum ??= makeChecksum();
+  const checksum =
+    inPlace.get(space.buffer) ?? (byCopy ??= checksumBy(makeLanes(wideMixing, webAssemblyHost())));
   return checksum(space, start, end);
 }
 
-function makeChecksum(): Checksum {
-  const { buffer, mix } = makeLanes(wideMixing, webAssemblyHost());
+/** Memory that the checksum and direct I/O use without a copy. Empty where there is no WebAssembly. */
+export function pieceMemory(sizeBytes: number): Uint8Array {
+  const lanes = makeLanes(wideMixing, webAssemblyHost(), LANES_BYTES + sizeBytes);
+  inPlace.set(lanes.buffer, checksumBy(lanes));
+  return new Uint8Array(lanes.buffer).subarray(LANES_BYTES);
+}
+
+function checksumBy({ buffer, mix }: Lanes): Checksum {
   const view = new DataView(buffer);
   const state = new Uint8Array(buffer, 0, 2 * STRIPE_BYTES);
   const initial = initialLanes();

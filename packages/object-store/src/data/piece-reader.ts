@@ -49,6 +49,9 @@ export class PieceReader {
         blockOffset(extent.start) + BigInt(start),
         buffer.subarray(0, wholeBlocks(length) * BLOCK_BYTES),
       );
+    } catch (error) {
+      this.#buffers.give(buffer);
+      throw error;
     } finally {
       this.#reading.give(weight);
     }
