@@ -126,3 +126,4 @@ export {
   willSeeEnd,
 } from "@holdfast/volume";
 export { type CompactorLimits, DEFAULT_COMPACTOR_LIMITS, NOBODY } from "@holdfast/server";
+export { loadObjects } from "./objects/load-objects.ts";

@@ -77,7 +77,8 @@ import type { LockClientDriver } from "./locks/locking.ts";
 import { createNamedLocks } from "./locks/named-locks.ts";
 import { TENURE_MS } from "./locks/tenures.ts";
 import type { OpenMemberOptions } from "./member.ts";
-import { MemberObjects } from "./objects/member-objects.ts";
+import { loadObjects } from "./objects/load-objects.ts";
+import type { MemberObjects } from "./objects/member-objects.ts";
 import { Reign } from "./reign.ts";
 import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch } from "@holdfast/server";
 
@@ -166,6 +167,7 @@ export class MemberParts {
   #hasWarnedOfCopy = false;
   #store: ItemStore | undefined;
   #objects: MemberObjects | undefined;
+  #areObjectsClosed = false;
   #cancelCheck: Cancel = () => {};
   /** True once the farewell was answered and no write of this member can still land. */
   #isForgotten = false;
@@ -276,8 +278,10 @@ export class MemberParts {
   }
 
   /** The object stores, created at their first use. */
-  get objects(): MemberObjects {
-    this.#objects ??= new MemberObjects({
+  async objects(): Promise<MemberObjects> {
+    const Objects = await loadObjects();
+    if (this.#areObjectsClosed) throw new ClosedError();
+    this.#objects ??= new Objects({
       ...this.#options,
       link: this.link,
       doubtful: this.#writes.doubtful,
@@ -288,6 +292,7 @@ export class MemberParts {
 
   /** Ends the use of objects, if there was any. */
   async closeObjects(): Promise<void> {
+    this.#areObjectsClosed = true;
     await this.#objects?.close();
   }
 

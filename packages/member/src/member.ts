@@ -264,17 +264,17 @@ export class Member {
 
   /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
   async objects(name: string, options?: ObjectStoreOptions): Promise<ObjectStore> {
-    return await this.#objects.open(name, options);
+    return await (await this.#parts.objects()).open(name, options);
   }
 
   /** All object stores, in the order of their names. */
   async objectStores(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]> {
-    return await this.#objects.list(options);
+    return await (await this.#parts.objects()).list(options);
   }
 
   /** Drops a store with all its objects, for good; false if there was none. Its space returns in the background. */
   async dropObjectStore(name: string, options?: WaitOptions): Promise<boolean> {
-    return await this.#objects.drop(name, options);
+    return await (await this.#parts.objects()).drop(name, options);
   }
 
   /** Returns the local state, without a request to the server. */
@@ -364,11 +364,6 @@ export class Member {
   /** Leaves without a farewell, as in a crash. All pending calls fail. */
   async abandon(): Promise<void> {
     await this.#parts.abandon();
-  }
-
-  get #objects(): MemberParts["objects"] {
-    if (this.#closing !== undefined) throw new ClosedError();
-    return this.#parts.objects;
   }
 
   async #close({ signal }: CloseOptions): Promise<void> {

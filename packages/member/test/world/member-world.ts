@@ -4,9 +4,17 @@
 import { type Cryptography, MIB, utf8 } from "@holdfast/environment";
 import { ManualClock, MemoryNetwork, SeededRandom, MemoryDevice } from "@holdfast/memory-ports";
 import { createHash, createHmac } from "node:crypto";
-import { formatVolume, type Member, openMember, type OpenMemberOptions } from "../../src/index.ts";
+import {
+  formatVolume,
+  loadObjects,
+  type Member,
+  openMember,
+  type OpenMemberOptions,
+} from "../../src/index.ts";
 import type { EventLoop } from "./event-loop.ts";
 import { Host } from "./host.ts";
+
+await loadObjects();
 
 /** A member and the process it lives in. */
 export interface TestMember {

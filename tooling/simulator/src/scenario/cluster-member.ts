@@ -6,6 +6,7 @@ import {
   formatVolume,
   layoutFor,
   NOBODY,
+  loadObjects,
   openMember,
   quorumRegionOf,
   RenewRefusedError,
@@ -39,6 +40,9 @@ import type {
 } from "./cluster.ts";
 import { DatasetLoad } from "./dataset-load.ts";
 import { RecordWatch } from "./record-watch.ts";
+
+// Nothing may be loaded while virtual time runs.
+await loadObjects();
 
 /** Audits of one run beside the last: every so many commits. */
 const COMMITS_PER_AUDIT = 100;
