@@ -152,6 +152,15 @@ test("names take turns when all claims are in use", () => {
   expect(rig.grants.slice(8, 12).map(({ name }) => name)).toContain("object-4");
 });
 
+test("a claim whose answer is being committed makes room for the next, and answers nobody yet", () => {
+  const rig = new Rig(1n);
+  rig.describe(1n);
+  const { claim } = rig.last;
+  for (let object = 1; object <= 9; object += 1) rig.want(1n, { object });
+  rig.post({ type: "committing", rid: 1n, claim });
+  expect([rig.grants.length, rig.replies.size]).toEqual([9, 0]);
+});
+
 test("a cache has at most 32 claims, however many members ask", () => {
   const rids = Array.from({ length: 40 }, (_, index) => BigInt(index + 1));
   const rig = new Rig(...rids);

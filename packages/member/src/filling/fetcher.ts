@@ -93,7 +93,12 @@ export class Fetcher {
     if (this.#role !== "none")
       link.notify(
         ClaimCommand.offer,
-        OfferRequest.encode({ store: link.store, role: "none", stallMs: limits.stallMs }),
+        OfferRequest.encode({
+          store: link.store,
+          serial: this.#offersCount + 1,
+          role: "none",
+          stallMs: limits.stallMs,
+        }),
       );
     this.#failure ??= { error };
     this.#stop(error);
@@ -113,7 +118,12 @@ export class Fetcher {
     const { link, limits } = this.#options;
     this.#offersCount += 1;
     const own = this.#offersCount;
-    const body = OfferRequest.encode({ store: link.store, role: this.#role, stallMs: limits.stallMs });
+    const body = OfferRequest.encode({
+      store: link.store,
+      serial: own,
+      role: this.#role,
+      stallMs: limits.stallMs,
+    });
     try {
       while (own === this.#offersCount) {
         const { term, claims } = OfferReply.decode(await link.request(ClaimCommand.offer, body));

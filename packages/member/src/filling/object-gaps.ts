@@ -48,11 +48,11 @@ export class ObjectGaps implements Gaps {
   missing(start: number, end: number, options: FetchOptions): Promise<void> {
     this.#hasHoles = true;
     const { pieceBytesMin } = this.#cache.ports.limits;
-    return this.fetch(this.#ahead.widen({ start, end: Math.min(end, start + pieceBytesMin) }), options);
+    return this.demand(this.#ahead.widen({ start, end: Math.min(end, start + pieceBytesMin) }), options);
   }
 
   /** Has a range fetched, and waits for its first byte. */
-  async fetch(range: AheadRange, options: FetchOptions): Promise<void> {
+  async demand(range: AheadRange, options: FetchOptions): Promise<void> {
     await this.#cache.wait(this.#wish(range), options);
   }
 

@@ -43,7 +43,7 @@ export async function warmObject(
     const { extents } = await client.locate({ object: gaps.head.id, start: at, end }, { place, signal });
     for (const { offset, bytes } of extents) if (offset <= at) at = Math.min(end, offset + bytes);
     const aheadEnd = Math.min(end, roundDown(at + limits.aheadBytesMax, limits.pieceBytesMax));
-    if (at === from) await gaps.fetch({ start: at, end: aheadEnd, runStart: start }, options);
+    if (at === from) await gaps.demand({ start: at, end: aheadEnd, runStart: start }, options);
     else onProgress?.({ doneBytes: at - start, totalBytes });
   }
 }

@@ -55,11 +55,11 @@ test("a lowered limit takes effect at once, and a reader of the reused blocks ge
 
 test("names without data do not pile up in a limited cache", () =>
   withCache({ limitBytes: MIB }, async ({ origin, cache, sleep }) => {
-    const names = Array.from({ length: 1030 }, (_, index) => String(index));
+    const names = Array.from({ length: 262 }, (_, index) => String(index));
     for (const name of names) origin.objects.set(name, { size: 0, version: "v", bytes: Buffer.alloc(0) });
     await Promise.all(names.map((name) => cache.stat(name)));
     await sleep(10);
-    expect((await cache.usage()).objectsCount).toBe(1024);
+    expect((await cache.usage()).objectsCount).toBe(256);
   }));
 
 test("an object that is deleted during its fetch is still read whole", () =>

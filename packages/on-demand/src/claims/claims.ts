@@ -125,6 +125,11 @@ export class Claims {
         if (held !== undefined) this.#timers.set(held.task, this.#now + held.holder.stallMs);
         return;
       }
+      case "committing": {
+        const held = this.#heldBy(event.rid, event.claim);
+        if (held !== undefined) this.#scheduler.release(held.task);
+        return;
+      }
       case "reported":
         return this.#report(event);
       case "recorded":

@@ -51,6 +51,8 @@ export type ClaimsEvent =
       readonly failure?: FetchFailure | undefined;
       readonly page?: OriginPage | undefined;
     }
+  /** The origin has answered, and the answer is being committed. The member is free for another claim meanwhile. */
+  | { readonly type: "committing"; readonly rid: bigint; readonly claim: number }
   /** A commit holds these bytes, whoever fetched them. */
   | { readonly type: "recorded"; readonly object: number; readonly range: ByteRange }
   | { readonly type: "object-dropped"; readonly object: number }

@@ -155,28 +155,37 @@ export class Scheduler {
     if (this.#claimed.size >= CACHE_CLAIMS_MAX * share) return undefined;
     let best: Choice | undefined;
     for (const fetcher of this.#fetchers.values()) {
-      const queue = fetcher.queues[lane];
-      if (queue.first === undefined) continue;
       if (fetcher.claims.size >= (best?.fetcher.claims.size ?? MEMBER_CLAIMS_MAX * share)) continue;
+      const queue = fetcher.queues[lane];
+      let task = queue.first;
+      if (task === undefined) continue;
       if ([...fetcher.claims.values()].filter((held) => held === lane).length >= claimsMax) continue;
-      if (!this.#admits(fetcher, queue.first)) queue.rotate(queue.first.question.name);
-      if (this.#admits(fetcher, queue.first)) best = { task: queue.first, fetcher };
+      if (!this.#admits(fetcher, task)) {
+        queue.rotate(task.question.name);
+        task = queue.first;
+      }
+      if (task !== undefined && this.#admits(fetcher, task)) best = { task, fetcher };
     }
     return best;
   }
 
   #admits(fetcher: Fetcher, task: Task): boolean {
-    const siblings = [...this.#claimed.keys()].filter(({ question }) => question.name === task.question.name);
-    const ownCount = siblings.filter((sibling) => fetcher.claims.has(sibling)).length;
-    if (ownCount >= MEMBER_CLAIMS_MAX * CROWD_SHARE || siblings.length >= CACHE_CLAIMS_MAX * CROWD_SHARE)
-      return false;
     const shareBytes = this.capacityBytes * FETCHING_SHARE;
     // An object without ranges is one claim of any length, which must not shut out all others.
-    const weightOf = ({ nextBytes }: Task): number => Math.min(nextBytes, shareBytes);
-    const bytes = [...this.#claimed.keys(), task].reduce((sum, each) => sum + weightOf(each), 0);
+    let bytes = Math.min(task.nextBytes, shareBytes);
+    let siblingsCount = 0;
+    let ownCount = 0;
+    for (const other of this.#claimed.keys()) {
+      bytes += Math.min(other.nextBytes, shareBytes);
+      if (other.question.name !== task.question.name) continue;
+      siblingsCount += 1;
+      if (fetcher.claims.has(other)) ownCount += 1;
+    }
+    if (ownCount >= MEMBER_CLAIMS_MAX * CROWD_SHARE || siblingsCount >= CACHE_CLAIMS_MAX * CROWD_SHARE)
+      return false;
     // The first fetch of an awaited name may exceed the share, so that one slow object does not hold up a small cache.
     return (
-      task.nextBytes === 0 || bytes <= shareBytes * (siblings.length === 0 && task.waiters.size > 0 ? 2 : 1)
+      task.nextBytes === 0 || bytes <= shareBytes * (siblingsCount === 0 && task.waiters.size > 0 ? 2 : 1)
     );
   }
 }

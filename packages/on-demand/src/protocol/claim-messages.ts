@@ -20,6 +20,8 @@ export const MEMBER_CLAIMS_MAX = 8;
 /** Offers to fetch. The server answers when it has claims, or when the next offer replaces this one. */
 export interface OfferRequest {
   readonly store: number;
+  /** Grows with each change of role, because a later offer may overtake an earlier one at the server. */
+  readonly serial: number;
   readonly role: FetcherRole;
   /** A claim of the sender ends after this long without a renewal. */
   readonly stallMs: number;
@@ -28,6 +30,7 @@ export interface OfferRequest {
 /** Codec of {@link OfferRequest}. */
 export const OfferRequest: MessageCodec<OfferRequest> = message<OfferRequest>("OfferRequest", {
   store: uint53,
+  serial: uint53,
   role: fetcherRole,
   stallMs: uint53,
 });

@@ -130,9 +130,10 @@ export class ClaimService implements Service {
 
   async #offer(rid: bigint, request: OfferRequest): Promise<Uint8Array> {
     if (request.stallMs === 0) throw new RangeError("a claim lasts at least 1 ms");
-    const claims = await this.#within(rid, request.store, ({ driver }) => ({
-      answer: driver.offer(rid, request),
-    }));
+    const known = this.#caches.get(request.store);
+    // An offer need not wait for the commit in progress.
+    const claims = await (known?.driver.offer(rid, request) ??
+      this.#within(rid, request.store, ({ driver }) => ({ answer: driver.offer(rid, request) })));
     return OfferReply.encode({ term: this.#context.leadership.term, claims });
   }
 

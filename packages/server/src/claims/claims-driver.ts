@@ -73,6 +73,7 @@ export class ClaimsDriver {
   /** Resolves with the member's next claims, or with none when another offer replaces this one. */
   offer(rid: bigint, offer: OfferRequest): Promise<readonly Claim[]> {
     const peer = this.#peer(rid);
+    if (offer.serial < (peer.offer?.serial ?? 0)) return Promise.resolve([]);
     const poll = deferred<readonly Claim[]>();
     peer.poll?.resolve([]);
     peer.offer = offer;

@@ -13,7 +13,7 @@ import { commitChange, discard, punch, unlessFull } from "./cache-changes.ts";
 import type { Uses } from "./uses.ts";
 
 /** A limited cache keeps one name for each block of its limit, but at least this many. Names without data take space too. */
-const NAMES_MIN = 1024;
+const NAMES_MIN = 256;
 
 /** A name without data is not evicted for bytes during this time, because its reader is about to open it. */
 const NEW_NAME_MS = 10_000;

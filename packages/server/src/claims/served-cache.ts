@@ -115,6 +115,7 @@ export class ServedCache {
     let { failure } = report;
     const claim = this.driver.machine.held(rid, id.claim);
     if (claim === undefined) return;
+    if (description !== undefined) this.driver.post({ type: "committing", rid, claim: id.claim });
     try {
       if (description !== undefined || failure?.kind === "not-found" || failure?.kind === "changed")
         await withSpace(compactor, false, () =>
