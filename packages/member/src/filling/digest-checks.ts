@@ -48,6 +48,7 @@ export class DigestChecks {
     const check = this.#join(head);
     if (check === undefined) return inner;
     let readBytes = 0;
+    let hasSeenEnd = false;
     let isClosed = false;
     const pass = async (
       offset: number,
@@ -56,9 +57,13 @@ export class DigestChecks {
     ): Promise<void> => {
       this.#absorb(check, { offset, bytes, size: inner.size });
       readBytes += bytes.length;
+      const isAtEnd = offset + bytes.length === inner.size;
+      hasSeenEnd ||= isAtEnd;
       // Parallel reads finish out of order, so the hash may have been left behind. A look at the two ends must not fetch everything.
       const isWholeRead =
-        offset + bytes.length === inner.size && check.hashedBytes > 0 && readBytes > inner.size / 2;
+        hasSeenEnd &&
+        check.hashedBytes > 0 &&
+        (isAtEnd ? readBytes > inner.size / 2 : readBytes >= inner.size);
       if (isWholeRead) await this.#catchUp(check, inner, { signal, onWait });
       if (check.refutation === undefined) return;
       await cancellable(check.refutation, signal, "the read");

@@ -156,6 +156,14 @@ test("a large object that contradicts its digest is never read to its end, and i
     expect(digest(await strict.read("a"))).toBe(sum);
   }));
 
+test("a wrong digest is noticed also when the end of the object is read first", () =>
+  withCache({}, async ({ origin, cache }) => {
+    origin.set("a", 8 * PIECE, { sha256: "0".repeat(64) });
+    const object = await cache.open("a");
+    await object.read(4 * PIECE, new Uint8Array(4 * PIECE));
+    expect(await failure(object.read(0, new Uint8Array(4 * PIECE)))).toBe("ORIGIN_INVALID");
+  }));
+
 test("damage on the volume is fetched again", () =>
   withCache({}, async ({ world, origin, cache }) => {
     const sum = origin.set("a", MIB);
