@@ -120,12 +120,7 @@ export class ManifestView {
     for (const level of this.#levels.slice(1)) {
       const { from, to } = positionsOf(range, level);
       if (from >= to) continue;
-      walks.push({
-        *[Symbol.iterator]() {
-          for (let step = 0; step < to - from; step += 1)
-            yield level.get(isReverse ? to - 1 - step : from + step) as SegmentRef; // within the level
-        },
-      });
+      walks.push({ [Symbol.iterator]: () => walk(level, from, to, isReverse) });
     }
     return walks;
   }
@@ -252,4 +247,10 @@ function corrupt(ref: SegmentRef, reason: string): ManifestError {
     level: ref.level,
     segment: ref.id,
   });
+}
+
+/** Not nested in its caller: each new generator function gets a prototype of its own, which is slow to make and to use. */
+function* walk(level: Level, from: number, to: number, isReverse: boolean): Generator<SegmentRef> {
+  for (let step = 0; step < to - from; step += 1)
+    yield level.get(isReverse ? to - 1 - step : from + step) as SegmentRef; // within the level
 }

@@ -69,6 +69,7 @@ export async function* scanPages(
   const isReverse = options.isReverse === true;
   const ordered = isReverse ? ranges.toReversed() : ranges;
   const keeping: Keeping = { bytesLeft: sources.cache.scanBytesMax };
+  const keepingSources = { keeping, ...sources };
   let remaining = options.limit ?? Infinity;
   let prefetched = 0;
   for (let index = 0; index < ordered.length && remaining > 0; index += 1) {
@@ -76,10 +77,7 @@ export async function* scanPages(
     prefetch(sources, ordered.slice(Math.max(prefetched, index + 1), to));
     prefetched = Math.max(prefetched, to);
     const part = ordered[index] as CachedRange;
-    for await (const page of scanLockRange({ ...sources, keeping }, range, part, {
-      ...options,
-      limit: remaining,
-    })) {
+    for await (const page of scanLockRange(keepingSources, range, part, options, remaining)) {
       remaining -= page.length;
       yield page;
     }
@@ -104,13 +102,14 @@ async function* scanLockRange(
   sources: ScanSources & { readonly keeping: Keeping },
   wanted: KeyRange,
   part: CachedRange,
-  options: ScanOptions & { readonly limit: number },
+  options: ScanOptions,
+  limit: number,
 ): AsyncGenerator<readonly ScanItem[]> {
   const { ports, cache } = sources;
   const isReverse = options.isReverse === true;
   const retry = new StaleRetry(ports, sources.segments);
   let left: KeyRange | undefined = intersection(wanted, part.range);
-  let remaining = options.limit;
+  let remaining = limit;
   while (left !== undefined && remaining > 0) {
     sources.check();
     const hold =

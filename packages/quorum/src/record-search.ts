@@ -157,7 +157,7 @@ function newestOf(use: QuorumRegion, reading: SlotReading, place: TermPlace): Re
   if (isLeftOut(slots)) return { type: "none" };
   let newest: CommitRecord | undefined;
   for (const half of [0n, 1n]) {
-    const finding = readHalf(use, reading, { ...place, half });
+    const finding = readHalf(use, reading, { half, ...place });
     if (finding === "corrupt") return isHalfPrepared(slots) ? { type: "none" } : { type: "corrupt", term };
     if (finding !== "empty" && (newest === undefined || finding.seq > newest.seq)) newest = finding;
   }

@@ -102,7 +102,7 @@ export function sealRecord(
 ): Uint8Array {
   const { term, seq, writer, address, payload, terms } = record;
   const plain = { hash: NO_HASH, address, payload };
-  const body = terms === undefined ? RecordBody.encode(plain) : LimitedRecordBody.encode({ ...plain, terms });
+  const body = terms === undefined ? RecordBody.encode(plain) : LimitedRecordBody.encode({ terms, ...plain });
   body.set(hashOf(record, body));
   const type = terms === undefined ? BlockType.record : BlockType.limitedRecord;
   return sealBlock({ fsid: place.fsid, address: place.block, term, writer, seq, type }, body);
@@ -119,21 +119,24 @@ export function readRecord({ header, payload }: OpenedBlock): CommitRecord | und
   const { term, seq, writer } = header;
   if (compareBytes(hashOf({ term, seq, writer }, payload), payload.subarray(0, HASH128_BYTES)) !== 0)
     return undefined;
-  const { hash: _, ...body } = codec.decode(payload);
-  return { term, seq, writer, ...body };
+  const body: Omit<CommitRecord, "term" | "seq" | "writer"> = codec.decode(payload);
+  const { address, terms } = body;
+  return terms === undefined
+    ? { term, seq, writer, address, payload: body.payload }
+    : { term, seq, writer, terms, address, payload: body.payload };
 }
 
 const NO_HASH = new Uint8Array(HASH128_BYTES);
 const IDENTITY_BYTES = 24;
 /** Used again for each hash: a walk reads dozens of records, and new memory costs as much as hashing it. */
 const HASHED = new Uint8Array(IDENTITY_BYTES + BLOCK_PAYLOAD_BYTES);
+const HASHED_VIEW = new DataView(HASHED.buffer);
 
 function hashOf(identity: Pick<CommitRecord, "term" | "seq" | "writer">, body: Uint8Array): Uint8Array {
   const hashed = HASHED.subarray(0, IDENTITY_BYTES + body.length - HASH128_BYTES);
-  const view = new DataView(hashed.buffer);
-  view.setBigUint64(0, identity.term, true);
-  view.setBigUint64(8, identity.seq, true);
-  view.setBigUint64(16, identity.writer, true);
+  HASHED_VIEW.setBigUint64(0, identity.term, true);
+  HASHED_VIEW.setBigUint64(8, identity.seq, true);
+  HASHED_VIEW.setBigUint64(16, identity.writer, true);
   hashed.set(body.subarray(HASH128_BYTES), IDENTITY_BYTES);
   return hash128(hashed);
 }

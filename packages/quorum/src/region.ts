@@ -147,13 +147,16 @@ export function bankOf(region: QuorumRegion, lap: number, bank: number): QuorumR
   const skipped = bankStart(region, bank);
   const blocks = 2n * BigInt(skipped);
   return {
-    ...region,
+    fsid: region.fsid,
+    hintsBlock: region.hintsBlock,
+    hintsCount: region.hintsCount,
     slotsBlock: region.slotsBlock + blocks,
     recordsBlock: region.recordsBlock + blocks,
     recordsCopyBlock: region.recordsCopyBlock + blocks,
     termsMax: bankStart(region, bank + 1) - skipped,
     termBase: region.termBase + BigInt(lap) * BigInt(region.termsMax) + BigInt(skipped),
     generation: region.generation + lap,
+    ...(region.extents === undefined ? undefined : { extents: region.extents }),
   };
 }
 

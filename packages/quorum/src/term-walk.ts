@@ -221,13 +221,14 @@ export class TermWalk {
   #afterLocate({ ranges }: ReadBlocks, { blocks }: BlocksRead): ReadBlocks {
     const area = this.#area;
     let newest = bankOf(area, 0, 0);
+    const alone = { ...area, extents: [] };
     let index = 0;
     for (const range of ranges) {
       for (let offset = 0; offset < range.count; offset += 1) {
         const term = claimedTerm(area, range.address + BigInt(offset), blocks[index]);
         index += 1;
         if (term < firstTerm(area)) continue;
-        const use = useOf({ ...area, extents: [] }, term);
+        const use = useOf(alone, term);
         if (use.termBase > newest.termBase) newest = use;
         // A claim behind the seam proves that it was opened.
         if (this.#closed !== undefined && use.termBase >= this.#closed.window.last) this.#closed = undefined;

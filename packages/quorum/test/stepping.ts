@@ -33,9 +33,9 @@ export function readSome(
   draw: Draw,
   partlyOneIn: number,
 ): BlocksRead | undefined {
-  const addresses = io.ranges.flatMap(({ address, count }) =>
-    Array.from({ length: count }, (_, index) => address + BigInt(index)),
-  );
+  const addresses: bigint[] = [];
+  for (const { address, count } of io.ranges)
+    for (let index = 0; index < count; index += 1) addresses.push(address + BigInt(index));
   const left = addresses.map((_, index) => index).filter((index) => !got.has(index));
   if (draw(2) === 0) left.reverse();
   const count = draw(partlyOneIn) === 0 ? 1 + draw(left.length) : left.length;

@@ -57,7 +57,8 @@ export class NodeBatch {
 
   /** Seals a node for its place; nothing is on the device before {@link write}. */
   add(address: bigint, seq: bigint, payload: Uint8Array): BlockRef {
-    const block = sealBlock({ ...this.#identity, address, seq, type: BlockType.treeNode }, payload);
+    const { fsid, term, writer } = this.#identity;
+    const block = sealBlock({ fsid, term, writer, address, seq, type: BlockType.treeNode }, payload);
     this.#blocks.push({ address, block });
     return refTo(block);
   }

@@ -119,7 +119,7 @@ export const NO_BLOCK: BlockRef = { address: 0n, seq: 0n, hash: new Uint8Array(H
  * @throws RangeError when the payload is longer than {@link BLOCK_PAYLOAD_BYTES}.
  */
 export function sealBlock(identity: BlockIdentity, payload: Uint8Array): Uint8Array {
-  objectWith()("identity", identity);
+  checkObject("identity", identity);
   checkBytes("payload", payload);
   checkLength(payload.length);
   const block = new Uint8Array(BLOCK_BYTES);
@@ -145,6 +145,7 @@ export function resealBlock(identity: BlockIdentity, length: number, block: Uint
 }
 
 const RESERVED = new Uint8Array(12);
+const checkObject = objectWith();
 
 function checkLength(payloadBytes: number): void {
   if (payloadBytes > BLOCK_PAYLOAD_BYTES)
@@ -158,7 +159,7 @@ function checkLength(payloadBytes: number): void {
  */
 export function openBlock(block: Uint8Array, expected: BlockExpectation): OpenedBlock {
   checkBytes("block", block);
-  objectWith()("expected", expected);
+  checkObject("expected", expected);
   const { address } = expected;
   if (block.length !== BLOCK_BYTES) {
     throw new BlockError(
@@ -191,7 +192,7 @@ export function openBlock(block: Uint8Array, expected: BlockExpectation): Opened
   const payloadEnd = BlockHeader.sizeBytes + header.length;
   if (
     header.length > BLOCK_PAYLOAD_BYTES ||
-    header.reserved.some((value) => value !== 0) ||
+    compareBytes(header.reserved, RESERVED) !== 0 ||
     zerosStart > payloadEnd
   ) {
     throw new BlockError(
@@ -213,7 +214,7 @@ export function openReferencedBlock(
   ref: BlockRef,
   expected: Omit<BlockExpectation, "address">,
 ): OpenedBlock {
-  const opened = openBlock(block, { ...expected, address: ref.address });
+  const opened = openBlock(block, { fsid: expected.fsid, address: ref.address, types: expected.types });
   if (opened.header.seq !== ref.seq || compareBytes(hash128(block), ref.hash) !== 0) {
     throw new BlockError(
       "ERR_HOLDFAST_BLOCK_STALE",

@@ -152,7 +152,10 @@ export function list<T>(of: Field<T>, maxCount: number): Field<readonly T[]> {
     read(view, offset) {
       const count = view.getUint16(offset, true);
       if (count > maxCount) throw new RangeError(`count ${count} exceeds ${maxCount}`);
-      return Array.from({ length: count }, (_, index) => of.read(view, offset + 2 + index * of.sizeBytes));
+      const values: T[] = [];
+      for (let index = 0; index < count; index += 1)
+        values.push(of.read(view, offset + 2 + index * of.sizeBytes));
+      return values;
     },
   };
 }

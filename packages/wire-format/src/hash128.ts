@@ -17,7 +17,11 @@ export const HASH128_BYTES = 16;
 export function hash128(bytes: Uint8Array): Uint8Array {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const length = bytes.length;
-  let [h1, h2, h3, h4] = [0, 0, 0, 0];
+  // Declared one by one: values that come out of an array are not kept in registers.
+  let h1 = 0;
+  let h2 = 0;
+  let h3 = 0;
+  let h4 = 0;
   const whole = length - (length % 16);
   for (let offset = 0; offset < whole; offset += 16) {
     h1 ^= Math.imul(rotate(Math.imul(view.getInt32(offset, true), C1), 15), C2);
@@ -38,10 +42,11 @@ export function hash128(bytes: Uint8Array): Uint8Array {
 }
 
 function finish(w1: number, w2: number, w3: number, w4: number): Uint8Array {
-  let h1 = (w1 + w2 + w3 + w4) | 0;
-  let [h2, h3, h4] = [(w2 + h1) | 0, (w3 + h1) | 0, (w4 + h1) | 0];
-  [h1, h2, h3, h4] = [mix(h1), mix(h2), mix(h3), mix(h4)];
-  h1 = (h1 + h2 + h3 + h4) | 0;
+  const sum = (w1 + w2 + w3 + w4) | 0;
+  const h2 = mix((w2 + sum) | 0);
+  const h3 = mix((w3 + sum) | 0);
+  const h4 = mix((w4 + sum) | 0);
+  const h1 = (mix(sum) + h2 + h3 + h4) | 0;
   // No view: asking a short array for its buffer moves it out of the heap, which costs more than a short hash.
   const out = new Uint8Array(HASH128_BYTES);
   for (let byte = 0; byte < 4; byte += 1) {

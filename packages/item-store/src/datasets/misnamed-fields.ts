@@ -34,5 +34,5 @@ export function refuseMisnamedValue(name: string, change: Change): void {
 }
 
 function ownFields(given: object): readonly string[] {
-  return Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : [name]));
+  return Object.keys(given).filter((name) => Reflect.get(given, name) !== undefined);
 }

@@ -40,7 +40,9 @@ export interface ReadPorts {
 export async function performRead(effect: ReadBlocks, ports: ReadPorts): Promise<BlocksRead> {
   if (effect.attempt > 1) await sleep(ports.clock, doublingPause(effect.attempt - 1, 1, Infinity));
   const ranges = await Promise.all(effect.ranges.map((range) => readRange(range, ports.device)));
-  return { type: "blocks-read", id: effect.id, blocks: ranges.flat() };
+  const blocks: (Uint8Array | undefined)[] = [];
+  for (const range of ranges) for (const block of range) blocks.push(block);
+  return { type: "blocks-read", id: effect.id, blocks };
 }
 
 /** Writes one block durably; an error of the device is an answer, the machine decides what it means. */
@@ -109,9 +111,10 @@ async function readRange(
     );
     return (await Promise.all(blocks)).flat();
   }
-  return Array.from({ length: range.count }, (_, index) =>
-    bytes.subarray(index * BLOCK_BYTES, (index + 1) * BLOCK_BYTES),
-  );
+  const blocks: Uint8Array[] = [];
+  for (let start = 0; start < bytes.length; start += BLOCK_BYTES)
+    blocks.push(bytes.subarray(start, start + BLOCK_BYTES));
+  return blocks;
 }
 
 /** A search or reading of `@holdfast/quorum`. */
