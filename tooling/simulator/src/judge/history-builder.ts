@@ -103,10 +103,10 @@ function toOperation({ call, at, completion }: OpenCall): HistoryOperation {
   const outcome = completion?.event.e ?? "info";
   const isKnown = completion !== undefined && outcome !== "info";
   return {
-    ...rest,
     calledAt: at,
     returnedAt: isKnown ? completion.at : Number.POSITIVE_INFINITY,
     outcome,
     out: completion?.event.e === "ok" ? (completion.event.out ?? null) : null,
+    ...rest,
   };
 }

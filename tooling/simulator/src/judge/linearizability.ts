@@ -158,11 +158,11 @@ function linkEntries(operations: readonly HistoryOperation[]): Entry {
   const entries: { at: number; entry: Entry }[] = [];
   for (const [index, operation] of operations.entries()) {
     const shared = { index, operation, previous: undefined, next: undefined };
-    const call: Entry = { ...shared, isCall: true, partner: undefined };
+    const call: Entry = { isCall: true, partner: undefined, ...shared };
     entries.push({ at: operation.calledAt, entry: call });
     // An operation of unknown outcome never has to be placed: it has no return to be stopped by.
     if (operation.outcome !== "ok") continue;
-    call.partner = { ...shared, isCall: false, partner: undefined };
+    call.partner = { isCall: false, partner: undefined, ...shared };
     entries.push({ at: operation.returnedAt, entry: call.partner });
   }
   entries.sort((a, b) => a.at - b.at);

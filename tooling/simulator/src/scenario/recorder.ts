@@ -54,21 +54,15 @@ export class Recorder {
   /** A client calls. */
   begin(client: number, calls: readonly KeyCall[]): OpenOperation {
     this.#openCount += 1;
-    const opened = calls.map((call) => ({ ...call, lane: `${client}/${call.key}`, id: 0 }));
+    const opened = calls.map((call) => ({ lane: `${client}/${call.key}`, id: 0, ...call }));
     for (const call of opened) {
       this.#callCount += 1;
       call.id = this.#callCount;
-      const id = call.id;
-      const common = {
-        e: "call",
-        id,
-        c: this.#clientNumber(call.lane),
-        f: call.operation,
-        k: call.key,
-      } as const;
+      const { id, operation: f, key: k } = call;
+      const c = this.#clientNumber(call.lane);
       const t = this.#time();
       this.#builder.add(
-        call.operation === "write" ? { ...common, v: call.value ?? "", t } : { ...common, t },
+        f === "write" ? { e: "call", id, c, f, k, v: call.value ?? "", t } : { e: "call", id, c, f, k, t },
       );
     }
     return {
