@@ -26,8 +26,23 @@ const SIMULATED = [
 /** These measure the heap, so nothing else may have run in their process. */
 const ISOLATED = ["packages/net-reliable/test/memory.test.ts"];
 
-/** Most test code runs too briefly to repay the optimising compiler, so it starts later. Newer versions of V8 lack this flag. */
-const OPTIMISE_LATE = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
+/** The compiler's flags below are tuned for this version. Newer ones have another tier, and lack some of the flags. */
+const IS_NODE_20 = process.versions.node.startsWith("20.");
+
+/** Most test code runs too briefly to repay the optimising compiler, so it starts later. */
+const OPTIMISE_LATE = IS_NODE_20 ? ["--interrupt-budget=1000000"] : [];
+
+/** A simulation spreads its time over thousands of functions. Many cheap compilations serve it better than a few thorough ones. */
+const OPTIMISE_CHEAPLY = IS_NODE_20
+  ? [
+      "--interrupt-budget=300000",
+      "--max-inlined-bytecode-size-cumulative=120",
+      "--no-turbo-loop-peeling",
+      "--no-lazy-feedback-allocation",
+      "--always-sparkplug",
+      "--no-concurrent-recompilation",
+    ]
+  : [];
 
 /** Each 64 MiB of new buffers would start a marking of the whole heap, and no processor is free for the collector's threads. */
 const COLLECT_SELDOM = [
@@ -61,7 +76,7 @@ export default defineConfig({
           "--min-semi-space-size=64",
           "--max-semi-space-size=64",
           ...COLLECT_SELDOM,
-          ...OPTIMISE_LATE,
+          ...OPTIMISE_CHEAPLY,
         ],
       }),
       project({ name: "isolated", include: ISOLATED, isolate: true }),

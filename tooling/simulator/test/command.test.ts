@@ -10,7 +10,8 @@ import { expect, onTestFinished, test } from "vitest";
 
 const MAIN = fileURLToPath(new URL("../dist/main.js", import.meta.url));
 const PLANS = fileURLToPath(new URL("../plans", import.meta.url));
-const V8_FLAGS = process.execArgv.filter((flag) => flag.startsWith("--interrupt-budget"));
+/** These runs are too short to repay the optimising compiler. Newer versions of V8 lack the flag. */
+const V8_FLAGS = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
 const A_WHILE = { timeout: 60_000 };
 
 interface Outcome {
@@ -95,7 +96,7 @@ test(
     const [many, one, broken] = await Promise.all([
       simulate("--seeds", "2", ...short),
       simulate("--seed", "5", ...short),
-      simulate("--seeds", "2", "--break", "freed-nodes-wait", ...short),
+      simulate("--seeds", "2", "--jobs", "1", "--break", "freed-nodes-wait", ...short),
     ]);
 
     expect(many?.code).toBe(0);
