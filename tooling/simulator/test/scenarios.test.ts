@@ -210,8 +210,23 @@ const SCENARIOS: readonly Scenario[] = [
   {
     title:
       "Scenario 29: revocations cross with requests, are lost with their streams, and meet members that die",
-    // Many hands on the same locks, so that a request meets a revocation under way.
-    config: { load: { ...PLAIN.load, clientCount: 12, visitorCount: 0, thinkMaxMs: 10 } },
+    // A request meets a revocation when a reader begins to write, before the range is served. Slow links and many ranges make that likely.
+    config: {
+      network: { ...PLAIN.network, delayMinMs: 5, delayMaxMs: 10 },
+      load: {
+        ...PLAIN.load,
+        clientCount: 24,
+        visitorCount: 0,
+        thinkMaxMs: 40,
+        keyCount: 10,
+        rangeCount: 10,
+        readShare: 0.6,
+        scanShare: 0.01,
+        writeShare: 0.35,
+        batchShare: 0.02,
+        groupShare: 0.01,
+      },
+    },
     faults: [
       ...often("reset-streams", [500, 1000, 1500, 2000], 100, 0x100),
       ...often("crash", [1200, 2400, 3600], 300, 1),
