@@ -30,6 +30,7 @@ import { failureOf, storingFailureOf } from "./failures.ts";
 import { fetchRange } from "./fetch-range.ts";
 import type { FillLimits } from "./fill-limits.ts";
 import { FolderPages } from "./folder-pages.ts";
+import { RunningCopies } from "./running-copies.ts";
 
 /** What a fetcher needs. */
 export interface FetcherOptions {
@@ -42,6 +43,12 @@ export interface FetcherOptions {
   readonly write: (object: number, offset: number, chunks: readonly Uint8Array[]) => Promise<boolean>;
 }
 
+interface Copy {
+  readonly name: string;
+  readonly range: ClaimedRange;
+  readonly onRecorded: (end: number) => void;
+}
+
 /** Tells an origin that a successful attempt needs it no more. */
 const OVER = new OriginError("ERR_HOLDFAST_ORIGIN_UNAVAILABLE", "the attempt is over");
 
@@ -52,6 +59,7 @@ export class Fetcher {
   readonly #options: FetcherOptions;
   readonly #pages: FolderPages;
   readonly #running: Map<Attempt, Promise<void>> = new Map();
+  readonly #copies: RunningCopies = new RunningCopies();
   readonly #fills: Map<Deferred<void>, FillOptions> = new Map();
   #role: FetcherRole = "none";
   #offersCount = 0;
@@ -172,10 +180,12 @@ export class Fetcher {
       const answer = await attempt.within(origin.describe(name, attempt.signal, () => attempt.progressed()));
       return { description: descriptionOf(name, answer) };
     }
-    return await this.#copy(name, range, attempt);
+    // The server plans whatever is still missing anew.
+    if (await attempt.within(this.#copies.awaitEarlier(range))) return {};
+    return await this.#copies.track(range, (onRecorded) => this.#copy({ name, range, onRecorded }, attempt));
   }
 
-  async #copy(name: string, range: ClaimedRange, attempt: Attempt): Promise<Pick<ClaimReport, "failure">> {
+  async #copy({ name, range, onRecorded }: Copy, attempt: Attempt): Promise<Pick<ClaimReport, "failure">> {
     const { origin } = this;
     let failure: FetchFailure | undefined;
     const write = async (start: number, chunks: readonly Uint8Array[]): Promise<boolean> => {
@@ -194,9 +204,11 @@ export class Fetcher {
         return false;
       }
       attempt.progressed();
-      if (isRecorded)
-        this.#tell({ name, start, end: chunks.reduce((end, { length }) => end + length, start) });
-      else
+      const end = chunks.reduce((sum, { length }) => sum + length, start);
+      if (isRecorded) {
+        onRecorded(end);
+        this.#tell({ name, start, end });
+      } else
         this.#options.log.debug(
           { event: "fetch.superseded", object: name, start },
           "the fetched bytes are not needed any more",

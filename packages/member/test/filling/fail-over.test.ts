@@ -61,6 +61,21 @@ test("broken connections only delay readers", () =>
     expect(digest(await cache.read("a"))).toBe(sum);
   }));
 
+test("a member that reconnects does not fetch again what it is still fetching", () =>
+  withCache({}, async ({ world, origin, join, sleep }) => {
+    const sum = origin.set("a", 1000);
+    const { cache } = await join({ origin }, { fillLimits: {} });
+    origin.onChunk = (chunk) => {
+      if (origin.counts.reads === 1) world.network.cut();
+      return sleep(500).then(() => chunk);
+    };
+    expect([
+      digest(await cache.read("a")),
+      (await cache.cacheStatus()).takeOversCount,
+      origin.counts.reads,
+    ]).toEqual([sum, 1, 1]);
+  }));
+
 test("a stopped fetcher is replaced, and its late bytes take no space", () =>
   withCache({}, async ({ origin, cache, first, filler, sleep }) => {
     const sum = origin.set("a", PIECE);
