@@ -38,7 +38,8 @@ let filling: Promise<void> | undefined;
 report(true);
 
 for await (const [order] of on(process, "message") as AsyncIterable<[Order]>) {
-  if (order === "fill") filling = store.fill(closing);
+  // oxlint-disable-next-line unicorn/no-array-fill-with-reference-type -- a store is no array
+  if (order === "fill") filling = store.fill({ signal: closing.signal });
   if (order === "read") await readEverything();
   if (order === "close") {
     closing.abort();
