@@ -6,6 +6,7 @@ import { signalWithin, sleep } from "@holdfast/environment";
 import type { CacheWait, FetchOptions, ObjectStore } from "@holdfast/object-store";
 import { nodePorts } from "@holdfast/platform-node";
 import { type LastingObjects, openLastingObjects } from "../objects/lasting-objects.ts";
+import { isNotableWait } from "../objects/notable-wait.ts";
 import { superOf } from "../super-of.ts";
 import { withEnding } from "./ending.ts";
 import { UnavailableError } from "./exit-codes.ts";
@@ -90,7 +91,8 @@ function waitReporter(
 ): (wait: CacheWait) => void {
   const toldMs = new Map<string, number>();
   return ({ reason, message, waitedMs }) => {
-    if (waitedMs >= originWaitMs) return stop(new UnavailableError(originWaitMs, message));
+    if (waitedMs >= originWaitMs) return stop(new UnavailableError(originWaitMs, message, "origin"));
+    if (!isNotableWait({ reason, message, waitedMs })) return;
     if (performance.now() - (toldMs.get(reason) ?? -Infinity) < REMIND_EVERY_MS) return;
     toldMs.set(reason, performance.now());
     printWarning(isJson, `still waiting: ${message}`);

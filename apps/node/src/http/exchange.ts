@@ -6,6 +6,7 @@ import { type IncomingMessage, type OutgoingHttpHeaders, ServerResponse } from "
 import type { Socket } from "node:net";
 import { CancelledError, onAbort } from "@holdfast/environment";
 import type { CacheWait, RangeOptions } from "@holdfast/object-store";
+import { isNotableWait } from "../objects/notable-wait.ts";
 import { reusedMemory } from "./chunk-memory.ts";
 import { Refusal } from "./refusal.ts";
 
@@ -45,7 +46,8 @@ export class Exchange {
     this.#patience = patience;
     let reason: string | undefined;
     const onWait = (wait: CacheWait): void => {
-      if (wait.reason !== reason) patience.onWait(wait);
+      if (wait.reason === reason || !isNotableWait(wait)) return;
+      patience.onWait(wait);
       reason = wait.reason;
     };
     // Middleware that replaces `write` may keep chunks.

@@ -33,6 +33,7 @@ export function runCacheWarm(
   return withOrigin(flags, (origin) =>
     withStores(command, async (volume, options) => {
       const cache = await openCache(volume, store, { origin, signal: options.signal });
+      const before = await cache.cacheStatus({ signal: options.signal });
       const wanted = (async function* () {
         yield* new Set(names);
         if (prefix !== undefined) for await (const { name } of cache.list({ ...options, prefix })) yield name;
@@ -50,8 +51,8 @@ export function runCacheWarm(
         );
       const line = `warmed ${objectsCount} ${objectsCount === 1 ? "object" : "objects"} of ${formatSize(size)}; fetched ${transferText(transfer)}`;
       await print(isJson, { store, ...counts, ...transfer }, isQuiet ? [] : [line]);
-      const { usedBytes } = await cache.usage({ signal: options.signal });
-      if (usedBytes < size)
+      const { usedBytes, evictedBytes } = await cache.cacheStatus({ signal: options.signal });
+      if (evictedBytes > before.evictedBytes && usedBytes < size)
         printWarning(
           isJson,
           `the cache holds only ${formatSize(usedBytes)} of that: raise its --limit, or free space on the volume`,

@@ -1,5 +1,4 @@
 /* `holdfast cache create`, `status` and `drop`. */
-import type { Origin } from "@holdfast/environment";
 import {
   type CacheStatus,
   ObjectError,
@@ -8,6 +7,7 @@ import {
 } from "@holdfast/object-store";
 import type { LastingObjects } from "../../objects/lasting-objects.ts";
 import { formatDuration, parseDuration } from "../../replication/duration.ts";
+import { UsageError } from "../exit-codes.ts";
 import { withOrigin } from "../origin-flags.ts";
 import { print } from "../output.ts";
 import { formatSize, parseSize } from "../size.ts";
@@ -29,11 +29,14 @@ export function runCacheCreate(command: StoreCommand, flags: CreateFlags): Promi
   const { limit, maxAge, fillOnly = false } = flags;
   const limitBytes = limit === undefined ? undefined : limit === "none" ? Infinity : parseSize(limit);
   const maxAgeMs = maxAge === undefined ? undefined : parseAge(maxAge);
-  return withOrigin(flags, (named) =>
+  return withOrigin(flags, (origin) =>
     withStores(command, async (volume, { signal }) => {
-      const isNew = (await volume.objectStores({ signal })).every(({ name }) => name !== store);
-      const origin = named && fillOnly ? withoutAddress(named) : named;
-      const cache = await volume.objects(store, { origin, limitBytes, maxAgeMs, signal });
+      const former = (await volume.objectStores({ signal })).find(({ name }) => name === store);
+      const isNew = former === undefined;
+      if (fillOnly && former?.origin !== undefined)
+        throw new UsageError(`the volume holds the origin of cache "${store}" already: drop the cache first`);
+      const fetching = fillOnly ? { fetch: false } : { origin };
+      const cache = await volume.objects(store, { ...fetching, limitBytes, maxAgeMs, signal });
       const status = await cache.cacheStatus({ signal });
       const source = status.origin === undefined ? "for fillers" : `of ${visible(status.origin)}`;
       await print(isJson, { ...documentOf(store, status), isNew }, [
@@ -92,10 +95,6 @@ export async function openCache(
 function parseAge(text: string): number {
   if (text === "forever") return Infinity;
   return /^\d+s?$/.test(text) ? 1000 * Number.parseInt(text, 10) : parseDuration(text);
-}
-
-function withoutAddress(origin: Origin): Origin {
-  return { describe: origin.describe.bind(origin), read: origin.read.bind(origin) };
 }
 
 function documentOf(store: string, status: CacheStatus): object {
