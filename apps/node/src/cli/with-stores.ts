@@ -2,7 +2,7 @@
  * How a one-shot command reaches objects. It always becomes a member, also beside a running one: the bytes then pass straight between
  * this process and the device, and what it leaves unfinished ends with it.
  */
-import { signalWithin, sleep } from "@holdfast/environment";
+import { signalWithin, sleep, unlessAborted } from "@holdfast/environment";
 import type { CacheWait, FetchOptions, ObjectStore } from "@holdfast/object-store";
 import { nodePorts } from "@holdfast/platform-node";
 import { type LastingObjects, openLastingObjects } from "../objects/lasting-objects.ts";
@@ -52,7 +52,9 @@ export function withStores<T>(
     const stop = (reason: unknown): void => stopping.abort(reason);
     const signal = AbortSignal.any([ending, stopping.signal]);
     watchServer(volume, waitMs, signal).catch(stop);
-    return useAndLeave(volume, isJson, async () => {
+    const close = (): Promise<void> =>
+      unlessAborted(volume.close(), signalWithin(waitMs), () => new UnavailableError(waitMs));
+    return useAndLeave({ close }, isJson, async () => {
       try {
         return await unlessStuck(use(volume, { signal, onWait: waitReporter(command, stop) }), signal);
       } catch (error) {
