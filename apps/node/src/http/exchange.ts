@@ -9,6 +9,7 @@ import type { CacheWait, RangeOptions } from "@holdfast/object-store";
 import { isNotableWait } from "../objects/notable-wait.ts";
 import { reusedMemory } from "./chunk-memory.ts";
 import { Refusal } from "./refusal.ts";
+import { turnFor } from "./turn-budget.ts";
 
 /** Longest waits, in milliseconds. */
 export interface Patience {
@@ -111,8 +112,9 @@ export class Exchange {
 
   async #write(chunk: Uint8Array): Promise<void> {
     for (let at = 0; at < chunk.length; at += WRITE_BYTES_MAX) {
-      this.signal.throwIfAborted();
       const part = chunk.subarray(at, at + WRITE_BYTES_MAX);
+      await turnFor(part.length);
+      this.signal.throwIfAborted();
       this.#sentBytes += part.length;
       if (this.#response.write(part)) continue;
       this.#giveUpAfter(this.#patience.stallMs, 408, "the client has stopped reading");

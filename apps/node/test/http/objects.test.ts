@@ -4,6 +4,7 @@ import { buffer, text as textOf } from "node:stream/consumers";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { beforeAll, describe, expect, test } from "vitest";
 import { listenHttp, parseHttpAddress } from "../../src/http/listener.ts";
+import { turnFor } from "../../src/http/turn-budget.ts";
 import { createObjectHandler } from "../../src/index.ts";
 import { serve, useVolume } from "./site.ts";
 
@@ -246,6 +247,18 @@ describe("connections", () => {
     first.destroy();
 
     await expect.poll(async () => (await site.ask(DIGITS)).status).toBe(200);
+  });
+
+  test("many fast downloads leave turns for the member's heartbeats", async () => {
+    const sent: number[] = [];
+    const clients = Array.from({ length: 50 }, (_, client) => client);
+    const sending = Promise.all(clients.map((client) => turnFor(1 << 20).then(() => sent.push(client))));
+
+    await new Promise((resolve) => setImmediate(resolve));
+    expect(sent.length).toBeLessThanOrEqual(8);
+
+    await sending;
+    expect(sent).toEqual(clients);
   });
 
   test("pipelined requests end with their connection", async () => {
