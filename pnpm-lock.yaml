@@ -1215,6 +1215,12 @@ importers:
       '@holdfast/net-reliable':
         specifier: workspace:^
         version: link:../../packages/net-reliable
+      '@holdfast/object-store':
+        specifier: workspace:^
+        version: link:../../packages/object-store
+      '@holdfast/on-demand':
+        specifier: workspace:^
+        version: link:../../packages/on-demand
       '@holdfast/quorum':
         specifier: workspace:^
         version: link:../../packages/quorum
@@ -1458,6 +1464,9 @@ importers:
       '@holdfast/net-reliable':
         specifier: workspace:^
         version: link:../../packages/net-reliable
+      '@holdfast/object-store':
+        specifier: workspace:^
+        version: link:../../packages/object-store
       '@holdfast/quorum':
         specifier: workspace:^
         version: link:../../packages/quorum

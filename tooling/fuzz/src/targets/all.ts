@@ -2,6 +2,8 @@ import type { FuzzTarget } from "../target.ts";
 import { blockTargets } from "./blocks.ts";
 import { journalTargets } from "./journals.ts";
 import { nbdTargets } from "./nbd.ts";
+import { extentTargets } from "./object-extents.ts";
+import { objectTargets } from "./objects.ts";
 import { segmentTargets } from "./segments.ts";
 import { sessionTargets } from "./sessions.ts";
 import { streamTargets } from "./streams.ts";
@@ -17,5 +19,7 @@ export async function makeTargets(): Promise<readonly FuzzTarget[]> {
     ...nbdTargets(),
     ...journalTargets(),
     ...(await segmentTargets()),
+    ...objectTargets(),
+    ...(await extentTargets()),
   ];
 }

@@ -1,10 +1,11 @@
 /*
  * Segments on a device that damages them: a reader finds what was written, or says that the segment is stale.
  */
-import { type BlockDevice, BLOCK_BYTES } from "@holdfast/environment";
+import { BLOCK_BYTES } from "@holdfast/environment";
 import { SegmentReader, type SegmentRef, SegmentWriter } from "@holdfast/segment";
 import { compareBytes, equalBytes } from "@holdfast/wire-format";
 import { FindingError, type FuzzTarget, isRefusal, type Verdict } from "../target.ts";
+import { imageDevice } from "./image-device.ts";
 import { FSID, sampleLongKey } from "./samples.ts";
 
 const EXTENT = { start: 0n, lengthBlocks: 24 };
@@ -67,24 +68,4 @@ async function writeSegment(image: Uint8Array): Promise<SegmentRef> {
 
 function valueOf(number: number): Uint8Array {
   return new Uint8Array(3 * number).fill(number);
-}
-
-/** A device over bytes in memory that nobody else changes. */
-function imageDevice(image: Uint8Array): BlockDevice {
-  return {
-    url: "memory:fuzz",
-    sizeBytes: BigInt(image.length),
-    sectorBytes: BLOCK_BYTES,
-    isLocal: true,
-    read: (offsetBytes, into) => {
-      into.set(image.subarray(Number(offsetBytes), Number(offsetBytes) + into.length));
-      return Promise.resolve();
-    },
-    write: (offsetBytes, bytes) => {
-      image.set(bytes, Number(offsetBytes));
-      return Promise.resolve();
-    },
-    flush: () => Promise.resolve(),
-    close: () => Promise.resolve(),
-  };
 }

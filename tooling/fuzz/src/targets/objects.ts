@@ -1,0 +1,82 @@
+/*
+ * Messages about objects and caches, entries of the objects tree, and references to objects.
+ */
+import {
+  OBJECT_MESSAGE_FORMATS,
+  OBJECT_TREE_FORMATS,
+  ObjectKey,
+  objectReference,
+  ObjectSection,
+  objectTreeEntry,
+  parseObjectReference,
+} from "@holdfast/object-store";
+import { CacheNote, CLAIM_MESSAGES, ObjectNote } from "@holdfast/on-demand";
+import { crc32c, equalBytes, type Format } from "@holdfast/wire-format";
+import { FindingError, type FuzzTarget, type Verdict, verdictOf } from "../target.ts";
+import { sampleOf } from "./sample-of.ts";
+import { type Codec, roundTrip } from "./structs.ts";
+
+const CRC_BYTES = 4;
+
+/** The targets of this file. */
+export function objectTargets(): readonly FuzzTarget[] {
+  return [
+    family("messages about objects", OBJECT_MESSAGE_FORMATS),
+    family("messages about caches", CLAIM_MESSAGES),
+    family("values of the objects tree", [...OBJECT_TREE_FORMATS, CacheNote, ObjectNote]),
+    treeKeys(),
+    {
+      name: "references to objects",
+      weight: 1,
+      seeds: [objectReference("photos", { name: "ada/ü.jpg", version: "17" })],
+      isFixedLength: false,
+      feed: parseReference,
+    },
+  ];
+}
+
+/** One target for many codecs. The first byte of an input chooses the codec, as the command of a request does. */
+function family(name: string, formats: readonly Format[]): FuzzTarget {
+  const targets = formats.filter(isCodec).map((codec) => roundTrip(name, 1, encodedSample(codec), codec));
+  return {
+    name,
+    weight: 4,
+    seeds: targets.flatMap(({ seeds }, index) => seeds.map((seed) => Uint8Array.of(index, ...seed))),
+    isFixedLength: false,
+    feed: (input, entropy) =>
+      targets[(input[0] ?? 0) % targets.length]?.feed(input.subarray(1), entropy) ?? "refused",
+  };
+}
+
+function treeKeys(): FuzzTarget {
+  const values = OBJECT_TREE_FORMATS.filter(isCodec).map(encodedSample);
+  return {
+    name: "keys of the objects tree",
+    weight: 1,
+    seeds: Object.values(ObjectSection).map((section) => ObjectKey.of(section, [1, 2, 3])),
+    isFixedLength: false,
+    feed: (key, entropy) => verdictOf(() => objectTreeEntry(key, values[entropy % values.length] ?? key)),
+  };
+}
+
+/** Any value of an item may be given, so the parser never throws. Half of the inputs get their checksum right again. */
+function parseReference(input: Uint8Array, entropy: number): Verdict {
+  const value = input.slice();
+  const end = value.length - CRC_BYTES;
+  if (entropy % 2 === 0 && end >= 0)
+    new DataView(value.buffer).setUint32(end, crc32c(value.subarray(0, end)), true);
+  const reference = parseObjectReference(value);
+  if (reference === undefined) return "refused";
+  return verdictOf(() => {
+    if (!equalBytes(objectReference(reference.store, reference), value))
+      throw new FindingError("two values are the same reference");
+  });
+}
+
+function isCodec(format: Format): format is Format & Codec<unknown> {
+  return "decode" in format;
+}
+
+function encodedSample(codec: Format & Codec<unknown>): Uint8Array {
+  return codec.encode(sampleOf(codec.signature));
+}

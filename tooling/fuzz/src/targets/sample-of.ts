@@ -1,0 +1,43 @@
+/*
+ * Makes a valid message from the signature of its codec, so that a new message or field is under fire without a sample of its own.
+ */
+
+const SCALARS: Readonly<Record<string, unknown>> = {
+  uint: 300,
+  uint53: 2 ** 40,
+  uint64: 1n << 60n,
+  bool: true,
+  string: "a/ü",
+  utf8: "a/ü",
+  binary: Uint8Array.of(1, 2, 3),
+};
+
+/** A value with every optional field, and with two elements in each array. @throws RangeError for an unknown kind of field. */
+export function sampleOf(signature: string): unknown {
+  const [, kind = "", bracket, inner = ""] = /^(\w+)(?:([[(])(.*).)?$/.exec(signature) ?? [];
+  const parts = partsOf(inner);
+  if (bracket === "[") return Object.fromEntries(parts.map(fieldOf));
+  if (kind === "optional") return sampleOf(inner);
+  if (kind === "array") return Array.from({ length: 2 }, () => sampleOf(parts[0] ?? ""));
+  if (kind === "word") return inner.split("|")[0];
+  if (!(kind in SCALARS)) throw new RangeError(`there is no sample of ${signature}`);
+  return SCALARS[kind];
+}
+
+function fieldOf(text: string): [string, unknown] {
+  const colon = text.indexOf(":");
+  return [text.slice(0, colon), sampleOf(text.slice(colon + 1))];
+}
+
+/** Splits at the commas outside brackets. */
+function partsOf(text: string): string[] {
+  const parts = [""];
+  let depth = 0;
+  for (const character of text) {
+    if ("[(".includes(character)) depth += 1;
+    if ("])".includes(character)) depth -= 1;
+    if (character === "," && depth === 0) parts.push("");
+    else parts[parts.length - 1] += character;
+  }
+  return parts;
+}
