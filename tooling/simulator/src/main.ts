@@ -224,11 +224,12 @@ function keep({ plan, history, tail }: ScenarioResult, parsed: SimulateArguments
 
 /** Arguments that repeat one run. */
 function argumentsFor(seed: bigint, parsed: SimulateArguments): string {
-  const { membersMin, membersMax, brokenRules, faults, chaosMs, eventsMax, planPath } = parsed;
+  const { membersMin, membersMax, brokenRules, faults, objects, chaosMs, eventsMax, planPath } = parsed;
   return [
     planPath === undefined ? `--seed ${seed} --members ${membersMin}..${membersMax}` : `--plan ${planPath}`,
     ...(brokenRules.size === 0 ? [] : [`--break ${[...brokenRules].join(",")}`]),
     ...(faults === undefined ? [] : [`--faults ${faults.join(",")}`]),
+    ...(objects === undefined ? [] : [`--objects ${objects}`]),
     ...(chaosMs === undefined ? [] : [`--chaos ${chaosMs}`]),
     ...(eventsMax === undefined ? [] : [`--events ${eventsMax}`]),
   ].join(" ");

@@ -34,7 +34,7 @@ test.each([
   ["a write that waits for its lock when the member leaves is refused, not lost", "126"],
   ["a member that is evicted twice at once goes into quarantine once", "322"],
 ])("%s (seed %s)", A_WHILE, async (_title, seed) => {
-  const { last } = await simulate("--seed", seed);
+  const { last } = await simulate("--seed", seed, "--objects", "none");
 
   expect(last?.violations).toEqual([]);
 });

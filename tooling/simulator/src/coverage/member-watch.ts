@@ -8,6 +8,7 @@ import type { SimulatedDisk } from "../world/disk.ts";
 import type { SimulatedProcess } from "../world/process.ts";
 import type { SimulatedWorld } from "../world/world.ts";
 import type { ElectionWatch } from "./election-watch.ts";
+import { objectPointOf } from "./object-points.ts";
 import { servedPointOf } from "./served-points.ts";
 import type { TrafficWatch } from "./traffic-watch.ts";
 
@@ -89,6 +90,7 @@ export class MemberWatch {
     if (point !== undefined) counters.add(point);
     this.#heardOfElections(facts);
     this.#count(servedPointOf(facts));
+    this.#count(objectPointOf(facts));
     switch (event) {
       case "session.greeted":
         if (typeof term === "bigint") traffic.greeted(process.name, term);

@@ -4,6 +4,7 @@
  * A point is counted by its name, or by the name of another counter of the runs. A common one is met by any hundred seeds, a
  * rare one by any thousand, a seldom one by five thousand.
  */
+import { OBJECT_POINTS } from "./object-points.ts";
 import { SERVED_POINTS } from "./served-points.ts";
 
 /** How often a point is met. */
@@ -106,6 +107,7 @@ export const COVERAGE_POINTS: readonly CoveragePoint[] = [
   common("quarantine-released", "what a dead member held came back"),
   common("quarantine-alarm", "a server told that much of the volume is in quarantine"),
   ...SERVED_POINTS,
+  ...OBJECT_POINTS,
   // Storage.
   rare("node-torn", "a tree node was cut short", ["trap tree-node torn"]),
   rare("journal-torn", "a journal entry was cut short", ["trap journal torn"]),

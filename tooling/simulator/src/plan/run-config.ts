@@ -6,6 +6,7 @@
  * ordinary.
  */
 import type { RandomStream } from "../world/random-stream.ts";
+import { NO_OBJECTS, type ObjectsConfig } from "./objects-config.ts";
 
 /** What of the device may be damaged in a run, beside what every device does. */
 export type DamageScope =
@@ -98,6 +99,7 @@ export interface RunConfig {
   readonly driftPpmMax: number;
   /** Tasks in each member that take named locks. */
   readonly lockerCount: number;
+  readonly objects: ObjectsConfig;
   readonly damage: DamageScope;
   /** Length of the chaos, milliseconds. */
   readonly chaosMs: number;
@@ -131,7 +133,7 @@ const SMALL_MIB = 40;
 const CHAOS_MIN_MS = 2500;
 const CHAOS_MAX_MS = 5000;
 
-/** Draws the shape of one run. */
+/** Draws the shape of one run, without objects. */
 export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfig {
   const { membersMin, membersMax } = wishes;
   const hostCount = random.fork("hosts").between(membersMin, membersMax);
@@ -155,9 +157,15 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
     sessions: drawSessions(random.fork("sessions")),
     driftPpmMax: drift.chance(RARE) ? 1000 : 200,
     lockerCount: random.fork("lockers").pick([0, 0, 1, 2]) ?? 0,
+    objects: NO_OBJECTS,
     damage: drawDamage(random.fork("damage")),
     chaosMs: wishes.chaosMs ?? Math.round(random.fork("chaos").range(CHAOS_MIN_MS, CHAOS_MAX_MS)),
   };
+}
+
+/** False if no client writes items. */
+export function hasItems({ load, contenderCount }: RunConfig): boolean {
+  return load.clientCount + load.visitorCount + contenderCount > 0;
 }
 
 /** With few slots a run goes through several laps of them. */

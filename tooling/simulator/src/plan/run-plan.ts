@@ -7,6 +7,7 @@
 import { RandomStream } from "../world/random-stream.ts";
 import { drawFaults, type Fault } from "./draw-faults.ts";
 import type { FaultKind } from "./fault-kinds.ts";
+import { drawObjects, type ObjectLoadKind } from "./objects-config.ts";
 import { type ConfigWishes, drawConfig, USUAL_MIB, type RunConfig } from "./run-config.ts";
 
 /** Everything that decides a run. */
@@ -22,6 +23,8 @@ export interface RunPlan {
 export interface PlanWishes extends ConfigWishes {
   /** Kinds of fault to use, all of them; without it the seed draws. */
   readonly faults?: readonly FaultKind[] | undefined;
+  /** The load on objects. If one is named, the other loads are kept small; without it the seed draws. */
+  readonly objects?: ObjectLoadKind | undefined;
 }
 
 /** Of so many seeds one has a process that stands still for longer than every time-out; more would cost more than they show. */
@@ -40,7 +43,12 @@ const BEHIND_LONG_PAUSE_MS = 1500;
 /** The run of a seed. */
 export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const random = new RandomStream(seed, "plan");
-  const config = drawConfig(random.fork("config"), wishes);
+  const drawn = drawConfig(random.fork("config"), wishes);
+  const objects = drawObjects(random.fork("objects"), wishes.objects);
+  const config = {
+    ...((wishes.objects ?? "none") === "none" ? drawn : withFewItems(drawn, random.fork("items"))),
+    objects,
+  };
   const { chaosMs, damage } = config;
   const faults = drawFaults(random.fork("faults"), { chaosMs, damage, kinds: wishes.faults });
   const isShaped = wishes.faults !== undefined || wishes.chaosMs !== undefined;
@@ -59,6 +67,20 @@ export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
       load: { ...config.load, thinkMaxMs: OUTLASTING_THINK_MS },
     },
     faults: [...faults, long].sort((a, b) => a.atMs - b.atMs),
+  };
+}
+
+/** Half of such runs have no items at all, which shows whether members return their blocks. */
+function withFewItems(config: RunConfig, random: RandomStream): RunConfig {
+  return {
+    ...config,
+    contenderCount: 0,
+    lockerCount: 0,
+    load: {
+      ...config.load,
+      ...(random.chance(0.5) ? { clientCount: 1 } : { clientCount: 0, visitorCount: 0 }),
+    },
+    sessions: { ...config.sessions, callerCount: 0 },
   };
 }
 

@@ -125,6 +125,11 @@ const CHANGES: readonly ((config: RunConfig) => RunConfig | undefined)[] = [
       : { ...config, sessions: { ...sessions, callerCount: sessions.callerCount - 1 } };
   },
   (config) => (config.contenderCount === 0 ? undefined : { ...config, contenderCount: 0 }),
+  ...(["storeClientCount", "cacheClientCount"] as const).map(
+    (name) =>
+      ({ objects, ...rest }: RunConfig) =>
+        objects[name] === 0 ? undefined : { ...rest, objects: { ...objects, [name]: objects[name] >> 1 } },
+  ),
   (config) => fewer(config, "clientCount"),
   (config) => fewer(config, "groupCount"),
   (config) => fewer(config, "keyCount"),

@@ -16,6 +16,7 @@ import {
   type Member,
   type VolumeLayout,
 } from "@holdfast/member";
+import type { ObjectTreeEntry } from "@holdfast/object-store";
 import { type CommitRecord, CorruptionError, type QuorumRegion, type TermExtent } from "@holdfast/quorum";
 import type { Anatomy } from "../atlas/anatomy.ts";
 import { VolumeAnatomy } from "../atlas/volume-anatomy.ts";
@@ -23,8 +24,11 @@ import { ElectionWatch } from "../coverage/election-watch.ts";
 import { MemberWatch } from "../coverage/member-watch.ts";
 import { TrafficWatch } from "../coverage/traffic-watch.ts";
 import { LockLoad } from "../locks/lock-load.ts";
+import { objectOptionsOf } from "../objects/member-options.ts";
+import { hasItems } from "../plan/run-config.ts";
 import { audit } from "../shadow/audit.ts";
 import type { BlockRun } from "../shadow/block-runs.ts";
+import { checkDurable, objectLeftovers } from "../shadow/object-audit.ts";
 import { type CommittedVolume, ShadowMap } from "../shadow/shadow-map.ts";
 import type { LandingWrite } from "../world/landings.ts";
 import type { SimulatedPorts } from "../world/ports.ts";
@@ -36,6 +40,7 @@ import type {
   ClusterStatus,
   ClusterWorld,
   KeyWrite,
+  ObjectMember,
   OpenOptions,
 } from "./cluster.ts";
 import { DatasetLoad } from "./dataset-load.ts";
@@ -87,9 +92,24 @@ export class MemberCluster implements Cluster {
   leftovers(): readonly string[] {
     return [
       ...this.#quarantined(),
+      ...this.#unreturned(),
+      ...objectLeftovers(this.objectEntries()),
       ...(this.#datasets?.leftovers() ?? []),
       ...(this.#lockLoad?.leftovers() ?? []),
     ];
+  }
+
+  objectEntries(): readonly ObjectTreeEntry[] {
+    return this.#judges?.shadow.newest?.image.objects ?? [];
+  }
+
+  /** In a run without items, members take blocks for objects only, and return those that they did not record. */
+  #unreturned(): readonly string[] {
+    const config = this.#world?.config;
+    if (config === undefined || hasItems(config)) return [];
+    return [...(this.#judges?.shadow.newest?.image.members ?? [])]
+      .filter(([rid, { grants }]) => rid !== NOBODY && grants.length > 0)
+      .map(([rid]) => `member ${rid} has not returned its blocks`);
   }
 
   /** Blocks of dead members that an agent could have confirmed. */
@@ -163,6 +183,7 @@ export class MemberCluster implements Cluster {
       ...(listenAddress === undefined ? {} : { listenAddress }),
       name: process.name,
       lockLeaseMs: this.#lockLoad?.leaseOf(process),
+      ...(this.#world && objectOptionsOf(this.#world.config)),
       storeLimits: {
         memtableBytesMax: volume?.memtableBytes,
         readCacheBytesMax: volume?.readCacheBytes,
@@ -173,7 +194,10 @@ export class MemberCluster implements Cluster {
     process.rid = member.rid;
     this.#datasets?.join(member, ports.clock);
     this.#lockLoad?.start({ process, clock: ports.clock, locks: member.namedLocks });
-    return new SimulatedMember(member, await member.dataset(), () => this.#acknowledged(member.rid));
+    const objects = { stores: member, process, clock: ports.clock };
+    return new SimulatedMember({ member, objects }, await member.dataset(), () =>
+      this.#acknowledged(member.rid),
+    );
   }
 
   /** The log of a member, heard by the judges as well. */
@@ -231,6 +255,8 @@ export class MemberCluster implements Cluster {
       this.#world?.complain(`${message}: ${error.message}`);
       return;
     }
+    if (this.#world !== undefined)
+      checkDurable(this.objectEntries(), this.#world.medium).forEach(this.#world.complain);
     this.#commitCount += 1;
     if (this.#commitCount % COMMITS_PER_AUDIT !== 0) return;
     for (const complaint of this.#audit()) this.#world?.complain(complaint);
@@ -286,11 +312,17 @@ function makeJudges(options: JudgesOptions): Judges {
 }
 
 class SimulatedMember implements ClusterMember {
+  readonly objects: ObjectMember;
   readonly #member: Member;
   readonly #dataset: Dataset;
   readonly #onAcknowledged: () => void;
 
-  constructor(member: Member, dataset: Dataset, onAcknowledged: () => void) {
+  constructor(
+    { member, objects }: { readonly member: Member; readonly objects: ObjectMember },
+    dataset: Dataset,
+    onAcknowledged: () => void,
+  ) {
+    this.objects = objects;
     this.#member = member;
     this.#dataset = dataset;
     this.#onAcknowledged = onAcknowledged;

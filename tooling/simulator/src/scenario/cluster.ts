@@ -1,7 +1,10 @@
 /*
  * What the scenario knows of the thing it tests: a cluster of members that store text under text.
  */
+import type { Clock } from "@holdfast/environment";
 import type { ItemStore } from "@holdfast/item-store";
+import type { Member } from "@holdfast/member";
+import type { ObjectTreeEntry } from "@holdfast/object-store";
 import type { Anatomy } from "../atlas/anatomy.ts";
 import type { FaultAtlas } from "../atlas/fault-atlas.ts";
 import type { RunConfig } from "../plan/run-config.ts";
@@ -29,10 +32,19 @@ export interface ClusterStatus {
   readonly term: bigint;
 }
 
+/** A member as the load on objects uses it. */
+export interface ObjectMember {
+  readonly stores: Pick<Member, "objects" | "objectStores" | "dropObjectStore" | "report">;
+  readonly process: SimulatedProcess;
+  readonly clock: Clock;
+}
+
 /** A member that has opened the volume. */
 export interface ClusterMember {
   /** For the load of contending clients, which skips members without one. */
   readonly store?: ItemStore;
+  /** The same for the load on objects. */
+  readonly objects?: ObjectMember;
   /** Resolves when the write is acknowledged. */
   put(key: string, value: string): Promise<void>;
   /** Resolves when the deletion is acknowledged; an absent key is no error. */
@@ -100,6 +112,8 @@ export interface Cluster {
   leftovers?(): readonly string[];
   /** Asked once everything is quiet and everybody has left: what is wrong with the whole, one complaint each. */
   inspect?(): readonly string[];
+  /** The objects tree of the newest committed record. */
+  objectEntries?(): readonly ObjectTreeEntry[];
   /** Given once before the run. */
   useWorld?(world: ClusterWorld): void;
   /** What may be damaged; without it nothing is. */

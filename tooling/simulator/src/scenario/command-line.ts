@@ -4,6 +4,7 @@
 import { parseArgs } from "node:util";
 import { BREAKABLE_RULES } from "./broken-rules.ts";
 import { FAULT_KINDS, type FaultKind, faultKindOf } from "../plan/fault-kinds.ts";
+import { OBJECT_LOADS, type ObjectLoadKind } from "../plan/objects-config.ts";
 import type { RunPlan } from "../plan/run-plan.ts";
 
 /** What the command was asked to do. */
@@ -26,6 +27,7 @@ export interface SimulateArguments {
   readonly eventsMax: number | undefined;
   readonly chaosMs: number | undefined;
   readonly faults: readonly FaultKind[] | undefined;
+  readonly objects: ObjectLoadKind | undefined;
   /** Runs this instead of what seeds draw; the caller read it from {@link planPath}. */
   readonly plan?: RunPlan | undefined;
   readonly planPath: string | undefined;
@@ -62,6 +64,7 @@ export const USAGE: string = `simulate [options]
   --members A..B    members of a cluster, drawn by the seed (2..5)
   --break RULE      break a safety rule on purpose; several separated by commas; "list" names them
   --faults KINDS    use these kinds of fault instead of what the seed draws, e.g. crash-server,pause
+  --objects LOAD    none, or mainly objects: store, cache, both (drawn by the seed; none with --break)
   --chaos MS        length of the chaos in virtual milliseconds (drawn by the seed)
   --plan FILE       run the plan in FILE instead of what seeds draw
   --kept-plans DIR  run the plans in DIR before many seeds (the simulator's own)
@@ -120,6 +123,7 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     isCoverageRequired: values["require-coverage"] === true,
     chaosMs: values.chaos === undefined ? undefined : parseCount("--chaos", values.chaos, 0),
     faults: values.faults === undefined ? undefined : splitList(values.faults).map(knownFault),
+    objects: knownLoad(values.objects ?? (broken.length > 0 ? "none" : undefined)),
     jobCount: values.jobs === undefined ? undefined : parseCount("--jobs", values.jobs, 1),
   };
 }
@@ -130,6 +134,7 @@ interface OptionValues {
   readonly members?: string | undefined;
   readonly break?: string | undefined;
   readonly faults?: string | undefined;
+  readonly objects?: string | undefined;
   readonly chaos?: string | undefined;
   readonly events?: string | undefined;
   readonly jobs?: string | undefined;
@@ -157,6 +162,7 @@ function readOptions(args: readonly string[]): OptionValues {
         members: { type: "string" },
         break: { type: "string" },
         faults: { type: "string" },
+        objects: { type: "string" },
         chaos: { type: "string" },
         events: { type: "string" },
         jobs: { type: "string" },
@@ -207,6 +213,12 @@ function splitList(text: string | undefined): string[] {
 function knownRule(name: string): string {
   if (BREAKABLE_RULES.some((rule) => rule.name === name)) return name;
   throw new UsageError(`there is no rule ${name}: --break list names them`);
+}
+
+function knownLoad(name: string | undefined): ObjectLoadKind | undefined {
+  const kind = OBJECT_LOADS.find((known) => known === name);
+  if (kind !== name) throw new UsageError(`--objects must be one of ${OBJECT_LOADS.join(", ")}, not ${name}`);
+  return kind;
 }
 
 function knownFault(name: string): FaultKind {

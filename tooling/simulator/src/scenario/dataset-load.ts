@@ -40,10 +40,14 @@ export class DatasetLoad {
   #nameCount = 0;
 
   constructor(world: ClusterWorld) {
-    const { damage, volume } = world.config;
+    const { damage, volume, load } = world.config;
     this.#world = world;
     this.#random = world.random.fork("datasets");
-    this.#isOn = this.#random.chance(SEED_SHARE) && damage !== "anything" && volume.sizeMiB === USUAL_MIB;
+    this.#isOn =
+      this.#random.chance(SEED_SHARE) &&
+      damage !== "anything" &&
+      volume.sizeMiB === USUAL_MIB &&
+      load.clientCount > 0;
   }
 
   /** Lets a member take part until the run or its process ends. */

@@ -11,7 +11,9 @@ import { UNKNOWN_ANATOMY } from "../atlas/anatomy.ts";
 import { FaultAtlas } from "../atlas/fault-atlas.ts";
 import type { History } from "../judge/history.ts";
 import { checkHistory } from "../judge/linearizability.ts";
+import type { FieldOptions } from "../nemesis/field.ts";
 import { Nemesis } from "../nemesis/nemesis.ts";
+import { ObjectLoad } from "../objects/object-load.ts";
 import { planRun, type PlanWishes, type RunPlan } from "../plan/run-plan.ts";
 import { SimulatedDisk } from "../world/disk.ts";
 import { SimulatedNetwork } from "../world/network.ts";
@@ -28,6 +30,12 @@ import { isExcused } from "./excuses.ts";
 import { toViolation, type Violation } from "./violation.ts";
 import { Workload } from "./workload.ts";
 
+/** What a script acts on. */
+export interface ScriptStage extends FieldOptions {
+  readonly cluster: Cluster;
+  readonly objects: ObjectLoad;
+}
+
 /** What a plan is run with. */
 export interface PlanOptions {
   /** Fresh for each run. */
@@ -38,6 +46,8 @@ export interface PlanOptions {
   readonly livenessMs?: number | undefined;
   /** Lines of the protocol log that are kept. Default 256. */
   readonly traceLinesMax?: number | undefined;
+  /** Runs in place of the clients and the faults of the plan. */
+  readonly script?: ((stage: ScriptStage) => Promise<void>) | undefined;
   /** Hears the log of every member. */
   readonly onLog?: ((line: LogLine) => void) | undefined;
 }
@@ -97,6 +107,8 @@ class Scenario {
   readonly #nemesis: Nemesis;
   readonly #recorder: Recorder;
   readonly #sessions: SessionLoad;
+  readonly #objects: ObjectLoad;
+  readonly #stage: ScriptStage;
   readonly #counters = new Counters();
   readonly #violations: Violation[] = [];
 
@@ -160,6 +172,16 @@ class Scenario {
     this.#nemesis = new Nemesis({ ...base, fleet });
     const sessions = { world, network, disk, counters, onViolation };
     this.#sessions = new SessionLoad({ ...sessions, config: config.sessions });
+    this.#objects = new ObjectLoad({
+      world,
+      fleet,
+      counters,
+      onViolation,
+      config,
+      medium: disk.medium,
+      entries: () => cluster.objectEntries?.() ?? [],
+    });
+    this.#stage = { ...base, fleet, cluster, objects: this.#objects };
     this.#world = world;
     this.#network = network;
     this.#disk = disk;
@@ -208,9 +230,16 @@ class Scenario {
   }
 
   async #chaos(): Promise<void> {
+    const { script } = this.#options;
+    if (script !== undefined) {
+      if (!(await this.#outside(() => script(this.#stage))))
+        this.#found({ type: "no-progress", message: "the script did not end" });
+      return;
+    }
     this.#nemesis.start(this.#plan.faults);
     this.#workload.start();
     this.#sessions.start();
+    this.#objects.start();
     await this.#runUntil(this.#plan.config.chaosMs, () => this.#isWrong());
   }
 
@@ -220,11 +249,12 @@ class Scenario {
     this.#workload.stop();
     this.#nemesis.heal();
     this.#sessions.stop();
+    this.#objects.stop();
     const comeToRest = (): Promise<boolean> =>
       this.#runUntil(
         this.#livenessMs(),
         () =>
-          this.#workload.runningCount + this.#sessions.runningCount === 0 &&
+          this.#workload.runningCount + this.#objects.runningCount + this.#sessions.runningCount === 0 &&
           this.#fleet.up().length === hosts.length,
       );
     const isEnded =
@@ -234,6 +264,7 @@ class Scenario {
       const message =
         `${this.#livenessMs()} ms after the last fault ${this.#recorder.openCount} calls are open ` +
         `(${this.#fleet.openCalls()}), ${this.#sessions.runningCount} callers wait, ` +
+        `${this.#objects.runningCount} clients of objects wait, ` +
         `${upCount} of ${hosts.length} members are up`;
       this.#found({ type: "no-progress", message });
       return false;
@@ -272,6 +303,7 @@ class Scenario {
     const hosts = this.#fleet.up();
     const isRead = await this.#outside(async () => {
       for (const [index, host] of hosts.entries()) await this.#workload.readAll(host, 10_000 + index);
+      await this.#objects.readAll(hosts);
     });
     if (!isRead) {
       this.#found({ type: "no-progress", message: "the final read did not end" });
@@ -333,6 +365,7 @@ class Scenario {
     for (const complaint of history === undefined ? [] : checkHistory(history)) {
       this.#found(toViolation(complaint));
     }
+    for (const violation of this.#objects.violations()) this.#found(violation);
     return {
       seed: this.#plan.seed,
       plan: this.#plan,

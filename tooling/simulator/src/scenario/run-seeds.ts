@@ -58,10 +58,11 @@ export async function runSeed(
 }
 
 function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
-  const { membersMin, membersMax, eventsMax, chaosMs, faults, plan, traceLinesMax } = options.arguments;
+  const { membersMin, membersMax, eventsMax, chaosMs, faults, objects, plan, traceLinesMax } =
+    options.arguments;
   const run = { cluster: options.makeCluster(), onLog: options.onLog, eventsMax, traceLinesMax };
   if (plan !== undefined) return runPlan(plan, run);
-  return runScenario({ ...run, seed, membersMin, membersMax, faults, chaosMs });
+  return runScenario({ ...run, seed, membersMin, membersMax, faults, objects, chaosMs });
 }
 
 /** Adds up runs in the order of their seeds. */

@@ -2,7 +2,7 @@
  * The audit of a committed state: every block of the extents' area has exactly one owner.
  *
  * Owners are: free space, the server's metadata grants, spares, orphaned grants of former servers, members' grants,
- * members' journals, segments of the manifest, the quarantine, and the blocks that mkfs wrote its first tree to. A block
+ * members' journals, segments of the manifest, objects, the quarantine, and the blocks that mkfs wrote its first tree to. A block
  * without an owner is leaked, one with two will be overwritten; both are complaints. Nodes of the trees stand inside
  * metadata grants, orphans, the quarantine or mkfs's blocks, for a former server's grants go into quarantine together with
  * the nodes in use there: a node that is no longer reached is not leaked, it is where its region is.
@@ -11,6 +11,7 @@
  */
 import { NOBODY, type VolumeLayout } from "@holdfast/member";
 import { type BlockRun, endOf, firstOutside } from "./block-runs.ts";
+import { auditObjects, objectRuns } from "./object-audit.ts";
 import type { FreeItem, VolumeImage } from "./volume-image.ts";
 
 /** What an audit looks at. */
@@ -39,6 +40,7 @@ export function audit(options: AuditOptions): readonly string[] {
     ...checkNodes(image, mkfs),
     ...checkFreeSpace(image, free),
     ...checkQuarantine(image),
+    ...auditObjects(image.objects),
   ];
   return complaints.slice(0, COMPLAINTS_MAX);
 }
@@ -59,6 +61,7 @@ function ownersOf({ image, free, mkfs }: AuditOptions): OwnedRun[] {
       ...ownedBy(`the journal of ${rid}`, record === undefined ? [] : Object.values(record.journal)),
     ]),
     ...segments.flatMap(({ id, extent }) => ownedBy(`segment ${id}`, [extent])),
+    ...objectRuns(image.objects).flatMap((run) => ownedBy(`object ${run.object}`, [run])),
     ...[...quarantine].flatMap(([rid, runs]) => ownedBy(`the quarantine of ${rid}`, runs)),
   ];
 }

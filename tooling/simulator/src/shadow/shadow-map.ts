@@ -11,6 +11,7 @@
  *                     where the newest committed record reaches a node
  *   journal entries   their member, in its own journal; the epoch two before must be recorded
  *   segments          a member, in extents it holds; never where a segment of the committed manifest stands
+ *   objects           a member, in extents it holds; never in an extent that is recorded
  *   anything          a member that was evicted: in what the quarantine holds under its name
  *
  * Pieces of torn writes may land wherever their writer could write whole ones.
@@ -27,6 +28,7 @@ import { areaAt } from "../scenario/term-slots.ts";
 import type { Counters } from "../scenario/counters.ts";
 import { type BlockRun, endOf, firstOutside, overlap } from "./block-runs.ts";
 import { LateEntries } from "./late-entries.ts";
+import { objectRuns } from "./object-audit.ts";
 import { type VolumeImage, VolumeReader } from "./volume-image.ts";
 
 /** What a shadow map works with. */
@@ -136,6 +138,8 @@ export class ShadowMap {
     }
     const hit = newest.image.segments.find(({ extent }) => overlap(extent, run));
     if (hit !== undefined) return `segment ${hit.id} of ${nameOf(newest)} stands there`;
+    const recorded = objectRuns(newest.image.objects).find((extent) => overlap(extent, run));
+    if (recorded !== undefined) return `object ${recorded.object} of ${nameOf(newest)} stands there`;
     if (header?.type === BlockType.treeNode) return this.#judgeNode(run, header);
     if (header?.type === BlockType.pristine)
       return outside(run, this.#metadataOf(rid), () => `server ${rid} was granted`);

@@ -4,6 +4,7 @@
 import { type QuarantineEntry, quarantineEntry } from "@holdfast/alloc-extent";
 import { type ManifestEntry, decodeManifestEntries } from "@holdfast/compaction";
 import { MemberRecord, VolumeState } from "@holdfast/member";
+import { type ObjectTreeEntry, objectTreeEntry } from "@holdfast/object-store";
 import type { SegmentRef } from "@holdfast/segment";
 import type { Medium } from "../world/medium.ts";
 import type { BlockRun } from "./block-runs.ts";
@@ -21,6 +22,7 @@ export interface VolumeImage {
   /** Blocks of all tree nodes. */
   readonly nodes: ReadonlySet<bigint>;
   readonly segments: readonly SegmentRef[];
+  readonly objects: readonly ObjectTreeEntry[];
   readonly members: ReadonlyMap<bigint, MemberImage>;
   /** What is in quarantine, by its last owner. */
   readonly quarantine: ReadonlyMap<bigint, readonly BlockRun[]>;
@@ -40,12 +42,14 @@ export class VolumeReader {
   readonly #members: MediumTree<MemberItem>;
   readonly #manifest: MediumTree<ManifestEntry>;
   readonly #quarantine: MediumTree<QuarantineEntry>;
+  readonly #objects: MediumTree<ObjectTreeEntry>;
   readonly #free: MediumTree<FreeItem>;
 
   constructor(source: { readonly medium: Medium; readonly fsid: bigint }) {
     this.#members = new MediumTree(source, memberItem);
     this.#manifest = new MediumTree(source, (key, value) => ({ key, value }));
     this.#quarantine = new MediumTree(source, (key, value) => quarantineEntry({ key, value }));
+    this.#objects = new MediumTree(source, objectTreeEntry);
     this.#free = new MediumTree(source, freeItem);
   }
 
@@ -60,6 +64,7 @@ export class VolumeReader {
       members: this.#members.imageOf(state.membersRoot),
       manifest: this.#manifest.imageOf(state.manifestRoot),
       quarantine: this.#quarantine.imageOf(state.quarantineRoot),
+      objects: this.#objects.imageOf(state.objectsRoot),
       free: this.#free.imageOf(state.freeRoot),
     };
     const quarantine = new Map<bigint, BlockRun[]>();
@@ -72,6 +77,7 @@ export class VolumeReader {
       state,
       nodes: new Set(Object.values(trees).flatMap(({ nodes }) => nodes)),
       segments: decodeManifestEntries(trees.manifest.items),
+      objects: trees.objects.items,
       members: membersOf(trees.members.items),
       quarantine,
     };

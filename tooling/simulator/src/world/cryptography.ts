@@ -1,7 +1,8 @@
-import { createHmac } from "node:crypto";
+import { createHash, createHmac } from "node:crypto";
 import type { Cryptography } from "@holdfast/environment";
 
-/** Real keyed hashing: it is synchronous and repeatable as it is. */
+/** Real hashing: it is synchronous and repeatable as it is. */
 export const SIMULATED_CRYPTOGRAPHY: Cryptography = {
+  sha256: () => createHash("sha256"),
   hmacSha256: (key, message) => new Uint8Array(createHmac("sha256", key).update(message).digest()),
 };

@@ -82,6 +82,12 @@ export class Medium {
     return this.#find(block)?.damaged !== undefined;
   }
 
+  /** True if a block was written, and would survive a loss of power as it is. */
+  isDurable(block: number): boolean {
+    const page = this.#find(block);
+    return page !== undefined && !this.#dirty.has(page);
+  }
+
   /** Takes a write and goes on showing what stood there before. */
   loseWrite(offset: number, bytes: Uint8Array, isDurable: boolean): void {
     const first = Math.floor(offset / BLOCK_BYTES);

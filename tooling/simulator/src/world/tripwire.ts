@@ -9,6 +9,14 @@ interface Wire {
   readonly owner: object;
   readonly name: string;
   readonly label: string;
+  /** Takes its place instead of a function that throws. */
+  readonly substitute?: unknown;
+}
+
+/** No seed decides when garbage is collected, so no finalizer runs. A handle that code forgets then shows as a leak. */
+class InertRegistry {
+  register(): void {}
+  unregister(): void {}
 }
 
 const WIRES: readonly Wire[] = [
@@ -21,6 +29,12 @@ const WIRES: readonly Wire[] = [
   { owner: globalThis, name: "fetch", label: "fetch" },
   { owner: AbortSignal, name: "timeout", label: "AbortSignal.timeout" },
   { owner: process, name: "hrtime", label: "process.hrtime" },
+  {
+    owner: globalThis,
+    name: "FinalizationRegistry",
+    label: "FinalizationRegistry",
+    substitute: InertRegistry,
+  },
 ];
 
 /**
@@ -35,10 +49,12 @@ export function armTripwire(onTripped: (label: string) => void): () => void {
     Object.defineProperty(wire.owner, wire.name, {
       configurable: true,
       writable: true,
-      value: (): never => {
-        onTripped(wire.label);
-        throw new Error(`${wire.label} was used inside a simulated world`);
-      },
+      value:
+        wire.substitute ??
+        ((): never => {
+          onTripped(wire.label);
+          throw new Error(`${wire.label} was used inside a simulated world`);
+        }),
     });
   }
   return () => {
