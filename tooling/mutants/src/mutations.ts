@@ -1,10 +1,12 @@
 /*
  * The safety rules that tests break, and the change of the source that breaks each.
  */
+import { CACHE_MUTATIONS } from "./cache-mutations.ts";
 import { ITEM_MUTATIONS } from "./item-mutations.ts";
 import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import type { Mutation } from "./mutation.ts";
+import { OBJECT_MUTATIONS } from "./object-mutations.ts";
 import { SEGMENT_MUTATIONS } from "./segment-mutations.ts";
 import { SERVED_MUTATIONS } from "./served-mutations.ts";
 import { NAMED_LOCK_MUTATIONS } from "./named-lock-mutations.ts";
@@ -385,6 +387,8 @@ export const MUTATIONS: readonly Mutation[] = [
     ],
   },
   ...DATASET_MUTATIONS,
+  ...OBJECT_MUTATIONS,
+  ...CACHE_MUTATIONS,
 ];
 
 /**

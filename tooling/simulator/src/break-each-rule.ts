@@ -2,6 +2,7 @@
  * The `mutants` command: breaks one safety rule after the other, and fails unless the simulator notices each.
  */
 import { loadSimulator } from "./load-simulator.ts";
+import { type Sweep, sweepCrashes } from "./objects/crash-sweep.ts";
 import { BREAKABLE_RULES, type BreakableRule } from "./scenario/broken-rules.ts";
 import { parseSimulateArguments } from "./scenario/command-line.ts";
 import type { ScenarioResult } from "./scenario/run-scenario.ts";
@@ -20,7 +21,7 @@ async function main(names: readonly string[]): Promise<number> {
   const rules = BREAKABLE_RULES.filter(({ name }) => names.length === 0 || names.includes(name));
   let caughtCount = 0;
   for (const rule of rules) {
-    const finding = await findViolation(rule);
+    const finding = await (rule.sweep === undefined ? findViolation(rule) : findCrash(rule.name, rule.sweep));
     if (finding !== undefined) caughtCount += 1;
     process.stdout.write(`${rule.name}: ${finding ?? `NOT CAUGHT in ${SEEDS_MAX} seeds`}\n`);
   }
@@ -41,13 +42,24 @@ async function findViolation({ name, aim = [] }: BreakableRule): Promise<string 
   return `${words.join(" ")}\n  ${violation.type}: ${summary}`;
 }
 
+/** The same for a rule that a sweep of crashes shows. */
+async function findCrash(name: string, sweep: Sweep): Promise<string | undefined> {
+  const words = `crashes ${sweep.operation} ${sweep.victim} ${sweep.moment}`;
+  const [own] = (await sweepCrashes(sweep)).last.violations;
+  if (own !== undefined) throw new Error(`${words} fails with all rules intact: ${own.message}`);
+  const mutant = await loadSimulator(new Set([name]));
+  const [violation] = (await mutant.sweepCrashes(sweep)).last.violations;
+  return violation && `${words}\n  ${violation.type}: ${violation.message}`;
+}
+
 async function lastRun(
   broken: ReadonlySet<BreakableRule["name"]>,
   words: readonly string[],
 ): Promise<ScenarioResult | undefined> {
   const simulator = await loadSimulator(broken);
   const { last } = await simulator.runSeeds({
-    arguments: parseSimulateArguments(words),
+    // As with --break, only the aim of a rule brings objects in.
+    arguments: parseSimulateArguments(["--objects", "none", ...words]),
     makeCluster: () => new simulator.MemberCluster(),
     onProgress: () => {},
   });

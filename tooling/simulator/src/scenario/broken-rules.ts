@@ -2,6 +2,7 @@
  * Safety rules that a run can break on purpose. Runs with one of them broken must find a violation, or the checks
  * prove nothing.
  */
+import type { Sweep } from "../objects/crash-sweep.ts";
 
 /** A rule that can be broken. */
 export interface BreakableRule {
@@ -9,6 +10,8 @@ export interface BreakableRule {
   readonly name: string;
   /** Arguments of `simulate` that aim the faults at this rule, if the default faults rarely reach it. */
   readonly aim?: readonly string[];
+  /** The crashes that show it, if seeds rarely do. */
+  readonly sweep?: Sweep;
 }
 
 /** The rules whose absence the simulator notices. */
@@ -61,4 +64,36 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "destroy-leaves-mark" },
   { name: "freed-nodes-wait" },
   { name: "locks-wait-for-recovery" },
+  { name: "object-is-durable", aim: ["--objects", "store", "--faults", "wall-jump"] },
+  { name: "record-awaits-writes", aim: ["--objects", "store", "--faults", "hold-writes"] },
+  { name: "publish-awaits-writes", aim: ["--objects", "store", "--faults", "hold-writes"] },
+  { name: "failed-put-awaits-writes", aim: ["--objects", "store", "--faults", "hold-writes"] },
+  { name: "pieces-are-verified", aim: ["--objects", "store", "--faults", "wall-jump"] },
+  { name: "record-revokes-grant", aim: ["--objects", "store", "--faults", "wall-jump"] },
+  { name: "unnamed-is-marked", aim: ["--objects", "store", "--faults", "crash-server"] },
+  { name: "put-tests-version", aim: ["--objects", "store", "--faults", "wall-jump"] },
+  { name: "put-tests-absence", aim: ["--objects", "store", "--faults", "wall-jump"] },
+  { name: "pins-keep-objects", aim: ["--objects", "store", "--faults", "wall-jump"] },
+  { name: "freeing-awaits-pins", aim: ["--objects", "store", "--faults", "crash-server"] },
+  { name: "pins-are-reported", aim: ["--objects", "store", "--faults", "crash-server"] },
+  { name: "pins-end-with-member", aim: ["--objects", "store", "--faults", "crash"] },
+  { name: "drafts-end-with-member", aim: ["--objects", "store", "--faults", "crash"] },
+  { name: "failed-put-drops-draft", aim: ["--objects", "store", "--faults", "wall-jump"] },
+  { name: "refused-blocks-return", aim: ["--objects", "store", "--faults", "wall-jump"] },
+  { name: "dropping-is-resumed", aim: ["--objects", "store", "--faults", "crash-server"] },
+  { name: "object-change-once", sweep: { seed: 1n, operation: "create", victim: "server", moment: "after" } },
+  { name: "names-are-committed", aim: ["--objects", "store", "--faults", "cut-off-server,hold-server"] },
+  { name: "fetches-are-shared", aim: ["--objects", "cache", "--faults", "wall-jump"] },
+  { name: "claims-end", aim: ["--objects", "cache", "--faults", "crash"] },
+  { name: "attempts-end", aim: ["--objects", "cache", "--faults", "wall-jump"] },
+  { name: "loss-fails-nobody", aim: ["--objects", "cache", "--faults", "crash"] },
+  { name: "passing-errors-pass", aim: ["--objects", "cache", "--faults", "wall-jump"] },
+  { name: "versions-never-mix", aim: ["--objects", "cache", "--faults", "wall-jump"] },
+  { name: "ranges-recorded-once", aim: ["--objects", "cache", "--faults", "pause,isolate-server"] },
+  { name: "late-fetcher-returns-blocks", aim: ["--objects", "cache", "--faults", "pause,isolate-server"] },
+  { name: "piece-matches-digest", aim: ["--objects", "cache", "--faults", "wall-jump"] },
+  { name: "object-matches-digest", aim: ["--objects", "cache", "--faults", "wall-jump"] },
+  { name: "eviction-frees", aim: ["--objects", "cache", "--faults", "wall-jump"] },
+  { name: "caches-keep-limit", aim: ["--objects", "cache", "--faults", "wall-jump"] },
+  { name: "damage-is-fetched-again", aim: ["--objects", "cache", "--faults", "wall-jump"] },
 ];
