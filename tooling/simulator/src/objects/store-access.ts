@@ -1,6 +1,6 @@
 /*
- * Carries calls on one store into members, and judges their errors. A call may fail for a fault of its own member or device. It must not
- * fail because another member or the server died.
+ * Carries calls on one store into members, and judges their errors. A call may fail for a fault of its own member or device, or
+ * for lack of space. It must not fail because another member or the server died.
  */
 import { HoldfastError, invariant } from "@holdfast/environment";
 import type { ObjectStore, ObjectStoreOptions } from "@holdfast/object-store";
@@ -61,5 +61,8 @@ export function hasCode(error: unknown, ...codes: readonly string[]): error is H
 
 /** The fleet judges errors of the class corruption. */
 function isOwnFault(error: HoldfastError): boolean {
-  return ["fenced", "io", "corruption"].includes(error.category) || hasCode(error, "CLOSED");
+  return (
+    ["fenced", "io", "corruption"].includes(error.category) ||
+    hasCode(error, "CLOSED", "NO_SPACE", "SPACE_QUARANTINED")
+  );
 }

@@ -79,7 +79,8 @@ export class StoreCalls {
         if (kind === "create" && hasCode(error, "OBJECT_EXISTS")) end({ out: false });
         else if (expected !== undefined && hasCode(error, "OBJECT_VERSION", "OBJECT_UNKNOWN"))
           end({ outcome: "fail" });
-        else if (error === BROKEN_SOURCE || hasCode(error, "NO_SPACE")) end({ outcome: "fail" });
+        else if (error === BROKEN_SOURCE || hasCode(error, "NO_SPACE", "SPACE_QUARANTINED"))
+          end({ outcome: "fail" });
         else if (!(aborter.signal.aborted && hasCode(error, "CANCELLED"))) throw error;
         this.#stage.counters.add("object-write-given-up");
       }
