@@ -8,15 +8,18 @@ import { lineAt, readTree, type SourceFile, withoutComments } from "../src/tree.
 const PAGE = "docs/protocols/scenarios.md";
 const SAID = "nothing else decompresses";
 
-/** Inflate no more than was announced, and have tests that say so. */
-const BOUNDED: ReadonlySet<string> = new Set(["packages/dataset-endpoints/src/zfs/resume-token.ts"]);
+/** Inflate no more than was announced or configured, and have tests that say so. */
+const BOUNDED: ReadonlySet<string> = new Set([
+  "packages/dataset-endpoints/src/zfs/resume-token.ts",
+  "packages/origins/src/http/decoding.ts",
+]);
 
 /** Modules that inflate: Node's own, and whatever is named after a format. */
 const MODULE =
   /"(?:node:)?(?:[\w@./-]*(?:zlib|flate|gzip|gunzip|pako|brotli|zstd|lzma|bzip2?|lz-?string|lz4|snappy|xz)[\w./-]*)"/g;
 
-/** What inflates without an import: the web's streams, and clients that undo a server's encoding by themselves. */
-const GLOBAL = /\bDecompressionStream\b|\bfetch\(|"node:https?2?"/g;
+/** What inflates without an import: the web's streams, and clients that undo an encoding by themselves. `node:http` undoes none. */
+const GLOBAL = /\bDecompressionStream\b|\bfetch\(|"node:http2"/g;
 
 /** Where sources of what is published decompress, or could. The bench takes zlib's checksum, and its peers bring what they bring. */
 function decompressions(files: readonly SourceFile[]): readonly string[] {
