@@ -4,7 +4,7 @@
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { constants, read } from "node:fs";
-import { open, readFile, rename } from "node:fs/promises";
+import { open, readFile, rename, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { createVolumeFile } from "@holdfast/block-device";
@@ -36,6 +36,9 @@ const BARE = "direct reads of a file";
 /** As much as a member has in flight. */
 const DD_MIB = 4;
 
+/** The file in the page cache that `dd` writes again and again. */
+const SOURCE_MIB = 512;
+
 const OUTSTANDING = 16;
 const RANDOM_BYTES = 64 * 1024;
 const SMALL_BYTES = 16 * 1024;
@@ -62,10 +65,25 @@ async function sequentialRows({ store, path, largeMiB, runs }: Setting): Promise
   const chunk = randomBytes(MIB);
   const rate = (work: () => Promise<unknown>) => () =>
     ratePerSecond(largeMiB, async () => void (await work()));
-  const dd = (...words: readonly string[]) => ({
-    [DD]: rate(() => promisify(execFile)("dd", [...words, `bs=${DD_MIB}M`, `count=${largeMiB / DD_MIB}`])),
-  });
-  const readers = dd(`if=${path}`, "of=/dev/null", "iflag=direct");
+  const readers = { [DD]: rate(() => dd(largeMiB, `if=${path}`, "of=/dev/null", "iflag=direct")) };
+  // Virtual disks are faster with zeros, so both sides write the same random bytes.
+  const source = `${path}.source`;
+  await writeFile(
+    source,
+    Array.from({ length: Math.min(largeMiB, SOURCE_MIB) }, () => chunk),
+    { flush: true },
+  );
+  const writeAll = async (): Promise<void> => {
+    for (let at = 0; at < largeMiB; at += SOURCE_MIB)
+      await dd(
+        Math.min(SOURCE_MIB, largeMiB - at),
+        `if=${source}`,
+        `of=${path}`,
+        `seek=${at / DD_MIB}`,
+        "oflag=direct",
+        at + SOURCE_MIB < largeMiB ? "conv=notrunc" : "conv=notrunc,fdatasync",
+      );
+  };
   return [
     await measureRow({
       ...shared,
@@ -78,7 +96,7 @@ async function sequentialRows({ store, path, largeMiB, runs }: Setting): Promise
           { size },
         ),
       ),
-      peers: dd("if=/dev/zero", `of=${path}`, "oflag=direct", "conv=notrunc,fdatasync"),
+      peers: { [DD]: rate(writeAll) },
     }),
     await measureRow({
       ...shared,
@@ -103,6 +121,10 @@ async function sequentialRows({ store, path, largeMiB, runs }: Setting): Promise
       peers: readers,
     }),
   ];
+}
+
+function dd(mib: number, ...words: readonly string[]): Promise<unknown> {
+  return promisify(execFile)("dd", [...words, `bs=${DD_MIB}M`, `count=${mib / DD_MIB}`]);
 }
 
 async function randomRow({ store, path, largeMiB, randomReads, runs }: Setting): Promise<Row> {
