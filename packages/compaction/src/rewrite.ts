@@ -71,7 +71,7 @@ interface Known {
 /** Plans rewrites, and remembers what they came to. */
 export class Rewrites {
   readonly #known: Map<bigint, Known> = new Map();
-  /** The blocks that there were for groups that stayed, by the names of their segments and of what was newer. */
+  /** The blocks that there were for groups that stayed, by {@link nameOf}. */
   readonly #kept: Map<string, number> = new Map();
   #lookFrom = 0;
 
@@ -95,7 +95,9 @@ export class Rewrites {
         const candidate = bestGroupFrom(estimates, from, { level, blocksMax, lengthMax, segmentBlocks });
         if (candidate === undefined || candidate.share < leastShare || candidate.share <= (best?.share ?? 0))
           continue;
-        const triedBlocks = this.#kept.get(nameOf(candidate.refs, candidate.newer)) ?? -1;
+        const { refs: upper, newer } = candidate;
+        const triedBlocks =
+          this.#kept.get(nameOf({ upper, newer, dropTombstones: !hasOlder(upper, view) })) ?? -1;
         if (triedBlocks >= Math.min(roomBlocks, wholeRoomOf(candidate.refs))) continue;
         const hull = hullOf(candidate.refs);
         if (!spans.some((span) => span.level === level && rangesOverlap(span.range, hull))) best = candidate;
@@ -113,7 +115,7 @@ export class Rewrites {
   /** A rewrite is done: its outputs, or the inputs that stayed, are known to be free of what was newer then. */
   done(job: CompactionJob, result: CompactionResult): void {
     const outputBlocks = job.outputs.reduce((sum, { extent }) => sum + extent.lengthBlocks, 0);
-    if (result.isKept) this.#kept.set(nameOf(job.upper, job.newer), outputBlocks);
+    if (result.isKept) this.#kept.set(nameOf(job), outputBlocks);
     // With more room it may be worthwhile.
     if (result.isKept && outputBlocks < wholeRoomOf(job.upper)) return;
     const newer = job.newer.map(({ id }) => id);
@@ -181,8 +183,14 @@ export class Rewrites {
   }
 }
 
-function nameOf(refs: readonly SegmentRef[], newer: readonly SegmentRef[]): string {
-  return `${idsOf(refs)} under ${idsOf(newer)}`;
+/** All that decides the output of a rewrite. Deletions that had to stay may go once the older segments are gone. */
+function nameOf({
+  upper,
+  newer,
+  dropTombstones,
+}: Pick<CompactionJob, "upper" | "newer" | "dropTombstones">): string {
+  const dropsAny = dropTombstones && upper.some(({ tombstoneCount }) => tombstoneCount > 0);
+  return `${idsOf(upper)} under ${idsOf(newer)}${dropsAny ? " without deletions" : ""}`;
 }
 
 function idsOf(refs: readonly SegmentRef[]): string {

@@ -147,3 +147,21 @@ test("of pieces that were written at once each goes by itself, where there is no
   expect(new Set(pieces.map(({ order }) => order)).size).toBe(1);
   expect(await store.manifest.list()).toEqual([]);
 });
+
+test("deletions that were rewritten in vain do not fill a volume for ever once the items below them are gone", async () => {
+  const store = new Store();
+  const even = { from: 0, count: 40, step: 2 };
+  await store.record(items(even, 1n));
+  await store.record(items(even, 2n, true));
+  // These seem to hide the first deletions, and share no key with them.
+  await store.record(items({ from: 1, count: 80, step: 2 }, 3n, true));
+  const outcomes: boolean[] = [];
+
+  for (let count = 0; count < 10; count += 1) {
+    const plan = await store.planRewrite({ ...WISHES, roomBlocks: 64 });
+    if (plan !== undefined) outcomes.push((await store.complete(store.start(plan))).isKept);
+  }
+
+  expect(outcomes).toEqual([true, false, false, false]);
+  expect(await store.manifest.list()).toEqual([]);
+});
