@@ -45,7 +45,7 @@ test(
     const repeated = await simulate(...again.split(" "));
 
     expect([found.code, repeated.code]).toEqual([1, 1]);
-    expect(again).toMatch(/^--seed \d+ --members 2\.\.5 --break answer-before-commit$/);
+    expect(again).toMatch(/^--seed \d+ --members 2\.\.5 --break answer-before-commit --objects none$/);
     const [log, logAgain] = [protocolOf(found), protocolOf(repeated)];
     expect(log.length).toBeGreaterThan(10);
     expect(logAgain).toEqual(log);
