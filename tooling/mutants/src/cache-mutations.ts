@@ -89,7 +89,7 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${MEMBER}/filling/fetch-range.ts`,
-        text: "!isSameDigest(hash.digest(), digest)",
+        text: "!equalBytes(hash.digest(), digest)",
         replacement: "false",
       },
     ],
@@ -100,7 +100,7 @@ export const CACHE_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${MEMBER}/filling/digest-checks.ts`,
-        text: "isSameDigest(check.hash.digest(), check.digest)",
+        text: "equalBytes(check.hash.digest(), check.digest)",
         replacement: "true",
       },
     ],

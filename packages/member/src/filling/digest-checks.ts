@@ -13,8 +13,8 @@ import {
   type RangeOptions,
 } from "@holdfast/object-store";
 import { ClaimCommand, noteOf, ObjectNotice } from "@holdfast/on-demand";
+import { equalBytes } from "@holdfast/wire-format";
 import type { CacheLink } from "./cache-link.ts";
-import { isSameDigest } from "./digests.ts";
 import { WrongDigestError } from "./failures.ts";
 
 interface Check {
@@ -130,7 +130,7 @@ export class DigestChecks {
     check.hashedBytes = offset + bytes.length;
     if (check.hashedBytes < size) return;
     const notice = ObjectNotice.encode({ object: check.object });
-    if (isSameDigest(check.hash.digest(), check.digest)) this.#link.notify(ClaimCommand.verified, notice);
+    if (equalBytes(check.hash.digest(), check.digest)) this.#link.notify(ClaimCommand.verified, notice);
     else check.refutation = this.#link.request(ClaimCommand.refuted, notice);
   }
 }

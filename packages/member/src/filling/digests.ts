@@ -1,8 +1,3 @@
-/** True if two digests are equal. */
-export function isSameDigest(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && a.every((byte, index) => byte === b[index]);
-}
-
 /** The bytes of a SHA-256 digest in hexadecimal. @throws RangeError */
 export function digestOf(hex: string): Uint8Array {
   if (!/^[\da-f]{64}$/i.test(hex)) throw new RangeError("sha256: not 64 hexadecimal digits");

@@ -5,9 +5,9 @@
  */
 import { type Clock, type Cryptography, type Origin, OriginError } from "@holdfast/environment";
 import type { ClaimedRange } from "@holdfast/on-demand";
+import { equalBytes } from "@holdfast/wire-format";
 import { abandon, type Attempt } from "./attempt.ts";
 import { Batches, type BatchesOptions } from "./batches.ts";
-import { isSameDigest } from "./digests.ts";
 import { failureOf, WrongDigestError } from "./failures.ts";
 import type { FillLimits } from "./fill-limits.ts";
 
@@ -53,7 +53,7 @@ async function fetchVerified(job: RangeJob, digest: Uint8Array): Promise<void> {
     hash?.update(chunk);
     chunks.push(chunk);
   }
-  if (hash !== undefined && !isSameDigest(hash.digest(), digest)) throw new WrongDigestError(job.name);
+  if (hash !== undefined && !equalBytes(hash.digest(), digest)) throw new WrongDigestError(job.name);
   await job.write(0, chunks);
 }
 

@@ -1,6 +1,7 @@
 /* Turns the server's records into what callers see. */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import type { ObjectHead, ObjectInfo, ObjectStoreInfo, StoreState } from "@holdfast/object-store";
+import { toHex } from "@holdfast/wire-format";
 
 /** The public description of an object. */
 export function objectInfo(name: string, { attributes, filledBytes }: ObjectHead): ObjectInfo {
@@ -11,7 +12,7 @@ export function objectInfo(name: string, { attributes, filledBytes }: ObjectHead
     version,
     modifiedMs,
     ...(contentType === undefined ? {} : { contentType }),
-    ...(sha256 === undefined ? {} : { sha256: hexOf(sha256) }),
+    ...(sha256 === undefined ? {} : { sha256: toHex(sha256) }),
     filledBytes,
   };
 }
@@ -29,9 +30,4 @@ export function storeInfo({ name, settings, counts }: StoreState, roomBytes: num
     isCache: origin !== undefined || note !== undefined,
     ...(origin === undefined ? {} : { origin }),
   };
-}
-
-/** Bytes as lower-case hexadecimal digits. */
-export function hexOf(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }

@@ -29,8 +29,8 @@ import {
   type WriterPorts,
 } from "@holdfast/object-store";
 import { NoSpaceError } from "@holdfast/volume";
+import { toHex } from "@holdfast/wire-format";
 import { type ObjectClient, refusalError } from "./object-client.ts";
-import { hexOf } from "./object-info.ts";
 
 /** Up to this size, writing in vain is cheaper than asking the server first. */
 const UNASKED_BYTES_MAX: number = MIB;
@@ -166,16 +166,16 @@ export class Uploads {
       if (
         sha256 !== undefined &&
         typeof upload.sha256 === "string" &&
-        hexOf(sha256) !== upload.sha256.toLowerCase()
+        toHex(sha256) !== upload.sha256.toLowerCase()
       ) {
         for (const extent of extents) blocks.put(extent);
         throw new ObjectError(
           "ERR_HOLDFAST_OBJECT_DIGEST",
           place,
-          `was not written: its SHA-256 is ${hexOf(sha256)}, not ${upload.sha256}`,
+          `was not written: its SHA-256 is ${toHex(sha256)}, not ${upload.sha256}`,
         );
       }
-      const version = hexOf(random.bytes(VERSION_BYTES));
+      const version = toHex(random.bytes(VERSION_BYTES));
       const attributes = {
         size,
         version,
