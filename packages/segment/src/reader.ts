@@ -8,6 +8,7 @@
 import { type BlockDevice, bigintIn, copyBytes, objectWith, U64_MAX } from "@holdfast/environment";
 import { type Key, type KeyRange, checkKey, checkRange } from "@holdfast/wire-format";
 import { BlockCache } from "./block-cache.ts";
+import { ChangedBlocks } from "./changed-blocks.ts";
 import { type ItemPosition, type PositionedCursor, noPosition, seqAt, valueAt } from "./cursor.ts";
 import type { DataBlock } from "./data-block.ts";
 import type { SegmentRef } from "./format.ts";
@@ -126,6 +127,23 @@ export class SegmentReader {
   stream(range: KeyRange): PositionedCursor {
     checkRange("range", range);
     return new SegmentCursor(this.#index, range, false, new StreamedBlocks(this.#blocks));
+  }
+
+  /** Walks forward over the items of a range that stand in {@link blocksIn}. No other block is read. */
+  changed(range: KeyRange, cutMin: number): PositionedCursor {
+    checkRange("range", range);
+    const source = new ChangedBlocks(this.#blocks, (number) => this.blockCutMax(number) >= cutMin);
+    return new SegmentCursor(this.#index, range, false, source);
+  }
+
+  /** The data blocks that may hold items of a range with a cut of at least `cutMin`. */
+  blocksIn(range: KeyRange, cutMin: number): readonly number[] {
+    checkRange("range", range);
+    const numbers: number[] = [];
+    const last = this.#index.blockOf(PROBE.set(range.end));
+    for (let number = Math.max(0, this.#index.blockOf(PROBE.set(range.start))); number <= last; number += 1)
+      if (this.blockCutMax(number) >= cutMin) numbers.push(number);
+    return numbers;
   }
 
   /** Data blocks of the segment. */
