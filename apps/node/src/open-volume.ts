@@ -42,6 +42,8 @@ import {
   openMember,
   OpenTimeoutError,
   readSuper,
+  type SnapshotInfo,
+  type SnapshotOptions,
   type StatusReply,
   type TuneRequest,
   VOLUME_FORMAT_HASH,
@@ -197,6 +199,15 @@ export class Volume implements AsyncDisposable {
   /** Names of all datasets, in order. */
   datasets(signal?: AbortSignal): Promise<readonly string[]> {
     return this.#member.datasets(signal);
+  }
+
+  /** Takes snapshots of several datasets at one moment, all or none; see {@link Dataset.snapshot}. */
+  snapshot(
+    datasets: readonly string[],
+    name: string,
+    options?: SnapshotOptions,
+  ): Promise<readonly SnapshotInfo[]> {
+    return this.#member.snapshot(datasets, name, options);
   }
 
   /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */

@@ -37,6 +37,13 @@ export {
 } from "./lock-ranges.ts";
 export { MEMTABLE_BYTES_MAX } from "./memtables.ts";
 export type { ScanItem } from "./page.ts";
+export { checkSnapshotName, SNAPSHOT_NAME_LENGTH_MAX, unknownBase } from "./past/arguments.ts";
+export * from "./past/errors.ts";
+export type { Past } from "./past/past.ts";
+export * from "./past/past-items.ts";
+export type * from "./past/ports.ts";
+export type { Snapshot } from "./past/snapshot.ts";
+export type * from "./past/types.ts";
 export type {
   StoreExtent,
   StoreLease,

@@ -30,6 +30,8 @@ import { type CachedRange, LockRanges } from "./lock-ranges.ts";
 import { ManifestRenewal } from "./manifest-renewal.ts";
 import { MEMTABLE_BYTES_MAX, Memtables } from "./memtables.ts";
 import type { ScanItem } from "./page.ts";
+import { Past } from "./past/past.ts";
+import { PastItems } from "./past/past-items.ts";
 import type { StorePorts } from "./ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
 import { Reads } from "./reads.ts";
@@ -96,6 +98,8 @@ export interface ItemStoreStats {
 export class ItemStore {
   /** Keep writes apart from the destruction of their dataset; for {@link Catalog}. */
   readonly gates: DatasetGates;
+  /** Snapshots and changes; undefined without their port. */
+  readonly past: Past | undefined;
   readonly #ports: StorePorts;
   readonly #journal: Journal;
   readonly #budget: CacheBudget;
@@ -163,6 +167,9 @@ export class ItemStore {
       budget: this.#budget,
       isListed: (ref) => ports.manifest().view.has?.(ref) ?? true,
     });
+    const items = new PastItems(this.#segments.readers);
+    this.past =
+      ports.past && new Past({ ports: ports.past, items, clock: ports.clock, check: () => this.#check() });
     const failed = (error: unknown): void => {
       if (this.#failure !== undefined) return;
       this.#fail(error);

@@ -10,6 +10,9 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 import { CacheBudget } from "./cache-budget.ts";
 import { ManifestDamagedError } from "./errors.ts";
 import type { ScanItem } from "./page.ts";
+import { Past } from "./past/past.ts";
+import { PastItems } from "./past/past-items.ts";
+import type { PastPorts } from "./past/ports.ts";
 import type { StoreManifestView } from "./ports.ts";
 import { readPage, type ScanOptions } from "./scan.ts";
 import { ScanPace } from "./scan-pace.ts";
@@ -21,12 +24,16 @@ export interface ItemsAtRestOptions {
   readonly fsid: bigint;
   readonly clock: Clock;
   readonly manifest: { readonly version: bigint; readonly view: StoreManifestView };
+  /** Without it there are no snapshots. */
+  readonly past?: PastPorts;
   /** Resolves if no writer had started before the call. Its error replaces the result of the read. */
   readonly confirm: () => Promise<void>;
 }
 
 /** Reads items. */
 export class ItemsAtRest {
+  /** A snapshot never changes, so its reads need no check for a new writer. */
+  readonly past: Past | undefined;
   readonly #options: ItemsAtRestOptions;
   readonly #pace: ScanPace = new ScanPace();
   readonly #segments: SegmentLookup;
@@ -38,6 +45,9 @@ export class ItemsAtRest {
       fsid: options.fsid,
       budget: new CacheBudget(),
     });
+    const items = new PastItems(this.#segments.readers);
+    this.past =
+      options.past && new Past({ ports: options.past, items, clock: options.clock, check: () => {} });
   }
 
   /** The value of a key, undefined if there is none. */

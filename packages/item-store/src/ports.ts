@@ -8,6 +8,7 @@ import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 import type { SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { JournalHalf } from "./journal.ts";
+import type { PastPorts } from "./past/ports.ts";
 import type { OperationExecutor } from "./served/executor.ts";
 import type { OperateReply, OperateRequest } from "./served/messages.ts";
 
@@ -104,6 +105,8 @@ export interface StorePorts extends RetiredOptions {
   readonly locks: StoreLocks;
   /** Without it every call takes its locks. */
   readonly server?: StoreServer;
+  /** Without it the store has no snapshots. */
+  readonly past?: PastPorts;
   readonly lease: StoreLease;
   readonly space: StorePool;
   /** The newest committed manifest that this member knows. */

@@ -203,7 +203,7 @@ function isWhole(part: KeyRange, lockRange: KeyRange): boolean {
 }
 
 /** The rest of `range` after `key`. The position advances strictly, so a scan cannot loop. */
-function rest(range: KeyRange, key: Key | undefined, isReverse: boolean): KeyRange | undefined {
+export function rest(range: KeyRange, key: Key | undefined, isReverse: boolean): KeyRange | undefined {
   if (key === undefined) return range;
   const start = isReverse ? range.start : nextKey(key);
   const end = isReverse ? previousKey(key) : range.end;

@@ -73,6 +73,11 @@ export class SegmentLookup {
     return runs.map((run) => concatenateCursors(this.#openers(run, walk)));
   }
 
+  /** The open segments, which readers of snapshots share. */
+  get readers(): OpenSegments {
+    return this.#readers;
+  }
+
   /** Forgets what was read of one segment, or of all. */
   forget(segment?: bigint): void {
     if (segment === undefined) this.#readers.closeAll();

@@ -11,6 +11,7 @@ import {
   checkRetiredOptions,
   checkSignal,
   type FenceAgent,
+  invariant,
   makeAborter,
   type MemberSockets,
   onAbort,
@@ -29,6 +30,8 @@ import {
   type Dataset,
   type VolumeChange,
   type VolumeTransaction,
+  type SnapshotInfo,
+  type SnapshotOptions,
 } from "@holdfast/item-store";
 import type { SessionPorts } from "@holdfast/net-reliable";
 import type {
@@ -260,6 +263,17 @@ export class Member {
   /** Names of all datasets. */
   datasets(signal?: AbortSignal): Promise<readonly string[]> {
     return this.#catalog.list(signal);
+  }
+
+  /** Takes snapshots of several datasets at one moment, all or none; see {@link Dataset.snapshot}. */
+  snapshot(
+    datasets: readonly string[],
+    name: string,
+    options: SnapshotOptions = {},
+  ): Promise<readonly SnapshotInfo[]> {
+    const { past } = this.store;
+    invariant(past !== undefined, "the store of a member has snapshots");
+    return past.take({ datasets, name, options }, (dataset, signal) => this.dataset(dataset, signal));
   }
 
   /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */

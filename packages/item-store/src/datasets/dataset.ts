@@ -10,6 +10,19 @@ import { DatasetKeys, datasetRange, hasUserKey, prefixRange, userKeyBytes } from
 import type { ItemStore } from "../item-store.ts";
 import type { Operation } from "../group-commit.ts";
 import type { ScanItem } from "../page.ts";
+import type { DatasetPast } from "../past/past.ts";
+import type { Snapshot } from "../past/snapshot.ts";
+import type {
+  BookmarkInfo,
+  ChangedEntry,
+  ChangesEstimate,
+  ChangesOptions,
+  DestroySnapshotOptions,
+  IdentityOptions,
+  PastOptions,
+  SnapshotInfo,
+  SnapshotOptions,
+} from "../past/types.ts";
 import {
   checkBoolean,
   checkFunction,
@@ -41,7 +54,7 @@ export type Bytes = Uint8Array | string;
 export interface Change {
   readonly key: Bytes;
   /** Absent: the key is deleted. */
-  readonly value?: Bytes;
+  readonly value?: Bytes | undefined;
 }
 
 /** One item of a scan. */
@@ -103,7 +116,7 @@ const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
 
 /** What a dataset needs of a store. One that is only read has no gates. */
 export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction"> &
-  Partial<Pick<ItemStore, "gates">>;
+  Partial<Pick<ItemStore, "gates" | "past">>;
 
 /** The request for a scan, in keys of the store. */
 interface ScanPlan {
@@ -234,6 +247,81 @@ export class Dataset {
     return entriesOf(this.pages(options));
   }
 
+  /**
+   * Names the present state. It has each write that was answered before the call, and none that begins after the call is answered.
+   *
+   * @throws {@link SnapshotError} `ERR_HOLDFAST_SNAPSHOT_EXISTS`, `ERR_HOLDFAST_SNAPSHOT_LIMIT`.
+   */
+  async snapshot(name: string, options?: SnapshotOptions): Promise<SnapshotInfo> {
+    return await this.#past.snapshot(name, options);
+  }
+
+  /** The snapshots, oldest first. */
+  async snapshots(options?: PastOptions): Promise<readonly SnapshotInfo[]> {
+    return await this.#past.snapshots(options);
+  }
+
+  /** Destroys a snapshot for good. @throws {@link SnapshotError} `ERR_HOLDFAST_SNAPSHOT_UNKNOWN`, `ERR_HOLDFAST_SNAPSHOT_HELD`. */
+  async destroySnapshot(name: string, options?: DestroySnapshotOptions): Promise<void> {
+    await this.#past.destroySnapshot(name, options);
+  }
+
+  /** Marks the moment of a snapshot, or of another "#bookmark", so that {@link changes} can start there after it is destroyed. */
+  async bookmark(snapshot: string, name: string, options?: IdentityOptions): Promise<BookmarkInfo> {
+    return await this.#past.bookmark(snapshot, name, options);
+  }
+
+  /** The bookmarks, oldest first. */
+  async bookmarks(options?: PastOptions): Promise<readonly BookmarkInfo[]> {
+    return await this.#past.bookmarks(options);
+  }
+
+  /** Destroys a bookmark. @throws {@link SnapshotError} `ERR_HOLDFAST_BOOKMARK_UNKNOWN`. */
+  async destroyBookmark(name: string, options?: IdentityOptions): Promise<void> {
+    await this.#past.destroyBookmark(name, options);
+  }
+
+  /** Keeps a snapshot from being destroyed until `tag` is released, also after this process has ended. Idempotent. */
+  async hold(snapshot: string, tag: string, options?: IdentityOptions): Promise<void> {
+    await this.#past.hold(snapshot, tag, options);
+  }
+
+  /** Ends the hold with this tag, if there is one. */
+  async release(snapshot: string, tag: string, options?: IdentityOptions): Promise<void> {
+    await this.#past.release(snapshot, tag, options);
+  }
+
+  /** A handle for reading a snapshot. Keep it for many reads: its first one asks the server. */
+  at(snapshot: string, options?: Pick<IdentityOptions, "guid">): Snapshot {
+    return this.#past.at(snapshot, options);
+  }
+
+  /**
+   * The keys that were written between two moments, in key order, each with its later value. Applied to the state at `from`, they give
+   * the state at `to`.
+   *
+   * @throws {@link SnapshotError} when either is unknown or is destroyed meanwhile, or when `from` is the newer one.
+   */
+  changes(options: ChangesOptions): AsyncGenerator<ChangedEntry, void, void> {
+    return begun(keepOutcome(() => this.#past.changes(options).entries()));
+  }
+
+  /** {@link changes} for bulk. The values of a page share buffers, as in {@link pages}. */
+  changePages(options: ChangesOptions): AsyncGenerator<readonly ChangedEntry[], void, void> {
+    return begun(keepOutcome(() => this.#past.changes(options).pages()));
+  }
+
+  /** About how much {@link changes} would list, from a sample; for showing progress. */
+  async estimateChanges(options: ChangesOptions): Promise<ChangesEstimate> {
+    return await this.#past.changes(options).estimate();
+  }
+
+  get #past(): DatasetPast {
+    const { past } = this.#store;
+    if (past === undefined) throw new TypeError("snapshots need the store of a volume");
+    return past.of({ id: this.#id, name: this.name }, this.#log);
+  }
+
   async *#pages(plan: () => ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
     const { range, limit, isReverse, signal } = plan();
     const { life } = this.#binding;
@@ -329,6 +417,11 @@ export class Dataset {
 
 async function* entriesOf(pages: AsyncIterable<readonly Entry[]>): AsyncGenerator<Entry, void, void> {
   for await (const page of pages) for (const { key, value } of page) yield { key, value: copyBytes(value) };
+}
+
+/** Reports a wrong argument at the first step. */
+async function* begun<T>(steps: () => AsyncGenerator<T, void, void>): AsyncGenerator<T, void, void> {
+  yield* steps();
 }
 
 function copyOf(value: Uint8Array | undefined): Uint8Array | undefined {

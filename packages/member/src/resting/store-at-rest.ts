@@ -2,7 +2,7 @@
  * A read-only store for datasets.
  */
 import { checkLive, HoldfastError } from "@holdfast/environment";
-import type { ItemsAtRest, ScanItem, ScanOptions, DatasetStore } from "@holdfast/item-store";
+import type { ItemsAtRest, Past, ScanItem, ScanOptions, DatasetStore } from "@holdfast/item-store";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 
 /** A write was attempted on a volume at rest. */
@@ -19,10 +19,12 @@ export class ReadOnlyError extends HoldfastError<"ERR_HOLDFAST_READ_ONLY", Recor
 
 /** Reads items, and refuses to write. */
 export class StoreAtRest implements DatasetStore {
+  readonly past: Past | undefined;
   readonly #items: ItemsAtRest;
 
   constructor(items: ItemsAtRest) {
     this.#items = items;
+    this.past = items.past;
   }
 
   async get(key: Key, signal?: AbortSignal): Promise<Uint8Array | undefined> {

@@ -1,0 +1,109 @@
+/*
+ * Checks the names and options of calls about snapshots.
+ */
+import {
+  checkBoolean,
+  checkLive,
+  checkOptions,
+  checkSignal,
+  checkText,
+  integerIn,
+  type OptionChecks,
+  outOfRange,
+  ownBytes,
+} from "@holdfast/environment";
+import { SnapshotError } from "./errors.ts";
+import type { PastDataset, WantedBase } from "./ports.ts";
+import type {
+  ChangesOptions,
+  DestroySnapshotOptions,
+  IdentityOptions,
+  PastOptions,
+  SnapshotOptions,
+} from "./types.ts";
+
+/** Characters in the name of a snapshot or a bookmark, and in the tag of a hold: each is part of a key in the server's tree. */
+export const SNAPSHOT_NAME_LENGTH_MAX = 160;
+
+/** "@", "#" and "/" are left out: commands join names with them. */
+const NAME = /^[A-Za-z0-9](?:[A-Za-z0-9._: -]*[A-Za-z0-9._:-])?$/;
+
+const checkKeyBytes = (name: string, value: unknown): void => void ownBytes(name, value);
+
+export const PAST_OPTIONS: OptionChecks<PastOptions> = { signal: checkSignal };
+export const IDENTITY_OPTIONS: OptionChecks<IdentityOptions> = { ...PAST_OPTIONS, guid: checkGuid };
+export const SNAPSHOT_OPTIONS: OptionChecks<SnapshotOptions> = { ...PAST_OPTIONS, recursive: checkBoolean };
+export const DESTROY_OPTIONS: OptionChecks<DestroySnapshotOptions> = {
+  ...IDENTITY_OPTIONS,
+  ...SNAPSHOT_OPTIONS,
+};
+export const CHANGES_OPTIONS: OptionChecks<ChangesOptions> = {
+  ...PAST_OPTIONS,
+  from: checkText,
+  to: checkText,
+  after: checkKeyBytes,
+  prefix: checkKeyBytes,
+  limit: integerIn(0, Infinity),
+  fromGuid: checkGuid,
+  toGuid: checkGuid,
+};
+
+/** A checked copy of a call's options. @throws {@link CancelledError} if its signal has aborted. */
+export function ownOptions<T extends PastOptions>(options: T, checks: OptionChecks<T>, what: string): T {
+  checkOptions<T>("options", options, checks);
+  // Calls on items take a bare signal. Here it would be an object without options, and cancel nothing.
+  if ("aborted" in options) throw new TypeError("options is an AbortSignal: pass { signal }");
+  checkLive(options.signal, what);
+  return { ...options };
+}
+
+/** @throws RangeError unless a snapshot, a bookmark or a hold can have this name. */
+export function checkSnapshotName(argument: string, name: string): void {
+  checkText(argument, name);
+  if (name.length > SNAPSHOT_NAME_LENGTH_MAX || !NAME.test(name))
+    throw outOfRange(
+      argument,
+      `1 to ${SNAPSHOT_NAME_LENGTH_MAX} letters, digits, dots, colons, dashes, underscores and inner spaces, with a letter or digit first`,
+      name,
+    );
+}
+
+/** An argument that names a base. */
+interface Naming {
+  readonly argument: string;
+  readonly text: string;
+  readonly guid: string | undefined;
+}
+
+/** The snapshot "name", or the bookmark "#name". */
+export function wantedBase(dataset: PastDataset, { argument, text, guid }: Naming): WantedBase {
+  checkText(argument, text);
+  const isBookmark = text.startsWith("#");
+  const name = isBookmark ? text.slice(1) : text;
+  checkSnapshotName(argument, name);
+  return { dataset, kind: isBookmark ? "bookmark" : "snapshot", name, guid };
+}
+
+/** Like {@link wantedBase}, but refuses a bookmark. */
+export function wantedSnapshot(dataset: PastDataset, naming: Naming): WantedBase {
+  const base = wantedBase(dataset, naming);
+  if (base.kind === "bookmark")
+    throw new RangeError(
+      `${naming.argument} must name a snapshot: "${naming.text}" is a bookmark, which keeps no values`,
+    );
+  return base;
+}
+
+/** The error for a base that does not exist. */
+export function unknownBase({ dataset, kind, name, guid }: WantedBase): SnapshotError {
+  return new SnapshotError(
+    kind === "snapshot" ? "ERR_HOLDFAST_SNAPSHOT_UNKNOWN" : "ERR_HOLDFAST_BOOKMARK_UNKNOWN",
+    { dataset: dataset.name, name },
+    guid === undefined ? "" : `none of that name has the GUID ${guid}`,
+  );
+}
+
+function checkGuid(name: string, value: unknown): void {
+  checkText(name, value);
+  if (!/^[0-9a-f]{32}$/.test(value)) throw outOfRange(name, "32 hexadecimal digits in lower case", value);
+}

@@ -1,0 +1,95 @@
+/*
+ * The changes of a dataset between two moments, in users' keys. A list keeps no state on the volume: any process can go on behind a key.
+ */
+import { copyBytes, ownBytes } from "@holdfast/environment";
+import { compareBytes, type KeyRange } from "@holdfast/wire-format";
+import { rest } from "../scan.ts";
+import { DatasetKeys, hasUserKey, prefixRange, userKeyBytes } from "../user-key.ts";
+import { CHANGES_OPTIONS, ownOptions, wantedBase, wantedSnapshot } from "./arguments.ts";
+import { pastPages } from "./past-pages.ts";
+import type { PastDataset } from "./ports.ts";
+import { type PastSources, Reading } from "./reading.ts";
+import type { ChangedEntry, ChangesEstimate, ChangesOptions } from "./types.ts";
+
+/** One request for changes. */
+export class ChangeList {
+  readonly #reading: Reading;
+  /** Undefined: no key can be in it. */
+  readonly #range: KeyRange | undefined;
+  readonly #limit: number;
+  readonly #signal: AbortSignal | undefined;
+
+  constructor(sources: PastSources, dataset: PastDataset, options: ChangesOptions) {
+    const {
+      from,
+      to,
+      fromGuid,
+      toGuid,
+      limit = Infinity,
+      signal,
+    } = ownOptions(options, CHANGES_OPTIONS, "listing the changes");
+    if (from === undefined && fromGuid !== undefined)
+      throw new TypeError("options.fromGuid needs options.from");
+    this.#reading = new Reading(sources, {
+      to: wantedSnapshot(dataset, { argument: "to", text: to, guid: toGuid }),
+      from:
+        from === undefined
+          ? undefined
+          : wantedBase(dataset, { argument: "from", text: from, guid: fromGuid }),
+    });
+    this.#range = rangeOf(dataset.id, options);
+    this.#limit = limit;
+    this.#signal = signal;
+  }
+
+  async *pages(): AsyncGenerator<readonly ChangedEntry[], void, void> {
+    const signal = this.#signal;
+    let [left, missing] = [this.#range, this.#limit];
+    // A wrong name is an error even if no key is asked for.
+    await this.#reading.attempt(() => Promise.resolve(), signal);
+    while (left !== undefined && missing > 0) {
+      const [range, limit] = [left, missing];
+      let foundCount = 0;
+      for await (const { page, deleted } of pastPages(this.#reading, range, { limit, signal })) {
+        const entries: ChangedEntry[] = [];
+        page.items.forEach(({ key, value }, index) => {
+          if (hasUserKey(key))
+            entries.push({ key: userKeyBytes(key), value: deleted.has(index) ? undefined : value });
+        });
+        foundCount += page.items.length;
+        missing -= entries.length;
+        left = rest(range, page.items.at(-1)?.key, false);
+        if (entries.length > 0) yield entries;
+      }
+      // Otherwise items without a user's key, which scans omit too, may have used up the limit.
+      if (foundCount < limit) return;
+    }
+  }
+
+  async *entries(): AsyncGenerator<ChangedEntry, void, void> {
+    for await (const page of this.pages())
+      for (const { key, value } of page) yield { key, value: value && copyBytes(value) };
+  }
+
+  async estimate(): Promise<ChangesEstimate> {
+    const [reading, range, limit] = [this.#reading, this.#range, this.#limit];
+    const pause = (): Promise<void> => reading.pause(this.#signal);
+    const all = await reading.attempt(
+      async ({ view, from, to }) =>
+        range === undefined
+          ? { itemCount: 0, sizeBytes: 0 }
+          : await reading.sources.items.estimate(view, { range, from, to, pause }),
+      this.#signal,
+    );
+    return all.itemCount <= limit
+      ? all
+      : { itemCount: limit, sizeBytes: Math.round((all.sizeBytes * limit) / all.itemCount) };
+  }
+}
+
+function rangeOf(dataset: bigint, { prefix = "", after }: ChangesOptions): KeyRange | undefined {
+  const range = prefixRange(dataset, ownBytes("prefix", prefix));
+  if (after === undefined) return range;
+  const last = new DatasetKeys(dataset).key(after, "after");
+  return compareBytes(last, range.start) < 0 ? range : rest(range, last, false);
+}

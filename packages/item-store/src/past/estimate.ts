@@ -1,0 +1,78 @@
+/*
+ * Estimates the size of a walk from evenly spaced segments of each run, and evenly spaced data blocks of each of those.
+ *
+ * Runs are sampled apart, because changes are dense in young ones and sparse in old ones. A key with versions in several runs counts
+ * several times.
+ */
+import { keyAt, noPosition, type SegmentReader, type SegmentRef } from "@holdfast/segment";
+import { compareBytes } from "@holdfast/wire-format";
+import { hasUserKey, userKeyBytes } from "../user-key.ts";
+import type { PastWalk } from "./past-items.ts";
+import type { ChangesEstimate } from "./types.ts";
+import { cutAt, mayHaveRowsIn } from "./window-cursor.ts";
+
+/** With these, a run of any length costs about 3 MiB of reads if its items are small. */
+const SAMPLED_SEGMENTS_MAX = 32;
+const SAMPLED_BLOCKS_MAX = 8;
+
+/** The estimate for the rows of these runs. */
+export async function estimateRuns(
+  runs: readonly Iterable<SegmentRef>[],
+  walk: PastWalk,
+  open: (ref: SegmentRef) => SegmentReader | Promise<SegmentReader>,
+): Promise<ChangesEstimate> {
+  const { range, from = 0, to, pause } = walk;
+  const ofSegment = async (ref: SegmentRef): Promise<ChangesEstimate> => {
+    await pause?.();
+    const reader = await open(ref);
+    const blocks = reader.blocksIn(range, ref.cuts?.isFixed === false ? from : 0);
+    return await sampled(blocks, SAMPLED_BLOCKS_MAX, (number) => countBlock({ reader, ref, number }, walk));
+  };
+  const { itemCount, sizeBytes } = await sampled(runs, Infinity, (run) =>
+    sampled(
+      [...run].filter((ref) => mayHaveRowsIn(ref, { from, to })),
+      SAMPLED_SEGMENTS_MAX,
+      ofSegment,
+    ),
+  );
+  return { itemCount: Math.round(itemCount), sizeBytes: Math.round(sizeBytes) };
+}
+
+/** The sum over all parts, projected from at most `countMax` of them. */
+async function sampled<T>(
+  parts: readonly T[],
+  countMax: number,
+  measure: (part: T) => Promise<ChangesEstimate>,
+): Promise<ChangesEstimate> {
+  const step = Math.max(1, parts.length / countMax);
+  const sum = { itemCount: 0, sizeBytes: 0 };
+  for (let at = step / 2; at < parts.length; at += step) {
+    const { itemCount, sizeBytes } = await measure(parts[Math.floor(at)] as T); // within the array
+    sum.itemCount += step * itemCount;
+    sum.sizeBytes += step * sizeBytes;
+  }
+  return sum;
+}
+
+async function countBlock(
+  {
+    reader,
+    ref,
+    number,
+  }: { readonly reader: SegmentReader; readonly ref: SegmentRef; readonly number: number },
+  { range, from, to }: PastWalk,
+): Promise<ChangesEstimate> {
+  const block = reader.cachedBlock(number) ?? (await reader.loadBlock(number));
+  const position = noPosition();
+  const sum = { itemCount: 0, sizeBytes: 0 };
+  for (let row = 0; row < block.itemCount; row += 1) {
+    block.pointAt(row, position);
+    const cut = cutAt(ref, position);
+    if (cut >= to || (from === undefined ? position.valueLength < 0 : cut < from)) continue;
+    const key = keyAt(position);
+    if (compareBytes(key, range.start) < 0 || compareBytes(key, range.end) > 0 || !hasUserKey(key)) continue;
+    sum.itemCount += 1;
+    sum.sizeBytes += userKeyBytes(key).length + Math.max(0, position.valueLength);
+  }
+  return sum;
+}

@@ -1,0 +1,117 @@
+/*
+ * Reads the past of a dataset from one manifest and the device. It knows no server and takes no lock.
+ *
+ * V4: the version of a key in snapshot C is the row with the greatest cut below C. Among equal cuts, rows that were set aside come first,
+ * then live ones by age. Groups of earlier snapshots hold nothing that C sees.
+ *
+ * V11: the changes from B to C are those versions whose cut is at least B. A row below B can never hide one of them, so segments and
+ * data blocks whose greatest cut is below B are not read (V12).
+ */
+import type { ManifestView } from "@holdfast/compaction";
+import { type BlockDevice, objectWith } from "@holdfast/environment";
+import {
+  concatenateCursors,
+  cutsOf,
+  mergeCursors,
+  type OpenCursor,
+  type PositionedCursor,
+  type SegmentReader,
+  type SegmentRef,
+} from "@holdfast/segment";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import { CacheBudget } from "../cache-budget.ts";
+import { OpenSegments } from "../open-segments.ts";
+import { estimateRuns } from "./estimate.ts";
+import type { ChangesEstimate } from "./types.ts";
+import { mayHaveRowsIn, WindowCursor } from "./window-cursor.ts";
+
+/** A walk over a snapshot, or over the changes between two cuts. */
+export interface PastWalk {
+  /** Within one dataset. */
+  readonly range: KeyRange;
+  /** The cut of a snapshot; `Infinity` for all that the manifest has. */
+  readonly to: number;
+  /** The cut of an earlier base: only keys that were written since are shown, deleted ones included. */
+  readonly from?: number | undefined;
+  readonly isReverse?: boolean | undefined;
+  /** Awaited between segments, because a walk may pass many of them without finding an item. A rejection ends the walk. */
+  readonly pause?: () => Promise<void>;
+}
+
+/** Reads versions. Each call throws `StaleSegmentError` if the space of a segment in its view was used again. */
+export class PastItems {
+  readonly #readers: OpenSegments;
+
+  constructor(readers: OpenSegments) {
+    this.#readers = readers;
+  }
+
+  /** A reader with caches of its own. */
+  static on(device: BlockDevice, fsid: bigint): PastItems {
+    objectWith("read")("device", device);
+    return new PastItems(new OpenSegments({ device, fsid, budget: new CacheBudget() }));
+  }
+
+  /** The value of a key in the snapshot with the cut `to`: the caller's own. */
+  async get(view: ManifestView, key: Key, to: number): Promise<Uint8Array | undefined> {
+    const window = { from: 0, to };
+    let value: Uint8Array | undefined;
+    for (const run of runsOf(view, { range: { start: key, end: key }, to }))
+      for (const ref of run) {
+        if (!mayHaveRowsIn(ref, window)) continue;
+        const item = await (await this.#open(ref)).get(key);
+        if (item === undefined) continue;
+        const { cut } = cutsOf(ref, item.seq);
+        if (cut < window.from || cut >= to) continue;
+        ({ value } = item);
+        window.from = cut + 1;
+      }
+    return value;
+  }
+
+  /** The items of a walk, each key once. */
+  cursor(view: ManifestView, walk: PastWalk): PositionedCursor {
+    const cursors = runsOf(view, walk).map((run) => concatenateCursors(this.#openers(run, walk)));
+    return mergeCursors(cursors, {
+      dropTombstones: walk.from === undefined,
+      isReverse: walk.isReverse === true,
+    });
+  }
+
+  /** About what {@link cursor} would show, from a sample. */
+  estimate(view: ManifestView, walk: PastWalk): Promise<ChangesEstimate> {
+    return estimateRuns(runsOf(view, walk), walk, (ref) => this.#open(ref));
+  }
+
+  /** Forgets what was read of a stale segment. */
+  forget(segment: bigint): void {
+    this.#readers.close(segment);
+  }
+
+  *#openers(run: Iterable<SegmentRef>, walk: PastWalk): Generator<OpenCursor> {
+    const { range, from = 0, to, isReverse = false, pause } = walk;
+    const window = { from, to };
+    let openedCount = 0;
+    const open = async (ref: SegmentRef): Promise<PositionedCursor> => {
+      if (openedCount > 0) await pause?.();
+      openedCount += 1;
+      const reader = await this.#open(ref);
+      const canSkip = from > 0 && !isReverse && ref.cuts?.isFixed === false;
+      return new WindowCursor(
+        canSkip ? reader.changed(range, from) : reader.cursor(range, isReverse),
+        ref,
+        window,
+      );
+    };
+    for (const ref of run) if (mayHaveRowsIn(ref, window)) yield () => open(ref);
+  }
+
+  #open(ref: SegmentRef): SegmentReader | Promise<SegmentReader> {
+    return this.#readers.find(ref) ?? this.#readers.open(ref);
+  }
+}
+
+/** Runs of disjoint segments, in the order of V4. */
+function runsOf(view: ManifestView, { range, isReverse = false }: PastWalk): readonly Iterable<SegmentRef>[] {
+  return view.walksIn(range, isReverse);
+}

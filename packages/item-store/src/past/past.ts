@@ -1,0 +1,161 @@
+/*
+ * The calls about snapshots, bookmarks and holds behind `Dataset`. Arguments are checked here; the server decides the rest.
+ */
+import { checkText, invariant, type Logger, wrongType } from "@holdfast/environment";
+import { findBinding } from "../datasets/binding.ts";
+import type { Dataset } from "../datasets/dataset.ts";
+import { ScanPace } from "../scan-pace.ts";
+import {
+  checkSnapshotName,
+  DESTROY_OPTIONS,
+  IDENTITY_OPTIONS,
+  ownOptions,
+  PAST_OPTIONS,
+  SNAPSHOT_OPTIONS,
+  wantedBase,
+  wantedSnapshot,
+} from "./arguments.ts";
+import { ChangeList } from "./change-list.ts";
+import type { PastItems } from "./past-items.ts";
+import type { PastDataset, PastPorts, WantedBase } from "./ports.ts";
+import type { PastSources } from "./reading.ts";
+import { Snapshot } from "./snapshot.ts";
+import type {
+  BookmarkInfo,
+  ChangesOptions,
+  DestroySnapshotOptions,
+  IdentityOptions,
+  PastOptions,
+  SnapshotInfo,
+  SnapshotOptions,
+} from "./types.ts";
+
+/** The past of all datasets of a store. */
+export class Past {
+  /** Reads versions through the store's caches. */
+  readonly items: PastItems;
+  readonly #sources: PastSources;
+
+  constructor(sources: Omit<PastSources, "pace" | "destroyedCount">) {
+    this.items = sources.items;
+    this.#sources = { ...sources, pace: new ScanPace(), destroyedCount: 0 };
+  }
+
+  of(dataset: PastDataset, log: Logger): DatasetPast {
+    return new DatasetPast(this.#sources, dataset, log);
+  }
+
+  /** Takes snapshots of several datasets at one moment. */
+  async take(
+    {
+      datasets,
+      name,
+      options,
+    }: { readonly datasets: readonly string[]; readonly name: string; readonly options: SnapshotOptions },
+    open: (dataset: string, signal: AbortSignal | undefined) => Promise<Dataset>,
+  ): Promise<readonly SnapshotInfo[]> {
+    if (!Array.isArray(datasets)) throw wrongType("datasets", "an array of names", datasets);
+    if (datasets.length === 0) throw new RangeError("datasets must name at least one dataset");
+    for (const [index, dataset] of datasets.entries()) checkText(`datasets[${index}]`, dataset);
+    checkSnapshotName("name", name);
+    const own = ownOptions(options, SNAPSHOT_OPTIONS, "taking the snapshot");
+    const found: PastDataset[] = [];
+    for (const dataset of new Set<string>(datasets)) {
+      const binding = findBinding(await open(dataset, own.signal));
+      invariant(binding !== undefined, "each handle has a binding");
+      found.push({ name: dataset, id: binding.id });
+    }
+    return await this.#sources.ports.take(found, name, own);
+  }
+}
+
+/** The past of one dataset. `Dataset` documents the calls. */
+export class DatasetPast {
+  readonly #sources: PastSources;
+  readonly #ports: PastPorts;
+  readonly #dataset: PastDataset;
+  readonly #log: Logger;
+
+  constructor(sources: PastSources, dataset: PastDataset, log: Logger) {
+    this.#sources = sources;
+    this.#ports = sources.ports;
+    this.#dataset = dataset;
+    this.#log = log;
+  }
+
+  async snapshot(name: string, options: SnapshotOptions = {}): Promise<SnapshotInfo> {
+    checkSnapshotName("name", name);
+    const [own] = await this.#ports.take(
+      [this.#dataset],
+      name,
+      ownOptions(options, SNAPSHOT_OPTIONS, "taking the snapshot"),
+    );
+    invariant(own !== undefined, "the named dataset comes first");
+    return own;
+  }
+
+  snapshots(options: PastOptions = {}): Promise<readonly SnapshotInfo[]> {
+    return this.#ports.snapshots(this.#dataset, ownOptions(options, PAST_OPTIONS, "listing the snapshots"));
+  }
+
+  bookmarks(options: PastOptions = {}): Promise<readonly BookmarkInfo[]> {
+    return this.#ports.bookmarks(this.#dataset, ownOptions(options, PAST_OPTIONS, "listing the bookmarks"));
+  }
+
+  bookmark(text: string, name: string, options: IdentityOptions = {}): Promise<BookmarkInfo> {
+    const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "making the bookmark");
+    const source = wantedBase(this.#dataset, { argument: "snapshot", text, guid });
+    return this.#ports.bookmark(
+      source,
+      wantedBase(this.#dataset, { argument: "name", text: name, guid }).name,
+      { signal },
+    );
+  }
+
+  destroySnapshot(text: string, options: DestroySnapshotOptions = {}): Promise<void> {
+    const own = ownOptions(options, DESTROY_OPTIONS, "destroying the snapshot");
+    return this.#destroy(wantedSnapshot(this.#dataset, { argument: "name", text, guid: own.guid }), own);
+  }
+
+  destroyBookmark(text: string, options: IdentityOptions = {}): Promise<void> {
+    const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "destroying the bookmark");
+    return this.#destroy(
+      { ...wantedBase(this.#dataset, { argument: "name", text, guid }), kind: "bookmark" },
+      { signal },
+    );
+  }
+
+  hold(text: string, tag: string, options: IdentityOptions = {}): Promise<void> {
+    const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "holding the snapshot");
+    checkSnapshotName("tag", tag);
+    return this.#ports.hold(wantedSnapshot(this.#dataset, { argument: "snapshot", text, guid }), tag, {
+      signal,
+    });
+  }
+
+  release(text: string, tag: string, options: IdentityOptions = {}): Promise<void> {
+    const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "releasing the snapshot");
+    checkSnapshotName("tag", tag);
+    return this.#ports.release(wantedSnapshot(this.#dataset, { argument: "snapshot", text, guid }), tag, {
+      signal,
+    });
+  }
+
+  at(text: string, options: IdentityOptions = {}): Snapshot {
+    const { guid } = ownOptions(options, IDENTITY_OPTIONS, "the read");
+    return new Snapshot(
+      this.#sources,
+      wantedSnapshot(this.#dataset, { argument: "snapshot", text, guid }),
+      this.#log,
+    );
+  }
+
+  changes(options: ChangesOptions): ChangeList {
+    return new ChangeList(this.#sources, this.#dataset, options);
+  }
+
+  async #destroy(base: WantedBase, options: SnapshotOptions): Promise<void> {
+    await this.#ports.destroy(base, options);
+    this.#sources.destroyedCount += 1;
+  }
+}

@@ -1,0 +1,156 @@
+/*
+ * Gives the reader of a snapshot a manifest in which that snapshot is complete.
+ *
+ * A manifest is complete from the commit that records the snapshot's last item until the commit that destroys the snapshot. So a view is
+ * used only if the server knew the snapshot at that view's version or a later one. The same holds for the earlier base of changes, whose
+ * deletions go with it. Such a view stays right for ever: segments never change, and one whose space was used again fails its checksum.
+ * That is why a reader needs neither a lock nor a lease.
+ */
+import type { ManifestView } from "@holdfast/compaction";
+import { CancelledError, checkLive, type Clock, unlessAborted } from "@holdfast/environment";
+import { StaleSegmentError } from "@holdfast/segment";
+import { ManifestDamagedError } from "../errors.ts";
+import type { ScanPace } from "../scan-pace.ts";
+import { unknownBase } from "./arguments.ts";
+import { SnapshotError } from "./errors.ts";
+import type { PastItems } from "./past-items.ts";
+import type { OpenedBase, PastPorts, WantedBase } from "./ports.ts";
+
+/** A reader asks the server again after this time, to notice that its snapshot was destroyed. Right results do not depend on it. */
+const RECHECK_MS = 1000;
+
+/** Manifests that one read goes through without progress before it lets its caller try again. */
+const STALE_READS_MAX = 32;
+
+/** What the readers of one store share. */
+export interface PastSources {
+  readonly ports: PastPorts;
+  readonly items: PastItems;
+  readonly clock: Clock;
+  readonly pace: ScanPace;
+  /** Throws if the store has ended. */
+  readonly check: () => void;
+  /** Rises when this process has destroyed a base, so that its own readers notice at once. */
+  destroyedCount: number;
+}
+
+/** A manifest, and the cuts that can be read in it. */
+export interface CheckedView {
+  readonly view: ManifestView;
+  readonly version: bigint;
+  readonly from: number | undefined;
+  readonly to: number;
+}
+
+/** The reading of one snapshot, or of the changes to it. It keeps to the bases that the names meant at its first use. */
+export class Reading {
+  readonly sources: PastSources;
+  readonly #to: WantedBase;
+  readonly #from: WantedBase | undefined;
+  readonly #first: Map<WantedBase, OpenedBase> = new Map();
+  #current:
+    | { readonly checked: CheckedView; readonly untilMs: number; readonly destroyedCount: number }
+    | undefined;
+  #renewing: Promise<void> | undefined;
+
+  constructor(
+    sources: PastSources,
+    { from, to }: { readonly from?: WantedBase | undefined; readonly to: WantedBase },
+  ) {
+    this.sources = sources;
+    this.#from = from;
+    this.#to = to;
+  }
+
+  /** The GUID of the snapshot, after the first read. */
+  get guid(): string | undefined {
+    return this.#first.get(this.#to)?.guid;
+  }
+
+  /** Runs `read`, and again with a newer view each time that it meets a stale segment. */
+  async attempt<T>(read: (checked: CheckedView) => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+    const staleVersions: bigint[] = [];
+    for (;;) {
+      const checked = await this.#view(signal);
+      try {
+        return await read(checked);
+      } catch (error) {
+        this.sources.check();
+        if (!(error instanceof StaleSegmentError) || staleVersions.length >= STALE_READS_MAX) throw error;
+        // Three in a row: the first failure may be that of an older cursor, and the next view may have been requested before it.
+        if (staleVersions.at(-2) === checked.version)
+          throw new ManifestDamagedError(checked.version, { cause: error });
+        staleVersions.push(checked.version);
+        this.sources.items.forget(error.facts.segment);
+        if (this.#current?.checked === checked) this.#current = undefined;
+      }
+    }
+  }
+
+  /** Gives other events a turn. Rejects if the reading must end. */
+  async pause(signal: AbortSignal | undefined): Promise<void> {
+    await this.sources.clock.yield();
+    this.#check(signal);
+  }
+
+  async #view(signal: AbortSignal | undefined): Promise<CheckedView> {
+    const { sources } = this;
+    const [calledMs, { destroyedCount }] = [sources.clock.now(), sources];
+    for (;;) {
+      this.#check(signal);
+      const current = this.#current;
+      if (current !== undefined && calledMs < current.untilMs && destroyedCount <= current.destroyedCount)
+        return current.checked;
+      this.#renewing ??= this.#renew().finally(() => {
+        this.#renewing = undefined;
+      });
+      await unlessAborted(
+        this.#renewing,
+        signal,
+        () => new CancelledError("the read", { cause: signal?.reason }),
+      );
+    }
+  }
+
+  async #renew(): Promise<void> {
+    const { ports, clock, destroyedCount } = this.sources;
+    const [to, from] = await this.#openBoth();
+    const { version, view } = await ports.manifest(to.manifestVersion);
+    if (version > to.manifestVersion || version > (from ?? to).manifestVersion) await this.#openBoth();
+    const checked = { version, view, from: from?.cut, to: to.cut };
+    this.#current = { checked, untilMs: clock.now() + RECHECK_MS, destroyedCount };
+  }
+
+  async #openBoth(): Promise<readonly [OpenedBase, OpenedBase?]> {
+    const to = await this.#open(this.#to);
+    if (this.#from === undefined) return [to];
+    const from = await this.#open(this.#from);
+    if (from.cut > to.cut)
+      throw new SnapshotError(
+        "ERR_HOLDFAST_SNAPSHOT_ORDER",
+        factsOf(this.#from),
+        `it is newer than "${this.#to.name}"; name the older one first`,
+      );
+    return [to, from];
+  }
+
+  async #open(wanted: WantedBase): Promise<OpenedBase> {
+    const first = this.#first.get(wanted);
+    const found = await this.sources.ports.open({ ...wanted, guid: first?.guid ?? wanted.guid });
+    // A snapshot that was destroyed and received again has its old GUID, but another cut.
+    if (first !== undefined && found?.cut !== first.cut)
+      throw new SnapshotError("ERR_HOLDFAST_SNAPSHOT_DESTROYED", factsOf(wanted));
+    if (found === undefined) throw unknownBase(wanted);
+    this.#first.set(wanted, found);
+    return found;
+  }
+
+  #check(signal: AbortSignal | undefined): void {
+    checkLive(signal, "the read");
+    this.sources.check();
+  }
+}
+
+function factsOf({ dataset, kind, name }: WantedBase): SnapshotError["facts"] {
+  return { dataset: dataset.name, name: kind === "bookmark" ? `#${name}` : name };
+}

@@ -1,0 +1,84 @@
+/*
+ * The handle for reading a snapshot. It reads through a `Dataset`, so keys, options and results are exactly those of live reads.
+ */
+import type { Logger } from "@holdfast/environment";
+import type { Key } from "@holdfast/wire-format";
+import { type Bytes, Dataset, type DatasetStore, type Entry, type ScanOptions } from "../datasets/dataset.ts";
+import { ownOptions, PAST_OPTIONS } from "./arguments.ts";
+import { SnapshotError } from "./errors.ts";
+import { itemsOf, pastPages } from "./past-pages.ts";
+import type { WantedBase } from "./ports.ts";
+import { type PastSources, Reading } from "./reading.ts";
+import type { PastOptions, SnapshotInfo } from "./types.ts";
+
+/**
+ * A dataset as it was at one moment. Reads take no locks, and the handle needs no closing.
+ *
+ * The first call looks the name up, and rejects with `ERR_HOLDFAST_SNAPSHOT_UNKNOWN` if there is none. The handle then keeps to that
+ * snapshot. Within a second after it is destroyed, calls reject with `ERR_HOLDFAST_SNAPSHOT_DESTROYED`; until then their results are right.
+ */
+export class Snapshot {
+  readonly name: string;
+  readonly #wanted: WantedBase;
+  readonly #reading: Reading;
+  readonly #items: Dataset;
+
+  constructor(sources: PastSources, wanted: WantedBase, log: Logger) {
+    this.name = wanted.name;
+    this.#wanted = wanted;
+    this.#reading = new Reading(sources, { to: wanted });
+    this.#items = new Dataset(storeOf(this.#reading), wanted.dataset.name, wanted.dataset.id, log);
+  }
+
+  /** The snapshot's identity and its present holds. */
+  async info(options: PastOptions = {}): Promise<SnapshotInfo> {
+    const own = ownOptions(options, PAST_OPTIONS, "looking the snapshot up");
+    const [reading, { dataset, name }] = [this.#reading, this.#wanted];
+    const all = await reading.attempt(() => reading.sources.ports.snapshots(dataset, own), own.signal);
+    const info = all.find((other) => other.name === name && other.guid === reading.guid);
+    if (info === undefined)
+      throw new SnapshotError("ERR_HOLDFAST_SNAPSHOT_DESTROYED", { dataset: dataset.name, name });
+    return info;
+  }
+
+  /** The value that a key had, undefined if it had none. */
+  get(key: Bytes, signal?: AbortSignal): Promise<Uint8Array | undefined> {
+    return this.#items.get(key, signal);
+  }
+
+  /** The values of several keys in their order. */
+  getMany(keys: readonly Bytes[], signal?: AbortSignal): Promise<(Uint8Array | undefined)[]> {
+    return this.#items.getMany(keys, signal);
+  }
+
+  /** Like {@link Dataset.scan}. */
+  scan(options?: ScanOptions): AsyncGenerator<Entry, void, void> {
+    return this.#items.scan(options);
+  }
+
+  /** Like {@link Dataset.pages}. */
+  pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
+    return this.#items.pages(options);
+  }
+}
+
+function storeOf(reading: Reading): DatasetStore {
+  const { items, pace } = reading.sources;
+  const get = async (key: Key, signal?: AbortSignal): Promise<Uint8Array | undefined> => {
+    const value = await reading.attempt(({ view, to }) => items.get(view, key, to), signal);
+    if (pace.isDueAfter({ sizeBytes: value?.length ?? 0, items: [] })) await reading.pause(signal);
+    return value;
+  };
+  return {
+    get,
+    view: async (key, read, signal) => read(await get(key, signal)),
+    tryGet: () => undefined,
+    scan: (range, options) => itemsOf(pastPages(reading, range, options)),
+    transact: refuseWrite,
+    transaction: refuseWrite,
+  };
+}
+
+function refuseWrite(): Promise<never> {
+  return Promise.reject(new TypeError("a snapshot cannot be changed"));
+}
