@@ -36,3 +36,7 @@ export {
 } from "./plan.ts";
 export { type RewriteWishes, Rewrites, occupiedBlocks } from "./rewrite.ts";
 export { type CompactionPorts, WORK_MS, runCompaction } from "./run.ts";
+export { Acceptance, type RunRecord, decodeRunEntries, isRunEntry } from "./runs/run-entries.ts";
+export type { RunChange } from "./runs/run-table.ts";
+export { type Sinking, planSinking } from "./runs/sinking.ts";
+export { WaitingFlushes } from "./runs/waiting-flushes.ts";

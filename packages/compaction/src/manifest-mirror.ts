@@ -6,6 +6,7 @@ import type { Clock } from "@holdfast/environment";
 import type { BlockRef } from "@holdfast/wire-format";
 import { ManifestView } from "./manifest-view.ts";
 import { segmentsOf } from "./manifest-entries.ts";
+import { isRunEntry, runRecordsOf } from "./runs/run-entries.ts";
 
 /** Entries that are decoded in one turn of the event loop: a few milliseconds. */
 const ENTRIES_PER_TURN = 1024;
@@ -31,10 +32,15 @@ export class ManifestMirror {
    */
   async follow(root: BlockRef): Promise<ManifestView> {
     const changes = await this.#tree.follow(root);
+    const ofRuns: Record<"removed" | "added", TreeEntry[]> = { removed: [], added: [] };
     try {
-      const removed = await segmentsOf(this.#paced(changes.removed));
-      const added = await segmentsOf(this.#paced(changes.added));
-      this.#view = this.#view.changed({ removed, added });
+      const removed = await segmentsOf(this.#paced(withoutRuns(changes.removed, ofRuns.removed)));
+      const added = await segmentsOf(this.#paced(withoutRuns(changes.added, ofRuns.added)));
+      const runs = {
+        removed: await runRecordsOf(this.#paced(ofRuns.removed)),
+        added: await runRecordsOf(this.#paced(ofRuns.added)),
+      };
+      this.#view = this.#view.changed({ removed, added, runs });
       return this.#view;
     } catch (error) {
       // The tree is ahead of the view, so its next changes would hide this damage.
@@ -51,5 +57,12 @@ export class ManifestMirror {
       count += 1;
       if (count % ENTRIES_PER_TURN === 0) await this.#clock?.yield();
     }
+  }
+}
+
+function* withoutRuns(entries: Iterable<TreeEntry>, ofRuns: TreeEntry[]): Generator<TreeEntry, void, void> {
+  for (const entry of entries) {
+    if (isRunEntry(entry)) ofRuns.push(entry);
+    else yield entry;
   }
 }

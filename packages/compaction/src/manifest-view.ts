@@ -7,9 +7,11 @@
  *   2. Of one key, a version on a smaller level is newer; on level 0, the one in the segment of greater order.
  */
 import { type SegmentRef } from "@holdfast/segment";
-import { type Key, type KeyRange, compareBytes, rangesOverlap } from "@holdfast/wire-format";
+import { type Key, type KeyRange, compareBytes } from "@holdfast/wire-format";
 import { ManifestError } from "./errors.ts";
 import { Level } from "./level.ts";
+import { LevelZero, type Positions } from "./level-zero.ts";
+import { type RunChange, RunTable } from "./runs/run-table.ts";
 
 /** Levels that exist: 0 … 7. */
 export const LEVELS_MAX = 8;
@@ -18,6 +20,8 @@ export const LEVELS_MAX = 8;
 export interface ManifestChange {
   readonly removed: readonly SegmentRef[];
   readonly added: readonly SegmentRef[];
+  /** The segments of runs are here, not in the two lists. */
+  readonly runs?: RunChange;
 }
 
 /** One version of the manifest. */
@@ -25,10 +29,12 @@ export class ManifestView {
   /** The view of a store without segments. */
   static readonly EMPTY: ManifestView = new ManifestView([]);
   readonly #levels: readonly Level[];
-  #levelZero: readonly SegmentRef[] | undefined;
+  #levelZero: LevelZero | undefined;
+  readonly #runs: RunTable;
   #listed: readonly (readonly SegmentRef[])[] | undefined;
 
-  private constructor(levels: readonly Level[]) {
+  private constructor(levels: readonly Level[], runs: RunTable = RunTable.EMPTY) {
+    this.#runs = runs;
     this.#levels = levels.slice(0, levels.findLastIndex(({ length }) => length > 0) + 1);
   }
 
@@ -72,6 +78,25 @@ export class ManifestView {
     return this.#levels.reduce((sum, level) => sum + level.blocks, 0);
   }
 
+  /** The segments of each run that is not accepted, by key. They are on no level, and no reader sees them. */
+  get staged(): ReadonlyMap<bigint, Level> {
+    return this.#runs.staged;
+  }
+
+  /** Blocks of the {@link staged} segments. */
+  get stagedBlocks(): number {
+    return [...this.staged.values()].reduce((sum, { blocks }) => sum + blocks, 0);
+  }
+
+  /** Level 0 as runs and single segments. */
+  get levelZero(): LevelZero {
+    this.#levelZero ??= new LevelZero(
+      this.level(0),
+      new Set(Array.from(this.#runs.accepted.values(), ({ order }) => order)),
+    );
+    return this.#levelZero;
+  }
+
   /** Deepest level with a segment; 0 when there is none. */
   get deepestLevel(): number {
     return Math.max(0, this.#levels.length - 1);
@@ -90,9 +115,7 @@ export class ManifestView {
 
   /** Segments that may hold `key`, newest first. */
   sourcesFor(key: Key): readonly SegmentRef[] {
-    const sources: SegmentRef[] = [];
-    for (const ref of this.#newest)
-      if (compareBytes(ref.first, key) <= 0 && compareBytes(key, ref.last) <= 0) sources.push(ref);
+    const sources = this.levelZero.covering(key);
     for (let number = 1; number < this.#levels.length; number += 1) {
       const ref = this.level(number).covering(key);
       if (ref !== undefined) sources.push(ref);
@@ -107,16 +130,22 @@ export class ManifestView {
 
   /** The same in runs, newest first: each is a list of disjoint segments by key, to be read one after another. */
   runsIn(range: KeyRange): readonly (readonly SegmentRef[])[] {
-    return this.#levels.flatMap((_, number) => {
+    return this.#levels.flatMap((level, number) => {
+      if (number === 0) return this.levelZero.within(range).map(({ from, to }) => level.slice(from, to));
       const overlapping = this.overlapping(number, range);
-      if (number === 0) return overlapping.map((ref) => [ref]);
       return overlapping.length === 0 ? [] : [overlapping];
     });
   }
 
   /** The runs of {@link runsIn}, each in the direction of a scan. A run costs only as much as is walked of it. */
   walksIn(range: KeyRange, isReverse: boolean): readonly Iterable<SegmentRef>[] {
-    const walks: Iterable<SegmentRef>[] = this.overlapping(0, range).map((ref) => [ref]);
+    const walks: Iterable<SegmentRef>[] = this.levelZero
+      .within(range)
+      .map(({ single, from, to }) =>
+        single === undefined
+          ? { [Symbol.iterator]: () => walk(this.level(0), from, to, isReverse) }
+          : [single],
+      );
     for (const level of this.#levels.slice(1)) {
       const { from, to } = positionsOf(range, level);
       if (from >= to) continue;
@@ -128,14 +157,18 @@ export class ManifestView {
   /** Segments of one level that overlap `range`, in the level's order; the first `countMax` of them. */
   overlapping(level: number, range: KeyRange, countMax: number = Infinity): readonly SegmentRef[] {
     if (level === 0)
-      return this.#newest.filter((ref) => rangesOverlap(rangeOf(ref), range)).slice(0, countMax);
+      return this.levelZero
+        .within(range)
+        .flatMap(({ single, from, to }) => single ?? this.level(0).slice(from, to))
+        .slice(0, countMax);
     const { from, to } = positionsOf(range, this.level(level));
     return this.level(level).slice(from, Math.min(to, from + countMax));
   }
 
   /** The number of segments of one level that overlap `range`. */
   countOverlapping(level: number, range: KeyRange): number {
-    if (level === 0) return this.overlapping(0, range).length;
+    if (level === 0)
+      return this.levelZero.within(range).reduce((count, { from, to }) => count + to - from, 0);
     const { from, to } = positionsOf(range, this.level(level));
     return Math.max(0, to - from);
   }
@@ -145,8 +178,13 @@ export class ManifestView {
    *
    * @throws {@link ManifestError} `ERR_HOLDFAST_MANIFEST_CORRUPT` as {@link of}, and when a removed segment is not there.
    */
-  changed({ removed, added }: ManifestChange): ManifestView {
-    if (this.#levels.length === 0 && removed.length === 0) return ManifestView.of(added);
+  changed(change: ManifestChange): ManifestView {
+    const ofRuns = change.runs && this.#runs.changed(change.runs);
+    const runs = ofRuns?.table ?? this.#runs;
+    const removed = change.removed.concat(ofRuns?.left ?? []);
+    const added = change.added.concat(ofRuns?.entered ?? []);
+    if (this.#levels.length === 0 && removed.length === 0)
+      return new ManifestView(ManifestView.of(added).#levels, runs);
     const levels = Array.from({ length: LEVELS_MAX }, (_, number) => this.level(number));
     for (const ref of removed) {
       const level = levels[ref.level] ?? Level.EMPTY;
@@ -166,18 +204,12 @@ export class ManifestView {
       if (ref.level > 0) checkDisjoint(longer.slice(index - 1, index + 2));
       levels[ref.level] = longer;
     }
-    return new ManifestView(levels);
+    return new ManifestView(levels, runs);
   }
 
   /** The view without the segments of these ids and with others added. It takes O(n), unlike {@link changed}. */
   replace(removedIds: ReadonlySet<bigint>, added: readonly SegmentRef[]): ManifestView {
     return this.changed({ removed: this.levels.flat().filter(({ id }) => removedIds.has(id)), added });
-  }
-
-  /** Level 0 as an array: every read walks over it. */
-  get #newest(): readonly SegmentRef[] {
-    this.#levelZero ??= this.level(0).slice(0);
-    return this.#levelZero;
   }
 }
 
@@ -235,7 +267,7 @@ function positionOf(ref: SegmentRef, level: Level): number {
 }
 
 /** The positions of the segments that overlap a range, on a level from 1 on; `to` is not included. */
-function positionsOf({ start, end }: KeyRange, level: Level): { readonly from: number; readonly to: number } {
+function positionsOf({ start, end }: KeyRange, level: Level): Positions {
   return {
     from: level.countWhile(({ last }) => compareBytes(last, start) < 0),
     to: level.countWhile(({ first }) => compareBytes(first, end) <= 0),

@@ -9,16 +9,20 @@ import type { SegmentRef } from "@holdfast/segment";
 import { type KeyRange, LAST_KEY, equalBytes, rangesOverlap } from "@holdfast/wire-format";
 import { entriesOf, placeBound, placeOf, segmentsOf } from "./manifest-entries.ts";
 import { ManifestView, compareFirst, rangeOf } from "./manifest-view.ts";
+import { ACCEPTANCES } from "./runs/run-entries.ts";
+import { StoredRuns } from "./runs/stored-runs.ts";
 
 /** What the manifest needs of its tree. */
 export type ManifestTree = Pick<BTree, "get" | "put" | "delete" | "scan">;
 
 /** The manifest. */
 export class Manifest {
+  readonly runs: StoredRuns;
   readonly #tree: ManifestTree;
 
   constructor(tree: ManifestTree) {
     this.#tree = tree;
+    this.runs = new StoredRuns(tree);
   }
 
   /**
@@ -27,13 +31,18 @@ export class Manifest {
    * @returns The segment as entered.
    */
   async add(ref: SegmentRef): Promise<SegmentRef> {
-    const entered = ref.level === 0 && ref.order === 0n ? { ...ref, order: await this.#nextOrder() } : ref;
+    const entered = ref.level === 0 && ref.order === 0n ? { ...ref, order: await this.nextOrder() } : ref;
     for (const { key, value } of entriesOf(entered)) await this.#tree.put(key, value);
     return entered;
   }
 
   /** Takes a segment out; false when it was not there. */
   async remove(ref: SegmentRef): Promise<boolean> {
+    const removal = await this.runs.removalOf(ref);
+    if (removal !== undefined) {
+      await this.runs.apply(removal);
+      return true;
+    }
     for (const { key } of entriesOf(ref)) if (!(await this.#tree.delete(key))) return false;
     return true;
   }
@@ -42,19 +51,22 @@ export class Manifest {
   async has(ref: SegmentRef): Promise<boolean> {
     for (const { key, value } of entriesOf(ref)) {
       const found = await this.#tree.get(key);
-      if (found === undefined || !equalBytes(found, value)) return false;
+      if (found === undefined) return (await this.runs.removalOf(ref)) !== undefined;
+      if (!equalBytes(found, value)) return false;
     }
     return true;
   }
 
-  /** All segments, or those of one level, by level, first key and id. */
+  /** All segments outside runs, or those of one level, by level, first key and id. */
   list(level?: number): Promise<SegmentRef[]> {
     return this.#read(
-      level === undefined ? {} : { from: Uint8Array.of(level), to: placeBound(level, LAST_KEY, 0xff) },
+      level === undefined
+        ? { to: Uint8Array.of(ACCEPTANCES) }
+        : { from: Uint8Array.of(level), to: placeBound(level, LAST_KEY, 0xff) },
     );
   }
 
-  /** Segments of one level that overlap `range`, by first key. */
+  /** Segments of one level, outside runs, that overlap `range`, by first key. */
   async overlapping(level: number, range: KeyRange): Promise<SegmentRef[]> {
     const from = level === 0 ? Uint8Array.of(0) : await this.#placeBefore(level, range);
     const refs = await this.#read({ from, to: placeBound(level, range.end, 0xff) });
@@ -67,7 +79,16 @@ export class Manifest {
    * @throws {@link ManifestError} `ERR_HOLDFAST_MANIFEST_CORRUPT` when an entry breaks the rules.
    */
   async view(): Promise<ManifestView> {
-    return ManifestView.of(await this.list());
+    const runs = { removed: [], added: await this.runs.list() };
+    return ManifestView.EMPTY.changed({ removed: [], added: await this.list(), runs });
+  }
+
+  /** An order that is newer than everything on level 0. */
+  async nextOrder(): Promise<bigint> {
+    let newest = 0n;
+    for (const { order } of [...(await this.list(0)), ...(await this.runs.accepted())])
+      if (order > newest) newest = order;
+    return newest + 1n;
   }
 
   /** Segments of a level are disjoint: of those that start before a range, only one in the nearest place can reach into it. */
@@ -80,11 +101,5 @@ export class Manifest {
 
   async #read(range: { readonly from?: Uint8Array; readonly to?: Uint8Array }): Promise<SegmentRef[]> {
     return (await segmentsOf(this.#tree.scan(range))).sort((a, b) => a.level - b.level || compareFirst(a, b));
-  }
-
-  async #nextOrder(): Promise<bigint> {
-    let newest = 0n;
-    for (const { order } of await this.list(0)) if (order > newest) newest = order;
-    return newest + 1n;
   }
 }

@@ -15,6 +15,9 @@
  *
  * A segment that would overlap more below than a job may take goes down in part: what lies behind `splitAfter`
  * returns to its own level, tombstones included.
+ *
+ * A run on level 0 goes down as soon as the levels below are in shape, and never in one job with other segments of level 0: what a split
+ * returned of such a job could overlap the rest of the run.
  */
 import { SEGMENT_BLOCKS, SEGMENT_BLOCKS_MIN, type SegmentRef } from "@holdfast/segment";
 import {
@@ -77,6 +80,9 @@ const CROWDED_FACTOR = 5;
 /** The oldest segments of level 0 that a plan considers. Gathering them takes more than linear time, and a job takes fewer. */
 const LEVEL_0_LOOK_MAX = 48;
 
+/** The first segments of a run that a plan considers. */
+export const RUN_LOOK_MAX = 64;
+
 /** The inputs of running jobs, by id. With the segments themselves, planning need not search the levels for them. */
 export type BusySegments = ReadonlySet<bigint> | ReadonlyMap<bigint, SegmentRef>;
 
@@ -122,10 +128,12 @@ export function planCompaction(
 ): CompactionPlan | undefined {
   const deepest = Math.min(view.deepestLevel, LEVELS_MAX - 2);
   const deepestFirst = Array.from({ length: deepest + 1 }, (_, index) => deepest - index);
-  const isCrowded = (level: number): boolean =>
-    view.level(level).length >= CROWDED_FACTOR * levelLimit(level, limits);
+  const countOn = (level: number): number =>
+    (level === 0 ? view.levelZero.sources : view.level(level)).length;
+  const isCrowded = (level: number): boolean => countOn(level) >= CROWDED_FACTOR * levelLimit(level, limits);
   for (const level of isCrowded(0) && !isCrowded(1) ? [0, ...deepestFirst.slice(0, -1)] : deepestFirst) {
-    if (view.level(level).length - busyCount(view, level, busyIds) <= levelLimit(level, limits)) continue;
+    const hasRun = level === 0 && view.levelZero.runs.length > 0;
+    if (!hasRun && countOn(level) - busyCount(view, level, busyIds) <= levelLimit(level, limits)) continue;
     const plan = new LevelPlanner({ view, busyIds, spans }, limits, level).choose(
       cursors.get(level) ?? FIRST_KEY,
     );
@@ -134,6 +142,7 @@ export function planCompaction(
   // Readers walk over deletions until nothing older lies below and they are dropped.
   for (const level of deepestFirst) {
     const planner = new LevelPlanner({ view, busyIds, spans }, limits, level);
+    if (level === 0 && view.levelZero.runs.length > 0) break;
     for (const ref of view.level(level).workedOff()) {
       if (busyIds.has(ref.id)) continue;
       const plan = planner.chooseFor(ref, cursors.get(level) ?? FIRST_KEY);
@@ -182,13 +191,7 @@ class LevelPlanner {
 
   choose(cursor: Key): CompactionPlan | undefined {
     const refs = this.#view.level(this.#level);
-    if (this.#level === 0) {
-      for (const seed of this.#oldestOfLevel0()) {
-        const plan = this.#planUpper(this.#gatherLevel0(seed), cursor);
-        if (plan !== undefined) return plan;
-      }
-      return undefined;
-    }
+    if (this.#level === 0) return this.#chooseSingles(cursor) ?? this.#chooseOfRun(cursor);
     const start = refs.countWhile(({ first }) => compareBytes(first, cursor) < 0);
     for (let step = 0; step < refs.length; step += 1) {
       const index = (start + step) % refs.length;
@@ -204,6 +207,58 @@ class LevelPlanner {
     return this.#planUpper(this.#level === 0 ? this.#gatherLevel0(ref) : [ref], cursor);
   }
 
+  #chooseSingles(cursor: Key): CompactionPlan | undefined {
+    const { sources, runs } = this.#view.levelZero;
+    const isOverLimit = sources.length > this.#limits.level0Segments;
+    for (const seed of this.#oldestOfLevel0()) {
+      // Within the limit only those go that may be in the way of a run.
+      if (!isOverLimit && runs.every(({ order }) => order < seed.order)) break;
+      const plan = this.#planUpper(this.#gatherLevel0(seed), cursor);
+      if (plan !== undefined) return plan;
+    }
+    return undefined;
+  }
+
+  #chooseOfRun(cursor: Key): CompactionPlan | undefined {
+    for (const { from, to } of this.#view.levelZero.runs.toReversed()) {
+      const refs = this.#view.level(0).slice(from, Math.min(to, from + RUN_LOOK_MAX));
+      for (let index = 0; index < refs.length; index += 1) {
+        const plan = this.#planUpper(this.#gatherOfRun(refs.slice(index)), cursor);
+        if (plan !== undefined) return plan;
+      }
+    }
+    return undefined;
+  }
+
+  /** The first of these neighbours in a run, as many as fit one job and pass nothing older. */
+  #gatherOfRun(refs: readonly SegmentRef[]): readonly SegmentRef[] {
+    let upper: readonly SegmentRef[] = [];
+    for (const ref of refs) {
+      if (this.#sinksUnread(ref)) break;
+      const more = [...upper, ref];
+      const hull = hullOf(more);
+      const isOldest = this.#view.levelZero.within(hull).at(-1)?.order === ref.order;
+      const fits = 2 * (more.length + this.#lowerCount(more)) <= this.#limits.inputsMax;
+      if (!isOldest || this.#isBusyIn(hull) || (upper.length > 0 && !fits)) break;
+      upper = more;
+    }
+    return upper;
+  }
+
+  /** True for a segment of a run that needs no job (runs/sinking.ts). */
+  #sinksUnread(ref: SegmentRef): boolean {
+    return this.#lowerCount([ref]) === 0 && (ref.tombstoneCount === 0 || this.#isBelowTarget(rangeOf(ref)));
+  }
+
+  /** True if single segments of level 0 must wait: for a job, or for a run that is older than one of them. */
+  #mustWait(upper: readonly SegmentRef[]): boolean {
+    const hull = hullOf(upper);
+    const passesRun = this.#view.levelZero
+      .within(hull)
+      .some(({ single, order }) => single === undefined && upper.some((ref) => ref.order > order));
+    return passesRun || this.#isBusyIn(hull);
+  }
+
   /** The seed with all older segments that it must not pass, then newer ones that cost nothing more below. */
   #gatherLevel0(seed: SegmentRef): readonly SegmentRef[] {
     const uppersMax = Math.max(1, Math.floor(this.#limits.inputsMax / 2));
@@ -211,13 +266,13 @@ class LevelPlanner {
     if (!oldestFirst.includes(seed)) return [];
     if (this.#isMovable(seed)) return [seed];
     let chosen = withOlder([seed], oldestFirst);
-    if (chosen.length > uppersMax || this.#isBusyIn(hullOf(chosen))) return [];
+    if (chosen.length > uppersMax || this.#mustWait(chosen)) return [];
     const lowerCount = this.#lowerCount(chosen);
     for (const ref of oldestFirst) {
       if (chosen.includes(ref)) continue;
       if (ref.order > seed.order && this.#isMovable(ref)) break;
       const more = withOlder([...chosen, ref], oldestFirst);
-      if (more.length > uppersMax || this.#isBusyIn(hullOf(more))) continue;
+      if (more.length > uppersMax || this.#mustWait(more)) continue;
       if (this.#lowerCount(more) <= lowerCount) chosen = more;
     }
     return oldestFirst.filter((ref) => chosen.includes(ref)).reverse();
@@ -273,8 +328,7 @@ class LevelPlanner {
   }
 
   #oldestOfLevel0(): readonly SegmentRef[] {
-    const refs = this.#view.level(0);
-    return refs.slice(refs.length - LEVEL_0_LOOK_MAX).reverse();
+    return this.#view.levelZero.singles.slice(-LEVEL_0_LOOK_MAX).reverse();
   }
 
   /** True for a level-0 segment that a merge would only copy: it is at least half full and overlaps nothing, as in a sorted import. */
@@ -294,8 +348,16 @@ class LevelPlanner {
     return [this.#level, this.#level + 1].some(
       (level) =>
         this.#spans.some((span) => span.level === level && rangesOverlap(span.range, hull)) ||
-        this.#view.overlapping(level, hull).some(({ id }) => this.#busyIds.has(id)),
+        this.#hasBusy(level, hull),
     );
+  }
+
+  #hasBusy(level: number, hull: KeyRange): boolean {
+    const busy = this.#busyIds;
+    if (!("get" in busy) || this.#view.countOverlapping(level, hull) <= RUN_LOOK_MAX)
+      return this.#view.overlapping(level, hull).some(({ id }) => busy.has(id));
+    // One wide segment may span a whole run.
+    return [...busy.values()].some((ref) => ref.level === level && rangesOverlap(rangeOf(ref), hull));
   }
 
   #isBelowTarget(hull: KeyRange): boolean {

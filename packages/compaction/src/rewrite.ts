@@ -139,7 +139,11 @@ export class Rewrites {
     let position = 0;
     return view.levelLengths.map((length, level) => {
       const start = Math.max(0, from - position);
-      const end = Math.max(0, from + LOOK_MAX - position);
+      const limit = Math.max(0, from + LOOK_MAX - position);
+      // A part ends so deep in a run that no group takes its beginning for all of it.
+      const cutRun =
+        level === 0 ? view.levelZero.runs.find((run) => run.from < limit && limit < run.to) : undefined;
+      const end = cutRun === undefined ? limit : Math.min(cutRun.to, limit + GROUP_MAX);
       position += length;
       return [
         level,

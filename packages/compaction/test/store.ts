@@ -4,6 +4,7 @@ import type { Clock } from "@holdfast/environment";
 import {
   SEGMENT_BLOCKS_MIN,
   SegmentReader,
+  type SegmentRef,
   SegmentWriter,
   concatenateCursors,
   mergeCursors,
@@ -72,6 +73,11 @@ export class Store {
 
   /** Writes one level-0 segment of sorted items and records it. */
   async record(items: readonly Write[]): Promise<void> {
+    await this.manifest.add(await this.write(items));
+  }
+
+  /** Writes one segment of sorted items. */
+  async write(items: readonly Write[]): Promise<SegmentRef> {
     const valueBytes = items.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
     const lengthBlocks = SEGMENT_BLOCKS_MIN * 3 + Math.ceil(items.length / 20 + valueBytes / 3000);
     const { device, fsid, rid: writer, term } = this.ports;
@@ -86,7 +92,7 @@ export class Store {
     });
     for (const { key, seq, value } of items)
       if (!out.add(key, seq, value)) throw new Error("the test's items do not fit");
-    await this.manifest.add(await out.finish());
+    return await out.finish();
   }
 
   async plan(limits: CompactionLimits): Promise<CompactionPlan | undefined> {
@@ -95,7 +101,7 @@ export class Store {
       this.busyIds,
       this.cursors,
       limits,
-      this.#running.filter(({ isRewrite }) => isRewrite).flatMap(spansOf),
+      this.#running.filter(({ isRewrite, upperLevel }) => isRewrite || upperLevel === 0).flatMap(spansOf),
     );
   }
 

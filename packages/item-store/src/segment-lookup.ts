@@ -1,14 +1,12 @@
 /*
  * Looks keys up in the segments of a manifest.
  *
- * Level 0 first: its segments overlap, so the greatest `seq` of all of them wins, of equal ones the newer segment. What
- * level 0 does not have, the deeper levels answer, each newer than the next.
+ * The newest source that has a key answers. No number in a row is compared: received rows have none.
  */
 import {
   type ItemCursor,
   KeyProbe,
   type OpenCursor,
-  type SegmentItem,
   type SegmentRef,
   concatenateCursors,
 } from "@holdfast/segment";
@@ -37,15 +35,12 @@ export class SegmentLookup {
   /** Looks `key` up in `sources`, newest first, in the memory of this host; {@link UNKNOWN} if that takes a wait. */
   tryGet(key: Key, sources: readonly SegmentRef[]): Lookup {
     this.#probe.set(key);
-    let best: SegmentItem | undefined;
     for (const ref of sources) {
-      if (best !== undefined && ref.level > 0) break;
-      if (best !== undefined && ref.seqMax <= best.seq) continue;
       const item = this.#readers.find(ref)?.tryRead(this.#probe) ?? "unread";
       if (item === "unread") return UNKNOWN;
-      if (item !== "absent" && (best === undefined || item.seq > best.seq)) best = item;
+      if (item !== "absent") return item.value;
     }
-    return best?.value;
+    return undefined;
   }
 
   /**
@@ -54,20 +49,17 @@ export class SegmentLookup {
    * @throws {@link StaleSegmentError} `ERR_HOLDFAST_SEGMENT_STALE` when the manifest is out of date.
    */
   async get(key: Key, sources: readonly SegmentRef[]): Promise<Uint8Array | undefined> {
-    let best: SegmentItem | undefined;
     for (const ref of sources) {
-      if (best !== undefined && ref.level > 0) break;
-      if (best !== undefined && ref.seqMax <= best.seq) continue;
       const reader = this.#readers.find(ref) ?? (await this.#readers.open(ref));
       const known = reader.tryGet(this.#probe.set(key));
       if (known === "absent") continue;
       const item = known === "unread" ? await reader.get(key) : known;
-      if (item !== undefined && (best === undefined || item.seq > best.seq)) best = item;
+      if (item !== undefined) return item.value;
     }
-    return best?.value;
+    return undefined;
   }
 
-  /** Cursors, newest source first: one for each segment of level 0, one for each deeper level. Segments are opened when they are reached. */
+  /** Cursors, newest source first: one for each source of level 0, one for each deeper level. Segments are opened when they are reached. */
   cursors(view: StoreManifestView, walk: SegmentWalk): readonly ItemCursor[] {
     const runs = view.walksIn?.(walk.range, walk.isReverse) ?? runsOf(view, walk);
     return runs.map((run) => concatenateCursors(this.#openers(run, walk)));

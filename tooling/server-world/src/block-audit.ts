@@ -42,6 +42,8 @@ async function ownedRuns(trees: TestServer["trees"], mkfsNode: bigint): Promise<
   for await (const { owner, extent } of trees.quarantined())
     runs.push({ owner: `metadata of ${owner} in quarantine`, ...extent });
   for (const { id, extent } of await trees.manifest.list()) runs.push({ owner: `segment ${id}`, ...extent });
+  for (const record of await trees.manifest.runRecords())
+    if ("ref" in record) runs.push({ owner: `run ${record.run}`, ...record.ref.extent });
   for await (const { object, extent } of trees.objects.ownedRuns())
     runs.push({ owner: `object ${object}`, ...extent });
   for await (const { start, lengthBlocks } of trees.free.extents())

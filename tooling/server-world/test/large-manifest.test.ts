@@ -133,3 +133,22 @@ test("a member that closes after an import, and so takes no more merges, causes 
 
   expect(server.events.at(-1)).toBe("compaction.declined");
 });
+
+const RUN_SEGMENTS = Number(process.env["RUN_SEGMENTS"] ?? 3000);
+
+test("I3: one commit accepts a run that no commit could hold, and it sinks without a job", async () => {
+  const { server, compactor } = await rig();
+  const { committer, trees } = server;
+  for (let from = 0; from < RUN_SEGMENTS; from += 200) {
+    const added = Array.from({ length: 200 }, (_, index) => ({ run: 1n, ref: segment(0, from + index) }));
+    await committer.mutate(({ manifest }) => manifest.changeRuns({ removed: [], added }));
+  }
+
+  await committer.mutate(({ manifest }) => manifest.accept(1n, 5));
+
+  expect(trees.manifest.current?.levelZero.sources).toMatchObject([{ from: 0, to: RUN_SEGMENTS }]);
+  compactor.lookForWork();
+  while (trees.manifest.current?.level(0).length !== 0) await committer.mutate(() => Promise.resolve());
+  expect(await committer.read(({ manifest }) => manifest.runRecords())).toEqual([]);
+  expect(trees.manifest.current?.levelLengths.at(-1)).toBe(RUN_SEGMENTS);
+});

@@ -5,7 +5,14 @@
  * tree of the last flush and the changes since.
  */
 import type { BTree, NodeReader } from "@holdfast/btree";
-import { Manifest, type ManifestChange, ManifestMirror, type ManifestView } from "@holdfast/compaction";
+import {
+  Manifest,
+  type ManifestChange,
+  ManifestMirror,
+  type ManifestView,
+  type RunChange,
+  type RunRecord,
+} from "@holdfast/compaction";
 import { type Clock, invariant } from "@holdfast/environment";
 import type { SegmentRef } from "@holdfast/segment";
 import { BlockError, type BlockRef, type KeyRange } from "@holdfast/wire-format";
@@ -73,9 +80,26 @@ export class WorkingManifest {
   }
 
   async remove(ref: SegmentRef): Promise<boolean> {
+    const removal = await this.#stored.runs.removalOf(ref);
+    if (removal !== undefined) {
+      await this.changeRuns(removal);
+      return true;
+    }
     const wasThere = await this.#stored.remove(ref);
     if (wasThere) this.#pending = { change: { removed: [ref], added: [] }, earlier: this.#pending };
     return wasThere;
+  }
+
+  /** Stages segments, or takes staged ones out. */
+  async changeRuns(runs: RunChange): Promise<void> {
+    await this.#stored.runs.apply(runs);
+    this.#pending = { change: { removed: [], added: [], runs }, earlier: this.#pending };
+  }
+
+  /** Makes the staged segments of a run the newest source of level 0, with rows of this cut. */
+  async accept(run: bigint, cut: number): Promise<void> {
+    if (!(await this.view()).staged.has(run)) return;
+    await this.changeRuns({ removed: [], added: [{ run, cut, order: await this.#stored.nextOrder() }] });
   }
 
   has(ref: SegmentRef): Promise<boolean> {
@@ -84,6 +108,11 @@ export class WorkingManifest {
 
   list(level?: number): Promise<SegmentRef[]> {
     return this.#stored.list(level);
+  }
+
+  /** The staged and accepted runs, which {@link list} leaves out. */
+  runRecords(): Promise<RunRecord[]> {
+    return this.#stored.runs.list();
   }
 
   overlapping(level: number, range: KeyRange): Promise<SegmentRef[]> {

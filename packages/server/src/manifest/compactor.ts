@@ -23,10 +23,12 @@ import {
   RUN_END_BLOCKS,
   runEndBlocksOf,
   Rewrites,
+  WaitingFlushes,
   applyResult,
   jobOf,
   occupiedBlocks,
   planCompaction,
+  planSinking,
   spansOf,
 } from "@holdfast/compaction";
 import {
@@ -50,6 +52,7 @@ import {
   NoSpaceError,
 } from "@holdfast/volume";
 import type { Committer } from "../commits/committer.ts";
+import { sinkRuns } from "../receives/sink-runs.ts";
 import { RefusedError } from "../refusals.ts";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
@@ -81,6 +84,9 @@ const REST_MS = 5000;
 
 /** At so many times its limit, level 0 takes no flush of any size while merges run. */
 const OVERFULL_FACTOR = 4;
+
+/** Runs on level 0 at which the next one waits for merges. */
+const RUNS_MAX = 3;
 
 /** Limits on the inputs of a merge, tried in order until its outputs fit. */
 const INPUTS_MAX = [DEFAULT_COMPACTION_LIMITS.inputsMax, 16, 8, 4, 2];
@@ -151,6 +157,7 @@ export class Compactor {
   #cursors: LevelCursors = new Map();
   #view: ManifestView | undefined;
   readonly #rewrites: Rewrites = new Rewrites();
+  readonly #waitingFlushes: WaitingFlushes = new WaitingFlushes();
   #turn = 0;
   /** Times that blocks came free. */
   #gainCount = 0;
@@ -196,7 +203,7 @@ export class Compactor {
     const { limits, sizes } = this.#options;
     const waitsForAll = (): boolean =>
       blocks >= sizes.segmentBlocks / 2 ||
-      (this.#view?.level(0).length ?? 0) >= OVERFULL_FACTOR * limits.levelZeroMax;
+      (this.#view?.levelZero.sources.length ?? 0) >= OVERFULL_FACTOR * limits.levelZeroMax;
     const isUnderWay = (): boolean =>
       this.#isPlanning ||
       [...this.#running.values()].some(
@@ -204,6 +211,24 @@ export class Compactor {
       );
     while (this.#failure === undefined && this.#isLevelZeroFull && isUnderWay()) await this.#change();
     if (this.#failure !== undefined) throw this.#failure.error;
+  }
+
+  /** I4: like {@link roomInLevelZero} for a run, which waits earlier than writers do. */
+  async roomForRun(): Promise<void> {
+    const isFull = (): boolean => {
+      const { runs = [], sources = [] } = this.#view?.levelZero ?? {};
+      return runs.length >= RUNS_MAX || sources.length + RUNS_MAX >= this.#options.limits.levelZeroMax;
+    };
+    // Bulk writers keep level 0 full for as long as they write, so only other runs make it wait longer than they do.
+    const hasRuns = (): boolean => (this.#view?.levelZero.runs.length ?? 0) > 0;
+    while (
+      this.#failure === undefined &&
+      isFull() &&
+      hasRuns() &&
+      (this.#isPlanning || this.#running.size > 0)
+    )
+      await this.#change();
+    await this.roomInLevelZero(Infinity);
   }
 
   /**
@@ -350,7 +375,7 @@ export class Compactor {
   }
 
   get #isLevelZeroFull(): boolean {
-    return (this.#view?.level(0).length ?? 0) >= this.#options.limits.levelZeroMax;
+    return (this.#view?.levelZero.sources.length ?? 0) >= this.#options.limits.levelZeroMax;
   }
 
   #wake(): void {
@@ -384,8 +409,20 @@ export class Compactor {
       const worker = this.#nextWorker();
       // If the worker is no longer a member, it leaves the roster at once, which triggers planning again.
       start = worker === undefined ? "no-worker" : await this.#startNext(view, worker);
+      if (view.levelZero.runs.length > 0) start = (await this.#sink()) ?? start;
     }
     if (start === "no-space") this.#planSoon();
+  }
+
+  /** Moves segments of runs that need no merge; undefined if there are none. */
+  async #sink(): Promise<Start | undefined> {
+    // Taken before the view: a job that ends in between is then in one of them.
+    const spans = [...this.#running.values()].flatMap(({ job }) => spansOf(job));
+    const busy = this.#busy();
+    const moves = planSinking(await this.#look(), { busy, spans });
+    if (moves.length === 0) return undefined;
+    this.#wake();
+    return (await sinkRuns(this.#options.committer, moves)) ? "started" : "no-space";
   }
 
   /** Starts the first plan that there is room for. */
@@ -412,7 +449,13 @@ export class Compactor {
     const { committer, sizes, log } = this.#options;
     const roomBlocks = await committer.read((trees) => trees.roomFor("merge"));
     const busy = this.#busy();
-    const spans = [...this.#running.values()].flatMap(({ job }) => (job.isRewrite ? spansOf(job) : []));
+    const joining = this.#waitingFlushes.plan(view, busy, sizes.segmentBlocks);
+    if (joining !== undefined && (await this.#start(joining, worker, "merge")) === "started")
+      return "started";
+    // Another segment of level 0 may lie in a gap between the inputs of a job.
+    const spans = [...this.#running.values()].flatMap(({ job }) =>
+      job.isRewrite || job.upperLevel === 0 ? spansOf(job) : [],
+    );
     let outcome: Start = "no-worker";
     for (const inputsMax of INPUTS_MAX) {
       const limits = { ...DEFAULT_COMPACTION_LIMITS, segmentBlocks: sizes.segmentBlocks, inputsMax };

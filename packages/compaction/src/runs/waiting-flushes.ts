@@ -1,0 +1,45 @@
+/*
+ * I4: a flush that overlaps an older run cannot go down before it, and a long run takes many jobs. Small flushes are joined on level 0
+ * meanwhile, so that they do not fill it.
+ */
+import { CHUNK_BLOCKS } from "@holdfast/segment";
+import { FIRST_KEY } from "@holdfast/wire-format";
+import { type ManifestView, blocksOf } from "../manifest-view.ts";
+import { type BusySegments, type CompactionPlan, DEFAULT_COMPACTION_LIMITS, extentsFor } from "../plan.ts";
+
+/** Segments that one rewrite joins. */
+const JOINED_MAX = 16;
+
+/** Plans the rewrites that join them. */
+export class WaitingFlushes {
+  /** The newest input of the last plan. If it is still the newest, that plan has gained nothing. */
+  #triedId: bigint | undefined;
+
+  plan(view: ManifestView, busy: BusySegments, segmentBlocks: number): CompactionPlan | undefined {
+    const level = view.level(0);
+    const waitingCount = Math.min(view.levelZero.runs[0]?.from ?? 0, JOINED_MAX);
+    for (let count = waitingCount; count > DEFAULT_COMPACTION_LIMITS.level0Segments; count -= 1) {
+      const upper = level.slice(0, count);
+      const isSmall =
+        blocksOf(upper) <= segmentBlocks && blocksOf(upper.slice(0, -1)) < ((count - 1) * CHUNK_BLOCKS) / 2;
+      const isWholeAge = upper.at(-1)?.order !== level.get(count)?.order;
+      if (!isSmall || !isWholeAge || upper.some(({ id }) => busy.has(id)) || upper[0]?.id === this.#triedId)
+        continue;
+      this.#triedId = upper[0]?.id;
+      const outputBlocks = extentsFor(blocksOf(upper), false, segmentBlocks);
+      return {
+        upperLevel: 0,
+        upper,
+        lower: [],
+        newer: [],
+        isMove: false,
+        isRewrite: true,
+        dropTombstones: false,
+        splitAfter: undefined,
+        outputBlocks,
+        nextCursor: FIRST_KEY,
+      };
+    }
+    return undefined;
+  }
+}
