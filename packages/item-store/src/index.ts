@@ -116,3 +116,5 @@ export {
   type Entry,
   type ScanOptions as DatasetScanOptions,
 } from "./datasets/dataset.ts";
+export type * from "./datasets/dataset-info.ts";
+export * from "./datasets/dataset-names.ts";

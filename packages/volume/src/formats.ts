@@ -41,6 +41,7 @@ import { LeaseRecord } from "./records/lease-record.ts";
 import { OwnerRecord } from "./records/owner-record.ts";
 import { MemberRecord } from "./records/member-records.ts";
 import { ConfirmReignRequest, DropSegmentsReply, DropSegmentsRequest } from "./dataset-messages.ts";
+import { DATASET_TREE_FORMATS } from "./datasets/dataset-records.ts";
 import { TicketMark } from "./renewal-ticket.ts";
 import { SuperBlock } from "./super-block.ts";
 import { VolumeState } from "./volume-state.ts";
@@ -60,6 +61,7 @@ export const VOLUME_FORMATS: readonly Format[] = [
   QuarantineValue,
   TREE_NODE_FORMAT,
   ...OBJECT_TREE_FORMATS,
+  ...DATASET_TREE_FORMATS,
   CacheNote,
   ObjectNote,
   ...QUORUM_FORMATS,

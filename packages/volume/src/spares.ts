@@ -30,6 +30,7 @@ export async function withSpares(
     state.membersRoot,
     state.quarantineRoot,
     state.objectsRoot,
+    state.datasetsRoot,
   ])
     for await (const block of new BTree(root, nodes).reachedBlocks()) reached.push(block);
   const isSpare = ({ start, lengthBlocks }: OrphanedGrant): boolean =>

@@ -1,5 +1,5 @@
 /*
- * The server's working copy of the volume's metadata: five trees, the free space, and the blocks granted for metadata.
+ * The server's working copy of the volume's metadata: six trees, the free space, and the blocks granted for metadata.
  *
  * A node is written only to a block that an earlier committed record granted to this server (S1 in ARCHITECTURE.md). An extent taken in one
  * commit is therefore usable from the next commit on, and the server always takes enough in advance. The opening commit changes no tree: it
@@ -26,6 +26,7 @@ import type { ExtentWish } from "@holdfast/quorum";
 import { CHUNK_BLOCKS, SEGMENT_BLOCKS_MIN } from "@holdfast/segment";
 import type { BlockRef } from "@holdfast/wire-format";
 import {
+  DatasetTree,
   NodeBatch,
   NodeStore,
   type BlockUse,
@@ -90,12 +91,18 @@ const RESIGNING_BLOCKS = 24;
 /** Shortest run of unused blocks that is worth an entry in the free space. */
 const GIVEN_BACK_BLOCKS_MIN = 16;
 
+/** True if the volume has a tree whose size its users decide. Its nodes can outgrow the grants of one server. */
+export function hasGrowingTree(state: VolumeState): boolean {
+  return hasObjects(state) || state.datasetsRoot.address !== 0n;
+}
+
 /** The trees of one server. */
 export class VolumeTrees {
   readonly members: MemberRecords;
   readonly manifest: WorkingManifest;
   readonly free: FreeSpace;
   readonly objects: ObjectTree;
+  readonly datasets: DatasetTree;
   readonly #options: VolumeTreesOptions;
   readonly #trees: {
     readonly free: BTree;
@@ -103,6 +110,7 @@ export class VolumeTrees {
     readonly members: BTree;
     readonly quarantine: BTree;
     readonly objects: BTree;
+    readonly datasets: BTree;
   };
   readonly #metadata: MetadataGrant;
   #state: VolumeState;
@@ -129,9 +137,11 @@ export class VolumeTrees {
       members: open(opened.membersRoot),
       quarantine: open(opened.quarantineRoot),
       objects: open(opened.objectsRoot),
+      datasets: open(opened.datasetsRoot),
     };
     this.members = new MemberRecords(this.#trees.members);
     this.objects = new ObjectTree(this.#trees.objects);
+    this.datasets = new DatasetTree(this.#trees.datasets);
     this.manifest = new WorkingManifest(this.#trees.manifest, reader);
     this.free = new FreeSpace(this.#trees.free, data, opened.free, CHUNK_BLOCKS);
     this.#metadata = new MetadataGrant();
@@ -386,8 +396,8 @@ export class VolumeTrees {
   async movesOf(blocks: ReadonlySet<bigint>): Promise<readonly (() => Promise<void>)[]> {
     const moves: (() => Promise<void>)[] = [];
     if (blocks.size === 0) return moves;
-    const { free, members, quarantine, objects } = this.#trees;
-    for (const tree of [free, members, quarantine, objects]) {
+    const { free, members, quarantine, objects, datasets } = this.#trees;
+    for (const tree of [free, members, quarantine, objects, datasets]) {
       for await (const key of tree.keysThrough(blocks)) moves.push(() => tree.rewrite(key));
     }
     return moves;
@@ -455,6 +465,7 @@ export class VolumeTrees {
    */
   async flush(): Promise<VolumeState> {
     await this.#grantAhead();
+    await this.datasets.bans.commitStarted();
     const { device, fsid, rid, term } = this.#options;
     const batch = new NodeBatch(device, { fsid, term, writer: rid });
     const writer = {
@@ -468,13 +479,14 @@ export class VolumeTrees {
     // The term is in the high bits, the commit's number in the low bits: nodes of different commits never share a seq.
     const seq = (term << 40n) | this.#seq;
     this.#seq += 1n;
-    const { free, manifest, members, quarantine, objects } = this.#trees;
+    const { free, manifest, members, quarantine, objects, datasets } = this.#trees;
     const roots = {
       freeRoot: await free.flush(writer, seq),
       manifestRoot: await manifest.flush(writer, seq),
       membersRoot: await members.flush(writer, seq),
       quarantineRoot: await quarantine.flush(writer, seq),
       objectsRoot: await objects.flush(writer, seq),
+      datasetsRoot: await datasets.flush(writer, seq),
     };
     const state = {
       ...this.#state,
@@ -496,6 +508,7 @@ export class VolumeTrees {
     this.#isStateDirty = false;
     this.#metadata.commitDone();
     this.free.commitDone();
+    this.datasets.bans.commitDone();
   }
 
   /**
@@ -550,13 +563,13 @@ export class VolumeTrees {
     if (this.#isResigning) return;
     const { grantBlocks } = this.#options.sizes;
     const lowBlocks = grantBlocks / 2;
-    if (hasObjects(this.#state)) await this.#retireSurplus();
+    if (hasGrowingTree(this.#state)) await this.#retireSurplus();
     const grants = this.#grants.length;
     if (this.#metadata.availableBlocks - this.#dirtyNodes < lowBlocks && grants < METADATA_GRANTS_MAX) {
       // Later grants are larger, so that the list in the record never fills up.
       const wanted = Math.min(grantBlocks << Math.floor(grants / 8), SERVER_GRANT_BLOCKS_MAX);
-      // A large objects tree must not take the room of items in one step.
-      const mostBlocks = hasObjects(this.#state)
+      // A large tree must not take the room of items in one step.
+      const mostBlocks = hasGrowingTree(this.#state)
         ? Math.max(grantBlocks, Math.floor((await this.roomFor("data")) / PLENTY_SHARE))
         : wanted;
       const extent = await this.free.allocate(

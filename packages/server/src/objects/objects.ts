@@ -19,7 +19,8 @@ import { type Apply, type CommitsContext, ObjectCommits } from "./object-commits
 import { ObjectSpace } from "./object-space.ts";
 import { Pins } from "./pins.ts";
 import { Reaper } from "./reaper.ts";
-import { hasObjects, type ObjectTree } from "./tree/object-tree.ts";
+import { hasGrowingTree } from "../commits/volume-trees.ts";
+import type { ObjectTree } from "./tree/object-tree.ts";
 
 type Context = CommitsContext & Pick<ServiceContext, "roster" | "sizes" | "log">;
 
@@ -44,7 +45,7 @@ export class Objects {
     return (
       this.reaper.isRunning ||
       !this.pins.isComplete ||
-      (hasObjects(committer.committed) && nodeSweep() !== undefined)
+      (hasGrowingTree(committer.committed) && nodeSweep() !== undefined)
     );
   }
 

@@ -32,8 +32,7 @@ import {
 } from "@holdfast/volume";
 import type { Committer } from "../../commits/committer.ts";
 import { Deadlines } from "../deadlines.ts";
-import { NOBODY } from "../../commits/volume-trees.ts";
-import { hasObjects } from "../../objects/tree/object-tree.ts";
+import { hasGrowingTree, NOBODY } from "../../commits/volume-trees.ts";
 import { packNodes } from "./node-packing.ts";
 import { type ReleaseStep, releaseSome } from "./release.ts";
 
@@ -279,7 +278,7 @@ export class Fencing {
     } finally {
       if (this.#sweeping === round) this.#sweeping = undefined;
     }
-    if (hasObjects(this.#options.committer.committed)) this.#options.onLooked();
+    if (hasGrowingTree(this.#options.committer.committed)) this.#options.onLooked();
     if (hasMore && this.#sweeping === undefined && !this.#isClosed) this.#inBackground(this.#sweep());
   }
 
@@ -288,7 +287,7 @@ export class Fencing {
     const { committer } = this.#options;
     const look = (): Promise<readonly bigint[]> => committer.read((trees) => trees.reachedElsewhere());
     const reached = await look();
-    const hasPacked = hasObjects(committer.committed) && (await packNodes(this.#options, reached));
+    const hasPacked = hasGrowingTree(committer.committed) && (await packNodes(this.#options, reached));
     await this.#releaseRetained(hasPacked ? await look() : reached);
     return hasPacked || (await committer.read(async (trees) => this.#isSweepDue(trees.droppedElsewhere)));
   }

@@ -1,0 +1,91 @@
+/*
+ * The snapshots and bookmarks of datasets, and the holds on snapshots. The table stores them; its callers enforce the rules.
+ */
+import type { BTree } from "@holdfast/btree";
+import { BaseRecord } from "./dataset-records.ts";
+import { DatasetSection, type SectionKey, TreeSection } from "./tree-section.ts";
+
+/** What identifies a base. */
+export type BaseName = Pick<BaseRecord, "dataset" | "kind" | "name">;
+
+/** What identifies the snapshot of a hold. */
+type Held = Pick<BaseRecord, "dataset" | "creation">;
+
+/** Reads and writes bases and holds. */
+export class BaseTable {
+  readonly #bases: TreeSection;
+  readonly #cutting: TreeSection;
+  readonly #holds: TreeSection;
+
+  constructor(tree: BTree) {
+    this.#bases = new TreeSection(tree, DatasetSection.base);
+    this.#cutting = new TreeSection(tree, DatasetSection.cutting);
+    this.#holds = new TreeSection(tree, DatasetSection.hold);
+  }
+
+  async get(name: BaseName): Promise<BaseRecord | undefined> {
+    const value = await this.#bases.get(keyOf(name));
+    return value && BaseRecord.decode(value);
+  }
+
+  /** The bases of a dataset in every state, oldest first. */
+  async of(dataset: bigint): Promise<readonly BaseRecord[]> {
+    const bases: BaseRecord[] = [];
+    for await (const base of this.between(dataset, dataset)) bases.push(base);
+    return bases.sort((a, b) => a.cut - b.cut || a.creation - b.creation);
+  }
+
+  /** The bases of the datasets from `first` to `last`, or of all, by dataset, kind and name. */
+  async *between(first = 0n, last?: bigint): AsyncGenerator<BaseRecord, void, void> {
+    for await (const entry of this.#bases.scan([], [first])) {
+      if (last !== undefined && entry.word(0) > last) return;
+      yield BaseRecord.decode(entry.value);
+    }
+  }
+
+  /** The snapshots in the state "cutting". It reads no others. */
+  async *cutting(): AsyncGenerator<BaseRecord, void, void> {
+    for await (const entry of this.#cutting.scan()) {
+      const base = await this.get({ dataset: entry.word(0), kind: "snapshot", name: entry.text(2) });
+      if (base !== undefined) yield base;
+    }
+  }
+
+  /** Enters a base, or replaces the one of its kind and name. */
+  async put(base: BaseRecord): Promise<void> {
+    await this.#bases.put(keyOf(base), BaseRecord.encode(base));
+    if (base.state === "cutting") await this.#cutting.put(keyOf(base));
+    else await this.#cutting.delete(keyOf(base));
+  }
+
+  /** Removes a base that has no holds. False if there was none. */
+  async remove(name: BaseName): Promise<boolean> {
+    await this.#cutting.delete(keyOf(name));
+    return await this.#bases.delete(keyOf(name));
+  }
+
+  /** The tags of a snapshot's holds, in order. */
+  async holds({ dataset, creation }: Held): Promise<readonly string[]> {
+    const tags: string[] = [];
+    for await (const entry of this.#holds.scan([dataset, creation])) tags.push(entry.text(2));
+    return tags;
+  }
+
+  hold({ dataset, creation }: Held, tag: string): Promise<void> {
+    return this.#holds.put([dataset, creation, tag]);
+  }
+
+  /** False if there was no such hold. */
+  release({ dataset, creation }: Held, tag: string): Promise<boolean> {
+    return this.#holds.delete([dataset, creation, tag]);
+  }
+
+  /** True if a snapshot of the dataset has a hold. */
+  async hasHolds(dataset: bigint): Promise<boolean> {
+    return (await this.#holds.first([dataset])) !== undefined;
+  }
+}
+
+function keyOf({ dataset, kind, name }: BaseName): SectionKey {
+  return [dataset, kind === "snapshot" ? 0 : 1, name];
+}

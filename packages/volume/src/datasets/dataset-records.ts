@@ -1,0 +1,113 @@
+/*
+ * The values of the datasets tree (docs/formats/datasets.md).
+ */
+import { DATASET_PART_LENGTH_MAX } from "@holdfast/item-store";
+import { bool, type Format, type Kind, type MessageCodec, message, string, uint, uint53, uint64 } from "@holdfast/wire-format";
+
+/** Characters in the name of a snapshot or a bookmark, and in the tag of a hold. They are ASCII, and part of a key of the tree. */
+export const BASE_NAME_LENGTH_MAX = 160;
+
+/** The parent of datasets at the top. */
+export const NO_PARENT = 0n;
+
+/** The counters of the tree. */
+export interface DatasetLedger {
+  readonly nextDataset: bigint;
+  readonly nextCreation: number;
+  /** Rises when a name stops leading to its dataset. */
+  readonly namesVersion: number;
+}
+
+/** Codec of the counters. */
+export const DatasetLedger: MessageCodec<DatasetLedger> = message("DatasetLedger", {
+  nextDataset: uint64,
+  nextCreation: uint53,
+  namesVersion: uint53,
+});
+
+/** One dataset. */
+export interface DatasetRecord {
+  /** Never given twice. */
+  readonly id: bigint;
+  readonly parent: bigint;
+  /** The last part of its name. */
+  readonly part: string;
+  /** Milliseconds since 1970; 0 for `main` and for datasets of format 1. */
+  readonly createdMs: number;
+  readonly isReadOnly: boolean;
+  /** It exists only as a parent, and a first receive may fill it. */
+  readonly isPlaceholder: boolean;
+  /** Only receives change it, until it is promoted. */
+  readonly isReceiving: boolean;
+  /** A rollback or a clone is filling it. */
+  readonly isRestoring: boolean;
+  /** The first id that `allocateIds` has not given. It never falls. */
+  readonly nextId: bigint;
+}
+
+/** Codec of a dataset. */
+export const DatasetRecord: MessageCodec<DatasetRecord> = message("DatasetRecord", {
+  id: uint64,
+  parent: uint64,
+  part: string(DATASET_PART_LENGTH_MAX),
+  createdMs: uint53,
+  isReadOnly: bool,
+  isPlaceholder: bool,
+  isReceiving: bool,
+  isRestoring: bool,
+  nextId: uint64,
+});
+
+/** The fields of a new dataset, unless its creator chooses others. */
+export const PLAIN_DATASET: Omit<DatasetRecord, "id" | "parent" | "part"> = {
+  createdMs: 0,
+  isReadOnly: false,
+  isPlaceholder: false,
+  isReceiving: false,
+  isRestoring: false,
+  nextId: 1n,
+};
+
+/** A snapshot or a bookmark. A bookmark copies `guid`, `cut`, `creation` and `createdMs` from its snapshot. */
+export interface BaseRecord {
+  readonly dataset: bigint;
+  readonly kind: "snapshot" | "bookmark";
+  readonly name: string;
+  /** 32 hexadecimal digits. */
+  readonly guid: string;
+  /** It stands for the items with a lower number. Several bases of a dataset may have one cut. */
+  readonly cut: number;
+  /** Rises from older to newer snapshots of a dataset. */
+  readonly creation: number;
+  readonly createdMs: number;
+  /** "cutting": members are entering the cut. "taken": all have. "whole": all its items are in segments. */
+  readonly state: "cutting" | "taken" | "whole";
+}
+
+/** Codec of a snapshot or a bookmark. */
+export const BaseRecord: MessageCodec<BaseRecord> = message("BaseRecord", {
+  dataset: uint64,
+  kind: oneOf(["snapshot", "bookmark"]),
+  name: string(BASE_NAME_LENGTH_MAX),
+  guid: string(32),
+  cut: uint,
+  creation: uint53,
+  createdMs: uint53,
+  state: oneOf(["cutting", "taken", "whole"]),
+});
+
+/** The formats of the datasets tree. */
+export const DATASET_TREE_FORMATS: readonly Format[] = [DatasetLedger, DatasetRecord, BaseRecord];
+
+/** One of some words, stored as its index. */
+function oneOf<const T extends string>(words: readonly T[]): Kind<T> {
+  return {
+    kind: `oneOf(${words.join(",")})`,
+    pack: (word) => uint.pack(words.indexOf(word)),
+    unpack(data) {
+      const word = words[uint.unpack(data)];
+      if (word === undefined) throw new RangeError(`not one of ${words.join(", ")}`);
+      return word;
+    },
+  };
+}

@@ -1,0 +1,190 @@
+/*
+ * The datasets tree (docs/formats/datasets.md). The server changes it, and any process can read it from a root.
+ *
+ * A dataset exists while it and all its ancestors have records. So renaming or destroying a subtree of any size changes three entries.
+ * `main` exists without a record, and a volume that uses nothing else has no such tree.
+ */
+import type { BTree } from "@holdfast/btree";
+import { utf8 } from "@holdfast/environment";
+import { MAIN_DATASET, MAIN_DATASET_NAME } from "@holdfast/item-store";
+import { crc32c } from "@holdfast/wire-format";
+import { BaseTable } from "./base-table.ts";
+import { DatasetLedger, DatasetRecord, NO_PARENT, PLAIN_DATASET } from "./dataset-records.ts";
+import { DatasetSection, type SectionKey, TreeSection } from "./tree-section.ts";
+import { WriteBans, writeBanOf } from "./write-bans.ts";
+
+/** A dataset that exists. */
+export interface NamedDataset extends DatasetRecord {
+  /** Its whole name, such as "a/b/c". */
+  readonly name: string;
+}
+
+/** Where a dataset stands. */
+export type DatasetPlace = Pick<DatasetRecord, "parent" | "part">;
+
+const MAIN: DatasetRecord = { ...PLAIN_DATASET, id: MAIN_DATASET, parent: NO_PARENT, part: MAIN_DATASET_NAME };
+const FIRST_LEDGER: DatasetLedger = { nextDataset: MAIN_DATASET + 1n, nextCreation: 1, namesVersion: 0 };
+
+/** The datasets of a volume, and the other sections of their tree. */
+export class DatasetTree {
+  readonly bases: BaseTable;
+  readonly bans: WriteBans;
+  /** The users' own properties, by dataset and name. */
+  readonly properties: TreeSection;
+  readonly #tree: BTree;
+  readonly #ledger: TreeSection;
+  readonly #records: TreeSection;
+  readonly #children: TreeSection;
+  readonly #destroyed: TreeSection;
+
+  constructor(tree: BTree) {
+    this.#tree = tree;
+    this.bases = new BaseTable(tree);
+    this.bans = new WriteBans(this.section(DatasetSection.unwritable));
+    this.properties = this.section(DatasetSection.property);
+    this.#ledger = this.section(DatasetSection.ledger);
+    this.#records = this.section(DatasetSection.dataset);
+    this.#children = this.section(DatasetSection.child);
+    this.#destroyed = this.section(DatasetSection.destroyed);
+  }
+
+  /** @param section - One of {@link DatasetSection}. */
+  section(section: number): TreeSection {
+    return new TreeSection(this.#tree, section);
+  }
+
+  async ledger(): Promise<DatasetLedger> {
+    const value = await this.#ledger.get([]);
+    return value === undefined ? FIRST_LEDGER : DatasetLedger.decode(value);
+  }
+
+  async amendLedger(change: Partial<DatasetLedger>): Promise<void> {
+    await this.#ledger.put([], DatasetLedger.encode({ ...(await this.ledger()), ...change }));
+  }
+
+  /** A creation number above all earlier ones of the volume. */
+  async takeCreation(): Promise<number> {
+    const { nextCreation } = await this.ledger();
+    await this.amendLedger({ nextCreation: nextCreation + 1 });
+    return nextCreation;
+  }
+
+  /** The dataset of a number; undefined if it was destroyed, or never existed. */
+  async get(id: bigint): Promise<NamedDataset | undefined> {
+    const record = await this.#record(id);
+    return record && (await this.#named(record));
+  }
+
+  /** The dataset of a whole name. */
+  async find(name: string): Promise<NamedDataset | undefined> {
+    let record: DatasetRecord | undefined;
+    for (const part of name.split("/")) {
+      record = await this.at({ parent: record?.id ?? NO_PARENT, part });
+      if (record === undefined) return undefined;
+    }
+    return record && { ...record, name };
+  }
+
+  async at({ parent, part }: DatasetPlace): Promise<DatasetRecord | undefined> {
+    if (parent === NO_PARENT && part === MAIN_DATASET_NAME) return await this.#record(MAIN_DATASET);
+    for await (const entry of this.#children.scan(placeKey({ parent, part }))) {
+      const record = await this.#record(entry.word(2));
+      if (record?.part === part) return record;
+    }
+    return undefined;
+  }
+
+  /** All datasets with numbers above `after`, in the order of their numbers. */
+  async *all(after = 0n): AsyncGenerator<NamedDataset, void, void> {
+    if (after < MAIN_DATASET && (await this.#records.get([MAIN_DATASET])) === undefined)
+      yield { ...MAIN, name: MAIN_DATASET_NAME };
+    for await (const { value } of this.#records.scan([], [after + 1n])) {
+      const dataset = await this.#named(DatasetRecord.decode(value));
+      if (dataset !== undefined) yield dataset;
+    }
+  }
+
+  /** A dataset and all below it, parents first. */
+  async *subtree(top: NamedDataset): AsyncGenerator<NamedDataset, void, void> {
+    yield top;
+    for await (const entry of this.#children.scan([top.id])) {
+      const child = await this.#record(entry.word(2));
+      if (child !== undefined) yield* this.subtree({ ...child, name: `${top.name}/${child.part}` });
+    }
+  }
+
+  /** Enters a dataset at a free place, under a new number. */
+  async create(fields: DatasetPlace & Partial<Omit<DatasetRecord, "id">>): Promise<DatasetRecord> {
+    const { nextDataset } = await this.ledger();
+    await this.amendLedger({ nextDataset: nextDataset + 1n });
+    const record = { ...PLAIN_DATASET, ...fields, id: nextDataset };
+    await this.enter(record);
+    return record;
+  }
+
+  /** Enters a dataset that has its number already. */
+  async enter(record: DatasetRecord): Promise<void> {
+    await this.#children.put([...placeKey(record), record.id]);
+    await this.put(record);
+  }
+
+  /** Changes the properties of a dataset. A change that bans writes is made while the dataset is barred (X7). */
+  async put(record: DatasetRecord): Promise<void> {
+    await this.#records.put([record.id], DatasetRecord.encode(record));
+    if (writeBanOf(record) === undefined) await this.bans.delete(record.id);
+    else await this.bans.add(record.id);
+  }
+
+  /** Moves a dataset, with all below it, to a free place outside of its subtree. */
+  async move(record: DatasetRecord, { parent, part }: DatasetPlace): Promise<void> {
+    await this.#unlink(record);
+    await this.enter({ ...record, parent, part });
+  }
+
+  /** Ends a dataset and all below it. Their gates are shut meanwhile (X1). */
+  async destroy(record: DatasetRecord): Promise<void> {
+    await this.#unlink(record);
+    await this.#records.delete([record.id]);
+    await this.#destroyed.put([record.id]);
+  }
+
+  /** The destroyed datasets that are not forgotten yet, children first. */
+  async *destroyed(): AsyncGenerator<bigint, void, void> {
+    for await (const entry of this.#destroyed.scan()) yield* this.#upwards(entry.word(0));
+  }
+
+  /** Removes the last entries of a destroyed dataset whose children are forgotten. */
+  async forget(id: bigint): Promise<void> {
+    const record = await this.#record(id);
+    if (record !== undefined) await this.#children.delete([...placeKey(record), id]);
+    await this.#records.delete([id]);
+    await this.#destroyed.delete([id]);
+  }
+
+  async *#upwards(id: bigint): AsyncGenerator<bigint, void, void> {
+    for await (const entry of this.#children.scan([id])) yield* this.#upwards(entry.word(2));
+    yield id;
+  }
+
+  async #unlink(record: DatasetRecord): Promise<void> {
+    await this.#children.delete([...placeKey(record), record.id]);
+    await this.amendLedger({ namesVersion: (await this.ledger()).namesVersion + 1 });
+  }
+
+  async #record(id: bigint): Promise<DatasetRecord | undefined> {
+    const value = await this.#records.get([id]);
+    if (value !== undefined) return DatasetRecord.decode(value);
+    return id === MAIN_DATASET ? MAIN : undefined;
+  }
+
+  async #named(record: DatasetRecord): Promise<NamedDataset | undefined> {
+    if (record.parent === NO_PARENT) return { ...record, name: record.part };
+    const parent = await this.get(record.parent);
+    return parent && { ...record, name: `${parent.name}/${record.part}` };
+  }
+}
+
+/** A part can be longer than a key of the tree, so the key has its checksum. */
+function placeKey({ parent, part }: DatasetPlace): SectionKey {
+  return [parent, crc32c(utf8.encode(part))];
+}
