@@ -118,3 +118,4 @@ export {
 } from "./datasets/dataset.ts";
 export type * from "./datasets/dataset-info.ts";
 export * from "./datasets/dataset-names.ts";
+export { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOT_DATASETS_MAX, SNAPSHOTS_MAX } from "./snapshot-limits.ts";

@@ -43,6 +43,7 @@ import { MemberRecord } from "./records/member-records.ts";
 import { ConfirmReignRequest, DropSegmentsReply, DropSegmentsRequest } from "./dataset-messages.ts";
 import { DATASET_TREE_FORMATS } from "./datasets/dataset-records.ts";
 import { TicketMark } from "./renewal-ticket.ts";
+import { SNAPSHOT_MESSAGE_FORMATS } from "./snapshot-messages.ts";
 import { SuperBlock } from "./super-block.ts";
 import { VolumeState } from "./volume-state.ts";
 
@@ -84,6 +85,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ...NAMED_LOCK_FORMATS,
   ...OBJECT_MESSAGE_FORMATS,
   ...CLAIM_MESSAGES,
+  ...SNAPSHOT_MESSAGE_FORMATS,
   OperateRequest,
   OperateReply,
   CompactionJob,

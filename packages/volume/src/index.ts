@@ -30,3 +30,4 @@ export * from "./super-block.ts";
 export * from "./timing.ts";
 export * from "./volume-state.ts";
 export * from "./respond.ts";
+export * from "./snapshot-messages.ts";
