@@ -3,7 +3,7 @@
  *
  * Each group goes through these steps: write the journal entry durably; check that this member was not evicted before the entry could be read;
  * put the items into the memtable; answer the transactions. Queue order, journal order and order of effect are the same, and no reader sees
- * an unacknowledged write.
+ * an unacknowledged write. A group takes the cut that is known after its check (U1 in docs/protocols/snapshots.md).
  *
  * A failed write or check ends the commit permanently. The outcome of that group is unknown, and later transactions were certainly not
  * written. If the journal has no room because the volume is full, only the affected transaction is refused, before any of it is written.
@@ -49,6 +49,8 @@ export interface GroupCommitOptions {
   readonly turn: Mutex;
   readonly queueBytesMax: number;
   checkCommitted(): Promise<void>;
+  /** The newest cut that the member knows. */
+  cut(): number;
   /** Told once when a group failed. */
   failed(error: unknown): void;
 }
@@ -125,6 +127,17 @@ export class GroupCommit {
     return new Promise((resolve) => this.#waiters.push({ position, resolve }));
   }
 
+  /**
+   * Resolves when no group is under way that began before the call, and a replay would give all earlier groups the cuts that they have
+   * taken (U2).
+   *
+   * @throws the error of a full volume, or what ended the commit.
+   */
+  async settleCuts(): Promise<void> {
+    const { turn, memtables } = this.#options;
+    if (!(await turn.run(() => this.#noteCut()))) await memtables.flush();
+  }
+
   /** Fails everything that waits, now and later. */
   fail(error: unknown): void {
     this.#failure ??= error;
@@ -147,14 +160,39 @@ export class GroupCommit {
     this.#isPumping = false;
   }
 
+  /** Writes an entry without items if the journal needs one. False if its epoch has no room for that, and must be recorded instead. */
+  async #noteCut(): Promise<boolean> {
+    const { journal } = this.#options;
+    if (this.#failure !== undefined) throw this.#failure;
+    if (journal.misnumberedEpoch === undefined) return true;
+    if (journal.misnumberedEpoch !== journal.epoch || !journal.hasRoom(0)) return false;
+    journal.entry.begin(0);
+    await this.#orFail(journal.append(undefined, this.#options.cut()));
+    return true;
+  }
+
+  /** Ends the commit before the turn passes on: its next holder must not take a failed group for a finished one. */
+  async #orFail(step: Promise<void>): Promise<void> {
+    try {
+      await step;
+    } catch (error) {
+      this.#options.failed(error);
+      this.fail(error);
+      throw error;
+    }
+  }
+
   async #commitGroup(): Promise<void> {
-    const { memtables } = this.#options;
+    const { journal, memtables } = this.#options;
     await this.#makeRoom();
     const group = this.#takeGroup();
     if (group.length === 0) return;
-    await this.#appendAndCheck();
+    await this.#orFail(this.#appendAndCheck());
     // The store may have failed during the wait; this group has then been rejected already.
     if (this.#failure !== undefined) return;
+    const cut = this.#options.cut();
+    journal.renumber(cut);
+    memtables.active.enterCut(cut);
     for (const { submission } of group)
       submission.operations.forEach(({ key, value }, index) =>
         memtables.active.put(key, submission.seqs[index] ?? 0n, value),
@@ -173,7 +211,7 @@ export class GroupCommit {
       // Awaited below, unless the write fails: that error comes first.
       checked.catch(() => {});
     };
-    await this.#options.journal.append(beginCheck);
+    await this.#options.journal.append(beginCheck, this.#options.cut());
     beginCheck();
     await checked;
   }

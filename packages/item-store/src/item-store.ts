@@ -13,6 +13,7 @@ import {
   checkLive,
   checkRetiredOptions,
   copyBytes,
+  integerIn,
   keepOutcome,
   Mutex,
   wrongType,
@@ -195,6 +196,7 @@ export class ItemStore {
       turn,
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
       checkCommitted: () => ports.checkCommitted(),
+      cut: () => ports.cut?.() ?? 0,
       failed,
     });
     this.#reads = new Reads(ports, this.#memtables, cache, this.#segments);
@@ -398,6 +400,24 @@ export class ItemStore {
   async flush(): Promise<void> {
     this.#checkFailure();
     await this.#memtables.flush();
+  }
+
+  /** Like {@link flush}, for what was written under lower cuts. */
+  async flushBefore(cut: number): Promise<void> {
+    integerIn(0, 0xffff_ffff)("cut", cut);
+    this.#checkFailure();
+    await this.#memtables.flushBefore(cut);
+  }
+
+  /**
+   * Resolves when it is final, also for a replay, which writes lie before the cut that the port `cut` tells now. Writes go on meanwhile.
+   *
+   * @throws as {@link flush}.
+   */
+  async enterCut(): Promise<void> {
+    this.#checkFailure();
+    await this.#commits.settleCuts();
+    await this.#memtables.keepUpWithCuts();
   }
 
   /**

@@ -9,12 +9,14 @@
  *
  * A row holds the head of its key. A long key also stands whole in the arena, directly before its value.
  */
-import { compareKeysAt, type ItemPosition } from "@holdfast/segment";
+import { integerIn } from "@holdfast/environment";
+import { compareKeysAt, type ItemPosition, seqOfCuts } from "@holdfast/segment";
 import { checkKey, KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format";
 import { Arena, offsetOf } from "./arena.ts";
 import { NO_VALUE, packLengths, tailLengthOf, valueLengthOf } from "./item-lengths.ts";
 import { ROW_STRIDE_BYTES, RowOrder } from "./row-order.ts";
 import { TableCursor } from "./table-cursor.ts";
+import { inOrderOf, type Layer, TableLayers } from "./table-layers.ts";
 
 /** Bytes in the longest value of an item. */
 export const ITEM_VALUE_BYTES_MAX = 1_048_576;
@@ -42,6 +44,39 @@ export class ItemTable {
   #valueBytes = 0;
   #tombstoneCount = 0;
   readonly #order: RowOrder = new RowOrder();
+  readonly #layers: TableLayers = new TableLayers();
+  #firstCut = 0;
+  #cut = 0;
+  /** What new rows carry in place of their seq; undefined under cut 0. */
+  #cutSeq: bigint | undefined;
+
+  /** The cut of new rows. Unless it is 0, all rows carry their cuts in place of a seq. */
+  get cut(): number {
+    return this.#cut;
+  }
+
+  /** The rows that a later cut has replaced, oldest first. */
+  get layers(): readonly Layer[] {
+    return this.#layers.list;
+  }
+
+  /** True if a row was written under a lower cut. */
+  hasRowsBefore(cut: number): boolean {
+    return this.#count > 0 && this.#firstCut < cut;
+  }
+
+  /** Gives later rows this cut. @throws RangeError when it is lower than the present one. */
+  enterCut(cut: number): void {
+    if (cut === this.#cut) return;
+    integerIn(this.#cut, 0xffff_ffff)("cut", cut);
+    if (this.#count === 0) this.#firstCut = cut;
+    if (this.#cut === 0)
+      for (let row = 0; row < this.#count; row += 1)
+        this.#rowsView.setBigUint64(row * ROW_STRIDE_BYTES + KEY_BYTES, 0n);
+    this.#cut = cut;
+    this.#cutSeq = seqOfCuts({ cut, since: cut });
+    this.#layers.beginCut(this.#count);
+  }
 
   /** Rows written, older versions of a key included. */
   get rowCount(): number {
@@ -90,13 +125,15 @@ export class ItemTable {
     const offset = row * ROW_STRIDE_BYTES;
     if (key.length === KEY_BYTES) rows.set(key, offset);
     else for (let index = 0; index < KEY_BYTES; index += 1) rows[offset + index] = key[index] as number;
-    this.#rowsView.setBigUint64(offset + KEY_BYTES, seq, true);
+    this.#rowsView.setBigUint64(offset + KEY_BYTES, this.#cutSeq ?? seq, true);
     this.#hashes[row] = hash;
     const lengths = packLengths(key, value);
     this.#lengths[row] = lengths;
     if (lengths !== NO_VALUE) this.#places[row] = this.#store(key, value);
     if (value === undefined) this.#tombstoneCount += 1;
-    this.#slots[this.#slotOf(key, hash)] = row + 1;
+    const slot = this.#slotOf(key, hash);
+    if (this.#cut > this.#firstCut) this.#keepReplaced((this.#slots[slot] as number) - 1, row);
+    this.#slots[slot] = row + 1;
     this.#count = row + 1;
   }
 
@@ -196,15 +233,27 @@ export class ItemTable {
     return new TableCursor(this, this.#order.runs(this, this.#count), this.#rowsView, range, isReverse);
   }
 
-  /** The same for the whole table, in one run, for writing it out. */
-  wholeCursor(range: KeyRange): TableCursor {
+  /** The same for the whole table, or for one of its {@link layers}, in one run, for writing it out. */
+  wholeCursor(range: KeyRange, layer?: Layer): TableCursor {
     const run = this.#order.settle(this, this.#count);
-    return new TableCursor(this, [run], this.#rowsView, range, false);
+    return new TableCursor(
+      this,
+      [layer === undefined ? run : inOrderOf(run, layer)],
+      this.#rowsView,
+      range,
+      false,
+    );
   }
 
   /** Sorts the rows in short steps with `pause` between them. A cursor that is made afterwards costs no sorting. */
   sort(pause: () => Promise<void>): Promise<void> {
     return this.#order.prepare(this, this.#count, pause);
+  }
+
+  #keepReplaced(older: number, newer: number): void {
+    if (older < 0) return;
+    const lengths = this.#lengths[older] as number;
+    this.#layers.replaced(older, newer, tailLengthOf(lengths) + Math.max(0, valueLengthOf(lengths)));
   }
 
   #slotOf(key: Key, hash: number): number {

@@ -14,8 +14,9 @@
  *       36     4  length: bytes of items behind the header
  *       40     4  count of items
  *       44     4  checksum of the entry before it in this epoch; 0 for the first
- *       48     4  cut: the number of the volume's newest snapshot; 0 without snapshots
- *       52    12  zero
+ *       48     4  cut that the member knew when it wrote the entry; 0 without snapshots
+ *       52     4  cut that the entry before it has taken in its check, also if that entry is in the epoch before
+ *       56     8  zero
  *       64     …  items: the key's head 32 bytes, seq u64, lengths u32 (item-lengths.ts), the key's tail, the value
  *
  * An entry is valid if its checksum, magic, fsid and rid are right, its items fill `length` exactly, and it names
@@ -55,6 +56,7 @@ const TOMBSTONE = 0xffff_ffff;
 
 const LENGTHS_OFFSET = KEY_BYTES + 8;
 const CUT_OFFSET = 48;
+const PREVIOUS_CUT_OFFSET = 52;
 
 /** The header of an entry. */
 export interface JournalEntryHeader {
@@ -74,7 +76,7 @@ export interface JournalEntryHeader {
   readonly itemCount: number;
   /** Checksum of the entry before, 0 for the first. */
   readonly previous: number;
-  /** The cut in the first four bytes, then zeros. */
+  /** The two cuts, then zeros. */
   readonly reserved: Uint8Array;
 }
 
@@ -101,6 +103,8 @@ export interface EntryPlace {
   readonly previous: number;
   /** The cut that the items are written under; 0 by default. */
   readonly cut?: number;
+  /** The cut that the entry before has taken; 0 by default. */
+  readonly previousCut?: number;
 }
 
 /** One valid entry found in a half. */
@@ -175,6 +179,7 @@ export class EntryBuilder {
     const header = { magic: JOURNAL_MAGIC, ...place, length, itemCount: this.#itemCount };
     JournalEntryHeader.write(this.#view, 0, { checksum: 0, ...header, reserved: RESERVED });
     u32.write(this.#view, CUT_OFFSET, place.cut ?? 0);
+    u32.write(this.#view, PREVIOUS_CUT_OFFSET, place.previousCut ?? 0);
     const checksum = crc32c(block, 4, this.#end);
     this.#view.setUint32(0, checksum, true);
     return { block, checksum };
@@ -211,6 +216,14 @@ export function parseJournalHalf(
     usedBlocks: offset / BLOCK_BYTES,
     strayBlock: isOld ? undefined : findStray(half, offset, owner, sinceEpoch),
   };
+}
+
+/** The two cuts in the header of an entry. */
+export function cutsOfEntry({
+  header: { reserved },
+}: FoundEntry): Required<Pick<EntryPlace, "cut" | "previousCut">> {
+  const view = new DataView(reserved.buffer, reserved.byteOffset, reserved.length);
+  return { cut: u32.read(view, 0), previousCut: u32.read(view, PREVIOUS_CUT_OFFSET - CUT_OFFSET) };
 }
 
 /** Calls `visit` for each item of a valid entry, in order; short keys and values are views into `half`. */

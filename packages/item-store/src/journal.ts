@@ -90,6 +90,9 @@ export class Journal {
   #previous = 0;
   #usedBlocks = 0;
   #isWriting = false;
+  /** The cut that the newest entry has taken, and its epoch if its header names a lower one. */
+  #newestCut = 0;
+  #renumberedEpoch = 0n;
   /** The last two entries; the first of them is whole before the second is begun. */
   #newest: WrittenEntry | undefined;
   #before: WrittenEntry | undefined;
@@ -132,6 +135,11 @@ export class Journal {
     return this.#recordedEpoch;
   }
 
+  /** The epoch of the newest entry, if a replay would give that entry a lower cut than it has taken. */
+  get misnumberedEpoch(): bigint | undefined {
+    return this.#renumberedEpoch > this.#recordedEpoch ? this.#renumberedEpoch : undefined;
+  }
+
   /** Blocks of all entries so far. */
   get writtenBlocks(): number {
     return this.#writtenBlocks;
@@ -166,9 +174,10 @@ export class Journal {
    * Writes the entry that was built; resolves when it is on stable storage.
    *
    * @param visible - Called earlier, when a replay would find the entry, if the device can tell.
+   * @param cut - The newest cut that the member knows.
    * @throws {@link JournalWriteError} `ERR_HOLDFAST_JOURNAL_WRITE`: the outcome is unknown and nothing may follow.
    */
-  async append(visible?: () => void): Promise<void> {
+  async append(visible?: () => void, cut = 0): Promise<void> {
     invariant(!this.#isWriting, "one journal entry is written at a time, and none after a failed one");
     const { block, checksum } = this.entry.finish({
       fsid: this.#fsid,
@@ -176,6 +185,8 @@ export class Journal {
       epoch: this.#epoch,
       index: this.#index,
       previous: this.#previous,
+      cut,
+      previousCut: this.#newestCut,
     });
     const address = halfOfEpoch(this.#region, this.#epoch).start + BigInt(this.#usedBlocks);
     const lengthBlocks = block.length / BLOCK_BYTES;
@@ -196,6 +207,15 @@ export class Journal {
     this.#writtenBlocks += lengthBlocks;
     this.#index += 1;
     this.#previous = checksum;
+    this.#newestCut = cut;
+    this.#renumberedEpoch = 0n;
+  }
+
+  /** The entry that was just written takes this cut. The next entry says so (U2). */
+  renumber(cut: number): void {
+    if (cut === this.#newestCut) return;
+    this.#newestCut = cut;
+    this.#renumberedEpoch = this.#epoch;
   }
 
   /**

@@ -23,7 +23,7 @@ import type { JournalSize } from "./journal-size.ts";
 import type { StoreExtent, StorePorts, StoreSpace } from "./ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
 import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
-import { blocksToWrite, endBlocksFor, itemsBytesOf } from "./write-segments.ts";
+import { blocksForLayers, blocksToWrite, endBlocksFor, itemsBytesOf } from "./write-segments.ts";
 import { writeWithRetries } from "./write-with-retries.ts";
 
 /** Default bytes of items in the active table from which on it is written out: 16 MiB. */
@@ -37,6 +37,12 @@ const DELETIONS_MS = 500;
 
 /** A table of this many blocks is flushed when the server asks for room: it may hide as many blocks of older items. */
 const WORTHWHILE_BLOCKS = 64;
+
+/** A table with this many layers is flushed: each layer becomes a segment of level 0. */
+const LAYERS_DUE = 3;
+
+/** A table with this many layers takes no more writes, so that the segments of two epochs fit one commit. */
+const LAYERS_MAX = 15;
 
 /** Delay, in milliseconds, from a write to the check whether the store is at rest. */
 const REST_MS = 30_000;
@@ -166,6 +172,19 @@ export class Memtables {
     else if (this.#frozen !== undefined) await wait(this.#frozen.recorded);
   }
 
+  /** Like {@link flush}, for the items of lower cuts. */
+  async flushBefore(cut: number): Promise<void> {
+    if (this.#active.hasRowsBefore(cut)) await this.flush();
+    else if (this.#frozen?.table.hasRowsBefore(cut) === true)
+      await this.#shortage.awaitFlush(this.#frozen.recorded, FLUSH_FAILURES_MAX);
+  }
+
+  /** Waits while flushes lag behind cuts. Snapshots thus slow down before writers meet {@link LAYERS_MAX}. Throws like {@link flush}. */
+  async keepUpWithCuts(): Promise<void> {
+    if (this.#active.layers.length >= LAYERS_DUE && this.#frozen !== undefined)
+      await this.#shortage.awaitFlush(this.#frozen.recorded, FLUSH_FAILURES_MAX);
+  }
+
   /**
    * Resolves when all items committed so far in `range` are recorded; at once if there are none. On a full volume it keeps waiting, because
    * no other member may get the range earlier.
@@ -222,6 +241,7 @@ export class Memtables {
 
   #hasJournalRoom(itemsBytes: number, isDeletesOnly: boolean): boolean {
     const { journal } = this.#options;
+    if (this.#active.layers.length >= LAYERS_MAX) return false;
     const isReserveKept = this.#frozen !== undefined && !isDeletesOnly;
     return journal.hasRoom(itemsBytes, isReserveKept ? journal.reserveBlocks : 0);
   }
@@ -271,17 +291,23 @@ export class Memtables {
   /** Blocks needed to flush all tables and `itemsBytes` more, with a reserve for deletions. */
   #neededBlocks(itemsBytes: number): number {
     const spareBlocks = Math.ceil(this.#options.journal.reserveBlocks);
-    const ownBlocks = blocksToWrite(itemsBytesOf(this.#active) + itemsBytes) + spareBlocks;
+    const ownBlocks =
+      blocksToWrite(itemsBytesOf(this.#active) + itemsBytes) + blocksForLayers(this.#active) + spareBlocks;
     if (this.#frozen === undefined) return ownBlocks;
     const { table, space } = this.#frozen;
-    return ownBlocks + Math.max(0, blocksToWrite(itemsBytesOf(table)) - space.takenBlocks);
+    return (
+      ownBlocks + Math.max(0, blocksToWrite(itemsBytesOf(table)) + blocksForLayers(table) - space.takenBlocks)
+    );
   }
 
   /** In the turn, after a group was applied: starts a flush if it is time and none is under way. */
   applied(): void {
     this.#options.size.wrote();
     this.#restSoon();
-    const isDue = this.#active.sizeBytes >= this.#options.bytesMax || this.#options.journal.isNearlyFull;
+    const isDue =
+      this.#active.sizeBytes >= this.#options.bytesMax ||
+      this.#options.journal.isNearlyFull ||
+      this.#active.layers.length >= LAYERS_DUE;
     if (isDue && this.#frozen === undefined) this.#freeze();
     if (this.#active.tombstoneCount >= DELETIONS_MAX) this.#writeDeletionsSoon();
   }

@@ -119,6 +119,11 @@ export interface StorePorts extends RetiredOptions {
    */
   checkCommitted(): Promise<void>;
   /**
+   * The newest cut that this member knows; it never falls. It is at least that of the last {@link checkCommitted} and of each lock that
+   * was granted. Always 0 by default.
+   */
+  cut?(): number;
+  /**
    * Moves half the journal, of which no item is needed, to another place: a write there may still land, or it is too short.
    *
    * Without it no journal write is sent twice: where the device would have to, it fails.

@@ -9,7 +9,7 @@ import type { Key } from "@holdfast/wire-format";
 import { JournalDamagedError } from "./errors.ts";
 import { ItemTable } from "./item-table.ts";
 import { JOURNAL_HALF_BLOCKS_MAX, type JournalHalf, type JournalRegion } from "./journal.ts";
-import { type ParsedHalf, parseJournalHalf, visitItems } from "./journal-format.ts";
+import { cutsOfEntry, type ParsedHalf, parseJournalHalf, visitItems } from "./journal-format.ts";
 
 /** Bytes of one read of a replay. */
 const READ_BYTES: number = MIB;
@@ -29,7 +29,7 @@ export interface JournalReplay {
 export interface ReplayedJournal {
   /** The newest epoch found; `sinceEpoch` if none is newer. Record the segments under it. */
   readonly lastEpoch: bigint;
-  /** The items, newest version of each key, ready to be written as segments in key order. */
+  /** The items, newest version of each key in each cut, ready to be written as segments in key order. */
   readonly table: ItemTable;
 }
 
@@ -45,16 +45,26 @@ export async function replayJournal(replay: JournalReplay): Promise<ReplayedJour
   const unrecorded = halves
     .filter(({ parsed }) => parsed.epoch > sinceEpoch)
     .sort((a, b) => (a.parsed.epoch < b.parsed.epoch ? -1 : 1));
-  const table = new ItemTable();
   let lastEpoch = sinceEpoch;
-  for (const { bytes, half, parsed } of unrecorded) {
+  for (const { half, parsed } of unrecorded) {
     if (parsed.epoch !== lastEpoch + 1n)
       throw new JournalDamagedError(`epoch ${lastEpoch + 1n} is missing`, parsed.epoch, half.start);
     lastEpoch = parsed.epoch;
-    for (const entry of parsed.entries)
-      visitItems(bytes, entry, (key, seq, value) => putNewest(table, key, seq, value));
   }
-  return { lastEpoch, table };
+  return { lastEpoch, table: tableOf(unrecorded) };
+}
+
+function tableOf(halves: readonly OpenedHalf[]): ItemTable {
+  const table = new ItemTable();
+  const entries = halves.flatMap(({ bytes, parsed }) =>
+    parsed.entries.map((entry) => ({ bytes, entry, ...cutsOfEntry(entry) })),
+  );
+  entries.forEach(({ bytes, entry, cut }, index) => {
+    // U2: the next entry knows the outcome of this one's check.
+    table.enterCut(Math.max(table.cut, cut, entries[index + 1]?.previousCut ?? 0));
+    visitItems(bytes, entry, (key, seq, value) => putNewest(table, key, seq, value));
+  });
+  return table;
 }
 
 interface OpenedHalf {
@@ -82,8 +92,8 @@ async function openHalf(replay: JournalReplay, half: JournalHalf): Promise<Opene
   return { half, bytes, parsed };
 }
 
-/** Newest `seq` wins; of equal ones, which have the same lock grant, the later. */
+/** Newest `seq` wins; of equal ones, which have the same lock grant, the later. Rows with cuts have only the order of the journal. */
 function putNewest(table: ItemTable, key: Key, seq: bigint, value: Uint8Array | undefined): void {
   const row = table.find(key);
-  if (row < 0 || table.seqAt(row) <= seq) table.put(key, seq, value);
+  if (row < 0 || table.cut > 0 || table.seqAt(row) <= seq) table.put(key, seq, value);
 }

@@ -59,6 +59,11 @@ export function blocksToWrite(itemsBytes: number): number {
   return blocksFor(itemsBytes * 1.35) + SPARE_BLOCKS;
 }
 
+/** Blocks that a table needs beyond {@link blocksToWrite}, because each of its layers begins a segment. */
+export function blocksForLayers(table: ItemTable): number {
+  return table.layers.length * SEGMENT_BLOCKS_MIN;
+}
+
 /**
  * Blocks that a reservation does not count at the end of each run; 0 if runs of any useful length will do. A long value needs a run for
  * itself, and a large entry must fit {@link TABLE_SEGMENTS_MAX} runs.
@@ -74,8 +79,8 @@ export function endBlocksFor(longestValueBytes: number, entryBytes: number): num
 /**
  * Writes all items of a table, tombstones included, and gives unused blocks back.
  *
- * @returns The segments in key order, at most {@link TABLE_SEGMENTS_MAX}; none for an empty table. They are durable
- *   and in no manifest yet.
+ * @returns The segments in key order, those of older layers first; at most {@link TABLE_SEGMENTS_MAX}, and none for an empty table.
+ *   They are durable and in no manifest yet.
  * @throws {@link SpaceFragmentedError} `ERR_HOLDFAST_SPACE_FRAGMENTED`, {@link DeviceError}, or what `space` throws. After
  *   an error of space or of the device nothing is left of the attempt.
  */
@@ -94,14 +99,48 @@ export async function writeSegments(table: ItemTable, target: SegmentTarget): Pr
 
 async function writeAll(table: ItemTable, target: SegmentTarget, segments: SegmentRef[]): Promise<void> {
   await table.sort(() => target.clock.yield());
+  const all = { start: FIRST_KEY, end: LAST_KEY };
+  const hasCuts = table.cut > 0;
+  let itemsBytes = itemsBytesOf(table);
+  let rest: StoreExtent | undefined;
+  for (const layer of table.layers) {
+    const layerBytes = layer.rows.length * JOURNAL_ITEM_BYTES + layer.dataBytes;
+    itemsBytes -= layerBytes;
+    rest = await writeLayer(
+      { cursor: table.wholeCursor(all, layer), itemsBytes: layerBytes, hasCuts, rest },
+      target,
+      segments,
+    );
+  }
+  rest = await writeLayer({ cursor: table.wholeCursor(all), itemsBytes, hasCuts, rest }, target, segments);
+  if (rest !== undefined) target.space.put(rest);
+}
+
+interface LayerWork {
+  readonly cursor: TableCursor;
+  readonly itemsBytes: number;
+  readonly hasCuts: boolean;
+  /** What the layer before has left of its last extent. Small layers thus share one. */
+  readonly rest: StoreExtent | undefined;
+}
+
+/** Returns the unused end of the last extent. */
+async function writeLayer(
+  work: LayerWork,
+  target: SegmentTarget,
+  segments: SegmentRef[],
+): Promise<StoreExtent | undefined> {
+  const { cursor, hasCuts } = work;
+  let { rest, itemsBytes: remainingBytes } = work;
   let buffer = new Uint8Array(0);
-  const cursor = table.wholeCursor({ start: FIRST_KEY, end: LAST_KEY });
-  let remainingBytes = itemsBytesOf(table);
   let hasItem = cursor.nextSync();
   while (hasItem) {
-    if (segments.length === TABLE_SEGMENTS_MAX)
+    const isLimit = segments.length === TABLE_SEGMENTS_MAX;
+    const reused = !isLimit && rest === work.rest && holdsAll(rest, remainingBytes) ? rest : undefined;
+    if (rest !== undefined && reused === undefined) target.space.put(rest);
+    if (isLimit)
       throw new SpaceFragmentedError(segments.at(-1)?.extent.lengthBlocks ?? 0, blocksFor(remainingBytes));
-    const extent = await takeExtent(target.space, remainingBytes, cursor.position);
+    const extent = reused ?? (await takeExtent(target.space, remainingBytes, cursor.position));
     if (buffer.length < extent.lengthBlocks * BLOCK_BYTES)
       buffer = new Uint8Array(extent.lengthBlocks * BLOCK_BYTES);
     const writer = new SegmentWriter({
@@ -113,6 +152,7 @@ async function writeAll(table: ItemTable, target: SegmentTarget, segments: Segme
       level: 0,
       extent,
       buffer,
+      hasCuts,
     });
     try {
       hasItem = await fill(writer, cursor, target.clock);
@@ -122,10 +162,15 @@ async function writeAll(table: ItemTable, target: SegmentTarget, segments: Segme
       target.space.abandon?.(extent);
       throw error;
     }
-    if (writer.unused !== undefined) target.space.put(writer.unused);
+    rest = writer.unused;
     const usedBlocks = extent.lengthBlocks - (writer.unused?.lengthBlocks ?? 0);
     remainingBytes = Math.max(0, remainingBytes - usedBlocks * BLOCK_BYTES);
   }
+  return rest;
+}
+
+function holdsAll(extent: StoreExtent | undefined, itemsBytes: number): boolean {
+  return extent !== undefined && extent.lengthBlocks >= leastSegmentBlocks(2 * itemsBytes);
 }
 
 /** Adds items from the present one on; true if the segment is full and the present item is not in it. */

@@ -189,6 +189,15 @@ export class LockServer {
     return this.#families.list();
   }
 
+  /** The locks that are held for writing, with their holders. Walks the table. */
+  *writeLocks(): Generator<{ readonly rid: bigint; readonly range: LockRange }, void, void> {
+    for (const { range, holders } of this.#locks.values()) {
+      // Several holders are all readers.
+      if (holders.size === 1)
+        for (const [rid, { mode }] of holders) if (mode === "write") yield { rid, range };
+    }
+  }
+
   /** What is in the table now. Walks it. */
   counts(): LockServerCounts {
     let holderCount = 0;

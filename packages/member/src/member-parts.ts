@@ -31,6 +31,7 @@ import {
 import { SegmentRef } from "@holdfast/segment";
 import type { OwnVote } from "./awaited-server.ts";
 import { checkCommitted } from "./client/commit-check.ts";
+import { answerCut, isCutCommand } from "./client/cut-requests.ts";
 import { nearTransport } from "./client/near-transport.ts";
 import { NewestSeen } from "./client/newest-seen.ts";
 import { OperationLink } from "./client/operation-link.ts";
@@ -249,6 +250,7 @@ export class MemberParts {
         lease: link.lease,
         space,
         term: () => link.term,
+        cut: () => link.cut,
         manifest: () => this.#manifest.current,
         refreshManifest: () => this.#manifest.refresh(),
         checkCommitted: () => this.#checkCommitted(),
@@ -601,6 +603,8 @@ export class MemberParts {
     else if (command === Command.makeRoom) this.#makeRoom(respond);
     else if (command === Command.serverLeaves) this.#serverLeaves(body, respond);
     else if (command === ObjectCommand.reportPins) void this.#reportPins(respond);
+    else if (isCutCommand(command))
+      answerCut({ link: this.link, store: this.#store }, { command, body }, respond);
     else respond(Refusal.unknownCommand, EMPTY_BODY);
   }
 

@@ -7,6 +7,7 @@ import { ObjectReaderService } from "./objects/reader-service.ts";
 import { ObjectWriterService } from "./objects/writer-service.ts";
 import { OperationService } from "./operations/operation-service.ts";
 import { type Service, type ServiceContext, Services } from "./service.ts";
+import { SnapshotService } from "./snapshots/snapshot-service.ts";
 import { SpaceService } from "./space/space-service.ts";
 
 /** Add a new service here. Hooks are called in this order. */
@@ -16,6 +17,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   SpaceService,
   DatasetService,
   ManifestService,
+  SnapshotService,
   OperationService,
   ObjectReaderService,
   ObjectWriterService,

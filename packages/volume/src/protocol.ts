@@ -122,6 +122,8 @@ export const JoinReply: MessageCodec<JoinReply> = message("JoinReply", {
 
 /** A server's confirmation that the requester is still a member. */
 export interface Membership {
+  /** The cut in force. */
+  readonly cut: number;
   /** Evictions so far, none of them the asker's. */
   readonly evictGeneration: bigint;
   /** Voters that must agree before one campaigns. */
@@ -130,6 +132,7 @@ export interface Membership {
 
 /** Codec of a confirmation. */
 export const Membership: MessageCodec<Membership> = message("Membership", {
+  cut: uint,
   evictGeneration: uint64,
   votes: uint,
 });
@@ -268,6 +271,8 @@ export const RecordSegmentsRequest: MessageCodec<RecordSegmentsRequest> = messag
 
 /** The committed manifest. */
 export interface ManifestReply {
+  /** The cut in force: no item of this manifest has a greater one. */
+  readonly cut: number;
   readonly version: bigint;
   /** Encoded reference to the root of the manifest tree. */
   readonly root: Uint8Array;
@@ -275,6 +280,7 @@ export interface ManifestReply {
 
 /** Codec of {@link ManifestReply}. */
 export const ManifestReply: MessageCodec<ManifestReply> = message("ManifestReply", {
+  cut: uint,
   version: uint64,
   root: binary(64),
 });

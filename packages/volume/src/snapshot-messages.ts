@@ -1,8 +1,25 @@
 /*
  * The messages about snapshots, bookmarks and holds (docs/protocols/snapshots.md).
  */
-import { BOOKMARKS_MAX, DATASET_NAME_LENGTH_MAX, HOLDS_MAX, SNAPSHOT_DATASETS_MAX, SNAPSHOTS_MAX } from "@holdfast/item-store";
-import { array, bool, type Format, type MessageCodec, message, optional, string, uint, uint53, uint64 } from "@holdfast/wire-format";
+import {
+  BOOKMARKS_MAX,
+  DATASET_NAME_LENGTH_MAX,
+  HOLDS_MAX,
+  SNAPSHOT_DATASETS_MAX,
+  SNAPSHOTS_MAX,
+} from "@holdfast/item-store";
+import {
+  array,
+  bool,
+  type Format,
+  type MessageCodec,
+  message,
+  optional,
+  string,
+  uint,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format";
 import { BASE_NAME_LENGTH_MAX } from "./datasets/dataset-records.ts";
 import type { Operation } from "./protocol.ts";
 
@@ -67,7 +84,9 @@ export interface ListBasesRequest {
 }
 
 /** Codec of that request. */
-export const ListBasesRequest: MessageCodec<ListBasesRequest> = message("ListBasesRequest", { dataset: uint64 });
+export const ListBasesRequest: MessageCodec<ListBasesRequest> = message("ListBasesRequest", {
+  dataset: uint64,
+});
 
 /** Names a snapshot or a bookmark; also the request `open`. */
 export interface BaseAddress {
@@ -159,9 +178,18 @@ export interface SnapshotReply {
 
 /** Codec of that answer. */
 export const SnapshotReply: MessageCodec<SnapshotReply> = message("SnapshotReply", {
-  problem: optional(message<SnapshotProblem>("SnapshotProblem", { refusal: uint, dataset: DATASET_NAME, detail: string(4096) })),
+  problem: optional(
+    message<SnapshotProblem>("SnapshotProblem", {
+      refusal: uint,
+      dataset: DATASET_NAME,
+      detail: string(4096),
+    }),
+  ),
   datasets: array(
-    message<DatasetBases>("DatasetBases", { name: DATASET_NAME, bases: array(BaseEntry, SNAPSHOTS_MAX + BOOKMARKS_MAX) }),
+    message<DatasetBases>("DatasetBases", {
+      name: DATASET_NAME,
+      bases: array(BaseEntry, SNAPSHOTS_MAX + BOOKMARKS_MAX),
+    }),
     SNAPSHOT_DATASETS_MAX,
   ),
   manifestVersion: uint64,

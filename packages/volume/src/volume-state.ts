@@ -198,6 +198,14 @@ export const EMPTY_STATE: VolumeState = {
   objectsRoot: NO_BLOCK,
 };
 
+const CUT_OFFSET = FirstVolumeState.sizeBytes + u32.sizeBytes + text(RELEASE_BYTES_MAX).sizeBytes;
+
+/** The cut of an encoded state, read like {@link evictGenerationOf}. */
+export function cutOfState(payload: Uint8Array): number {
+  if (payload.length <= FirstVolumeState.sizeBytes) return 0;
+  return u32.read(new DataView(payload.buffer, payload.byteOffset, payload.byteLength), CUT_OFFSET);
+}
+
 /** The evict generation of an encoded state, read without decoding the rest: members look at it after each write. */
 export function evictGenerationOf(payload: Uint8Array): bigint {
   return new DataView(payload.buffer, payload.byteOffset, payload.byteLength).getBigUint64(0, true);

@@ -8,18 +8,21 @@
  *
  * If the record counts evictions that the member does not know, or damage may hide a newer record, the member asks the server. The
  * server answers after a check that began after the request, so the answer is as good as the read: any eviction of this member comes
- * later.
+ * later. The member also asks if the record has a cut that it does not know (U1 in docs/protocols/snapshots.md).
  *
  * A device that shows an older state than before has lost acknowledged writes. That ends the membership.
  */
 import type { CommitRecord, TermStatus } from "@holdfast/quorum";
-import { evictGenerationOf } from "@holdfast/volume";
+import { cutOfState, evictGenerationOf } from "@holdfast/volume";
 import { DeviceRolledBackError, type NewestSeen } from "./newest-seen.ts";
 import type { ServerLink } from "./server-link.ts";
 
 /** The inputs of the check. */
 export interface CommitCheckOptions {
-  readonly link: Pick<ServerLink, "term" | "evictGeneration" | "failure" | "confirm" | "termAfter" | "fail">;
+  readonly link: Pick<
+    ServerLink,
+    "term" | "cut" | "evictGeneration" | "failure" | "confirm" | "termAfter" | "fail"
+  >;
   /** The newest commit that the device has shown so far. */
   readonly newestSeen: NewestSeen;
   /** Reads the term's slots and newest record, now. */
@@ -43,6 +46,7 @@ export async function checkCommitted(options: CommitCheckOptions): Promise<void>
       await link.termAfter(term);
       continue;
     }
+    if (record !== undefined && cutOfState(record.payload) > link.cut) return await link.confirm();
     const generation = record === undefined || isDamaged ? undefined : evictGenerationOf(record.payload);
     return generation === link.evictGeneration ? undefined : await link.confirm();
   }

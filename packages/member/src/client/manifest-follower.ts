@@ -12,7 +12,7 @@ import type { ServerLink } from "./server-link.ts";
 
 /** Follows the manifest. */
 export class ManifestFollower {
-  readonly #link: Pick<ServerLink, "request">;
+  readonly #link: Pick<ServerLink, "request" | "learnCut">;
   readonly #mirror: ManifestMirror;
   readonly #mutex: Mutex = new Mutex();
   #current: { readonly version: bigint; readonly view: ManifestView } = {
@@ -23,7 +23,7 @@ export class ManifestFollower {
   constructor(
     { device, clock }: { readonly device: BlockDevice; readonly clock: Clock },
     fsid: bigint,
-    link: Pick<ServerLink, "request">,
+    link: Pick<ServerLink, "request" | "learnCut">,
   ) {
     this.#mirror = new ManifestMirror(new NodeStore(device, fsid), clock);
     this.#link = link;
@@ -53,7 +53,11 @@ export class ManifestFollower {
   async #follow(): Promise<void> {
     let failed: bigint | undefined;
     for (;;) {
-      const { version, root } = ManifestReply.decode(await this.#link.request(Command.manifest, EMPTY_BODY));
+      const { cut, version, root } = ManifestReply.decode(
+        await this.#link.request(Command.manifest, EMPTY_BODY),
+      );
+      // U8: a grant waits for its manifest, so no lock is used under a cut older than the grant.
+      this.#link.learnCut(cut);
       if (version === this.#current.version) return;
       try {
         this.#current = { version, view: await this.#mirror.follow(BlockRef.decode(root)) };

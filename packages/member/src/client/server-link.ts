@@ -91,6 +91,7 @@ export class ServerLink {
   #isVerifyingRefusal = false;
   #term = 0n;
   #evictGeneration = 0n;
+  #cut = 0;
   #failure: Error | undefined;
   #waiters: { readonly after: bigint; readonly done: Deferred<void> }[] = [];
   #lastOperation = 0n;
@@ -152,6 +153,16 @@ export class ServerLink {
     return this.#evictGeneration;
   }
 
+  /** The newest cut that a server has named. */
+  get cut(): number {
+    return this.#cut;
+  }
+
+  /** Takes a cut from a server's message, never from the device: a record in flight may vanish (U5). */
+  learnCut(cut: number): void {
+    this.#cut = Math.max(this.#cut, cut);
+  }
+
   /** The error that ended the membership. */
   get failure(): Error | undefined {
     return this.#failure;
@@ -204,9 +215,10 @@ export class ServerLink {
     return done.promise;
   }
 
-  /** Confirms the membership with the server, and learns the current eviction generation. */
+  /** Confirms the membership with the server, and learns the current eviction generation and cut. */
   async confirm(): Promise<void> {
-    const { evictGeneration } = Membership.decode(await this.request(Command.confirm, EMPTY_BODY));
+    const { cut, evictGeneration } = Membership.decode(await this.request(Command.confirm, EMPTY_BODY));
+    this.learnCut(cut);
     this.#evictGeneration = evictGeneration;
   }
 

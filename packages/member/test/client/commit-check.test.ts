@@ -11,6 +11,7 @@ const EVICTED = new Error("evicted");
 /** What a member knows of its servers, and what it does when it has to ask. */
 class Membership implements CheckLink {
   term = 0n;
+  cut = 0;
   evictGeneration = 0n;
   failure: Error | undefined;
   readonly asked: string[] = [];
@@ -72,6 +73,18 @@ test("in the term and the generation that the member knows, a look at the device
   await check();
 
   expect(link.asked).toEqual([]);
+});
+
+test("U1, U5: a cut on the device is not taken from there, but makes the member ask until a server has named it", async () => {
+  const { server, link, check } = await fixture();
+  await server.committer.mutate(async (trees) => trees.amend({ cut: 7 }));
+
+  await check();
+  await check();
+  link.cut = 7;
+  await check();
+
+  expect(link.asked).toEqual(["confirm", "confirm"]);
 });
 
 test("after evictions that the member does not know, the server's word is needed, and enough", async () => {

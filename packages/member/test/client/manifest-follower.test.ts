@@ -42,6 +42,7 @@ async function fixture(): Promise<{
   const answers: Uint8Array[] = [];
   const asked: number[] = [];
   const link = {
+    learnCut: (): void => {},
     request: async (command: number): Promise<Uint8Array> => {
       asked.push(command);
       return answers.shift() ?? answerOf(server);
@@ -52,7 +53,7 @@ async function fixture(): Promise<{
 
 function answerOf({ committer }: TestServer): Uint8Array {
   const { manifestVersion, manifestRoot } = committer.committed;
-  return ManifestReply.encode({ version: manifestVersion, root: BlockRef.encode(manifestRoot) });
+  return ManifestReply.encode({ cut: 0, version: manifestVersion, root: BlockRef.encode(manifestRoot) });
 }
 
 test("before it has asked, a member knows the empty manifest of no version", async () => {

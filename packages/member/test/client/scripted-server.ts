@@ -82,7 +82,7 @@ export class Server {
     if (command === Command.join)
       return JoinReply.encode({ number: 3, journal: JOURNAL, evictGeneration, votes: 1 });
     if (command === Command.reclaim || command === Command.confirm)
-      return Membership.encode({ evictGeneration, votes: 1 });
+      return Membership.encode({ cut: 0, evictGeneration, votes: 1 });
     if (command !== Command.lock) return body;
     const { start, mode } = LockRequest.decode(body);
     return LockGrant.encode({ start, mode, writeSeq: term << 40n, term, manifestVersion: 0n });

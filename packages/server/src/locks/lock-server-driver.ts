@@ -91,6 +91,8 @@ export interface LockServerDriver {
   /** The locks of which members hold parts. */
   splitLocks(): readonly SplitLock[];
   stats(): LockServerCounts;
+  /** The locks that are held for writing, including grants that have not left yet. */
+  writeLocks(): ReturnType<LockServer["writeLocks"]>;
 }
 
 /** Makes the lock service of one term. */
@@ -186,6 +188,10 @@ class Driver implements LockServerDriver {
 
   stats(): LockServerCounts {
     return this.#machine.counts();
+  }
+
+  writeLocks(): ReturnType<LockServer["writeLocks"]> {
+    return this.#machine.writeLocks();
   }
 
   #post(effects: readonly LockServerEffect[]): void {

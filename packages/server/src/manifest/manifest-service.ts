@@ -81,9 +81,9 @@ export class ManifestService implements Service {
   /** The version and root of the committed manifest. */
   async root(): Promise<Uint8Array> {
     const { committer, leadership } = this.#options;
-    const { manifestVersion, manifestRoot } = committer.committed;
+    const { cut, manifestVersion, manifestRoot } = committer.committed;
     await leadership.check();
-    return ManifestReply.encode({ version: manifestVersion, root: BlockRef.encode(manifestRoot) });
+    return ManifestReply.encode({ cut, version: manifestVersion, root: BlockRef.encode(manifestRoot) });
   }
 
   /** Takes the result of a compaction. If the result is rejected, the worker keeps the granted blocks and returns them itself. */

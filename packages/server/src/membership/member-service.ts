@@ -222,12 +222,12 @@ export class MemberService implements Service {
   async #membership(rid: bigint): Promise<Membership> {
     const { committer, leadership, beforeLease } = this.#options;
     await beforeLease?.(rid);
-    const { evictGeneration, votes } = await committer.read(async (trees) => {
+    const { cut, evictGeneration, votes } = await committer.read(async (trees) => {
       await livingMember(trees, rid);
       return committer.committed;
     });
     await leadership.check();
-    return { evictGeneration, votes };
+    return { cut, evictGeneration, votes };
   }
 }
 

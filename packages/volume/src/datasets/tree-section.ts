@@ -16,6 +16,7 @@ export const DatasetSection = {
   base: 6,
   hold: 7,
   cutting: 8,
+  decided: 12,
   receive: 16,
   staged: 17,
 } as const;

@@ -1,0 +1,119 @@
+/*
+ * The rules for single snapshots, bookmarks and holds. A snapshot that is still cutting takes its name, and is otherwise unknown.
+ *
+ * Each function throws a {@link ProblemError} where a rule forbids its work.
+ */
+import { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOTS_MAX } from "@holdfast/item-store";
+import type {
+  BaseAddress,
+  BaseEntry,
+  BaseRecord,
+  DatasetBases,
+  DatasetTree,
+  LabelBaseRequest,
+  NamedDataset,
+} from "@holdfast/volume";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import { ProblemError } from "./problems.ts";
+
+/** A base with its dataset. */
+export interface FoundBase {
+  readonly dataset: NamedDataset;
+  readonly base: BaseRecord;
+}
+
+/** The dataset of a number. */
+export async function existingDataset(datasets: DatasetTree, id: bigint): Promise<NamedDataset> {
+  const dataset = await datasets.get(id);
+  if (dataset === undefined) throw new ProblemError("noDataset");
+  return dataset;
+}
+
+/** The base at an address; undefined if there is none. */
+export async function baseAt(
+  { bases }: DatasetTree,
+  { dataset, isBookmark, name, guid }: BaseAddress,
+): Promise<BaseRecord | undefined> {
+  const base = await bases.get({ dataset, kind: isBookmark ? "bookmark" : "snapshot", name });
+  return base?.state !== "cutting" && (guid === undefined || base?.guid === guid) ? base : undefined;
+}
+
+/** The base at an address. */
+export async function existingBase(datasets: DatasetTree, address: BaseAddress): Promise<FoundBase> {
+  const dataset = await existingDataset(datasets, address.dataset);
+  const base = await baseAt(datasets, address);
+  if (base === undefined) throw new ProblemError("unknown", dataset);
+  return { dataset, base };
+}
+
+/** A base as answers show it. */
+export async function entryOf({ bases }: DatasetTree, base: BaseRecord): Promise<BaseEntry> {
+  const isBookmark = base.kind === "bookmark";
+  return { ...base, isBookmark, holds: isBookmark ? [] : await bases.holds(base) };
+}
+
+/** All bases of a dataset. */
+export async function listBases(datasets: DatasetTree, id: bigint): Promise<DatasetBases> {
+  const { name } = await existingDataset(datasets, id);
+  const bases: BaseEntry[] = [];
+  for (const base of await datasets.bases.of(id))
+    if (base.state !== "cutting") bases.push(await entryOf(datasets, base));
+  return { name, bases };
+}
+
+/** Enters a snapshot or a bookmark under a free name. */
+export async function addBase(trees: VolumeTrees, { dataset, base }: FoundBase): Promise<void> {
+  const { bases } = trees.datasets;
+  if ((await bases.get(base)) !== undefined) throw new ProblemError("exists", dataset);
+  const countMax = base.kind === "snapshot" ? SNAPSHOTS_MAX : BOOKMARKS_MAX;
+  if ((await bases.of(dataset.id)).filter(({ kind }) => kind === base.kind).length >= countMax)
+    throw new ProblemError(
+      "limit",
+      dataset,
+      `a dataset has at most ${countMax} ${base.kind}s; destroy one first`,
+    );
+  await checkRoom(trees);
+  await bases.put(base);
+}
+
+/** Makes a bookmark of a snapshot, or of another bookmark. */
+export async function addBookmark(trees: VolumeTrees, request: LabelBaseRequest): Promise<BaseEntry> {
+  const { dataset, base: source } = await existingBase(trees.datasets, request.base);
+  const base: BaseRecord = { ...source, kind: "bookmark", name: request.label, state: "whole" };
+  await addBase(trees, { dataset, base });
+  return await entryOf(trees.datasets, base);
+}
+
+/** Holds a snapshot, unless the tag holds it already. */
+export async function addHold(trees: VolumeTrees, request: LabelBaseRequest): Promise<void> {
+  const { datasets } = trees;
+  const { dataset, base } = await heldSnapshot(datasets, request);
+  const tags = await datasets.bases.holds(base);
+  if (tags.includes(request.label)) return;
+  if (tags.length >= HOLDS_MAX)
+    throw new ProblemError("limit", dataset, `a snapshot has at most ${HOLDS_MAX} holds; release one first`);
+  await checkRoom(trees);
+  await datasets.bases.hold(base, request.label);
+}
+
+/** Releases a hold, if there is one. */
+export async function releaseHold({ datasets }: VolumeTrees, request: LabelBaseRequest): Promise<void> {
+  const { base } = await heldSnapshot(datasets, request);
+  await datasets.bases.release(base, request.label);
+}
+
+/** V13: a snapshot with holds is not destroyed. */
+export async function checkUnheld(datasets: DatasetTree, { dataset, base }: FoundBase): Promise<void> {
+  const { holds } = await entryOf(datasets, base);
+  if (holds.length > 0) throw new ProblemError("held", dataset, holds.join(", "));
+}
+
+function heldSnapshot(datasets: DatasetTree, { base }: LabelBaseRequest): Promise<FoundBase> {
+  if (base.isBookmark) throw new RangeError("a bookmark has no holds");
+  return existingBase(datasets, base);
+}
+
+/** A volume that refuses data can still be backed up. But records must not take the blocks that compaction needs to empty it. */
+async function checkRoom(trees: VolumeTrees): Promise<void> {
+  if ((await trees.roomFor("accepted")) === 0) throw trees.noSpace(1, "snapshots, bookmarks and holds");
+}

@@ -1,0 +1,15 @@
+/*
+ * Why a request about a snapshot has no effect.
+ */
+import { type SnapshotProblem, SnapshotRefusal } from "@holdfast/volume";
+import { RefusedError } from "../refusals.ts";
+
+/** Undoes a change like any refusal, but is answered with the name of the dataset. */
+export class ProblemError extends RefusedError {
+  readonly problem: SnapshotProblem;
+
+  constructor(reason: keyof typeof SnapshotRefusal, dataset?: { readonly name: string }, detail = "") {
+    super(SnapshotRefusal[reason], `a request about a snapshot is refused: ${reason}`);
+    this.problem = { refusal: SnapshotRefusal[reason], dataset: dataset?.name ?? "", detail };
+  }
+}

@@ -1,0 +1,119 @@
+/*
+ * The records of a snapshot on their way from "cutting" to "taken" (U10 in docs/protocols/snapshots.md).
+ *
+ * The records of one request share a creation number, and may need many commits. One entry under that number decides for all of them.
+ */
+import { utf8 } from "@holdfast/environment";
+import { SNAPSHOT_DATASETS_MAX } from "@holdfast/item-store";
+import {
+  type BaseRecord,
+  type DatasetBases,
+  DatasetSection,
+  type DatasetTree,
+  type NamedDataset,
+  type SnapshotMoment,
+  type TakeSnapshotRequest,
+} from "@holdfast/volume";
+import { FRAME_BODY_BYTES_MAX, hash128, toHex } from "@holdfast/wire-format";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import { existingDataset } from "./bases.ts";
+import { ProblemError } from "./problems.ts";
+import { changeSome, STEP_DATASETS_MAX } from "./steps.ts";
+
+/** Bytes of one snapshot in an answer, at most, beside its name and that of its dataset. */
+const ENTRY_BYTES = 72;
+
+/** A request for a snapshot, with its sender. */
+export interface SnapshotOrder extends TakeSnapshotRequest {
+  readonly fsid: bigint;
+  readonly rid: bigint;
+}
+
+/**
+ * The datasets that get the snapshot. A receiving dataset gets none, because its next stream must find the sender's snapshot newest.
+ *
+ * @throws {@link ProblemError}
+ */
+export async function targetsOf(
+  datasets: DatasetTree,
+  order: SnapshotOrder,
+): Promise<readonly NamedDataset[]> {
+  const covered = await coveredBy(datasets, order);
+  const targets = covered.filter(({ isReceiving }) => !isReceiving);
+  if (targets.length === 0 || (!order.isRecursive && targets.length < covered.length))
+    throw new ProblemError(
+      "receiving",
+      covered.find(({ isReceiving }) => isReceiving),
+    );
+  const answerBytes = targets.reduce(
+    (sum, { name }) => sum + name.length + order.name.length + ENTRY_BYTES,
+    ENTRY_BYTES,
+  );
+  if (targets.length > SNAPSHOT_DATASETS_MAX || answerBytes > FRAME_BODY_BYTES_MAX)
+    throw new ProblemError(
+      "limit",
+      targets[0],
+      `one snapshot covers at most ${SNAPSHOT_DATASETS_MAX} datasets, and fewer with long names; these are ${targets.length}`,
+    );
+  return targets;
+}
+
+/** The first record of a snapshot. Its GUID comes from the random identities of volume and member, so every server computes the same. */
+export function cuttingRecord(
+  { fsid, rid, operation, name }: SnapshotOrder,
+  dataset: bigint,
+  moment: SnapshotMoment,
+): BaseRecord {
+  const guid = toHex(hash128(utf8.encode([fsid, rid, operation, dataset, moment.createdMs].join(" "))));
+  return { ...moment, dataset, kind: "snapshot", name, guid, state: "cutting" };
+}
+
+/** Lets all records of a request count. */
+export function decide(datasets: DatasetTree, { creation }: SnapshotMoment): Promise<void> {
+  return datasets.section(DatasetSection.decided).put([creation]);
+}
+
+/** Marks some cutting records as taken if they are decided, and otherwise removes them. False if more are left. */
+export async function concludeSome(trees: VolumeTrees): Promise<boolean> {
+  const { bases } = trees.datasets;
+  const decided = trees.datasets.section(DatasetSection.decided);
+  const some: BaseRecord[] = [];
+  for await (const base of bases.cutting()) if (some.push(base) > STEP_DATASETS_MAX) break;
+  const left = await changeSome(trees, some, async (base) => {
+    if ((await decided.get([base.creation])) === undefined) await bases.remove(base);
+    else await bases.put({ ...base, state: "taken" });
+  });
+  return left.length === 0 && (await decided.clear([], STEP_DATASETS_MAX));
+}
+
+/** True if a former server left records to conclude. */
+export async function hasUnconcluded(datasets: DatasetTree): Promise<boolean> {
+  return (await datasets.section(DatasetSection.cutting).first()) !== undefined;
+}
+
+/** The answer to a request that took effect. The snapshots of the datasets that it names are listed even if they were destroyed since. */
+export async function takenBy(
+  datasets: DatasetTree,
+  order: SnapshotOrder,
+  moment: SnapshotMoment,
+): Promise<readonly DatasetBases[]> {
+  const named = new Set(order.datasets);
+  const taken: DatasetBases[] = [];
+  for (const { id, name, isReceiving } of await coveredBy(datasets, order)) {
+    const record = cuttingRecord(order, id, moment);
+    if ((named.has(id) && !isReceiving) || (await datasets.bases.get(record))?.creation === moment.creation)
+      taken.push({ name, bases: [{ ...record, isBookmark: false, holds: [] }] });
+  }
+  return taken;
+}
+
+async function coveredBy(datasets: DatasetTree, order: SnapshotOrder): Promise<readonly NamedDataset[]> {
+  const covered = new Map<bigint, NamedDataset>();
+  for (const id of order.datasets) {
+    if (covered.has(id)) continue;
+    const top = await existingDataset(datasets, id);
+    if (!order.isRecursive) covered.set(id, top);
+    else for await (const dataset of datasets.subtree(top)) covered.set(dataset.id, dataset);
+  }
+  return [...covered.values()];
+}

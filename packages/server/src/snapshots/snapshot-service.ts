@@ -1,0 +1,177 @@
+/*
+ * The snapshot service: snapshots, bookmarks and holds (docs/protocols/snapshots.md).
+ *
+ * A request is answered after the commit that holds its effect or, if it has none, after a check that began after its arrival (E8 in
+ * docs/protocols/election.md).
+ */
+import {
+  BaseAddress,
+  BaseEntry,
+  type BaseRecord,
+  type DatasetBases,
+  DestroyBaseRequest,
+  EMPTY_BODY,
+  LabelBaseRequest,
+  ListBasesRequest,
+  NoSpaceError,
+  SnapshotCommand,
+  SnapshotReply,
+  TakeSnapshotRequest,
+} from "@holdfast/volume";
+import type { MessageCodec } from "@holdfast/wire-format";
+import type { Handler, Removal, Service, ServiceContext } from "../service.ts";
+import {
+  addBookmark,
+  addHold,
+  entryOf,
+  existingBase,
+  existingDataset,
+  listBases,
+  releaseHold,
+} from "./bases.ts";
+import { Cutter } from "./cutter.ts";
+import { destroyBases } from "./destroying.ts";
+import { ProblemError } from "./problems.ts";
+import { takenBy } from "./snapshot-records.ts";
+import { Writers } from "./writers.ts";
+
+type Answer = Promise<readonly DatasetBases[]>;
+
+/** The snapshots of a volume at one server. */
+export class SnapshotService implements Service {
+  readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
+    [SnapshotCommand.take, this.#handler(TakeSnapshotRequest, (rid, request) => this.#take(rid, request))],
+    [SnapshotCommand.list, this.#handler(ListBasesRequest, (_rid, request) => this.#list(request))],
+    [SnapshotCommand.open, this.#handler(BaseAddress, (_rid, address) => this.#open(address))],
+    [
+      SnapshotCommand.destroy,
+      this.#handler(DestroyBaseRequest, (rid, request) => this.#destroy(rid, request)),
+    ],
+    [
+      SnapshotCommand.bookmark,
+      this.#handler(LabelBaseRequest, (rid, request) => this.#bookmark(rid, request)),
+    ],
+    [SnapshotCommand.hold, this.#holdHandler(addHold)],
+    [SnapshotCommand.release, this.#holdHandler(releaseHold)],
+  ]);
+  readonly #context: ServiceContext;
+  readonly #writers: Writers;
+  readonly #cutter: Cutter;
+  /** The snapshots that are being made whole, by GUID. */
+  readonly #completing: Map<string, Promise<void>> = new Map();
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+    this.#writers = new Writers(context);
+    this.#cutter = new Cutter(context, this.#writers);
+  }
+
+  opened(members: readonly bigint[]): void {
+    this.#writers.expect(members);
+    this.#cutter.open();
+  }
+
+  memberEntered(rid: bigint): void {
+    this.#writers.reported(rid);
+  }
+
+  memberRemoved(rid: bigint, how: Removal): void {
+    this.#writers.removed(rid, how);
+  }
+
+  isWanted(rid: bigint): boolean {
+    return this.#writers.isAwaited(rid);
+  }
+
+  close(error: unknown): void {
+    this.#writers.close(error);
+  }
+
+  #handler<T>(codec: MessageCodec<T>, answer: (rid: bigint, request: T) => Answer): Handler {
+    return async (rid, body) => {
+      const { committer } = this.#context;
+      const request = codec.decode(body);
+      await this.#cutter.concluded;
+      try {
+        const datasets = await answer(rid, request);
+        return SnapshotReply.encode({
+          problem: undefined,
+          datasets,
+          manifestVersion: committer.committed.manifestVersion,
+        });
+      } catch (error) {
+        if (!(error instanceof ProblemError)) throw error;
+        // The problem may rest on a change that is not committed yet.
+        await committer.readCommitted(() => Promise.resolve());
+        return SnapshotReply.encode({ problem: error.problem, datasets: [], manifestVersion: 0n });
+      }
+    };
+  }
+
+  #holdHandler(change: typeof addHold): Handler {
+    return this.#handler(LabelBaseRequest, async (rid, request) => {
+      await this.#context.operations.once(rid, request, async (trees) => {
+        await change(trees, request);
+        return EMPTY_BODY;
+      });
+      return [];
+    });
+  }
+
+  async #take(rid: bigint, request: TakeSnapshotRequest): Answer {
+    if (request.datasets.length === 0) throw new RangeError("a snapshot needs a dataset");
+    const { committer, fsid } = this.#context;
+    const order = { ...request, fsid, rid };
+    const moment = await this.#cutter.take(order);
+    await this.#cutter.concluded;
+    return await committer.read(({ datasets }) => takenBy(datasets, order, moment));
+  }
+
+  async #list({ dataset }: ListBasesRequest): Answer {
+    return [await this.#context.committer.readCommitted(({ datasets }) => listBases(datasets, dataset))];
+  }
+
+  async #destroy(rid: bigint, request: DestroyBaseRequest): Answer {
+    await destroyBases(this.#context, rid, request);
+    return [];
+  }
+
+  async #bookmark(rid: bigint, request: LabelBaseRequest): Answer {
+    const { operations, committer } = this.#context;
+    const result = await operations.once(rid, request, async (trees) =>
+      BaseEntry.encode(await addBookmark(trees, request)),
+    );
+    const { name } = await committer.read(({ datasets }) => existingDataset(datasets, request.base.dataset));
+    return [{ name, bases: [BaseEntry.decode(result)] }];
+  }
+
+  /** @param flushed - The GUID of a snapshot that this request has made whole. */
+  async #open(address: BaseAddress, flushed?: string): Answer {
+    const { dataset, base, entry } = await this.#context.committer.readCommitted(async ({ datasets }) => {
+      const found = await existingBase(datasets, address);
+      return { ...found, entry: await entryOf(datasets, found.base) };
+    });
+    const { guid, state } = base;
+    if (state === "whole" || guid === flushed) return [{ name: dataset.name, bases: [entry] }];
+    const completing =
+      this.#completing.get(guid) ?? this.#makeWhole(base).finally(() => this.#completing.delete(guid));
+    this.#completing.set(guid, completing);
+    await completing;
+    // It may have been destroyed meanwhile.
+    return await this.#open(address, guid);
+  }
+
+  /** U9: readers of a snapshot see only segments. */
+  async #makeWhole(base: BaseRecord): Promise<void> {
+    const { committer } = this.#context;
+    await this.#writers.ask(SnapshotCommand.flushCut, new Set([base.dataset]), base);
+    try {
+      await committer.mutate(async ({ datasets: { bases } }) => {
+        if ((await bases.get(base))?.creation === base.creation) await bases.put({ ...base, state: "whole" });
+      });
+    } catch (error) {
+      // The state only spares the next reader the question to the writers.
+      if (!(error instanceof NoSpaceError) || committer.isStopped) throw error;
+    }
+  }
+}

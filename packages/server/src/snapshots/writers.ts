@@ -1,0 +1,133 @@
+/*
+ * Asks the members that may have unrecorded items of some datasets (U3 and U4 in docs/protocols/snapshots.md).
+ *
+ * Those are the holders of WRITE locks, because a lock is given up only when its items are recorded (G2). A member under eviction keeps
+ * its locks until its journal is replayed, so it is waited for like any other.
+ */
+import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
+import { DATASET_ZONE, partOfLock } from "@holdfast/item-store";
+import { CutRequest, NoSpaceError, Refusal } from "@holdfast/volume";
+import { unpackKey } from "@holdfast/wire-format";
+import type { Removal, ServiceContext } from "../service.ts";
+
+/** Pause before a member is asked again whose window was full, or whose store has ended. */
+const ASK_AGAIN_MS = 250;
+
+type Context = Pick<ServiceContext, "locks" | "roster" | "sessions" | "clock">;
+
+interface Question {
+  readonly command: number;
+  readonly body: Uint8Array;
+  /** The members that have not answered, each with its timer for the next attempt. */
+  readonly awaited: Map<bigint, Cancel | undefined>;
+  readonly done: Deferred<void>;
+}
+
+/** The writing members of one server. */
+export class Writers {
+  readonly #context: Context;
+  readonly #questions: Set<Question> = new Set();
+  readonly #recovered: Deferred<void> = deferred();
+  #unreported: Set<bigint> = new Set();
+  #evictionCount = 0;
+  #failure: { readonly error: unknown } | undefined;
+
+  constructor(context: Context) {
+    this.#context = context;
+    // The end of the reign rejects it, possibly without a waiter.
+    this.#recovered.promise.catch(() => {});
+  }
+
+  /** Rises when the journal of a member has been replayed. */
+  get evictionCount(): number {
+    return this.#evictionCount;
+  }
+
+  /** Resolves when the lock table knows all holders. */
+  known(): Promise<void> {
+    if (this.#unreported.size > 0) this.#context.roster.requestWaits();
+    return this.#recovered.promise;
+  }
+
+  /**
+   * Sends `enterCut` or `flushCut`. Resolves when each writer has answered or is removed.
+   *
+   * @throws {@link NoSpaceError} when a member cannot flush; the error that ended the reign.
+   */
+  async ask(command: number, datasets: ReadonlySet<bigint>, request: CutRequest): Promise<void> {
+    await this.known();
+    if (this.#failure !== undefined) throw this.#failure.error;
+    const question: Question = {
+      command,
+      body: CutRequest.encode(request),
+      awaited: new Map(),
+      done: deferred(),
+    };
+    for (const { rid, range } of this.#context.locks.writeLocks()) {
+      if (question.awaited.has(rid)) continue;
+      const { zone, first } = unpackKey((partOfLock(range)?.whole ?? range).start);
+      if (zone === DATASET_ZONE && datasets.has(first)) question.awaited.set(rid, undefined);
+    }
+    if (question.awaited.size === 0) return;
+    this.#questions.add(question);
+    try {
+      for (const rid of question.awaited.keys()) this.#send(question, rid);
+      await question.done.promise;
+    } finally {
+      this.#questions.delete(question);
+      for (const cancel of question.awaited.values()) cancel?.();
+      question.awaited.clear();
+    }
+  }
+
+  /** These members may hold locks of an earlier server. */
+  expect(members: readonly bigint[]): void {
+    this.#unreported = new Set(members);
+  }
+
+  /** The locks of a member are in the table. */
+  reported(rid: bigint): void {
+    this.#unreported.delete(rid);
+    if (this.#unreported.size === 0) this.#recovered.resolve();
+  }
+
+  /** All items of a member are recorded, and it writes no more. */
+  removed(rid: bigint, how: Removal): void {
+    if (how !== "left") this.#evictionCount += 1;
+    this.reported(rid);
+    for (const question of this.#questions) strike(question, rid);
+  }
+
+  isAwaited(rid: bigint): boolean {
+    return [...this.#questions].some(({ awaited }) => awaited.has(rid));
+  }
+
+  close(error: unknown): void {
+    this.#failure = { error };
+    this.#recovered.reject(error);
+    for (const { done } of this.#questions) done.reject(error);
+  }
+
+  #send(question: Question, rid: bigint): void {
+    const { roster, sessions, clock } = this.#context;
+    const { command, body, awaited, done } = question;
+    roster.want(rid);
+    sessions.call(rid, command, body, (error) => {
+      // The replay may have read the journal of a barred member before that member completed it.
+      if (!awaited.has(rid) || roster.isBarred(rid)) return;
+      if (error === 0) strike(question, rid);
+      else if (error === Refusal.noSpace) done.reject(new NoSpaceError(0, "the items of a snapshot"));
+      else
+        awaited.set(
+          rid,
+          clock.at(clock.now() + ASK_AGAIN_MS, () => this.#send(question, rid)),
+        );
+    });
+  }
+}
+
+function strike({ awaited, done }: Question, rid: bigint): void {
+  awaited.get(rid)?.();
+  awaited.delete(rid);
+  if (awaited.size === 0) done.resolve();
+}
