@@ -36,6 +36,13 @@ import {
   checkVotes,
   type CloseOptions,
   type Dataset,
+  type CreateDatasetOptions,
+  type DatasetInfo,
+  type DatasetInfosOptions,
+  type DatasetCallOptions,
+  type DestroyDatasetOptions,
+  type RenameDatasetOptions,
+  type VolumeStatfs,
   type Member,
   type MemberReport,
   type MemberTiming,
@@ -172,18 +179,28 @@ export class Volume implements AsyncDisposable {
   }
 
   /** Creates a dataset. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS` */
-  createDataset(name: string, signal?: AbortSignal): Promise<Dataset> {
-    return this.#member.createDataset(name, signal);
+  createDataset(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
+    return this.#member.createDataset(name, options);
+  }
+
+  /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */
+  datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
+    return this.#member.datasetInfos(options);
+  }
+
+  /** The size and the free space of the volume. It costs the server less than a status. */
+  statfs(options?: DatasetCallOptions): Promise<VolumeStatfs> {
+    return this.#member.statfs(options);
   }
 
   /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
-  renameDataset(name: string, newName: string, signal?: AbortSignal): Promise<void> {
-    return this.#member.renameDataset(name, newName, signal);
+  renameDataset(name: string, newName: string, options?: RenameDatasetOptions | AbortSignal): Promise<void> {
+    return this.#member.renameDataset(name, newName, options);
   }
 
   /** Destroys a dataset with all its items, for good. Its space returns in the background. @throws {@link DatasetError} when it is unknown. */
-  destroyDataset(name: string, signal?: AbortSignal): Promise<void> {
-    return this.#member.destroyDataset(name, signal);
+  destroyDataset(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void> {
+    return this.#member.destroyDataset(name, options);
   }
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */

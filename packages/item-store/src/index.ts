@@ -100,10 +100,18 @@ export {
 } from "./user-key.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./write-segments.ts";
 export * from "./datasets/catalog.ts";
-export { CATALOG, MAIN_DATASET } from "./datasets/catalog-keys.ts";
+export {
+  PROPERTY_NAME_LENGTH_MAX,
+  PROPERTY_VALUE_BYTES_MAX,
+  USER_PROPERTIES_MAX,
+} from "./datasets/dataset-arguments.ts";
+export * from "./datasets/dataset-errors.ts";
+export { datasetOfItemLock, gateLockOf, itemLockOf } from "./datasets/dataset-locks.ts";
+export type * from "./datasets/directory.ts";
+export * from "./datasets/item-catalog.ts";
 export type { VolumeChange } from "./datasets/changes.ts";
 export { DatasetDestroyedError } from "./datasets/life.ts";
-export { Remains, type RemainsServer } from "./datasets/remains.ts";
+export { deleteRemains } from "./datasets/remains.ts";
 export type { TransactionPart, VolumeTransaction } from "./datasets/volume-transaction.ts";
 export * from "./datasets/misnamed-fields.ts";
 export {

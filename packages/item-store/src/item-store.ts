@@ -101,6 +101,8 @@ export class ItemStore {
   readonly gates: DatasetGates;
   /** Snapshots and changes; undefined without their port. */
   readonly past: Past | undefined;
+  /** Knows the datasets, if the store has a server; for {@link Catalog}. */
+  readonly directory: StorePorts["directory"];
   readonly #ports: StorePorts;
   readonly #journal: Journal;
   readonly #budget: CacheBudget;
@@ -134,6 +136,7 @@ export class ItemStore {
     const { device, fsid, rid } = ports;
     const turn = new Mutex();
     this.#ports = ports;
+    this.directory = ports.directory;
     this.gates = new DatasetGates({
       locks: ports.locks,
       settled: async () => {

@@ -7,6 +7,7 @@ import type { BlockDevice, BlockExtent, Clock, Random, RetiredOptions } from "@h
 import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 import type { SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
+import type { DatasetDirectory } from "./datasets/directory.ts";
 import type { JournalHalf } from "./journal.ts";
 import type { PastPorts } from "./past/ports.ts";
 import type { OperationExecutor } from "./served/executor.ts";
@@ -96,6 +97,8 @@ export type StoreManifestView = Pick<ManifestView, "sourcesFor" | "sourcesIn"> &
 
 /** What the world gives an item store. */
 export interface StorePorts extends RetiredOptions {
+  /** Without it, a catalog keeps the names of datasets as items. */
+  readonly directory?: DatasetDirectory | undefined;
   readonly device: BlockDevice;
   readonly fsid: bigint;
   /** This member. */

@@ -5,7 +5,6 @@
 import { type Cancel, CancelledError, type HoldfastError, onAbort } from "@holdfast/environment";
 import { covers, type LockMode } from "@holdfast/lock-protocol";
 import { KEY_BYTES, checkKey, compareBytes } from "@holdfast/wire-format";
-import { marksDestroyed } from "./datasets/catalog-keys.ts";
 import { TransactionTooLargeError, ValueTooLongError } from "./errors.ts";
 import type { GroupCommit, Operation, Submission } from "./group-commit.ts";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
@@ -101,9 +100,7 @@ export function submit(
       operations: transaction.operations,
       seqs: transaction.seqs,
       itemsBytes: transaction.itemsBytes,
-      isDeletesOnly: transaction.operations.every(
-        (write) => write.value === undefined || marksDestroyed(write),
-      ),
+      isDeletesOnly: transaction.operations.every((write) => write.value === undefined),
       done(error?: HoldfastError) {
         isDone = true;
         unwatch?.();

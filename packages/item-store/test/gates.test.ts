@@ -1,27 +1,26 @@
 import { deferred } from "@holdfast/environment";
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
+import { gateLockOf } from "../src/datasets/dataset-locks.ts";
 import { DatasetGates } from "../src/datasets/gates.ts";
 
-/** A member alone: it has every lock. */
-const HOLD = { writeSeq: 1n, release: (): void => {} };
-const locks = { tryAcquire: () => HOLD, acquire: async () => HOLD };
-
-test("X1: a destruction waits for a write of its own member whose caller gave up, and later writes wait for it", async () => {
+test("X1: a destruction waits for a write whose caller gave up, and later writes look for the dataset again", async () => {
   const journal = deferred<void>();
-  const gate = new DatasetGates({ locks, settled: () => journal.promise }).of(2n);
   const steps: string[] = [];
   const step = (name: string) => async (): Promise<void> => void steps.push(name);
-  await expect(gate.inside(() => Promise.reject(new Error("cancelled")))).rejects.toThrow("cancelled");
+  const hold = { writeSeq: 1n, release: (): void => void steps.push("release") };
+  const locks = { tryAcquire: () => hold, acquire: async () => hold };
+  const gates = new DatasetGates({ locks, settled: () => journal.promise });
+  const [gate, clock] = [gates.of(2n), new ManualClock()];
+  const givenUp = gate.inside(() => Promise.reject(new Error("cancelled")), undefined, step("verify"));
+  await expect(givenUp).rejects.toThrow("cancelled");
 
-  const calls = [
-    gate.shut(step("destroy")),
-    gate.tryInside(step("overtake")) ?? gate.inside(step("write"), undefined, step("verify")),
-  ];
-  await new ManualClock().advance(1);
-  expect(steps).toEqual([]);
+  await clock.advance(1);
+  expect(steps).toEqual(["verify"]);
   journal.resolve();
-  await Promise.all(calls);
+  await clock.advance(1);
+  gates.revoked(gateLockOf(2n).start);
+  await (gate.tryInside(step("overtake")) ?? gates.of(2n).inside(step("write"), undefined, step("verify")));
 
-  expect(steps).toEqual(["destroy", "verify", "write"]);
+  expect(steps).toEqual(["verify", "release", "verify", "write", "release"]);
 });

@@ -19,6 +19,8 @@ export const LOCK_REFUSALS = {
   memberGone: 6,
   /** The server executes the operations on this range. Only a request that allows it is refused so. */
   served: 7,
+  /** The range accepts no writes. */
+  readOnly: 8,
 } as const;
 
 /** Codes of {@link LockError}. */

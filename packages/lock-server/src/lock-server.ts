@@ -45,6 +45,8 @@ export interface LockServerConfig {
   readonly locksMax: number;
   /** Recognizes the locks that stand for a part of another lock. By default there are none. */
   readonly partOf?: ((range: LockRange) => LockPart | undefined) | undefined;
+  /** The refusal for a request for WRITE whose turn has come; undefined if it may be granted. */
+  readonly writeRefusal?: ((rid: bigint, range: LockRange) => number | undefined) | undefined;
 }
 
 /** What a lock server may be told. */
@@ -115,6 +117,7 @@ const CONFIG: OptionChecks<LockServerConfig> = {
   term: bigintIn(0n, U64_MAX),
   locksMax: integerIn(0, Infinity),
   partOf: (name, value) => (value === undefined ? undefined : checkFunction(name, value)),
+  writeRefusal: (name, value) => (value === undefined ? undefined : checkFunction(name, value)),
 };
 
 /** The lock table as one server keeps it. */
@@ -271,8 +274,8 @@ export class LockServer {
   #advance(lock: LockEntry, effects: LockServerEffect[]): void {
     const family = this.#families.familyOf(lock);
     this.#advanceOne(lock, effects);
-    for (let seen = -1; seen !== this.#grantsTotal;) {
-      seen = this.#grantsTotal;
+    for (let seen = -1; seen !== effects.length;) {
+      seen = effects.length;
       for (const other of family) if (other.requests.length > 0) this.#advanceOne(other, effects);
     }
   }
@@ -292,6 +295,13 @@ export class LockServer {
     while (this.#phase === "open" && lock.invalidationCount === 0) {
       const first = lock.requests[0];
       if (first === undefined) break;
+      const refusal = first.mode === "write" ? this.#config.writeRefusal?.(first.rid, lock.range) : undefined;
+      if (refusal !== undefined) {
+        lock.requests.shift();
+        this.#byMember.prune(first.rid, lock);
+        effects.push({ type: "refuse", rid: first.rid, request: first.request, refusal });
+        continue;
+      }
       if (first.mode !== "null" && !this.#clearFamily(lock, first.order, effects)) break;
       this.#invalidateFor(lock, first.rid, first.mode, effects);
       if (lock.invalidationCount > 0) break;

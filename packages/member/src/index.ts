@@ -1,6 +1,7 @@
 export type { MergeRunner } from "./client/compaction-worker.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";
 export { TermsExhaustedError } from "@holdfast/quorum";
+export { type DatasetTreeEntry, datasetTreeEntry, type VolumeStatfs } from "@holdfast/volume";
 export { CloseTimeoutError } from "./leaving.ts";
 export * from "./member.ts";
 export * from "./resting/volume-at-rest.ts";
@@ -13,6 +14,16 @@ export {
   Dataset,
   DatasetDestroyedError,
   DatasetError,
+  type CreateDatasetOptions,
+  type DatasetInfo,
+  type DatasetInfosOptions,
+  type DatasetCallOptions,
+  type DestroyDatasetOptions,
+  type RenameDatasetOptions,
+  type DatasetProperties,
+  DatasetReadOnlyError,
+  DatasetStateError,
+  type WriteBan,
   type DatasetStore,
   type DatasetTransaction,
   type TransactionPart,

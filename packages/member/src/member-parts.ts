@@ -11,6 +11,7 @@ import {
   type Clock,
   DeviceError,
   hexId,
+  invariant,
   type Logger,
   type Transport,
   blockOffset,
@@ -43,6 +44,7 @@ import { DatasetSweeper } from "./client/dataset-sweeper.ts";
 import { ManifestFollower } from "./client/manifest-follower.ts";
 import { MemberJournal } from "./client/member-journal.ts";
 import { MemberSpace } from "./client/member-space.ts";
+import { ServerDirectory } from "./client/server-directory.ts";
 import { ServerLink } from "./client/server-link.ts";
 import { TermStatusReader } from "./client/term-status-reader.ts";
 import { WriteWatch } from "./client/write-watch.ts";
@@ -138,6 +140,7 @@ export class MemberParts {
   readonly space: MemberSpace;
   readonly namedLocks: NamedLockClient;
   readonly worker: CompactionWorker;
+  readonly directory: ServerDirectory;
   readonly sweeper: DatasetSweeper;
   readonly reign: Reign | undefined;
   readonly timing: MemberTiming;
@@ -219,7 +222,12 @@ export class MemberParts {
       merges: given.merges,
     });
     this.#locks = this.#makeLocks();
+    this.directory = new ServerDirectory(this.link, () => {
+      invariant(this.#store !== undefined, "datasets are used through a store");
+      return this.#store;
+    });
     this.sweeper = new DatasetSweeper({
+      directory: this.directory,
       link: this.link,
       clock,
       log,
@@ -228,6 +236,7 @@ export class MemberParts {
       refreshManifest: () => this.#manifest.refresh(),
     });
     this.#operations = new OperationLink({ rid, link: this.link, locks: this.#locks, log });
+    this.#operations.onDatasetDestroyed = () => this.sweeper.destroyed();
     this.reign = this.#makeReign(timing, layout);
   }
 
@@ -247,6 +256,7 @@ export class MemberParts {
         random,
         locks: this.#locks,
         server: this.#operations,
+        directory: this.directory,
         lease: link.lease,
         space,
         term: () => link.term,
@@ -502,6 +512,7 @@ export class MemberParts {
       call: link.call,
       commandLock: Command.lock,
       commandLockUnlessServed: Command.lockUnlessServed,
+      checkWritable: (range) => this.directory.checkWritable(range),
       tenureMs: TENURE_MS,
       idleLimit: IDLE_LOCKS_MAX,
       // Before there is a store there is no lock, and nothing to write back.

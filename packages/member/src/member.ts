@@ -28,6 +28,12 @@ import {
   type ItemStoreOptions,
   Catalog,
   type Dataset,
+  type CreateDatasetOptions,
+  type DatasetInfo,
+  type DatasetInfosOptions,
+  type DatasetCallOptions,
+  type DestroyDatasetOptions,
+  type RenameDatasetOptions,
   type VolumeChange,
   type VolumeTransaction,
   type SnapshotInfo,
@@ -51,7 +57,9 @@ import {
   OperationRefusedError,
   TooFewVotersError,
   Command,
+  DatasetCommand,
   EMPTY_BODY,
+  VolumeStatfs,
   FenceReply,
   FenceRequest,
   NAME_BYTES_MAX,
@@ -236,18 +244,31 @@ export class Member {
   }
 
   /** Creates a dataset. @throws {@link DatasetError} when it exists. */
-  createDataset(name: string, signal?: AbortSignal): Promise<Dataset> {
-    return this.#catalog.create(name, signal);
+  createDataset(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
+    return this.#catalog.create(name, options);
+  }
+
+  /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */
+  datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
+    return this.#catalog.infos(options);
+  }
+
+  /** The size and the free space of the volume. It costs the server less than a status. */
+  async statfs(options: DatasetCallOptions = {}): Promise<VolumeStatfs> {
+    checkOptions<DatasetCallOptions>("options", options, { signal: checkSignal });
+    return VolumeStatfs.decode(
+      await this.#parts.link.request(DatasetCommand.statfs, EMPTY_BODY, options.signal),
+    );
   }
 
   /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
-  renameDataset(name: string, newName: string, signal?: AbortSignal): Promise<void> {
-    return this.#catalog.rename(name, newName, signal);
+  renameDataset(name: string, newName: string, options?: RenameDatasetOptions | AbortSignal): Promise<void> {
+    return this.#catalog.rename(name, newName, options);
   }
 
   /** Destroys a dataset with all its items, for good. Its space returns in the background. @throws {@link DatasetError} when it is unknown. */
-  destroyDataset(name: string, signal?: AbortSignal): Promise<void> {
-    return this.#catalog.destroy(name, signal);
+  destroyDataset(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void> {
+    return this.#catalog.destroy(name, options);
   }
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
@@ -308,7 +329,7 @@ export class Member {
   async status(signal?: AbortSignal): Promise<StatusReply> {
     checkSignal("signal", signal);
     const status = StatusReply.decode(await this.#parts.link.request(Command.status, EMPTY_BODY, signal));
-    return await withDatasetNames(status, this.#catalog, this.#parts.clock);
+    return await withDatasetNames(status, this.#parts.directory, this.#parts.clock);
   }
 
   /**

@@ -1,5 +1,7 @@
 import { RangeLockService } from "./locks/range-lock-service.ts";
 import { ClaimService } from "./claims/claim-service.ts";
+import { CatalogService } from "./datasets/catalog-service.ts";
+import { SweepService } from "./datasets/sweep-service.ts";
 import { DatasetService } from "./datasets/dataset-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
 import { NamedLockService } from "./named-locks/named-lock-service.ts";
@@ -15,7 +17,9 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   RangeLockService,
   NamedLockService,
   SpaceService,
+  CatalogService,
   DatasetService,
+  SweepService,
   ManifestService,
   SnapshotService,
   OperationService,

@@ -13,6 +13,7 @@ import {
 } from "@holdfast/volume";
 import type { Committer } from "./commits/committer.ts";
 import type { Operations } from "./commits/operations.ts";
+import type { Datasets } from "./datasets/datasets.ts";
 import type { LockServerDriver } from "./locks/lock-server-driver.ts";
 import type { Compactor } from "./manifest/compactor.ts";
 import type { Roster } from "./membership/roster.ts";
@@ -31,6 +32,7 @@ export interface ServiceContext {
   readonly operations: Operations;
   readonly compactor: Compactor;
   readonly objects: Objects;
+  readonly datasets: Datasets;
   readonly roster: Roster;
   /** The table of locks on ranges of keys. */
   readonly locks: LockServerDriver;

@@ -40,7 +40,8 @@ import {
 import { LeaseRecord } from "./records/lease-record.ts";
 import { OwnerRecord } from "./records/owner-record.ts";
 import { MemberRecord } from "./records/member-records.ts";
-import { ConfirmReignRequest, DropSegmentsReply, DropSegmentsRequest } from "./dataset-messages.ts";
+import { ConfirmReignRequest, DropSegmentsReply, DropSegmentsRequest } from "./datasets/sweep-messages.ts";
+import { DATASET_MESSAGE_FORMATS } from "./datasets/dataset-messages.ts";
 import { DATASET_TREE_FORMATS } from "./datasets/dataset-records.ts";
 import { TicketMark } from "./renewal-ticket.ts";
 import { SNAPSHOT_MESSAGE_FORMATS } from "./snapshot-messages.ts";
@@ -102,6 +103,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ConfirmReignRequest,
   DropSegmentsRequest,
   DropSegmentsReply,
+  ...DATASET_MESSAGE_FORMATS,
   CompactedRequest,
   FarewellRequest,
   ServerLeaves,

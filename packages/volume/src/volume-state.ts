@@ -76,10 +76,12 @@ export interface VolumeState extends FirstVolumeState {
   readonly release: string;
   /** The cut in force, which new items carry; 0 on a volume without snapshots. */
   readonly cut: number;
-  /** The tree of datasets and their snapshots; no block on a volume without snapshots. */
+  /** The tree of datasets and their snapshots; no block on a volume that has only used the items of `main`. */
   readonly datasetsRoot: BlockRef;
   /** Object stores, their names and extents; no block on a volume that never had a store. */
   readonly objectsRoot: BlockRef;
+  /** True until the catalog of format 1 is carried over to the datasets tree. */
+  readonly hasItemCatalog: boolean;
 }
 
 /** The fields that the state has in every format version. */
@@ -150,6 +152,7 @@ const newest: StructCodec<VolumeState> = struct("VolumeState", {
   cut: u32,
   datasetsRoot: BlockRef,
   objectsRoot: BlockRef,
+  hasItemCatalog: flag,
 });
 
 /** Layout of the state. Writes each state in the layout of its format version, and reads older and later ones. */
@@ -168,6 +171,7 @@ function decodeState(payload: Uint8Array): VolumeState {
       cut: 0,
       datasetsRoot: NO_BLOCK,
       objectsRoot: NO_BLOCK,
+      hasItemCatalog: true,
     };
   return newest.decode(payload.subarray(0, newest.sizeBytes));
 }
@@ -196,6 +200,7 @@ export const EMPTY_STATE: VolumeState = {
   cut: 0,
   datasetsRoot: NO_BLOCK,
   objectsRoot: NO_BLOCK,
+  hasItemCatalog: false,
 };
 
 const CUT_OFFSET = FirstVolumeState.sizeBytes + u32.sizeBytes + text(RELEASE_BYTES_MAX).sizeBytes;

@@ -20,6 +20,7 @@ const FULL: VolumeState = {
   cut: 7,
   datasetsRoot: { address: 9n, seq: 2n, hash: new Uint8Array(16).fill(3) },
   objectsRoot: REF,
+  hasItemCatalog: true,
   formatVersion: FORMAT_VERSION,
   release: "r".repeat(RELEASE_BYTES_MAX),
   evictGeneration: LARGEST - 1n,
@@ -50,7 +51,7 @@ test("the fullest state there can be fits a commit record", () => {
   const bytes = VolumeState.encode(FULL);
 
   expect(bytes.length).toBe(VolumeState.sizeBytes);
-  expect(VolumeState.sizeBytes).toBe(3074);
+  expect(VolumeState.sizeBytes).toBe(3075);
   expect(VolumeState.sizeBytes).toBeLessThanOrEqual(RECORD_PAYLOAD_BYTES_MAX);
   expect(VolumeState.decode(bytes)).toEqual(FULL);
 });

@@ -8,7 +8,11 @@ export const DATASET_MUTATIONS: readonly Mutation[] = [
     rule: "destroy-shuts-gate",
     omission: "a dataset is destroyed while members keep its gate",
     edits: [
-      { file: `${FOLDER}/catalog.ts`, text: "gates.of(id).shut(commit, signal)", replacement: "commit()" },
+      {
+        file: "packages/server/src/datasets/catalog-service.ts",
+        text: "locks.seize(ids.map(gateLockOf), commit)",
+        replacement: "commit()",
+      },
     ],
   },
   {
@@ -21,8 +25,8 @@ export const DATASET_MUTATIONS: readonly Mutation[] = [
     omission: "nothing records that a destroyed dataset still has items",
     edits: [
       {
-        file: `${FOLDER}/catalog.ts`,
-        text: 'transaction.put(markKey(Mark.destroyed, id), "");',
+        file: "packages/volume/src/datasets/dataset-tree.ts",
+        text: "await this.#destroyed.put([record.id]);",
         replacement: "",
       },
     ],

@@ -26,7 +26,8 @@ export async function auditBlocks(
   }
   if (at !== layout.dataBlock + layout.dataCount) complaints.push(`the last owner ends at ${at}`);
   const places = runs.filter(({ owner }) => owner.startsWith("metadata"));
-  const { freeRoot, manifestRoot, membersRoot, quarantineRoot, objectsRoot, datasetsRoot } = committer.committed;
+  const { freeRoot, manifestRoot, membersRoot, quarantineRoot, objectsRoot, datasetsRoot } =
+    committer.committed;
   for (const root of [freeRoot, manifestRoot, membersRoot, quarantineRoot, objectsRoot, datasetsRoot]) {
     for await (const node of new BTree(root, new NodeStore(world.device, world.fsid)).reachedBlocks())
       if (!places.some((place) => node >= place.start && node < place.start + BigInt(place.lengthBlocks)))

@@ -3,6 +3,12 @@
  */
 import { checkText } from "@holdfast/environment";
 
+/** Number of the dataset that every volume has. */
+export const MAIN_DATASET = 1n;
+
+/** Its name. */
+export const MAIN_DATASET_NAME = "main";
+
 /** Characters in one part, as in the name of a file. */
 export const DATASET_PART_LENGTH_MAX = 255;
 

@@ -1,7 +1,7 @@
 /*
  * Datasets: named, ordered maps of the items of one volume, as users see them.
  *
- * Keys and values are bytes; text stands for its UTF-8. The catalog of datasets is itself a dataset, number 0.
+ * Keys and values are bytes; text stands for its UTF-8.
  *
  * Arrays are copied on the way in, before a call returns, and on the way out. The store does that; here only text becomes
  * bytes.
@@ -42,8 +42,11 @@ import {
 import { compareBytes, type Key, type KeyRange, keyAfter, keyBefore } from "@holdfast/wire-format";
 import { type Binding, BINDINGS } from "./binding.ts";
 import { bytesOf, operationOf, writeDuring } from "./changes.ts";
+import { callOptions, checkProperties, IDS_PER_CALL_MAX } from "./dataset-arguments.ts";
+import type { DatasetCallOptions, DatasetInfo, DatasetProperties } from "./dataset-info.ts";
+import type { DatasetDirectory, OpenedDataset } from "./directory.ts";
 import { getMany } from "./get-many.ts";
-import type { Life } from "./life.ts";
+import { DatasetDestroyedError, type Life } from "./life.ts";
 import { refuseForeignBounds } from "./misnamed-fields.ts";
 import { transactAcross, type TransactionPart } from "./volume-transaction.ts";
 
@@ -116,7 +119,7 @@ const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
 
 /** What a dataset needs of a store. One that is only read has no gates. */
 export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction"> &
-  Partial<Pick<ItemStore, "gates" | "past">>;
+  Partial<Pick<ItemStore, "gates" | "past" | "directory">>;
 
 /** The request for a scan, in keys of the store. */
 interface ScanPlan {
@@ -153,6 +156,43 @@ export class Dataset {
     this.#log = log;
     this.#binding = { store, id, keys: this.#keys, life };
     BINDINGS.set(this, this.#binding);
+  }
+
+  /** Its present name and its properties. */
+  async info(options?: DatasetCallOptions): Promise<DatasetInfo> {
+    const { directory, signal } = this.#callWith(options);
+    const info = await directory.find(this.#id, signal);
+    if (info === undefined) throw new DatasetDestroyedError(this.name);
+    return info;
+  }
+
+  /**
+   * Changes properties in one step. Once the dataset is read-only, writes of all members reject with `ERR_HOLDFAST_DATASET_READ_ONLY`.
+   *
+   * @throws {@link DatasetStateError} `ERR_HOLDFAST_DATASET_LIMIT`; `ERR_HOLDFAST_DATASET_NOT_EMPTY` for a placeholder.
+   */
+  async setProperties(properties: DatasetProperties, options?: DatasetCallOptions): Promise<void> {
+    checkProperties("properties", properties);
+    const { directory, opened, signal } = this.#callWith(options);
+    await directory.editor().setProperties(opened, properties, signal);
+  }
+
+  /** Makes a replica or a placeholder an ordinary dataset, which accepts writes and no further transfers. Others stay as they are. */
+  async promote(options?: DatasetCallOptions): Promise<void> {
+    const { directory, opened, signal } = this.#callWith(options);
+    await directory.editor().promote(opened, signal);
+  }
+
+  /**
+   * Takes `count` consecutive ids, at most 2^32, and resolves with the first. They exceed all ids that the dataset has given before, also
+   * after a crash or a rollback. Each call costs a commit of the server, so take many at a time.
+   *
+   * @throws {@link DatasetReadOnlyError} `ERR_HOLDFAST_DATASET_READ_ONLY`.
+   */
+  async allocateIds(count: number, options?: DatasetCallOptions): Promise<bigint> {
+    integerIn(1, IDS_PER_CALL_MAX)("count", count);
+    const { directory, opened, signal } = this.#callWith(options);
+    return await directory.editor().allocateIds(opened, count, signal);
   }
 
   /**
@@ -356,6 +396,16 @@ export class Dataset {
       else this.#warn(value.length);
     }
     return entries;
+  }
+
+  #callWith(
+    options: DatasetCallOptions | undefined,
+  ): DatasetCallOptions & { directory: DatasetDirectory; opened: OpenedDataset } {
+    const { signal } = callOptions(options, {});
+    checkLive(signal, "the call on the dataset");
+    const { directory } = this.#store;
+    if (directory === undefined) throw new TypeError("this call needs a dataset of a volume");
+    return { directory, opened: { id: this.#id, name: this.name }, signal };
   }
 
   #warn(valueBytes: number): void {

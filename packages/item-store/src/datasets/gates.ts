@@ -1,30 +1,15 @@
 /*
  * Gates: one cluster lock for each dataset, which covers no item (docs/protocols/datasets.md).
  *
- * A write stays inside the gate, with READ, until it has taken effect. Destroying shuts the gate, with WRITE. So a member that has found a
- * dataset in the catalog knows that it exists until the lock is revoked, and no write is under way when the dataset ends.
+ * A write stays inside the gate, with READ, until it has taken effect. The server shuts the gate, with WRITE, to destroy the dataset. So a
+ * member that has found a dataset knows that it exists until the lock is revoked, and no write is under way when the dataset ends.
  *
- * Cluster locks do not exclude holders at one member; the queue here does. Gates are taken before locks of items and in the order of their
- * datasets' numbers, the catalog's gate last.
+ * Gates are taken before locks of items, and in the order of their datasets' numbers.
  */
-import {
-  CancelledError,
-  checkLive,
-  type Deferred,
-  deferred,
-  Mutex,
-  unlessAborted,
-} from "@holdfast/environment";
+import { CancelledError, checkLive, Mutex, unlessAborted } from "@holdfast/environment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { lockRangeOf } from "../lock-ranges.ts";
 import type { StoreLockHold, StoreLocks } from "../ports.ts";
-import { DATASET_ZONE, datasetOf, datasetRange } from "../user-key.ts";
-import { CATALOG } from "./catalog-keys.ts";
-
-const TYPE_OFFSET = 9;
-
-/** No item has this type. */
-const GATE_TYPE = 0;
+import { datasetOfGate, gateLockOf } from "./dataset-locks.ts";
 
 /** What gates need of their store. */
 export interface GatePorts {
@@ -35,8 +20,6 @@ export interface GatePorts {
 
 /** The gates of one member. It keeps those whose lock is cached or in use. */
 export class DatasetGates {
-  /** Called when a dataset may have been destroyed since this member was last inside the catalog's gate. */
-  onCatalogChange: () => void = () => {};
   readonly #ports: GatePorts;
   readonly #gates: Map<bigint, Gate> = new Map();
 
@@ -61,12 +44,11 @@ export class DatasetGates {
 
   /** The member gives up the lock that starts at this key, which may be a gate. */
   revoked(start: Key): void {
-    if (start[0] !== DATASET_ZONE || start[TYPE_OFFSET] !== GATE_TYPE) return;
-    const dataset = datasetOf(start);
+    const dataset = datasetOfGate({ start });
+    if (dataset === undefined) return;
     const gate = this.of(dataset);
     gate.isOpen = false;
     if (gate.isIdle) this.#gates.delete(dataset);
-    if (dataset === CATALOG) this.onCatalogChange();
   }
 }
 
@@ -79,12 +61,9 @@ export class Gate {
   readonly #queue: Mutex = new Mutex();
   #queuedCount = 0;
   #insideCount = 0;
-  #emptied: Deferred<void> | undefined;
 
   constructor(dataset: bigint, ports: GatePorts) {
-    const { start } = datasetRange(dataset);
-    start[TYPE_OFFSET] = GATE_TYPE;
-    this.#range = lockRangeOf(start);
+    this.#range = gateLockOf(dataset);
     this.#ports = ports;
   }
 
@@ -104,11 +83,16 @@ export class Gate {
    *
    * @param verify - Rejects if the dataset does not exist.
    */
-  inside<T>(work: () => Promise<T>, signal?: AbortSignal, verify?: () => Promise<void>): Promise<T> {
+  inside<T>(
+    work: () => Promise<T>,
+    signal: AbortSignal | undefined,
+    verify: () => Promise<void>,
+  ): Promise<T> {
     const entered = this.#inTurn(async () => {
-      const hold = await this.#acquire("read", signal);
+      checkLive(signal, WAIT);
+      const hold = await this.#ports.locks.acquire(this.#range, "read", signal);
       try {
-        if (!this.isOpen) await verify?.();
+        if (!this.isOpen) await verify();
       } catch (error) {
         hold.release();
         throw error;
@@ -121,27 +105,6 @@ export class Gate {
       entered.then(({ done }) => done),
       signal,
     );
-  }
-
-  /** Runs `work` while no member is inside. Once `work` has begun, cancelling ends only the caller's wait. */
-  shut<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-    const done = this.#inTurn(async () => {
-      this.#emptied = deferred();
-      if (this.#insideCount > 0) await cancellable(this.#emptied.promise, signal);
-      const hold = await this.#acquire("write", signal);
-      this.isOpen = false;
-      try {
-        return await work();
-      } finally {
-        hold.release();
-      }
-    });
-    return cancellable(done, signal);
-  }
-
-  async #acquire(mode: "read" | "write", signal: AbortSignal | undefined): Promise<StoreLockHold> {
-    checkLive(signal, WAIT);
-    return await this.#ports.locks.acquire(this.#range, mode, signal);
   }
 
   async #inTurn<T>(task: () => Promise<T>): Promise<T> {
@@ -158,7 +121,6 @@ export class Gate {
     const leave = (): void => {
       this.#insideCount -= 1;
       hold.release();
-      if (this.#insideCount === 0) this.#emptied?.resolve();
     };
     const done = work();
     // A cancelled write may still take effect.

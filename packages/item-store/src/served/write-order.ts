@@ -5,6 +5,7 @@
  * server. A write that is shipped takes those behind it along, so many concurrent writes cost one message and one slot.
  */
 import { CancelledError, checkLive, unlessAborted } from "@holdfast/environment";
+import { DatasetReadOnlyError } from "../datasets/dataset-errors.ts";
 import { CommitQueueFullError } from "../errors.ts";
 import type { HeldLocks } from "../submit.ts";
 import { type Shipment, SHIPPED_BYTES_MAX, shippedBytes } from "./messages.ts";
@@ -87,6 +88,8 @@ export class WriteOrder {
     } catch (error) {
       // Only a wait before the departure is cancelled, so the others were not written.
       if (error instanceof CancelledError) carried = [];
+      // The others need not touch the read-only dataset.
+      if (error instanceof DatasetReadOnlyError) carried = [];
       throw error;
     } finally {
       for (const write of carried) write.carrier = routed;

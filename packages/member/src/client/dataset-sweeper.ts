@@ -1,8 +1,7 @@
 /*
  * Removes what destroyed datasets have left, in the background, while this process serves (docs/protocols/datasets.md).
  *
- * It looks at the start of a reign, and whenever it loses the catalog's gate. A destroyer takes that gate before it commits, so the sweeper
- * also learns of one that is killed before it could send a message.
+ * It looks at the start of a reign, and after each destruction. Every step may be repeated, and the record of the dataset goes last.
  */
 import {
   type Cancel,
@@ -13,17 +12,23 @@ import {
   onAbort,
   sleep,
 } from "@holdfast/environment";
-import { type ItemStore, Remains, type RemainsServer } from "@holdfast/item-store";
+import { deleteRemains, itemLockOf, type ItemStore } from "@holdfast/item-store";
 import {
   ClosedError,
   Command,
   ConfirmReignRequest,
+  DatasetCommand,
+  DESTROYED_PER_MESSAGE,
+  DestroyedReply,
   DropSegmentsReply,
   DropSegmentsRequest,
+  EMPTY_BODY,
   OperationRefusedError,
   Refusal,
+  RemainsReply,
 } from "@holdfast/volume";
 import type { LeavingStep } from "../leaving.ts";
+import type { ServerDirectory } from "./server-directory.ts";
 import type { ServerLink } from "./server-link.ts";
 
 /** Share of the time for closing that a sweep may take. The next server does the rest. */
@@ -40,6 +45,7 @@ const RETRY_MS_MAX = 60_000;
 /** What a sweeper works with. */
 export interface DatasetSweeperOptions {
   readonly link: Pick<ServerLink, "request" | "termAfter">;
+  readonly directory: Pick<ServerDirectory, "withTree">;
   readonly clock: Clock;
   readonly log: Logger;
   /** The time limit of closing. */
@@ -68,11 +74,13 @@ export class DatasetSweeper {
   /** Begins, once the member has its store. */
   start(store: ItemStore): void {
     this.#store = store;
-    store.gates.onCatalogChange = () => {
-      this.look();
-      this.#hasWork = this.#running !== undefined;
-    };
     this.look();
+  }
+
+  /** The server of this process has destroyed a dataset. */
+  destroyed(): void {
+    this.look();
+    this.#hasWork = this.#running !== undefined;
   }
 
   /** Sweeps if this process serves. */
@@ -114,7 +122,7 @@ export class DatasetSweeper {
       try {
         // The link may still lead to the former server, whose refusal would look like that of a successor.
         await this.#options.link.termAfter(term - 1n);
-        await this.#sweep(store, this.#serverOf(term));
+        await this.#sweep(store, term);
         this.#failureCount = 0;
       } catch (error) {
         const isSucceeded =
@@ -126,40 +134,43 @@ export class DatasetSweeper {
     this.#hasWork = false;
   }
 
-  async #sweep(store: ItemStore, server: RemainsServer): Promise<void> {
-    await server.confirmReign();
-    const remains = new Remains(store, server, this.#stop.signal);
-    for (const dataset of await remains.list()) {
+  async #sweep(store: ItemStore, term: bigint): Promise<void> {
+    const { directory, log } = this.#options;
+    await this.#ask(Command.confirmReign, ConfirmReignRequest.encode({ term }));
+    const list = (): Promise<Uint8Array> => this.#ask(DatasetCommand.listDestroyed, EMPTY_BODY);
+    const { datasets } = DestroyedReply.decode(await directory.withTree(list, this.#stop.signal));
+    for (const dataset of datasets) {
       this.#hasWork = true;
-      await remains.remove(dataset);
-      this.#options.log.info(
-        { event: "dataset.swept", dataset },
-        "the items of a destroyed dataset are removed",
-      );
+      await this.#remove(store, { term, dataset });
+      log.info({ event: "dataset.swept", dataset }, "the items of a destroyed dataset are removed");
+    }
+    this.#isDue ||= datasets.length === DESTROYED_PER_MESSAGE;
+  }
+
+  async #remove(store: ItemStore, subject: DropSegmentsRequest): Promise<void> {
+    const request = DropSegmentsRequest.encode(subject);
+    await this.#ask(DatasetCommand.strip, request);
+    // Before the recall too, because members may need the space to write their items out.
+    await this.#dropSegments(request);
+    await this.#ask(DatasetCommand.recall, request);
+    await this.#dropSegments(request);
+    // Dropped deletions no longer hide their items, and the sweep must see those.
+    await this.#options.refreshManifest();
+    const { firstBytes } = RemainsReply.decode(await this.#ask(DatasetCommand.findRemains, request));
+    const ranges = firstBytes.map((byte) => itemLockOf(subject.dataset, byte));
+    await deleteRemains(store, ranges, this.#stop.signal);
+    await this.#ask(DatasetCommand.forget, request);
+  }
+
+  async #dropSegments(request: Uint8Array): Promise<void> {
+    for (let attempt = 1; attempt <= BUSY_ATTEMPTS_MAX; attempt += 1) {
+      if (DropSegmentsReply.decode(await this.#ask(Command.dropSegments, request)).busyCount === 0) return;
+      await sleep(this.#options.clock, BUSY_PAUSE_MS, this.#stop.signal);
     }
   }
 
-  #serverOf(term: bigint): RemainsServer {
-    const { link, clock } = this.#options;
-    const { signal } = this.#stop;
-    return {
-      confirmReign: async () => {
-        await link.request(Command.confirmReign, ConfirmReignRequest.encode({ term }), signal);
-      },
-      dropSegments: async (dataset) => {
-        const request = DropSegmentsRequest.encode({ term, dataset });
-        for (let attempt = 1; attempt <= BUSY_ATTEMPTS_MAX; attempt += 1) {
-          if (
-            DropSegmentsReply.decode(await link.request(Command.dropSegments, request, signal)).busyCount ===
-            0
-          )
-            break;
-          await sleep(clock, BUSY_PAUSE_MS, signal);
-        }
-        // Dropped deletions no longer hide their items, and the sweep must see those.
-        await this.#options.refreshManifest();
-      },
-    };
+  #ask(command: number, body: Uint8Array): Promise<Uint8Array> {
+    return this.#options.link.request(command, body, this.#stop.signal);
   }
 
   #retryLater(error: unknown): void {

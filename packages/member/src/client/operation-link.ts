@@ -22,6 +22,7 @@ export interface OperationLinkOptions {
 export class OperationLink implements StoreServer, OperationHost {
   readonly rid: bigint;
   server: NearServer | undefined;
+  onDatasetDestroyed: () => void = () => {};
   readonly #options: OperationLinkOptions;
   readonly #executor: Deferred<OperationExecutor> = deferred();
 

@@ -300,7 +300,18 @@ class Driver implements LockClientDriver {
     // This wait began while a yielding request was in flight.
     if (cause === LOCK_REFUSALS.served && wait?.manner === "insisting")
       this.#run(this.#machine.handle({ type: "acquire", waiter, range: wait.range, mode: wait.mode }));
+    else if (cause === LOCK_REFUSALS.readOnly && wait !== undefined) this.#afterBan(waiter, wait);
     else this.#takeWait(waiter)?.done.reject(this.#errorOf(effect));
+  }
+
+  /** Readers may have shared the refused request, and so may a writer that began after the ban was lifted. */
+  #afterBan(waiter: number, { range, mode }: Wait): void {
+    const { checkWritable = () => Promise.reject(lockErrorOf(LOCK_REFUSALS.readOnly)) } = this.#options;
+    const askAgain = (): void => {
+      if (this.#waits.has(waiter)) this.#run(this.#machine.handle({ type: "acquire", waiter, range, mode }));
+    };
+    if (mode === "read") askAgain();
+    else checkWritable(range).then(askAgain, (error: unknown) => this.#takeWait(waiter)?.done.reject(error));
   }
 
   #countInsisting({ id }: LockRange, change: number): void {

@@ -29,6 +29,8 @@ export interface LockClientStats extends LockClientCounts {
 
 /** The settings and ports of a lock client. */
 export interface LockClientOptions {
+  /** Called after WRITE was refused as read-only. Rejects with the reason, or resolves if the range accepts writes again. */
+  readonly checkWritable?: (range: KeyRange) => Promise<void>;
   /** Sends a request to the server; `done` is called exactly once, also on a new server, as `ClientSession.call`. */
   call(command: number, body: Uint8Array, done: (error: number, body: Uint8Array) => void): Cancel;
   /** Command number of LOCK. */

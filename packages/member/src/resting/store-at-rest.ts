@@ -2,7 +2,14 @@
  * A read-only store for datasets.
  */
 import { checkLive, HoldfastError } from "@holdfast/environment";
-import type { ItemsAtRest, Past, ScanItem, ScanOptions, DatasetStore } from "@holdfast/item-store";
+import type {
+  ItemsAtRest,
+  Past,
+  ScanItem,
+  ScanOptions,
+  DatasetDirectory,
+  DatasetStore,
+} from "@holdfast/item-store";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 
 /** A write was attempted on a volume at rest. */
@@ -20,6 +27,7 @@ export class ReadOnlyError extends HoldfastError<"ERR_HOLDFAST_READ_ONLY", Recor
 /** Reads items, and refuses to write. */
 export class StoreAtRest implements DatasetStore {
   readonly past: Past | undefined;
+  directory: DatasetDirectory | undefined;
   readonly #items: ItemsAtRest;
 
   constructor(items: ItemsAtRest) {

@@ -8,10 +8,17 @@
 import { BTree } from "@holdfast/btree";
 import { ManifestMirror } from "@holdfast/compaction";
 import { type BlockDevice, type Clock, HoldfastError } from "@holdfast/environment";
-import { ItemsAtRest, Catalog, type Dataset } from "@holdfast/item-store";
+import {
+  ItemsAtRest,
+  Catalog,
+  type Dataset,
+  type DatasetInfo,
+  type DatasetInfosOptions,
+} from "@holdfast/item-store";
 import { type CommitRecord, isStillResting, type QuorumRegion, readRestingRecord } from "@holdfast/quorum";
 import {
   type StatusReply,
+  DatasetTree,
   MemberRecords,
   FORMAT_VERSION,
   layoutFor,
@@ -24,6 +31,7 @@ import {
   VolumeState,
 } from "@holdfast/volume";
 import { volumeStatusOf, VolumeTrees } from "@holdfast/server";
+import { directoryAtRest } from "./directory-at-rest.ts";
 import { StoreAtRest } from "./store-at-rest.ts";
 
 export { ReadOnlyError } from "./store-at-rest.ts";
@@ -90,6 +98,11 @@ export class VolumeAtRest {
     return (await this.#openCatalog()).list();
   }
 
+  /** The datasets with their properties. @throws {@link DatasetError} when `under` is unknown. */
+  async datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
+    return (await this.#openCatalog()).infos(options);
+  }
+
   /** Reads the volume's status. `server` is 0, because there is none. */
   async status(): Promise<StatusReply> {
     const { device } = this.#ports;
@@ -142,7 +155,11 @@ export class VolumeAtRest {
       manifest: { version: manifestVersion, view },
       confirm: () => this.#confirm(),
     });
-    return new Catalog(new StoreAtRest(items));
+    const store = new StoreAtRest(items);
+    const { datasetsRoot, hasItemCatalog } = this.#state;
+    const tree = new DatasetTree(new BTree(datasetsRoot, new NodeStore(device, fsid)));
+    store.directory = directoryAtRest({ hasItemCatalog, store, tree, read: (look) => this.#read(look) });
+    return new Catalog(store);
   }
 
   async #hasNoMembers(): Promise<boolean> {

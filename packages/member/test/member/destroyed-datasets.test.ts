@@ -197,7 +197,7 @@ test("main, unknown names and names in use are refused", async () => {
 
   await expect(member.destroyDataset("main")).rejects.toThrow("cannot be destroyed");
   await expect(member.renameDataset("main", "new")).rejects.toThrow("cannot be renamed");
-  await expect(member.renameDataset("old", "a/b")).rejects.toThrow("cannot name a dataset");
+  await expect(member.renameDataset("old", "a//b")).rejects.toThrow("cannot name a dataset");
   await expect(world.finish(member.destroyDataset("\0"))).rejects.toMatchObject(UNKNOWN);
   await expect(world.finish(member.renameDataset("none", "new"))).rejects.toMatchObject(UNKNOWN);
   for (const name of ["main", "taken", "old"])

@@ -46,6 +46,11 @@ export class Committer {
     return this.#committed;
   }
 
+  /** True if that commit bans writes to a dataset. */
+  isBanned(dataset: bigint): boolean {
+    return this.#options.trees.datasets.bans.has(dataset);
+  }
+
   /** True once no further change can be committed. */
   get isStopped(): boolean {
     return this.#failure !== undefined;

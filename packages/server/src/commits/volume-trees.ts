@@ -150,6 +150,11 @@ export class VolumeTrees {
     this.#metadata.commitDone();
   }
 
+  /** The size of the data area. */
+  get dataBlocks(): number {
+    return this.#options.data.lengthBlocks;
+  }
+
   /** The member that serves. */
   get server(): bigint {
     return this.#options.rid;

@@ -56,7 +56,7 @@ export class DatasetService implements Service {
   }
 
   async #confirmReign(body: Uint8Array): Promise<Uint8Array> {
-    this.#checkTerm(ConfirmReignRequest.decode(body).term);
+    checkSweepTerm(this.#context.leadership, ConfirmReignRequest.decode(body).term);
     // The asker wants locks next. A request for one would shorten the time that absent members have to come back.
     await this.#recovered.promise;
     await this.#context.leadership.check();
@@ -65,7 +65,7 @@ export class DatasetService implements Service {
 
   async #dropSegments(body: Uint8Array): Promise<Uint8Array> {
     const { term, dataset } = DropSegmentsRequest.decode(body);
-    this.#checkTerm(term);
+    checkSweepTerm(this.#context.leadership, term);
     if (dataset <= MAIN_DATASET) throw new RangeError(`dataset ${dataset} is never destroyed`);
     const { committer, compactor } = this.#context;
     const { start, end } = datasetRange(dataset);
@@ -96,9 +96,10 @@ export class DatasetService implements Service {
     if (droppedCount > 0) trees.amend({ manifestVersion: trees.state.manifestVersion + 1n });
     return droppedCount;
   }
+}
 
-  #checkTerm(term: bigint): void {
-    if (term !== this.#context.leadership.term)
-      throw new RefusedError(Refusal.otherReign, `the reign of term ${term} is over`);
-  }
+/** X4. @throws {@link RefusedError} for the sweep of another reign. */
+export function checkSweepTerm(leadership: Context["leadership"], term: bigint): void {
+  if (term !== leadership.term)
+    throw new RefusedError(Refusal.otherReign, `the reign of term ${term} is over`);
 }

@@ -6,7 +6,7 @@
  * server is deposed: the driver stops permanently.
  */
 import { type Cancel, type Clock, invariant, type Logger } from "@holdfast/environment";
-import { partOfLock } from "@holdfast/item-store";
+import { datasetOfItemLock, partOfLock } from "@holdfast/item-store";
 import {
   covers,
   Invalidate,
@@ -29,6 +29,7 @@ import {
 import { compareBytes, equalBytes, type KeyRange } from "@holdfast/wire-format";
 import { decodeIfValid, type Respond, SESSION_ERRORS_MIN } from "@holdfast/volume";
 import { FullWindows } from "./full-windows.ts";
+import { isSeizure, Seizures } from "./seizures.ts";
 
 /** Most locks in one server's table: about 300 bytes each. */
 export const LOCKS_MAX: number = 1 << 20;
@@ -55,6 +56,8 @@ export interface LockServerOptions {
   onBadPeer(rid: bigint, reason: string): void;
   /** A member asked for a lock, and gets it only when all awaited members have reported or are gone. */
   onAwaited?(): void;
+  /** True if no member may get WRITE for items of this dataset. */
+  isBanned?(dataset: bigint): boolean;
   /** Pauses before a member with a full window is asked again. */
   readonly clock: Clock;
   readonly log: Logger;
@@ -74,6 +77,8 @@ export interface LockServerDriver {
   handleRequest(rid: bigint, body: Uint8Array, respond: Respond): void;
   /** Refuses a member's request as served, if it still waits. */
   dismiss(rid: bigint, range: LockRange): void;
+  /** Runs `work` while no member holds any of these locks, which are in key order. */
+  seize<T>(ranges: readonly LockRange[], work: () => Promise<T>): Promise<T>;
   /** Takes a RECLAIM request of an awaited member. */
   handleReclaim(rid: bigint, body: Uint8Array): ReclaimOutcome;
   /** Names the members that may hold locks from earlier terms. Call it once, even with an empty list: no lock is granted before. */
@@ -86,8 +91,8 @@ export interface LockServerDriver {
   isWanted(rid: bigint): boolean;
   /** The members that recovery still waits for. A member whose report was invalid is listed until it is removed. */
   pendingRecovery(): readonly bigint[];
-  /** Drops pending effects and sends nothing further. */
-  stop(): void;
+  /** Drops pending effects and sends nothing further. Waiting seizures fail with `error`. */
+  stop(error?: unknown): void;
   /** The locks of which members hold parts. */
   splitLocks(): readonly SplitLock[];
   stats(): LockServerCounts;
@@ -108,6 +113,7 @@ class Driver implements LockServerDriver {
   readonly #responds: Map<number, Respond> = new Map();
   readonly #effects: LockServerEffect[] = [];
   readonly #fullWindows: FullWindows;
+  readonly #seizures: Seizures = new Seizures((event) => this.#post(this.#machine.handle(event)));
   #isGateBusy = false;
   #isStopped = false;
   #lastRequest = 0;
@@ -118,6 +124,7 @@ class Driver implements LockServerDriver {
       term: options.term,
       locksMax: options.locksMax ?? LOCKS_MAX,
       partOf: partOfLock,
+      writeRefusal: (rid, range) => (isSeizure(rid) ? undefined : this.#banOn(range)),
     });
     this.#fullWindows = new FullWindows(options.clock, (invalidations) => this.#post(invalidations));
   }
@@ -135,6 +142,11 @@ class Driver implements LockServerDriver {
     this.#responds.set(request, respond);
     this.#post(this.#machine.handle({ type: "request", rid, request, range, mode: message.mode }));
     if (message.mode !== "null" && this.#machine.isRecovering) this.#options.onAwaited?.();
+  }
+
+  seize<T>(ranges: readonly LockRange[], work: () => Promise<T>): Promise<T> {
+    if (this.#machine.isRecovering) this.#options.onAwaited?.();
+    return this.#seizures.run(ranges, work);
   }
 
   handleReclaim(rid: bigint, body: Uint8Array): ReclaimOutcome {
@@ -171,8 +183,9 @@ class Driver implements LockServerDriver {
     return this.#machine.awaited;
   }
 
-  stop(): void {
+  stop(error?: unknown): void {
     this.#isStopped = true;
+    this.#seizures.close(error);
     this.#fullWindows.close();
     this.#effects.length = 0;
     this.#responds.clear();
@@ -190,13 +203,21 @@ class Driver implements LockServerDriver {
     return this.#machine.counts();
   }
 
-  writeLocks(): ReturnType<LockServer["writeLocks"]> {
-    return this.#machine.writeLocks();
+  *writeLocks(): ReturnType<LockServer["writeLocks"]> {
+    for (const lock of this.#machine.writeLocks()) if (!isSeizure(lock.rid)) yield lock;
+  }
+
+  /** X7. A member that only reads may be offered a part, so the refusal of a part must be no error. */
+  #banOn(range: LockRange): number | undefined {
+    const whole = partOfLock(range)?.whole;
+    const dataset = datasetOfItemLock(whole ?? range);
+    if (dataset === undefined || this.#options.isBanned?.(dataset) !== true) return undefined;
+    return whole === undefined ? LOCK_REFUSALS.readOnly : LOCK_REFUSALS.served;
   }
 
   #post(effects: readonly LockServerEffect[]): void {
     if (this.#isStopped || effects.length === 0) return;
-    for (const effect of effects) this.#effects.push(effect);
+    for (const effect of effects) if (!this.#seizures.perform(effect)) this.#effects.push(effect);
     this.#startGate();
   }
 
@@ -225,7 +246,7 @@ class Driver implements LockServerDriver {
         { event: "lock.gate-closed", err: error, term: this.#options.term },
         "the lock server may no longer answer",
       );
-      this.stop();
+      this.stop(error);
     }
     return !this.#isStopped;
   }

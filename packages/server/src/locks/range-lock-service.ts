@@ -32,7 +32,7 @@ export class RangeLockService implements Service {
     return this.#locks.isWanted(rid);
   }
 
-  close(): void {
-    this.#locks.stop();
+  close(error: unknown): void {
+    this.#locks.stop(error);
   }
 }

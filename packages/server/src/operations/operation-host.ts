@@ -18,6 +18,8 @@ export interface OperationHost {
   readonly server: NearServer | undefined;
   /** Resolves when the member has its store and is counted in for `term` (D12). */
   executor(term: bigint): Promise<OperationExecutor>;
+  /** The destruction of a dataset is committed, and its items wait for a sweep. */
+  onDatasetDestroyed?(): void;
   attach(server: NearServer): void;
   detach(server: NearServer): void;
 }

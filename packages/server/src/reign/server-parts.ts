@@ -19,6 +19,7 @@ import {
 import { Membership } from "../membership/membership.ts";
 import { Roster } from "../membership/roster.ts";
 import { Committer } from "../commits/committer.ts";
+import { Datasets } from "../datasets/datasets.ts";
 import { Compactor } from "../manifest/compactor.ts";
 import { Objects } from "../objects/objects.ts";
 import { DeviceWatch } from "./device-watch.ts";
@@ -104,6 +105,7 @@ export class ServerParts {
       compactor: this.compactor,
       roster: this.roster,
       locks: this.locks,
+      datasets: new Datasets(this.locks),
       timing,
       operationHost: options.operationHost,
       sessions,
@@ -167,6 +169,7 @@ export class ServerParts {
       manifestVersion: () => this.committer.committed.manifestVersion,
       onBadPeer: (member, reason) => this.roster.expel(member, reason),
       onAwaited: () => this.roster.requestWaits(),
+      isBanned: (dataset) => this.committer.isBanned(dataset),
       clock,
       log,
     });

@@ -207,6 +207,7 @@ export class ServerRole {
     const { committer, region } = this.#parts;
     await upgradeVolume({ device, committer, leadership: this.#leadership, region, log });
     const members = await this.#parts.committer.read((trees) => trees.members.list());
+    await committer.read((trees) => trees.datasets.bans.load());
     const away = await committer.read((trees) => trees.members.away());
     if (this.#isEnded) return;
     const evicted = this.#parts.membership.open(members, away);

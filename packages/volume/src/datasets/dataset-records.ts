@@ -2,7 +2,17 @@
  * The values of the datasets tree (docs/formats/datasets.md).
  */
 import { DATASET_PART_LENGTH_MAX } from "@holdfast/item-store";
-import { bool, type Format, type Kind, type MessageCodec, message, string, uint, uint53, uint64 } from "@holdfast/wire-format";
+import {
+  bool,
+  type Format,
+  type MessageCodec,
+  message,
+  string,
+  uint,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format";
+import { oneOf } from "./one-of.ts";
 
 /** Characters in the name of a snapshot or a bookmark, and in the tag of a hold. They are ASCII, and part of a key of the tree. */
 export const BASE_NAME_LENGTH_MAX = 160;
@@ -98,16 +108,3 @@ export const BaseRecord: MessageCodec<BaseRecord> = message("BaseRecord", {
 
 /** The formats of the datasets tree. */
 export const DATASET_TREE_FORMATS: readonly Format[] = [DatasetLedger, DatasetRecord, BaseRecord];
-
-/** One of some words, stored as its index. */
-function oneOf<const T extends string>(words: readonly T[]): Kind<T> {
-  return {
-    kind: `oneOf(${words.join(",")})`,
-    pack: (word) => uint.pack(words.indexOf(word)),
-    unpack(data) {
-      const word = words[uint.unpack(data)];
-      if (word === undefined) throw new RangeError(`not one of ${words.join(", ")}`);
-      return word;
-    },
-  };
-}

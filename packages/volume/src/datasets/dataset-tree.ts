@@ -6,12 +6,12 @@
  */
 import type { BTree } from "@holdfast/btree";
 import { utf8 } from "@holdfast/environment";
-import { MAIN_DATASET, MAIN_DATASET_NAME } from "@holdfast/item-store";
+import { MAIN_DATASET, MAIN_DATASET_NAME, writeBanOf } from "@holdfast/item-store";
 import { crc32c } from "@holdfast/wire-format";
 import { BaseTable } from "./base-table.ts";
 import { DatasetLedger, DatasetRecord, NO_PARENT, PLAIN_DATASET } from "./dataset-records.ts";
 import { DatasetSection, type SectionKey, TreeSection } from "./tree-section.ts";
-import { WriteBans, writeBanOf } from "./write-bans.ts";
+import { WriteBans } from "./write-bans.ts";
 
 /** A dataset that exists. */
 export interface NamedDataset extends DatasetRecord {
@@ -22,7 +22,12 @@ export interface NamedDataset extends DatasetRecord {
 /** Where a dataset stands. */
 export type DatasetPlace = Pick<DatasetRecord, "parent" | "part">;
 
-const MAIN: DatasetRecord = { ...PLAIN_DATASET, id: MAIN_DATASET, parent: NO_PARENT, part: MAIN_DATASET_NAME };
+const MAIN: DatasetRecord = {
+  ...PLAIN_DATASET,
+  id: MAIN_DATASET,
+  parent: NO_PARENT,
+  part: MAIN_DATASET_NAME,
+};
 const FIRST_LEDGER: DatasetLedger = { nextDataset: MAIN_DATASET + 1n, nextCreation: 1, namesVersion: 0 };
 
 /** The datasets of a volume, and the other sections of their tree. */

@@ -1,17 +1,7 @@
 /*
  * The datasets that accept no writes, in memory: the lock table cannot wait for the tree. A change counts once it is committed.
  */
-import type { WriteBan } from "@holdfast/item-store";
-import type { DatasetRecord } from "./dataset-records.ts";
 import type { TreeSection } from "./tree-section.ts";
-
-/** Why a dataset accepts no writes; undefined if it does. */
-export function writeBanOf(record: DatasetRecord): WriteBan | undefined {
-  if (record.isRestoring) return "restoring";
-  if (record.isPlaceholder) return "placeholder";
-  if (record.isReceiving) return "receiving";
-  return record.isReadOnly ? "read-only" : undefined;
-}
 
 /** The marks of unwritable datasets. */
 export class WriteBans {

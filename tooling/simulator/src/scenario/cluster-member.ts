@@ -80,7 +80,7 @@ export class MemberCluster implements Cluster {
 
   useWorld(world: ClusterWorld): void {
     this.#world = world;
-    this.#datasets = new DatasetLoad(world);
+    this.#datasets = new DatasetLoad(world, () => this.#judges?.shadow.newest?.image.datasets ?? []);
     this.#lockLoad = new LockLoad(world);
   }
 

@@ -5,8 +5,8 @@
  * without a name has no mark and no item. Each name is created once, so it stands for one dataset.
  */
 import { type Clock, HoldfastError, sleep, utf8 } from "@holdfast/environment";
-import { CATALOG, CatalogEntry, type Dataset, DatasetDestroyedError, userKey } from "@holdfast/item-store";
-import type { Member } from "@holdfast/member";
+import { type Dataset, DatasetDestroyedError, userKey } from "@holdfast/item-store";
+import type { DatasetTreeEntry, Member } from "@holdfast/member";
 import { USUAL_MIB } from "../plan/run-config.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 import type { ClusterWorld } from "./cluster.ts";
@@ -32,6 +32,7 @@ interface Subject {
 /** The datasets of one run. */
 export class DatasetLoad {
   readonly #world: ClusterWorld;
+  readonly #entries: () => readonly DatasetTreeEntry[];
   readonly #random: RandomStream;
   readonly #isOn: boolean;
   readonly #subjects: Subject[] = [];
@@ -39,9 +40,11 @@ export class DatasetLoad {
   #untilMs: number | undefined;
   #nameCount = 0;
 
-  constructor(world: ClusterWorld) {
+  /** @param entries - The datasets tree of the newest commit. */
+  constructor(world: ClusterWorld, entries: () => readonly DatasetTreeEntry[]) {
     const { damage, volume, load } = world.config;
     this.#world = world;
+    this.#entries = entries;
     this.#random = world.random.fork("datasets");
     this.#isOn =
       this.#random.chance(SEED_SHARE) &&
@@ -103,9 +106,11 @@ export class DatasetLoad {
   async #create(member: Member): Promise<void> {
     this.#nameCount += 1;
     const { name } = await member.createDataset(`set-${this.#nameCount}`);
-    const entry = await entryOf(member, name);
-    if (entry === undefined) return this.#world.complain(`the new dataset ${name} is not in the catalog`);
-    this.#subjects.push({ name, id: CatalogEntry.decode(entry).id, keys: [], state: "alive" });
+    const id = (await member.datasetInfos()).find((info) => info.name === name)?.id;
+    if (id === undefined) return this.#world.complain(`the new dataset ${name} is not in the catalog`);
+    if (this.#subjects.some((subject) => subject.id === id))
+      this.#world.complain(`the number of ${name} was given twice`);
+    this.#subjects.push({ name, id, keys: [], state: "alive" });
   }
 
   async #judgeUse(subject: Subject, handle: Dataset): Promise<void> {
@@ -135,17 +140,12 @@ export class DatasetLoad {
 
   async #inspect(member: Member, subject: Subject): Promise<void> {
     const { name, id, state } = subject;
-    if ((await entryOf(member, name)) === undefined) {
-      const mark = Uint8Array.of(1, ...CatalogEntry.encode({ id }).toReversed());
-      if ((await member.store.get(userKey(CATALOG, mark))) !== undefined) return;
+    if (!(await member.datasets()).includes(name)) {
+      if (this.#entries().some((entry) => entry.type === "destroyed" && entry.dataset === id)) return;
       const range = { start: userKey(id, utf8.encode("k")), end: userKey(id, utf8.encode("k~")) };
       for await (const page of member.store.scan(range))
         this.#world.complain(`the sweep of ${name} left ${page.length} items`);
     } else if (state === "destroyed") this.#world.complain(`${name} came back after its destruction`);
     this.#uninspected.delete(subject);
   }
-}
-
-function entryOf(member: Member, name: string): Promise<Uint8Array | undefined> {
-  return member.store.get(userKey(CATALOG, utf8.encode(name)));
 }

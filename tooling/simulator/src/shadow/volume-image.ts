@@ -3,7 +3,7 @@
  */
 import { type QuarantineEntry, quarantineEntry } from "@holdfast/alloc-extent";
 import { type ManifestEntry, decodeManifestEntries } from "@holdfast/compaction";
-import { MemberRecord, VolumeState } from "@holdfast/member";
+import { type DatasetTreeEntry, datasetTreeEntry, MemberRecord, VolumeState } from "@holdfast/member";
 import { type ObjectTreeEntry, objectTreeEntry } from "@holdfast/object-store";
 import type { SegmentRef } from "@holdfast/segment";
 import type { Medium } from "../world/medium.ts";
@@ -23,6 +23,7 @@ export interface VolumeImage {
   readonly nodes: ReadonlySet<bigint>;
   readonly segments: readonly SegmentRef[];
   readonly objects: readonly ObjectTreeEntry[];
+  readonly datasets: readonly DatasetTreeEntry[];
   readonly members: ReadonlyMap<bigint, MemberImage>;
   /** What is in quarantine, by its last owner. */
   readonly quarantine: ReadonlyMap<bigint, readonly BlockRun[]>;
@@ -43,6 +44,7 @@ export class VolumeReader {
   readonly #manifest: MediumTree<ManifestEntry>;
   readonly #quarantine: MediumTree<QuarantineEntry>;
   readonly #objects: MediumTree<ObjectTreeEntry>;
+  readonly #datasets: MediumTree<DatasetTreeEntry>;
   readonly #free: MediumTree<FreeItem>;
 
   constructor(source: { readonly medium: Medium; readonly fsid: bigint }) {
@@ -50,6 +52,7 @@ export class VolumeReader {
     this.#manifest = new MediumTree(source, (key, value) => ({ key, value }));
     this.#quarantine = new MediumTree(source, (key, value) => quarantineEntry({ key, value }));
     this.#objects = new MediumTree(source, objectTreeEntry);
+    this.#datasets = new MediumTree(source, datasetTreeEntry);
     this.#free = new MediumTree(source, freeItem);
   }
 
@@ -65,6 +68,7 @@ export class VolumeReader {
       manifest: this.#manifest.imageOf(state.manifestRoot),
       quarantine: this.#quarantine.imageOf(state.quarantineRoot),
       objects: this.#objects.imageOf(state.objectsRoot),
+      datasets: this.#datasets.imageOf(state.datasetsRoot),
       free: this.#free.imageOf(state.freeRoot),
     };
     const quarantine = new Map<bigint, BlockRun[]>();
@@ -78,6 +82,7 @@ export class VolumeReader {
       nodes: new Set(Object.values(trees).flatMap(({ nodes }) => nodes)),
       segments: decodeManifestEntries(trees.manifest.items),
       objects: trees.objects.items,
+      datasets: trees.datasets.items,
       members: membersOf(trees.members.items),
       quarantine,
     };

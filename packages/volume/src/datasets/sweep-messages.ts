@@ -1,7 +1,7 @@
 /*
  * What a server's own member asks while it removes destroyed datasets (docs/protocols/datasets.md).
  */
-import { type MessageCodec, message, uint, uint64 } from "@holdfast/wire-format";
+import { array, type MessageCodec, message, uint, uint64 } from "@holdfast/wire-format";
 
 /** Asks whether the server of this term still reigns. It answers when its recovery is over. */
 export interface ConfirmReignRequest {
@@ -34,4 +34,28 @@ export interface DropSegmentsReply {
 /** Codec of that answer. */
 export const DropSegmentsReply: MessageCodec<DropSegmentsReply> = message("DropSegmentsReply", {
   busyCount: uint,
+});
+
+/** Destroyed datasets in one answer. */
+export const DESTROYED_PER_MESSAGE = 256;
+
+/** The next datasets to sweep, in this order. */
+export interface DestroyedReply {
+  readonly datasets: readonly bigint[];
+}
+
+/** Codec of that list. */
+export const DestroyedReply: MessageCodec<DestroyedReply> = message("DestroyedReply", {
+  datasets: array(uint64, DESTROYED_PER_MESSAGE),
+});
+
+/** Where a destroyed dataset still has items. */
+export interface RemainsReply {
+  /** The first bytes of their user keys. */
+  readonly firstBytes: readonly number[];
+}
+
+/** Codec of that answer. */
+export const RemainsReply: MessageCodec<RemainsReply> = message("RemainsReply", {
+  firstBytes: array(uint, 256),
 });

@@ -1,0 +1,51 @@
+/*
+ * Errors of calls that the state of a dataset forbids.
+ */
+import { HoldfastError } from "@holdfast/environment";
+import type { DatasetInfo, WriteBan } from "./dataset-info.ts";
+
+const BANS: Readonly<Record<WriteBan, string>> = {
+  "read-only": "is read-only: clear that property to write to it",
+  placeholder: "is a placeholder: promote it to write to it",
+  receiving: "is a replica, and read-only: promote it to write to it",
+  restoring: "is read-only until its rollback or clone has ended",
+};
+
+/** Why a dataset accepts no writes; undefined if it does. */
+export function writeBanOf(
+  dataset: Pick<DatasetInfo, "isReadOnly" | "isPlaceholder" | "isReceiving" | "isRestoring">,
+): WriteBan | undefined {
+  if (dataset.isRestoring) return "restoring";
+  if (dataset.isPlaceholder) return "placeholder";
+  if (dataset.isReceiving) return "receiving";
+  return dataset.isReadOnly ? "read-only" : undefined;
+}
+
+/** A write to a dataset that accepts none. Nothing of the call was written. */
+export class DatasetReadOnlyError extends HoldfastError<
+  "ERR_HOLDFAST_DATASET_READ_ONLY",
+  { readonly dataset: string; readonly reason: WriteBan }
+> {
+  constructor(dataset: string, reason: WriteBan) {
+    super(
+      "ERR_HOLDFAST_DATASET_READ_ONLY",
+      reason === "restoring" ? "retry" : "conflict",
+      `the dataset "${dataset}" ${BANS[reason]}`,
+      { dataset, reason },
+    );
+  }
+}
+
+/** Codes of {@link DatasetStateError}. */
+export type DatasetStateCode =
+  | "ERR_HOLDFAST_DATASET_NOT_EMPTY"
+  | "ERR_HOLDFAST_DATASET_HELD"
+  | "ERR_HOLDFAST_DATASET_LIMIT";
+
+/** A dataset cannot be changed or destroyed as it is. Nothing was changed. */
+export class DatasetStateError extends HoldfastError<DatasetStateCode, { readonly dataset: string }> {
+  /** @param predicate - The rest of a sentence about the dataset. */
+  constructor(code: DatasetStateCode, dataset: string, predicate: string) {
+    super(code, "conflict", `the dataset "${dataset}" ${predicate}`, { dataset });
+  }
+}

@@ -1,0 +1,83 @@
+/*
+ * The catalog of format 1: items of dataset 0 that map names to numbers (docs/protocols/datasets.md).
+ *
+ * A volume's catalog is read until it is carried over to the datasets tree. Only a store without a server still writes one.
+ */
+import { utf8 } from "@holdfast/environment";
+import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
+import { Dataset, DatasetError, type DatasetStore } from "./dataset.ts";
+import type { CreateDatasetOptions, DatasetInfo, DatasetInfosOptions } from "./dataset-info.ts";
+import { MAIN_DATASET, MAIN_DATASET_NAME } from "./dataset-names.ts";
+import type { DatasetDirectory } from "./directory.ts";
+
+/** Number of the catalog. */
+export const CATALOG = 0n;
+
+/** What the catalog keeps of a dataset. */
+export interface CatalogEntry {
+  /** Number of the dataset, never given twice. */
+  readonly id: bigint;
+}
+
+/** Layout of a catalog entry. */
+export const CatalogEntry: StructCodec<CatalogEntry> = struct("CatalogEntry", { id: u64 });
+
+/** Holds the next number. Names are printable, so none has this key. */
+const NEXT_KEY = Uint8Array.of(0);
+
+/** Bounds around all names; "{" follows "z". */
+const ALL_NAMES = { from: "0", to: "{" };
+
+/** The catalog in the items of one store. */
+export class ItemCatalog implements DatasetDirectory {
+  readonly #items: Dataset;
+
+  constructor(store: DatasetStore) {
+    this.#items = new Dataset(store, "", CATALOG);
+  }
+
+  async find(which: string | bigint, signal: AbortSignal | undefined): Promise<DatasetInfo | undefined> {
+    if (typeof which === "bigint") return (await this.list({ signal })).find(({ id }) => id === which);
+    if (which === MAIN_DATASET_NAME) return infoOf(which, MAIN_DATASET);
+    const entry = await this.#items.get(which, signal);
+    return entry && infoOf(which, CatalogEntry.decode(entry).id);
+  }
+
+  async list({ under, signal }: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
+    const infos = [infoOf(MAIN_DATASET_NAME, MAIN_DATASET)];
+    for await (const { key, value } of this.#items.scan({ ...ALL_NAMES, ...(signal && { signal }) }))
+      infos.push(infoOf(utf8.decode(key), CatalogEntry.decode(value).id));
+    return infos.filter(({ name }) => under === undefined || name === under);
+  }
+
+  /** The first number that was never given. */
+  async nextNumber(): Promise<bigint> {
+    return numberIn(await this.#items.get(NEXT_KEY));
+  }
+
+  async create(name: string, { properties, signal }: CreateDatasetOptions): Promise<bigint> {
+    if (name.includes("/") || properties !== undefined)
+      throw new RangeError("nested datasets and properties need the store of a member");
+    return await this.#items.transaction(async (transaction) => {
+      if ((await transaction.get(name)) !== undefined)
+        throw new DatasetError("ERR_HOLDFAST_DATASET_EXISTS", name);
+      const id = numberIn(await transaction.get(NEXT_KEY));
+      transaction.put(NEXT_KEY, CatalogEntry.encode({ id: id + 1n }));
+      transaction.put(name, CatalogEntry.encode({ id }));
+      return id;
+    }, signal);
+  }
+
+  editor(): never {
+    throw new TypeError("changing a dataset needs the store of a member");
+  }
+}
+
+function numberIn(next: Uint8Array | undefined): bigint {
+  return next === undefined ? MAIN_DATASET + 1n : CatalogEntry.decode(next).id;
+}
+
+function infoOf(name: string, id: bigint): DatasetInfo {
+  const flags = { isReadOnly: false, isPlaceholder: false, isReceiving: false, isRestoring: false };
+  return { name, id, createdMs: 0, ...flags, nextId: 1n, user: {} };
+}

@@ -1,0 +1,161 @@
+import { MIB } from "@holdfast/environment";
+import { datasetRange } from "@holdfast/item-store";
+import { expect, test } from "vitest";
+import { Catalog, type Member, readSuper, VOLUME_FORMAT_HASH, VolumeAtRest } from "../../src/index.ts";
+import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
+
+const PARENTS = { parents: true };
+const problem = (code: string, dataset: string): object => ({
+  code: `ERR_HOLDFAST_DATASET_${code}`,
+  facts: { dataset },
+});
+
+async function stage(): Promise<{
+  world: MemberWorld;
+  server: TestMember;
+  user: TestMember;
+  member: Member;
+}> {
+  const world = await MemberWorld.format({ sizeBytes: 16 * MIB });
+  const [server, user] = [await world.open(), await world.open()];
+  return { world, server, user, member: user.member };
+}
+
+function sweptCount({ host }: TestMember): number {
+  return host.events.filter((event) => event === "dataset.swept").length;
+}
+
+test("a nested dataset needs its parent, and is listed directly behind it", async () => {
+  const { world, member } = await stage();
+
+  await expect(world.finish(member.createDataset("a/b"))).rejects.toMatchObject(problem("UNKNOWN", "a"));
+  for (const name of ["a-b", "a/b/main", "main/x"]) await world.finish(member.createDataset(name, PARENTS));
+
+  expect(await world.finish(member.datasets())).toEqual(["a", "a/b", "a/b/main", "a-b", "main", "main/x"]);
+  expect(await world.finish(member.datasetInfos({ under: "a/b" }))).toMatchObject([
+    { name: "a/b" },
+    { name: "a/b/main" },
+  ]);
+  await expect(world.finish(member.datasetInfos({ under: "b" }))).rejects.toMatchObject(
+    problem("UNKNOWN", "b"),
+  );
+  for (const name of ["/a", "a/", "a//b", "a/../b", `${"a/".repeat(32)}a`])
+    await expect(member.createDataset(name, PARENTS)).rejects.toThrow(RangeError);
+});
+
+test("a rename takes the children along, unless one would get a name that is too long", async () => {
+  const { world, member } = await stage();
+  const tail = "/c".repeat(30);
+  const deep = await world.finish(member.createDataset(`a${tail}`, PARENTS));
+
+  await world.finish(member.renameDataset("a", "x/y", PARENTS));
+
+  expect(await world.finish(deep.info())).toMatchObject({ name: `x/y${tail}` });
+  await expect(member.renameDataset("x", "x/y/z")).rejects.toThrow("below itself");
+  await expect(world.finish(member.renameDataset("x", "w/x", PARENTS))).rejects.toMatchObject(
+    problem("LIMIT", `x/y${tail}`),
+  );
+  await expect(world.finish(member.dataset("w"))).rejects.toMatchObject(problem("UNKNOWN", "w"));
+});
+
+test("X5: children are destroyed only on request, also read-only ones, and their numbers do not come back", async () => {
+  const { world, server, member } = await stage();
+  const child = await world.finish(member.createDataset("a/b/c", PARENTS));
+  const keys = [Uint8Array.of(0), "k", new Uint8Array(40).fill(255)];
+  const main = await member.dataset();
+  await world.finish(
+    member.batch([main, child].flatMap((dataset) => keys.map((key) => ({ dataset, key, value: "1" })))),
+  );
+  await world.finish(child.setProperties({ isReadOnly: true, user: { note: "x" } }));
+  const { id } = await world.finish(child.info());
+
+  await expect(world.finish(member.destroyDataset("a"))).rejects.toMatchObject(problem("NOT_EMPTY", "a"));
+  await world.finish(server.member.destroyDataset("a", { recursive: true }));
+
+  const calls = [
+    child.get("k"),
+    child.info(),
+    child.allocateIds(1),
+    child.promote(),
+    child.setProperties({}),
+  ];
+  expect(await world.finish(Promise.allSettled(calls))).toMatchObject(
+    calls.map(() => ({ reason: problem("DESTROYED", "a/b/c") })),
+  );
+  await world.until(() => sweptCount(server) === 3);
+  expect((await world.finish(member.store.scan(datasetRange(id)).next())).done).toBe(true);
+  expect((await world.finish(main.getMany(keys))).map(textOf)).toEqual(["1", "1", "1"]);
+  await world.finish(member.createDataset("a"));
+  expect(await world.finish(member.datasetInfos({ under: "a" }))).toMatchObject([{ id: id + 1n }]);
+});
+
+test("X1: a child that is made while a destruction waits ends with its parent", async () => {
+  const { world, server, member } = await stage();
+  const silent = await world.open();
+  await world.finish(silent.member.createDataset("a").then((dataset) => dataset.get("k")));
+  silent.host.kill();
+  const destroyed = server.member.destroyDataset("a", { recursive: true });
+  await world.clock.advance(20);
+  const late = await world.finish(member.createDataset("a/late"));
+  await world.finish(late.put("k", "1"));
+
+  await world.finish(destroyed);
+
+  await expect(world.finish(late.put("k", "2"))).rejects.toMatchObject(problem("DESTROYED", "a/late"));
+});
+
+test.each<[string, (member: Member) => Promise<unknown>, string[]]>([
+  ["creation", (member) => member.createDataset("b"), ["a", "b", "main"]],
+  ["rename", (member) => member.renameDataset("a", "b"), ["b", "main"]],
+  ["destruction", (member) => member.destroyDataset("a"), ["main"]],
+])("a %s whose server dies before its answer succeeds", async (_, change, names) => {
+  const { world, server, member } = await stage();
+  await world.finish(member.createDataset("a"));
+  server.host.onLog = ({ facts }) => {
+    if (facts.event === "commit.recorded") server.host.kill();
+  };
+
+  await world.finish(change(member));
+
+  expect(server.host.isDead).toBe(true);
+  expect(await world.finish(member.datasets())).toEqual(names);
+});
+
+test("more datasets than one page holds are listed, also at rest", async () => {
+  const { world, server, user, member } = await stage();
+  const names = Array.from({ length: 1100 }, (_, index) => `t/${1000 + index}`);
+  await world.finish(Promise.all(names.map((name) => member.createDataset(name, PARENTS))));
+  await world.finish(member.dataset("t/2000").then((dataset) => dataset.put("k", "1")));
+
+  expect((await world.finish(member.datasetInfos({ under: "t" }))).map(({ name }) => name)).toEqual([
+    "t",
+    ...names,
+  ]);
+  await world.close(user, server);
+  const { superBlock } = await readSuper(world.device, VOLUME_FORMAT_HASH);
+  const rest = await world.finish(VolumeAtRest.find(superBlock, world));
+  if (rest === undefined) throw new Error("the volume is not at rest");
+  expect(await world.finish(rest.datasets())).toEqual(["main", "t", ...names]);
+  const dataset = await world.finish(rest.dataset("t/2000"));
+  expect(textOf(await world.finish(dataset.get("k")))).toBe("1");
+  await expect(dataset.allocateIds(1)).rejects.toMatchObject({ code: "ERR_HOLDFAST_READ_ONLY" });
+});
+
+test("a catalog that a program makes over a member's store has the volume's datasets", async () => {
+  const { world, member } = await stage();
+
+  await world.finish(new Catalog(member.store).create("own", new AbortController().signal));
+
+  expect(await world.finish(member.datasets())).toEqual(["main", "own"]);
+});
+
+test("statfs agrees with the status", async () => {
+  const { world, member } = await stage();
+
+  const { availableBlocks, ...sizes } = await world.finish(member.statfs());
+
+  const { totalBlocks, freeBlocks, reservedBlocks } = await world.finish(member.status());
+  expect(sizes).toEqual({ blockBytes: 4096, totalBlocks, freeBlocks });
+  expect(availableBlocks).toBeLessThanOrEqual(freeBlocks - reservedBlocks);
+  expect(availableBlocks).toBeGreaterThan((freeBlocks - reservedBlocks) / 2n);
+});

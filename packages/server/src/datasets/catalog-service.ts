@@ -1,0 +1,195 @@
+/*
+ * Answers the members' questions about datasets, and commits their changes (docs/protocols/datasets.md).
+ */
+import { BLOCK_BYTES } from "@holdfast/environment";
+import { gateLockOf } from "@holdfast/item-store";
+import {
+  AllocateIdsRequest,
+  CarryOverRequest,
+  CreateDatasetRequest,
+  DatasetCommand,
+  DatasetOutcome,
+  DatasetPage,
+  type DatasetTree,
+  DestroyDatasetRequest,
+  EMPTY_BODY,
+  FindDatasetRequest,
+  findPage,
+  ListDatasetsRequest,
+  listPage,
+  type Operation,
+  PromoteRequest,
+  RenameDatasetRequest,
+  SetPropertiesRequest,
+  VolumeStatfs,
+} from "@holdfast/volume";
+import type { MessageCodec } from "@holdfast/wire-format";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import type { Handler, Service, ServiceContext } from "../service.ts";
+import { withSpace } from "../space/with-space.ts";
+import { carryOver, checkCarriedOver } from "./carry-over.ts";
+import { createDataset, doomedBy, renameDataset } from "./naming.ts";
+import { Objection } from "./objection.ts";
+import { occupiedRanges } from "./occupied-ranges.ts";
+import { allocateIds, livingDataset, promote, setProperties } from "./properties.ts";
+
+/** Undoes a destruction that has found a dataset whose gate is not shut. */
+const GATE_OPEN = new Error("the destruction needs further gates");
+
+/** Times that a destruction shuts gates, while members keep creating and using datasets in its subtree. */
+const DESTROY_ATTEMPTS_MAX = 16;
+
+/** The datasets tree at one server. */
+export class CatalogService implements Service {
+  readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
+    [DatasetCommand.find, this.#question(FindDatasetRequest, findPage)],
+    [DatasetCommand.list, this.#question(ListDatasetsRequest, listPage)],
+    [DatasetCommand.create, this.#change(CreateDatasetRequest, (...call) => this.#create(...call))],
+    [DatasetCommand.rename, this.#change(RenameDatasetRequest, (...call) => this.#rename(...call))],
+    [DatasetCommand.destroy, this.#change(DestroyDatasetRequest, (...call) => this.#destroy(...call))],
+    [
+      DatasetCommand.setProperties,
+      this.#change(SetPropertiesRequest, (...call) => this.#setProperties(...call)),
+    ],
+    [DatasetCommand.promote, this.#change(PromoteRequest, (...call) => this.#promote(...call))],
+    [DatasetCommand.allocateIds, this.#change(AllocateIdsRequest, (...call) => this.#allocateIds(...call))],
+    [DatasetCommand.carryOver, (_rid, body) => this.#carryOver(CarryOverRequest.decode(body))],
+    [DatasetCommand.statfs, () => this.#statfs()],
+  ]);
+  readonly #context: ServiceContext;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  #question<R>(
+    codec: MessageCodec<R>,
+    look: (tree: DatasetTree, request: R) => Promise<DatasetPage>,
+  ): Handler {
+    return async (_rid, body) => {
+      const [request, { committer }] = [codec.decode(body), this.#context];
+      checkCarriedOver(committer.committed);
+      return DatasetPage.encode(await committer.readCommitted(({ datasets }) => look(datasets, request)));
+    };
+  }
+
+  #change<R extends Operation>(
+    codec: MessageCodec<R>,
+    make: (rid: bigint, request: R) => Promise<Uint8Array>,
+  ): Handler {
+    return async (rid, body) => {
+      const [request, { committer, compactor }] = [codec.decode(body), this.#context];
+      checkCarriedOver(committer.committed);
+      try {
+        return await withSpace(compactor, false, () => make(rid, request));
+      } catch (error) {
+        if (!(error instanceof Objection)) throw error;
+        // An objection may rest on uncommitted changes, on the tree of a deposed server, or on this very operation at a former one.
+        const known = await committer.readCommitted(({ members }) => members.result(rid, request.operation));
+        return known ?? DatasetOutcome.encode({ value: 0n, problem: error.problem, name: error.dataset });
+      }
+    };
+  }
+
+  #once(
+    rid: bigint,
+    operation: Operation,
+    apply: (trees: VolumeTrees) => Promise<bigint | void>,
+  ): Promise<Uint8Array> {
+    return this.#context.operations.once(rid, operation, async (trees) => done((await apply(trees)) ?? 0n));
+  }
+
+  #create(rid: bigint, request: CreateDatasetRequest): Promise<Uint8Array> {
+    return this.#once(rid, request, async (trees) => {
+      const dataset = await createDataset(trees, request.name, { ...request, createdMs: this.#wallMs() });
+      await setProperties(trees, dataset, request);
+      return dataset.id;
+    });
+  }
+
+  #rename(rid: bigint, request: RenameDatasetRequest): Promise<Uint8Array> {
+    return this.#once(rid, request, (trees) =>
+      renameDataset(trees, { ...request, createdMs: this.#wallMs() }),
+    );
+  }
+
+  async #destroy(rid: bigint, request: DestroyDatasetRequest): Promise<Uint8Array> {
+    const { committer, locks, operationHost } = this.#context;
+    for (let attempt = 1; attempt <= DESTROY_ATTEMPTS_MAX; attempt += 1) {
+      const { ids } = await committer.read(({ datasets }) => doomedBy(datasets, request));
+      const shut = new Set(ids);
+      const commit = async (): Promise<Uint8Array> => {
+        if (request.isRehearsal) return done(0n);
+        const outcome = await this.#once(rid, request, async ({ datasets }) => {
+          const doomed = await doomedBy(datasets, request);
+          if (doomed.ids.some((id) => !shut.has(id))) throw GATE_OPEN;
+          await datasets.destroy(doomed.top);
+        });
+        operationHost?.onDatasetDestroyed?.();
+        return outcome;
+      };
+      try {
+        return await locks.seize(ids.map(gateLockOf), commit);
+      } catch (error) {
+        if (error !== GATE_OPEN) throw error;
+      }
+    }
+    throw new Objection("growing", request.name);
+  }
+
+  async #setProperties(rid: bigint, request: SetPropertiesRequest): Promise<Uint8Array> {
+    const { datasets } = this.#context;
+    const { id, isReadOnly, isPlaceholder, isRehearsal } = request;
+    const commit = async (): Promise<Uint8Array> => {
+      if (isRehearsal) return done(0n);
+      const hasItems = isPlaceholder === true && (await occupiedRanges(this.#context, id, 1)).length > 0;
+      return await this.#once(rid, request, async (trees) => {
+        const dataset = await livingDataset(trees.datasets, request);
+        // Replication replaces a placeholder without asking.
+        if (isPlaceholder === true && (hasItems || (await trees.datasets.bases.of(id)).length > 0))
+          throw new Objection("used", dataset.name);
+        await setProperties(trees, dataset, request);
+      });
+    };
+    const outcome = await (isReadOnly === true || isPlaceholder === true
+      ? datasets.bar(id, commit)
+      : commit());
+    if (isPlaceholder === false) datasets.onPromoted();
+    return outcome;
+  }
+
+  async #promote(rid: bigint, request: PromoteRequest): Promise<Uint8Array> {
+    const outcome = await this.#once(rid, request, ({ datasets }) => promote(datasets, request));
+    this.#context.datasets.onPromoted();
+    return outcome;
+  }
+
+  #allocateIds(rid: bigint, request: AllocateIdsRequest): Promise<Uint8Array> {
+    return this.#once(rid, request, ({ datasets }) => allocateIds(datasets, request));
+  }
+
+  async #carryOver(request: CarryOverRequest): Promise<Uint8Array> {
+    await this.#context.committer.mutate((trees) => carryOver(trees, request));
+    return EMPTY_BODY;
+  }
+
+  #statfs(): Promise<Uint8Array> {
+    const { committer, sizes } = this.#context;
+    return committer.readCommitted(async ({ free, dataBlocks }) =>
+      VolumeStatfs.encode({
+        blockBytes: BLOCK_BYTES,
+        totalBlocks: BigInt(dataBlocks),
+        freeBlocks: BigInt(free.freeBlocks),
+        availableBlocks: BigInt(Math.max(0, (await free.wholeBlocks()) - sizes.kept.data)),
+      }),
+    );
+  }
+
+  #wallMs(): number {
+    return Math.max(0, Math.floor(this.#context.clock.wallMs()));
+  }
+}
+
+function done(value: bigint): Uint8Array {
+  return DatasetOutcome.encode({ value, problem: undefined, name: "" });
+}

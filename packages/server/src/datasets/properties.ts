@@ -1,0 +1,70 @@
+/*
+ * The rules for the properties and the ids of a dataset. Each function runs inside one change, and throws an {@link Objection}.
+ */
+import { utf8 } from "@holdfast/environment";
+import { type OpenedDataset, USER_PROPERTIES_MAX, writeBanOf } from "@holdfast/item-store";
+import {
+  type AllocateIdsRequest,
+  type DatasetTree,
+  type NamedDataset,
+  type PropertyChanges,
+  userPropertiesOf,
+} from "@holdfast/volume";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import { checkRoomToGrow } from "./naming.ts";
+import { Objection } from "./objection.ts";
+
+/** Ids stay below this, so they fit signed columns of 64 bits. */
+const IDS_END = 1n << 63n;
+
+/** X8: a promoted replica skips the ids that its source may have given since the last transfer. */
+const PROMOTION_GAP = 1n << 48n;
+
+/** The dataset of a handle. */
+export async function livingDataset(tree: DatasetTree, { id, name }: OpenedDataset): Promise<NamedDataset> {
+  const dataset = await tree.get(id);
+  if (dataset === undefined) throw new Objection("destroyed", name);
+  return dataset;
+}
+
+/** Changes properties. */
+export async function setProperties(
+  trees: VolumeTrees,
+  dataset: NamedDataset,
+  changes: PropertyChanges,
+): Promise<void> {
+  const { datasets } = trees;
+  const { isReadOnly = dataset.isReadOnly, isPlaceholder = dataset.isPlaceholder, user } = changes;
+  await datasets.put({ ...dataset, isReadOnly, isPlaceholder });
+  for (const { name, value } of user) {
+    if (value === undefined) await datasets.properties.delete([dataset.id, name]);
+    else await datasets.properties.put([dataset.id, name], utf8.encode(value));
+  }
+  if (user.every(({ value }) => value === undefined)) return;
+  if ((await userPropertiesOf(datasets, dataset.id)).length > USER_PROPERTIES_MAX)
+    throw new Objection("many-properties", dataset.name);
+  await checkRoomToGrow(trees, "properties");
+}
+
+/** Makes a replica or a placeholder an ordinary dataset. */
+export async function promote(tree: DatasetTree, opened: OpenedDataset): Promise<void> {
+  const dataset = await livingDataset(tree, opened);
+  const nextId = dataset.nextId + (dataset.isReceiving ? PROMOTION_GAP : 0n);
+  await tree.put({
+    ...dataset,
+    isReceiving: false,
+    isPlaceholder: false,
+    nextId: nextId < IDS_END ? nextId : IDS_END,
+  });
+}
+
+/** Takes ids, and gives the first. A replica has none to give: its source gives the same ones. */
+export async function allocateIds(tree: DatasetTree, request: AllocateIdsRequest): Promise<bigint> {
+  const dataset = await livingDataset(tree, request);
+  const ban = writeBanOf(dataset);
+  if (ban !== undefined) throw new Objection(ban, dataset.name);
+  const nextId = dataset.nextId + BigInt(request.count);
+  if (nextId > IDS_END) throw new Objection("no-ids", dataset.name);
+  await tree.put({ ...dataset, nextId });
+  return dataset.nextId;
+}
