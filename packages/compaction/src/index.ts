@@ -40,3 +40,5 @@ export { Acceptance, type RunRecord, decodeRunEntries, isRunEntry } from "./runs
 export type { RunChange } from "./runs/run-table.ts";
 export { type Sinking, planSinking } from "./runs/sinking.ts";
 export { WaitingFlushes } from "./runs/waiting-flushes.ts";
+export { ASIDE_LEVEL, datasetOf, groupCutOf, leastCutOf } from "./versions/aside.ts";
+export type { Group, Groups } from "./versions/groups.ts";

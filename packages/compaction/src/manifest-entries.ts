@@ -7,11 +7,14 @@
  *
  * Two whole keys and a third as the tree's key would not fit into a node. So places rise with keys, but not strictly: segments of one place
  * stand in the order of their ids, and readers sort them.
+ *
+ * A segment that was set aside has its id and its order in place of the first key. So the many small outputs of one merge share leaves.
  */
 import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree";
 import { SegmentRef } from "@holdfast/segment";
 import { KEY_BYTES, type Key, equalBytes } from "@holdfast/wire-format";
 import { ManifestError } from "./errors.ts";
+import { ASIDE_LEVEL } from "./versions/aside.ts";
 
 const ID_BYTES = 8;
 
@@ -30,7 +33,7 @@ export interface ManifestEntry {
 
 /** The key under which a segment stands in the tree. */
 export function manifestKey(ref: SegmentRef): Uint8Array {
-  const key = placeBound(ref.level, ref.first, 0);
+  const key = placeBound(ref.level, ref.level === ASIDE_LEVEL ? asidePlace(ref) : ref.first, 0);
   new DataView(key.buffer).setBigUint64(key.length - ID_BYTES, ref.id);
   return key;
 }
@@ -92,6 +95,13 @@ export async function segmentsOf(entries: AsyncIterable<ManifestEntry>): Promise
     parts.push(entry);
   }
   return refs.concat(decodeManifestEntries(parts));
+}
+
+function asidePlace({ id, order }: SegmentRef): Key {
+  const view = new DataView(new ArrayBuffer(KEY_BYTES));
+  view.setBigUint64(0, id);
+  view.setBigUint64(ID_BYTES, order);
+  return new Uint8Array(view.buffer);
 }
 
 function isLaterPart({ length }: Uint8Array): boolean {

@@ -12,6 +12,8 @@ import { ManifestError } from "./errors.ts";
 import { Level } from "./level.ts";
 import { LevelZero, type Positions } from "./level-zero.ts";
 import { type RunChange, RunTable } from "./runs/run-table.ts";
+import { ASIDE_LEVEL } from "./versions/aside.ts";
+import { Groups } from "./versions/groups.ts";
 
 /** Levels that exist: 0 … 7. */
 export const LEVELS_MAX = 8;
@@ -28,12 +30,19 @@ export interface ManifestChange {
 export class ManifestView {
   /** The view of a store without segments. */
   static readonly EMPTY: ManifestView = new ManifestView([]);
+  /** The segments that only snapshots read. They are on no level, and count in no other figure of the view. */
+  readonly groups: Groups;
   readonly #levels: readonly Level[];
   #levelZero: LevelZero | undefined;
   readonly #runs: RunTable;
   #listed: readonly (readonly SegmentRef[])[] | undefined;
 
-  private constructor(levels: readonly Level[], runs: RunTable = RunTable.EMPTY) {
+  private constructor(
+    levels: readonly Level[],
+    runs: RunTable = RunTable.EMPTY,
+    groups: Groups = Groups.EMPTY,
+  ) {
+    this.groups = groups;
     this.#runs = runs;
     this.#levels = levels.slice(0, levels.findLastIndex(({ length }) => length > 0) + 1);
   }
@@ -45,7 +54,8 @@ export class ManifestView {
    */
   static of(refs: Iterable<SegmentRef>): ManifestView {
     const levels: SegmentRef[][] = [];
-    for (const ref of refs) {
+    const all = [...refs];
+    for (const ref of all.filter(isLive)) {
       checkLevel(ref);
       while (levels.length <= ref.level) levels.push([]);
       (levels[ref.level] as SegmentRef[]).push(ref);
@@ -54,7 +64,12 @@ export class ManifestView {
       level.sort(comparePlace);
       if (number > 0) checkDisjoint(level);
     });
-    return new ManifestView(levels.map((level) => Level.of(level)));
+    const groups = Groups.EMPTY.changed({ removed: [], added: all.filter(isAside) });
+    return new ManifestView(
+      levels.map((level) => Level.of(level)),
+      RunTable.EMPTY,
+      groups,
+    );
   }
 
   /** Segments by level, down to the deepest in use: level 0 newest first, others by key. The first use takes O(n); {@link level} does not. */
@@ -109,6 +124,7 @@ export class ManifestView {
 
   /** True if this segment is in it, on the level that it names. */
   has(ref: SegmentRef): boolean {
+    if (isAside(ref)) return this.groups.has(ref);
     const level = this.level(ref.level);
     return level.get(positionOf(ref, level))?.id === ref.id;
   }
@@ -181,10 +197,14 @@ export class ManifestView {
   changed(change: ManifestChange): ManifestView {
     const ofRuns = change.runs && this.#runs.changed(change.runs);
     const runs = ofRuns?.table ?? this.#runs;
-    const removed = change.removed.concat(ofRuns?.left ?? []);
-    const added = change.added.concat(ofRuns?.entered ?? []);
+    const groups = this.groups.changed({
+      removed: change.removed.filter(isAside),
+      added: change.added.filter(isAside),
+    });
+    const removed = change.removed.filter(isLive).concat(ofRuns?.left ?? []);
+    const added = change.added.filter(isLive).concat(ofRuns?.entered ?? []);
     if (this.#levels.length === 0 && removed.length === 0)
-      return new ManifestView(ManifestView.of(added).#levels, runs);
+      return new ManifestView(ManifestView.of(added).#levels, runs, groups);
     const levels = Array.from({ length: LEVELS_MAX }, (_, number) => this.level(number));
     for (const ref of removed) {
       const level = levels[ref.level] ?? Level.EMPTY;
@@ -204,12 +224,13 @@ export class ManifestView {
       if (ref.level > 0) checkDisjoint(longer.slice(index - 1, index + 2));
       levels[ref.level] = longer;
     }
-    return new ManifestView(levels, runs);
+    return new ManifestView(levels, runs, groups);
   }
 
   /** The view without the segments of these ids and with others added. It takes O(n), unlike {@link changed}. */
   replace(removedIds: ReadonlySet<bigint>, added: readonly SegmentRef[]): ManifestView {
-    return this.changed({ removed: this.levels.flat().filter(({ id }) => removedIds.has(id)), added });
+    const all = [...this.levels.flat(), ...this.groups.segments()];
+    return this.changed({ removed: all.filter(({ id }) => removedIds.has(id)), added });
   }
 }
 
@@ -242,6 +263,14 @@ export function compareFirst(a: SegmentRef, b: SegmentRef): number {
 export function compareAge(a: SegmentRef, b: SegmentRef): number {
   if (a.order !== b.order) return a.order > b.order ? -1 : 1;
   return compareFirst(a, b);
+}
+
+function isAside({ level }: SegmentRef): boolean {
+  return level === ASIDE_LEVEL;
+}
+
+function isLive(ref: SegmentRef): boolean {
+  return !isAside(ref);
 }
 
 function checkDisjoint(sorted: readonly SegmentRef[]): void {

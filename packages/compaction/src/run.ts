@@ -99,7 +99,7 @@ async function mergeJob(job: CompactionJob, ports: CompactionPorts): Promise<rea
   const pace = new Pace(ports);
   try {
     pace.check();
-    const merged = mergeCursors(inputsOf(job, ports), { dropTombstones: false });
+    const merged = mergeCursors(inputsOf(job, ports), { dropTombstones: false, isByAge: true });
     const newer = new NewerKeys(job, ports);
     for (;;) {
       const hasItem = merged.nextSync() ?? (await merged.next());

@@ -61,7 +61,7 @@ export class ItemsAtRest {
   async *scan(range: KeyRange, options: ScanOptions = {}): AsyncGenerator<readonly ScanItem[]> {
     const { isReverse = false, limit = Infinity, pageItemsMax = Infinity, signal } = options;
     const cursors = this.#segments.cursors(this.#options.manifest.view, { range, isReverse });
-    const cursor = mergeCursors(cursors, { dropTombstones: true, isReverse });
+    const cursor = mergeCursors(cursors, { dropTombstones: true, isReverse, isByAge: true });
     for (let missing = limit; missing > 0;) {
       checkLive(signal, "the scan");
       const page = await this.#confirmed(() => readPage(cursor, Math.min(missing, pageItemsMax)));

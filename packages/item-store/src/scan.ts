@@ -175,7 +175,7 @@ function capture(sources: ScanSources, range: KeyRange, isReverse: boolean): Pos
     isReverse,
     reached: (ref) => sources.renewal.walked([ref]),
   });
-  return mergeCursors([...tables, ...segments], { dropTombstones: true, isReverse });
+  return mergeCursors([...tables, ...segments], { dropTombstones: true, isReverse, isByAge: true });
 }
 
 /** The next page of a cursor that leaves deletions out. */

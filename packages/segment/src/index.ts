@@ -27,7 +27,13 @@ export {
   leastSegmentBlocks,
 } from "./format.ts";
 export { KeyProbe, compareKeysAt, compareTailsAt } from "./key-probe.ts";
-export { type MergeOptions, type OpenCursor, concatenateCursors, mergeCursors } from "./merge.ts";
+export {
+  type MergeOptions,
+  type MergedCursor,
+  type OpenCursor,
+  concatenateCursors,
+  mergeCursors,
+} from "./merge.ts";
 export { type Located, type SegmentItem, SegmentReader } from "./reader.ts";
 export type { SegmentCuts } from "./summary-extension.ts";
 export { SegmentWriter, type SegmentWriterOptions } from "./writer.ts";

@@ -24,6 +24,14 @@ export interface MergeOptions {
   readonly dropTombstones: boolean;
   /** True when the cursors walk backwards. */
   readonly isReverse?: boolean;
+  /** True: the order of the cursors alone says which version is newer. Needed wherever rows may hold cuts. */
+  readonly isByAge?: boolean;
+}
+
+/** A merge of cursors. */
+export interface MergedCursor extends PositionedCursor {
+  /** An older version of the current key, the newest of them at depth 1; undefined if there are fewer. */
+  hiddenAt(depth: number): ItemPosition | undefined;
 }
 
 /**
@@ -32,7 +40,7 @@ export interface MergeOptions {
  *
  * @param cursors - Newest source first; none was stepped yet.
  */
-export function mergeCursors(cursors: readonly ItemCursor[], options: MergeOptions): PositionedCursor {
+export function mergeCursors(cursors: readonly ItemCursor[], options: MergeOptions): MergedCursor {
   return new MergeCursor(cursors, options);
 }
 
@@ -50,7 +58,8 @@ interface Source {
   readonly age: number;
 }
 
-class MergeCursor implements PositionedCursor {
+class MergeCursor implements MergedCursor {
+  readonly #isByAge: boolean;
   readonly #dropTombstones: boolean;
   readonly #sign: number;
   /** Sources that have not made their first step. */
@@ -64,6 +73,7 @@ class MergeCursor implements PositionedCursor {
 
   constructor(cursors: readonly ItemCursor[], options: MergeOptions) {
     this.#dropTombstones = options.dropTombstones;
+    this.#isByAge = options.isByAge === true;
     this.#sign = options.isReverse === true ? -1 : 1;
     this.#unstarted = cursors.map((cursor, age) => ({ cursor: positioned(cursor), age }));
   }
@@ -114,6 +124,11 @@ class MergeCursor implements PositionedCursor {
     }
   }
 
+  hiddenAt(depth: number): ItemPosition | undefined {
+    const position = this.#sources[depth]?.cursor.position;
+    return position !== undefined && this.#isShown(position) ? position : undefined;
+  }
+
   async #start(): Promise<void> {
     const unstarted = this.#unstarted;
     const hasItems = await Promise.all(unstarted.map(({ cursor }) => cursor.next()));
@@ -150,6 +165,7 @@ class MergeCursor implements PositionedCursor {
     const right = b.cursor.position;
     const order = comparePositions(left, right);
     if (order !== 0) return order * this.#sign < 0;
+    if (this.#isByAge) return a.age < b.age;
     const [leftSeq, rightSeq] = [seqAt(left), seqAt(right)];
     return leftSeq === rightSeq ? a.age < b.age : leftSeq > rightSeq;
   }

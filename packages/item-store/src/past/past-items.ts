@@ -112,6 +112,9 @@ export class PastItems {
 }
 
 /** Runs of disjoint segments, in the order of V4. */
-function runsOf(view: ManifestView, { range, isReverse = false }: PastWalk): readonly Iterable<SegmentRef>[] {
-  return view.walksIn(range, isReverse);
+function runsOf(
+  view: ManifestView,
+  { range, to, isReverse = false }: PastWalk,
+): readonly Iterable<SegmentRef>[] {
+  return [...view.groups.walksIn(range, to, isReverse), ...view.walksIn(range, isReverse)];
 }

@@ -50,7 +50,7 @@ export async function spaceUse(
 ): Promise<Readonly<Record<SpaceUse, number>>> {
   const { quarantine, retained } = trees.state;
   const blocks = {
-    items: view.blocks + view.stagedBlocks,
+    items: view.blocks + view.groups.blocks + view.stagedBlocks,
     objects: (await trees.objects.ledger.totals()).blocks,
     journals: 0,
     granted: 0,

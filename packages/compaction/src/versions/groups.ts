@@ -1,0 +1,136 @@
+/*
+ * The segments that were set aside, by dataset and snapshot. Immutable, and part of a manifest's view.
+ *
+ * A group has each key once, but its segments may overlap. They are kept in lanes of disjoint segments, so that a reader needs one cursor
+ * for each lane. Lanes exist only in memory.
+ */
+import type { SegmentRef } from "@holdfast/segment";
+import { type KeyRange, compareBytes } from "@holdfast/wire-format";
+import { ManifestError } from "../errors.ts";
+import { Level } from "../level.ts";
+import { datasetOf, groupCutOf, leastCutOf } from "./aside.ts";
+
+/** The versions that one snapshot sees, and no later one. */
+export interface Group {
+  readonly dataset: bigint;
+  /** The cut of the snapshot. If that was destroyed, the group waits to be handed down. */
+  readonly cut: number;
+  readonly lanes: readonly Level[];
+}
+
+type GroupsByCut = ReadonlyMap<number, Group>;
+
+/** All groups of a volume. */
+export class Groups {
+  static readonly EMPTY: Groups = new Groups(new Map(), 0);
+  /** Blocks of all their segments. */
+  readonly blocks: number;
+  /** The groups of each dataset that has some. A dataset's map stays the same object until one of its groups changes. */
+  readonly byDataset: ReadonlyMap<bigint, GroupsByCut>;
+
+  private constructor(byDataset: ReadonlyMap<bigint, GroupsByCut>, blocks: number) {
+    this.byDataset = byDataset;
+    this.blocks = blocks;
+  }
+
+  /** The groups of one dataset, in no order. */
+  of(dataset: bigint): readonly Group[] {
+    return [...(this.byDataset.get(dataset)?.values() ?? [])];
+  }
+
+  /** The segments of one dataset, or of all, in no order. */
+  segments(dataset?: bigint): readonly SegmentRef[] {
+    const datasets = dataset === undefined ? [...this.byDataset.keys()] : [dataset];
+    return datasets.flatMap((each) => this.of(each).flatMap(segmentsIn));
+  }
+
+  has(ref: SegmentRef): boolean {
+    const group = this.byDataset.get(datasetOf(ref.first))?.get(groupCutOf(ref));
+    return group?.lanes.some((lane) => lane.covering(ref.first)?.id === ref.id) ?? false;
+  }
+
+  /** Runs of disjoint segments with the versions that the snapshot at `cut` may see in a range of one dataset. */
+  walksIn(range: KeyRange, cut: number, isReverse: boolean): readonly Iterable<SegmentRef>[] {
+    const lanes = this.of(datasetOf(range.start)).flatMap((group) => (group.cut < cut ? [] : group.lanes));
+    return lanes.flatMap((lane) => {
+      const from = lane.countWhile(({ last }) => compareBytes(last, range.start) < 0);
+      const to = lane.countWhile(({ first }) => compareBytes(first, range.end) <= 0);
+      return from < to ? [{ [Symbol.iterator]: () => walk(lane, { from, to, isReverse }, cut) }] : [];
+    });
+  }
+
+  /** @throws {@link ManifestError} `ERR_HOLDFAST_MANIFEST_CORRUPT` when a removed segment is not there. */
+  changed(change: Readonly<Record<"removed" | "added", readonly SegmentRef[]>>): Groups {
+    if (change.removed.length + change.added.length === 0) return this;
+    const touched = new Map<bigint, Map<number, Group>>();
+    let { blocks } = this;
+    const edit = (ref: SegmentRef, how: typeof withSegment): void => {
+      const [dataset, cut] = [datasetOf(ref.first), groupCutOf(ref)];
+      const groups = touched.get(dataset) ?? new Map(this.byDataset.get(dataset));
+      touched.set(dataset, groups);
+      const lanes = how(groups.get(cut)?.lanes ?? [], ref);
+      if (lanes.length > 0) groups.set(cut, { dataset, cut, lanes });
+      else groups.delete(cut);
+    };
+    for (const ref of change.removed) {
+      edit(ref, withoutSegment);
+      blocks -= ref.extent.lengthBlocks;
+    }
+    // In key order the first lane with room gives the fewest lanes.
+    for (const ref of change.added.toSorted((a, b) => compareBytes(a.first, b.first))) {
+      edit(ref, withSegment);
+      blocks += ref.extent.lengthBlocks;
+    }
+    const byDataset = new Map(this.byDataset);
+    for (const [dataset, groups] of touched) {
+      if (groups.size > 0) byDataset.set(dataset, groups);
+      else byDataset.delete(dataset);
+    }
+    return new Groups(byDataset, blocks);
+  }
+}
+
+/** The segments of a group, in no order. */
+export function segmentsIn({ lanes }: Group): SegmentRef[] {
+  return lanes.flatMap((lane) => lane.slice(0));
+}
+
+function withSegment(lanes: readonly Level[], ref: SegmentRef): readonly Level[] {
+  for (const [number, lane] of lanes.entries()) {
+    const index = placeIn(lane, ref);
+    const next = lane.get(index);
+    if (next === undefined || compareBytes(ref.last, next.first) < 0)
+      return lanes.with(number, lane.with(index, ref));
+  }
+  return [...lanes, Level.of([ref])];
+}
+
+function withoutSegment(lanes: readonly Level[], ref: SegmentRef): readonly Level[] {
+  for (const [number, lane] of lanes.entries()) {
+    const index = placeIn(lane, ref);
+    if (lane.get(index)?.id === ref.id)
+      return lanes.with(number, lane.without(index)).filter(({ length }) => length > 0);
+  }
+  throw new ManifestError(
+    `segment ${ref.id} cannot leave the group of cut ${groupCutOf(ref)}: it is not there`,
+    {
+      level: ref.level,
+      segment: ref.id,
+    },
+  );
+}
+
+function placeIn(lane: Level, { first }: SegmentRef): number {
+  return lane.countWhile(({ last }) => compareBytes(last, first) < 0);
+}
+
+function* walk(
+  lane: Level,
+  { from, to, isReverse }: { readonly from: number; readonly to: number; readonly isReverse: boolean },
+  cut: number,
+): Generator<SegmentRef> {
+  for (let step = 0; step < to - from; step += 1) {
+    const ref = lane.get(isReverse ? to - 1 - step : from + step);
+    if (ref !== undefined && leastCutOf(ref) < cut) yield ref;
+  }
+}
