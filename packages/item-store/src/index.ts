@@ -37,7 +37,7 @@ export {
 } from "./lock-ranges.ts";
 export { MEMTABLE_BYTES_MAX } from "./memtables.ts";
 export type { ScanItem } from "./page.ts";
-export { checkSnapshotName, SNAPSHOT_NAME_LENGTH_MAX, unknownBase } from "./past/arguments.ts";
+export { checkGuid, checkSnapshotName, SNAPSHOT_NAME_LENGTH_MAX, unknownBase } from "./past/arguments.ts";
 export * from "./past/errors.ts";
 export type { Past } from "./past/past.ts";
 export * from "./past/past-items.ts";
@@ -127,3 +127,4 @@ export {
 export type * from "./datasets/dataset-info.ts";
 export * from "./datasets/dataset-names.ts";
 export { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOT_DATASETS_MAX, SNAPSHOTS_MAX } from "./snapshot-limits.ts";
+export type * from "./restoring/types.ts";

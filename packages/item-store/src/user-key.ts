@@ -35,7 +35,8 @@ export const USER_KEY_BYTES_MAX = 1024;
 /** Bytes of a user key that stand in the head. */
 const HEAD_BYTES = 21;
 
-const USER_KEY_OFFSET = 10;
+/** Bytes that all keys of a dataset have in common. */
+export const USER_KEY_OFFSET = 10;
 const LENGTH_OFFSET = KEY_BYTES - 1;
 
 const checkDataset = bigintIn(0n, U64_MAX);
@@ -113,11 +114,15 @@ export function userKey(dataset: bigint, bytes: Uint8Array): Key {
  */
 export function userKeyBytes(key: Key): Uint8Array {
   if (!hasUserKey(key)) throw new RangeError("the key is not that of a user's item");
-  const length =
-    key.length > KEY_BYTES ? HEAD_BYTES + key.length - KEY_BYTES : (key[LENGTH_OFFSET] as number);
+  const length = userKeyLength(key);
   const bytes = new Uint8Array(length);
   for (let index = 0; index < length; index += 1) bytes[index] = key[placeOf(index)] as number;
   return bytes;
+}
+
+/** Bytes of the user's key in a key that was made by {@link userKey}. */
+export function userKeyLength(key: Key): number {
+  return key.length > KEY_BYTES ? HEAD_BYTES + key.length - KEY_BYTES : (key[LENGTH_OFFSET] as number);
 }
 
 /** True if a key was made by {@link userKey}, so that {@link userKeyBytes} knows the user's. */

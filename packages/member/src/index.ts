@@ -149,3 +149,7 @@ export {
 } from "@holdfast/volume";
 export { type CompactorLimits, DEFAULT_COMPACTOR_LIMITS, NOBODY } from "@holdfast/server";
 export { loadObjects } from "./objects/load-objects.ts";
+export type { CloneOptions, RestoreProgress, RollbackOptions } from "@holdfast/item-store";
+export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
+export type { Receiving } from "./receiving/receiving.ts";
+export type * from "./receiving/types.ts";

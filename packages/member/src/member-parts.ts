@@ -82,6 +82,7 @@ import { TENURE_MS } from "./locks/tenures.ts";
 import type { OpenMemberOptions } from "./member.ts";
 import { loadObjects } from "./objects/load-objects.ts";
 import type { MemberObjects } from "./objects/member-objects.ts";
+import { MemberRuns } from "./receiving/member-runs.ts";
 import { Reign } from "./reign.ts";
 import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch } from "@holdfast/server";
 
@@ -141,6 +142,7 @@ export class MemberParts {
   readonly namedLocks: NamedLockClient;
   readonly worker: CompactionWorker;
   readonly directory: ServerDirectory;
+  readonly runs: MemberRuns;
   readonly sweeper: DatasetSweeper;
   readonly reign: Reign | undefined;
   readonly timing: MemberTiming;
@@ -168,6 +170,7 @@ export class MemberParts {
   #votes: number;
   #serverRelease: string | undefined;
   #wonTerm = 0n;
+  #lastSegmentId = 0n;
   #hasWarnedOfCopy = false;
   #store: ItemStore | undefined;
   #objects: MemberObjects | undefined;
@@ -226,6 +229,18 @@ export class MemberParts {
       invariant(this.#store !== undefined, "datasets are used through a store");
       return this.#store;
     });
+    this.runs = new MemberRuns({
+      device,
+      fsid,
+      rid,
+      clock,
+      link: this.link,
+      directory: this.directory,
+      doubtful: this.#writes.doubtful,
+      sizes: this.#sizes,
+      limits: options.receiveLimits,
+      nextSegmentId: () => this.#nextSegmentId(),
+    });
     this.sweeper = new DatasetSweeper({
       directory: this.directory,
       link: this.link,
@@ -246,7 +261,7 @@ export class MemberParts {
     const { link, rid, space, log } = this;
     const journal = new MemberJournal(journalOf(reply), { space, link, log });
     this.#journal = journal;
-    let nextSegment = segmentsOfMember(reply.number);
+    this.#lastSegmentId = segmentsOfMember(reply.number);
     const store = new ItemStore(
       {
         device,
@@ -267,10 +282,7 @@ export class MemberParts {
         moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
         resizeJournal: (half, lengthBlocks) => journal.resize(half, lengthBlocks),
         recordSegments: (segments, journalEpoch) => this.#recordSegments(segments, journalEpoch),
-        nextSegmentId: () => {
-          nextSegment += 1n;
-          return nextSegment;
-        },
+        nextSegmentId: () => this.#nextSegmentId(),
       },
       {
         journalHalfBlocksMax: this.#sizes.journalHalfBlocks,
@@ -658,6 +670,11 @@ export class MemberParts {
         this.link.fail(error);
       throw error;
     }
+  }
+
+  #nextSegmentId(): bigint {
+    this.#lastSegmentId += 1n;
+    return this.#lastSegmentId;
   }
 
   async #recordSegments(segments: readonly SegmentRef[], journalEpoch: bigint): Promise<void> {

@@ -76,6 +76,8 @@ import type { MergeRunner } from "./client/compaction-worker.ts";
 import { leaveInOrder, type LeavingStep } from "./leaving.ts";
 import type { NamedLocks } from "./locks/named-locks.ts";
 import { type MemberParts, openParts } from "./member-parts.ts";
+import type { Receiving } from "./receiving/receiving.ts";
+import type { ReceiveLimits } from "./receiving/types.ts";
 import { withDatasetNames } from "./served-names.ts";
 import type { CompactorLimits } from "@holdfast/server";
 
@@ -110,6 +112,7 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly votes?: number;
   readonly storeLimits?: Omit<ItemStoreOptions, "journal">;
   readonly objectLimits?: Partial<ObjectLimits>;
+  readonly receiveLimits?: Partial<ReceiveLimits>;
   readonly compactorLimits?: CompactorLimits;
   /** Cancels the wait for a server. */
   readonly signal?: AbortSignal;
@@ -170,6 +173,8 @@ export class Member {
   readonly label: string;
   readonly store: ItemStore;
   readonly namedLocks: NamedLocks;
+  /** Takes streams of changes from other volumes. */
+  readonly receiving: Receiving;
   readonly #parts: MemberParts;
   readonly #catalog: Catalog;
   #closing: Promise<void> | undefined;
@@ -181,6 +186,7 @@ export class Member {
     this.label = parts.superBlock.label;
     this.store = store;
     this.namedLocks = parts.namedLocks;
+    this.receiving = parts.runs.receiving;
     this.#catalog = new Catalog(store, parts.log);
   }
 
@@ -409,6 +415,7 @@ export class Member {
       ...sweeper.leave(),
       { name: "write-back", run: () => this.store.close() },
       { name: "objects", run: () => this.#parts.closeObjects() },
+      { name: "receives", run: () => this.#parts.runs.close() },
       { name: "compactions", run: () => worker.stop(timing.closeMs / 2) },
       { name: "blocks", run: () => space.settled() },
       { name: "farewell", run: () => this.#parts.farewell() },

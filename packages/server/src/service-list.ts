@@ -8,6 +8,7 @@ import { NamedLockService } from "./named-locks/named-lock-service.ts";
 import { ObjectReaderService } from "./objects/reader-service.ts";
 import { ObjectWriterService } from "./objects/writer-service.ts";
 import { OperationService } from "./operations/operation-service.ts";
+import { ReceiveService } from "./receives/receive-service.ts";
 import { type Service, type ServiceContext, Services } from "./service.ts";
 import { SnapshotService } from "./snapshots/snapshot-service.ts";
 import { SpaceService } from "./space/space-service.ts";
@@ -22,6 +23,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   SweepService,
   ManifestService,
   SnapshotService,
+  ReceiveService,
   OperationService,
   ObjectReaderService,
   ObjectWriterService,

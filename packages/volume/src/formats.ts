@@ -6,7 +6,7 @@
  */
 import { FREE_SPACE_FORMAT, QuarantineValue } from "@holdfast/alloc-extent";
 import { TREE_NODE_FORMAT } from "@holdfast/btree";
-import { CompactionJob, CompactionResult } from "@holdfast/compaction";
+import { Acceptance, CompactionJob, CompactionResult } from "@holdfast/compaction";
 import { LOCK_FORMATS, NAMED_LOCK_FORMATS } from "@holdfast/lock-protocol";
 import {
   JournalEntryHeader,
@@ -37,6 +37,8 @@ import {
   TakeExtentRequest,
   TuneOperation,
 } from "./protocol.ts";
+import { RECEIVE_MESSAGE_FORMATS } from "./receives/receive-messages.ts";
+import { ReceiveRecord } from "./receives/receive-table.ts";
 import { LeaseRecord } from "./records/lease-record.ts";
 import { OwnerRecord } from "./records/owner-record.ts";
 import { MemberRecord } from "./records/member-records.ts";
@@ -70,6 +72,8 @@ export const VOLUME_FORMATS: readonly Format[] = [
   SEGMENT_FORMAT,
   SegmentRef,
   SegmentFooter,
+  Acceptance,
+  ReceiveRecord,
   JournalEntryHeader,
   JournalRegion,
 ];
@@ -86,6 +90,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ...NAMED_LOCK_FORMATS,
   ...OBJECT_MESSAGE_FORMATS,
   ...CLAIM_MESSAGES,
+  ...RECEIVE_MESSAGE_FORMATS,
   ...SNAPSHOT_MESSAGE_FORMATS,
   OperateRequest,
   OperateReply,

@@ -35,3 +35,5 @@ export * from "./timing.ts";
 export * from "./volume-state.ts";
 export * from "./respond.ts";
 export * from "./snapshot-messages.ts";
+export * from "./receives/receive-messages.ts";
+export * from "./receives/receive-table.ts";

@@ -15,7 +15,7 @@ import type {
 import { checkDatasetName, isDatasetName, MAIN_DATASET, MAIN_DATASET_NAME } from "./dataset-names.ts";
 import type { DatasetDirectory } from "./directory.ts";
 import { ItemCatalog } from "./item-catalog.ts";
-import { DatasetDestroyedError, Life } from "./life.ts";
+import { lifeOf } from "./life.ts";
 import { transactAcross, type VolumeTransaction } from "./volume-transaction.ts";
 
 /** The datasets of one store. */
@@ -122,12 +122,7 @@ export class Catalog {
   }
 
   #handle(name: string, id: bigint): Dataset {
-    // Without a server no dataset is destroyed.
-    const gates = this.#store.directory && this.#store.gates;
-    const verify = async (signal: AbortSignal | undefined): Promise<void> => {
-      if ((await this.#directory.find(id, signal)) === undefined) throw new DatasetDestroyedError(name);
-    };
-    return new Dataset(this.#store, name, id, this.#log, gates && new Life(id, gates, verify));
+    return new Dataset(this.#store, name, id, this.#log, lifeOf(this.#store, name, id));
   }
 
   async #idOf(name: string, signal: AbortSignal | undefined): Promise<bigint> {

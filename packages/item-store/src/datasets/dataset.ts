@@ -23,6 +23,7 @@ import type {
   SnapshotInfo,
   SnapshotOptions,
 } from "../past/types.ts";
+import type { CloneOptions, RollbackOptions } from "../restoring/types.ts";
 import {
   checkBoolean,
   checkFunction,
@@ -46,7 +47,7 @@ import { callOptions, checkProperties, IDS_PER_CALL_MAX } from "./dataset-argume
 import type { DatasetCallOptions, DatasetInfo, DatasetProperties } from "./dataset-info.ts";
 import type { DatasetDirectory, OpenedDataset } from "./directory.ts";
 import { getMany } from "./get-many.ts";
-import { DatasetDestroyedError, type Life } from "./life.ts";
+import { DatasetDestroyedError, type Life, lifeOf } from "./life.ts";
 import { refuseForeignBounds } from "./misnamed-fields.ts";
 import { transactAcross, type TransactionPart } from "./volume-transaction.ts";
 
@@ -354,6 +355,20 @@ export class Dataset {
   /** About how much {@link changes} would list, from a sample; for showing progress. */
   async estimateChanges(options: ChangesOptions): Promise<ChangesEstimate> {
     return await this.#past.changes(options).estimate();
+  }
+
+  /**
+   * Gives the dataset the content of a snapshot, all at once. Later snapshots stay. Meanwhile readers see the present content, and writes
+   * fail with `ERR_HOLDFAST_DATASET_READ_ONLY`. Time and space follow what has changed since the snapshot.
+   */
+  async rollback(snapshot: string, options?: RollbackOptions): Promise<void> {
+    await this.#past.rollback(snapshot, options);
+  }
+
+  /** Copies a snapshot into a new, independent dataset, which appears when it is whole. */
+  async clone(snapshot: string, newName: string, options?: CloneOptions): Promise<Dataset> {
+    const id = await this.#past.clone(snapshot, newName, options);
+    return new Dataset(this.#store, newName, id, this.#log, lifeOf(this.#store, newName, id));
   }
 
   get #past(): DatasetPast {

@@ -5,6 +5,7 @@
  * never given twice, so the dataset then existed during the whole read.
  */
 import { HoldfastError } from "@holdfast/environment";
+import type { DatasetDirectory } from "./directory.ts";
 import type { DatasetGates, Gate } from "./gates.ts";
 
 /** A handle was used after its dataset was destroyed. */
@@ -77,4 +78,16 @@ export function duringAll<T>(
     return await (ordered[index]?.during(() => from(index + 1), signal) ?? work());
   };
   return from(0);
+}
+
+/** The life of a dataset in a store. Undefined without a server, where no dataset is destroyed. */
+export function lifeOf(
+  { directory, gates }: { readonly directory?: DatasetDirectory | undefined; readonly gates?: DatasetGates },
+  name: string,
+  id: bigint,
+): Life | undefined {
+  if (directory === undefined || gates === undefined) return undefined;
+  return new Life(id, gates, async (signal) => {
+    if ((await directory.find(id, signal)) === undefined) throw new DatasetDestroyedError(name);
+  });
 }

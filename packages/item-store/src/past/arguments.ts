@@ -103,7 +103,8 @@ export function unknownBase({ dataset, kind, name, guid }: WantedBase): Snapshot
   );
 }
 
-function checkGuid(name: string, value: unknown): void {
+/** @throws RangeError unless the value is a GUID. */
+export function checkGuid(name: string, value: unknown): void {
   checkText(name, value);
   if (!/^[0-9a-f]{32}$/.test(value)) throw outOfRange(name, "32 hexadecimal digits in lower case", value);
 }

@@ -16,7 +16,7 @@ export interface PastPage {
 
 /** The pages of a range; none is empty. */
 export async function* pastPages(
-  reading: Reading,
+  reading: Pick<Reading, "sources" | "attempt" | "pause">,
   range: KeyRange,
   { isReverse = false, limit = Infinity, signal }: ScanOptions = {},
 ): AsyncGenerator<PastPage, void, void> {

@@ -4,6 +4,8 @@
 import { checkText, invariant, type Logger, wrongType } from "@holdfast/environment";
 import { findBinding } from "../datasets/binding.ts";
 import type { Dataset } from "../datasets/dataset.ts";
+import { clone, rollback } from "../restoring/restore.ts";
+import type { CloneOptions, RollbackOptions } from "../restoring/types.ts";
 import { ScanPace } from "../scan-pace.ts";
 import {
   checkSnapshotName,
@@ -152,6 +154,14 @@ export class DatasetPast {
 
   changes(options: ChangesOptions): ChangeList {
     return new ChangeList(this.#sources, this.#dataset, options);
+  }
+
+  rollback(snapshot: string, options?: RollbackOptions): Promise<void> {
+    return rollback({ sources: this.#sources, dataset: this.#dataset, snapshot }, options);
+  }
+
+  clone(snapshot: string, newName: string, options?: CloneOptions): Promise<bigint> {
+    return clone({ sources: this.#sources, dataset: this.#dataset, snapshot }, newName, options);
   }
 
   async #destroy(base: WantedBase, options: SnapshotOptions): Promise<void> {

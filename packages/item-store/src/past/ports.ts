@@ -2,6 +2,7 @@
  * What snapshots need of the volume: the records of the server, and the manifest. A base is a snapshot or a bookmark.
  */
 import type { ManifestView } from "@holdfast/compaction";
+import type { Restore } from "../restoring/types.ts";
 import type { BookmarkInfo, PastOptions, SnapshotInfo, SnapshotOptions } from "./types.ts";
 
 /** A dataset: its number, and a name for messages. */
@@ -41,6 +42,8 @@ export interface PastPorts {
   destroy(base: WantedBase, options: SnapshotOptions): Promise<void>;
   hold(snapshot: WantedBase, tag: string, options: PastOptions): Promise<void>;
   release(snapshot: WantedBase, tag: string, options: PastOptions): Promise<void>;
+  /** Resolves with the number of the dataset that was filled. */
+  restore(restore: Restore): Promise<bigint>;
   /** Waits until all items of the base are in segments. Undefined if it is unknown. */
   open(base: WantedBase): Promise<OpenedBase | undefined>;
   /** A committed manifest of at least this version. */

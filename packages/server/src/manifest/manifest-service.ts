@@ -106,7 +106,7 @@ export class ManifestService implements Service {
 }
 
 /** Keeps an invalid segment of a faulty member out of the manifest, where it would make other members fail. */
-function checkNewSegment(
+export function checkNewSegment(
   { id, level, order, first, last, extent, footer }: SegmentRef,
   record: MemberRecord,
 ): void {

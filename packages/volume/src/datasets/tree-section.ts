@@ -18,7 +18,8 @@ export const DatasetSection = {
   cutting: 8,
   decided: 12,
   receive: 16,
-  staged: 17,
+  discarded: 17,
+  head: 18,
 } as const;
 
 /** The words of a key, and perhaps a text as the last part. */

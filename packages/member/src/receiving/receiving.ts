@@ -1,0 +1,123 @@
+/*
+ * The streams that a member receives from other volumes (docs/protocols/receiving.md).
+ */
+import {
+  BLOCK_BYTES,
+  checkFields,
+  checkLive,
+  checkOptions,
+  checkSignal,
+  integerIn,
+  type OptionChecks,
+} from "@holdfast/environment";
+import {
+  checkDatasetName,
+  checkGuid,
+  checkSnapshotName,
+  type PastOptions,
+  userKeyBytes,
+} from "@holdfast/item-store";
+import {
+  BeginStreamRequest,
+  DiscardRequest,
+  PARTIALS_PER_MESSAGE,
+  PartialsReply,
+  PartialsRequest,
+  ReceiveCommand,
+  ReceiveState,
+} from "@holdfast/volume";
+import { explained } from "./errors.ts";
+import type { ReceivePorts } from "./run-session.ts";
+import { StreamReceiver } from "./stream-receiver.ts";
+import type { PartialStream, ReceiveOptions, Receiver } from "./types.ts";
+
+const SNAPSHOT_FIELDS: OptionChecks<ReceiveOptions["to"]> = {
+  name: (name, value) => checkSnapshotName(name, value as string), // it checks the type too
+  guid: checkGuid,
+  createdMs: integerIn(0, Number.MAX_SAFE_INTEGER),
+};
+
+const RECEIVE_OPTIONS: OptionChecks<ReceiveOptions> = {
+  fromGuid: checkGuid,
+  to: (name, value) => checkFields(name, value, SNAPSHOT_FIELDS),
+  signal: checkSignal,
+};
+
+/** Begins, lists and discards streams. */
+export class Receiving {
+  readonly #ports: ReceivePorts;
+
+  constructor(ports: ReceivePorts) {
+    this.#ports = ports;
+  }
+
+  /**
+   * Begins a stream into a dataset. It resumes an unfinished one between the same snapshots, and replaces any other. Older sessions end.
+   *
+   * @throws {@link ReceiveError} `ERR_HOLDFAST_RECEIVE_DIVERGED` when the dataset is not what the stream builds on.
+   */
+  async begin(name: string, options: ReceiveOptions): Promise<Receiver> {
+    checkDatasetName("name", name);
+    checkOptions<ReceiveOptions>("options", options, RECEIVE_OPTIONS);
+    const { fromGuid, to, signal } = options;
+    RECEIVE_OPTIONS.to("to", to);
+    const { name: snapshot, guid, createdMs } = to;
+    const call = { source: name, target: name, snapshot, signal, what: "the receive" };
+    checkLive(signal, call.what);
+    const ask = (): Promise<Uint8Array> =>
+      this.#ports.link.operation(
+        ReceiveCommand.beginStream,
+        (operation) => BeginStreamRequest.encode({ ...operation, name, fromGuid, snapshot, guid, createdMs }),
+        signal,
+      );
+    return new StreamReceiver(
+      this.#ports,
+      ReceiveState.decode(await explained(this.#ports.directory.withTree(ask, signal), call)),
+      call,
+    );
+  }
+
+  /** The unfinished streams of all datasets. */
+  async partials(options: PastOptions = {}): Promise<readonly PartialStream[]> {
+    const signal = signalOf(options, "listing the streams");
+    const all: PartialStream[] = [];
+    for (;;) {
+      const body = PartialsRequest.encode({ from: (all.at(-1)?.dataset ?? 0n) + 1n });
+      const { partials } = PartialsReply.decode(
+        await this.#ports.link.request(ReceiveCommand.partials, body, signal),
+      );
+      for (const { dataset, fromGuid, guid, after, stagedBlocks } of partials)
+        all.push({
+          dataset,
+          fromGuid,
+          toGuid: guid,
+          after: after && userKeyBytes(after),
+          sizeBytes: stagedBlocks * BLOCK_BYTES,
+        });
+      if (partials.length < PARTIALS_PER_MESSAGE) return all;
+    }
+  }
+
+  /** Gives up a dataset's unfinished stream, if it has one, and frees its space. */
+  async discard(name: string, options: PastOptions = {}): Promise<void> {
+    checkDatasetName("name", name);
+    const signal = signalOf(options, "discarding the stream");
+    const ask = (): Promise<Uint8Array> =>
+      this.#ports.link.operation(
+        ReceiveCommand.discard,
+        (operation) => DiscardRequest.encode({ ...operation, session: undefined, name }),
+        signal,
+      );
+    await explained(this.#ports.directory.withTree(ask, signal), {
+      source: name,
+      target: name,
+      snapshot: "",
+    });
+  }
+}
+
+function signalOf(options: PastOptions, what: string): AbortSignal | undefined {
+  checkOptions<PastOptions>("options", options, { signal: checkSignal });
+  checkLive(options.signal, what);
+  return options.signal;
+}

@@ -1,0 +1,133 @@
+/*
+ * One session of a receive at its member: writes the run, then has it accepted, kept or discarded.
+ *
+ * No operation is cancelled, because its blocks would have no known owner afterwards. A signal ends the work between two operations.
+ */
+import { type BlockDevice, checkLive, type Clock, copyBytes } from "@holdfast/environment";
+import type { RunItem, RunSink } from "@holdfast/item-store";
+import { SegmentRef } from "@holdfast/segment";
+import {
+  AcceptRequest,
+  DiscardRequest,
+  EMPTY_BODY,
+  type Operation,
+  ReceiveCommand,
+  type ReceiveSession,
+  StageRequest,
+  type VolumeSizes,
+} from "@holdfast/volume";
+import type { DoubtfulBlocks } from "../client/doubtful-blocks.ts";
+import type { ServerDirectory } from "../client/server-directory.ts";
+import type { ServerLink } from "../client/server-link.ts";
+import { explained, type ReceiveNames } from "./errors.ts";
+import { RunBlocks } from "./run-blocks.ts";
+import { RunWriter } from "./run-writer.ts";
+import type { ReceiveLimits } from "./types.ts";
+
+/** 16 MiB in one commit. */
+const SEGMENTS_PER_STAGE = 4;
+
+/** Items packed between two turns of other events: a few milliseconds. */
+const ITEMS_PER_TURN = 4096;
+
+/** What receives need of their member. */
+export interface ReceivePorts {
+  readonly device: BlockDevice;
+  readonly fsid: bigint;
+  readonly rid: bigint;
+  readonly clock: Clock;
+  readonly link: Pick<ServerLink, "operation" | "request" | "term" | "failure">;
+  readonly directory: Pick<ServerDirectory, "withTree">;
+  readonly doubtful: DoubtfulBlocks;
+  readonly sizes: VolumeSizes;
+  readonly limits: Partial<ReceiveLimits> | undefined;
+  readonly nextSegmentId: () => bigint;
+}
+
+/** The call that a session belongs to. */
+export interface ReceiveCall extends ReceiveNames {
+  /** Names the call when it is cancelled. */
+  readonly what: string;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** A session. Calls must not overlap. */
+export class RunSession implements RunSink {
+  readonly dataset: bigint;
+  readonly #ports: ReceivePorts;
+  readonly #session: ReceiveSession;
+  readonly #call: ReceiveCall;
+  readonly #writer: RunWriter;
+  #itemCount = 0;
+
+  constructor(ports: ReceivePorts, { dataset, session }: ReceiveSession, call: ReceiveCall) {
+    const { link, doubtful, sizes, limits = {} } = ports;
+    const { segmentBlocks = sizes.segmentBlocks, segmentsPerStage = SEGMENTS_PER_STAGE } = limits;
+    this.dataset = dataset;
+    this.#ports = ports;
+    this.#session = { dataset, session };
+    this.#call = call;
+    this.#writer = new RunWriter({
+      ...ports,
+      blocks: new RunBlocks({ link, doubtful, segmentBlocks, grantBlocksMax: sizes.pool.refillBlocks }),
+      segmentsPerStage,
+      term: () => link.term,
+      stage: (refs) => {
+        const segments = refs.map((ref) => SegmentRef.encode(ref));
+        return this.#operate(ReceiveCommand.stage, (operation) =>
+          StageRequest.encode({ ...operation, dataset, session, segments }),
+        );
+      },
+    });
+  }
+
+  /** Once the signal has aborted, the caller may change the items: nothing of them is read afterwards. */
+  async write(items: Iterable<RunItem>): Promise<void> {
+    this.#checkLive();
+    for (const { key, value } of items) {
+      this.#itemCount += 1;
+      if (!this.#writer.add(key, value))
+        await this.#writer.addToNext(copyBytes(key), value && copyBytes(value));
+      else if (this.#itemCount % ITEMS_PER_TURN === 0) await this.#ports.clock.yield();
+      else continue;
+      this.#checkLive();
+    }
+  }
+
+  async accept(nextId = 0n): Promise<void> {
+    await this.#writer.flush();
+    await this.#writer.release();
+    await this.#ports.link.request(ReceiveCommand.awaitRoom, EMPTY_BODY, this.#call.signal);
+    this.#checkLive();
+    await this.#operate(ReceiveCommand.accept, (operation) =>
+      AcceptRequest.encode({ ...operation, ...this.#session, nextId }),
+    );
+  }
+
+  /** Stages what can be staged, and returns all other blocks. */
+  async suspend(): Promise<void> {
+    try {
+      if (!this.#writer.hasFailed) await this.#writer.flush();
+    } finally {
+      await this.#writer.release();
+    }
+  }
+
+  async discard(): Promise<void> {
+    // At the same time: the dataset must become writable even if a write of this session hangs.
+    await Promise.all([
+      this.#writer.release(),
+      this.#operate(ReceiveCommand.discard, (operation) =>
+        DiscardRequest.encode({ ...operation, session: this.#session, name: "" }),
+      ),
+    ]);
+  }
+
+  #checkLive(): void {
+    checkLive(this.#call.signal, this.#call.what);
+  }
+
+  async #operate(command: number, encode: (operation: Operation) => Uint8Array): Promise<void> {
+    await explained(this.#ports.link.operation(command, encode), this.#call);
+  }
+}

@@ -1,0 +1,90 @@
+/*
+ * Checks the changes of a stream, and gives them the keys of the receiving dataset.
+ */
+import { bigintIn, checkBytes, checkOptions, Mutex, U64_MAX, wrongType } from "@holdfast/environment";
+import { DatasetKeys, type RunItem, userKeyBytes, ValueTooLongError } from "@holdfast/item-store";
+import type { ReceiveState } from "@holdfast/volume";
+import { compareBytes, FIRST_KEY, type Key } from "@holdfast/wire-format";
+import { ReceiveError } from "./errors.ts";
+import { type ReceiveCall, type ReceivePorts, RunSession } from "./run-session.ts";
+import type { AcceptOptions, ReceivedChange, Receiver } from "./types.ts";
+import { withGrace } from "./with-grace.ts";
+
+/** See {@link Receiver}. */
+export class StreamReceiver implements Receiver {
+  readonly after: Uint8Array | undefined;
+  readonly #ports: ReceivePorts;
+  readonly #call: ReceiveCall;
+  readonly #session: RunSession;
+  readonly #keys: DatasetKeys;
+  readonly #turn: Mutex = new Mutex();
+  readonly #staged: Key | undefined;
+  #last: Key = FIRST_KEY;
+  /** Why no more changes are taken. One behind a failure would leave a gap. */
+  #end: { readonly error: unknown } | undefined;
+
+  constructor(ports: ReceivePorts, state: ReceiveState, call: ReceiveCall) {
+    this.after = state.after && userKeyBytes(state.after);
+    this.#ports = ports;
+    this.#call = call;
+    this.#session = new RunSession(ports, state, call);
+    this.#keys = new DatasetKeys(state.dataset);
+    this.#staged = state.after;
+  }
+
+  write(changes: readonly ReceivedChange[]): Promise<void> {
+    return this.#step(() => this.#session.write(this.#itemsOf(changes)));
+  }
+
+  async accept(options: AcceptOptions = {}): Promise<void> {
+    checkOptions<AcceptOptions>("options", options, { nextId: bigintIn(0n, U64_MAX) });
+    const { nextId } = options;
+    await this.#step(async () => {
+      await this.#session.accept(nextId);
+      this.#end = { error: new TypeError("this stream is accepted already") };
+    });
+  }
+
+  suspend(): Promise<void> {
+    return this.#inTurn(async () => {
+      this.#end ??= { error: new TypeError("this session is suspended: begin a new one") };
+      try {
+        await this.#session.suspend();
+      } catch (error) {
+        // Such a session has nothing to keep.
+        if (!(error instanceof ReceiveError)) throw error;
+      }
+    });
+  }
+
+  #step(work: () => Promise<void>): Promise<void> {
+    return this.#inTurn(async () => {
+      if (this.#end !== undefined) throw this.#end.error;
+      try {
+        await work();
+      } catch (error) {
+        this.#end = { error };
+        throw error;
+      }
+    });
+  }
+
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    return withGrace(this.#turn.run(work), this.#call, this.#ports.clock);
+  }
+
+  *#itemsOf(changes: readonly ReceivedChange[]): Generator<RunItem, void, void> {
+    if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
+    const { valueBytesMax } = this.#ports.sizes;
+    for (const { key: given, value } of changes) {
+      const key = this.#keys.key(given);
+      if (compareBytes(key, this.#last) <= 0) throw new RangeError("the keys of a stream must rise strictly");
+      if (value !== undefined) {
+        checkBytes("value", value);
+        if (value.length > valueBytesMax) throw new ValueTooLongError(value.length, valueBytesMax);
+      }
+      this.#last = key;
+      if (this.#staged === undefined || compareBytes(key, this.#staged) > 0) yield { key, value };
+    }
+  }
+}

@@ -1,0 +1,79 @@
+/*
+ * What must hold for a receive. It is checked at the beginning, with each stage, and in the commit of the acceptance.
+ */
+import { checkDatasetName, SNAPSHOTS_MAX } from "@holdfast/item-store";
+import {
+  type DatasetPlace,
+  type DatasetTree,
+  type NamedDataset,
+  NO_PARENT,
+  type ReceiveRecord,
+  ReceiveRefusal,
+  type ReceiveSession,
+  ReceiveTable,
+} from "@holdfast/volume";
+import { RefusedError } from "../refusals.ts";
+
+/** The error that answers a request with this refusal. */
+export function refused(reason: keyof typeof ReceiveRefusal): RefusedError {
+  return new RefusedError(ReceiveRefusal[reason], `a receive is refused: ${reason}`);
+}
+
+/** I2: the receive of a session, if that is its newest one and the receive can still be accepted. @throws {@link RefusedError} */
+export async function receiveOf(
+  datasets: DatasetTree,
+  { dataset, session }: ReceiveSession,
+): Promise<ReceiveRecord> {
+  const record = await new ReceiveTable(datasets).get(dataset);
+  if (record === undefined || record.session !== session) throw refused("superseded");
+  await checkReceive(datasets, record);
+  return record;
+}
+
+/** @throws {@link RefusedError} unless the receive could be accepted now. */
+export async function checkReceive(datasets: DatasetTree, record: ReceiveRecord): Promise<void> {
+  const { restore, snapshot: name, guid } = record;
+  if (restore === undefined) return await checkStream(datasets, record);
+  await existing(datasets, restore.source);
+  // A snapshot that still exists had all its versions while they were read.
+  const source = await datasets.bases.get({ dataset: restore.source, kind: "snapshot", name });
+  if (source?.guid !== guid) throw refused("noSnapshot");
+  if (restore.place !== undefined) await checkPlace(datasets, restore.place);
+}
+
+/** The dataset of a number. @throws {@link RefusedError} */
+export async function existing(datasets: DatasetTree, id: bigint): Promise<NamedDataset> {
+  const dataset = await datasets.get(id);
+  if (dataset === undefined) throw refused("noDataset");
+  return dataset;
+}
+
+/** Where a new dataset of this name stands. @throws {@link RefusedError} */
+export async function freePlace(datasets: DatasetTree, name: string): Promise<DatasetPlace> {
+  checkDatasetName("name", name);
+  const slash = name.lastIndexOf("/");
+  const parent = slash < 0 ? NO_PARENT : (await datasets.find(name.slice(0, slash)))?.id;
+  if (parent === undefined) throw refused("noParent");
+  const place = { parent, part: name.slice(slash + 1) };
+  await checkPlace(datasets, place);
+  return place;
+}
+
+async function checkPlace(datasets: DatasetTree, place: DatasetPlace): Promise<void> {
+  if (place.parent !== NO_PARENT && (await datasets.get(place.parent)) === undefined)
+    throw refused("noParent");
+  if ((await datasets.at(place)) !== undefined) throw refused("datasetExists");
+}
+
+/** I7: changes apply only to the content that they were computed from. */
+async function checkStream(
+  datasets: DatasetTree,
+  { dataset, fromGuid, snapshot, guid }: ReceiveRecord,
+): Promise<void> {
+  if (!(await existing(datasets, dataset)).isReceiving) throw refused("notReceiving");
+  const snapshots = (await datasets.bases.of(dataset)).filter(({ kind }) => kind === "snapshot");
+  if (snapshots.at(-1)?.guid !== fromGuid) throw refused(fromGuid === undefined ? "occupied" : "otherBase");
+  if ((await new ReceiveTable(datasets).head(dataset)) !== fromGuid) throw refused("otherBase");
+  if (snapshots.some((base) => base.name === snapshot || base.guid === guid)) throw refused("snapshotExists");
+  if (snapshots.length >= SNAPSHOTS_MAX) throw refused("tooManySnapshots");
+}

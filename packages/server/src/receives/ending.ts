@@ -1,0 +1,81 @@
+/*
+ * The two ends of a receive. Each changes a few entries, however long the run is (I3).
+ */
+import { MAIN_DATASET } from "@holdfast/item-store";
+import { type DatasetTree, PLAIN_DATASET, type ReceiveRecord, ReceiveTable } from "@holdfast/volume";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import { existing } from "./conditions.ts";
+
+/** What an acceptance needs beside its receive. */
+export interface AcceptanceFacts {
+  readonly nextId: bigint;
+  readonly nowMs: number;
+}
+
+/** Lets a receive take effect. I6: its dataset is barred. */
+export async function acceptReceive(
+  trees: VolumeTrees,
+  record: ReceiveRecord,
+  { nextId, nowMs }: AcceptanceFacts,
+): Promise<void> {
+  const { datasets, manifest } = trees;
+  const { dataset: id, restore } = record;
+  const table = new ReceiveTable(datasets);
+  await manifest.accept(record.run, trees.state.cut);
+  trees.amend({ manifestVersion: trees.state.manifestVersion + 1n });
+  await table.remove(id);
+  const source = await existing(datasets, restore?.source ?? id);
+  if (restore?.place !== undefined) {
+    const { place } = restore;
+    return await datasets.enter({ ...PLAIN_DATASET, ...place, id, createdMs: nowMs, nextId: source.nextId });
+  }
+  const isReceiving = restore?.isDemotion ?? true;
+  await datasets.put({
+    ...source,
+    isPlaceholder: false,
+    isRestoring: false,
+    isReceiving,
+    nextId: nextId > source.nextId ? nextId : source.nextId,
+  });
+  await table.setHead(id, isReceiving ? record.guid : undefined);
+  if (restore === undefined) await addSnapshot(trees, record);
+}
+
+/** Ends a receive without effect, and leaves its segments to the sweeper. */
+export async function discardReceive(
+  datasets: DatasetTree,
+  { dataset: id, run, restore, fromGuid }: ReceiveRecord,
+): Promise<void> {
+  const table = new ReceiveTable(datasets);
+  await table.remove(id);
+  await table.discarded.put([run]);
+  const dataset = await datasets.get(id);
+  if (dataset === undefined) return;
+  if (restore !== undefined) await datasets.put({ ...dataset, isRestoring: false });
+  else if (fromGuid === undefined)
+    await datasets.put({
+      ...dataset,
+      isReceiving: false,
+      isPlaceholder: dataset.isPlaceholder && id !== MAIN_DATASET,
+    });
+}
+
+/** I5: no member has items of the dataset, so none has to answer this cut. */
+async function addSnapshot(
+  trees: VolumeTrees,
+  { dataset, snapshot: name, guid, createdMs }: ReceiveRecord,
+): Promise<void> {
+  const cut = trees.state.cut + 1;
+  trees.amend({ cut });
+  const creation = await trees.datasets.takeCreation();
+  await trees.datasets.bases.put({
+    dataset,
+    kind: "snapshot",
+    name,
+    guid,
+    cut,
+    creation,
+    createdMs,
+    state: "whole",
+  });
+}

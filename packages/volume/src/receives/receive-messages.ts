@@ -1,0 +1,196 @@
+/*
+ * The messages of receives, rollbacks and clones (docs/protocols/receiving.md).
+ */
+import { DATASET_NAME_LENGTH_MAX } from "@holdfast/item-store";
+import { SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";
+import {
+  array,
+  binary,
+  bool,
+  type Format,
+  type Key,
+  keyKind,
+  type MessageCodec,
+  message,
+  optional,
+  string,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format";
+import { BASE_NAME_LENGTH_MAX } from "../datasets/dataset-records.ts";
+import type { Operation } from "../protocol.ts";
+
+/** Numbers of the requests. */
+export const ReceiveCommand = {
+  beginStream: 95,
+  beginRestore: 96,
+  stage: 97,
+  awaitRoom: 98,
+  accept: 99,
+  discard: 100,
+  partials: 101,
+} as const;
+
+/** Why such a request was refused. */
+export const ReceiveRefusal = {
+  superseded: 0x1c0,
+  restoring: 0x1c1,
+  notReceiving: 0x1c2,
+  otherBase: 0x1c3,
+  occupied: 0x1c4,
+  noDataset: 0x1c5,
+  noSnapshot: 0x1c6,
+  snapshotExists: 0x1c7,
+  tooManySnapshots: 0x1c8,
+  readOnly: 0x1c9,
+  datasetExists: 0x1ca,
+  noParent: 0x1cb,
+  receiving: 0x1cc,
+} as const;
+
+/** Segments of one stage: with the longest keys each fills a node, and the smallest volume must commit them at once. */
+export const STAGED_PER_MESSAGE = 16;
+
+/** Unfinished streams in one answer. */
+export const PARTIALS_PER_MESSAGE = 128;
+
+const OPERATION = { operation: uint64, seen: uint64 };
+const SESSION = { dataset: uint64, session: uint53 };
+const guid = string(32);
+
+/** The right to stage and accept a dataset's run. */
+export interface ReceiveSession {
+  readonly dataset: bigint;
+  /** Never given twice on a volume. */
+  readonly session: number;
+}
+
+/** Codec of a session. */
+export const ReceiveSession: MessageCodec<ReceiveSession> = message("ReceiveSession", SESSION);
+
+/** Begins or resumes a stream from another volume. */
+export interface BeginStreamRequest extends Operation {
+  readonly name: string;
+  readonly fromGuid: string | undefined;
+  /** Name, identity and time of the snapshot that the stream leads to. */
+  readonly snapshot: string;
+  readonly guid: string;
+  readonly createdMs: number;
+}
+
+/** Codec of that request. */
+export const BeginStreamRequest: MessageCodec<BeginStreamRequest> = message("BeginStreamRequest", {
+  ...OPERATION,
+  name: string(DATASET_NAME_LENGTH_MAX),
+  fromGuid: optional(guid),
+  snapshot: string(BASE_NAME_LENGTH_MAX),
+  guid,
+  createdMs: uint53,
+});
+
+/** Begins a rollback or a clone. */
+export interface BeginRestoreRequest extends Operation {
+  /** Dataset, name and identity of the snapshot. */
+  readonly source: bigint;
+  readonly snapshot: string;
+  readonly guid: string;
+  /** Undefined for a rollback. */
+  readonly cloneName: string | undefined;
+  /** True if the rollback makes its dataset a receiving one. */
+  readonly isDemotion: boolean;
+}
+
+/** Codec of that request. */
+export const BeginRestoreRequest: MessageCodec<BeginRestoreRequest> = message("BeginRestoreRequest", {
+  ...OPERATION,
+  source: uint64,
+  snapshot: string(BASE_NAME_LENGTH_MAX),
+  guid,
+  cloneName: optional(string(DATASET_NAME_LENGTH_MAX)),
+  isDemotion: bool,
+});
+
+/** How far a receive has come; the answer to its beginning. */
+export interface ReceiveState extends ReceiveSession {
+  readonly fromGuid: string | undefined;
+  readonly guid: string;
+  /** The last key that is staged. */
+  readonly after: Key | undefined;
+  readonly stagedBlocks: number;
+}
+
+/** Codec of that state. */
+export const ReceiveState: MessageCodec<ReceiveState> = message("ReceiveState", {
+  ...SESSION,
+  fromGuid: optional(guid),
+  guid,
+  after: optional(keyKind),
+  stagedBlocks: uint53,
+});
+
+/** Hands durable segments over to a receive. Their keys rise, and lie behind all that is staged. */
+export interface StageRequest extends Operation, ReceiveSession {
+  readonly segments: readonly Uint8Array[];
+}
+
+/** Codec of that request. */
+export const StageRequest: MessageCodec<StageRequest> = message("StageRequest", {
+  ...OPERATION,
+  ...SESSION,
+  segments: array(binary(SEGMENT_REF_BYTES_MAX), STAGED_PER_MESSAGE),
+});
+
+/** Lets all that is staged take effect. */
+export interface AcceptRequest extends Operation, ReceiveSession {
+  /** The dataset's ids go on from this one at least. */
+  readonly nextId: bigint;
+}
+
+/** Codec of that request. */
+export const AcceptRequest: MessageCodec<AcceptRequest> = message("AcceptRequest", {
+  ...OPERATION,
+  ...SESSION,
+  nextId: uint64,
+});
+
+/** Ends a receive without effect: that of a session, or else the stream into the named dataset. */
+export interface DiscardRequest extends Operation {
+  readonly session: ReceiveSession | undefined;
+  readonly name: string;
+}
+
+/** Codec of that request. */
+export const DiscardRequest: MessageCodec<DiscardRequest> = message("DiscardRequest", {
+  ...OPERATION,
+  session: optional(ReceiveSession),
+  name: string(DATASET_NAME_LENGTH_MAX),
+});
+
+/** Asks for the unfinished streams of the datasets from this number on. */
+export interface PartialsRequest {
+  readonly from: bigint;
+}
+
+/** Codec of that request. */
+export const PartialsRequest: MessageCodec<PartialsRequest> = message("PartialsRequest", { from: uint64 });
+
+/** Unfinished streams, by dataset. More may follow a full answer. */
+export interface PartialsReply {
+  readonly partials: readonly ReceiveState[];
+}
+
+/** Codec of that answer. */
+export const PartialsReply: MessageCodec<PartialsReply> = message("PartialsReply", {
+  partials: array(ReceiveState, PARTIALS_PER_MESSAGE),
+});
+
+/** These messages, for the format hash. */
+export const RECEIVE_MESSAGE_FORMATS: readonly Format[] = [
+  BeginStreamRequest,
+  BeginRestoreRequest,
+  StageRequest,
+  AcceptRequest,
+  DiscardRequest,
+  PartialsRequest,
+  PartialsReply,
+];
