@@ -1,4 +1,4 @@
-import { ManifestView } from "@holdfast/compaction";
+import { ASIDE_LEVEL, ManifestView } from "@holdfast/compaction";
 import { BLOCK_BYTES, deviceWith, MIB, SILENT_LOGGER, utf8 } from "@holdfast/environment";
 import { ManualClock, MemoryDevice } from "@holdfast/memory-ports";
 import { type SegmentRef, SegmentWriter, seqOfCuts } from "@holdfast/segment";
@@ -89,6 +89,24 @@ async function listed(entries: AsyncIterable<ChangedEntry>): Promise<string[]> {
     lines.push(utf8.decode(key) + (value ? `=${utf8.decode(value)}` : ""));
   return lines;
 }
+
+test("V4: the greatest cut below the snapshot wins, and among equal ones the row that was set aside", async () => {
+  const store = new Store();
+  const aside = await store.segment(1, [
+    ["a", 1],
+    ["b", 0, "older"],
+  ]);
+  const live = await store.segment(2, [
+    ["a", 1, "deleted"],
+    ["b", 1, "right"],
+    ["c", 2, "later"],
+  ]);
+  store.commit({ ...aside, level: ASIDE_LEVEL, order: 3n << 32n }, live);
+  const snapshot = store.open().at("2");
+
+  expect(await listed(snapshot.scan())).toEqual(["b=right"]);
+  expect(await snapshot.getMany(["a", "b", "c"])).toEqual([undefined, utf8.encode("right"), undefined]);
+});
 
 test("rows of a received segment count with the cut of its reference", async () => {
   const store = new Store();

@@ -84,6 +84,7 @@ import { loadObjects } from "./objects/load-objects.ts";
 import type { MemberObjects } from "./objects/member-objects.ts";
 import { MemberRuns } from "./receiving/member-runs.ts";
 import { Reign } from "./reign.ts";
+import { SnapshotClient } from "./snapshots/snapshot-client.ts";
 import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch } from "@holdfast/server";
 
 /** Idle locks kept before the oldest is given back, one per acquire. */
@@ -272,6 +273,7 @@ export class MemberParts {
         locks: this.#locks,
         server: this.#operations,
         directory: this.directory,
+        past: new SnapshotClient(link, this.#manifest, (restore) => this.runs.restore(restore)),
         lease: link.lease,
         space,
         term: () => link.term,

@@ -7,6 +7,7 @@ import type { Dataset } from "../datasets/dataset.ts";
 import { clone, rollback } from "../restoring/restore.ts";
 import type { CloneOptions, RollbackOptions } from "../restoring/types.ts";
 import { ScanPace } from "../scan-pace.ts";
+import { SNAPSHOT_DATASETS_MAX } from "../snapshot-limits.ts";
 import {
   checkSnapshotName,
   DESTROY_OPTIONS,
@@ -18,6 +19,7 @@ import {
   wantedSnapshot,
 } from "./arguments.ts";
 import { ChangeList } from "./change-list.ts";
+import { SnapshotError } from "./errors.ts";
 import type { PastItems } from "./past-items.ts";
 import type { PastDataset, PastPorts, WantedBase } from "./ports.ts";
 import type { PastSources } from "./reading.ts";
@@ -58,6 +60,8 @@ export class Past {
   ): Promise<readonly SnapshotInfo[]> {
     if (!Array.isArray(datasets)) throw wrongType("datasets", "an array of names", datasets);
     if (datasets.length === 0) throw new RangeError("datasets must name at least one dataset");
+    if (datasets.length > SNAPSHOT_DATASETS_MAX)
+      throw new RangeError(`datasets has at most ${SNAPSHOT_DATASETS_MAX} names, not ${datasets.length}`);
     for (const [index, dataset] of datasets.entries()) checkText(`datasets[${index}]`, dataset);
     checkSnapshotName("name", name);
     const own = ownOptions(options, SNAPSHOT_OPTIONS, "taking the snapshot");
@@ -92,7 +96,8 @@ export class DatasetPast {
       name,
       ownOptions(options, SNAPSHOT_OPTIONS, "taking the snapshot"),
     );
-    invariant(own !== undefined, "the named dataset comes first");
+    if (own === undefined)
+      throw new SnapshotError("ERR_HOLDFAST_SNAPSHOT_DESTROYED", { dataset: this.#dataset.name, name });
     return own;
   }
 

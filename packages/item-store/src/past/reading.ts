@@ -2,7 +2,7 @@
  * Gives the reader of a snapshot a manifest in which that snapshot is complete.
  *
  * A manifest is complete from the commit that records the snapshot's last item until the commit that destroys the snapshot. So a view is
- * used only if the server knew the snapshot at that view's version or a later one. The same holds for the earlier base of changes, whose
+ * used only if the server still knew the snapshot after that view was fetched. The same holds for the earlier base of changes, whose
  * deletions go with it. Such a view stays right for ever: segments never change, and one whose space was used again fails its checksum.
  * That is why a reader needs neither a lock nor a lease.
  */
@@ -116,7 +116,7 @@ export class Reading {
     const { ports, clock, destroyedCount } = this.sources;
     const [to, from] = await this.#openBoth();
     const { version, view } = await ports.manifest(to.manifestVersion);
-    if (version > to.manifestVersion || version > (from ?? to).manifestVersion) await this.#openBoth();
+    if (version !== this.#current?.checked.version) await this.#openBoth();
     const checked = { version, view, from: from?.cut, to: to.cut };
     this.#current = { checked, untilMs: clock.now() + RECHECK_MS, destroyedCount };
   }

@@ -32,6 +32,7 @@ import {
 } from "@holdfast/volume";
 import { volumeStatusOf, VolumeTrees } from "@holdfast/server";
 import { directoryAtRest } from "./directory-at-rest.ts";
+import { pastAtRest } from "./past-at-rest.ts";
 import { StoreAtRest } from "./store-at-rest.ts";
 
 export { ReadOnlyError } from "./store-at-rest.ts";
@@ -49,7 +50,7 @@ export interface RestingPorts {
   readonly clock: Clock;
 }
 
-/** Reads a volume at rest. Every call rejects with {@link NoRestError} once a process has begun to serve the volume. */
+/** Reads a volume at rest. Every call rejects with {@link NoRestError} once a process has begun to serve the volume; an open snapshot within a second. */
 export class VolumeAtRest {
   readonly #ports: RestingPorts;
   readonly #layout: VolumeLayout;
@@ -148,16 +149,17 @@ export class VolumeAtRest {
     const { manifestRoot, manifestVersion } = this.#state;
     const manifest = new ManifestMirror(new NodeStore(device, fsid), clock);
     const view = await this.#read(() => manifest.follow(manifestRoot));
+    const { datasetsRoot, hasItemCatalog } = this.#state;
+    const tree = new DatasetTree(new BTree(datasetsRoot, new NodeStore(device, fsid)));
     const items = new ItemsAtRest({
       device,
       fsid,
       clock,
       manifest: { version: manifestVersion, view },
+      past: pastAtRest(tree.bases, { version: manifestVersion, view }, (look) => this.#read(look)),
       confirm: () => this.#confirm(),
     });
     const store = new StoreAtRest(items);
-    const { datasetsRoot, hasItemCatalog } = this.#state;
-    const tree = new DatasetTree(new BTree(datasetsRoot, new NodeStore(device, fsid)));
     store.directory = directoryAtRest({ hasItemCatalog, store, tree, read: (look) => this.#read(look) });
     return new Catalog(store);
   }

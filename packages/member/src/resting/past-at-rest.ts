@@ -1,0 +1,45 @@
+/*
+ * The snapshots of a volume at rest, read from its datasets tree. No member is recorded, so each snapshot that was taken is whole.
+ */
+import type { PastDataset, PastPorts, SnapshotInfo } from "@holdfast/item-store";
+import type { BaseRecord, BaseTable } from "@holdfast/volume";
+import { baseInfo } from "../snapshots/base-info.ts";
+import { ReadOnlyError } from "./store-at-rest.ts";
+
+/** @param confirmed - Runs a read, then checks that the volume is still at rest. */
+export function pastAtRest(
+  bases: BaseTable,
+  manifest: Awaited<ReturnType<PastPorts["manifest"]>>,
+  confirmed: <T>(read: () => Promise<T>) => Promise<T>,
+): PastPorts {
+  const list = async ({ id }: PastDataset, kind: BaseRecord["kind"]): Promise<readonly BaseRecord[]> =>
+    (await bases.of(id)).filter((base) => base.kind === kind && base.state !== "cutting");
+  return {
+    snapshots: (dataset) =>
+      confirmed(async () => {
+        const infos: SnapshotInfo[] = [];
+        for (const base of await list(dataset, "snapshot"))
+          infos.push({ ...baseInfo(dataset.name, base), holds: await bases.holds(base) });
+        return infos;
+      }),
+    bookmarks: async (dataset) =>
+      (await confirmed(() => list(dataset, "bookmark"))).map((base) => baseInfo(dataset.name, base)),
+    async open({ dataset, kind, name, guid }) {
+      const base = await confirmed(() => bases.get({ dataset: dataset.id, kind, name }));
+      if (base === undefined || base.state === "cutting" || (guid !== undefined && guid !== base.guid))
+        return undefined;
+      return { guid: base.guid, cut: base.cut, manifestVersion: manifest.version };
+    },
+    manifest: () => Promise.resolve(manifest),
+    take: refuse,
+    bookmark: refuse,
+    destroy: refuse,
+    hold: refuse,
+    release: refuse,
+    restore: refuse,
+  };
+}
+
+function refuse(): Promise<never> {
+  return Promise.reject(new ReadOnlyError());
+}
