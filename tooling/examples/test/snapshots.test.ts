@@ -1,0 +1,21 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { makeVolume } from "holdfast";
+import { expect, onTestFinished, test } from "vitest";
+import { Child, EXAMPLES } from "./child.ts";
+
+test("the program in the manual of snapshots prints what the manual shows", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-snapshots-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const url = join(folder, "prices.hf");
+  await makeVolume(url, { sizeBytes: 16n << 20n });
+
+  const child = new Child("snapshots.mjs", [url]);
+
+  await child.printed(/tea is 5/);
+  expect(await child.ended()).toBe(0);
+  const manual = readFileSync(join(EXAMPLES, "../../docs/operations/snapshots.md"), "utf8");
+  expect(manual).toContain(readFileSync(join(EXAMPLES, "snapshots.mjs"), "utf8"));
+  expect(manual).toContain(`text\n${child.output}\`\`\``);
+}, 30_000);
