@@ -4,6 +4,7 @@
 import type { CacheSizes } from "./cache/cache-suite.ts";
 import type { LargeSizes } from "./large/large-suite.ts";
 import type { ObjectsSizes } from "./objects/objects-suite.ts";
+import type { SnapshotsSizes } from "./snapshots/snapshots-suite.ts";
 
 /** Work of the messaging suite. */
 export interface MessagingSizes {
@@ -124,6 +125,7 @@ export interface Sizes {
   readonly cache: CacheSizes;
   readonly contention: ContentionSizes;
   readonly large: LargeSizes;
+  readonly snapshots: SnapshotsSizes;
   readonly sessions: SessionsSizes;
   readonly replication: ReplicationSizes;
 }
@@ -152,6 +154,7 @@ export const FULL_SIZES: Sizes = {
     manifestGiB: 100,
     versions: 1000,
   },
+  snapshots: { count: 10_000_000, writers: 4, windowMs: 3000, spareMiB: 2048 },
   sessions: { counts: [100, 1000], windows: 5, windowMs: 4000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 5, largeBytes: 512 << 20 },
 };
@@ -178,6 +181,7 @@ export const QUICK_SIZES: Sizes = {
     manifestGiB: 10,
     versions: 300,
   },
+  snapshots: { count: 1_000_000, writers: 4, windowMs: 1000, spareMiB: 1024 },
   sessions: { counts: [100, 1000], windows: 1, windowMs: 2000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 3, largeBytes: 128 << 20 },
 };

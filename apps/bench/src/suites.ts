@@ -12,6 +12,7 @@ import { measureReplication } from "./replication/replication-suite.ts";
 import { measureSessions } from "./sessions/sessions-suite.ts";
 import { measureSegments } from "./segments/segments-suite.ts";
 import type { Sizes } from "./sizes.ts";
+import { measureSnapshots } from "./snapshots/snapshots-suite.ts";
 import { measureStreams } from "./streams/streams-suite.ts";
 
 /** Names of the suites. */
@@ -25,6 +26,7 @@ export type SuiteName =
   | "segments"
   | "objects"
   | "large"
+  | "snapshots"
   | "failover"
   | "sessions"
   | "cache"
@@ -41,6 +43,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   objects: ({ objects, runs }) => measureObjects(objects, runs),
   failover: ({ failover }) => measureFailover(failover),
   large: ({ large }) => measureLarge(large),
+  snapshots: ({ snapshots, runs }) => measureSnapshots(snapshots, runs),
   sessions: ({ sessions }) => measureSessions(sessions),
   cache: ({ cache }) => measureCache(cache),
   segments: ({ segments, runs }) => measureSegments(segments, runs),
@@ -58,6 +61,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "segments",
   "objects",
   "large",
+  "snapshots",
   "failover",
   "sessions",
   "cache",

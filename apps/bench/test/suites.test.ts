@@ -33,6 +33,7 @@ const TINY: Sizes = {
     manifestGiB: 0.25,
     versions: 3,
   },
+  snapshots: { count: 300, writers: 1, windowMs: 15, spareMiB: 160 },
   sessions: { counts: [20], windows: 1, windowMs: 50, settleMs: 10, volumeBytes: 160n * MIB },
   // ZFS takes its time here, and its rows come about in the same way.
   replication: { fileSystems: ["btrfs"], datasets: 2, rounds: 1, largeBytes: 4 << 20 },
@@ -47,6 +48,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   segments: ["plain merge in memory"],
   objects: ["dd, direct", "direct reads of a file", "files, synced and renamed", "files in the page cache"],
   large: ["at rest"],
+  snapshots: ["live scan", "full scan", "no snapshots"],
   sessions: ["bare echo"],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
   cache: hasNginx() ? ["nginx"] : [],
