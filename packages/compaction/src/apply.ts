@@ -7,10 +7,12 @@
 import type { SegmentExtent, SegmentRef } from "@holdfast/segment";
 import { type KeyRange, compareBytes } from "@holdfast/wire-format";
 import { CompactionRefusedError } from "./errors.ts";
-import { type CompactionJob, type CompactionResult, unusedExtents } from "./job.ts";
+import { type CompactionJob, type CompactionResult, replacedBy, unusedExtents, writtenBy } from "./job.ts";
 import { hullOf } from "./manifest-view.ts";
 import type { Manifest } from "./manifest.ts";
-import { orderOf } from "./run.ts";
+import { orderOf } from "./output-run.ts";
+import { ASIDE_LEVEL } from "./versions/aside.ts";
+import { faultOfVersions } from "./versions/check-result.ts";
 
 /** What a result changed. */
 export interface AppliedCompaction {
@@ -35,12 +37,14 @@ export async function applyResult(
 ): Promise<AppliedCompaction> {
   if (job === undefined || job.id !== result.jobId)
     throw new CompactionRefusedError(result.jobId, "the job is not known (any more)");
-  const fault = job.isMove ? faultOfMove(job, result) : faultOfOutputs(job, result.outputs);
+  const fault =
+    (job.isMove ? faultOfMove(job, result) : faultOfOutputs(job, result.outputs)) ??
+    faultOfVersions(job, result);
   if (fault !== undefined) throw new CompactionRefusedError(job.id, fault);
   if (result.isKept) return keepInputs(job, result);
   // What is said of a moved segment is the server's own word, not the worker's.
-  const added = job.isMove ? job.upper.map((ref) => ({ ...ref, level: ref.level + 1 })) : result.outputs;
-  const inputs = [...job.upper, ...job.lower];
+  const added = job.isMove ? job.upper.map((ref) => ({ ...ref, level: ref.level + 1 })) : writtenBy(result);
+  const inputs = replacedBy(job, result);
   const removedIds = new Set(inputs.map(({ id }) => id));
   for (const input of inputs)
     if (!(await manifest.has(input)))
@@ -49,17 +53,17 @@ export async function applyResult(
         `segment ${input.id} is not in the manifest as the job names it`,
       );
   for (const { id, level, first, last } of added)
-    if (level > 0)
+    if (level > 0 && level !== ASIDE_LEVEL)
       await checkRoom(manifest, job.id, { id, level, range: { start: first, end: last } }, removedIds);
   for (const input of inputs) await manifest.remove(input);
   for (const output of added) await manifest.add(output);
   const freedInputs = job.isMove ? [] : inputs.map(({ extent }) => extent);
-  const freed = [...freedInputs, ...unusedExtents(job, result.outputs)];
+  const freed = [...freedInputs, ...unusedExtents(job, writtenBy(result))];
   return { removedIds, added, freed };
 }
 
 function keepInputs(job: CompactionJob, result: CompactionResult): AppliedCompaction {
-  if (!job.isRewrite || result.outputs.length > 0)
+  if (!job.isRewrite || job.isUpkeep === true || result.outputs.length > 0)
     throw new CompactionRefusedError(job.id, "only the inputs of a rewrite may stay, and without outputs");
   return { removedIds: new Set(), added: [], freed: unusedExtents(job, []) };
 }

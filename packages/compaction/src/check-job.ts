@@ -6,6 +6,7 @@ import { compareBytes, isKey, rangesOverlap } from "@holdfast/wire-format";
 import { CompactionJobError } from "./errors.ts";
 import type { CompactionJob } from "./job.ts";
 import { LEVELS_MAX, compareAge, hullOf, rangeOf } from "./manifest-view.ts";
+import { ASIDE_LEVEL, datasetOf, groupCutOf } from "./versions/aside.ts";
 
 /**
  * Checks a job.
@@ -19,7 +20,9 @@ export function checkJob(job: CompactionJob): void {
 
 function faultOf(job: CompactionJob): string | undefined {
   const { upperLevel, upper, lower, newer, outputs } = job;
-  if (upperLevel > LEVELS_MAX - (job.isRewrite ? 1 : 2)) return `level ${upperLevel} has none below it`;
+  const isOfGroup = upperLevel === ASIDE_LEVEL;
+  if (!isOfGroup && upperLevel > LEVELS_MAX - (job.isRewrite ? 1 : 2))
+    return `level ${upperLevel} has none below it`;
   if (upper.length === 0) return "it has no upper segment";
   if (upper.some(({ level }) => level !== upperLevel)) return "an upper segment is of another level";
   if (lower.some(({ level }) => level !== upperLevel + 1)) return "a lower segment is of another level";
@@ -28,15 +31,22 @@ function faultOf(job: CompactionJob): string | undefined {
   const ids = [...upper, ...lower, ...newer, ...outputs].map(({ id }) => id);
   if (new Set(ids).size !== ids.length) return "a segment is named twice";
   if (!isRising(lower)) return "lower segments overlap or are out of order";
-  if (upperLevel > 0 && !isRising(upper)) return "upper segments overlap or are out of order";
+  if (upperLevel > 0 && !isOfGroup && !isRising(upper)) return "upper segments overlap or are out of order";
   if (upperLevel === 0 && !isNewestFirst(upper)) return "upper segments are not in the order of their age";
   const hull = hullOf(upper);
   if (lower.some((ref) => !rangesOverlap(rangeOf(ref), hull)))
     return "a lower segment lies beside the upper ones";
-  if (outputs.some(({ extent }) => extent.lengthBlocks < SEGMENT_BLOCKS_MIN))
+  if (outputs.some(({ extent, isShared }) => isShared !== true && extent.lengthBlocks < SEGMENT_BLOCKS_MIN))
     return `an output extent has less than ${SEGMENT_BLOCKS_MIN} blocks`;
-  if (!job.isMove && [...upper, ...lower].some(({ cuts }) => cuts !== undefined))
+  if (
+    !job.isMove &&
+    job.past === undefined &&
+    [...upper, ...lower, ...newer].some(({ cuts }) => cuts !== undefined)
+  )
     return "a merge would lose the cuts of a segment";
+  if (job.past?.bases.some(({ snapshots, all }) => !areRising(snapshots) || !areRising(all)) === true)
+    return "the cuts of its bases do not rise";
+  if (isOfGroup && !isOfOneGroup(job)) return "old versions are rewritten one group at a time";
   if (job.isRewrite) return faultOfRewrite(job);
   if (newer.length > 0) return "only a rewrite has newer segments beside it";
   if (job.isMove) return faultOfMove(job);
@@ -71,6 +81,15 @@ function faultOfSplit({ lower, splitAfter }: CompactionJob): string | undefined 
   if (lower.some(({ last }) => compareBytes(last, splitAfter) > 0))
     return "a lower segment lies behind the split";
   return undefined;
+}
+
+function isOfOneGroup({ upper, isRewrite, isUpkeep, past }: CompactionJob): boolean {
+  const groups = new Set(upper.map((ref) => `${datasetOf(ref.first)} ${groupCutOf(ref)}`));
+  return groups.size === 1 && isRewrite && isUpkeep === true && past !== undefined;
+}
+
+function areRising(cuts: readonly number[]): boolean {
+  return cuts.every((cut, index) => cut > (cuts[index - 1] ?? -1));
 }
 
 function isRising(refs: readonly SegmentRef[]): boolean {

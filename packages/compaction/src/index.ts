@@ -8,7 +8,9 @@ export {
   CompactionResult,
   JOB_OUTPUTS_MAX,
   jobOf,
+  replacedBy,
   unusedExtents,
+  writtenBy,
 } from "./job.ts";
 export type { Level } from "./level.ts";
 export { ManifestMirror } from "./manifest-mirror.ts";
@@ -21,6 +23,7 @@ export {
 } from "./manifest-entries.ts";
 export { Manifest, type ManifestTree } from "./manifest.ts";
 export { RUN_END_BLOCKS, runEndBlocksOf } from "./output-room.ts";
+export { WORK_MS } from "./pace.ts";
 export {
   type BusySegments,
   type CompactionLimits,
@@ -35,10 +38,20 @@ export {
   planCompaction,
 } from "./plan.ts";
 export { type RewriteWishes, Rewrites, occupiedBlocks } from "./rewrite.ts";
-export { type CompactionPorts, WORK_MS, runCompaction } from "./run.ts";
+export { type CompactionPorts, runCompaction } from "./run.ts";
 export { Acceptance, type RunRecord, decodeRunEntries, isRunEntry } from "./runs/run-entries.ts";
 export type { RunChange } from "./runs/run-table.ts";
 export { type Sinking, planSinking } from "./runs/sinking.ts";
 export { WaitingFlushes } from "./runs/waiting-flushes.ts";
-export { ASIDE_LEVEL, datasetOf, groupCutOf, leastCutOf } from "./versions/aside.ts";
+export {
+  ASIDE_LEVEL,
+  chunkLengthsOf,
+  datasetOf,
+  groupCutOf,
+  leastCutOf,
+  sharesChunk,
+} from "./versions/aside.ts";
 export type { Group, Groups } from "./versions/groups.ts";
+export type { DatasetBases, VolumeBases } from "./versions/bases.ts";
+export { type JobPast, PILES_MAX, type PlannedPast, SPARE_IDS, planPast } from "./versions/job-past.ts";
+export { GROUP_OVERLAP_MAX, Upkeep, type UpkeepState } from "./versions/upkeep.ts";

@@ -3,12 +3,14 @@
  */
 import { SEGMENT_REF_BYTES_MAX, SegmentExtent, SegmentRef } from "@holdfast/segment";
 import {
+  type Key,
   type Kind,
   type MessageCodec,
   type StructCodec,
   array,
   binary,
   bool,
+  compareBytes,
   keyKind,
   message,
   optional,
@@ -16,12 +18,14 @@ import {
   uint64,
 } from "@holdfast/wire-format";
 import { type CompactionPlan, JOB_INPUTS_MAX } from "./plan.ts";
+import { JobPast, PILES_MAX, PILE_REF_BYTES, SPARE_IDS } from "./versions/job-past.ts";
 
 /** Extents that a job grants at most. */
 export const JOB_OUTPUTS_MAX = 256;
 
-/** Bytes of the longest encoded result: each output with the longest keys, an unused extent and their framing. */
-export const COMPACTION_RESULT_BYTES_MAX: number = JOB_OUTPUTS_MAX * (SEGMENT_REF_BYTES_MAX + 32);
+/** Bytes of the longest encoded result: each output and rest with the longest keys, an unused extent and their framing; and the piles. */
+export const COMPACTION_RESULT_BYTES_MAX: number =
+  (JOB_OUTPUTS_MAX + 2 * JOB_INPUTS_MAX) * (SEGMENT_REF_BYTES_MAX + 32) + 1.5 * PILES_MAX * PILE_REF_BYTES;
 
 const segmentRef = structKind(SegmentRef, SEGMENT_REF_BYTES_MAX);
 
@@ -30,12 +34,15 @@ export interface CompactionOutput {
   /** Identity of the segment that is written there. */
   readonly id: bigint;
   readonly extent: SegmentExtent;
+  /** True: the rest of a chunk with small segments of old versions, for more of them. */
+  readonly isShared?: boolean | undefined;
 }
 
 /** Layout of an output on the wire. */
 export const CompactionOutput: MessageCodec<CompactionOutput> = message("CompactionOutput", {
   id: uint64,
   extent: structKind(SegmentExtent),
+  isShared: optional(bool),
 });
 
 /** A merge, with all that its worker needs. */
@@ -44,6 +51,8 @@ export interface CompactionJob extends Omit<CompactionPlan, "outputBlocks" | "ne
   readonly id: bigint;
   /** Where the worker writes, in this order. */
   readonly outputs: readonly CompactionOutput[];
+  /** Needed if a segment that it reads has cuts. */
+  readonly past?: JobPast | undefined;
 }
 
 /** Layout of a job on the wire. */
@@ -58,7 +67,20 @@ export const CompactionJob: MessageCodec<CompactionJob> = message("CompactionJob
   dropTombstones: bool,
   splitAfter: optional(keyKind),
   outputs: array(CompactionOutput, JOB_OUTPUTS_MAX),
+  isUpkeep: optional(bool),
+  past: optional(JobPast),
 });
+
+/** Where a merge ended before its inputs did. Those that begin there or later stay as they are. */
+export interface EarlyStop {
+  /** The first key that was not merged. */
+  readonly key: Key;
+  /** What the other inputs hold from there on, with their levels and ages. */
+  readonly rests: readonly SegmentRef[];
+}
+
+/** The segments of a result. */
+export type Written = Pick<CompactionResult, "outputs" | "aside" | "stop">;
 
 /** What a worker did. Failure is the error code of the response; then nothing of the output counts. */
 export interface CompactionResult {
@@ -72,15 +94,20 @@ export interface CompactionResult {
   readonly isKept: boolean;
   /** Blocks that are live in inputs that stay, as far as the worker found out. */
   readonly liveBlocks: number;
+  /** Segments with versions that only snapshots see. */
+  readonly aside?: readonly SegmentRef[] | undefined;
+  readonly stop?: EarlyStop | undefined;
 }
 
 /** Layout of a result on the wire. */
 export const CompactionResult: MessageCodec<CompactionResult> = message("CompactionResult", {
   jobId: uint64,
   outputs: array(segmentRef, JOB_OUTPUTS_MAX),
-  unused: array(structKind(SegmentExtent), JOB_OUTPUTS_MAX),
+  unused: array(structKind(SegmentExtent), JOB_OUTPUTS_MAX + SPARE_IDS),
   isKept: bool,
   liveBlocks: uint,
+  aside: optional(array(segmentRef, SPARE_IDS)),
+  stop: optional(message<EarlyStop>("EarlyStop", { key: keyKind, rests: array(segmentRef, SPARE_IDS) })),
 });
 
 /** The job that carries a plan out. */
@@ -91,12 +118,29 @@ export function jobOf(plan: CompactionPlan, id: bigint, outputs: readonly Compac
 
 /** Granted blocks of a job that these segments do not use. */
 export function unusedExtents(job: CompactionJob, outputs: readonly SegmentRef[]): SegmentExtent[] {
-  return job.outputs.flatMap(({ id, extent }) => {
-    const usedBlocks = outputs.find((ref) => ref.id === id)?.extent.lengthBlocks ?? 0;
-    if (usedBlocks >= extent.lengthBlocks) return [];
-    const start = extent.start + BigInt(usedBlocks);
-    return [{ start, lengthBlocks: extent.lengthBlocks - usedBlocks }];
+  const used = outputs.map(({ extent }) => extent).sort((a, b) => Number(a.start - b.start));
+  return job.outputs.flatMap(({ extent }) => {
+    const end = endOf(extent);
+    const inside = used.filter(({ start }) => extent.start <= start && start < end);
+    return [extent.start, ...inside.map(endOf)]
+      .map((start, index) => ({ start, lengthBlocks: Number((inside[index]?.start ?? end) - start) }))
+      .filter(({ lengthBlocks }) => lengthBlocks > 0);
   });
+}
+
+/** All segments that a result enters. */
+export function writtenBy({ outputs, aside = [], stop }: Written): SegmentRef[] {
+  return [...outputs, ...aside, ...(stop?.rests ?? [])];
+}
+
+/** The inputs that a result replaces. */
+export function replacedBy({ upper, lower }: CompactionJob, { stop }: Written): SegmentRef[] {
+  return [...upper, ...lower].filter(({ first }) => stop === undefined || compareBytes(first, stop.key) < 0);
+}
+
+/** The block behind an extent. */
+export function endOf({ start, lengthBlocks }: SegmentExtent): bigint {
+  return start + BigInt(lengthBlocks);
 }
 
 /** A struct within a message: its bytes. */

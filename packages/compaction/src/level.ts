@@ -25,6 +25,7 @@ interface Node {
   readonly count: number;
   readonly blocks: number;
   readonly hasWorkedOff: boolean;
+  readonly hasKeptDeletions: boolean;
 }
 
 type Tree = Node | undefined;
@@ -102,6 +103,11 @@ export class Level {
     return workedOffIn(this.#root);
   }
 
+  /** The segments with deletions that were kept for snapshots and bookmarks. */
+  withKeptDeletions(): Iterable<SegmentRef> {
+    return keptDeletionsIn(this.#root);
+  }
+
   /** The level with one more segment, at this position. */
   with(index: number, ref: SegmentRef): Level {
     return new Level(insert(this.#root, index, ref));
@@ -113,7 +119,9 @@ export class Level {
   }
 }
 
-function isWorkedOff({ itemCount, tombstoneCount }: SegmentRef): boolean {
+function isWorkedOff({ itemCount, tombstoneCount, keptDeletions }: SegmentRef): boolean {
+  // Another merge would keep them again.
+  if (keptDeletions !== undefined) return false;
   return tombstoneCount >= WORKED_OFF_MIN && tombstoneCount * WORKED_OFF_SHARE >= itemCount;
 }
 
@@ -122,6 +130,13 @@ function* workedOffIn(tree: Tree): Generator<SegmentRef, void, void> {
   yield* workedOffIn(tree.right);
   if (isWorkedOff(tree.ref)) yield tree.ref;
   yield* workedOffIn(tree.left);
+}
+
+function* keptDeletionsIn(tree: Tree): Generator<SegmentRef, void, void> {
+  if (tree?.hasKeptDeletions !== true) return;
+  yield* keptDeletionsIn(tree.left);
+  if (tree.ref.keptDeletions !== undefined) yield tree.ref;
+  yield* keptDeletionsIn(tree.right);
 }
 
 function countOf(tree: Tree): number {
@@ -140,6 +155,8 @@ function join(left: Tree, ref: SegmentRef, right: Tree): Node {
     count: countOf(left) + 1 + countOf(right),
     blocks: (left?.blocks ?? 0) + ref.extent.lengthBlocks + (right?.blocks ?? 0),
     hasWorkedOff: left?.hasWorkedOff === true || right?.hasWorkedOff === true || isWorkedOff(ref),
+    hasKeptDeletions:
+      left?.hasKeptDeletions === true || right?.hasKeptDeletions === true || ref.keptDeletions !== undefined,
   };
 }
 

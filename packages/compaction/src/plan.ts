@@ -103,7 +103,9 @@ export interface CompactionPlan {
   readonly isMove: boolean;
   /** True: the upper segments are written anew on their own level (rewrite.ts). */
   readonly isRewrite: boolean;
-  /** True: a tombstone that reaches the lower level has done its work and is left out. */
+  /** True for a rewrite that counts even if it saves no chunk (versions/upkeep.ts). */
+  readonly isUpkeep?: boolean | undefined;
+  /** True: a tombstone that reaches the lower level has done its work, and stays only for snapshots and bookmarks. */
   readonly dropTombstones: boolean;
   /** Greatest key that goes down; what lies behind stays on the upper level. Undefined: all goes down. */
   readonly splitAfter: Key | undefined;

@@ -171,7 +171,8 @@ export class Rewrites {
       covered.set(name, coveredCount);
       hiddenItems += other.itemCount / Math.max(1, coveredCount);
     }
-    if (ref.tombstoneCount > 0 && !hasOlder([ref], view)) hiddenItems += ref.tombstoneCount;
+    if (ref.tombstoneCount > 0 && ref.keptDeletions === undefined && !hasOlder([ref], view))
+      hiddenItems += ref.tombstoneCount;
     const liveShare = Math.max(0, 1 - hiddenItems / ref.itemCount);
     const liveBlocks = (known?.liveBlocks ?? ref.extent.lengthBlocks) * liveShare;
     const isBusy = busyIds.has(ref.id) || newer.some(({ id }) => busyIds.has(id));

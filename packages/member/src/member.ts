@@ -416,6 +416,7 @@ export class Member {
       { name: "write-back", run: () => this.store.close() },
       { name: "objects", run: () => this.#parts.closeObjects() },
       { name: "receives", run: () => this.#parts.runs.close() },
+      { name: "old versions", run: async () => await this.#parts.reign?.finishUpkeep(timing.closeMs / 5) },
       { name: "compactions", run: () => worker.stop(timing.closeMs / 2) },
       { name: "blocks", run: () => space.settled() },
       { name: "farewell", run: () => this.#parts.farewell() },

@@ -129,6 +129,11 @@ export class Reign {
     this.#voter.vacant(term, server);
   }
 
+  /** See {@link ServerRole.finishUpkeep}; resolves at once if this process does not serve. */
+  async finishUpkeep(waitMs: number): Promise<void> {
+    await this.#role?.finishUpkeep(waitMs);
+  }
+
   /**
    * Stops voting and hands over the server role in order. The role ends even if the resignation cannot be recorded. The next server
    * then recovers as after a crash.

@@ -2,7 +2,8 @@
  * The eight bytes behind the key of a row hold a seq, or two cuts. The segment's reference says which.
  */
 import { integerIn } from "@holdfast/environment";
-import type { SegmentSummary } from "./format.ts";
+import type { ItemPosition } from "./cursor.ts";
+import { ROW_SEQ, type SegmentSummary } from "./format.ts";
 
 /** Where a version stands among the cuts of its volume. */
 export interface ItemCuts {
@@ -26,4 +27,20 @@ export function cutsOf({ cuts }: SegmentSummary, seq: bigint): ItemCuts {
   if (cuts?.isFixed === false) return { cut: Number(seq >> 32n), since: Number(BigInt.asUintN(32, seq)) };
   const cut = cuts?.max ?? 0;
   return { cut, since: cut };
+}
+
+/** The cut of a row that holds cuts. */
+export function cutAt({ row, rowOffset }: ItemPosition): number {
+  return row.getUint32(rowOffset + ROW_SEQ + 4, true);
+}
+
+/** The `since` of a row that holds cuts. */
+export function sinceAt({ row, rowOffset }: ItemPosition): number {
+  return row.getUint32(rowOffset + ROW_SEQ, true);
+}
+
+/** Overwrites the cuts of a row. Only for rows of a stream: those of other cursors lie in the cache. */
+export function setCutsAt({ row, rowOffset }: ItemPosition, { cut, since }: ItemCuts): void {
+  row.setUint32(rowOffset + ROW_SEQ, since, true);
+  row.setUint32(rowOffset + ROW_SEQ + 4, cut, true);
 }

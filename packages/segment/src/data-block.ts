@@ -9,6 +9,7 @@ import type { ItemPosition } from "./cursor.ts";
 import {
   DATA_HEADER_BYTES,
   ROW_BYTES,
+  ROW_SEQ,
   ROW_TAIL_LENGTH,
   ROW_VALUE_LENGTH,
   ROW_VALUE_OFFSET,
@@ -89,6 +90,15 @@ export class DataBlock {
     position.tailLength = view.getUint16(offset + ROW_TAIL_LENGTH, true);
     position.tailOffset = position.valueOffset - position.tailLength;
     position.valueLength = length === TOMBSTONE ? -1 : length;
+  }
+
+  /** Gives each row this cut and this `since`. */
+  stamp(cut: number): void {
+    const { view } = this;
+    for (let at = this.rowsOffset + ROW_SEQ; at < view.byteLength; at += ROW_BYTES) {
+      view.setUint32(at, cut, true);
+      view.setUint32(at + 4, cut, true);
+    }
   }
 
   /** The same block in memory of its own. */

@@ -10,7 +10,7 @@ export {
   seqAt,
   valueAt,
 } from "./cursor.ts";
-export { type ItemCuts, cutsOf, seqOfCuts } from "./cuts.ts";
+export { type ItemCuts, cutAt, cutsOf, seqOfCuts, setCutsAt, sinceAt } from "./cuts.ts";
 export { StaleSegmentError, type StaleSegmentFacts } from "./errors.ts";
 export {
   CHUNK_BLOCKS,
@@ -35,5 +35,6 @@ export {
   mergeCursors,
 } from "./merge.ts";
 export { type Located, type SegmentItem, SegmentReader } from "./reader.ts";
-export type { SegmentCuts } from "./summary-extension.ts";
+export { RowBuffer } from "./row-buffer.ts";
+export type { KeptDeletions, SegmentCuts } from "./summary-extension.ts";
 export { SegmentWriter, type SegmentWriterOptions } from "./writer.ts";

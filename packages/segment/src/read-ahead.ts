@@ -84,8 +84,11 @@ export class StreamedBlocks implements BlockSource {
   readonly #scratch: Scratch = new Scratch();
   #from = 0;
   #read: readonly DataBlock[] = [];
+  readonly #fixedCut: number | undefined;
 
-  constructor(blocks: StoredBlocks) {
+  /** @param fixedCut - Written into each row that is read. */
+  constructor(blocks: StoredBlocks, fixedCut?: number) {
+    this.#fixedCut = fixedCut;
     this.#blocks = blocks;
   }
 
@@ -99,6 +102,7 @@ export class StreamedBlocks implements BlockSource {
     // The buffer is overwritten from here on, also when the read fails.
     this.#read = [];
     this.#read = await this.#blocks.readFromDevice(number, to, bytes);
+    if (this.#fixedCut !== undefined) for (const block of this.#read) block.stamp(this.#fixedCut);
     this.#from = number;
     return this.#read[0] as DataBlock;
   }

@@ -146,6 +146,14 @@ export class SegmentReader {
     return numbers;
   }
 
+  /** Like {@link stream}, but each row holds its cuts, also where the segment has seqs or a fixed cut. */
+  streamWithCuts(range: KeyRange): PositionedCursor {
+    checkRange("range", range);
+    const { cuts } = this.ref;
+    const fixedCut = cuts?.isFixed === false ? undefined : (cuts?.max ?? 0);
+    return new SegmentCursor(this.#index, range, false, new StreamedBlocks(this.#blocks, fixedCut));
+  }
+
   /** Data blocks of the segment. */
   get blockCount(): number {
     return this.#index.count;

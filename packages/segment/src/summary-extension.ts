@@ -21,6 +21,15 @@ export interface SegmentCuts {
   readonly isFixed: boolean;
 }
 
+/** The snapshots and bookmarks for which a merge kept deletions that hide nothing. */
+export interface KeptDeletions {
+  /** Each deletion was kept for one with a cut in this range. */
+  readonly firstCut: number;
+  readonly lastCut: number;
+  /** How many the segment's datasets had in that range; at least 1. */
+  readonly baseCount: number;
+}
+
 /** The fields of a summary that the extension completes. */
 export interface ExtendedFields {
   /** Smallest key. */
@@ -29,12 +38,14 @@ export interface ExtendedFields {
   readonly last: Key;
   /** Absent: every item has cut 0. */
   readonly cuts?: SegmentCuts;
+  /** Only in references. */
+  readonly keptDeletions?: KeptDeletions;
   /** The least extent, in blocks, that holds its longest item. Absent if no value exceeds 64 KiB. */
   readonly largeItemBlocks?: number;
 }
 
 /** What stands in front of the two tails. */
-export interface SummaryExtension {
+export interface SummaryExtension extends KeptDeletions {
   readonly cutMax: number;
   readonly hasRowCuts: boolean;
   readonly largeItemBlocks: number;
@@ -49,6 +60,9 @@ export const SummaryExtension: StructCodec<SummaryExtension> = struct("SummaryEx
   largeItemBlocks: u16,
   firstTailBytes: u16,
   lastTailBytes: u16,
+  firstCut: u32,
+  lastCut: u32,
+  baseCount: u32,
 });
 
 /** Bytes of an extension with the longest tails. */
@@ -71,6 +85,7 @@ export function extended<Fixed extends Pick<ExtendedFields, "first" | "last">>(
       largeItemBlocks,
       firstTailBytes: first.length - KEY_BYTES,
       lastTailBytes: last.length - KEY_BYTES,
+      ...(value.keptDeletions ?? { firstCut: 0, lastCut: 0, baseCount: 0 }),
     };
     if (isEmpty(extension)) return fixed.encode(value);
     const bytes = new Uint8Array(tailsStart + extension.firstTailBytes + extension.lastTailBytes);
@@ -90,7 +105,8 @@ export function extended<Fixed extends Pick<ExtendedFields, "first" | "last">>(
     if (!(bytes instanceof Uint8Array) || bytes.length < tailsStart) return fixed.decode(bytes);
     const value = fixed.decode(bytes.subarray(0, fixed.sizeBytes));
     const extension = SummaryExtension.decode(bytes.subarray(fixed.sizeBytes, tailsStart));
-    const { cutMax, hasRowCuts, largeItemBlocks, firstTailBytes, lastTailBytes } = extension;
+    const { cutMax, hasRowCuts, largeItemBlocks, firstTailBytes, lastTailBytes, ...keptDeletions } =
+      extension;
     const sizeBytes = isEmpty(extension) ? fixed.sizeBytes : tailsStart + firstTailBytes + lastTailBytes;
     if (bytes.length !== sizeBytes)
       throw new RangeError(`${fixed.name} has ${sizeBytes} bytes, not ${bytes.length}`);
@@ -100,11 +116,12 @@ export function extended<Fixed extends Pick<ExtendedFields, "first" | "last">>(
       last: joinKey(value.last, bytes.subarray(tailsStart + firstTailBytes)),
       ...((hasRowCuts || cutMax > 0) && { cuts: { max: cutMax, isFixed: !hasRowCuts } }),
       ...(largeItemBlocks > 0 && { largeItemBlocks }),
+      ...(!isEmpty(keptDeletions) && { keptDeletions }),
     };
   }
 }
 
-function isEmpty(extension: SummaryExtension): boolean {
+function isEmpty(extension: Partial<SummaryExtension>): boolean {
   return !Object.values(extension).some(Boolean);
 }
 

@@ -4,8 +4,9 @@
  * Such a segment has keys of one dataset and the level `ASIDE_LEVEL`. It needs no age, so its `order` holds two cuts: that of its group in
  * the upper 32 bits, and the least one of its rows in the lower.
  */
+import { U64_MAX } from "@holdfast/environment";
 import { CHUNK_BLOCKS, type SegmentRef } from "@holdfast/segment";
-import type { Key } from "@holdfast/wire-format";
+import type { Key, KeyRange } from "@holdfast/wire-format";
 
 /** The `level` of segments that only snapshots read. */
 export const ASIDE_LEVEL = 16;
@@ -13,11 +14,21 @@ export const ASIDE_LEVEL = 16;
 /** Segments that were set aside share chunks if they have fewer blocks than this. */
 export const SHARING_BLOCKS: number = CHUNK_BLOCKS / 2;
 
-/** Where a key has the number of its dataset: u64, big-endian, behind the zone. All items of a volume are in one zone. */
+/** Where a key has the number of its dataset: u64, big-endian, behind the zone. */
 export const DATASET_OFFSET = 1;
 
-/** The dataset of a key. */
+/** The first byte of the keys of datasets. Keys of other zones have no past. */
+const DATASET_ZONE = 2;
+
+/** The datasets at both ends of a range. */
+export function datasetsIn({ start, end }: KeyRange): Readonly<Record<"first" | "last", bigint>> {
+  return { first: datasetOf(start), last: datasetOf(end) };
+}
+
+/** The dataset of a key. Keys before and behind all datasets get numbers that no dataset has. */
 export function datasetOf(key: Key): bigint {
+  const zone = key[0] ?? 0;
+  if (zone !== DATASET_ZONE) return zone < DATASET_ZONE ? -1n : U64_MAX;
   return new DataView(key.buffer, key.byteOffset).getBigUint64(DATASET_OFFSET);
 }
 
@@ -37,4 +48,15 @@ export function inGroup(
   cuts: { readonly group: number; readonly least: number },
 ): SegmentRef {
   return { ...ref, level: ASIDE_LEVEL, order: (BigInt(cuts.group) << 32n) | BigInt(cuts.least) };
+}
+
+/** True for a segment that may lie in one chunk with others. */
+export function sharesChunk({ level, extent }: SegmentRef): boolean {
+  return level === ASIDE_LEVEL && extent.lengthBlocks < SHARING_BLOCKS;
+}
+
+/** The lengths of segments, in blocks; those that share chunks count as one. */
+export function chunkLengthsOf(refs: readonly SegmentRef[]): number[] {
+  const sharedBlocks = refs.filter(sharesChunk).reduce((sum, { extent }) => sum + extent.lengthBlocks, 0);
+  return [sharedBlocks, ...refs.filter((ref) => !sharesChunk(ref)).map(({ extent }) => extent.lengthBlocks)];
 }

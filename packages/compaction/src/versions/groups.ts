@@ -8,7 +8,7 @@ import type { SegmentRef } from "@holdfast/segment";
 import { type KeyRange, compareBytes } from "@holdfast/wire-format";
 import { ManifestError } from "../errors.ts";
 import { Level } from "../level.ts";
-import { datasetOf, groupCutOf, leastCutOf } from "./aside.ts";
+import { datasetOf, groupCutOf, leastCutOf, sharesChunk } from "./aside.ts";
 
 /** The versions that one snapshot sees, and no later one. */
 export interface Group {
@@ -20,15 +20,25 @@ export interface Group {
 
 type GroupsByCut = ReadonlyMap<number, Group>;
 
+/** Enough to find a chunk with room. */
+const RECENT_MAX = 32;
+
 /** All groups of a volume. */
 export class Groups {
-  static readonly EMPTY: Groups = new Groups(new Map(), 0);
+  static readonly EMPTY: Groups = new Groups(new Map(), 0, []);
   /** Blocks of all their segments. */
   readonly blocks: number;
   /** The groups of each dataset that has some. A dataset's map stays the same object until one of its groups changes. */
   readonly byDataset: ReadonlyMap<bigint, GroupsByCut>;
+  /** Some of the last written segments that share chunks. */
+  readonly recentSmall: readonly SegmentRef[];
 
-  private constructor(byDataset: ReadonlyMap<bigint, GroupsByCut>, blocks: number) {
+  private constructor(
+    byDataset: ReadonlyMap<bigint, GroupsByCut>,
+    blocks: number,
+    recentSmall: readonly SegmentRef[],
+  ) {
+    this.recentSmall = recentSmall;
     this.byDataset = byDataset;
     this.blocks = blocks;
   }
@@ -86,7 +96,12 @@ export class Groups {
       if (groups.size > 0) byDataset.set(dataset, groups);
       else byDataset.delete(dataset);
     }
-    return new Groups(byDataset, blocks);
+    const goneIds = new Set(change.removed.map(({ id }) => id));
+    const small = [
+      ...this.recentSmall.filter(({ id }) => !goneIds.has(id)),
+      ...change.added.filter(sharesChunk),
+    ];
+    return new Groups(byDataset, blocks, small.sort((a, b) => Number(b.id - a.id)).slice(0, RECENT_MAX));
   }
 }
 

@@ -9,6 +9,8 @@
  * newer segments hide (rewrite.ts of the compaction package); a reserve guarantees room for them. A request that finds no blocks waits for
  * one round of reclaiming: members flush the writes that hide older items and return unused blocks, then rewrites free as much as they can.
  *
+ * Upkeep frees what destroyed snapshots have held, and keeps the groups of the others in shape (docs/protocols/versions.md).
+ *
  * A result is applied only if its job is known and the manifest still holds its inputs. The inputs of a failed job rest for a while,
  * because an immediate retry would most likely fail in a tight loop.
  */
@@ -17,19 +19,23 @@ import {
   type CompactionPlan,
   CompactionResult,
   DEFAULT_COMPACTION_LIMITS,
-  JOB_OUTPUTS_MAX,
   type LevelCursors,
   type ManifestView,
-  RUN_END_BLOCKS,
-  runEndBlocksOf,
+  PILES_MAX,
   Rewrites,
+  Upkeep,
+  type UpkeepState,
   WaitingFlushes,
   applyResult,
-  jobOf,
+  chunkLengthsOf,
   occupiedBlocks,
   planCompaction,
   planSinking,
+  planPast,
+  replacedBy,
+  sharesChunk,
   spansOf,
+  writtenBy,
 } from "@holdfast/compaction";
 import {
   type Cancel,
@@ -42,7 +48,6 @@ import {
 import { CALL_ABORTED, CALL_ANSWER_DROPPED, type ServerSessions } from "@holdfast/net-reliable";
 import { CHUNK_BLOCKS, SEGMENT_BLOCKS, type SegmentRef } from "@holdfast/segment";
 import {
-  segmentOfCompaction,
   Command,
   EMPTY_BODY,
   Refusal,
@@ -55,6 +60,9 @@ import type { Committer } from "../commits/committer.ts";
 import { sinkRuns } from "../receives/sink-runs.ts";
 import { RefusedError } from "../refusals.ts";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
+import { type JobOrder, grantJob } from "./grant-job.ts";
+import { handDown } from "./hand-down.ts";
+import { KnownBases } from "./known-bases.ts";
 
 /** What a compactor needs. */
 export interface CompactorOptions {
@@ -65,7 +73,7 @@ export interface CompactorOptions {
   /** Members that may work: joined and connected. */
   readonly workers: () => readonly bigint[];
   readonly limits: CompactorLimits;
-  readonly sizes: Pick<VolumeSizes, "segmentBlocks">;
+  readonly sizes: Pick<VolumeSizes, "segmentBlocks" | "grantBlocks">;
   /** Blocks of the volume that belong to extents. */
   readonly dataBlocks: number;
   /** True while blocks of former members may still be recovered. {@link Compactor.freed} is called when an attempt ends, successful or not. */
@@ -90,6 +98,12 @@ const RUNS_MAX = 3;
 
 /** Limits on the inputs of a merge, tried in order until its outputs fit. */
 const INPUTS_MAX = [DEFAULT_COMPACTION_LIMITS.inputsMax, 16, 8, 4, 2];
+
+/** Piles of old versions for a job that has no room for more. */
+const PILES_MIN = 16;
+
+/** Plans of upkeep that are tried before it waits for space. */
+const UPKEEP_TRIES_MAX = 8;
 
 /** Rewrites start when less than 1/n of the volume, and less than {@link SCARCE_BLOCKS_MAX}, is free for data. */
 const SCARCE_SHARE = 16;
@@ -132,6 +146,8 @@ export const DEFAULT_COMPACTOR_LIMITS: CompactorLimits = { jobsPerMember: 2, lev
 interface RunningJob {
   readonly job: CompactionJob;
   readonly worker: bigint;
+  /** The memory of rewrites when it was planned. */
+  readonly rewrites: Rewrites;
   /** Its result, once the commit in progress contains it. */
   result?: CompactionResult;
 }
@@ -156,7 +172,13 @@ export class Compactor {
   readonly #failed: Map<bigint, SegmentRef> = new Map();
   #cursors: LevelCursors = new Map();
   #view: ManifestView | undefined;
-  readonly #rewrites: Rewrites = new Rewrites();
+  #rewrites: Rewrites = new Rewrites();
+  readonly #upkeep: Upkeep = new Upkeep();
+  readonly #bases: KnownBases = new KnownBases(() => {
+    // What could not be freed before may have been kept for that base.
+    this.#rewrites = new Rewrites();
+    this.#futileRound = undefined;
+  });
   readonly #waitingFlushes: WaitingFlushes = new WaitingFlushes();
   #turn = 0;
   /** Times that blocks came free. */
@@ -273,6 +295,22 @@ export class Compactor {
     return isGain;
   }
 
+  /** Resolves when no upkeep is under way, or after `waitMs`. Without this wait, short commands would never free a snapshot's space. */
+  async finishUpkeep(waitMs: number): Promise<void> {
+    const { clock, committer } = this.#options;
+    if (committer.committed.cut === 0) return;
+    const deadline = clock.now() + waitMs;
+    const cancel = clock.at(deadline, () => this.#wake());
+    this.lookForWork();
+    while (
+      this.#failure === undefined &&
+      clock.now() < deadline &&
+      (this.#isPlanning || this.#upkeepCount > 0)
+    )
+      await this.#change();
+    cancel();
+  }
+
   /** True if a whole round has brought nothing a moment ago, and nothing has come free since. */
   get isReclaimFutile(): boolean {
     if (this.#futileRound === undefined) return false;
@@ -335,7 +373,7 @@ export class Compactor {
   succeeded(rid: bigint, id: bigint): void {
     const running = this.#running.get(id);
     if (running?.worker === rid) this.#running.delete(id);
-    if (running?.result !== undefined) this.#took(running.job, running.result);
+    if (running?.result !== undefined) this.#took(running, running.result);
     this.lookForWork();
   }
 
@@ -405,13 +443,61 @@ export class Compactor {
   async #plan(): Promise<void> {
     let start: Start = "started";
     while (start === "started" && this.#failure === undefined) {
+      const kept = await this.#keepUp();
       const view = await this.#look();
       const worker = this.#nextWorker();
       // If the worker is no longer a member, it leaves the roster at once, which triggers planning again.
       start = worker === undefined ? "no-worker" : await this.#startNext(view, worker);
       if (view.levelZero.runs.length > 0) start = (await this.#sink()) ?? start;
+      if (start !== "started") start = kept ?? start;
     }
     if (start === "no-space") this.#planSoon();
+  }
+
+  /** Makes one step of upkeep; undefined if none is due. It has at most one job for each member, so that merges go on. */
+  async #keepUp(): Promise<Start | undefined> {
+    const { committer, sizes, workers } = this.#options;
+    if (committer.committed.cut === 0) return undefined;
+    // Taken before the view: a job that ends in between is then in one of them.
+    const spans = [...this.#running.values()].flatMap(({ job }) => spansOf(job));
+    const busy = this.#busy();
+    const view = await this.#look();
+    const state: UpkeepState = {
+      view,
+      bases: this.#bases.current,
+      busy,
+      spans,
+      segmentBlocks: sizes.segmentBlocks,
+    };
+    const step = this.#upkeep.unreadStep(state);
+    if (step !== undefined) {
+      if (!(await handDown(committer, step))) return "no-space";
+      if (step.added.length < step.removed.length) this.#gainCount += 1;
+      this.#wake();
+      return "started";
+    }
+    if (this.#upkeepCount >= workers().length) return undefined;
+    let triedCount = 0;
+    for (const plan of this.#upkeep.plans(state)) {
+      const start = await this.#startUpkeep(plan);
+      triedCount += 1;
+      if (start === "no-worker") return undefined;
+      if (start === "started" || triedCount === UPKEEP_TRIES_MAX) return start;
+    }
+    return triedCount === 0 ? undefined : "no-space";
+  }
+
+  async #startUpkeep(plan: CompactionPlan): Promise<Start> {
+    const worker = this.#nextWorker();
+    if (worker === undefined) return "no-worker";
+    const start = await this.#start(plan, worker, "merge");
+    if (start !== "no-space" || plan.upper.length > 1 || plan.upper.some(sharesChunk)) return start;
+    // One segment gives back the chunks that its remaining rows take, so it may use the reserve of a full volume.
+    return await this.#start({ ...plan, outputBlocks: [occupiedBlocksOf(plan.upper)] }, worker, "rewrite");
+  }
+
+  get #upkeepCount(): number {
+    return [...this.#running.values()].filter(({ job }) => job.isUpkeep === true).length;
   }
 
   /** Moves segments of runs that need no merge; undefined if there are none. */
@@ -526,11 +612,11 @@ export class Compactor {
     });
   }
 
-  #took(job: CompactionJob, result: CompactionResult): void {
+  #took({ job, rewrites }: RunningJob, result: CompactionResult): void {
     const facts = { outputs: occupiedBlocksOf(result.outputs), isKept: result.isKept };
     this.#options.log.debug({ event: "compaction.done", ...factsOf(job), ...facts }, "a compaction is done");
-    if (job.isRewrite) this.#rewrites.done(job, result);
-    if (!result.isKept && occupiedBlocksOf(result.outputs) < occupiedBlocksOf([...job.upper, ...job.lower]))
+    if (job.isRewrite && job.isUpkeep !== true) rewrites.done(job, result);
+    if (!result.isKept && occupiedBlocksOf(writtenBy(result)) < occupiedBlocksOf(replacedBy(job, result)))
       this.#gainCount += 1;
   }
 
@@ -556,10 +642,13 @@ export class Compactor {
     return done;
   }
 
-  /** The current manifest, including uncommitted changes. A job is sent only after a commit that contains them. */
+  /** The current manifest and bases, including uncommitted changes. A job is sent only after a commit that contains them. */
   async #look(): Promise<ManifestView> {
     await this.loadManifest();
-    return await this.#options.committer.read((trees) => this.viewOf(trees));
+    return await this.#options.committer.read(async (trees) => {
+      await this.#bases.follow(trees);
+      return await this.viewOf(trees);
+    });
   }
 
   #busy(): ReadonlyMap<bigint, SegmentRef> {
@@ -570,16 +659,34 @@ export class Compactor {
   }
 
   async #start(plan: CompactionPlan, worker: bigint, use: BlockUse): Promise<Start> {
+    const { segmentBlocks, grantBlocks } = this.#options.sizes;
+    // A commit can count on half a grant, and a leaf holds about eight new references.
+    for (const pilesMax of [Math.min(PILES_MAX, 2 * grantBlocks), PILES_MIN]) {
+      const past = planPast(plan, this.#bases.current, { pilesMax, segmentBlocks });
+      // A rewrite may do without more room: its inputs stay if the old versions do not fit.
+      const isBare = past !== undefined && plan.isRewrite && pilesMax === PILES_MIN;
+      const start = await this.#give(plan, {
+        worker,
+        use,
+        past: isBare ? { ...past, asideBlocks: [] } : past,
+      });
+      if (start !== "no-space" || past === undefined || past.asideBlocks.length === 0) return start;
+    }
+    return "no-space";
+  }
+
+  async #give(plan: CompactionPlan, order: JobOrder): Promise<Start> {
+    const { worker } = order;
     const { committer, call, log } = this.#options;
     let job: CompactionJob | undefined;
     try {
-      job = await committer.mutate((trees) => grantJob(trees, plan, worker, use));
+      job = await committer.mutate((trees) => grantJob(trees, plan, order));
     } catch (error) {
       if (error instanceof NoSpaceError) return "no-space";
       throw error;
     }
     if (job === undefined || this.#failure !== undefined) return "no-worker";
-    this.#running.set(job.id, { job, worker });
+    this.#running.set(job.id, { job, worker, rewrites: this.#rewrites });
     log.debug({ event: "compaction.started", worker, ...factsOf(job) }, "a compaction is given to a member");
     call(worker, Command.compact, CompactionJob.encode(job), (error) => {
       if (error === 0) return;
@@ -669,7 +776,7 @@ function halvesOf(blocks: number): readonly number[] {
 
 /** Blocks that segments occupy. */
 function occupiedBlocksOf(segments: readonly SegmentRef[]): number {
-  return segments.reduce((blocks, { extent }) => blocks + occupiedBlocks(extent.lengthBlocks), 0);
+  return chunkLengthsOf(segments).reduce((blocks, length) => blocks + occupiedBlocks(length), 0);
 }
 
 /** The facts of a job for the log. */
@@ -677,33 +784,4 @@ function factsOf({ id, upperLevel, upper, lower, newer, isRewrite }: CompactionJ
   const [upperBlocks, lowerBlocks] = [occupiedBlocksOf(upper), occupiedBlocksOf(lower)];
   const facts = { job: id, level: upperLevel, upperBlocks, lowerBlocks, newerCount: newer.length };
   return { ...facts, what: isRewrite ? "rewrite" : "merge" };
-}
-
-/** Grants a job's blocks to its worker, in as many runs as necessary. Undefined if the worker is no longer a member. */
-async function grantJob(
-  trees: VolumeTrees,
-  plan: CompactionPlan,
-  worker: bigint,
-  use: BlockUse,
-): Promise<CompactionJob | undefined> {
-  if ((await trees.members.living(worker)) === undefined) return undefined;
-  const number = trees.state.nextJob;
-  trees.amend({ nextJob: number + 1n });
-  const outputs = [];
-  const runEndBlocks = runEndBlocksOf([...plan.upper, ...plan.lower]);
-  for (const blocks of plan.outputBlocks) {
-    for (let missing = blocks; missing > 0;) {
-      const extent = await trees.takeFor(use, missing, "a compaction");
-      const isWhole = extent.lengthBlocks >= missing;
-      if (
-        outputs.length === JOB_OUTPUTS_MAX ||
-        (!isWhole && extent.lengthBlocks <= runEndBlocks + RUN_END_BLOCKS)
-      )
-        throw new NoSpaceError(blocks, "a compaction");
-      await trees.members.grant(worker, extent);
-      outputs.push({ id: segmentOfCompaction(number, outputs.length), extent });
-      missing -= isWhole ? missing : extent.lengthBlocks - runEndBlocks;
-    }
-  }
-  return jobOf(plan, number, outputs);
 }

@@ -254,6 +254,11 @@ export class ServerRole {
     if (!this.#parts.roster.isPresent(rid)) this.#sessions.forget(rid);
   }
 
+  /** Gives the freeing of destroyed snapshots up to `waitMs`, before this process leaves. The next server does the rest. */
+  async finishUpkeep(waitMs: number): Promise<void> {
+    await this.#parts.compactor.finishUpkeep(waitMs);
+  }
+
   /** A failure of background work ends the reign; the next server starts the work again. */
   #inBackground(work: Promise<unknown>): void {
     work.catch((error: unknown) => this.#end(error));

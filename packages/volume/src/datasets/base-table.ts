@@ -16,6 +16,7 @@ export class BaseTable {
   readonly #bases: TreeSection;
   readonly #cutting: TreeSection;
   readonly #holds: TreeSection;
+  readonly #changed: Set<bigint> = new Set();
 
   constructor(tree: BTree) {
     this.#bases = new TreeSection(tree, DatasetSection.base);
@@ -53,6 +54,7 @@ export class BaseTable {
 
   /** Enters a base, or replaces the one of its kind and name. */
   async put(base: BaseRecord): Promise<void> {
+    this.#changed.add(base.dataset);
     await this.#bases.put(keyOf(base), BaseRecord.encode(base));
     if (base.state === "cutting") await this.#cutting.put(keyOf(base));
     else await this.#cutting.delete(keyOf(base));
@@ -60,8 +62,16 @@ export class BaseTable {
 
   /** Removes a base that has no holds. False if there was none. */
   async remove(name: BaseName): Promise<boolean> {
+    this.#changed.add(name.dataset);
     await this.#cutting.delete(keyOf(name));
     return await this.#bases.delete(keyOf(name));
+  }
+
+  /** The datasets whose bases may have changed since the last call. Only the compactor calls it. */
+  takeChanged(): readonly bigint[] {
+    const changed = [...this.#changed];
+    this.#changed.clear();
+    return changed;
   }
 
   /** The tags of a snapshot's holds, in order. */

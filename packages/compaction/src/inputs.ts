@@ -1,0 +1,97 @@
+/*
+ * The cursors over what a job reads. In a job with a past each row holds its cuts.
+ */
+import {
+  type ItemPosition,
+  type MergedCursor,
+  type PositionedCursor,
+  SegmentReader,
+  type SegmentRef,
+  comparePositions,
+  concatenateCursors,
+  mergeCursors,
+  sinceAt,
+} from "@holdfast/segment";
+import type { KeyRange } from "@holdfast/wire-format";
+import type { CompactionJob } from "./job.ts";
+import { compareAge, compareFirst, hullOf, rangeOf } from "./manifest-view.ts";
+import type { CompactionPorts } from "./run.ts";
+import { ASIDE_LEVEL } from "./versions/aside.ts";
+
+const BY_AGE = { dropTombstones: false, isByAge: true };
+
+/** The newest version of each key in the inputs. */
+export function mergeInputs(job: CompactionJob, ports: CompactionPorts): MergedCursor {
+  const mayOverlap = job.upperLevel === 0 || job.upperLevel === ASIDE_LEVEL;
+  const runs = [...(mayOverlap ? job.upper.map((ref) => [ref]) : [job.upper]), job.lower];
+  return mergeCursors(
+    runs.map((refs) => inTurn(refs, { job, ports })),
+    BY_AGE,
+  );
+}
+
+/** The keys of a rewrite's newer segments within its range, each in its oldest version there. */
+export function newerKeys(job: CompactionJob, ports: CompactionPorts): PositionedCursor {
+  const range = hullOf(job.upper);
+  const levels = [...new Set(job.newer.map(({ level }) => level))].sort((a, b) => a - b);
+  const runs = levels.flatMap((level) => {
+    const refs = job.newer.filter((ref) => ref.level === level);
+    return level === 0 ? refs.sort(compareAge).map((ref) => [ref]) : [refs.sort(compareFirst)];
+  });
+  return mergeCursors(
+    runs.reverse().map((refs) => inTurn(refs, { job, ports }, range)),
+    BY_AGE,
+  );
+}
+
+/** Disjoint segments one after another, each opened when it is reached. */
+export function inTurn(
+  refs: readonly SegmentRef[],
+  { job, ports }: { readonly job: CompactionJob; readonly ports: CompactionPorts },
+  range?: KeyRange,
+): PositionedCursor {
+  return concatenateCursors(
+    refs.map((ref) => async () => {
+      const reader = await SegmentReader.open(ports.device, ports.fsid, ref);
+      const keys = range ?? rangeOf(ref);
+      return job.past === undefined ? reader.stream(keys) : reader.streamWithCuts(keys);
+    }),
+  );
+}
+
+/** The keys of the segments that a rewrite leaves out items for; asked in key order. */
+export class NewerKeys {
+  readonly #cursor: PositionedCursor | undefined;
+  #hasItem: boolean | undefined;
+
+  constructor(job: CompactionJob, ports: CompactionPorts) {
+    this.#cursor = job.newer.length === 0 ? undefined : newerKeys(job, ports);
+    this.#hasItem = this.#cursor === undefined ? false : undefined;
+  }
+
+  /** The `since` of the newer row that was found last. */
+  get since(): number {
+    return this.#cursor === undefined ? 0 : sinceAt(this.#cursor.position);
+  }
+
+  /** True if a newer segment has this key; undefined if that takes I/O. */
+  tryHas(position: ItemPosition): boolean | undefined {
+    for (;;) {
+      if (this.#cursor === undefined || this.#hasItem === false) return false;
+      if (this.#hasItem === true) {
+        const order = comparePositions(this.#cursor.position, position);
+        if (order >= 0) return order === 0;
+      }
+      this.#hasItem = this.#cursor.nextSync();
+      if (this.#hasItem === undefined) return undefined;
+    }
+  }
+
+  async has(position: ItemPosition): Promise<boolean> {
+    for (;;) {
+      this.#hasItem = await this.#cursor?.next();
+      const isThere = this.tryHas(position);
+      if (isThere !== undefined) return isThere;
+    }
+  }
+}

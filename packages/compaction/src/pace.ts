@@ -1,0 +1,42 @@
+import { CancelledError } from "@holdfast/environment";
+import type { CompactionPorts } from "./run.ts";
+
+/** The worker leaves the event loop to others after so many milliseconds of work. */
+export const WORK_MS = 4;
+
+/** Items between two looks at the clock and at the signal. */
+const ITEMS_PER_LOOK = 256;
+
+/** Items after which it yields whatever the clock says. */
+const ITEMS_PER_YIELD = 16_384;
+
+/** Looks after the other users of the event loop. */
+export class Pace {
+  readonly #ports: CompactionPorts;
+  #since: number;
+  #itemCount = 0;
+
+  constructor(ports: CompactionPorts) {
+    this.#ports = ports;
+    this.#since = ports.clock.now();
+  }
+
+  /** Called once per item; true when {@link rest} should be awaited. */
+  isDue(): boolean {
+    this.#itemCount += 1;
+    if (this.#itemCount % ITEMS_PER_LOOK !== 0) return false;
+    this.check();
+    return this.#itemCount % ITEMS_PER_YIELD === 0 || this.#ports.clock.now() - this.#since >= WORK_MS;
+  }
+
+  async rest(): Promise<void> {
+    await this.#ports.clock.yield();
+    this.check();
+    this.#since = this.#ports.clock.now();
+  }
+
+  check(): void {
+    const { signal } = this.#ports;
+    if (signal?.aborted === true) throw new CancelledError("the compaction", { cause: signal.reason });
+  }
+}

@@ -1,0 +1,122 @@
+/*
+ * What a job is told about snapshots, and the room that it gets for the versions that it sets aside.
+ */
+import { BLOCK_BYTES, MIB } from "@holdfast/environment";
+import { CHUNK_BLOCKS, SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";
+import { type MessageCodec, array, message, optional, uint, uint64 } from "@holdfast/wire-format";
+import { blocksOf, hullOf } from "../manifest-view.ts";
+import { runEndBlocksOf, segmentBlocksOf } from "../output-room.ts";
+import { type CompactionPlan, extentsFor } from "../plan.ts";
+import { ASIDE_LEVEL, datasetsIn } from "./aside.ts";
+import { DatasetBases, JOB_CUTS_MAX, type VolumeBases, basesBetween } from "./bases.ts";
+
+/** V8: the greatest {@link JobPast.pilesMax}. It exceeds the snapshots of one dataset. */
+export const PILES_MAX = 384;
+
+/** Bytes that a reference with short keys takes in a message or a tree, about. Longer ones count as several piles. */
+export const PILE_REF_BYTES = 256;
+
+/** V8: bytes of old versions that a worker holds in memory. */
+export const PILED_BYTES_MAX: number = 16 * MIB;
+
+/** Ids that a job has for segments that are not its {@link CompactionResult.outputs}. */
+export const SPARE_IDS = 768;
+
+/** Blocks of a small segment beside its items: the end of its last data block, index and footer. */
+export const PILE_END_BLOCKS = 4;
+
+/** The entry of a dataset takes as many bytes as so many cuts. */
+const DATASET_CUTS = 4;
+
+/** The part of a job that concerns snapshots. */
+export interface JobPast {
+  /** V5: the bases of the datasets in its inputs when it was planned, by dataset. */
+  readonly bases: readonly DatasetBases[];
+  /** Set if these were too many: the job knows only the bases of these datasets, and ends where it would need others. */
+  readonly known: Readonly<Record<"first" | "last", bigint>> | undefined;
+  /** The job ends early when it has begun so many piles of old versions: one commit must hold its result. */
+  readonly pilesMax: number;
+  /** The first of {@link SPARE_IDS} ids. */
+  readonly firstId: bigint;
+}
+
+/** Layout of {@link JobPast} on the wire. */
+export const JobPast: MessageCodec<JobPast> = message("JobPast", {
+  bases: array(DatasetBases, JOB_CUTS_MAX),
+  known: optional(message<NonNullable<JobPast["known"]>>("KnownDatasets", { first: uint64, last: uint64 })),
+  pilesMax: uint,
+  firstId: uint64,
+});
+
+/** A {@link JobPast} before the job has ids. */
+export interface PlannedPast extends Omit<JobPast, "firstId"> {
+  /** Lengths of the extents to grant behind those of the plan. */
+  readonly asideBlocks: readonly number[];
+}
+
+/**
+ * What a plan needs to keep old versions; undefined if it reads no row with a cut.
+ *
+ * @param bases - Read after the manifest that the plan was made of.
+ */
+export function planPast(
+  plan: CompactionPlan,
+  bases: VolumeBases,
+  { pilesMax, segmentBlocks }: { readonly pilesMax: number; readonly segmentBlocks: number },
+): PlannedPast | undefined {
+  const inputs = [...plan.upper, ...plan.lower];
+  if (plan.isMove || [...inputs, ...plan.newer].every(({ cuts }) => cuts === undefined)) return undefined;
+  const past = { ...basesFor(plan, bases), pilesMax };
+  return { ...past, asideBlocks: asideBlocksOf(plan, past, segmentBlocksOf(inputs, segmentBlocks)) };
+}
+
+function basesFor({ upper, lower }: CompactionPlan, volume: VolumeBases): Pick<JobPast, "bases" | "known"> {
+  const all = basesBetween(volume, datasetsIn(hullOf([...upper, ...lower])));
+  if (fitting(all).length === all.length) return { bases: all, known: undefined };
+  // From the first upper key on, so that each job takes some of the upper level down.
+  const start = datasetsIn(hullOf(upper)).first;
+  const first = start < 0n ? 0n : start;
+  const bases = fitting(all.filter(({ dataset }) => dataset >= first));
+  return { bases, known: { first, last: bases.at(-1)?.dataset ?? first } };
+}
+
+function fitting(bases: readonly DatasetBases[]): readonly DatasetBases[] {
+  let count = 0;
+  const end = bases.findIndex(({ snapshots, all }) => {
+    count += DATASET_CUTS + snapshots.length + all.length;
+    return count > JOB_CUTS_MAX;
+  });
+  return end < 0 ? bases : bases.slice(0, Math.max(1, end));
+}
+
+/** Each row is written once, so the plan's extents hold all rows. More is needed for an open live segment, and for the ends of segments. */
+function asideBlocksOf(
+  { upperLevel, upper, lower }: CompactionPlan,
+  { bases, known, pilesMax }: Omit<JobPast, "firstId">,
+  segmentBlocks: number,
+): readonly number[] {
+  const sourceCount = (upperLevel === 0 ? upper.length : 1) + Math.min(1, lower.length);
+  if (upperLevel === ASIDE_LEVEL || sourceCount === 1) return [];
+  const inputs = [...upper, ...lower];
+  const cutMax = Math.max(...inputs.map(({ cuts }) => cuts?.max ?? 0));
+  const groupCount = bases.reduce(
+    (sum, { snapshots }) => sum + snapshots.filter((cut) => cut <= cutMax).length,
+    0,
+  );
+  if (groupCount === 0 && known === undefined) return [];
+  const inputBlocks = blocksOf(inputs);
+  const pileCount = Math.min(
+    groupCount * (1 + Math.floor((inputBlocks * BLOCK_BYTES) / PILED_BYTES_MAX)),
+    upper.reduce((sum, { itemCount }) => sum + itemCount, 0),
+    pilesMax + sourceCount,
+  );
+  const mayStop =
+    known !== undefined || pileCount * Math.ceil(SEGMENT_REF_BYTES_MAX / PILE_REF_BYTES) >= pilesMax;
+  const endBlocks =
+    pileCount * PILE_END_BLOCKS +
+    Math.min(inputBlocks, pileCount * CHUNK_BLOCKS) +
+    (mayStop ? sourceCount * CHUNK_BLOCKS : 0);
+  const runEndBlocks = runEndBlocksOf(inputs);
+  const openBlocks = extentsFor(inputBlocks, false, segmentBlocks, runEndBlocks).slice(0, 1);
+  return [...openBlocks, ...extentsFor(endBlocks, false, segmentBlocks, runEndBlocks)];
+}

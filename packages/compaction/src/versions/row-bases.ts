@@ -1,0 +1,41 @@
+/*
+ * Finds the bases of the dataset that a row belongs to. Rows come in key order, so most cost three comparisons.
+ */
+import { type ItemPosition, keyAt } from "@holdfast/segment";
+import { DATASET_OFFSET, datasetOf } from "./aside.ts";
+import type { VolumeBases } from "./bases.ts";
+import type { JobPast } from "./job-past.ts";
+
+/** The bases at the row that was visited last. */
+export class RowBases {
+  readonly ofJob: VolumeBases;
+  snapshots: readonly number[] = [];
+  all: readonly number[] = [];
+  /** False if the job was not told them. */
+  isKnown = true;
+  readonly #known: JobPast["known"];
+  #zone = -1;
+  #high = 0;
+  #low = 0;
+
+  constructor({ bases, known }: JobPast) {
+    this.ofJob = new Map(bases.map((each) => [each.dataset, each]));
+    this.#known = known;
+  }
+
+  /** True if the row is of another dataset than the one before. */
+  visit(position: ItemPosition): boolean {
+    const { row, rowOffset } = position;
+    const zone = row.getUint8(rowOffset);
+    const high = row.getInt32(rowOffset + DATASET_OFFSET);
+    const low = row.getInt32(rowOffset + DATASET_OFFSET + 4);
+    if (zone === this.#zone && high === this.#high && low === this.#low) return false;
+    [this.#zone, this.#high, this.#low] = [zone, high, low];
+    const dataset = datasetOf(keyAt(position));
+    const { first = dataset, last = dataset } = this.#known ?? {};
+    this.snapshots = this.ofJob.get(dataset)?.snapshots ?? [];
+    this.all = this.ofJob.get(dataset)?.all ?? [];
+    this.isKnown = dataset < 0n || (first <= dataset && dataset <= last);
+    return true;
+  }
+}

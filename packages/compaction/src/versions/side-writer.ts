@@ -1,0 +1,139 @@
+/*
+ * Writes the segments that a job makes beside its outputs: old versions, and the rests of its inputs if it ends early.
+ *
+ * They are cut from the job's extents one behind the other. Small ones share chunks: a chunk for each would take 256 KiB for every
+ * snapshot that has lost one item. All others have their chunks to themselves, so that freeing them gives whole chunks.
+ */
+import { BLOCK_BYTES } from "@holdfast/environment";
+import {
+  CHUNK_BLOCKS,
+  type ItemPosition,
+  SEGMENT_BLOCKS_MIN,
+  type SegmentExtent,
+  type SegmentRef,
+  SegmentWriter,
+  cutAt,
+} from "@holdfast/segment";
+import { CompactionSpaceError } from "../errors.ts";
+import type { CompactionJob, CompactionOutput } from "../job.ts";
+import { leastBlocksAt } from "../output-run.ts";
+import { Pace } from "../pace.ts";
+import { occupiedBlocks } from "../rewrite.ts";
+import type { CompactionPorts } from "../run.ts";
+import { SHARING_BLOCKS } from "./aside.ts";
+import { SPARE_IDS } from "./job-past.ts";
+
+/** Rows in key order. */
+interface Rows {
+  readonly position: ItemPosition;
+  nextSync(): boolean | undefined;
+  next?(): Promise<boolean>;
+}
+
+/** A segment without a level. */
+interface Written {
+  readonly ref: SegmentRef;
+  readonly leastCut: number;
+}
+
+/** The writer of one job. */
+export class SideWriter {
+  readonly #job: CompactionJob;
+  readonly #ports: CompactionPorts;
+  readonly #pace: Pace;
+  readonly #grants: CompactionOutput[];
+  /** Unused blocks that begin with a chunk. */
+  readonly #whole: SegmentExtent[] = [];
+  /** Unused blocks in chunks that hold small segments. */
+  readonly #shared: SegmentExtent[];
+  #buffer: Uint8Array = new Uint8Array(0);
+  #count = 0;
+
+  /** @param grants - The job's extents in which nothing was begun; the writer of its outputs takes from the same list. */
+  constructor(job: CompactionJob, ports: CompactionPorts, grants: CompactionOutput[]) {
+    this.#job = job;
+    this.#ports = ports;
+    this.#pace = new Pace(ports);
+    this.#grants = grants;
+    this.#shared = job.outputs.filter(({ isShared }) => isShared === true).map(({ extent }) => extent);
+  }
+
+  /**
+   * Writes all rows. No write is in flight when it has failed.
+   *
+   * @param sharingBlocks - What they take, about, if they may share a chunk.
+   */
+  async write(rows: Rows, sharingBlocks?: number): Promise<Written[]> {
+    const written: Written[] = [];
+    let hasRow = rows.nextSync() ?? (await rows.next?.());
+    while (hasRow === true) {
+      this.#pace.check();
+      const leastBlocks = Math.max(sharingBlocks ?? SEGMENT_BLOCKS_MIN, leastBlocksAt(rows.position));
+      const shared = sharingBlocks === undefined ? undefined : takeFirst(this.#shared, leastBlocks);
+      const extent = shared ?? this.#takeWhole(leastBlocks);
+      const writer = this.#open(extent);
+      let leastCut = Infinity;
+      try {
+        while (hasRow === true && writer.addAt(rows.position)) {
+          leastCut = Math.min(leastCut, cutAt(rows.position));
+          if (this.#pace.isDue()) await this.#pace.rest();
+          hasRow = rows.nextSync() ?? (await rows.next?.());
+        }
+      } catch (error) {
+        await writer.abandon();
+        throw error;
+      }
+      const ref = await writer.finish();
+      written.push({ ref, leastCut });
+      const usedBlocks = ref.extent.lengthBlocks;
+      if (shared === undefined) this.#whole.push(...partOf(extent, { from: occupiedBlocks(usedBlocks) }));
+      if (sharingBlocks !== undefined && usedBlocks < SHARING_BLOCKS)
+        this.#shared.push(...partOf(extent, { from: usedBlocks, to: CHUNK_BLOCKS }));
+    }
+    return written;
+  }
+
+  #takeWhole(leastBlocks: number): SegmentExtent {
+    const begun = takeFirst(this.#whole, leastBlocks);
+    if (begun !== undefined) return begun;
+    const index = this.#grants.findLastIndex(({ extent }) => extent.lengthBlocks >= leastBlocks);
+    const [grant] = index < 0 ? [] : this.#grants.splice(index, 1);
+    if (grant === undefined) throw new CompactionSpaceError(this.#job.id, this.#job.outputs.length);
+    return grant.extent;
+  }
+
+  #open(extent: SegmentExtent): SegmentWriter {
+    const { device, fsid, rid: writer, term } = this.#ports;
+    const { past, outputs } = this.#job;
+    if (past === undefined || this.#count === SPARE_IDS)
+      throw new CompactionSpaceError(this.#job.id, outputs.length);
+    const id = past.firstId + BigInt(this.#count);
+    this.#count += 1;
+    const sizeBytes = extent.lengthBlocks * BLOCK_BYTES;
+    if (this.#buffer.length < sizeBytes) this.#buffer = new Uint8Array(sizeBytes);
+    return new SegmentWriter({
+      device,
+      fsid,
+      writer,
+      term,
+      id,
+      level: 0,
+      extent,
+      buffer: this.#buffer,
+      hasCuts: true,
+    });
+  }
+}
+
+function takeFirst(extents: SegmentExtent[], leastBlocks: number): SegmentExtent | undefined {
+  const index = extents.findIndex(({ lengthBlocks }) => lengthBlocks >= leastBlocks);
+  return index < 0 ? undefined : extents.splice(index, 1)[0];
+}
+
+function partOf(
+  extent: SegmentExtent,
+  { from, to = Infinity }: { readonly from: number; readonly to?: number },
+): SegmentExtent[] {
+  const lengthBlocks = Math.min(to, extent.lengthBlocks) - from;
+  return lengthBlocks > 0 ? [{ start: extent.start + BigInt(from), lengthBlocks }] : [];
+}

@@ -1,0 +1,161 @@
+/*
+ * Plans the work that snapshots cause beside merges: handing groups down (V6), merging them (V7), and dropping deletions (V10).
+ *
+ * All of it follows from the manifest and the bases. No record says that work is due, so a new server goes on where the last one ended.
+ * What this class remembers only spares it from looking twice.
+ */
+import type { SegmentRef } from "@holdfast/segment";
+import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format";
+import { type ManifestChange, type ManifestView, blocksOf, compareFirst, rangeOf } from "../manifest-view.ts";
+import { runEndBlocksOf, segmentBlocksOf } from "../output-room.ts";
+import { type BusySegments, type CompactionPlan, type JobSpan, extentsFor } from "../plan.ts";
+import { ASIDE_LEVEL, datasetsIn, inGroup, leastCutOf, sharesChunk } from "./aside.ts";
+import { type DatasetBases, type VolumeBases, basesBetween, countBases, newestWithin } from "./bases.ts";
+import { type Group, segmentsIn } from "./groups.ts";
+
+/** V7: segments of a group that may cover one key. */
+export const GROUP_OVERLAP_MAX = 8;
+
+/** Segments of one step: each may touch a leaf of the manifest and leaves of the free space. */
+const STEP_SEGMENTS = 16;
+
+/** Full segments that one job hands down. */
+const STEP_FULL_SEGMENTS = 4;
+
+/** While its datasets have bases, a segment is rewritten for its deletions only if they are one in so many of its rows. */
+const DELETIONS_SHARE = 8;
+
+/** The state that upkeep is planned for. */
+export interface UpkeepState {
+  readonly view: ManifestView;
+  /** Read after the view. */
+  readonly bases: VolumeBases;
+  readonly busy: BusySegments;
+  readonly spans: readonly JobSpan[];
+  readonly segmentBlocks: number;
+}
+
+/** The planner. */
+export class Upkeep {
+  /** The groups of datasets that needed nothing, with their bases at that time. */
+  readonly #tidyDatasets: WeakMap<object, DatasetBases> = new WeakMap();
+  readonly #tidyGroups: WeakSet<Group> = new WeakSet();
+
+  /** V6 for segments that the next older snapshot sees whole, or not at all. One that is removed and not added is free. */
+  unreadStep(state: UpkeepState): ManifestChange | undefined {
+    const removed: SegmentRef[] = [];
+    const added: SegmentRef[] = [];
+    for (const { group, heir } of this.#untidy(state)) {
+      if (heir === group.cut) continue;
+      for (const ref of segmentsIn(group)) {
+        if (state.busy.has(ref.id) || isSeenInPart(ref, heir)) continue;
+        removed.push(ref);
+        if (leastCutOf(ref) < heir) added.push(inGroup(ref, { group: heir, least: leastCutOf(ref) }));
+        if (removed.length === STEP_SEGMENTS) return { removed, added };
+      }
+    }
+    return removed.length === 0 ? undefined : { removed, added };
+  }
+
+  /** Jobs that are due, to be tried in this order: those that free space first, and a smaller one after a larger one. */
+  *plans(state: UpkeepState): Generator<CompactionPlan, void, void> {
+    const { view, bases, busy, spans, segmentBlocks } = state;
+    const untidy = this.#untidy(state);
+    for (const { group, heir } of untidy) {
+      if (heir === group.cut) continue;
+      const refs = segmentsIn(group).filter((ref) => !busy.has(ref.id) && isSeenInPart(ref, heir));
+      const step = refs.sort(compareFirst).slice(0, STEP_SEGMENTS);
+      while (blocksOf(step) > STEP_FULL_SEGMENTS * segmentBlocks) step.pop();
+      if (step.length > 1) yield planOf(step, segmentBlocks);
+      for (const longest of refs.sort(compareLength).slice(-1)) yield planOf([longest], segmentBlocks);
+    }
+    for (let level = 0; level <= view.deepestLevel; level += 1)
+      for (const ref of view.level(level).withKeptDeletions()) {
+        if (busy.has(ref.id) || !hasSpentDeletions(ref, bases)) continue;
+        if (!spans.some((span) => span.level === level && rangesOverlap(span.range, rangeOf(ref))))
+          yield planOf([ref], segmentBlocks);
+      }
+    for (const { group, heir } of untidy) {
+      const refs = heir === group.cut ? crowdIn(group) : undefined;
+      if (refs?.every(({ id }) => !busy.has(id)) === true) yield planOf(refs, segmentBlocks);
+    }
+  }
+
+  /** The groups that need work, each with the newest snapshot at or before it; 0 if there is none. */
+  #untidy({ view, bases }: UpkeepState): { readonly group: Group; readonly heir: number }[] {
+    const found = [];
+    for (const [dataset, groups] of view.groups.byDataset) {
+      const own = bases.get(dataset);
+      if (own !== undefined && this.#tidyDatasets.get(groups) === own) continue;
+      const countBefore = found.length;
+      for (const group of groups.values()) {
+        const heir = newestWithin(own?.snapshots ?? [], { since: 0, cut: group.cut }) ?? 0;
+        if (heir === group.cut && (this.#tidyGroups.has(group) || crowdIn(group) === undefined))
+          this.#tidyGroups.add(group);
+        else found.push({ group, heir });
+      }
+      if (own !== undefined && found.length === countBefore) this.#tidyDatasets.set(groups, own);
+    }
+    return found;
+  }
+}
+
+function isSeenInPart(ref: SegmentRef, snapshot: number): boolean {
+  return leastCutOf(ref) < snapshot && snapshot <= (ref.cuts?.max ?? 0);
+}
+
+/** Segments of a group that should become one run. The shortest go first, so that a row is rewritten only a few times. */
+function crowdIn(group: Group): readonly SegmentRef[] | undefined {
+  const refs = segmentsIn(group);
+  const small = refs.filter(sharesChunk);
+  if (small.length >= STEP_SEGMENTS) return small.sort(compareFirst).slice(0, STEP_SEGMENTS);
+  if (group.lanes.length <= GROUP_OVERLAP_MAX) return undefined;
+  for (const { first } of refs) {
+    const covering = group.lanes.flatMap((lane) => lane.covering(first) ?? []);
+    if (covering.length <= GROUP_OVERLAP_MAX) continue;
+    const shortest = covering.sort(compareLength).slice(0, STEP_SEGMENTS);
+    const end = shortest.findIndex(
+      ({ extent }, index) =>
+        index >= GROUP_OVERLAP_MAX / 2 && extent.lengthBlocks > blocksOf(shortest.slice(0, index)),
+    );
+    return end < 0 ? shortest : shortest.slice(0, end);
+  }
+  return undefined;
+}
+
+/** Bases of the past only ever vanish, so a smaller count means that one is gone. */
+function hasSpentDeletions(ref: SegmentRef, volume: VolumeBases): boolean {
+  const { keptDeletions, tombstoneCount, itemCount } = ref;
+  const bases = basesBetween(volume, datasetsIn(rangeOf(ref)));
+  const isWorthwhile = bases.length === 0 || tombstoneCount * DELETIONS_SHARE >= itemCount;
+  return (
+    keptDeletions !== undefined && isWorthwhile && countBases(bases, keptDeletions) < keptDeletions.baseCount
+  );
+}
+
+function compareLength(a: SegmentRef, b: SegmentRef): number {
+  return a.extent.lengthBlocks - b.extent.lengthBlocks;
+}
+
+function planOf(upper: readonly SegmentRef[], segmentBlocks: number): CompactionPlan {
+  const upperLevel = upper[0]?.level ?? ASIDE_LEVEL;
+  return {
+    upperLevel,
+    upper,
+    lower: [],
+    newer: [],
+    isMove: false,
+    isRewrite: true,
+    isUpkeep: true,
+    // Nothing lay under a segment with kept deletions when it was written, and no older version can get there.
+    dropTombstones: upperLevel !== ASIDE_LEVEL,
+    splitAfter: undefined,
+    outputBlocks: extentsFor(
+      blocksOf(upper),
+      false,
+      segmentBlocksOf(upper, segmentBlocks),
+      runEndBlocksOf(upper),
+    ),
+    nextCursor: FIRST_KEY,
+  };
+}

@@ -1,0 +1,148 @@
+/*
+ * The merge of rows that hold cuts (docs/protocols/versions.md).
+ *
+ * A row stands for all versions of its key from `since` to `cut`. Those of them that a snapshot sees are in groups already. Rows are
+ * changed where they stand: a merge reads into memory of its own.
+ */
+import { copyBytes } from "@holdfast/environment";
+import {
+  type ItemPosition,
+  type MergedCursor,
+  type SegmentRef,
+  cutAt,
+  setCutsAt,
+  sinceAt,
+} from "@holdfast/segment";
+import { type Key, compareBytes } from "@holdfast/wire-format";
+import { CompactionSpaceError } from "../errors.ts";
+import { NewerKeys, inTurn, mergeInputs } from "../inputs.ts";
+import type { CompactionJob, Written } from "../job.ts";
+import { OutputRun } from "../output-run.ts";
+import { Pace } from "../pace.ts";
+import type { CompactionPorts } from "../run.ts";
+import { ASIDE_LEVEL, groupCutOf } from "./aside.ts";
+import { newestWithin } from "./bases.ts";
+import type { JobPast } from "./job-past.ts";
+import { Piles } from "./piles.ts";
+import { RowBases } from "./row-bases.ts";
+import { SideWriter } from "./side-writer.ts";
+
+/** One job with a past. */
+export class VersionMerge {
+  readonly #job: CompactionJob;
+  readonly #ports: CompactionPorts;
+  readonly #pilesMax: number;
+  readonly #pace: Pace;
+  readonly #merged: MergedCursor;
+  readonly #bases: RowBases;
+  readonly #output: OutputRun;
+  readonly #side: SideWriter;
+  readonly #piles: Piles;
+
+  constructor(job: CompactionJob, past: JobPast, ports: CompactionPorts) {
+    this.#job = job;
+    this.#ports = ports;
+    this.#pilesMax = past.pilesMax;
+    this.#pace = new Pace(ports);
+    this.#merged = mergeInputs(job, ports);
+    this.#bases = new RowBases(past);
+    this.#output = new OutputRun(job, ports, this.#bases);
+    this.#side = new SideWriter(job, ports, this.#output.grants);
+    this.#piles = new Piles(this.#side);
+  }
+
+  /** No write is in flight when it has failed. */
+  async run(): Promise<Written> {
+    try {
+      this.#pace.check();
+      let stoppedAt: Key | undefined;
+      if (this.#job.upperLevel === ASIDE_LEVEL) await this.#regroup();
+      else stoppedAt = await this.#mergeLive();
+      const outputs = await this.#output.finish();
+      await this.#piles.writeAll();
+      const aside = this.#piles.written;
+      if (stoppedAt === undefined) return { outputs, aside };
+      return { outputs, aside, stop: { key: stoppedAt, rests: await this.#copyRests(stoppedAt) } };
+    } catch (error) {
+      await this.#output.abandon();
+      throw error;
+    }
+  }
+
+  /** V6, V7: each row of a group goes to the newest snapshot that still sees it. */
+  async #regroup(): Promise<void> {
+    const merged = this.#merged;
+    const cut = Math.max(...this.#job.upper.map(groupCutOf));
+    while (merged.nextSync() ?? (await merged.next())) {
+      this.#bases.visit(merged.position);
+      this.#setAside(merged.position, cut);
+      while (this.#piles.isHeavy) await this.#piles.writeLargest();
+      if (this.#pace.isDue()) await this.#pace.rest();
+    }
+  }
+
+  /** Returns the first key that was not merged, if the job ends early. */
+  async #mergeLive(): Promise<Key | undefined> {
+    const [job, merged, output] = [this.#job, this.#merged, this.#output];
+    const newer = new NewerKeys(job, this.#ports);
+    while (merged.nextSync() ?? (await merged.next())) {
+      const { position } = merged;
+      if (this.#bases.visit(position)) await this.#piles.writeAll();
+      if (merged.hiddenAt(1) !== undefined) {
+        if (!this.#bases.isKnown || this.#piles.begunCount >= this.#pilesMax) {
+          if (job.isRewrite) throw new CompactionSpaceError(job.id, job.outputs.length);
+          return copyBytes(merged.key);
+        }
+        this.#replaceOlder(position);
+        while (this.#piles.isHeavy) await this.#piles.writeLargest();
+      }
+      const isHidden = newer.tryHas(position) ?? (await newer.has(position));
+      const row = isHidden ? this.#remainsUnder(position, newer.since) : position;
+      if (row !== undefined && !output.add(row)) await output.addToNext(row);
+      if (this.#pace.isDue()) await this.#pace.rest();
+    }
+    return undefined;
+  }
+
+  /** V1: the newest row of a key takes the place of the others. */
+  #replaceOlder(newest: ItemPosition): void {
+    let since = sinceAt(newest);
+    for (let depth = 1; ; depth += 1) {
+      const older = this.#merged.hiddenAt(depth);
+      if (older === undefined) break;
+      this.#setAside(older, since);
+      since = Math.min(since, sinceAt(older));
+    }
+    setCutsAt(newest, { cut: cutAt(newest), since });
+  }
+
+  /** V2: a version that was replaced at the cut `until`. */
+  #setAside(row: ItemPosition, until: number): void {
+    const snapshot = newestWithin(this.#bases.snapshots, { since: cutAt(row), cut: until });
+    if (snapshot !== undefined) this.#piles.add(snapshot, row);
+  }
+
+  /** V14: what a rewrite keeps of a row under a newer one, whose `since` it cannot lower. */
+  #remainsUnder(row: ItemPosition, until: number): ItemPosition | undefined {
+    const { snapshots, all, isKnown } = this.#bases;
+    const isSeen = newestWithin(snapshots, { since: cutAt(row), cut: until }) !== undefined;
+    if (isSeen || !isKnown) return row;
+    const span = { since: sinceAt(row), cut: Math.max(until, cutAt(row)) };
+    if (newestWithin(all, span) === undefined) return undefined;
+    // A base needs to know that the key had a version, but no reader needs the value.
+    setCutsAt(row, span);
+    return { ...row, valueLength: -1 };
+  }
+
+  /** The rows from `key` on of each input that was begun, with its level and age. */
+  async #copyRests(key: Key): Promise<SegmentRef[]> {
+    const rests: SegmentRef[] = [];
+    for (const input of [...this.#job.upper, ...this.#job.lower]) {
+      const { first, last, level, order } = input;
+      if (compareBytes(first, key) >= 0 || compareBytes(last, key) < 0) continue;
+      const rows = inTurn([input], { job: this.#job, ports: this.#ports }, { start: key, end: last });
+      for (const { ref } of await this.#side.write(rows)) rests.push({ ...ref, level, order });
+    }
+    return rests;
+  }
+}

@@ -1,0 +1,74 @@
+/*
+ * Turns a plan into a job: its number, its blocks and the ids of its segments.
+ */
+import {
+  ASIDE_LEVEL,
+  type CompactionJob,
+  type CompactionOutput,
+  type CompactionPlan,
+  JOB_OUTPUTS_MAX,
+  type PlannedPast,
+  RUN_END_BLOCKS,
+  jobOf,
+  runEndBlocksOf,
+} from "@holdfast/compaction";
+import { CHUNK_BLOCKS, type SegmentExtent } from "@holdfast/segment";
+import { type BlockUse, NoSpaceError, segmentOfCompaction } from "@holdfast/volume";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+
+/** Who gets a job, and from which reserve. */
+export interface JobOrder {
+  readonly worker: bigint;
+  readonly use: BlockUse;
+  readonly past: PlannedPast | undefined;
+}
+
+/** Grants a job's blocks to its worker, in as many runs as necessary. Undefined if the worker is no longer a member. */
+export async function grantJob(
+  trees: VolumeTrees,
+  plan: CompactionPlan,
+  { worker, use, past }: JobOrder,
+): Promise<CompactionJob | undefined> {
+  if ((await trees.members.living(worker)) === undefined) return undefined;
+  const number = trees.state.nextJob;
+  trees.amend({ nextJob: number + 1n });
+  const outputs: CompactionOutput[] = [];
+  const runEndBlocks = runEndBlocksOf([...plan.upper, ...plan.lower]);
+  for (const blocks of [...plan.outputBlocks, ...(past?.asideBlocks ?? [])]) {
+    for (let missing = blocks; missing > 0;) {
+      const extent = await trees.takeFor(use, missing, "a compaction");
+      const isWhole = extent.lengthBlocks >= missing;
+      if (
+        outputs.length === JOB_OUTPUTS_MAX ||
+        (!isWhole && extent.lengthBlocks <= runEndBlocks + RUN_END_BLOCKS)
+      )
+        throw new NoSpaceError(blocks, "a compaction");
+      await trees.members.grant(worker, extent);
+      outputs.push({ id: segmentOfCompaction(number, outputs.length), extent });
+      missing -= isWhole ? missing : extent.lengthBlocks - runEndBlocks;
+    }
+  }
+  if (past === undefined) return jobOf(plan, number, outputs);
+  const { asideBlocks, ...told } = past;
+  const setsAside = asideBlocks.length > 0 || plan.upperLevel === ASIDE_LEVEL;
+  const rest = setsAside && outputs.length < JOB_OUTPUTS_MAX ? await takeSharedRest(trees) : undefined;
+  if (rest !== undefined) {
+    await trees.members.grant(worker, rest);
+    outputs.push({ id: segmentOfCompaction(number, outputs.length), extent: rest, isShared: true });
+  }
+  const firstId = segmentOfCompaction(number, JOB_OUTPUTS_MAX);
+  return { ...jobOf(plan, number, outputs), past: { ...told, firstId } };
+}
+
+/** The longest free run in the chunks of recent small segments of old versions. Without it each job would begin a chunk. */
+async function takeSharedRest({ manifest, free }: VolumeTrees): Promise<SegmentExtent | undefined> {
+  const small = (await manifest.view()).groups.recentSmall;
+  const starts = new Set(small.map(({ extent }) => extent.start - (extent.start % BigInt(CHUNK_BLOCKS))));
+  let longest: SegmentExtent | undefined;
+  for (const start of starts) {
+    const run = await free.longestWithin({ start, lengthBlocks: CHUNK_BLOCKS });
+    if (run !== undefined && run.lengthBlocks > (longest?.lengthBlocks ?? 0)) longest = run;
+  }
+  if (longest !== undefined) await free.remove(longest);
+  return longest;
+}
