@@ -21,6 +21,7 @@ const REAL = [
 const SIMULATED = [
   "packages/*/test/**/*.test.ts",
   "tooling/{conformance,memory-ports,mutants,public-calls,server-world,simulator,tidy}/test/**/*.test.ts",
+  "tooling/fuzz/test/versions.test.ts",
 ];
 
 /** These measure the heap, so nothing else may have run in their process. */

@@ -358,6 +358,7 @@ describe("segment", async () => {
     `
     BlockCache KeyProbe SegmentWriter compareKeysAt concatenateCursors keyAt mergeCursors
     noPosition positioned seqAt valueAt comparePositions compareTailsAt cutsOf leastSegmentBlocks seqOfCuts
+    RowBuffer cutAt setCutsAt sinceAt
   `,
   );
 });
