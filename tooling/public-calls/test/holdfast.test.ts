@@ -24,6 +24,7 @@ const name = argument("name", "name", "text", "undefined");
 
 const lockName = argument("name", "name", "text");
 const options = argument("options", {}, "undefined", "object");
+const optionsOrSignal = argument("options", {}, "undefined", "object", "signal");
 
 /** What users get from other calls, and do not make. */
 const NOT_CALLED = { Volume: "openVolume makes it", Dataset: "Volume.dataset makes it" };
@@ -57,15 +58,27 @@ const calls: Readonly<Record<string, PublicCall>> = {
   "Volume.dataset": { call: volume.dataset.bind(volume), arguments: [name, signal] },
   "Volume.createDataset": {
     call: volume.createDataset.bind(volume),
-    arguments: [argument("name", "other", "text"), signal],
+    arguments: [argument("name", "other", "text"), optionsOrSignal],
+  },
+  "Volume.datasetInfos": { call: volume.datasetInfos.bind(volume), arguments: [optionsOrSignal] },
+  "Volume.statfs": { call: volume.statfs.bind(volume), arguments: [options] },
+  "Dataset.info": { call: dataset.info.bind(dataset), arguments: [optionsOrSignal] },
+  "Dataset.setProperties": {
+    call: dataset.setProperties.bind(dataset),
+    arguments: [argument("properties", {}, "object"), optionsOrSignal],
+  },
+  "Dataset.promote": { call: dataset.promote.bind(dataset), arguments: [optionsOrSignal] },
+  "Dataset.allocateIds": {
+    call: dataset.allocateIds.bind(dataset),
+    arguments: [argument("count", 1, "count"), optionsOrSignal],
   },
   "Volume.renameDataset": {
     call: volume.renameDataset.bind(volume),
-    arguments: [argument("name", "other", "text"), argument("newName", "new", "text"), signal],
+    arguments: [argument("name", "other", "text"), argument("newName", "new", "text"), optionsOrSignal],
   },
   "Volume.destroyDataset": {
     call: volume.destroyDataset.bind(volume),
-    arguments: [argument("name", "other", "text"), signal],
+    arguments: [argument("name", "other", "text"), optionsOrSignal],
   },
   "Volume.transaction": {
     call: volume.transaction.bind(volume),

@@ -404,7 +404,8 @@ describe("item-store", async () => {
     calls,
     `
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
-    entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf partHas partLockName partOfLock Remains
+    entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
+    ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
     parseJournalHalf replayJournal visitItems writeSegments
   `,
   );

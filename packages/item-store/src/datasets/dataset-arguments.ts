@@ -38,9 +38,8 @@ export function callOptions<T extends DatasetCallOptions>(
   given: T | AbortSignal | undefined,
   checks: OptionChecks<Omit<T, "signal">>,
 ): T {
-  const isOptions = typeof given === "object" && given !== null && !("aborted" in given);
-  if (!isOptions) checkSignal("signal", given);
-  const options: unknown = isOptions ? given : { signal: given };
+  const isSignal = given === undefined || (typeof given === "object" && given !== null && "aborted" in given);
+  const options: unknown = isSignal ? { signal: given } : given;
   // With the signal's check, each field of T has one.
   checkOptions<T>("options", options, { ...checks, signal: checkSignal } as OptionChecks<T>);
   return { ...options, signal: options.signal };

@@ -149,6 +149,29 @@ test("a catalog that a program makes over a member's store has the volume's data
   expect(await world.finish(member.datasets())).toEqual(["main", "own"]);
 });
 
+test("a catalog over a store without a server keeps its names as items", async () => {
+  const {
+    world,
+    member: { store },
+  } = await stage();
+  const catalog = new Catalog({
+    get: store.get.bind(store),
+    view: store.view.bind(store),
+    tryGet: store.tryGet.bind(store),
+    scan: store.scan.bind(store),
+    transact: store.transact.bind(store),
+    transaction: store.transaction.bind(store),
+  });
+
+  for (const name of ["b", "a"])
+    await world.finish(catalog.create(name).then((dataset) => dataset.put("k", name)));
+
+  expect(await world.finish(catalog.list())).toEqual(["a", "b", "main"]);
+  expect(textOf(await world.finish(catalog.open("b").then((dataset) => dataset.get("k"))))).toBe("b");
+  await expect(world.finish(catalog.create("a"))).rejects.toMatchObject(problem("EXISTS", "a"));
+  await expect(catalog.create("a/b")).rejects.toThrow(RangeError);
+});
+
 test("statfs agrees with the status", async () => {
   const { world, member } = await stage();
 
@@ -158,4 +181,27 @@ test("statfs agrees with the status", async () => {
   expect(sizes).toEqual({ blockBytes: 4096, totalBlocks, freeBlocks });
   expect(availableBlocks).toBeLessThanOrEqual(freeBlocks - reservedBlocks);
   expect(availableBlocks).toBeGreaterThan((freeBlocks - reservedBlocks) / 2n);
+});
+
+test("a volume that properties have filled is emptied by its next server, and the space returns", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 16 * MIB });
+  const first = await world.open();
+  const before = await world.finish(first.member.statfs());
+  const user = Object.fromEntries(Array.from({ length: 32 }, (_, index) => [`p${index}`, "x".repeat(1024)]));
+  let count = 0;
+  const fill = async (): Promise<void> => {
+    for (; ; count += 1) await first.member.createDataset(`t/${count}`, { ...PARENTS, properties: { user } });
+  };
+  await expect(world.finish(fill())).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
+  expect((await world.finish(first.member.statfs())).availableBlocks).toBe(0n);
+  await world.close(first);
+  const next = await world.open();
+  expect(await world.finish(next.member.datasets())).toHaveLength(count + 2);
+
+  await world.finish(next.member.destroyDataset("t", { recursive: true }));
+
+  await world.until(() => sweptCount(next) === count + 1);
+  expect((await world.finish(next.member.statfs())).availableBlocks).toBeGreaterThan(
+    before.availableBlocks / 2n,
+  );
 });
