@@ -120,6 +120,14 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: dataset.view.bind(dataset),
     arguments: [key, argument("read", () => undefined, "function"), signal],
   },
+  "Dataset.rollback": {
+    call: dataset.rollback.bind(dataset),
+    arguments: [argument("snapshot", "monday", "text"), options],
+  },
+  "Dataset.clone": {
+    call: dataset.clone.bind(dataset),
+    arguments: [argument("snapshot", "monday", "text"), argument("newName", "twin", "text"), options],
+  },
   "Dataset.tryGet": { call: dataset.tryGet.bind(dataset), arguments: [key] },
   "Dataset.put": { call: dataset.put.bind(dataset), arguments: [key, value, signal] },
   "Dataset.delete": { call: dataset.delete.bind(dataset), arguments: [key, signal] },

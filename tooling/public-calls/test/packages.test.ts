@@ -373,6 +373,10 @@ describe("item-store", async () => {
   const dataset = argument("dataset", 1n, "bigint");
   const keys = new DatasetKeys(1n);
   const calls = {
+    checkGuid: {
+      call: (guid: string) => itemStore.checkGuid("guid", guid),
+      arguments: [argument("guid", "0".repeat(32), "text")],
+    },
     "ItemStore.get": { call: store.get.bind(store), arguments: [key, signal] },
     "ItemStore.view": {
       call: store.view.bind(store),
