@@ -37,6 +37,10 @@ export interface DatasetState {
   readonly path: string;
   /** True if it has no data and exists only as the parent of other datasets. */
   readonly isPlaceholder: boolean;
+  /** True if it is empty and exists only because the system always has it. A first transfer may take its place. */
+  readonly isVacant?: boolean;
+  /** True if its snapshots come from another side. A snapshot of its own would end that, so jobs make none. */
+  readonly isReplica?: boolean;
   /** Its versions in any order. */
   readonly versions: readonly DatasetVersion[];
   readonly partial?: PartialReceive;
@@ -68,6 +72,10 @@ export interface TransferStep {
   readonly to: DatasetVersion;
   /** The beginning that the receiver has already. */
   readonly partial?: PartialReceive;
+  /** Between volumes: the stream has these objects instead of the items, and brings no version. */
+  readonly objects?: readonly ObjectVersion[];
+  /** Between volumes: true if the items name objects, which the receiver must have kept since it was asked for them. */
+  readonly namesObjects?: boolean;
 }
 
 /**
@@ -90,8 +98,62 @@ export interface TransferStream extends AsyncIterable<Uint8Array> {
   readonly bypass?: StreamBypass | undefined;
 }
 
+/** One version of an object on a volume. */
+export interface ObjectVersion {
+  readonly store: string;
+  readonly name: string;
+  readonly version: string;
+}
+
+/** A part of a list of objects. It may be empty although more follow. */
+export interface ObjectsPage {
+  /** Identity of the volume that has them. */
+  readonly sender: string;
+  readonly objects: readonly ObjectVersion[];
+  /** The position of the next page; the last page has none. */
+  readonly next?: string | undefined;
+}
+
+/** Objects that a receiver does not have. */
+export interface LackingObjects {
+  readonly wanted: readonly ObjectVersion[];
+  /** Their names belong to other objects, which this sender may not replace. */
+  readonly taken: readonly ObjectVersion[];
+}
+
+/** The volume behind an endpoint. */
+export interface VolumeFacts {
+  /** Its URL. The display name of a dataset is this, "#" and the dataset's name. */
+  readonly url: string;
+  /** Equal for two ways to one volume, different for a copy; undefined if the volume does not exist. */
+  readonly identity?: string | undefined;
+  readonly sizeBytes: number;
+}
+
+/** What a Holdfast volume offers beside its datasets. Each call does a bounded amount of work, except `create`. */
+export interface VolumeCalls {
+  describe(signal?: AbortSignal): Promise<VolumeFacts>;
+  /** Makes the volume if it does not exist. */
+  create(sizeBytes: number, signal?: AbortSignal): Promise<void>;
+  /** The objects that the items of a step name. */
+  namedObjects(
+    path: string,
+    step: TransferStep,
+    position: string | undefined,
+    signal?: AbortSignal,
+  ): Promise<ObjectsPage>;
+  /** All objects outside caches; none if the endpoint has only a part of the volume. */
+  storedObjects(position: string | undefined, signal?: AbortSignal): Promise<ObjectsPage>;
+  /** Compares objects with those of this volume. With `path`, no object is swept until the next stream of items for it has ended. */
+  lackingObjects(path: string | undefined, page: ObjectsPage, signal?: AbortSignal): Promise<LackingObjects>;
+  /** Deletes received objects that no item names any more. Resolves with false while it is not done: call it again. */
+  sweepObjects(signal?: AbortSignal): Promise<boolean>;
+}
+
 /** What both sides offer. Each call may fail with any error; each ends soon after its signal aborts. */
 export interface DatasetEndpoint {
+  /** Present if the side is a Holdfast volume. Only another volume reads its streams. */
+  readonly volume?: VolumeCalls | undefined;
   /** The display name of a dataset: "tank/home/ada" for the path "home/ada". */
   nameOf(path: string): string;
   traits(signal?: AbortSignal): Promise<EndpointTraits>;

@@ -11,6 +11,7 @@ import {
   type StreamBypass,
   type TransferStep,
   type TransferStream,
+  type VolumeCalls,
 } from "@holdfast/environment";
 import { checkPath } from "./remote/endpoint-messages.ts";
 
@@ -24,12 +25,23 @@ export function endpointBelow(endpoint: Endpoint, path: string): Endpoint {
 }
 
 class EndpointBelow implements DatasetSender, DatasetReceiver {
+  readonly volume: VolumeCalls | undefined;
   readonly #endpoint: Endpoint;
   readonly #root: string;
 
   constructor(endpoint: Endpoint, root: string) {
     this.#endpoint = endpoint;
     this.#root = root;
+    const { volume } = endpoint;
+    this.volume = volume && {
+      describe: (signal) => volume.describe(signal),
+      create: (sizeBytes, signal) => volume.create(sizeBytes, signal),
+      namedObjects: (path, ...rest) => volume.namedObjects(this.#whole(path), ...rest),
+      storedObjects: async () => ({ sender: "", objects: [] }),
+      lackingObjects: (path, ...rest) =>
+        volume.lackingObjects(path === undefined ? path : this.#whole(path), ...rest),
+      sweepObjects: (signal) => volume.sweepObjects(signal),
+    };
   }
 
   nameOf(path: string): string {

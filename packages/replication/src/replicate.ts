@@ -51,6 +51,7 @@ async function runAll(options: SettledOptions, feed: EventFeed): Promise<Replica
     survey: seen,
     places: new TargetPlaces(options, seen.targetPaths, seen.pairs),
     turns: new Turns(options.concurrency),
+    objectTurns: new Turns(1),
     throttle: new Throttle(options.clock, options.bytesPerSecond),
   };
   const [outcomes] = await Promise.all([

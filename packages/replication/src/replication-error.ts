@@ -11,6 +11,8 @@ export type ReplicationErrorCode =
   | "ERR_HOLDFAST_REPLICATION_PEER"
   /** The other end gives this client no right to do that. */
   | "ERR_HOLDFAST_REPLICATION_FORBIDDEN"
+  /** The target has another object under the name of one that is to be sent. */
+  | "ERR_HOLDFAST_REPLICATION_OBJECT_TAKEN"
   /** No byte moved for longer than allowed. */
   | "ERR_HOLDFAST_REPLICATION_STALLED";
 
@@ -18,6 +20,7 @@ const categories: Readonly<Record<ReplicationErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_REPLICATION_RULE: "usage",
   ERR_HOLDFAST_REPLICATION_PEER: "protocol",
   ERR_HOLDFAST_REPLICATION_FORBIDDEN: "usage",
+  ERR_HOLDFAST_REPLICATION_OBJECT_TAKEN: "conflict",
   ERR_HOLDFAST_REPLICATION_STALLED: "retry",
 };
 

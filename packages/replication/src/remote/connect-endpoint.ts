@@ -11,6 +11,7 @@ import {
   HoldfastError,
   objectWith,
   type TransferStep,
+  type VolumeCalls,
 } from "@holdfast/environment";
 import {
   checkState,
@@ -25,6 +26,7 @@ import {
   unexpected,
 } from "./endpoint-messages.ts";
 import { linesOf } from "./json-lines.ts";
+import { remoteVolume } from "./volume-calls.ts";
 
 /** What is needed of a session: a `ClientSession` of `@holdfast/net-reliable` has it. */
 export interface EndpointSession {
@@ -60,9 +62,11 @@ export async function connectEndpoint(
 interface Names {
   readonly root: string;
   readonly below: string;
+  readonly isVolume?: boolean;
 }
 
 class RemoteEndpoint implements DatasetSender, DatasetReceiver {
+  readonly volume: VolumeCalls | undefined;
   readonly #session: EndpointSession;
   readonly #names: Names;
   #exchange = 0;
@@ -70,6 +74,10 @@ class RemoteEndpoint implements DatasetSender, DatasetReceiver {
   constructor(session: EndpointSession, names: Names) {
     this.#session = session;
     this.#names = names;
+    this.volume =
+      names.isVolume === true
+        ? remoteVolume((method, values, signal) => this.#ask({ call: "volume", method, values }, signal))
+        : undefined;
   }
 
   nameOf(path: string): string {

@@ -9,6 +9,7 @@ import {
   type ErrorCategory,
   type Facts,
   HoldfastError,
+  type ObjectVersion,
   type TransferStep,
   utf8,
 } from "@holdfast/environment";
@@ -27,6 +28,9 @@ export const MESSAGE_BYTES_MAX: number = 256 * 1024;
 /** Longest call at all: 20,000 snapshots take about 3 MiB. */
 export const CALL_BYTES_MAX: number = 64 * 1024 * 1024;
 
+/** Objects in one call; a volume asks its server about all of them at once. */
+const OBJECTS_MAX = 1024;
+
 /** A call of one side, with its arguments. */
 export type EndpointCall =
   | { readonly call: "hello"; readonly protocol: number }
@@ -42,6 +46,8 @@ export type EndpointCall =
   | { readonly call: "createPlaceholder"; readonly path: string }
   | { readonly call: "discardPartial"; readonly path: string }
   | { readonly call: "receive"; readonly path: string; readonly step: TransferStep }
+  /** A call that only a volume has (volume-calls.ts). */
+  | { readonly call: "volume"; readonly method: string; readonly values: Readonly<Record<string, unknown>> }
   /** Why the stream of an earlier `send` ended early. */
   | { readonly call: "reason"; readonly exchange: number };
 
@@ -133,6 +139,16 @@ export function checkStep(name: string, value: unknown): asserts value is Transf
   checkVersions(`${name}.through`, through);
   checkVersions(`${name}.to`, [to]);
   checkPartial(`${name}.partial`, partial);
+  if (value["objects"] !== undefined) checkObjects(`${name}.objects`, value["objects"]);
+}
+
+/** Refuses what is no list of objects. */
+export function checkObjects(name: string, value: unknown): asserts value is readonly ObjectVersion[] {
+  if (!Array.isArray(value) || value.length > OBJECTS_MAX)
+    throw unexpected(name, `a list of at most ${OBJECTS_MAX} objects`, value);
+  for (const object of value as readonly unknown[])
+    if (!isRecord(object) || ["store", "name", "version"].some((field) => typeof object[field] !== "string"))
+      throw unexpected(name, "objects with store, name and version", object);
 }
 
 /**
@@ -153,6 +169,7 @@ export function unexpected(name: string, expected: string, value: unknown): Repl
   );
 }
 
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
+/** True for an object that is no list. */
+export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -27,9 +27,11 @@ import {
   ENDPOINT_COMMAND,
   ENDPOINT_PROTOCOL,
   type EndpointCall,
+  isRecord,
   unexpected,
 } from "./endpoint-messages.ts";
 import { collect, line } from "./json-lines.ts";
+import { answerVolumeCall, READING_METHODS } from "./volume-calls.ts";
 
 /** What a client may do. */
 export interface EndpointAccess {
@@ -159,7 +161,13 @@ class Service {
             "ERR_HOLDFAST_REPLICATION_PEER",
             `the other end speaks version ${ENDPOINT_PROTOCOL} of this protocol and this one version ${call.protocol}: install the same release on both`,
           );
-        return { root: endpoint.nameOf(""), below: endpoint.nameOf("x") };
+        return {
+          root: endpoint.nameOf(""),
+          below: endpoint.nameOf("x"),
+          isVolume: endpoint.volume !== undefined,
+        };
+      case "volume":
+        return answerVolumeCall(endpoint.volume, call, signal);
       case "traits":
         return endpoint.traits(signal);
       case "createSnapshots":
@@ -191,7 +199,8 @@ class Service {
   #callOf(command: number, body: Uint8Array): EndpointCall {
     if (command !== ENDPOINT_COMMAND) throw unexpected("the command", String(ENDPOINT_COMMAND), command);
     const call = checkedCall(decodeMessage(body));
-    if (this.#rights === "read" && !reading.has(call.call))
+    const isReading = call.call === "volume" ? READING_METHODS.has(call.method) : reading.has(call.call);
+    if (this.#rights === "read" && !isReading)
       throw new ReplicationError(
         "ERR_HOLDFAST_REPLICATION_FORBIDDEN",
         `this client may only read ${this.#endpoint.nameOf("")}, not change it`,
@@ -250,13 +259,16 @@ async function* piecesOf(pieces: readonly Uint8Array[]): AsyncGenerator<Uint8Arr
 
 /** The arguments of a call, each of the kind that it must have. */
 function checkedCall(message: Readonly<Record<string, unknown>>): EndpointCall {
-  const { call, path, paths, step, job, name, versions, to, exchange, protocol } = message;
+  const { call, path, paths, step, job, name, versions, to, exchange, protocol, method, values } = message;
   switch (call) {
     case "hello":
       return { call, protocol: numberOf("protocol", protocol) };
     case "traits":
     case "datasets":
       return { call };
+    case "volume":
+      if (!isRecord(values)) throw unexpected("values", "an object", values);
+      return { call, method: textOf("method", method), values };
     case "reason":
       return { call, exchange: numberOf("exchange", exchange) };
     case "dataset":

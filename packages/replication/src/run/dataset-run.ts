@@ -36,8 +36,9 @@ export interface RunContext extends TransferContext {
 
 /** Brings one dataset up to date, if that is possible. Never throws: what went wrong is in the outcome. */
 export async function runDataset(context: RunContext, pair: DatasetPair): Promise<DatasetOutcome> {
-  const tally: Tally = { snapshotsCount: 0, bytes: 0, newest: undefined, attempted: undefined };
-  const outcome = await outcomeOf(context, pair, tally);
+  const tally: Tally = { snapshotsCount: 0, bytes: 0, newest: undefined, attempted: undefined, omitted: [] };
+  const ended = await outcomeOf(context, pair, tally);
+  const outcome = tally.omitted.length === 0 ? ended : { ...ended, omittedObjects: tally.omitted };
   if (outcome.state === "failed" || outcome.state === "cancelled") context.places.failed(pair.targetPath);
   context.feed.tell({ type: "finished", path: pair.path, outcome });
   return outcome;
@@ -227,7 +228,7 @@ async function released(
 
 /** True for a dataset with a place and data of its own. */
 function isThere(state: DatasetState | undefined): boolean {
-  return state !== undefined && !state.isPlaceholder;
+  return state !== undefined && !state.isPlaceholder && state.isVacant !== true;
 }
 
 /** True for a dataset that others can stand below. One with the beginning of a first stream may have to be removed again. */

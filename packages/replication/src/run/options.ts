@@ -49,6 +49,8 @@ export interface ReplicationOptions {
   readonly stallMs?: number;
   /** Limit on all streams together; none without it. */
   readonly bytesPerSecond?: number;
+  /** Between volumes: an object whose name is taken at the target is left out, and its dataset does not fail. */
+  readonly skipsTakenObjects?: boolean;
   /** Plans only, and changes nothing on either side. */
   readonly isDryRun?: boolean;
   /** Ends the run; both sides stay fit for the next one. */
@@ -78,6 +80,7 @@ const checks = {
   attempts: integerIn(1, Infinity),
   stallMs: numberIn(1, Infinity),
   bytesPerSecond: numberIn(1, Infinity),
+  skipsTakenObjects: checkBoolean,
   isDryRun: checkBoolean,
   signal: checkSignal,
 };
@@ -100,6 +103,7 @@ export function settleOptions(options: ReplicationOptions): SettledOptions {
     attempts: options.attempts ?? 5,
     stallMs: options.stallMs ?? 300_000,
     bytesPerSecond: options.bytesPerSecond ?? Infinity,
+    skipsTakenObjects: options.skipsTakenObjects ?? false,
     isDryRun: options.isDryRun ?? false,
     signal: options.signal ?? makeAborter().signal,
   };

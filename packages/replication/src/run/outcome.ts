@@ -1,7 +1,7 @@
 /*
  * How a run ended for each dataset.
  */
-import type { DatasetVersion, TransferStep } from "@holdfast/environment";
+import type { DatasetVersion, ObjectVersion, TransferStep } from "@holdfast/environment";
 
 /**
  * How a dataset ended:
@@ -31,6 +31,15 @@ export type OutcomeState =
   | "failed"
   | "cancelled";
 
+/** Objects that items name and that did not reach the target. */
+export interface OmittedObjects {
+  /** `absent`: deleted, replaced or only cached at the source. `taken`: the target has another object of that name. */
+  readonly reason: "absent" | "taken";
+  /** An object that many items name may count more than once. */
+  readonly count: number;
+  readonly first: ObjectVersion;
+}
+
 /** How a run ended for one dataset. */
 export interface DatasetOutcome {
   /** Path at the source, below its root. */
@@ -46,6 +55,7 @@ export interface DatasetOutcome {
   readonly bytes: number;
   /** Newest snapshot that both sides have now. */
   readonly newest?: DatasetVersion;
+  readonly omittedObjects?: readonly OmittedObjects[];
   /** Why it ended so and what can be done, in words for people. */
   readonly reason?: string;
   /** What went wrong. */

@@ -37,6 +37,7 @@ export interface Survey {
  */
 export async function survey(options: SettledOptions): Promise<Survey> {
   const { source, target } = options;
+  checkSameKind(source, target);
   const [sourceTraits, sources, targetTraits, targets] = await Promise.all([
     withPatience(options, "the source's answer", (signal) => source.traits(signal)),
     list(options, source, "the list of the source's datasets"),
@@ -56,6 +57,15 @@ export async function survey(options: SettledOptions): Promise<Survey> {
     .filter(({ path, versions }) => !chosen.has(path) && versions.some(({ isHeld }) => isHeld === true))
     .map(({ path }) => path);
   return { pairs, sourceTraits, targetTraits, targetPaths: new Set(targets.keys()), heldAside };
+}
+
+/** Refuses a volume together with a file system. @throws ReplicationError `ERR_HOLDFAST_REPLICATION_RULE` */
+function checkSameKind(source: DatasetEndpoint, target: DatasetEndpoint): void {
+  if ((source.volume === undefined) === (target.volume === undefined)) return;
+  throw new ReplicationError(
+    "ERR_HOLDFAST_REPLICATION_RULE",
+    `only one of ${source.nameOf("")} and ${target.nameOf("")} is a Holdfast volume: volumes replicate only with volumes`,
+  );
 }
 
 /** The dataset that `path` stands in; undefined for the root. */

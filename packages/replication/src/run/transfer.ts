@@ -5,8 +5,10 @@
  * is there by its identity, and only then the source moves its cursor and releases what was held.
  */
 import type { DatasetVersion, StreamBypass, TransferStep, TransferStream } from "@holdfast/environment";
+import { bringObjects, withOmitted } from "./bring-objects.ts";
 import type { EventFeed } from "./events.ts";
 import type { SettledOptions } from "./options.ts";
+import type { OmittedObjects } from "./outcome.ts";
 import { Patience, withPatience } from "./patience.ts";
 import type { DatasetPair } from "./survey.ts";
 import type { Throttle } from "./throttle.ts";
@@ -21,6 +23,8 @@ export interface TransferContext {
   readonly feed: EventFeed;
   readonly throttle: Throttle;
   readonly turns: Turns;
+  /** One stream of objects at a time, so that an object that two datasets name is sent once. */
+  readonly objectTurns: Turns;
 }
 
 /** What was moved for one dataset. */
@@ -30,6 +34,7 @@ export interface Tally {
   newest: DatasetVersion | undefined;
   /** The last step that was begun. */
   attempted: TransferStep | undefined;
+  omitted: readonly OmittedObjects[];
 }
 
 /** Takes the target from one version to the next. */
@@ -45,7 +50,15 @@ export async function transfer(
   tally.attempted = step;
   // Neither this nor the cursor needs a turn: an endpoint can do it for many datasets at once.
   await withPatience(options, `holding ${name}`, (end) => source.protect(pair.path, step, job, end));
-  await turns.run(step.to.createdMs, signal, () => stream(context, pair, step, tally));
+  await turns.run(step.to.createdMs, signal, async () => {
+    const { from, to } = step;
+    context.feed.tell({ type: "step", path: pair.path, to, ...(from === undefined ? {} : { from }) });
+    const { namesObjects, omitted } = await bringObjects(context, pair, step, (objects) =>
+      stream(context, pair, { ...step, objects }, tally),
+    );
+    await stream(context, pair, namesObjects ? { ...step, namesObjects } : step, tally);
+    tally.omitted = omitted.reduce(withOmitted, tally.omitted);
+  });
   tally.snapshotsCount += step.through.length + 1;
   tally.newest = step.to;
   await withPatience(options, `moving the cursor to ${name}`, (end) =>
@@ -60,10 +73,9 @@ async function stream(
   step: TransferStep,
   tally: Tally,
 ): Promise<void> {
-  const { options, feed } = context;
+  const { options } = context;
   const { source, target } = options;
-  const { from, to } = step;
-  feed.tell({ type: "step", path: pair.path, to, ...(from === undefined ? {} : { from }) });
+  const { to } = step;
   const patience = new Patience(options, `the stream of ${source.nameOf(pair.path)}@${to.name}`);
   const bytes = new MeteredStream(context, pair, step, tally, patience);
   try {

@@ -1,0 +1,84 @@
+/*
+ * Between volumes, the objects that a step's items name go first. The target says which ones it lacks, so each is sent once, however
+ * many items, snapshots, datasets and attempts name it.
+ */
+import {
+  type LackingObjects,
+  type ObjectsPage,
+  type ObjectVersion,
+  quoteForShell,
+  type TransferStep,
+  type VolumeCalls,
+} from "@holdfast/environment";
+import { ReplicationError } from "../replication-error.ts";
+import type { SettledOptions } from "./options.ts";
+import type { OmittedObjects } from "./outcome.ts";
+import { withPatience } from "./patience.ts";
+import type { DatasetPair } from "./survey.ts";
+import type { Turns } from "./turns.ts";
+
+/** Sends the objects of a step. @throws ReplicationError `ERR_HOLDFAST_REPLICATION_OBJECT_TAKEN` */
+export async function bringObjects(
+  { options, objectTurns }: { readonly options: SettledOptions; readonly objectTurns: Turns },
+  { path, targetPath }: DatasetPair,
+  step: TransferStep,
+  send: (objects: readonly ObjectVersion[]) => Promise<void>,
+): Promise<{ readonly namesObjects: boolean; readonly omitted: readonly OmittedObjects[] }> {
+  const [source, target] = [options.source.volume, options.target.volume];
+  let namesObjects = false;
+  let omitted: readonly OmittedObjects[] = [];
+  if (source === undefined || target === undefined) return { namesObjects, omitted };
+  const what = `the list of objects of ${options.source.nameOf(path)}@${step.to.name}`;
+  const list = (position?: string): Promise<ObjectsPage> =>
+    withPatience(options, what, (end) => source.namedObjects(path, step, position, end));
+  const compare = async (page: ObjectsPage): Promise<LackingObjects> => {
+    const lacking = await withPatience(options, what, (end) => target.lackingObjects(targetPath, page, end));
+    const [taken] = lacking.taken;
+    if (taken !== undefined && !options.skipsTakenObjects) throw await takenError(options, target, taken);
+    return lacking;
+  };
+  const bring = async (page: ObjectsPage): Promise<LackingObjects> => {
+    const lacking = await compare(page);
+    if (lacking.wanted.length === 0) return lacking;
+    await send(lacking.wanted);
+    return await compare({ ...page, objects: [...lacking.wanted, ...lacking.taken] });
+  };
+  for (let page = await list(); ; page = await list(page.next)) {
+    namesObjects ||= page.objects.length > 0;
+    if (namesObjects) {
+      const { wanted, taken } = await objectTurns.run(step.to.createdMs, options.signal, () => bring(page));
+      omitted = [...counted("absent", wanted), ...counted("taken", taken)].reduce(withOmitted, omitted);
+    }
+    if (page.next === undefined) return { namesObjects, omitted };
+  }
+}
+
+/** Adds to the entry that has the same reason. */
+export function withOmitted(all: readonly OmittedObjects[], more: OmittedObjects): readonly OmittedObjects[] {
+  if (!all.some(({ reason }) => reason === more.reason)) return [...all, more];
+  return all.map((each) =>
+    each.reason === more.reason ? { ...each, count: each.count + more.count } : each,
+  );
+}
+
+function counted(
+  reason: OmittedObjects["reason"],
+  objects: readonly ObjectVersion[],
+): readonly OmittedObjects[] {
+  const [first] = objects;
+  return first === undefined ? [] : [{ reason, count: objects.length, first }];
+}
+
+async function takenError(
+  options: SettledOptions,
+  target: VolumeCalls,
+  { store, name }: ObjectVersion,
+): Promise<Error> {
+  const { url } = await withPatience(options, "the target's answer", (end) => target.describe(end));
+  const command = quoteForShell(["holdfast", "object", "rm", "--", url, store, name]);
+  return new ReplicationError(
+    "ERR_HOLDFAST_REPLICATION_OBJECT_TAKEN",
+    `${url} has an object ${JSON.stringify(name)} of its own in the store ${JSON.stringify(store)}, or that store is a cache. To keep it and leave out the source's object, add --skip-taken-objects. To delete it: \`${command}\`.`,
+    { store, name },
+  );
+}
