@@ -53,6 +53,9 @@ export {
   type StatusReply,
   TooFewVotersError,
   type TuneRequest,
+  type EndpointOptions,
+  type VolumeEndpoint,
+  VolumeEndpointError,
   VolumeError,
   VolumeTooSmallError,
 } from "@holdfast/member";

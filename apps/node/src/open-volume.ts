@@ -57,6 +57,8 @@ import {
   type VolumeChange,
   type VolumeTransaction,
   VolumeError,
+  type EndpointOptions,
+  type VolumeEndpoint,
   type FenceOptions,
   type FenceReply,
 } from "@holdfast/member";
@@ -267,6 +269,11 @@ export class Volume implements AsyncDisposable {
   /** Lists the holders and waiters of named locks in the whole cluster. */
   locks(options?: ListLocksOptions): Promise<LockList> {
     return this.#member.namedLocks.locks(options);
+  }
+
+  /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
+  endpoint(options?: EndpointOptions): Promise<VolumeEndpoint> {
+    return this.#member.endpoint(options);
   }
 
   /** What this process knows of itself. */

@@ -1,4 +1,7 @@
 export type { MergeRunner } from "./client/compaction-worker.ts";
+export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
+export * from "./endpoint/endpoint-options.ts";
+export { loadEndpoint } from "./endpoint/load-endpoint.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";
 export { TermsExhaustedError } from "@holdfast/quorum";
 export { type DatasetTreeEntry, datasetTreeEntry, type VolumeStatfs } from "@holdfast/volume";

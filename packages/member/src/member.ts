@@ -4,6 +4,7 @@
 import {
   bigintIn,
   type BlockDevice,
+  blockOffset,
   CancelledError,
   checkBoolean,
   checkFields,
@@ -48,6 +49,9 @@ import type {
   WaitOptions,
 } from "@holdfast/object-store";
 import { AwaitedServer } from "./awaited-server.ts";
+import type { EndpointOptions, VolumeEndpoint } from "./endpoint/endpoint-options.ts";
+import type { EndpointParts } from "./endpoint/endpoint-parts.ts";
+import { loadEndpoint } from "./endpoint/load-endpoint.ts";
 import type { FillingOptions } from "./filling/filling.ts";
 import {
   ClosedError,
@@ -316,6 +320,15 @@ export class Member {
   /** Drops a store with all its objects, for good; false if there was none. Its space returns in the background. */
   async dropObjectStore(name: string, options?: WaitOptions): Promise<boolean> {
     return await (await this.#parts.objects()).drop(name, options);
+  }
+
+  /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
+  async endpoint(options: EndpointOptions = {}): Promise<VolumeEndpoint> {
+    const { clock, superBlock } = this.#parts;
+    const stores: EndpointParts["stores"] = async (signal) =>
+      (await this.#parts.objects()).plainStores({ signal });
+    const sizeBytes = Number(blockOffset(superBlock.blockCount));
+    return (await loadEndpoint()).volumeEndpoint({ member: this, clock, sizeBytes, stores }, options);
   }
 
   /** Returns the local state, without a request to the server. */

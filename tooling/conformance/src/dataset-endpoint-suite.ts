@@ -25,6 +25,8 @@ export interface DatasetEndpointFixture extends Fixture {
   readonly read: (path: string, snapshotName: string) => Promise<string>;
   /** True if the system can move a long stream by itself, past this process. */
   readonly isBypassed?: boolean;
+  /** A path with every sign that the system allows, if its datasets cannot have blanks and colons. */
+  readonly oddPath?: string;
 }
 
 /** Registers the suite of {@link DatasetSender} and {@link DatasetReceiver} under `name`. */
@@ -152,7 +154,7 @@ function describeTransfers(factory: FixtureFactory<DatasetEndpointFixture>): voi
   test("names may have blanks, dots, colons and signs", () =>
     withFixture(factory, async (fixture) => {
       const { source, target } = fixture;
-      const path = "my files-1.0_x:y";
+      const path = fixture.oddPath ?? "my files-1.0_x:y";
       await fixture.create(path);
       await source.createSnapshots([path], "before 10:30 - v1.0_b");
       const [snapshot] = await snapshotsOf(source, path);

@@ -23,7 +23,7 @@ export interface MemberProcess {
 }
 
 /** The compiled command. */
-const COMMAND = fileURLToPath(new URL("./main.js", import.meta.resolve("holdfast")));
+export const COMMAND: string = fileURLToPath(new URL("./main.js", import.meta.resolve("holdfast")));
 
 /** Starts a member and resolves once it is one. */
 export async function startMember(url: string, name: string): Promise<MemberProcess> {

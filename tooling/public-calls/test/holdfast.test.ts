@@ -101,6 +101,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
   "Volume.locks": { call: volume.locks.bind(volume), arguments: [options] },
   "Volume.objects": { call: volume.objects.bind(volume), arguments: [lockName, options] },
   "Volume.objectStores": { call: volume.objectStores.bind(volume), arguments: [options] },
+  "Volume.endpoint": { call: volume.endpoint.bind(volume), arguments: [options] },
   "Volume.dropObjectStore": { call: volume.dropObjectStore.bind(volume), arguments: [lockName, options] },
   objectReference: {
     call: holdfast.objectReference,

@@ -15,7 +15,7 @@ import { readFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { FileError } from "../cli/exit-codes.ts";
 import { type FieldPair, type Fields, SettingsFile, settingsText, startOf } from "./settings-file.ts";
-import { type LocalSide, parseLocalSide } from "./side-address.ts";
+import { absoluteSide, type LocalSide, parseLocalSide } from "./side-address.ts";
 
 /** One who may connect. */
 export interface ClientEntry {
@@ -85,7 +85,7 @@ function readClient(file: SettingsFile, name: string, pair: FieldPair, folder: s
   const text = wordOf(file, fields, "side", pair);
   let side: LocalSide;
   try {
-    side = parseLocalSide(text);
+    side = absoluteSide(parseLocalSide(text), folder);
   } catch (error) {
     throw file.failure(startOf(fields.get("side")?.value), (error as Error).message, error);
   }
@@ -104,6 +104,7 @@ function wordOf(file: SettingsFile, fields: Fields, name: string, owner: FieldPa
 
 function overlap(a: LocalSide, b: LocalSide): boolean {
   if (a.type !== b.type) return false;
+  if (a.type === "volume" && b.type === "volume" && a.url !== b.url) return false;
   const [one, other] = [a, b].map(({ root }) => `${root.replace(/\/+$/, "")}/`) as [string, string];
   return one === "/" || other === "/" || one.startsWith(other) || other.startsWith(one);
 }

@@ -1,6 +1,7 @@
 /*
  * Which datasets are meant, and where they go, by rules as people write them. A rule has the whole name of a dataset, as `zfs list` and
- * all tables of this command show it: so it can be copied, and means the same whatever the sides of the job are.
+ * all tables of this command show it: so it can be copied, and means the same whatever the sides of the job are. A dataset of a volume
+ * has the name that `holdfast dataset list` shows; a URL and "#" before it are ignored.
  */
 import type { DatasetEndpoint } from "@holdfast/environment";
 import { parseDatasetFilter, parseDatasetMapping } from "@holdfast/replication";
@@ -19,6 +20,8 @@ export interface DatasetRules {
   readonly filter: FilterRules | undefined;
   readonly mapping: MappingRules | undefined;
 }
+
+type Names = Pick<DatasetEndpoint, "nameOf">;
 
 /** The rules of a job for two sides that are open. */
 export interface DatasetChoice {
@@ -54,9 +57,19 @@ export function readMappingRules(rules: MappingRules): MappingRules {
 
 /** Applies the rules of a job to its sides. */
 export function chooseDatasets(
-  { hasChildren, filter, mapping }: DatasetRules,
+  rules: DatasetRules,
   source: DatasetEndpoint,
   target: DatasetEndpoint,
+): DatasetChoice {
+  if (source.volume !== undefined)
+    return chooseByName(rules, namesWithoutUrl(source), namesWithoutUrl(target));
+  return chooseByName(rules, source, target);
+}
+
+function chooseByName(
+  { hasChildren, filter, mapping }: DatasetRules,
+  source: Names,
+  target: Names,
 ): DatasetChoice {
   const isMeant = filter === undefined ? () => true : parseDatasetFilter(filter);
   const placeOf = mapping === undefined ? undefined : parseDatasetMapping(mapping);
@@ -82,13 +95,31 @@ export function chooseDatasets(
 }
 
 /** The path of a name below an endpoint's root. */
-function pathBelow(target: DatasetEndpoint, name: string): string {
+function pathBelow(target: Names, name: string): string {
   const below = plainName(target.nameOf("x")).slice(0, -1);
   if (name.startsWith(below)) return name.slice(below.length);
   if (`${name}/` === below) return "";
   throw new UsageError(
     `the mapping leads to "${name}", which is not below the target ${target.nameOf("")}: write "${below}${name}", or choose a target above both`,
   );
+}
+
+function namesWithoutUrl(side: Names): Names {
+  return { nameOf: (path) => withoutUrl(side.nameOf(path)) };
+}
+
+/** Rules for a volume, whose names may have been copied from a table of this command. */
+export function withoutUrls<T extends FilterRules | MappingRules>(rules: T): T {
+  const entries = Object.entries(rules).map(([pattern, value]) => [
+    withoutUrl(pattern),
+    typeof value === "string" ? withoutUrl(value) : value,
+  ]);
+  // Each value keeps its type.
+  return Object.fromEntries(entries) as T;
+}
+
+function withoutUrl(name: string): string {
+  return name.slice(name.lastIndexOf("#") + 1);
 }
 
 function withPlainNames<T>(rules: Readonly<Record<string, T>>): Readonly<Record<string, T>> {

@@ -3,6 +3,7 @@
  * read here, and mean the same.
  */
 import { createHash } from "node:crypto";
+import { basename } from "node:path";
 import { HoldfastError } from "@holdfast/environment";
 import { type InitialPolicy, type KeepRule, parseKeepRules } from "@holdfast/replication";
 import { UsageError } from "../cli/exit-codes.ts";
@@ -13,9 +14,10 @@ import {
   type MappingRules,
   readFilterRules,
   readMappingRules,
+  withoutUrls,
 } from "./dataset-rules.ts";
 import { parseDuration } from "./duration.ts";
-import { parseSideAddress, type SideAddress } from "./side-address.ts";
+import { absoluteSide, parseSideAddress, type SideAddress } from "./side-address.ts";
 
 /** A side of a job: what people wrote, and what it means. */
 export interface JobSide {
@@ -31,6 +33,8 @@ export interface JobReach {
   readonly sshProgram: string | undefined;
   /** How `holdfast` is called on the other host of an `ssh://` side. */
   readonly remoteCommand: string | undefined;
+  /** Where this process listens as a member of a volume. */
+  readonly listen: string | undefined;
 }
 
 /** A job that is ready to run. */
@@ -48,6 +52,9 @@ export interface ReplicationJob {
   readonly snapshots: RegExp | undefined;
   /** How names of snapshots begin that each run makes first; undefined: it makes none. */
   readonly snapshotPrefix: string | undefined;
+  /** True if nothing is said about snapshots: a volume that has none then gets its first one. */
+  readonly isSilentOnSnapshots: boolean;
+  readonly skipsTakenObjects: boolean;
   readonly keepAtSource: readonly KeepRule[];
   readonly keepAtTarget: readonly KeepRule[];
   readonly bytesPerSecond: number | undefined;
@@ -83,6 +90,8 @@ export const JOB_FIELDS = [
   "key-file",
   "ssh",
   "remote-command",
+  "listen",
+  "skip-taken-objects",
 ] as const;
 
 /** What was written for a job. */
@@ -120,7 +129,7 @@ export function readJob(name: string | undefined, values: JobValues, fail: Field
   if (JSON.stringify(source.address) === JSON.stringify(target.address))
     throw fail("target", "it is the source: choose another place");
   const hasChildren = read.optional("children", readBoolean) ?? true;
-  const filter = read.optional("filter", (value) => readFilterRules(readRules<FilterRules>(value)));
+  const filter = read.optional("filter", (value) => readFilterRules(readRules<FilterRules>(value, source)));
   if (!hasChildren && filter !== undefined)
     throw fail("filter", "without the datasets below the source there is nothing to choose from");
   const snapshots = read.optional("snapshots", readRegex);
@@ -149,16 +158,19 @@ export function readJob(name: string | undefined, values: JobValues, fail: Field
       keyFile: read.optional("key-file", readText),
       sshProgram: read.optional("ssh", readText),
       remoteCommand: read.optional("remote-command", readText),
+      listen: read.optional("listen", readText),
     },
     rules: {
       hasChildren,
       filter,
-      mapping: read.optional("mapping", (value) => readMappingRules(readRules<MappingRules>(value))),
+      mapping: read.optional("mapping", (value) => readMappingRules(readRules<MappingRules>(value, source))),
     },
     initial: read.optional("initial", readInitial) ?? "newest",
     isNewestOnly: read.optional("newest-only", readBoolean) ?? false,
     snapshots,
     snapshotPrefix,
+    isSilentOnSnapshots: values.snapshot === undefined && snapshots === undefined,
+    skipsTakenObjects: read.optional("skip-taken-objects", readBoolean) ?? false,
     keepAtSource,
     keepAtTarget,
     bytesPerSecond: read.optional("rate", readRate),
@@ -210,12 +222,17 @@ function reader(values: JobValues, fail: FieldFailure): Reader {
 }
 
 function nameFor(source: JobSide, target: JobSide): string {
-  const sides = JSON.stringify([source.address, target.address]);
-  const readable = `${source.text}-${target.text}`
+  const sides = JSON.stringify([absoluteSide(source.address), absoluteSide(target.address)]);
+  const readable = `${shortText(source)}-${shortText(target)}`
     .replaceAll(/[^A-Za-z0-9]+/g, "-")
     .slice(0, READABLE_LENGTH)
-    .replace(/-$/, "");
-  return `${readable}-${createHash("sha256").update(sides).digest("hex").slice(0, 12)}`;
+    .replaceAll(/^-|-$/g, "");
+  return `${readable || "job"}-${createHash("sha256").update(sides).digest("hex").slice(0, 12)}`;
+}
+
+/** The same for each spelling of a volume's path. */
+function shortText({ text, address }: JobSide): string {
+  return address.type === "volume" ? `${basename(absoluteSide(address).url)}-${address.root}` : text;
 }
 
 function readText(value: unknown): string {
@@ -235,10 +252,11 @@ function readSide(value: unknown): JobSide {
   return { text, address: parseSideAddress(text) };
 }
 
-function readRules<T>(value: unknown): T {
+function readRules<T extends FilterRules | MappingRules>(value: unknown, { address }: JobSide): T {
   if (typeof value !== "object" || value === null || Array.isArray(value) || Object.keys(value).length === 0)
     throw new UsageError('it must have rules, as in { "tank/home<": true }');
-  return value as T;
+  const { type } = address.type === "ssh" ? address.side : address;
+  return type === "volume" || type === "tls" ? withoutUrls(value as T) : (value as T);
 }
 
 function readInitial(value: unknown): InitialPolicy {

@@ -5,7 +5,7 @@
 import { realpath } from "node:fs/promises";
 import { posix } from "node:path";
 import { UsageError } from "../cli/exit-codes.ts";
-import { type LocalSide, parseLocalSide, pathWithin } from "./side-address.ts";
+import { type LocalSide, parseLocalSide, pathWithin, sideText } from "./side-address.ts";
 
 /** Who is met, and what is asked for. */
 export interface JoinRequest {
@@ -36,10 +36,10 @@ export function readJoinRequest(words: JoinWords, originalCommand: string | unde
     throw new UsageError('this command is started by ssh, for "holdfast replicate" on another host');
   const side = parseLocalSide(Buffer.from(name, "base64url").toString());
   if (words.only !== undefined && pathWithin(side, parseLocalSide(words.only)) === undefined)
-    throw new UsageError(
-      `this key is confined to ${words.only}, and ${side.type}:${side.root} lies outside of it`,
-    );
-  return { meeting, side };
+    throw new UsageError(`this key is confined to ${words.only}, and ${sideText(side)} lies outside of it`);
+  // The client's own spelling might lead elsewhere, through a link and "..".
+  const limit = words.only === undefined ? undefined : parseLocalSide(words.only);
+  return { meeting, side: limit?.type === "volume" ? { ...limit, root: side.root } : side };
 }
 
 function wordAfter(option: string, command: string | undefined): string | undefined {

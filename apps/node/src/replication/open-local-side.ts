@@ -4,10 +4,14 @@ import type { LocalSide } from "./side-address.ts";
 
 /** Opens a side of this host; for `stranger`s, who must not reach anything else of it, with more care. */
 export async function openLocalSide(
-  { type, root }: LocalSide,
+  side: LocalSide,
   user: "owner" | "stranger" = "owner",
+  listen?: string,
 ): Promise<DatasetSender & DatasetReceiver> {
-  switch (type) {
+  const { root } = side;
+  switch (side.type) {
+    case "volume":
+      return (await import("./volume-side.ts")).volumeSide(side, { mayCreate: user === "owner", listen });
     case "zfs":
       return zfsEndpoint({ root });
     case "btrfs":

@@ -23,6 +23,8 @@ export interface SideOptions {
   readonly sshProgram?: string;
   /** How `holdfast` is called on the other host of an `ssh://` side; words of a shell. */
   readonly remoteCommand?: string;
+  /** Where this process listens as a member of a volume. */
+  readonly listen?: string;
   /** Ends the opening. */
   readonly signal?: AbortSignal;
 }
@@ -43,7 +45,8 @@ export async function openSide(
   switch (address.type) {
     case "zfs":
     case "btrfs":
-      return openLocalSide(address);
+    case "volume":
+      return openLocalSide(address, "owner", options.listen);
     case "ssh": {
       const { session, failure } = startSshSession({ ...address, program: sshProgram, remoteCommand });
       return connected(session, failure, signal);

@@ -20,11 +20,20 @@ import {
   withPatience,
 } from "@holdfast/replication";
 import { chooseDatasets, type DatasetChoice } from "./dataset-rules.ts";
-import { type ReplicationJob, snapshotName } from "./job.ts";
+import { DEFAULT_SNAPSHOT_PREFIX, type ReplicationJob, snapshotName } from "./job.ts";
 import { readKeyFile } from "./key-file.ts";
 import type { SideOptions } from "./open-side.ts";
 import { foreseePruning, pruneDataset, type Pruner, type SidePruning } from "./prune-dataset.ts";
 import { type SideAddress, targetWithin } from "./side-address.ts";
+import {
+  createTarget,
+  type LeftOutObjects,
+  leftOutObjects,
+  objectWarnings,
+  pairVolumes,
+  type RunVolumes,
+  sweepTarget,
+} from "./volume-run.ts";
 import { watchListing, type WatchedListing } from "./watched-listing.ts";
 
 /** A side that can be both. */
@@ -67,6 +76,7 @@ export interface DatasetResult {
   /** Snapshots that the target should have and has not, from older to newer. */
   readonly missing: readonly DatasetVersion[];
   readonly prunings: readonly SidePruning[];
+  readonly omittedObjects?: DatasetOutcome["omittedObjects"];
 }
 
 /** How a run ended. */
@@ -80,6 +90,10 @@ export interface JobReport {
   readonly durationMs: number;
   /** What went well, but should not stay as it is. */
   readonly warnings: readonly string[];
+  /** The volume that was made as the target, or would have been. */
+  readonly created?: { readonly url: string; readonly sizeBytes: number };
+  /** Between volumes, after a good run. */
+  readonly leftOutObjects?: readonly LeftOutObjects[];
 }
 
 /** Longest time without anything moving when the job doesn't say, in milliseconds. */
@@ -104,13 +118,14 @@ export async function runJob(
   options: JobRunOptions,
 ): Promise<JobReport> {
   const { signal } = options;
-  const { keyFile, sshProgram, remoteCommand } = job.reach;
+  const { keyFile, sshProgram, remoteCommand, listen } = job.reach;
   const patience = { clock: ports.clock, stallMs: job.stallMs ?? STALL_MS, signal };
   const reach = {
     // Read for each run: a key that was replaced counts from the next one on.
     ...given("key", keyFile === undefined ? undefined : await readKeyFile(keyFile)),
     ...given("sshProgram", sshProgram),
     ...given("remoteCommand", remoteCommand),
+    ...given("listen", listen),
   };
   const openings = await Promise.allSettled(
     [job.source, job.target].map(({ address, text }) =>
@@ -124,7 +139,12 @@ export async function runJob(
     signal.throwIfAborted();
     for (const opening of openings) if (opening.status === "rejected") throw opening.reason;
     const [source, target] = sides as [Side, Side];
-    return await new JobRun(job, patience, options, { source, target }).run();
+    const volumes = await pairVolumes(job, { source, target }, patience);
+    return await new JobRun(job, patience, options, {
+      source,
+      target: volumes?.target.side ?? target,
+      volumes,
+    }).run();
   } finally {
     await closeAll(sides, ports.clock);
   }
@@ -136,7 +156,8 @@ class JobRun {
   readonly #patience: PatienceOptions;
   readonly #options: JobRunOptions;
   /** Name of the snapshots that are made first. */
-  readonly #snapshot: string | undefined;
+  #snapshot: string | undefined;
+  readonly #volumes: RunVolumes | undefined;
   readonly #source: WatchedListing<Side>;
   readonly #target: WatchedListing<Side>;
   readonly #choice: DatasetChoice;
@@ -149,7 +170,11 @@ class JobRun {
     job: ReplicationJob,
     patience: PatienceOptions,
     options: JobRunOptions,
-    { source, target }: { readonly source: Side; readonly target: Side },
+    {
+      source,
+      target,
+      volumes,
+    }: { readonly source: Side; readonly target: Side; readonly volumes: RunVolumes | undefined },
   ) {
     this.#job = job;
     const { clock } = patience;
@@ -164,13 +189,15 @@ class JobRun {
     this.#source = watchListing(source, (state) => (options.isDryRun ? this.#withForeseen(state) : state));
     this.#target = watchListing(target);
     this.#choice = chooseDatasets(job.rules, source, target);
-    this.#copies = targetWithin(job.source.address, job.target.address);
+    this.#volumes = volumes;
+    this.#copies = volumes?.copies ?? targetWithin(job.source.address, job.target.address);
   }
 
   async run(): Promise<JobReport> {
     const { isDryRun, signal, onEvent } = this.#options;
     const { name } = this.#job;
     const startedMs = this.#clock.now();
+    const created = await this.#prepareVolumes();
     const snapshot = this.#snapshot;
     if (snapshot !== undefined && !isDryRun) await this.#makeSnapshots(snapshot);
 
@@ -184,6 +211,7 @@ class JobRun {
       isChosen: (version) => this.#isChosen(version),
       initial: this.#job.initial,
       intermediate: this.#job.isNewestOnly ? "none" : "all",
+      skipsTakenObjects: this.#job.skipsTakenObjects,
       isDryRun,
       signal,
       ...given("concurrency", this.#job.concurrency),
@@ -206,7 +234,10 @@ class JobRun {
       if (isEmpty) datasets.push({ ...result, ...given("reason", reason), isGood: false });
       else datasets.push({ ...result, ...given("reason", this.#isOnlyPlace(outcome) ? undefined : reason) });
     }
+    const { warnings, ...objects } = await this.#finishVolumes(outcomes, datasets);
     return {
+      ...given("created", created),
+      ...objects,
       datasets,
       isGood: datasets.every(({ isGood }) => isGood),
       ...(snapshot === undefined ? {} : { snapshot }),
@@ -216,21 +247,67 @@ class JobRun {
         .unusedRules()
         .map(
           (rule) => `the rule "${rule}" fits no dataset of ${this.#job.source.text}: is it the whole name?`,
-        ),
+        )
+        .concat(warnings),
     };
+  }
+
+  /** A first call works as it is typed: a source without snapshots gets one, and a missing target is made. */
+  async #prepareVolumes(): Promise<JobReport["created"]> {
+    const volumes = this.#volumes;
+    if (volumes === undefined) return undefined;
+    if (
+      this.#job.isSilentOnSnapshots &&
+      (await this.#chosenDatasets()).every(({ versions }) => versions.length === 0)
+    )
+      this.#snapshot = snapshotName(DEFAULT_SNAPSHOT_PREFIX, this.#clock.wallMs());
+    if (volumes.target.identity !== undefined || this.#job.initial === "none") return undefined;
+    if (!this.#options.isDryRun) await createTarget(volumes, this.#patience);
+    return { url: volumes.target.url, sizeBytes: volumes.source.sizeBytes };
+  }
+
+  /** Frees old objects, and says what the copy lacks although the run was good. */
+  async #finishVolumes(
+    outcomes: readonly DatasetOutcome[],
+    datasets: readonly DatasetResult[],
+  ): Promise<Pick<JobReport, "warnings" | "leftOutObjects">> {
+    const volumes = this.#volumes;
+    if (volumes === undefined || this.#options.isDryRun) return { warnings: [] };
+    if (!datasets.every(({ isGood }) => isGood)) return { warnings: objectWarnings(volumes, outcomes, []) };
+    const prunings = datasets.flatMap((dataset) => dataset.prunings).filter(({ side }) => side === "target");
+    if (prunings.some(({ decisions }) => decisions.some(({ isKept }) => !isKept)))
+      await sweepTarget(volumes, this.#patience);
+    const leftOut = await leftOutObjects(volumes, this.#patience);
+    const isStale = ({ state, path, newest }: DatasetOutcome): boolean =>
+      state === "in-sync" &&
+      newest?.name.startsWith(DEFAULT_SNAPSHOT_PREFIX) === true &&
+      this.#source.states.get(path)?.isReplica !== true;
+    const stale =
+      this.#job.isSilentOnSnapshots && outcomes.some(isStale)
+        ? ["writes after the newest snapshot were not sent: add --snapshot to send them"]
+        : [];
+    return { leftOutObjects: leftOut, warnings: [...stale, ...objectWarnings(volumes, outcomes, leftOut)] };
+  }
+
+  async #chosenDatasets(): Promise<readonly DatasetState[]> {
+    const chosen: DatasetState[] = [];
+    await withPatience(this.#patience, "the list of the source's datasets", async (end, moved) => {
+      for await (const state of this.#source.endpoint.datasets(end)) {
+        const { path, isPlaceholder } = state;
+        moved();
+        if (!isPlaceholder && this.#isIncluded(path) && this.#choice.targetOf(path) !== undefined)
+          chosen.push(state);
+      }
+    });
+    return chosen;
   }
 
   /** Those that are made at one moment belong together: all that will be sent, and nothing else. */
   async #makeSnapshots(name: string): Promise<void> {
     const { endpoint } = this.#source;
-    const paths: string[] = [];
-    await withPatience(this.#patience, "the list of the source's datasets", async (end, moved) => {
-      for await (const { path, isPlaceholder } of endpoint.datasets(end)) {
-        moved();
-        if (!isPlaceholder && this.#isIncluded(path) && this.#choice.targetOf(path) !== undefined)
-          paths.push(path);
-      }
-    });
+    const paths = (await this.#chosenDatasets())
+      .filter(({ isReplica }) => isReplica !== true)
+      .map(({ path }) => path);
     // Without any, the run itself says why.
     if (paths.length === 0) return;
     await withPatience(this.#patience, `making the snapshots ${name}`, (end) =>
@@ -240,7 +317,7 @@ class JobRun {
 
   /** In a dry run: a dataset with the snapshot that would be made of it. */
   #withForeseen(state: DatasetState): DatasetState {
-    if (this.#snapshot === undefined || state.isPlaceholder) return state;
+    if (this.#snapshot === undefined || state.isPlaceholder || state.isReplica === true) return state;
     const order =
       state.versions.reduce((last, version) => (version.order > last ? version.order : last), 0n) + 1n;
     const made: DatasetVersion = {
@@ -296,6 +373,7 @@ class JobRun {
       bytes,
       ...given("expectedBytes", expectedBytes),
       ...given("reason", why),
+      ...given("omittedObjects", outcome.omittedObjects),
       ...given("newest", newest),
       missing,
       prunings: pruned instanceof Error ? [] : pruned,

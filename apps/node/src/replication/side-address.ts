@@ -3,13 +3,28 @@
  *
  *   zfs:tank/home                       a dataset of this host, with all below it
  *   btrfs:/mnt/data                     subvolumes of this host
+ *   data.hf, data.hf#users              a Holdfast volume, or one of its datasets with all below it
  *   ssh://ada@host:22/zfs:tank/home     the same on another host, through its ssh server
  *   tls://client@host:7710/home         what the server at that address gives to this client, or a part of it
  */
+import { existsSync, statSync } from "node:fs";
+import { resolve } from "node:path";
+import { devicePath, isNbdUrl } from "@holdfast/block-device";
+import { isDatasetName } from "@holdfast/item-store";
 import { UsageError } from "../cli/exit-codes.ts";
 
 /** A side on the host where it is opened. */
-export interface LocalSide {
+export type LocalSide = FileSystemSide | VolumeSide;
+
+/** A Holdfast volume, or a part of one. */
+export interface VolumeSide {
+  readonly type: "volume";
+  readonly url: string;
+  /** A dataset; "" for the whole volume. */
+  readonly root: string;
+}
+
+interface FileSystemSide {
   readonly type: "zfs" | "btrfs";
   /** Dataset or folder. */
   readonly root: string;
@@ -34,7 +49,8 @@ export type SideAddress =
       readonly path: string;
     };
 
-const EXAMPLES = "zfs:tank/home, btrfs:/mnt/data, ssh://host/zfs:tank/home, tls://client@host:7710";
+const EXAMPLES =
+  "zfs:tank/home, btrfs:/mnt/data, data.hf, file:PATH#DATASET, ssh://host/zfs:tank/home, tls://client@host:7710";
 
 /** Reads the name of a side. @throws UsageError with what would be right. */
 export function parseSideAddress(text: string): SideAddress {
@@ -55,7 +71,7 @@ export function parseSideAddress(text: string): SideAddress {
       type,
       host: user === undefined ? host : `${user}@${host}`,
       port,
-      side: parseLocalSide(rest),
+      side: parseRemoteSide(rest),
     };
   if (user === undefined || port === undefined)
     throw new UsageError(`"${text}" lacks the client's name or the port: write tls://CLIENT@HOST:PORT`);
@@ -69,7 +85,7 @@ export function parseSideAddress(text: string): SideAddress {
 export function parseLocalSide(text: string): LocalSide {
   const local = /^(zfs|btrfs):(.*)$/s.exec(text);
   if (local === null)
-    throw new UsageError(`"${text}" is no side of a replication: write it like ${EXAMPLES}`);
+    return parseVolumeSide(text, (path) => existsSync(path) && !statSync(path).isDirectory());
   const [, type, root = ""] = local;
   if (root === "") throw new UsageError(`"${text}" names nothing: write it like ${EXAMPLES}`);
   if (type === "btrfs" && !root.startsWith("/"))
@@ -77,9 +93,47 @@ export function parseLocalSide(text: string): LocalSide {
   return { type: type === "zfs" ? "zfs" : "btrfs", root };
 }
 
+/** A side as people write it. */
+export function sideText(side: LocalSide): string {
+  if (side.type !== "volume") return `${side.type}:${side.root}`;
+  if (side.root !== "") return `${side.url}#${side.root}`;
+  return side.url.includes("#") ? `${side.url}#` : side.url;
+}
+
+/** The side with the absolute path of its volume, if it has one. A relative path begins in `folder`. */
+export function absoluteSide<T extends SideAddress>(side: T, folder: string = "."): T {
+  const path = side.type === "volume" ? devicePath(side.url) : undefined;
+  return path === undefined ? side : { ...side, url: resolve(folder, path) };
+}
+
+/** As in other URLs of ssh, a plain path is absolute unless it begins with "~/". The other end starts in the home folder. */
+function parseRemoteSide(text: string): LocalSide {
+  if (/^(zfs|btrfs):/.test(text)) return parseLocalSide(text);
+  const side = parseVolumeSide(text, (path) => path.startsWith("dev/"));
+  if (devicePath(side.url) !== side.url) return side;
+  return { ...side, url: side.url.startsWith("~/") ? side.url.slice(2) : resolve("/", side.url) };
+}
+
+/** A bare "tank/home" more likely lacks its "zfs:" than it names a new volume: a plain path must have an extension, or exist. */
+function parseVolumeSide(text: string, exists: (path: string) => boolean): VolumeSide {
+  const [, url = text, root = ""] = /^(.*)#([^#]*)$/s.exec(text) ?? [];
+  const path = devicePath(url);
+  const isVolume =
+    path === undefined ? isNbdUrl(url) : path !== url || /^\/dev\/|[^/]\.\w+$/.test(path) || exists(path);
+  if (!isVolume || path === "")
+    throw new UsageError(`"${text}" is no side of a replication: write it like ${EXAMPLES}`);
+  if (root !== "" && !isDatasetName(root))
+    throw new UsageError(
+      `"${root}" cannot name a dataset${root.includes("@") ? ": choose snapshots with --snapshots" : ""}`,
+    );
+  return { type: "volume", url, root };
+}
+
 /** Path of one side of this host below another; undefined if it lies elsewhere, and "" for the same place. */
 export function pathWithin(side: LocalSide, outer: LocalSide): string | undefined {
   if (side.type !== outer.type || side.root.split("/").includes("..")) return undefined;
+  if (side.type === "volume" && outer.type === "volume" && absoluteSide(side).url !== absoluteSide(outer).url)
+    return undefined;
   const [inside, limit] = [side, outer].map(({ root }) => `${root.replace(/\/+$/, "")}/`) as [string, string];
   if (limit === "/") return inside.slice(0, -1).replace(/^\//, "");
   return inside.startsWith(limit) ? inside.slice(limit.length, -1) : undefined;

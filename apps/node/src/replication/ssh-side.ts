@@ -8,7 +8,7 @@ import { deferred, HoldfastError } from "@holdfast/environment";
 import { type ClientSession, startClientSession } from "@holdfast/net-reliable";
 import { nodePorts, nodeRandom, pipeStream, Switchboard } from "@holdfast/platform-node";
 import { REMOTE_TIMING } from "./remote-timing.ts";
-import type { LocalSide } from "./side-address.ts";
+import { type LocalSide, sideText } from "./side-address.ts";
 
 /** Where the side is, and how it is reached. */
 export interface SshSide {
@@ -67,7 +67,7 @@ const STREAMS_ALONE = [
 ];
 
 function startSsh({ program, host, port, side, remoteCommand }: SshSide, meeting: string): ChildProcess {
-  const name = Buffer.from(`${side.type}:${side.root}`).toString("base64url");
+  const name = Buffer.from(sideText(side)).toString("base64url");
   const words = [
     ...STREAMS_ALONE,
     ...(port === undefined ? [] : ["-p", String(port)]),

@@ -32,3 +32,15 @@ test("a link in what a client has sent does not lead it out of its place", async
     await expect(open(path)).rejects.toThrow("leads out of it");
   for (const path of ["", "restored", "new/one"]) await open(path);
 });
+
+test("a key for a dataset of a volume opens no other dataset and no other file", () => {
+  const words = { meeting: undefined, side: undefined, only: "/srv/b.hf#alpha" };
+
+  for (const side of ["/srv/b.hf", "/srv/b.hf#alphabet", "/srv/c.hf#alpha", "zfs:alpha"])
+    expect(() => readJoinRequest(words, requestFor(side))).toThrow("this key is confined");
+  expect(readJoinRequest(words, requestFor("/srv/link/../b.hf#alpha/x")).side).toEqual({
+    type: "volume",
+    url: "/srv/b.hf",
+    root: "alpha/x",
+  });
+});

@@ -3,6 +3,13 @@ import { parseSideAddress } from "../../src/replication/side-address.ts";
 
 test.each([
   ["zfs:tank/my files", { type: "zfs", root: "tank/my files" }],
+  ["data.hf#shop/orders", { type: "volume", url: "data.hf", root: "shop/orders" }],
+  ["file:a#b#", { type: "volume", url: "file:a#b", root: "" }],
+  [
+    "ssh://host/srv/b.hf",
+    { type: "ssh", host: "host", side: { type: "volume", url: "/srv/b.hf", root: "" } },
+  ],
+  ["ssh://host/~/b.hf#x", { type: "ssh", host: "host", side: { type: "volume", url: "b.hf", root: "x" } }],
   ["btrfs:/mnt/a b", { type: "btrfs", root: "/mnt/a b" }],
   [
     "ssh://ada@host:2222/zfs:tank/x",

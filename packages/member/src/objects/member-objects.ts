@@ -106,6 +106,12 @@ export class MemberObjects {
     return checkedStore(this.#filling.storeOf(new PlainStore(state, this.#parts), options));
   }
 
+  /** The stores as the volume holds them: a cache among them never asks its origin. */
+  async plainStores(options: WaitOptions): Promise<ReadonlyMap<string, PlainStore>> {
+    const { stores } = await this.#parts.client.stores({}, options);
+    return new Map(stores.map((state) => [state.name, new PlainStore(state, this.#parts)]));
+  }
+
   async list(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]> {
     const { stores, roomBytes } = await this.#parts.client.stores({}, ownOptions(options, WAIT));
     return stores.map((state) => storeInfo(state, roomBytes));

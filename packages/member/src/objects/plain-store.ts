@@ -12,6 +12,7 @@ import {
   type ListedObject,
   type ListFolderOptions,
   type ListObjectsOptions,
+  type ObjectAttributes,
   ObjectError,
   type ObjectHead,
   type ObjectInfo,
@@ -65,7 +66,11 @@ export class PlainStore implements ObjectStore {
     this.#parts = parts;
   }
 
-  async put(name: string, source: ObjectSource, options: PutOptions = {}): Promise<ObjectInfo> {
+  async put(
+    name: string,
+    source: ObjectSource,
+    options: PutOptions & { readonly attributes?: ObjectAttributes } = {},
+  ): Promise<ObjectInfo> {
     const upload = { ...options, store: this.id, place: this.#place(name), isAppend: false };
     return objectInfo(name, await this.#parts.uploads.put(upload, source));
   }
@@ -103,7 +108,7 @@ export class PlainStore implements ObjectStore {
   }
 
   async *list(options: ListObjectsOptions = {}): AsyncGenerator<ObjectInfo, void, void> {
-    for await (const page of this.#pages({ ...options, isFolded: false }))
+    for await (const page of this.pages({ ...options, isFolded: false }))
       for (const { name, head } of page) if (head !== undefined) yield objectInfo(name, head);
   }
 
@@ -111,7 +116,7 @@ export class PlainStore implements ObjectStore {
     prefix: string,
     options: ListFolderOptions = {},
   ): AsyncGenerator<FolderEntry, void, void> {
-    for await (const page of this.#pages({ ...options, prefix, isFolded: true }))
+    for await (const page of this.pages({ ...options, prefix, isFolded: true }))
       for (const { name, head } of page)
         yield head === undefined ? { type: "folder", name } : { type: "object", ...objectInfo(name, head) };
   }
@@ -193,7 +198,8 @@ export class PlainStore implements ObjectStore {
     return Promise.reject(this.#noCache());
   }
 
-  async *#pages(
+  /** The server's records of names, in order. */
+  async *pages(
     options: ListObjectsOptions & { readonly isFolded: boolean },
   ): AsyncGenerator<readonly ListedObject[], void, void> {
     const { prefix = "", isFolded, signal } = options;

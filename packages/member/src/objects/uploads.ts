@@ -17,6 +17,7 @@ import {
 } from "@holdfast/environment";
 import {
   cancellable,
+  type ObjectAttributes,
   ObjectError,
   type ObjectExtent,
   type ObjectHead,
@@ -54,6 +55,8 @@ export interface Upload extends PutOptions {
   readonly store: number;
   readonly place: Required<ObjectPlace>;
   readonly isAppend: boolean;
+  /** For the copy of an object from another volume: stored in place of a new version and time. */
+  readonly attributes?: ObjectAttributes;
 }
 
 /** Where a range of a cached object belongs. */
@@ -176,7 +179,7 @@ export class Uploads {
         );
       }
       const version = toHex(random.bytes(VERSION_BYTES));
-      const attributes = {
+      const attributes = upload.attributes ?? {
         size,
         version,
         modifiedMs: Math.max(0, Math.floor(clock.wallMs())),

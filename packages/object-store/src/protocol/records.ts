@@ -35,6 +35,14 @@ export const ObjectExtent: MessageCodec<ObjectExtent> = message<ObjectExtent>("O
   seal: binary(EXTENT_SEAL_BYTES_MAX),
 });
 
+/** Says that replication brought an object. */
+export interface ReceivedMark {
+  /** The fsid of the sending volume, in hexadecimal. */
+  readonly sender: string;
+  /** The number of the dataset that it came for. */
+  readonly dataset: bigint;
+}
+
 /** What the writer or the origin says about one version of an object. */
 export interface ObjectAttributes {
   readonly size: number;
@@ -45,6 +53,7 @@ export interface ObjectAttributes {
   readonly sha256?: Uint8Array | undefined;
   /** Belongs to the cache, which declares its format. */
   readonly note?: Uint8Array | undefined;
+  readonly received?: ReceivedMark | undefined;
 }
 
 /** Codec of {@link ObjectAttributes}. */
@@ -57,6 +66,7 @@ export const ObjectAttributes: MessageCodec<ObjectAttributes> = message<ObjectAt
     contentType: optional(utf8Text(OBJECT_LABEL_BYTES_MAX)),
     sha256: optional(binary(32)),
     note: optional(binary(CACHE_NOTE_BYTES_MAX)),
+    received: optional(message<ReceivedMark>("ReceivedMark", { sender: utf8Text(16), dataset: uint64 })),
   },
 );
 

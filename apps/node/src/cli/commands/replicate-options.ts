@@ -4,11 +4,16 @@
 import { type Command, Option } from "commander";
 import type { JobValues } from "../../replication/job.ts";
 import { UsageError } from "../exit-codes.ts";
+import type { ResolveOptions } from "./replicate-resolve.ts";
 
-const SIDE_TEXT = "zfs:DATASET, btrfs:PATH, ssh://[USER@]HOST/ and one of these, or tls://CLIENT@HOST:PORT";
+const LISTEN_TEXT = "where to listen as a member of a volume that other hosts share, e.g. tls://192.0.2.7:0";
+
+const SIDE_TEXT =
+  "VOLUME[#DATASET], zfs:DATASET, btrfs:PATH, ssh://[USER@]HOST/ and one of these, or tls://CLIENT@HOST:PORT";
 
 const AFTER_HELP = `
 Examples:
+  holdfast replicate data.hf backup.hf --snapshot --keep last:30
   holdfast replicate zfs:tank/home zfs:backup/home --dry-run
   holdfast replicate zfs:tank/home ssh://backup/zfs:pool/home --snapshot --keep last:30 --every 10m
   holdfast replicate zfs:backup/home zfs:tank/home --initial all         back to a new disk
@@ -46,6 +51,8 @@ interface ReplicateOptions extends OutputOptions {
   readonly keyFile?: string;
   readonly ssh?: string;
   readonly remoteCommand?: string;
+  readonly listen?: string;
+  readonly skipTakenObjects?: boolean;
 }
 
 /** Runs what a call describes, and resolves with the exit code. */
@@ -62,7 +69,7 @@ export function addReplicateCommands(
   const replicate = withOutput(
     program
       .command("replicate")
-      .description("bring datasets of ZFS or btrfs, with their snapshots, to another place")
+      .description("bring datasets of a volume, ZFS or btrfs, with their snapshots, to another place")
       .enablePositionalOptions()
       .argument("<source>", SIDE_TEXT)
       .argument("<target>", "the same; what is below the source comes below it")
@@ -98,11 +105,14 @@ export function addReplicateCommands(
     .option("--key-file <file>", "key of the client of a tls:// side")
     .option("--ssh <program>", "what to call in place of ssh; options of ssh belong into its configuration")
     .option("--remote-command <words>", "how to call holdfast on an ssh:// side, e.g. 'sudo holdfast'")
+    .option("--listen <address>", LISTEN_TEXT)
+    .option("--skip-taken-objects", "leave out objects whose names the target volume uses for its own")
     .addHelpText("after", AFTER_HELP)
     .action(async (source: string, target: string, options: ReplicateOptions) => {
       exit(await run(options.job, valuesOf(source, target, options), settingsOf(options)));
     });
   addJobCommands(replicate, exit);
+  addResolveCommands(replicate);
   addServeCommand(replicate, exit);
   addJoinCommand(replicate);
 }
@@ -146,6 +156,25 @@ function addJobCommands(replicate: Command, exit: (code: number) => void): void 
       const maxAgeMs = maxAge === undefined ? undefined : parseDuration(maxAge);
       exit(await runReplicationStatus({ names, maxAgeMs, isJson: json }));
     });
+}
+
+function addResolveCommands(replicate: Command): void {
+  const add = (name: string, description: string): Command =>
+    replicate
+      .command(name)
+      .description(description)
+      .option("--listen <address>", LISTEN_TEXT)
+      .option("--json", "print JSON");
+  add("reset", "make a volume's dataset a replica again: destroys all changes and snapshots after a snapshot")
+    .argument("<snapshot>", "VOLUME#DATASET@SNAPSHOT")
+    .action(async (text: string, options: ResolveOptions) =>
+      (await import("./replicate-resolve.ts")).runReset(text, options),
+    );
+  add("set-aside", "move a volume's dataset to the name DATASET.old, so that a first transfer has room")
+    .argument("<dataset>", "VOLUME#DATASET")
+    .action(async (text: string, options: ResolveOptions) =>
+      (await import("./replicate-resolve.ts")).runSetAside(text, options),
+    );
 }
 
 /** What ssh starts on the other host of an `ssh://` side. */
@@ -231,6 +260,8 @@ function valuesOf(source: string, target: string, options: ReplicateOptions): Jo
     "key-file": keyFile,
     ssh,
     "remote-command": remoteCommand,
+    listen: options.listen,
+    "skip-taken-objects": options.skipTakenObjects,
   };
   return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
 }

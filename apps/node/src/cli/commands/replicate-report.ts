@@ -38,6 +38,8 @@ export function reportDocument(job: ReplicationJob, report: JobReport, isDryRun:
     isDryRun,
     isInSync: report.isGood,
     ...(report.snapshot === undefined ? {} : { snapshot: report.snapshot }),
+    ...(report.created === undefined ? {} : { created: report.created }),
+    ...(report.leftOutObjects === undefined ? {} : { leftOutObjects: report.leftOutObjects }),
     bytes: report.bytes,
     seconds: report.durationMs / 1000,
     datasets: report.datasets.map(datasetDocument),
@@ -51,6 +53,7 @@ export function reportLines(job: ReplicationJob, report: JobReport): readonly st
   );
   const { bytes, durationMs } = report;
   return [
+    ...createdLines(report, "was"),
     ...tableLines(news.map((dataset) => [dataset.source, dataset.target, resultOf(dataset)])),
     `${job.name}: ${countsOf(report)}; ${sizeOf(bytes)} in ${(durationMs / 1000).toFixed(1)} s`,
   ];
@@ -76,9 +79,16 @@ export function planLines(job: ReplicationJob, report: JobReport): readonly stri
     ...(snapshot === undefined
       ? []
       : ["", `${snapshot} would be made first; what is new in it is not in the sizes`]),
+    ...createdLines(report, "would be"),
     "",
     `${job.name}: ${countsOf(report)}; nothing was changed`,
   ];
+}
+
+function createdLines({ created }: JobReport, verb: string): readonly string[] {
+  return created === undefined
+    ? []
+    : [`${created.url} ${verb} made as a volume of ${sizeOf(created.sizeBytes)}`];
 }
 
 function datasetDocument(dataset: DatasetResult): object {

@@ -1,0 +1,155 @@
+/*
+ * What a run between two volumes does before and after its transfers.
+ */
+import type {
+  DatasetReceiver,
+  DatasetSender,
+  ObjectVersion,
+  VolumeCalls,
+  VolumeFacts,
+} from "@holdfast/environment";
+import {
+  type DatasetOutcome,
+  endpointBelow,
+  type PatienceOptions,
+  withPatience,
+} from "@holdfast/replication";
+import { NotFoundError, UsageError } from "../cli/exit-codes.ts";
+import type { ReplicationJob } from "./job.ts";
+
+type Side = DatasetSender & DatasetReceiver;
+
+/** Objects of a store that the target lacks after a run. */
+export interface LeftOutObjects {
+  readonly store: string;
+  readonly count: number;
+  /** The name of one of them. */
+  readonly first: string;
+}
+
+/** One of the two volumes. */
+export interface RunVolume extends VolumeFacts {
+  readonly calls: VolumeCalls;
+  readonly side: Side;
+  /** The side's dataset; "" for the whole volume. */
+  readonly root: string;
+}
+
+/** The volumes of a run. */
+export interface RunVolumes {
+  readonly source: RunVolume;
+  readonly target: RunVolume;
+  /** The path of the target below the source, if it lies there. */
+  readonly copies: string | undefined;
+}
+
+/** Making a volume writes all of it, and tells no progress. It counts as stalled below this rate. */
+const CREATED_BYTES_PER_MS_MIN = 5000;
+
+/** Checks that the sides fit each other, before anything is changed. Undefined if they are file systems. */
+export async function pairVolumes(
+  job: ReplicationJob,
+  sides: { readonly source: Side; readonly target: Side },
+  patience: PatienceOptions,
+): Promise<RunVolumes | undefined> {
+  const [from, to] = [sides.source.volume, sides.target.volume];
+  if (from === undefined && to === undefined) return undefined;
+  if (from === undefined || to === undefined)
+    throw new UsageError(
+      `only one of ${job.source.text} and ${job.target.text} is a Holdfast volume: volumes replicate only with volumes, which may be files on ZFS or btrfs`,
+    );
+  const source = await described(sides.source, from, patience);
+  if (source.identity === undefined) throw new NotFoundError(`there is no volume ${source.url}`);
+  let target = await described(sides.target, to, patience);
+  if (source.root !== "") {
+    const top = await withPatience(patience, "the source's answer", (end) => source.side.dataset("", end));
+    if (top === undefined) throw new NotFoundError(`there is no dataset ${source.side.nameOf("")}`);
+    // A dataset keeps its name in the other volume. A placeholder stands for a volume that was sent below it.
+    if (target.root === "" && !top.isPlaceholder) {
+      const side = endpointBelow(target.side, source.root);
+      target = { ...target, side, root: source.root };
+    }
+  }
+  if (source.identity !== target.identity) return { source, target, copies: undefined };
+  if (source.root === target.root)
+    throw new UsageError(`the target ${job.target.text} is the source: choose another volume or dataset`);
+  const above = source.root === "" ? "" : `${source.root}/`;
+  return {
+    source,
+    target,
+    copies: target.root.startsWith(above) ? target.root.slice(above.length) : undefined,
+  };
+}
+
+/** Makes the target as large as the source. */
+export async function createTarget({ source, target }: RunVolumes, patience: PatienceOptions): Promise<void> {
+  const stallMs = patience.stallMs + source.sizeBytes / CREATED_BYTES_PER_MS_MIN;
+  await withPatience({ ...patience, stallMs }, `making ${target.url}`, (end) =>
+    target.calls.create(source.sizeBytes, end),
+  );
+}
+
+/** Deletes the received objects that only destroyed snapshots named. */
+export async function sweepTarget({ target }: RunVolumes, patience: PatienceOptions): Promise<void> {
+  await withPatience(patience, `deleting old objects of ${target.url}`, async (end, moved) => {
+    while (!(await target.calls.sweepObjects(end)) && !end.aborted) moved();
+  });
+}
+
+/** Compares all objects of a whole source with the target's. */
+export function leftOutObjects(
+  { source, target }: RunVolumes,
+  patience: PatienceOptions,
+): Promise<readonly LeftOutObjects[]> {
+  return withPatience(patience, `comparing the objects of ${source.url}`, async (end, moved) => {
+    const stores = new Map<string, LeftOutObjects>();
+    let position: string | undefined;
+    do {
+      const page = await source.calls.storedObjects(position, end);
+      const { wanted, taken } = await target.calls.lackingObjects(undefined, page, end);
+      for (const { store, name } of [...wanted, ...taken]) {
+        const { count = 0, first = name } = stores.get(store) ?? {};
+        stores.set(store, { store, count: count + 1, first });
+      }
+      position = page.next;
+      moved();
+    } while (position !== undefined);
+    return [...stores.values()];
+  });
+}
+
+/** Says which objects are not in the copy. */
+export function objectWarnings(
+  { source, target }: RunVolumes,
+  outcomes: readonly DatasetOutcome[],
+  leftOut: readonly LeftOutObjects[],
+): readonly string[] {
+  const reasons = {
+    absent: "deleted, replaced or only cached at the source",
+    taken: "the name is taken at the target",
+  };
+  return [
+    ...outcomes.flatMap(({ path, omittedObjects = [] }) =>
+      omittedObjects.map(
+        ({ reason, count, first }) =>
+          `${source.side.nameOf(path)} names ${objectsText(count, first)} that could not be sent: ${reasons[reason]}`,
+      ),
+    ),
+    ...leftOut.map(
+      ({ store, count, first }) =>
+        `${target.url} lacks ${objectsText(count, { store, name: first })}: only objects that replicated items name are sent`,
+    ),
+  ];
+}
+
+function objectsText(count: number, { store, name }: Omit<ObjectVersion, "version">): string {
+  const one = `${JSON.stringify(name)} in the store ${JSON.stringify(store)}`;
+  return count === 1 ? `1 object (${one})` : `${count} objects (first ${one})`;
+}
+
+async function described(side: Side, calls: VolumeCalls, patience: PatienceOptions): Promise<RunVolume> {
+  const facts = await withPatience(patience, `the answer of ${side.nameOf("")}`, (end) =>
+    calls.describe(end),
+  );
+  return { ...facts, side, calls, root: side.nameOf("").slice(facts.url.length + 1) };
+}

@@ -1,0 +1,82 @@
+/*
+ * A volume of this host as a side, by its URL. This process is a member of the volume only while the side is in use, and becomes one again
+ * after an eviction, so a server for clients may run for months. A file that does not exist is a side without datasets.
+ */
+import { stat } from "node:fs/promises";
+import { hostname } from "node:os";
+import { devicePath } from "@holdfast/block-device";
+import { blockOffset, hexId, quoteForShell, type VolumeFacts } from "@holdfast/environment";
+import { VOLUME_TRAITS, type VolumeEndpoint } from "@holdfast/member";
+import { NotFoundError } from "../cli/exit-codes.ts";
+import { makeVolume } from "../make-volume.ts";
+import { superOf } from "../super-of.ts";
+import { sideText, type VolumeSide } from "./side-address.ts";
+import { SideMembership } from "./side-membership.ts";
+
+/** How a volume is opened as a side. */
+export interface VolumeSideOptions {
+  /** False for clients that are confined: they must not choose how much of this host's disk they take. */
+  readonly mayCreate: boolean;
+  readonly listen?: string | undefined;
+}
+
+/** Makes the side. Its first call opens the volume. */
+export function volumeSide(side: VolumeSide, { mayCreate, listen }: VolumeSideOptions): VolumeEndpoint {
+  const { url, root } = side;
+  const membership = new SideMembership(side, listen);
+  return {
+    nameOf: (path) => sideText({ ...side, root: [root, path].filter((part) => part !== "").join("/") }),
+    traits: async () => VOLUME_TRAITS,
+    async *datasets(signal) {
+      if (!(await isMissing(url))) yield* membership.iterate((endpoint) => endpoint.datasets(signal));
+    },
+    dataset: async (...call) =>
+      (await isMissing(url)) ? undefined : await membership.use((endpoint) => endpoint.dataset(...call)),
+    createSnapshots: (...call) => membership.use((endpoint) => endpoint.createSnapshots(...call)),
+    destroySnapshots: (...call) => membership.use((endpoint) => endpoint.destroySnapshots(...call)),
+    protect: (...call) => membership.use((endpoint) => endpoint.protect(...call)),
+    estimateBytes: (...call) => membership.use((endpoint) => endpoint.estimateBytes(...call)),
+    send: (...call) => membership.iterate((endpoint) => endpoint.send(...call)),
+    settle: (...call) => membership.use((endpoint) => endpoint.settle(...call)),
+    createPlaceholder: (...call) => membership.use((endpoint) => endpoint.createPlaceholder(...call)),
+    discardPartial: (...call) => membership.use((endpoint) => endpoint.discardPartial(...call)),
+    receive: (...call) => membership.use((endpoint) => endpoint.receive(...call)),
+    close: () => membership.close(),
+    volume: {
+      describe: () => describe(url),
+      async create(sizeBytes, signal) {
+        if (!(await isMissing(url))) return;
+        const command = quoteForShell(["holdfast", "mkfs", url, "--size", String(sizeBytes)]);
+        if (!mayCreate)
+          throw new NotFoundError(`there is no volume ${url}. To make it, on its host: \`${command}\``);
+        await makeVolume(url, { sizeBytes: BigInt(sizeBytes), ...(signal === undefined ? {} : { signal }) });
+      },
+      namedObjects: (...call) => membership.use(({ volume }) => volume.namedObjects(...call)),
+      storedObjects: (...call) => membership.use(({ volume }) => volume.storedObjects(...call)),
+      lackingObjects: (...call) => membership.use(({ volume }) => volume.lackingObjects(...call)),
+      sweepObjects: (...call) => membership.use(({ volume }) => volume.sweepObjects(...call)),
+    },
+  };
+}
+
+async function describe(url: string): Promise<VolumeFacts> {
+  if (await isMissing(url)) return { url, sizeBytes: 0 };
+  const { superBlock, device } = await superOf(url);
+  // A copy of a file has the same fsid.
+  return {
+    url,
+    identity: `${hexId(superBlock.fsid)} ${hostname()} ${device}`,
+    sizeBytes: Number(blockOffset(superBlock.blockCount)),
+  };
+}
+
+/** A disk that is not plugged in is an error, and no place for a new file. */
+async function isMissing(url: string): Promise<boolean> {
+  const path = devicePath(url);
+  if (path === undefined || /^\/dev\/(?!shm\/)/.test(path)) return false;
+  // Opening the volume explains all other errors.
+  return await stat(path).then(
+    () => false,
+    (error: NodeJS.ErrnoException) => error.code === "ENOENT",
+  );
+}

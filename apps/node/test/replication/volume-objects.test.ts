@@ -1,0 +1,114 @@
+import { randomBytes } from "node:crypto";
+import { expect, test } from "vitest";
+import { objectReference, type Volume, volumeOrigin } from "../../src/index.ts";
+import { volumePair } from "./volume-pair.ts";
+
+test("an object is sent once, with its version, however many items, datasets and runs name it", async () => {
+  const { source, target, run } = await volumePair();
+  const bytes = randomBytes(1_500_000);
+  const stored = await (
+    await source.objects("files")
+  ).put("film", bytes, { sha256: true, contentType: "video/mp4" });
+  const value = objectReference("files", stored);
+  const main = await source.dataset();
+  for (const dataset of [main, await source.createDataset("other")])
+    await dataset.batch(["a", "b"].map((key) => ({ key, value })));
+
+  const first = await run();
+  await main.put("c", value);
+  const second = await run();
+
+  expect(first.bytes + second.bytes).toBeLessThan(bytes.length + 2000);
+  expect([...first.warnings, ...second.warnings]).toEqual([]);
+  const files = await target.objects("files");
+  expect(await files.stat("film")).toEqual(stored);
+  expect(bytes.equals(await files.read("film"))).toBe(true);
+});
+
+test("more objects than a page has arrive, and those that no item names are counted", async () => {
+  const { source, target, run } = await volumePair();
+  await Promise.all(
+    Array.from({ length: 260 }, (_, index) => putNamed(source, `n/${index}`, "x".repeat(index))),
+  );
+  for (const name of ["a", "z"]) await (await source.objects("files")).put(name, "unnamed");
+
+  const { warnings } = await run();
+
+  expect(await target.objectStores()).toMatchObject([{ objectsCount: 260 }]);
+  expect(warnings).toEqual([
+    'b.hf lacks 2 objects (first "a" in the store "files"): only objects that replicated items name are sent',
+  ]);
+});
+
+test("items whose objects are deleted, replaced or cached arrive with a warning", async () => {
+  const { source, run } = await volumePair();
+  const files = await source.objects("files");
+  for (const name of ["deleted", "replaced"]) await putNamed(source, name, "old");
+  await files.delete("deleted");
+  await files.put("replaced", "new");
+  const cache = await source.objects("cache", { origin: volumeOrigin(files) });
+  await (await source.dataset()).put("web", objectReference("cache", await cache.warm("replaced")));
+
+  const { datasets, warnings } = await run();
+
+  expect(datasets).toMatchObject([{ state: "replicated", omittedObjects: [{ reason: "absent", count: 3 }] }]);
+  expect(warnings[0]).toContain(
+    'a.hf#main names 3 objects (first "deleted" in the store "files") that could not be sent',
+  );
+});
+
+test("a received object is replaced, but not one that the target's users wrote or promoted", async () => {
+  const { source, target, run } = await volumePair();
+  const files = await target.objects("files");
+  const text = async (name: string): Promise<string> => Buffer.from(await files.read(name)).toString();
+  await putNamed(source, "other", "one");
+  for (const content of ["one", "two"]) {
+    await putNamed(source, "note", content);
+    await run();
+  }
+  await files.append("note", " and mine");
+  await putNamed(source, "note", "three");
+
+  expect((await run()).datasets).toMatchObject([
+    { state: "failed", snapshotsCount: 0, reason: expect.stringContaining("--skip-taken-objects") },
+  ]);
+  expect((await run({ "skip-taken-objects": true })).datasets).toMatchObject([
+    { state: "replicated", omittedObjects: [{ reason: "taken", count: 1 }] },
+  ]);
+  await (await target.dataset()).promote();
+  await putNamed(source, "other", "two");
+  expect((await run()).isGood).toBe(false);
+  await run({ target: "b.hf#beside", "skip-taken-objects": true });
+
+  expect([await text("note"), await text("other")]).toEqual(["two and mine", "one"]);
+});
+
+test("pruning deletes a received object once nothing names it, and not during a transfer", async () => {
+  const { source, target, run } = await volumePair();
+  const files = await target.objects("files");
+  const night = async (): Promise<readonly string[]> => {
+    await run({ keep: "last:2" });
+    const names: string[] = [];
+    for await (const { name } of files.list()) names.push(name);
+    return names;
+  };
+  await files.put("own", "mine");
+  await putNamed(source, "old", "x");
+  await (await target.createDataset("local")).put("link", await putNamed(source, "linked", "x"));
+  await night();
+  await night();
+  for (const key of ["old", "linked"]) await (await source.dataset()).delete(key);
+
+  expect(await night()).toEqual(["linked", "old", "own"]);
+  const transfer = await target.endpoint();
+  await transfer.volume.lackingObjects("next", { sender: "", objects: [] });
+  expect(await night()).toEqual(["linked", "old", "own"]);
+  await transfer.close();
+  expect(await night()).toEqual(["linked", "own"]);
+});
+
+async function putNamed(volume: Volume, name: string, text: string): Promise<Uint8Array> {
+  const reference = objectReference("files", await (await volume.objects("files")).put(name, text));
+  await (await volume.dataset()).put(name, reference);
+  return reference;
+}

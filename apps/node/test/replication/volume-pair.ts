@@ -1,0 +1,58 @@
+/* Two open volumes in memory, and jobs between them. */
+import { nodeClock } from "@holdfast/platform-node";
+import { onTestFinished } from "vitest";
+import { type Dataset, makeVolume, openVolume, type Volume } from "../../src/index.ts";
+import type { JobValues } from "../../src/replication/job.ts";
+import { type JobPorts, type JobReport, runJob } from "../../src/replication/run-job.ts";
+import { jobOf } from "./memory-world.ts";
+
+export interface VolumePair {
+  readonly source: Volume;
+  readonly target: Volume;
+  /** Runs a job from "a.hf" to "b.hf", with a snapshot. */
+  readonly run: (values?: JobValues) => Promise<JobReport>;
+}
+
+/** They are closed after the test. Each pair takes the memory of the one before. */
+export async function volumePair(): Promise<VolumePair> {
+  const [source, target] = await Promise.all([newVolume("a"), newVolume("b")]);
+  const open: JobPorts["open"] = (side) => {
+    if (side.type !== "volume") throw new Error("only volumes are here");
+    return (side.url === "a.hf" ? source : target).endpoint({
+      url: side.url,
+      dataset: side.root || undefined,
+    });
+  };
+  const options = {
+    isDryRun: false,
+    makesSnapshots: true,
+    signal: new AbortController().signal,
+    onEvent: () => {},
+  };
+  return {
+    source,
+    target,
+    run: (values) =>
+      runJob(
+        jobOf({ source: "a.hf", target: "b.hf", snapshot: true, ...values }),
+        { open, clock: nodeClock },
+        options,
+      ),
+  };
+}
+
+/** All items as text. */
+export async function contentOf(items: Pick<Dataset, "scan">): Promise<Record<string, string>> {
+  const content: Record<string, string> = {};
+  for await (const { key, value } of items.scan())
+    content[Buffer.from(key).toString()] = Buffer.from(value).toString();
+  return content;
+}
+
+async function newVolume(name: string): Promise<Volume> {
+  const url = `memory:replica-${name}?size=48M`;
+  await makeVolume(url, { isForced: true });
+  const volume = await openVolume(url);
+  onTestFinished(() => volume.close());
+  return volume;
+}

@@ -1,0 +1,31 @@
+import { type ErrorCategory, HoldfastError } from "@holdfast/environment";
+
+/** Codes of {@link VolumeEndpointError}. */
+export type VolumeEndpointErrorCode =
+  /** The bytes are damaged or incomplete. */
+  | "ERR_HOLDFAST_REPLICA_DAMAGED"
+  /** The stream has another format, or belongs to another step. */
+  | "ERR_HOLDFAST_REPLICA_FOREIGN"
+  /** The volume changed under the transfer. */
+  | "ERR_HOLDFAST_REPLICA_INTERRUPTED"
+  /** The dataset cannot take the stream until a person decides. */
+  | "ERR_HOLDFAST_REPLICA_CONFLICT";
+
+const CATEGORIES: Readonly<Record<VolumeEndpointErrorCode, ErrorCategory>> = {
+  ERR_HOLDFAST_REPLICA_DAMAGED: "retry",
+  ERR_HOLDFAST_REPLICA_FOREIGN: "protocol",
+  ERR_HOLDFAST_REPLICA_INTERRUPTED: "retry",
+  ERR_HOLDFAST_REPLICA_CONFLICT: "conflict",
+};
+
+/** A transfer between volumes did not take effect. */
+export class VolumeEndpointError extends HoldfastError<VolumeEndpointErrorCode> {
+  constructor(code: VolumeEndpointErrorCode, message: string, options?: ErrorOptions) {
+    super(code, CATEGORIES[code], message, {}, options);
+  }
+}
+
+/** The error for a stream that no sender of this step writes. */
+export function foreignStream(problem: string): VolumeEndpointError {
+  return new VolumeEndpointError("ERR_HOLDFAST_REPLICA_FOREIGN", `the stream ${problem}`);
+}

@@ -1,0 +1,26 @@
+/* The public types of a volume's endpoint, and the names that it shows. */
+import type { DatasetReceiver, DatasetSender, EndpointTraits, VolumeCalls } from "@holdfast/environment";
+
+/** A volume as a side of a replication. Closing it leaves the volume open. */
+export type VolumeEndpoint = DatasetSender & DatasetReceiver & { readonly volume: VolumeCalls };
+
+/** Which part of a volume is the side. */
+export interface EndpointOptions {
+  /** This dataset and those below it; the whole volume by default. At a target it need not exist. */
+  readonly dataset?: string | undefined;
+  /** The volume's URL, for messages and the commands in them; its fsid by default. */
+  readonly url?: string | undefined;
+  /** Bytes of items in a frame, up to 1 MiB; 256 KiB by default. */
+  readonly frameBytes?: number | undefined;
+}
+
+/** What every volume can do. */
+export const VOLUME_TRAITS: EndpointTraits = {
+  baseIsNewest: true,
+  bookmarks: true,
+  ranges: false,
+  remedies: {
+    setAside: "holdfast replicate set-aside {dataset}",
+    rollBack: "holdfast replicate reset {snapshot}",
+  },
+};

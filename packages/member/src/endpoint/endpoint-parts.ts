@@ -1,0 +1,31 @@
+/* What the parts of a volume's endpoint share. */
+import { type Clock, HoldfastError } from "@holdfast/environment";
+import type { Member } from "../member.ts";
+import type { PlainStore } from "../objects/plain-store.ts";
+
+/** The member behind an endpoint. */
+export interface EndpointParts {
+  readonly member: Member;
+  readonly clock: Clock;
+  readonly sizeBytes: number;
+  readonly stores: (signal: AbortSignal | undefined) => Promise<ReadonlyMap<string, PlainStore>>;
+}
+
+/** Resolves with undefined if the call fails with one of these codes. */
+export async function tolerating<T>(codes: readonly string[], call: Promise<T>): Promise<T | undefined> {
+  try {
+    return await call;
+  } catch (error) {
+    if (error instanceof HoldfastError && codes.includes(error.code)) return undefined;
+    throw error;
+  }
+}
+
+/** The codes that say that a dataset, a snapshot or a bookmark does not exist. */
+export const GONE: readonly string[] = [
+  "ERR_HOLDFAST_DATASET_UNKNOWN",
+  "ERR_HOLDFAST_DATASET_DESTROYED",
+  "ERR_HOLDFAST_SNAPSHOT_UNKNOWN",
+  "ERR_HOLDFAST_SNAPSHOT_DESTROYED",
+  "ERR_HOLDFAST_BOOKMARK_UNKNOWN",
+];

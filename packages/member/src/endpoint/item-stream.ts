@@ -1,0 +1,169 @@
+/*
+ * A stream of items: the changes between two moments of a dataset, in key order. It has no state but the last key, so it resumes there.
+ * The receiver accepts the snapshot only after the stream's last frame.
+ */
+import type { TransferStep } from "@holdfast/environment";
+import {
+  type ChangedEntry,
+  type ChangesOptions,
+  type Dataset,
+  USER_KEY_BYTES_MAX,
+} from "@holdfast/item-store";
+import { array, binary, frameSpace, message, optional, string, uint64 } from "@holdfast/wire-format";
+import type { Member } from "../member.ts";
+import { foreignStream, VolumeEndpointError } from "./endpoint-error.ts";
+import { keyBefore, positionAfter } from "./key-position.ts";
+import { type FrameReader, FrameType, FrameWriter, streamPreamble } from "./stream-frames.ts";
+
+interface Property {
+  readonly name: string;
+  readonly value: string;
+}
+
+interface ItemsBegin {
+  readonly fromGuid: string | undefined;
+  readonly toGuid: string;
+  readonly after: Uint8Array | undefined;
+  readonly nextId: bigint;
+  readonly properties: readonly Property[];
+}
+
+/** Above the limits of a dataset, which the receiver applies. */
+const PROPERTY_SIZE_MAX = 65_536;
+
+const ItemsBegin = message<ItemsBegin>("ItemsBegin", {
+  fromGuid: optional(string(32)),
+  toGuid: string(32),
+  after: optional(binary(USER_KEY_BYTES_MAX)),
+  nextId: uint64,
+  properties: array(
+    message<Property>("Property", { name: string(PROPERTY_SIZE_MAX), value: string(PROPERTY_SIZE_MAX) }),
+    PROPERTY_SIZE_MAX,
+  ),
+});
+
+/** The length of the key (u16), and of the value (u32). */
+export const ITEM_HEADER_BYTES = 6;
+const DELETED = 0xffff_ffff;
+
+/** The changes that a step still has to bring. */
+export function changesOf(
+  { from, to, partial }: TransferStep,
+  signal: AbortSignal | undefined,
+): ChangesOptions {
+  return {
+    from: from?.kind === "bookmark" ? `#${from.name}` : from?.name,
+    fromGuid: from?.guid,
+    to: to.name,
+    toGuid: to.guid,
+    after: keyBefore(partial?.position),
+    signal,
+  };
+}
+
+/** Writes the stream of a step. A piece is valid until the next one is requested. */
+export async function* sendItems(
+  dataset: Dataset,
+  step: TransferStep,
+  { frameBytes, signal }: { readonly frameBytes: number; readonly signal: AbortSignal | undefined },
+): AsyncGenerator<Uint8Array> {
+  const { nextId, user } = await dataset.info({ signal });
+  const properties = Object.entries(user).map(([name, value]) => ({ name, value }));
+  const begin = {
+    fromGuid: step.from?.guid,
+    toGuid: step.to.guid,
+    after: keyBefore(step.partial?.position),
+    nextId,
+    properties,
+  };
+  const frames = new FrameWriter();
+  const header = frameSpace(new Uint8Array(ITEM_HEADER_BYTES));
+  yield streamPreamble();
+  yield frames.add(ItemsBegin.encode(begin)).seal(FrameType.itemsBegin);
+  for await (const page of dataset.changePages(changesOf(step, signal)))
+    for (const { key, value } of page) {
+      header.view.setUint16(0, key.length, true);
+      header.view.setUint32(2, value?.length ?? DELETED, true);
+      frames.add(header.bytes).add(key);
+      if (value !== undefined) frames.add(value);
+      if (frames.bodyBytes >= frameBytes) yield frames.seal(FrameType.items);
+    }
+  if (frames.bodyBytes > 0) yield frames.seal(FrameType.items);
+  yield frames.seal(FrameType.end);
+}
+
+/** Where a stream of items goes. */
+export interface ItemsTarget {
+  readonly dataset: string;
+  readonly step: TransferStep;
+  /** Throws if the snapshot must not be accepted. */
+  readonly checkReady: () => void;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Takes the stream of a step. If it fails, the verified items stay as a partial receive. */
+export async function receiveItems(
+  member: Member,
+  frames: FrameReader,
+  { dataset, step, checkReady, signal }: ItemsTarget,
+): Promise<void> {
+  const { fromGuid, toGuid, after, nextId, properties } = ItemsBegin.decode(
+    await frames.expect(FrameType.itemsBegin),
+  );
+  const start = positionAfter(after);
+  const { name, guid, createdMs } = step.to;
+  if (toGuid !== guid || fromGuid !== step.from?.guid)
+    throw foreignStream(`is not the one for the snapshot "${name}"`);
+  const receive = await member.receiving.begin(dataset, { fromGuid, to: { name, guid, createdMs }, signal });
+  try {
+    if (start > positionAfter(receive.after))
+      throw new VolumeEndpointError(
+        "ERR_HOLDFAST_REPLICA_INTERRUPTED",
+        `the stream resumes a receive into "${dataset}" that was discarded`,
+      );
+    for (;;) {
+      const body = await frames.untilEnd(FrameType.items);
+      if (body === undefined) break;
+      await receive.write(decodeItems(body));
+    }
+    await copyProperties(await member.dataset(dataset, signal), properties, signal);
+    checkReady();
+    await receive.accept({ nextId });
+  } finally {
+    await receive.suspend();
+  }
+}
+
+/** Properties are not part of a snapshot: the replica gets the present ones, and keeps those that only it has. */
+async function copyProperties(
+  dataset: Dataset,
+  properties: readonly Property[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { user } = await dataset.info({ signal });
+  const changed = properties.filter(({ name, value }) => user[name] !== value);
+  if (changed.length > 0)
+    await dataset.setProperties(
+      { user: Object.fromEntries(changed.map(({ name, value }) => [name, value])) },
+      { signal },
+    );
+}
+
+/** The items of a frame, as views of its body. */
+export function decodeItems(body: Uint8Array): readonly ChangedEntry[] {
+  const { view } = frameSpace(body);
+  const items: ChangedEntry[] = [];
+  for (let at = 0; at < body.length;) {
+    const keyAt = at + ITEM_HEADER_BYTES;
+    if (keyAt > body.length) throw foreignStream("has a frame that ends within an item");
+    const valueAt = keyAt + view.getUint16(at, true);
+    const valueBytes = view.getUint32(at + 2, true);
+    at = valueBytes === DELETED ? valueAt : valueAt + valueBytes;
+    if (at > body.length) throw foreignStream("has a frame that ends within an item");
+    items.push({
+      key: body.subarray(keyAt, valueAt),
+      value: valueBytes === DELETED ? undefined : body.subarray(valueAt, at),
+    });
+  }
+  return items;
+}

@@ -1,0 +1,16 @@
+/* A position among keys, as text: "" is the start, and ">" with hexadecimal digits is behind that key. Positions sort like their keys. */
+import { outOfRange } from "@holdfast/environment";
+import { toHex } from "@holdfast/wire-format";
+
+/** The position behind a key. */
+export function positionAfter(key: Uint8Array | undefined): string {
+  return key === undefined ? "" : `>${toHex(key)}`;
+}
+
+/** The key of a position. @throws RangeError */
+export function keyBefore(position: string = ""): Uint8Array | undefined {
+  if (position === "") return undefined;
+  if (!/^>(?:[0-9a-f]{2})*$/.test(position))
+    throw outOfRange("position", "one that a volume has given", position);
+  return Uint8Array.from(position.slice(1).match(/../g) ?? [], (digits) => Number.parseInt(digits, 16));
+}

@@ -1,0 +1,120 @@
+/*
+ * A stream of objects: for each its description and its bytes. The sender leaves out the versions that it does not have; the runner finds
+ * them by asking the receiver again.
+ */
+import { checkLive, copyBytes, hexId, type ObjectVersion } from "@holdfast/environment";
+import {
+  OBJECT_LABEL_BYTES_MAX,
+  OBJECT_NAME_BYTES_MAX,
+  type ObjectSource,
+  STORE_NAME_BYTES_MAX,
+} from "@holdfast/object-store";
+import { binary, message, optional, string, uint53 } from "@holdfast/wire-format";
+import { foreignStream } from "./endpoint-error.ts";
+import { type EndpointParts, tolerating } from "./endpoint-parts.ts";
+import { type FrameReader, FrameType, FrameWriter, streamPreamble } from "./stream-frames.ts";
+
+/** An object as a stream describes it. */
+export interface SentObject extends ObjectVersion {
+  readonly size: number;
+  readonly modifiedMs: number;
+  readonly contentType?: string | undefined;
+  readonly sha256?: Uint8Array | undefined;
+}
+
+const ObjectsBegin = message<{ readonly sender: string }>("ObjectsBegin", { sender: string(16) });
+
+const ObjectDescription = message<SentObject>("SentObject", {
+  store: string(STORE_NAME_BYTES_MAX),
+  name: string(OBJECT_NAME_BYTES_MAX),
+  version: string(OBJECT_LABEL_BYTES_MAX),
+  size: uint53,
+  modifiedMs: uint53,
+  contentType: optional(string(OBJECT_LABEL_BYTES_MAX)),
+  sha256: optional(binary(32)),
+});
+
+/** The codes that say that a name does not have the expected version. */
+export const OTHER_OBJECT: readonly string[] = [
+  "ERR_HOLDFAST_OBJECT_UNKNOWN",
+  "ERR_HOLDFAST_OBJECT_VERSION",
+  "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN",
+];
+
+/** Small objects are stored side by side, so that they share commits. They take 8 MiB of memory at most. */
+const SMALL_BYTES_MAX = 256 * 1024;
+const SMALL_AT_ONCE = 32;
+
+/** Writes the stream. A piece is valid until the next one is requested. */
+export async function* sendObjects(
+  parts: EndpointParts,
+  objects: readonly ObjectVersion[],
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Uint8Array> {
+  const stores = await parts.stores(signal);
+  const frames = new FrameWriter();
+  let chunk = new Uint8Array(0);
+  const allocate = (length: number): Uint8Array =>
+    (chunk = chunk.length < length ? new Uint8Array(length) : chunk);
+  yield streamPreamble();
+  yield frames.add(ObjectsBegin.encode({ sender: hexId(parts.member.fsid) })).seal(FrameType.objectsBegin);
+  for (const { store: storeName, name, version } of objects) {
+    const store = stores.get(storeName);
+    const head = await store?.head(name, { signal });
+    if (store === undefined || head?.attributes.version !== version || head.isCached) continue;
+    const object = await tolerating(OTHER_OBJECT, store.open(name, { version, signal }));
+    if (object === undefined) continue;
+    try {
+      yield frames
+        .add(ObjectDescription.encode({ ...head.attributes, store: storeName, name }))
+        .seal(FrameType.object);
+      for await (const bytes of object.stream({ allocate, signal }))
+        yield frames.add(bytes).seal(FrameType.data);
+    } finally {
+      await object.close();
+    }
+  }
+  yield frames.seal(FrameType.end);
+}
+
+/** Takes the stream. `put` reads each source to its end, or fails. */
+export async function receiveObjects(
+  frames: FrameReader,
+  put: (sender: string, object: SentObject, source: ObjectSource) => Promise<void>,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { sender } = ObjectsBegin.decode(await frames.expect(FrameType.objectsBegin));
+  const puts: Promise<void>[] = [];
+  try {
+    for (;;) {
+      checkLive(signal, "receiving objects");
+      const body = await frames.untilEnd(FrameType.object);
+      if (body === undefined) break;
+      const object = ObjectDescription.decode(copyBytes(body));
+      if (object.size > SMALL_BYTES_MAX) {
+        await put(sender, object, dataOf(frames, object));
+        continue;
+      }
+      const chunks: Uint8Array[] = [];
+      for await (const bytes of dataOf(frames, object)) chunks.push(copyBytes(bytes));
+      if (puts.length === SMALL_AT_ONCE) await puts.shift();
+      const putting = put(sender, object, chunks);
+      // It is awaited later.
+      putting.catch(() => {});
+      puts.push(putting);
+    }
+    await Promise.all(puts);
+  } finally {
+    await Promise.allSettled(puts);
+  }
+}
+
+async function* dataOf(frames: FrameReader, { name, size }: SentObject): AsyncGenerator<Uint8Array> {
+  for (let left = size; left > 0;) {
+    const bytes = await frames.expect(FrameType.data);
+    if (bytes.length === 0 || bytes.length > left)
+      throw foreignStream(`does not have the ${size} bytes of the object ${JSON.stringify(name)}`);
+    left -= bytes.length;
+    yield bytes;
+  }
+}

@@ -1,0 +1,97 @@
+/*
+ * Deletes received objects that no item of the volume names any more, in the present or in a snapshot.
+ *
+ * Objects arrive before the items that name them. So a transfer holds a named lock as shared from its first question about objects until its
+ * snapshot is accepted, and a sweep holds it exclusively. The objects of an interrupted transfer stay while it has a partial receive.
+ */
+import type { ObjectVersion } from "@holdfast/environment";
+import type { ChangedEntry } from "@holdfast/item-store";
+import { parseObjectReference } from "@holdfast/object-store";
+import type { Member } from "../member.ts";
+import type { PlainStore } from "../objects/plain-store.ts";
+import { type EndpointParts, tolerating } from "./endpoint-parts.ts";
+import { isCache, objectKey } from "./object-lists.ts";
+import { OTHER_OBJECT } from "./object-stream.ts";
+import { replicaIds } from "./received-objects.ts";
+
+/** The named lock between transfers and sweeps. */
+export const OBJECTS_LOCK = "holdfast:received-objects";
+
+/** Objects that one reading of the items decides about: some tens of MiB of memory. */
+const CANDIDATES_MAX = 200_000;
+
+/** Deletions that share a commit. */
+const DELETED_AT_ONCE = 64;
+
+/** Sweeps the objects that came for replicas from `root` on. It does nothing while a transfer with objects is under way. */
+export async function sweepObjects(parts: EndpointParts, root: string, signal: AbortSignal): Promise<void> {
+  const { member } = parts;
+  const stores = await parts.stores(signal);
+  const lock = stores.size === 0 ? undefined : await member.namedLocks.tryLock(OBJECTS_LOCK, { signal });
+  if (lock === undefined) return;
+  const remove = async ({ store, name, version }: ObjectVersion): Promise<unknown> =>
+    await stores.get(store)?.delete(name, { ifVersion: version, signal });
+  try {
+    const replicas = new Set(await replicaIds(parts, root, signal));
+    for (const { dataset } of await member.receiving.partials({ signal })) replicas.delete(dataset);
+    for await (const candidates of receivedFor(replicas, stores.values(), signal)) {
+      const unnamed = await withoutNamed(member, candidates, signal);
+      // After a promotion the objects belong to the dataset's users.
+      const current = await replicaIds(parts, root, signal);
+      if (![...replicas].every((id) => current.has(id))) return;
+      for (let at = 0; at < unnamed.length; at += DELETED_AT_ONCE) {
+        if (!lock.isHeld) throw lock.signal.reason;
+        await Promise.all(
+          unnamed.slice(at, at + DELETED_AT_ONCE).map((object) => tolerating(OTHER_OBJECT, remove(object))),
+        );
+      }
+    }
+  } finally {
+    await lock.release();
+  }
+}
+
+async function* receivedFor(
+  datasets: ReadonlySet<bigint>,
+  stores: Iterable<PlainStore>,
+  signal: AbortSignal,
+): AsyncGenerator<readonly ObjectVersion[]> {
+  const found: ObjectVersion[] = [];
+  for (const store of [...stores].filter((each) => !isCache(each)))
+    for await (const page of store.pages({ isFolded: false, signal })) {
+      for (const { name, head } of page)
+        if (head !== undefined && datasets.has(head.attributes.received?.dataset ?? 0n))
+          found.push({ store: store.name, name, version: head.attributes.version });
+      if (found.length >= CANDIDATES_MAX) yield found.splice(0);
+    }
+  if (found.length > 0) yield found;
+}
+
+async function withoutNamed(
+  member: Member,
+  objects: readonly ObjectVersion[],
+  signal: AbortSignal,
+): Promise<readonly ObjectVersion[]> {
+  const left = new Map(objects.map((object) => [objectKey(object), object]));
+  for await (const page of everyVersion(member, signal)) {
+    for (const { value } of page) {
+      const object = value && parseObjectReference(value);
+      if (object !== undefined) left.delete(objectKey(object));
+    }
+    if (left.size === 0) break;
+  }
+  return [...left.values()];
+}
+
+/** The present comes first: a value that leaves it meanwhile is in a snapshot that is listed afterwards, or in none. */
+async function* everyVersion(member: Member, signal: AbortSignal): AsyncGenerator<readonly ChangedEntry[]> {
+  for (const name of await member.datasets(signal)) {
+    const dataset = await member.dataset(name, signal);
+    yield* dataset.pages({ signal });
+    let from: string | undefined;
+    for (const snapshot of await dataset.snapshots({ signal })) {
+      yield* dataset.changePages({ from, to: snapshot.name, signal });
+      from = snapshot.name;
+    }
+  }
+}

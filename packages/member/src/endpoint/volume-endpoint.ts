@@ -1,0 +1,304 @@
+/*
+ * A volume as sender and receiver of a replication. Its root is a dataset, or the whole volume; the volume itself is no dataset, and is
+ * not listed.
+ */
+import {
+  checkOptions,
+  checkText,
+  type DatasetState,
+  type DatasetVersion,
+  type EndpointTraits,
+  hexId,
+  HoldfastError,
+  integerIn,
+  type LackingObjects,
+  type ObjectsPage,
+  type PartialReceive,
+  quoteForShell,
+  type TransferStep,
+  type TransferStream,
+  type VolumeCalls,
+} from "@holdfast/environment";
+import { checkDatasetName, type Dataset, type DatasetInfo } from "@holdfast/item-store";
+import type { Member } from "../member.ts";
+import { partialsOf, stateOf } from "./dataset-states.ts";
+import { VolumeEndpointError } from "./endpoint-error.ts";
+import { type EndpointOptions, VOLUME_TRAITS, type VolumeEndpoint } from "./endpoint-options.ts";
+import { type EndpointParts, GONE, tolerating } from "./endpoint-parts.ts";
+import { changesOf, ITEM_HEADER_BYTES, receiveItems, sendItems } from "./item-stream.ts";
+import { holdStep, moveBookmark, releaseHolds } from "./job-marks.ts";
+import { keyBefore } from "./key-position.ts";
+import { ObjectGuard } from "./object-guard.ts";
+import { namedObjects, storedObjects } from "./object-lists.ts";
+import { receiveObjects, sendObjects } from "./object-stream.ts";
+import { ReceivedObjects } from "./received-objects.ts";
+import { FRAME_BYTES_MAX, FrameReader } from "./stream-frames.ts";
+
+const FRAME_BYTES = 256 * 1024;
+
+/** Datasets whose versions are requested side by side. */
+const LISTED_AT_ONCE = 16;
+
+/** Makes an endpoint. */
+export function volumeEndpoint(parts: EndpointParts, options: EndpointOptions): VolumeEndpoint {
+  checkOptions<EndpointOptions>("options", options, {
+    dataset: checkText,
+    url: checkText,
+    frameBytes: integerIn(1, FRAME_BYTES_MAX),
+  });
+  if (options.dataset !== undefined) checkDatasetName("dataset", options.dataset);
+  return new Endpoint(parts, options);
+}
+
+class Endpoint implements VolumeEndpoint {
+  readonly volume: VolumeCalls;
+  readonly #parts: EndpointParts;
+  readonly #member: Member;
+  readonly #root: string;
+  readonly #url: string;
+  readonly #frameBytes: number;
+  readonly #guard: ObjectGuard;
+
+  constructor(parts: EndpointParts, { dataset = "", url, frameBytes = FRAME_BYTES }: EndpointOptions) {
+    const identity = hexId(parts.member.fsid);
+    this.#parts = parts;
+    this.#member = parts.member;
+    this.#root = dataset;
+    this.#url = url ?? identity;
+    this.#frameBytes = frameBytes;
+    this.#guard = new ObjectGuard(parts, dataset);
+    this.volume = {
+      describe: async () => ({ url: this.#url, identity, sizeBytes: parts.sizeBytes }),
+      // It is open, so it exists.
+      create: async () => {},
+      namedObjects: async (path, step, position, signal) =>
+        await namedObjects(parts, await this.#open(path, signal), {
+          ...changesOf(step, signal),
+          after: keyBefore(position),
+        }),
+      storedObjects: async (position, signal) =>
+        dataset === "" ? await storedObjects(parts, position, signal) : { sender: identity, objects: [] },
+      lackingObjects: (path, page, signal) => this.#lackingObjects(path, page, signal),
+      sweepObjects: () => this.#guard.sweep(),
+    };
+  }
+
+  nameOf(path: string): string {
+    const name = this.#whole(path);
+    return name === "" ? this.#url : `${this.#url}#${name}`;
+  }
+
+  async traits(): Promise<EndpointTraits> {
+    return VOLUME_TRAITS;
+  }
+
+  async *datasets(signal?: AbortSignal): AsyncGenerator<DatasetState> {
+    const partials = await partialsOf(this.#member, signal);
+    const infos =
+      (await tolerating(GONE, this.#member.datasetInfos({ under: this.#root || undefined, signal }))) ?? [];
+    for (let at = 0; at < infos.length; at += LISTED_AT_ONCE) {
+      const states = await Promise.all(
+        infos
+          .slice(at, at + LISTED_AT_ONCE)
+          .map((info) => this.#stateOf(info, partials.get(info.id), signal)),
+      );
+      yield* states.filter((state) => state !== undefined);
+    }
+  }
+
+  async dataset(path: string, signal?: AbortSignal): Promise<DatasetState | undefined> {
+    const info = await this.#info(path, signal);
+    return info && (await this.#stateOf(info, (await partialsOf(this.#member, signal)).get(info.id), signal));
+  }
+
+  async createSnapshots(paths: readonly string[], name: string, signal?: AbortSignal): Promise<void> {
+    await this.#member.snapshot(
+      paths.map((path) => this.#whole(path)),
+      name,
+      { signal },
+    );
+  }
+
+  async destroySnapshots(
+    path: string,
+    versions: readonly DatasetVersion[],
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const dataset = await this.#open(path, signal);
+    let held: Error | undefined;
+    for (const { name, guid } of versions)
+      await tolerating(GONE, dataset.destroySnapshot(name, { guid, signal })).catch((error: unknown) => {
+        if (!(error instanceof HoldfastError) || error.code !== "ERR_HOLDFAST_SNAPSHOT_HELD") throw error;
+        held ??= error;
+      });
+    if (held !== undefined) throw held;
+  }
+
+  async protect(path: string, step: TransferStep, job: string, signal?: AbortSignal): Promise<void> {
+    await holdStep(await this.#open(path, signal), step, { job, signal });
+  }
+
+  async estimateBytes(path: string, step: TransferStep, signal?: AbortSignal): Promise<number | undefined> {
+    if (step.objects !== undefined) return undefined;
+    const { itemCount, sizeBytes } = await (
+      await this.#open(path, signal)
+    ).estimateChanges(changesOf(step, signal));
+    return sizeBytes + itemCount * ITEM_HEADER_BYTES;
+  }
+
+  async *send(path: string, step: TransferStep, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
+    if (step.through.length > 0) throw new RangeError("a stream of a volume brings one snapshot");
+    if (step.objects !== undefined) yield* sendObjects(this.#parts, step.objects, signal);
+    else yield* sendItems(await this.#open(path, signal), step, { frameBytes: this.#frameBytes, signal });
+  }
+
+  async settle(
+    path: string,
+    to: DatasetVersion | undefined,
+    job: string,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const dataset = await tolerating(GONE, this.#open(path, signal));
+    if (dataset === undefined) return;
+    if (to !== undefined) await moveBookmark(dataset, to, { job, signal });
+    await releaseHolds(dataset, { job, signal });
+  }
+
+  async createPlaceholder(path: string, signal?: AbortSignal): Promise<void> {
+    await this.#makePlace(this.#whole(path), signal);
+  }
+
+  async discardPartial(path: string, signal?: AbortSignal): Promise<void> {
+    await this.#member.receiving.discard(this.#whole(path), { signal });
+  }
+
+  async receive(
+    path: string,
+    step: TransferStep,
+    bytes: TransferStream,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    if (this.#whole(path) === "")
+      throw new RangeError(`${this.#url} is a whole volume: name the dataset that is to receive`);
+    const frames = new FrameReader(bytes, signal);
+    try {
+      if (step.objects === undefined) await this.#receiveItems(path, { step, frames }, signal);
+      else await this.#receiveObjects(path, frames, signal);
+    } finally {
+      frames.close();
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#guard.close();
+  }
+
+  async #receiveItems(
+    path: string,
+    { step, frames }: { readonly step: TransferStep; readonly frames: FrameReader },
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const dataset = this.#whole(path);
+    const checkReady = (): void => {
+      if (step.namesObjects === true) this.#guard.check(path);
+    };
+    try {
+      await this.#makePlace(parentOf(dataset), signal);
+      await receiveItems(this.#member, frames, { dataset, step, checkReady, signal });
+    } catch (error) {
+      const isDiverged = error instanceof HoldfastError && error.code === "ERR_HOLDFAST_RECEIVE_DIVERGED";
+      throw isDiverged ? this.#conflict(path, await this.dataset(path, signal), error) : error;
+    } finally {
+      await this.#guard.release(path);
+    }
+  }
+
+  async #receiveObjects(path: string, frames: FrameReader, signal?: AbortSignal): Promise<void> {
+    await this.createPlaceholder(path, signal);
+    const info = await (await this.#open(path, signal)).info({ signal });
+    await this.#checkReceivable(path, info, signal);
+    const objects = new ReceivedObjects(this.#parts, { root: this.#root, dataset: info.id, signal });
+    await receiveObjects(
+      frames,
+      (sender, object, source) => objects.put({ sender, dataset: info.id }, object, source),
+      signal,
+    );
+  }
+
+  async #lackingObjects(
+    path: string | undefined,
+    page: ObjectsPage,
+    signal?: AbortSignal,
+  ): Promise<LackingObjects> {
+    let info: DatasetInfo | undefined;
+    if (path !== undefined) {
+      info = await this.#info(path, signal);
+      if (info !== undefined) await this.#checkReceivable(path, info, signal);
+      await this.#guard.keep(path, signal);
+    }
+    return await new ReceivedObjects(this.#parts, { root: this.#root, dataset: info?.id, signal }).lacking(
+      page,
+    );
+  }
+
+  /** The server refuses the items for a dataset in use. Its objects come earlier, and must not be replaced either. */
+  async #checkReceivable(path: string, info: DatasetInfo, signal?: AbortSignal): Promise<void> {
+    if (info.isReceiving || info.isPlaceholder) return;
+    const state = await this.#stateOf(info, undefined, signal);
+    if (state?.isVacant !== true) throw this.#conflict(path, state);
+  }
+
+  #conflict(path: string, state: DatasetState | undefined, cause?: Error): Error {
+    const name = this.nameOf(path);
+    const newest = state?.versions.findLast(({ kind }) => kind === "snapshot")?.name;
+    const reset =
+      newest === undefined
+        ? ""
+        : ` To discard all changes after ${JSON.stringify(newest)} and go on: \`holdfast replicate reset ${quoteForShell([`${name}@${newest}`])}\`.`;
+    return new VolumeEndpointError(
+      "ERR_HOLDFAST_REPLICA_CONFLICT",
+      `${name} has diverged: it is no replica, or differs from its newest snapshot.${reset} To keep it and start anew: \`holdfast replicate set-aside ${quoteForShell([name])}\`.`,
+      { cause },
+    );
+  }
+
+  /** Makes a missing dataset and its missing ancestors, as placeholders. */
+  async #makePlace(name: string, signal?: AbortSignal): Promise<void> {
+    if (name === "" || (await tolerating(GONE, this.#member.dataset(name, signal))) !== undefined) return;
+    await this.#makePlace(parentOf(name), signal);
+    await tolerating(
+      ["ERR_HOLDFAST_DATASET_EXISTS"],
+      this.#member.createDataset(name, { properties: { isPlaceholder: true }, signal }),
+    );
+  }
+
+  async #stateOf(
+    info: DatasetInfo,
+    partial: PartialReceive | undefined,
+    signal?: AbortSignal,
+  ): Promise<DatasetState | undefined> {
+    const state = await tolerating(GONE, stateOf(this.#member, info, signal));
+    const path = this.#root === "" ? info.name : info.name.slice(this.#root.length + 1);
+    return state && { ...state, path, ...(partial === undefined ? {} : { partial }) };
+  }
+
+  async #info(path: string, signal?: AbortSignal): Promise<DatasetInfo | undefined> {
+    if (this.#whole(path) === "") return undefined;
+    return await tolerating(
+      GONE,
+      this.#open(path, signal).then((dataset) => dataset.info({ signal })),
+    );
+  }
+
+  #open(path: string, signal?: AbortSignal): Promise<Dataset> {
+    return this.#member.dataset(this.#whole(path), signal);
+  }
+
+  #whole(path: string): string {
+    return [this.#root, path].filter((part) => part !== "").join("/");
+  }
+}
+
+function parentOf(name: string): string {
+  return name.split("/").slice(0, -1).join("/");
+}

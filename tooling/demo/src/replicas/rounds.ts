@@ -1,0 +1,124 @@
+/*
+ * Rounds of changes at the source, each with a snapshot, and the comparison of each snapshot at the target with the model.
+ *
+ * The first and the last snapshot are read whole. Of each other one, the target's list of changes must be exactly the round's, which by
+ * induction covers every item. That relies on `changes`, so a stripe that moves with each round is scanned as well.
+ */
+import { setTimeout as wait } from "node:timers/promises";
+import type { Dataset } from "holdfast";
+import { type Item, ItemModel, keyOf } from "./item-model.ts";
+
+/** The size and pace of a run. */
+export interface RoundsOptions {
+  readonly itemCount: number;
+  readonly seed: number;
+  readonly everyMs: number;
+  /** Reads every snapshot whole. */
+  readonly isFull: boolean;
+  readonly signal: AbortSignal;
+}
+
+const BATCH_ITEMS = 512;
+const STRIPES = 50;
+/** The writer waits when the comparison is so many rounds behind: their snapshots take space. */
+const AHEAD_MAX = 8;
+const POLL_MS = 200;
+
+/** The writer and the comparison. */
+export class Rounds {
+  readonly #source: Dataset;
+  readonly #target: Dataset;
+  readonly #options: RoundsOptions;
+  readonly #written: ItemModel;
+  readonly #compared: ItemModel;
+  /** The GUID of each round's snapshot. */
+  readonly #guids: string[] = [];
+
+  constructor(
+    { source, target }: { readonly source: Dataset; readonly target: Dataset },
+    options: RoundsOptions,
+  ) {
+    this.#source = source;
+    this.#target = target;
+    this.#options = options;
+    this.#written = new ItemModel(options);
+    this.#compared = new ItemModel(options);
+  }
+
+  /** Writes round 0. */
+  fill(): Promise<void> {
+    return this.#write(this.#written.present(0, this.#options.itemCount));
+  }
+
+  /** Waits until the target has the snapshot that is compared next. */
+  async arrival(): Promise<void> {
+    const { signal, itemCount } = this.#options;
+    const { round } = this.#compared;
+    // Five minutes, and the whole dataset at 5 MB/s.
+    const deadlineMs = performance.now() + 300_000 + itemCount / 5;
+    while (!(await this.#target.snapshots({ signal })).some(({ guid }) => guid === this.#guids[round])) {
+      if (performance.now() > deadlineMs) throw new Error(`round ${round} does not arrive`);
+      await wait(POLL_MS, undefined, { signal });
+    }
+  }
+
+  /** Compares every item of the target's present state, which is its newest snapshot. */
+  compareAll(): Promise<void> {
+    const { signal, itemCount } = this.#options;
+    return this.#compared.expect(this.#target.pages({ signal }), this.#compared.present(0, itemCount));
+  }
+
+  /** Writes rounds for so long, and resolves with their number when all are compared. */
+  async run(durationMs: number, onCompared: (round: number) => void): Promise<number> {
+    const { signal, everyMs } = this.#options;
+    const endMs = performance.now() + durationMs;
+    const write = async (): Promise<void> => {
+      while (performance.now() < endMs) {
+        const isAhead = this.#written.round - this.#compared.round >= AHEAD_MAX;
+        await Promise.all([
+          wait(everyMs, undefined, { signal }),
+          isAhead ? undefined : this.#write(this.#written.advance()),
+        ]);
+      }
+    };
+    const compare = async (): Promise<void> => {
+      while (performance.now() < endMs || this.#compared.round < this.#written.round) {
+        if (this.#compared.round === this.#written.round) await wait(POLL_MS, undefined, { signal });
+        else onCompared(await this.#compareNext());
+      }
+    };
+    await Promise.all([write(), compare()]);
+    return this.#compared.round;
+  }
+
+  async #write(indexes: Iterable<number>): Promise<void> {
+    const { signal } = this.#options;
+    const batch: Item[] = [];
+    for (const index of indexes)
+      if (batch.push(this.#written.item(index)) === BATCH_ITEMS)
+        await this.#source.batch(batch.splice(0), signal);
+    await this.#source.batch(batch, signal);
+    this.#guids.push((await this.#source.snapshot(`round-${this.#written.round}`, { signal })).guid);
+  }
+
+  async #compareNext(): Promise<number> {
+    const { signal, itemCount, isFull } = this.#options;
+    const model = this.#compared;
+    const changed = model.advance();
+    await this.arrival();
+    const [from, to] = [`round-${model.round - 1}`, `round-${model.round}`];
+    await model.expect(this.#target.changePages({ from, to, signal }), changed.values());
+    const stripes = isFull ? 1 : STRIPES;
+    const edge = (offset: number): number =>
+      Math.floor((((model.round % stripes) + offset) * itemCount) / stripes);
+    await model.expect(
+      this.#target.at(to).pages({ from: keyOf(edge(0)), to: keyOf(edge(1)), signal }),
+      model.present(edge(0), edge(1)),
+    );
+    for (const dataset of [this.#source, this.#target])
+      for (const { name, guid, holds } of await dataset.snapshots({ signal }))
+        if (holds.length === 0 && this.#guids.slice(0, model.round).includes(guid))
+          await dataset.destroySnapshot(name, { signal });
+    return model.round;
+  }
+}
