@@ -1227,6 +1227,9 @@ importers:
       '@holdfast/segment':
         specifier: workspace:^
         version: link:../../packages/segment
+      '@holdfast/volume':
+        specifier: workspace:^
+        version: link:../../packages/volume
       '@holdfast/wire-format':
         specifier: workspace:^
         version: link:../../packages/wire-format
@@ -1473,6 +1476,9 @@ importers:
       '@holdfast/segment':
         specifier: workspace:^
         version: link:../../packages/segment
+      '@holdfast/volume':
+        specifier: workspace:^
+        version: link:../../packages/volume
       '@holdfast/wire-format':
         specifier: workspace:^
         version: link:../../packages/wire-format

@@ -9,11 +9,13 @@ import type { Mutation } from "./mutation.ts";
 import { OBJECT_MUTATIONS } from "./object-mutations.ts";
 import { SEGMENT_MUTATIONS } from "./segment-mutations.ts";
 import { SERVED_MUTATIONS } from "./served-mutations.ts";
+import { SNAPSHOT_MUTATIONS } from "./snapshot-mutations.ts";
 import { NAMED_LOCK_MUTATIONS } from "./named-lock-mutations.ts";
 
 /** All mutations, grouped by package. */
 export const MUTATIONS: readonly Mutation[] = [
   ...NAMED_LOCK_MUTATIONS,
+  ...SNAPSHOT_MUTATIONS,
   {
     rule: "splitter",
     omission: "a candidate does not back off from a term that another one announced",

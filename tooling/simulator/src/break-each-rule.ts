@@ -2,7 +2,7 @@
  * The `mutants` command: breaks one safety rule after the other, and fails unless the simulator notices each.
  */
 import { loadSimulator } from "./load-simulator.ts";
-import { type Sweep, sweepCrashes } from "./objects/crash-sweep.ts";
+import { type Sweep, sweepCrashes } from "./sweep/crash-sweep.ts";
 import { BREAKABLE_RULES, type BreakableRule } from "./scenario/broken-rules.ts";
 import { parseSimulateArguments } from "./scenario/command-line.ts";
 import type { ScenarioResult } from "./scenario/run-scenario.ts";
@@ -58,8 +58,8 @@ async function lastRun(
 ): Promise<ScenarioResult | undefined> {
   const simulator = await loadSimulator(broken);
   const { last } = await simulator.runSeeds({
-    // As with --break, only the aim of a rule brings objects in.
-    arguments: parseSimulateArguments(["--objects", "none", ...words]),
+    // As with --break, only the aim of a rule brings objects or snapshots in.
+    arguments: parseSimulateArguments(["--objects", "none", "--snapshots", "none", ...words]),
     makeCluster: () => new simulator.MemberCluster(),
     onProgress: () => {},
   });

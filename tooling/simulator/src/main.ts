@@ -230,6 +230,7 @@ function argumentsFor(seed: bigint, parsed: SimulateArguments): string {
     ...(brokenRules.size === 0 ? [] : [`--break ${[...brokenRules].join(",")}`]),
     ...(faults === undefined ? [] : [`--faults ${faults.join(",")}`]),
     ...(objects === undefined ? [] : [`--objects ${objects}`]),
+    ...(parsed.snapshots === undefined ? [] : [`--snapshots ${parsed.snapshots}`]),
     ...(chaosMs === undefined ? [] : [`--chaos ${chaosMs}`]),
     ...(eventsMax === undefined ? [] : [`--events ${eventsMax}`]),
   ].join(" ");

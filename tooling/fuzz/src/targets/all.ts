@@ -1,5 +1,6 @@
 import type { FuzzTarget } from "../target.ts";
 import { blockTargets } from "./blocks.ts";
+import { datasetTargets } from "./datasets.ts";
 import { journalTargets } from "./journals.ts";
 import { nbdTargets } from "./nbd.ts";
 import { extentTargets } from "./object-extents.ts";
@@ -19,6 +20,7 @@ export async function makeTargets(): Promise<readonly FuzzTarget[]> {
     ...nbdTargets(),
     ...journalTargets(),
     ...(await segmentTargets()),
+    ...datasetTargets(),
     ...objectTargets(),
     ...(await extentTargets()),
   ];

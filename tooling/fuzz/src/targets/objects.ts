@@ -11,10 +11,9 @@ import {
   parseObjectReference,
 } from "@holdfast/object-store";
 import { CacheNote, CLAIM_MESSAGES, ObjectNote } from "@holdfast/on-demand";
-import { crc32c, equalBytes, type Format } from "@holdfast/wire-format";
+import { crc32c, equalBytes } from "@holdfast/wire-format";
 import { FindingError, type FuzzTarget, type Verdict, verdictOf } from "../target.ts";
-import { sampleOf } from "./sample-of.ts";
-import { type Codec, roundTrip } from "./structs.ts";
+import { encodedSample, family, isCodec } from "./family.ts";
 
 const CRC_BYTES = 4;
 
@@ -33,19 +32,6 @@ export function objectTargets(): readonly FuzzTarget[] {
       feed: parseReference,
     },
   ];
-}
-
-/** One target for many codecs. The first byte of an input chooses the codec, as the command of a request does. */
-function family(name: string, formats: readonly Format[]): FuzzTarget {
-  const targets = formats.filter(isCodec).map((codec) => roundTrip(name, 1, encodedSample(codec), codec));
-  return {
-    name,
-    weight: 4,
-    seeds: targets.flatMap(({ seeds }, index) => seeds.map((seed) => Uint8Array.of(index, ...seed))),
-    isFixedLength: false,
-    feed: (input, entropy) =>
-      targets[(input[0] ?? 0) % targets.length]?.feed(input.subarray(1), entropy) ?? "refused",
-  };
 }
 
 function treeKeys(): FuzzTarget {
@@ -73,10 +59,3 @@ function parseReference(input: Uint8Array, entropy: number): Verdict {
   });
 }
 
-function isCodec(format: Format): format is Format & Codec<unknown> {
-  return "decode" in format;
-}
-
-function encodedSample(codec: Format & Codec<unknown>): Uint8Array {
-  return codec.encode(sampleOf(codec.signature));
-}

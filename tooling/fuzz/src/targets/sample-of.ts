@@ -20,6 +20,7 @@ export function sampleOf(signature: string): unknown {
   if (kind === "optional") return sampleOf(inner);
   if (kind === "array") return Array.from({ length: 2 }, () => sampleOf(parts[0] ?? ""));
   if (kind === "word") return inner.split("|")[0];
+  if (kind === "oneOf") return parts[0];
   if (!(kind in SCALARS)) throw new RangeError(`there is no sample of ${signature}`);
   return SCALARS[kind];
 }

@@ -40,6 +40,7 @@ const POINTS: ReadonlyMap<unknown, string> = new Map([
   ["compaction.refused", "compaction-refused"],
   ["compaction.dropped", "compaction-failed"],
   ["compaction.failed", "compaction-failed"],
+  ["snapshot.cut-void", "cut-void"],
   ["super.damaged", "super-mirrored"],
 ]);
 

@@ -8,6 +8,8 @@ import type { Violation } from "../scenario/violation.ts";
 
 /** One increment under way. */
 export interface Increment {
+  /** The increment as a write of its lane, for the judge of snapshots. */
+  readonly write: { readonly key: string; readonly value: string };
   /** The stored ledger after this increment. */
   applyTo(stored: string | undefined): string;
   /** It was acknowledged; its last run read these copies of the ledger. */
@@ -33,6 +35,7 @@ export class Ledger {
     this.#lanes.set(client, lane);
     const before = [...this.#counts];
     return {
+      write: { key: laneKey(lane), value: String((before[lane] ?? 0) + 1) },
       applyTo(stored) {
         const counts = countsOf(stored);
         counts[lane] = (counts[lane] ?? 0) + 1;
@@ -61,6 +64,15 @@ export class Ledger {
       this.#onViolation({ type: "not-linearizable", message });
     }
   }
+}
+
+/** A stored ledger in the terms of {@link Increment.write}. */
+export function laneValues(stored: string | undefined): ReadonlyMap<string, string> {
+  return new Map(countsOf(stored).flatMap((count, lane) => (count > 0 ? [[laneKey(lane), String(count)]] : [])));
+}
+
+function laneKey(lane: number): string {
+  return `lane-${lane}`;
 }
 
 function countsOf(stored: string | undefined): number[] {

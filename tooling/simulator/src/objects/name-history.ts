@@ -8,7 +8,7 @@ import { toViolation, type Violation } from "../scenario/violation.ts";
 
 type Call = Pick<HistoryOperation, "k" | "f" | "v" | "old">;
 
-/** Ends a call. A call that is never ended may take effect at any time, or never. */
+/** Ends a call, or corrects its result. A call that is never ended may take effect at any time, or never. */
 export type EndCall = (end: Partial<Pick<HistoryOperation, "f" | "out" | "outcome">>) => void;
 
 /** Records and judges calls on names. */
@@ -20,8 +20,10 @@ export class NameHistory {
     const id = this.#operations.length;
     const begun = { ...call, id, c: id, calledAt: this.#eventCount++, out: null };
     this.#operations.push({ ...begun, returnedAt: Infinity, outcome: "info" });
+    let returnedAt: number | undefined;
     return (end) => {
-      this.#operations[id] = { ...begun, returnedAt: this.#eventCount++, outcome: "ok", ...end };
+      returnedAt ??= this.#eventCount++;
+      this.#operations[id] = { ...begun, returnedAt, outcome: "ok", ...end };
     };
   }
 

@@ -4,6 +4,7 @@
 import { sleep } from "@holdfast/environment";
 import type { ObjectTreeEntry } from "@holdfast/object-store";
 import { type RunConfig, USUAL_MIB } from "../plan/run-config.ts";
+import { ClientPool } from "../scenario/client-pool.ts";
 import type { Host } from "../scenario/fleet.ts";
 import type { Violation } from "../scenario/violation.ts";
 import type { Medium } from "../world/medium.ts";
@@ -21,8 +22,6 @@ export interface ObjectLoadOptions extends ObjectStage {
   /** The objects tree of the newest committed record. */
   readonly entries: () => readonly ObjectTreeEntry[];
 }
-
-type Step = (host: Host, random: RandomStream) => Promise<void> | void;
 
 /** The long names share a table of the tree, which comes and goes with them. */
 const NAMES = ["a", "a/ü", `${"long/".repeat(36)}1`, `${"long/".repeat(36)}2`];
@@ -44,9 +43,6 @@ const ORIGIN_SIZE_MAX = 700_000;
 /** Readers keep to the newest editions, so that they meet at ranges that are still missing. */
 const POPULAR_COUNT = 3;
 
-/** A client mostly calls one member. Otherwise all clients would soon wait at the one that a fault has struck. */
-const FAITHFUL_PROBABILITY = 0.8;
-
 const THINK_MS_MAX = 120;
 const EVENT_GAP_MS_MAX = 600;
 const CANCEL_MS_MAX = 40;
@@ -60,12 +56,12 @@ export class ObjectLoad {
   readonly cache: CacheCalls;
   readonly #options: ObjectLoadOptions;
   readonly #rot: ObjectRot;
-  #isStopping = false;
-  #runningCount = 0;
+  readonly #clients: ClientPool;
 
   constructor(options: ObjectLoadOptions) {
     const { objects, volume } = options.config;
     this.#options = options;
+    this.#clients = new ClientPool(options, "objects");
     this.#rot = new ObjectRot(options.medium);
     this.store = new StoreCalls(options, this.#rot);
     this.cache = new CacheCalls(options, objects, { isVolumeSmall: volume.sizeMiB < USUAL_MIB });
@@ -73,7 +69,7 @@ export class ObjectLoad {
 
   /** Clients that have not ended. */
   get runningCount(): number {
-    return this.#runningCount;
+    return this.#clients.runningCount;
   }
 
   start(): void {
@@ -81,27 +77,27 @@ export class ObjectLoad {
     const { storeClientCount, cacheClientCount, isOriginFailing, isRotting } = config.objects;
     this.cache.origin.isFailing = isOriginFailing;
     for (let client = 0; client < storeClientCount; client++) {
-      void this.#repeat(`store-${client}`, THINK_MS_MAX, (host, random) => this.#useStore(host, random));
-      void this.#repeat(`holder-${client}`, THINK_MS_MAX, (host, random) =>
+      void this.#clients.repeat(`store-${client}`, THINK_MS_MAX, (host, random) => this.#useStore(host, random));
+      void this.#clients.repeat(`holder-${client}`, THINK_MS_MAX, (host, random) =>
         this.store.read(host, random.pick(NAMES) ?? "", drawHold(random)),
       );
     }
     for (let client = 0; client < cacheClientCount; client++)
-      void this.#repeat(`cache-${client}`, THINK_MS_MAX, (host, random) => this.#useCache(host, random));
+      void this.#clients.repeat(`cache-${client}`, THINK_MS_MAX, (host, random) => this.#useCache(host, random));
     // A watcher never writes, so it goes on at a server that was cut off and deposed.
     for (const host of storeClientCount > 0 ? fleet.hosts : [])
-      void this.#repeat(host.name, EVENT_GAP_MS_MAX, (_, random) =>
+      void this.#clients.repeat(host.name, EVENT_GAP_MS_MAX, (_, random) =>
         this.store.stat(host, random.pick(NAMES) ?? ""),
       );
     if (cacheClientCount > 0)
-      void this.#repeat("origin", EVENT_GAP_MS_MAX, (_, random) => this.#changeOrigin(random));
+      void this.#clients.repeat("origin", EVENT_GAP_MS_MAX, (_, random) => this.#changeOrigin(random));
     if (isRotting)
-      void this.#repeat("rot", EVENT_GAP_MS_MAX, (_, random) => this.#rot.strike(entries(), random));
+      void this.#clients.repeat("rot", EVENT_GAP_MS_MAX, (_, random) => this.#rot.strike(entries(), random));
   }
 
   /** No client begins another call, and the origin stops failing. */
   stop(): void {
-    this.#isStopping = true;
+    this.#clients.stop();
     this.cache.origin.isFailing = false;
   }
 
@@ -129,21 +125,6 @@ export class ObjectLoad {
   /** Judges the whole run. */
   violations(): readonly Violation[] {
     return [...this.store.history.violations(), ...this.cache.violations()];
-  }
-
-  async #repeat(label: string, gapMsMax: number, step: Step): Promise<void> {
-    const { world, fleet } = this.#options;
-    const random = world.random(`objects/${label}`);
-    const favourite = random.pick(fleet.hosts);
-    this.#runningCount += 1;
-    while (!this.#isStopping) {
-      const up = fleet.everybody.filter(({ member }) => member?.objects !== undefined);
-      const host =
-        up.find((one) => one === favourite && random.chance(FAITHFUL_PROBABILITY)) ?? random.pick(up);
-      if (host !== undefined) await step(host, random);
-      await world.sleep(random.range(0, gapMsMax));
-    }
-    this.#runningCount -= 1;
   }
 
   #useStore(host: Host, random: RandomStream): Promise<void> {

@@ -60,7 +60,7 @@ export function hasCode(error: unknown, ...codes: readonly string[]): error is H
 }
 
 /** The fleet judges errors of the class corruption. */
-function isOwnFault(error: HoldfastError): boolean {
+export function isOwnFault(error: HoldfastError): boolean {
   return (
     ["fenced", "io", "corruption"].includes(error.category) ||
     hasCode(error, "CLOSED", "NO_SPACE", "SPACE_QUARANTINED")

@@ -1,21 +1,11 @@
 /*
- * The operations that the crash sweep interrupts.
+ * The operations on objects that the crash sweep interrupts.
  */
 import { sleep } from "@holdfast/environment";
-import type { Host } from "../scenario/fleet.ts";
-import type { ObjectLoad } from "./object-load.ts";
+import type { SweptCast } from "../sweep/cast.ts";
 
 /** The name of an operation. */
-export type SweptOperation = "create" | "record" | "replace" | "append" | "drop" | "drop-store" | "fill";
-
-/** What an operation works with. */
-export interface SweptCast {
-  readonly objects: ObjectLoad;
-  readonly writer: Host;
-  readonly reader: Host;
-  /** Ends the preparation: writes count from here. */
-  readonly begin: () => void;
-}
+export type SweptObjectCall = "create" | "record" | "replace" | "append" | "drop" | "drop-store" | "fill";
 
 const SMALL = { name: "swept", kind: "put", size: 9000 } as const;
 
@@ -23,7 +13,7 @@ const SMALL = { name: "swept", kind: "put", size: 9000 } as const;
 const LARGE = { ...SMALL, size: 600_000 } as const;
 
 /** Each operation, with its preparation. */
-export const SWEPT_OPERATIONS: Readonly<Record<SweptOperation, (cast: SweptCast) => Promise<void>>> = {
+export const SWEPT_OBJECT_CALLS: Readonly<Record<SweptObjectCall, (cast: SweptCast) => Promise<void>>> = {
   create: async ({ objects: { store }, writer, begin }) => {
     begin();
     await store.write(writer, SMALL);

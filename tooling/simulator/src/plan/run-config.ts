@@ -7,6 +7,7 @@
  */
 import type { RandomStream } from "../world/random-stream.ts";
 import { NO_OBJECTS, type ObjectsConfig } from "./objects-config.ts";
+import { NO_SNAPSHOTS, type SnapshotsConfig } from "./snapshots-config.ts";
 
 /** What of the device may be damaged in a run, beside what every device does. */
 export type DamageScope =
@@ -100,6 +101,7 @@ export interface RunConfig {
   /** Tasks in each member that take named locks. */
   readonly lockerCount: number;
   readonly objects: ObjectsConfig;
+  readonly snapshots: SnapshotsConfig;
   readonly damage: DamageScope;
   /** Length of the chaos, milliseconds. */
   readonly chaosMs: number;
@@ -133,7 +135,7 @@ const SMALL_MIB = 40;
 const CHAOS_MIN_MS = 2500;
 const CHAOS_MAX_MS = 5000;
 
-/** Draws the shape of one run, without objects. */
+/** Draws the shape of one run, without objects and snapshots. */
 export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfig {
   const { membersMin, membersMax } = wishes;
   const hostCount = random.fork("hosts").between(membersMin, membersMax);
@@ -158,14 +160,21 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
     driftPpmMax: drift.chance(RARE) ? 1000 : 200,
     lockerCount: random.fork("lockers").pick([0, 0, 1, 2]) ?? 0,
     objects: NO_OBJECTS,
+    snapshots: NO_SNAPSHOTS,
     damage: drawDamage(random.fork("damage")),
     chaosMs: wishes.chaosMs ?? Math.round(random.fork("chaos").range(CHAOS_MIN_MS, CHAOS_MAX_MS)),
   };
 }
 
 /** False if no client writes items. */
-export function hasItems({ load, contenderCount }: RunConfig): boolean {
-  return load.clientCount + load.visitorCount + contenderCount > 0;
+export function hasItems(config: RunConfig): boolean {
+  const { load, contenderCount } = config;
+  return load.clientCount + load.visitorCount + contenderCount > 0 || hasSnapshots(config);
+}
+
+/** False if no client takes snapshots. */
+export function hasSnapshots({ snapshots }: RunConfig): boolean {
+  return snapshots.cutClientCount + snapshots.copyClientCount > 0;
 }
 
 /** With few slots a run goes through several laps of them. */

@@ -9,6 +9,7 @@ import { drawFaults, type Fault } from "./draw-faults.ts";
 import type { FaultKind } from "./fault-kinds.ts";
 import { drawObjects, type ObjectLoadKind } from "./objects-config.ts";
 import { type ConfigWishes, drawConfig, USUAL_MIB, type RunConfig } from "./run-config.ts";
+import { drawSnapshots, type SnapshotLoadKind } from "./snapshots-config.ts";
 
 /** Everything that decides a run. */
 export interface RunPlan {
@@ -25,6 +26,8 @@ export interface PlanWishes extends ConfigWishes {
   readonly faults?: readonly FaultKind[] | undefined;
   /** The load on objects. If one is named, the other loads are kept small; without it the seed draws. */
   readonly objects?: ObjectLoadKind | undefined;
+  /** The load of snapshots. With "copies" the other loads are kept small; without a wish the seed draws. */
+  readonly snapshots?: SnapshotLoadKind | undefined;
 }
 
 /** Of so many seeds one has a process that stands still for longer than every time-out; more would cost more than they show. */
@@ -45,9 +48,11 @@ export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const random = new RandomStream(seed, "plan");
   const drawn = drawConfig(random.fork("config"), wishes);
   const objects = drawObjects(random.fork("objects"), wishes.objects);
+  const isForObjects = (wishes.objects ?? "none") !== "none";
   const config = {
-    ...((wishes.objects ?? "none") === "none" ? drawn : withFewItems(drawn, random.fork("items"))),
+    ...(isForObjects || wishes.snapshots === "copies" ? withFewItems(drawn, random.fork("items")) : drawn),
     objects,
+    snapshots: drawSnapshots(random.fork("snapshots"), wishes.snapshots ?? (isForObjects ? "none" : undefined)),
   };
   const { chaosMs, damage } = config;
   const faults = drawFaults(random.fork("faults"), { chaosMs, damage, kinds: wishes.faults });

@@ -130,6 +130,11 @@ const CHANGES: readonly ((config: RunConfig) => RunConfig | undefined)[] = [
       ({ objects, ...rest }: RunConfig) =>
         objects[name] === 0 ? undefined : { ...rest, objects: { ...objects, [name]: objects[name] >> 1 } },
   ),
+  ...(["cutClientCount", "copyClientCount"] as const).map(
+    (name) =>
+      ({ snapshots, ...rest }: RunConfig) =>
+        snapshots[name] === 0 ? undefined : { ...rest, snapshots: { ...snapshots, [name]: snapshots[name] >> 1 } },
+  ),
   (config) => fewer(config, "clientCount"),
   (config) => fewer(config, "groupCount"),
   (config) => fewer(config, "keyCount"),

@@ -2,7 +2,7 @@
  * Safety rules that a run can break on purpose. Runs with one of them broken must find a violation, or the checks
  * prove nothing.
  */
-import type { Sweep } from "../objects/crash-sweep.ts";
+import type { Sweep } from "../sweep/crash-sweep.ts";
 
 /** A rule that can be broken. */
 export interface BreakableRule {
@@ -96,4 +96,22 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "eviction-frees", aim: ["--objects", "cache", "--faults", "wall-jump"] },
   { name: "caches-keep-limit", aim: ["--objects", "cache", "--faults", "wall-jump"] },
   { name: "damage-is-fetched-again", aim: ["--objects", "cache", "--faults", "wall-jump"] },
+{ name: "write-looks-for-cut", aim: ["--snapshots", "cuts", "--faults", "isolate-server,slow-links"] },
+{ name: "replay-knows-cut", aim: ["--snapshots", "cuts", "--faults", "slow-links,crash"] },
+{ name: "eviction-voids-cut", aim: ["--snapshots", "cuts", "--faults", "outlast-lease"] },
+{ name: "cut-awaits-writers", aim: ["--snapshots", "cuts", "--faults", "outlast-lease"] },
+{ name: "cut-awaits-reports", aim: ["--snapshots", "cuts", "--faults", "crash-server"] },
+{ name: "memtable-keeps-cuts", aim: ["--snapshots", "cuts", "--faults", "wall-jump"] },
+{ name: "grant-brings-cut", aim: ["--snapshots", "copies", "--faults", "crash-at-write"] },
+{ name: "read-awaits-flush", aim: ["--snapshots", "cuts", "--faults", "wall-jump"] },
+{ name: "undecided-cut-is-void", aim: ["--snapshots", "cuts", "--faults", "crash-server"] },
+{ name: "holds-keep-snapshots", aim: ["--snapshots", "copies", "--faults", "wall-jump"] },
+{ name: "staging-revokes-grant", aim: ["--snapshots", "copies", "--faults", "leave"] },
+{ name: "run-enters-whole", aim: ["--snapshots", "copies", "--faults", "wall-jump"] },
+{ name: "newest-session-wins", aim: ["--snapshots", "copies", "--faults", "wall-jump"] },
+{ name: "run-takes-cut", aim: ["--snapshots", "copies", "--faults", "wall-jump"] },
+{ name: "acceptance-recalls-locks", aim: ["--snapshots", "copies", "--faults", "wall-jump"] },
+{ name: "rollback-bans-writes", aim: ["--snapshots", "copies", "--faults", "wall-jump"] },
+{ name: "replica-bans-writes", aim: ["--snapshots", "copies", "--faults", "wall-jump"] },
+{ name: "restore-ends-with-member", sweep: { seed: 1n, operation: "rollback", victim: "writer", moment: "after" } },
 ];

@@ -22,14 +22,17 @@ import type { Anatomy } from "../atlas/anatomy.ts";
 import { VolumeAnatomy } from "../atlas/volume-anatomy.ts";
 import { ElectionWatch } from "../coverage/election-watch.ts";
 import { MemberWatch } from "../coverage/member-watch.ts";
+import { snapshotPointsOf } from "../coverage/snapshot-points.ts";
 import { TrafficWatch } from "../coverage/traffic-watch.ts";
 import { LockLoad } from "../locks/lock-load.ts";
 import { objectOptionsOf } from "../objects/member-options.ts";
 import { hasItems } from "../plan/run-config.ts";
 import { audit } from "../shadow/audit.ts";
 import type { BlockRun } from "../shadow/block-runs.ts";
+import { datasetLeftovers } from "../shadow/dataset-audit.ts";
 import { checkDurable, objectLeftovers } from "../shadow/object-audit.ts";
 import { type CommittedVolume, ShadowMap } from "../shadow/shadow-map.ts";
+import { makeSideDataset } from "../snapshots/side-dataset.ts";
 import type { LandingWrite } from "../world/landings.ts";
 import type { SimulatedPorts } from "../world/ports.ts";
 import type { SimulatedProcess } from "../world/process.ts";
@@ -39,6 +42,7 @@ import type {
   ClusterMember,
   ClusterStatus,
   ClusterWorld,
+  DatasetMember,
   KeyWrite,
   ObjectMember,
   OpenOptions,
@@ -51,6 +55,9 @@ await loadObjects();
 
 /** Audits of one run beside the last: every so many commits. */
 const COMMITS_PER_AUDIT = 100;
+
+/** A copy of 40 KiB takes several segments and commits. */
+const RECEIVE_LIMITS = { segmentBlocks: 8, segmentsPerStage: 1 };
 
 /** What judges a volume, once there is one. */
 interface Judges {
@@ -70,6 +77,8 @@ export class MemberCluster implements Cluster {
   #judges: Judges | undefined;
   #datasets: DatasetLoad | undefined;
   #lockLoad: LockLoad | undefined;
+  #sideId: bigint | undefined;
+  #unfinished: readonly string[] | undefined;
   #commitCount = 0;
 
   readonly anatomy: Anatomy = {
@@ -94,6 +103,7 @@ export class MemberCluster implements Cluster {
       ...this.#quarantined(),
       ...this.#unreturned(),
       ...objectLeftovers(this.objectEntries()),
+      ...this.#datasetLeftovers(),
       ...(this.#datasets?.leftovers() ?? []),
       ...(this.#lockLoad?.leftovers() ?? []),
     ];
@@ -101,6 +111,12 @@ export class MemberCluster implements Cluster {
 
   objectEntries(): readonly ObjectTreeEntry[] {
     return this.#judges?.shadow.newest?.image.objects ?? [];
+  }
+
+  /** Asked after each event, so it is computed once for each commit. */
+  #datasetLeftovers(): readonly string[] {
+    const image = this.#judges?.shadow.newest?.image;
+    return image === undefined ? [] : (this.#unfinished ??= datasetLeftovers(image));
   }
 
   /** In a run without items, members take blocks for objects only, and return those that they did not record. */
@@ -184,6 +200,7 @@ export class MemberCluster implements Cluster {
       name: process.name,
       lockLeaseMs: this.#lockLoad?.leaseOf(process),
       ...(this.#world && objectOptionsOf(this.#world.config)),
+      receiveLimits: RECEIVE_LIMITS,
       storeLimits: {
         memtableBytesMax: volume?.memtableBytes,
         readCacheBytesMax: volume?.readCacheBytes,
@@ -195,7 +212,9 @@ export class MemberCluster implements Cluster {
     this.#datasets?.join(member, ports.clock);
     this.#lockLoad?.start({ process, clock: ports.clock, locks: member.namedLocks });
     const objects = { stores: member, process, clock: ports.clock };
-    return new SimulatedMember({ member, objects }, await member.dataset(), () =>
+    if ((this.#world?.config.snapshots.cutClientCount ?? 0) > 0) this.#sideId ??= await makeSideDataset(member);
+    const datasets = { member, clock: ports.clock, sideId: this.#sideId };
+    return new SimulatedMember({ datasets, objects }, await member.dataset(), () =>
       this.#acknowledged(member.rid),
     );
   }
@@ -257,6 +276,9 @@ export class MemberCluster implements Cluster {
     }
     if (this.#world !== undefined)
       checkDurable(this.objectEntries(), this.#world.medium).forEach(this.#world.complain);
+    const image = this.#judges?.shadow.newest?.image;
+    for (const point of image === undefined ? [] : snapshotPointsOf(image)) this.#world?.counters.add(point);
+    this.#unfinished = undefined;
     this.#commitCount += 1;
     if (this.#commitCount % COMMITS_PER_AUDIT !== 0) return;
     for (const complaint of this.#audit()) this.#world?.complain(complaint);
@@ -313,17 +335,19 @@ function makeJudges(options: JudgesOptions): Judges {
 
 class SimulatedMember implements ClusterMember {
   readonly objects: ObjectMember;
+  readonly datasets: DatasetMember;
   readonly #member: Member;
   readonly #dataset: Dataset;
   readonly #onAcknowledged: () => void;
 
   constructor(
-    { member, objects }: { readonly member: Member; readonly objects: ObjectMember },
+    { datasets, objects }: { readonly datasets: DatasetMember; readonly objects: ObjectMember },
     dataset: Dataset,
     onAcknowledged: () => void,
   ) {
     this.objects = objects;
-    this.#member = member;
+    this.datasets = datasets;
+    this.#member = datasets.member;
     this.#dataset = dataset;
     this.#onAcknowledged = onAcknowledged;
   }

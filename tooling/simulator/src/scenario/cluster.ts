@@ -39,12 +39,22 @@ export interface ObjectMember {
   readonly clock: Clock;
 }
 
+/** A member as the load of snapshots uses it. */
+export interface DatasetMember {
+  readonly member: Member;
+  readonly clock: Clock;
+  /** The number of the dataset of contending clients and pacers, in runs that take snapshots of it. */
+  readonly sideId: bigint | undefined;
+}
+
 /** A member that has opened the volume. */
 export interface ClusterMember {
   /** For the load of contending clients, which skips members without one. */
   readonly store?: ItemStore;
   /** The same for the load on objects. */
   readonly objects?: ObjectMember;
+  /** The same for the load of snapshots. */
+  readonly datasets?: DatasetMember;
   /** Resolves when the write is acknowledged. */
   put(key: string, value: string): Promise<void>;
   /** Resolves when the deletion is acknowledged; an absent key is no error. */

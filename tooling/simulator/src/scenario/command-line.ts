@@ -5,6 +5,7 @@ import { parseArgs } from "node:util";
 import { BREAKABLE_RULES } from "./broken-rules.ts";
 import { FAULT_KINDS, type FaultKind, faultKindOf } from "../plan/fault-kinds.ts";
 import { OBJECT_LOADS, type ObjectLoadKind } from "../plan/objects-config.ts";
+import { SNAPSHOT_LOADS, type SnapshotLoadKind } from "../plan/snapshots-config.ts";
 import type { RunPlan } from "../plan/run-plan.ts";
 
 /** What the command was asked to do. */
@@ -28,6 +29,7 @@ export interface SimulateArguments {
   readonly chaosMs: number | undefined;
   readonly faults: readonly FaultKind[] | undefined;
   readonly objects: ObjectLoadKind | undefined;
+  readonly snapshots: SnapshotLoadKind | undefined;
   /** Runs this instead of what seeds draw; the caller read it from {@link planPath}. */
   readonly plan?: RunPlan | undefined;
   readonly planPath: string | undefined;
@@ -65,6 +67,7 @@ export const USAGE: string = `simulate [options]
   --break RULE      break a safety rule on purpose; several separated by commas; "list" names them
   --faults KINDS    use these kinds of fault instead of what the seed draws, e.g. crash-server,pause
   --objects LOAD    none, or mainly objects: store, cache, both (drawn by the seed; none with --break)
+  --snapshots LOAD  none, cuts, copies, both (drawn by the seed; none with --break)
   --chaos MS        length of the chaos in virtual milliseconds (drawn by the seed)
   --plan FILE       run the plan in FILE instead of what seeds draw
   --kept-plans DIR  run the plans in DIR before many seeds (the simulator's own)
@@ -123,7 +126,8 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     isCoverageRequired: values["require-coverage"] === true,
     chaosMs: values.chaos === undefined ? undefined : parseCount("--chaos", values.chaos, 0),
     faults: values.faults === undefined ? undefined : splitList(values.faults).map(knownFault),
-    objects: knownLoad(values.objects ?? (broken.length > 0 ? "none" : undefined)),
+    objects: knownLoad("objects", OBJECT_LOADS, values.objects ?? (broken.length > 0 ? "none" : undefined)),
+snapshots: knownLoad("snapshots", SNAPSHOT_LOADS, values.snapshots ?? (broken.length > 0 ? "none" : undefined)),
     jobCount: values.jobs === undefined ? undefined : parseCount("--jobs", values.jobs, 1),
   };
 }
@@ -135,6 +139,7 @@ interface OptionValues {
   readonly break?: string | undefined;
   readonly faults?: string | undefined;
   readonly objects?: string | undefined;
+  readonly snapshots?: string | undefined;
   readonly chaos?: string | undefined;
   readonly events?: string | undefined;
   readonly jobs?: string | undefined;
@@ -163,6 +168,7 @@ function readOptions(args: readonly string[]): OptionValues {
         break: { type: "string" },
         faults: { type: "string" },
         objects: { type: "string" },
+snapshots: { type: "string" },
         chaos: { type: "string" },
         events: { type: "string" },
         jobs: { type: "string" },
@@ -215,9 +221,9 @@ function knownRule(name: string): string {
   throw new UsageError(`there is no rule ${name}: --break list names them`);
 }
 
-function knownLoad(name: string | undefined): ObjectLoadKind | undefined {
-  const kind = OBJECT_LOADS.find((known) => known === name);
-  if (kind !== name) throw new UsageError(`--objects must be one of ${OBJECT_LOADS.join(", ")}, not ${name}`);
+function knownLoad<Kind extends string>(option: string, kinds: readonly Kind[], name: string | undefined): Kind | undefined {
+  const kind = kinds.find((known) => known === name);
+  if (kind !== name) throw new UsageError(`--${option} must be one of ${kinds.join(", ")}, not ${name}`);
   return kind;
 }
 

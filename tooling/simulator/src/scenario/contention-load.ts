@@ -5,16 +5,17 @@
  */
 import { utf8 } from "@holdfast/environment";
 import { DatasetKeys, type ItemStore, prefixRange, userKeyBytes } from "@holdfast/item-store";
+import type { Key } from "@holdfast/wire-format";
 import { Ledger } from "../judge/ledger.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 import { type ClientCallsOptions, isDoubtful } from "./client-calls.ts";
 import type { CallEnd, Host } from "./fleet.ts";
 
-const DATASET = 1n << 40n;
-const KEYS = new DatasetKeys(DATASET);
+/** Where no snapshot needs a name for it, the dataset is in no catalog. */
+export const NAMELESS_DATASET: bigint = 1n << 40n;
 
 /** Two copies, in two lock ranges. */
-const LEDGER_KEYS = ["counts", "mirror"].map((name) => KEYS.key(name));
+export const LEDGER_KEYS: readonly string[] = ["counts", "mirror"];
 
 const NEIGHBOURHOOD = "user:";
 
@@ -27,7 +28,7 @@ const THINK_MAX_MS = 25;
 const TRESPASS_PROBABILITY = 0.01;
 
 /** Deletions that make a write too large to ship, so that it insists on its lock. */
-const BALLAST = Array.from({ length: 250 }, () => ({ key: KEYS.key(NEIGHBOURHOOD.padEnd(1024, "~")) }));
+const BALLAST = Array.from({ length: 250 }, () => NEIGHBOURHOOD.padEnd(1024, "~"));
 
 const BALLAST_PROBABILITY = 0.03;
 
@@ -40,6 +41,7 @@ export class ContentionLoad {
   /** Values that a later write of the same caller has replaced. */
   readonly #replaced: Set<string> = new Set();
   #valueCount = 0;
+  #dataset = NAMELESS_DATASET;
 
   constructor(options: ClientCallsOptions, clientCount: number) {
     this.#options = options;
@@ -78,16 +80,16 @@ export class ContentionLoad {
 
   async #count(host: Host, client: number): Promise<void> {
     const increment = this.#ledger.begin(client);
+    const operation = this.#options.recorder.begin(FIRST_CLIENT, [{ ...increment.write, operation: "write" }]);
     const end = await this.#call(host, "increment", (store) =>
       store.transaction(async (transaction) => {
         const copies: (string | undefined)[] = [];
-        for (const key of LEDGER_KEYS) copies.push(textOf(await transaction.get(key)));
-        for (const key of LEDGER_KEYS) transaction.put(key, utf8.encode(increment.applyTo(copies[0])));
+        for (const key of LEDGER_KEYS) copies.push(textOf(await transaction.get(this.#key(key))));
+        for (const key of LEDGER_KEYS) transaction.put(this.#key(key), utf8.encode(increment.applyTo(copies[0])));
         return copies;
       }),
     );
-    if (end.type === "value") increment.succeed(end.value);
-    else increment.forget();
+    if (end.type === "value") { increment.succeed(end.value); operation.succeed(); } else { increment.forget(); operation.forget(); }
   }
 
   /** Writes several values to one key, without an await between them. */
@@ -103,8 +105,8 @@ export class ContentionLoad {
       Promise.all(
         values.map((value, index) =>
           store.transact([
-            { key: KEYS.key(key), value: utf8.encode(value) },
-            ...(index === 0 ? ballast : []),
+            { key: this.#key(key), value: utf8.encode(value) },
+            ...(index === 0 ? ballast.map((name) => ({ key: this.#key(name) })) : []),
           ]),
         ),
       ),
@@ -120,7 +122,7 @@ export class ContentionLoad {
       host,
       client,
       [key],
-      async (store) => new Map([[key, textOf(await store.get(KEYS.key(key)))]]),
+      async (store) => new Map([[key, textOf(await store.get(this.#key(key)))]]),
     );
     const value = found?.get(key);
     if (value === undefined || !replaced.has(value)) return;
@@ -132,7 +134,7 @@ export class ContentionLoad {
     const keys = this.#keys.filter((key) => key.startsWith(prefix));
     await this.#read(host, client, keys, async (store) => {
       const found = new Map<string, string | undefined>();
-      for await (const page of store.scan(prefixRange(DATASET, utf8.encode(prefix))))
+      for await (const page of store.scan(prefixRange(this.#dataset, utf8.encode(prefix))))
         for (const { key, value } of page) found.set(utf8.decode(userKeyBytes(key)), textOf(value));
       return found;
     });
@@ -161,10 +163,15 @@ export class ContentionLoad {
   async #call<T>(host: Host, what: string, action: (store: ItemStore) => Promise<T>): Promise<CallEnd<T>> {
     const store = host.member?.store;
     if (store === undefined) return { type: "died" };
+    this.#dataset = host.member?.datasets?.sideId ?? NAMELESS_DATASET;
     const end = await this.#options.fleet.call(host, () => action(store));
     this.#options.counters.add(`${what} ${end.type}`);
     return end;
   }
+
+  #key(name: string): Key {
+ return new DatasetKeys(this.#dataset).key(name);
+}
 
   #prefixOf(client: number): string {
     return `${NEIGHBOURHOOD}${client % this.#options.fleet.hosts.length}:`;

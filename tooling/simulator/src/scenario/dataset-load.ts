@@ -6,8 +6,9 @@
  */
 import { type Clock, HoldfastError, sleep, utf8 } from "@holdfast/environment";
 import { type Dataset, DatasetDestroyedError, userKey } from "@holdfast/item-store";
-import type { DatasetTreeEntry, Member } from "@holdfast/member";
+import type { Member } from "@holdfast/member";
 import { USUAL_MIB } from "../plan/run-config.ts";
+import type { DatasetItem } from "../shadow/dataset-audit.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 import type { ClusterWorld } from "./cluster.ts";
 
@@ -32,7 +33,7 @@ interface Subject {
 /** The datasets of one run. */
 export class DatasetLoad {
   readonly #world: ClusterWorld;
-  readonly #entries: () => readonly DatasetTreeEntry[];
+  readonly #entries: () => readonly DatasetItem[];
   readonly #random: RandomStream;
   readonly #isOn: boolean;
   readonly #subjects: Subject[] = [];
@@ -41,7 +42,7 @@ export class DatasetLoad {
   #nameCount = 0;
 
   /** @param entries - The datasets tree of the newest commit. */
-  constructor(world: ClusterWorld, entries: () => readonly DatasetTreeEntry[]) {
+  constructor(world: ClusterWorld, entries: () => readonly DatasetItem[]) {
     const { damage, volume, load } = world.config;
     this.#world = world;
     this.#entries = entries;
@@ -141,7 +142,7 @@ export class DatasetLoad {
   async #inspect(member: Member, subject: Subject): Promise<void> {
     const { name, id, state } = subject;
     if (!(await member.datasets()).includes(name)) {
-      if (this.#entries().some((entry) => entry.type === "destroyed" && entry.dataset === id)) return;
+      if (this.#entries().some((entry) => entry.type === "destroyed" && entry.id === id)) return;
       const range = { start: userKey(id, utf8.encode("k")), end: userKey(id, utf8.encode("k~")) };
       for await (const page of member.store.scan(range))
         this.#world.complain(`the sweep of ${name} left ${page.length} items`);

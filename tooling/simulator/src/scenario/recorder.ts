@@ -51,6 +51,11 @@ export class Recorder {
     return this.#callCount;
   }
 
+  /** The present moment among the events of the history: between the last one and the next. */
+  get position(): number {
+    return this.#builder.events.length - 0.5;
+  }
+
   /** A client calls. */
   begin(client: number, calls: readonly KeyCall[]): OpenOperation {
     this.#openCount += 1;

@@ -14,7 +14,9 @@ import { checkHistory } from "../judge/linearizability.ts";
 import type { FieldOptions } from "../nemesis/field.ts";
 import { Nemesis } from "../nemesis/nemesis.ts";
 import { ObjectLoad } from "../objects/object-load.ts";
+import { hasSnapshots } from "../plan/run-config.ts";
 import { planRun, type PlanWishes, type RunPlan } from "../plan/run-plan.ts";
+import { SnapshotLoad } from "../snapshots/snapshot-load.ts";
 import { SimulatedDisk } from "../world/disk.ts";
 import { SimulatedNetwork } from "../world/network.ts";
 import { portsOf, type LogLine, type SimulatedPorts } from "../world/ports.ts";
@@ -34,6 +36,7 @@ import { Workload } from "./workload.ts";
 export interface ScriptStage extends FieldOptions {
   readonly cluster: Cluster;
   readonly objects: ObjectLoad;
+  readonly snapshots: SnapshotLoad;
 }
 
 /** What a plan is run with. */
@@ -108,6 +111,7 @@ class Scenario {
   readonly #recorder: Recorder;
   readonly #sessions: SessionLoad;
   readonly #objects: ObjectLoad;
+  readonly #snapshots: SnapshotLoad;
   readonly #stage: ScriptStage;
   readonly #counters = new Counters();
   readonly #violations: Violation[] = [];
@@ -181,7 +185,8 @@ class Scenario {
       medium: disk.medium,
       entries: () => cluster.objectEntries?.() ?? [],
     });
-    this.#stage = { ...base, fleet, cluster, objects: this.#objects };
+    this.#snapshots = new SnapshotLoad({ ...base, fleet, onViolation, keys, recorder: this.#recorder, config: config.snapshots });
+    this.#stage = { ...base, fleet, cluster, objects: this.#objects, snapshots: this.#snapshots };
     this.#world = world;
     this.#network = network;
     this.#disk = disk;
@@ -240,6 +245,7 @@ class Scenario {
     this.#workload.start();
     this.#sessions.start();
     this.#objects.start();
+this.#snapshots.start();
     await this.#runUntil(this.#plan.config.chaosMs, () => this.#isWrong());
   }
 
@@ -250,11 +256,12 @@ class Scenario {
     this.#nemesis.heal();
     this.#sessions.stop();
     this.#objects.stop();
+this.#snapshots.stop();
     const comeToRest = (): Promise<boolean> =>
       this.#runUntil(
         this.#livenessMs(),
         () =>
-          this.#workload.runningCount + this.#objects.runningCount + this.#sessions.runningCount === 0 &&
+          [this.#workload, this.#objects, this.#snapshots, this.#sessions].every(({ runningCount }) => runningCount === 0) &&
           this.#fleet.up().length === hosts.length,
       );
     const isEnded =
@@ -264,7 +271,7 @@ class Scenario {
       const message =
         `${this.#livenessMs()} ms after the last fault ${this.#recorder.openCount} calls are open ` +
         `(${this.#fleet.openCalls()}), ${this.#sessions.runningCount} callers wait, ` +
-        `${this.#objects.runningCount} clients of objects wait, ` +
+        `${this.#objects.runningCount} clients of objects and ${this.#snapshots.runningCount} of snapshots wait, ` +
         `${upCount} of ${hosts.length} members are up`;
       this.#found({ type: "no-progress", message });
       return false;
@@ -276,6 +283,10 @@ class Scenario {
       });
       return false;
     }
+    return await this.#becomeTidy();
+  }
+
+  async #becomeTidy(): Promise<boolean> {
     const leftovers = (): readonly string[] => this.#options.cluster.leftovers?.() ?? [];
     const isTidy = await this.#runUntil(this.#livenessMs(), () => leftovers().length === 0);
     if (!isTidy) this.#found({ type: "no-progress", message: leftovers().join(", ") });
@@ -304,11 +315,13 @@ class Scenario {
     const isRead = await this.#outside(async () => {
       for (const [index, host] of hosts.entries()) await this.#workload.readAll(host, 10_000 + index);
       await this.#objects.readAll(hosts);
+await this.#snapshots.dismantle(hosts);
     });
     if (!isRead) {
       this.#found({ type: "no-progress", message: "the final read did not end" });
       return false;
     }
+    if (hasSnapshots(this.#plan.config) && !(await this.#becomeTidy())) return false;
     const haveLeft = await this.#outside(() => this.#leaveAll());
     if (!haveLeft) this.#found({ type: "no-progress", message: "the members could not all leave" });
     return haveLeft && !this.#isWrong();
@@ -365,7 +378,7 @@ class Scenario {
     for (const complaint of history === undefined ? [] : checkHistory(history)) {
       this.#found(toViolation(complaint));
     }
-    for (const violation of this.#objects.violations()) this.#found(violation);
+    for (const violation of [...this.#objects.violations(), ...this.#snapshots.violations(history)]) this.#found(violation);
     return {
       seed: this.#plan.seed,
       plan: this.#plan,

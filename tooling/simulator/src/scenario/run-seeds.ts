@@ -58,11 +58,11 @@ export async function runSeed(
 }
 
 function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
-  const { membersMin, membersMax, eventsMax, chaosMs, faults, objects, plan, traceLinesMax } =
+  const { membersMin, membersMax, eventsMax, chaosMs, faults, objects, snapshots, plan, traceLinesMax } =
     options.arguments;
   const run = { cluster: options.makeCluster(), onLog: options.onLog, eventsMax, traceLinesMax };
   if (plan !== undefined) return runPlan(plan, run);
-  return runScenario({ ...run, seed, membersMin, membersMax, faults, objects, chaosMs });
+  return runScenario({ ...run, seed, membersMin, membersMax, faults, objects, snapshots, chaosMs });
 }
 
 /** Adds up runs in the order of their seeds. */

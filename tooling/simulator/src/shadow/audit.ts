@@ -11,6 +11,7 @@
  */
 import { NOBODY, type VolumeLayout } from "@holdfast/member";
 import { type BlockRun, endOf, firstOutside } from "./block-runs.ts";
+import { auditRuns } from "./dataset-audit.ts";
 import { auditObjects, objectRuns } from "./object-audit.ts";
 import type { FreeItem, VolumeImage } from "./volume-image.ts";
 
@@ -41,6 +42,7 @@ export function audit(options: AuditOptions): readonly string[] {
     ...checkFreeSpace(image, free),
     ...checkQuarantine(image),
     ...auditObjects(image.objects),
+...auditRuns(image),
   ];
   return complaints.slice(0, COMPLAINTS_MAX);
 }

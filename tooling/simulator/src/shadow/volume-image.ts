@@ -2,12 +2,12 @@
  * What a committed record says of the volume: what it reaches and who may write where.
  */
 import { type QuarantineEntry, quarantineEntry } from "@holdfast/alloc-extent";
-import { type ManifestEntry, decodeManifestEntries } from "@holdfast/compaction";
-import { type DatasetTreeEntry, datasetTreeEntry, MemberRecord, VolumeState } from "@holdfast/member";
+import { type ManifestEntry, decodeManifestEntries, decodeRunEntries, isRunEntry } from "@holdfast/compaction";
+import { MemberRecord, VolumeState } from "@holdfast/member";
 import { type ObjectTreeEntry, objectTreeEntry } from "@holdfast/object-store";
-import type { SegmentRef } from "@holdfast/segment";
 import type { Medium } from "../world/medium.ts";
 import type { BlockRun } from "./block-runs.ts";
+import { type DatasetItem, datasetItem, type DatasetsImage } from "./dataset-audit.ts";
 import { MediumTree } from "./medium-tree.ts";
 
 /** What a member may write to, as of one commit. */
@@ -17,13 +17,11 @@ export interface MemberImage {
 }
 
 /** A volume as of one commit. */
-export interface VolumeImage {
+export interface VolumeImage extends DatasetsImage {
   readonly state: VolumeState;
   /** Blocks of all tree nodes. */
   readonly nodes: ReadonlySet<bigint>;
-  readonly segments: readonly SegmentRef[];
   readonly objects: readonly ObjectTreeEntry[];
-  readonly datasets: readonly DatasetTreeEntry[];
   readonly members: ReadonlyMap<bigint, MemberImage>;
   /** What is in quarantine, by its last owner. */
   readonly quarantine: ReadonlyMap<bigint, readonly BlockRun[]>;
@@ -44,7 +42,7 @@ export class VolumeReader {
   readonly #manifest: MediumTree<ManifestEntry>;
   readonly #quarantine: MediumTree<QuarantineEntry>;
   readonly #objects: MediumTree<ObjectTreeEntry>;
-  readonly #datasets: MediumTree<DatasetTreeEntry>;
+  readonly #datasets: MediumTree<DatasetItem>;
   readonly #free: MediumTree<FreeItem>;
 
   constructor(source: { readonly medium: Medium; readonly fsid: bigint }) {
@@ -52,7 +50,7 @@ export class VolumeReader {
     this.#manifest = new MediumTree(source, (key, value) => ({ key, value }));
     this.#quarantine = new MediumTree(source, (key, value) => quarantineEntry({ key, value }));
     this.#objects = new MediumTree(source, objectTreeEntry);
-    this.#datasets = new MediumTree(source, datasetTreeEntry);
+    this.#datasets = new MediumTree(source, datasetItem);
     this.#free = new MediumTree(source, freeItem);
   }
 
@@ -77,10 +75,12 @@ export class VolumeReader {
       if (runs === undefined) quarantine.set(owner, [extent]);
       else runs.push(extent);
     }
+    const runs = decodeRunEntries(trees.manifest.items.filter(isRunEntry));
     return {
       state,
       nodes: new Set(Object.values(trees).flatMap(({ nodes }) => nodes)),
-      segments: decodeManifestEntries(trees.manifest.items),
+      segments: [...decodeManifestEntries(trees.manifest.items.filter((entry) => !isRunEntry(entry))), ...runs.flatMap((record) => ("ref" in record ? [record.ref] : []))],
+runs,
       objects: trees.objects.items,
       datasets: trees.datasets.items,
       members: membersOf(trees.members.items),

@@ -1,5 +1,5 @@
 /*
- * Crashes at each device write of one operation on objects.
+ * Crashes at each device write of one operation.
  *
  * Three members take part: the server, a writer and a reader. A run is the same up to its crash, so run n crashes at write n, until an
  * operation has no further write. Each run then recovers and is judged like any other.
@@ -7,14 +7,22 @@
 import { invariant } from "@holdfast/environment";
 import { BlockType } from "@holdfast/wire-format";
 import { Field } from "../nemesis/field.ts";
+import { SWEPT_OBJECT_CALLS, type SweptObjectCall } from "../objects/swept-operations.ts";
 import { drawConfig, USUAL_MIB } from "../plan/run-config.ts";
 import type { RunPlan } from "../plan/run-plan.ts";
 import { MemberCluster } from "../scenario/cluster-member.ts";
 import type { Host } from "../scenario/fleet.ts";
 import { runPlan, type ScenarioResult, type ScriptStage } from "../scenario/run-scenario.ts";
 import { sealedHeader } from "../scenario/write-kinds.ts";
+import { SWEPT_COPIES, type SweptCopy } from "../snapshots/swept-copies.ts";
 import { RandomStream } from "../world/random-stream.ts";
-import { SWEPT_OPERATIONS, type SweptOperation } from "./swept-operations.ts";
+import type { SweptCast } from "./cast.ts";
+
+/** The name of an operation. */
+export type SweptOperation = SweptObjectCall | SweptCopy;
+
+/** Each operation, with its preparation. */
+export const SWEPT_OPERATIONS: Readonly<Record<SweptOperation, (cast: SweptCast) => Promise<void>>> = { ...SWEPT_OBJECT_CALLS, ...SWEPT_COPIES };
 
 /** What crashes. */
 export const CRASH_VICTIMS = ["writer", "server", "power"] as const;
@@ -45,7 +53,7 @@ const LATE_MS = 4000;
 
 /** Crashes at each write in turn, and stops at the first violation. */
 export async function sweepCrashes(sweep: Sweep): Promise<SweepResult> {
-  const plan = quietPlan(sweep.seed);
+  const plan = quietPlan(sweep);
   for (let index = 0; ; index++) {
     const cluster = new MemberCluster();
     const last = await runPlan(plan, { cluster, script: (stage) => play(stage, sweep, index) });
@@ -55,7 +63,7 @@ export async function sweepCrashes(sweep: Sweep): Promise<SweepResult> {
 }
 
 async function play(stage: ScriptStage, sweep: Sweep, index: number): Promise<void> {
-  const { world, fleet, objects, cluster } = stage;
+  const { world, fleet, objects, snapshots, cluster } = stage;
   const field = new Field(stage);
   while (fleet.up().length < fleet.hosts.length) await world.sleep(POLL_MS);
   const server = await field.server(field.host(0));
@@ -63,7 +71,7 @@ async function play(stage: ScriptStage, sweep: Sweep, index: number): Promise<vo
   invariant(writer !== undefined && reader !== undefined, "a sweep has three members");
   const begin = (): void =>
     setTrap(field, { ...sweep, host: sweep.victim === "server" ? server : writer }, index);
-  await SWEPT_OPERATIONS[sweep.operation]({ objects, writer, reader, begin });
+  await SWEPT_OPERATIONS[sweep.operation]({ objects, snapshots, writer, reader, begin });
   // Freeing goes on after the answer, and its writes count too.
   while (stage.counters.count("swept crash") === 0 && (cluster.leftovers?.().length ?? 0) > 0)
     await world.sleep(POLL_MS);
@@ -93,7 +101,7 @@ function setTrap(
 }
 
 /** Three voters with a fence agent, a device with a volatile cache, and no other load. */
-function quietPlan(seed: bigint): RunPlan {
+function quietPlan({ seed, operation }: Sweep): RunPlan {
   const drawn = drawConfig(new RandomStream(seed, "sweep"), { membersMin: 3, membersMax: 3, chaosMs: 0 });
   const { volume, device, load } = drawn;
   const config = {
@@ -101,6 +109,7 @@ function quietPlan(seed: bigint): RunPlan {
     voterCount: 3,
     contenderCount: 0,
     lockerCount: 0,
+    snapshots: { cutClientCount: 0, copyClientCount: operation in SWEPT_COPIES ? 1 : 0 },
     damage: "none",
     volume: {
       ...volume,

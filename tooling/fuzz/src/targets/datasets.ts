@@ -1,0 +1,48 @@
+/*
+ * Messages about datasets, snapshots and receives, values of the datasets tree, and the entries of runs in the manifest.
+ */
+import { Acceptance, decodeRunEntries, ManifestView } from "@holdfast/compaction";
+import { SegmentRef } from "@holdfast/segment";
+import { DATASET_MESSAGE_FORMATS, DATASET_TREE_FORMATS, RECEIVE_MESSAGE_FORMATS, ReceiveRecord, SNAPSHOT_MESSAGE_FORMATS } from "@holdfast/volume";
+import { type FuzzTarget, verdictOf } from "../target.ts";
+import { family } from "./family.ts";
+import { concatenated } from "./pieces.ts";
+import { sampleSegment } from "./samples.ts";
+
+/** The targets of this file. */
+export function datasetTargets(): readonly FuzzTarget[] {
+  return [
+    family("messages about datasets", DATASET_MESSAGE_FORMATS),
+    family("messages about snapshots", SNAPSHOT_MESSAGE_FORMATS),
+    family("messages about receives", RECEIVE_MESSAGE_FORMATS),
+    family("values of the datasets tree", [...DATASET_TREE_FORMATS, ReceiveRecord]),
+    runEntries(),
+  ];
+}
+
+/** An input is an acceptance and a segment, each as key and value. What is decoded must also make a view. */
+function runEntries(): FuzzTarget {
+  const ref = { ...sampleSegment(), level: 0 };
+  const entries = [
+    { key: Uint8Array.of(0x20, ...word(1)), value: Acceptance.encode({ order: 3n, cut: 2 }) },
+    { key: Uint8Array.of(0x21, ...word(1), ...word(Number(ref.id)), 0), value: SegmentRef.encode(ref) },
+  ];
+  return {
+    name: "entries of runs",
+    weight: 2,
+    seeds: [concatenated(entries.flatMap(({ key, value }) => [key, value]))],
+    isFixedLength: false,
+    feed: (input) =>
+      verdictOf(() => {
+        let at = 0;
+        const take = ({ length }: Uint8Array): Uint8Array => input.subarray(at, (at += length));
+        const added = decodeRunEntries(entries.map(({ key, value }) => ({ key: take(key), value: take(value) })));
+        ManifestView.EMPTY.changed({ removed: [], added: [], runs: { removed: [], added } });
+      }),
+  };
+}
+
+/** A number below 256 as a big-endian u64. */
+function word(number: number): readonly number[] {
+  return [0, 0, 0, 0, 0, 0, 0, number];
+}
