@@ -35,6 +35,7 @@ export * from "./shared-listener.ts";
 export * from "./commits/operations.ts";
 export * from "./membership/member-service.ts";
 export * from "./manifest/manifest-service.ts";
+export { SnapshotService } from "./snapshots/snapshot-service.ts";
 export * from "./space/space-service.ts";
 export * from "./space/space-use.ts";
 export * from "./status.ts";

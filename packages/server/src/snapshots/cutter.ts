@@ -31,7 +31,11 @@ const RETRY_MS = 1000;
 /** A round that receives have overtaken leaves them this many times as many numbers as they took. */
 const LEAD_FACTOR = 4;
 
-type Context = Pick<ServiceContext, "committer" | "operations" | "compactor" | "clock" | "log" | "onFatal">;
+/** What a {@link Cutter} needs of its server. */
+export type CutterContext = Pick<
+  ServiceContext,
+  "committer" | "operations" | "compactor" | "clock" | "log" | "onFatal"
+>;
 
 interface Waiting {
   readonly order: SnapshotOrder;
@@ -48,7 +52,7 @@ interface Staged extends Waiting {
 
 /** The cuts of one server. */
 export class Cutter {
-  readonly #context: Context;
+  readonly #context: CutterContext;
   readonly #writers: Writers;
   #waiting: Waiting[] = [];
   #isRunning = false;
@@ -56,7 +60,7 @@ export class Cutter {
   /** How far the next round's number lies above the cut in force. */
   #lead = 1;
 
-  constructor(context: Context, writers: Writers) {
+  constructor(context: CutterContext, writers: Writers) {
     this.#context = context;
     this.#writers = writers;
   }

@@ -29,12 +29,13 @@ import {
   listBases,
   releaseHold,
 } from "./bases.ts";
-import { Cutter } from "./cutter.ts";
+import { Cutter, type CutterContext } from "./cutter.ts";
 import { destroyBases } from "./destroying.ts";
 import { ProblemError } from "./problems.ts";
 import { takenBy } from "./snapshot-records.ts";
-import { Writers } from "./writers.ts";
+import { Writers, type WritersContext } from "./writers.ts";
 
+type Context = CutterContext & WritersContext & Pick<ServiceContext, "fsid">;
 type Answer = Promise<readonly DatasetBases[]>;
 
 /** The snapshots of a volume at one server. */
@@ -54,13 +55,13 @@ export class SnapshotService implements Service {
     [SnapshotCommand.hold, this.#holdHandler(addHold)],
     [SnapshotCommand.release, this.#holdHandler(releaseHold)],
   ]);
-  readonly #context: ServiceContext;
+  readonly #context: Context;
   readonly #writers: Writers;
   readonly #cutter: Cutter;
   /** The snapshots that are being made whole, by GUID. */
   readonly #completing: Map<string, Promise<void>> = new Map();
 
-  constructor(context: ServiceContext) {
+  constructor(context: Context) {
     this.#context = context;
     this.#writers = new Writers(context);
     this.#cutter = new Cutter(context, this.#writers);

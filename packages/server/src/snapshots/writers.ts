@@ -13,7 +13,12 @@ import type { Removal, ServiceContext } from "../service.ts";
 /** Pause before a member is asked again whose window was full, or whose store has ended. */
 const ASK_AGAIN_MS = 250;
 
-type Context = Pick<ServiceContext, "locks" | "roster" | "sessions" | "clock">;
+/** What {@link Writers} need of their server. */
+export interface WritersContext extends Pick<ServiceContext, "clock"> {
+  readonly locks: Pick<ServiceContext["locks"], "writeLocks">;
+  readonly roster: Pick<ServiceContext["roster"], "want" | "isBarred" | "requestWaits">;
+  readonly sessions: Pick<ServiceContext["sessions"], "call">;
+}
 
 interface Question {
   readonly command: number;
@@ -25,14 +30,14 @@ interface Question {
 
 /** The writing members of one server. */
 export class Writers {
-  readonly #context: Context;
+  readonly #context: WritersContext;
   readonly #questions: Set<Question> = new Set();
   readonly #recovered: Deferred<void> = deferred();
   #unreported: Set<bigint> = new Set();
   #evictionCount = 0;
   #failure: { readonly error: unknown } | undefined;
 
-  constructor(context: Context) {
+  constructor(context: WritersContext) {
     this.#context = context;
     // The end of the reign rejects it, possibly without a waiter.
     this.#recovered.promise.catch(() => {});
