@@ -172,7 +172,7 @@ export interface SnapshotReply {
   readonly problem: SnapshotProblem | undefined;
   /** Empty with a problem, and for `destroy`, `hold` and `release`. */
   readonly datasets: readonly DatasetBases[];
-  /** For `open`: this manifest and all later ones have all items of the snapshot. */
+  /** For `open`: this manifest has all items of the snapshot. So have later ones, until it is destroyed. */
   readonly manifestVersion: bigint;
 }
 

@@ -1,3 +1,4 @@
+import { deferred } from "@holdfast/environment";
 import {
   BOOKMARKS_MAX,
   HOLDS_MAX,
@@ -235,6 +236,25 @@ test("U9: first readers share one flush, and do not revive a snapshot that is de
     SnapshotRefusal.unknown,
   ]);
   expect([writer.answers, await records()]).toEqual([[], []]);
+});
+
+test("a slow answer to a reader names no manifest from after the snapshot's destruction", async () => {
+  const { world, rig, committer, take, destroy, ask } = await serve();
+  await take();
+  const open = (): Promise<SnapshotReply> => ask(SnapshotCommand.open, BaseAddress.encode(BASE));
+  const { manifestVersion } = await open();
+  const checked = deferred<void>();
+  rig.server.leadership.check = () => checked.promise;
+  const opened = open();
+  await world.clock.advance(1);
+
+  await Promise.all([
+    destroy(),
+    committer.mutate(async (trees) => trees.amend({ manifestVersion: manifestVersion + 1n })),
+  ]);
+  checked.resolve();
+
+  expect(await opened).toMatchObject({ problem: undefined, manifestVersion });
 });
 
 test("V8: snapshots, bookmarks and holds are refused beyond their limits", async () => {

@@ -8,7 +8,6 @@ import {
   BaseAddress,
   BaseEntry,
   type BaseRecord,
-  type DatasetBases,
   DestroyBaseRequest,
   EMPTY_BODY,
   LabelBaseRequest,
@@ -36,7 +35,9 @@ import { takenBy } from "./snapshot-records.ts";
 import { Writers, type WritersContext } from "./writers.ts";
 
 type Context = CutterContext & WritersContext & Pick<ServiceContext, "fsid">;
-type Answer = Promise<readonly DatasetBases[]>;
+type Answer = Promise<Partial<SnapshotReply>>;
+
+const DONE: SnapshotReply = { problem: undefined, datasets: [], manifestVersion: 0n };
 
 /** The snapshots of a volume at one server. */
 export class SnapshotService implements Service {
@@ -94,17 +95,12 @@ export class SnapshotService implements Service {
       const request = codec.decode(body);
       await this.#cutter.concluded;
       try {
-        const datasets = await answer(rid, request);
-        return SnapshotReply.encode({
-          problem: undefined,
-          datasets,
-          manifestVersion: committer.committed.manifestVersion,
-        });
+        return SnapshotReply.encode({ ...DONE, ...(await answer(rid, request)) });
       } catch (error) {
         if (!(error instanceof ProblemError)) throw error;
         // The problem may rest on a change that is not committed yet.
         await committer.readCommitted(() => Promise.resolve());
-        return SnapshotReply.encode({ problem: error.problem, datasets: [], manifestVersion: 0n });
+        return SnapshotReply.encode({ ...DONE, problem: error.problem });
       }
     };
   }
@@ -115,7 +111,7 @@ export class SnapshotService implements Service {
         await change(trees, request);
         return EMPTY_BODY;
       });
-      return [];
+      return DONE;
     });
   }
 
@@ -125,16 +121,18 @@ export class SnapshotService implements Service {
     const order = { ...request, fsid, rid };
     const moment = await this.#cutter.take(order);
     await this.#cutter.concluded;
-    return await committer.read(({ datasets }) => takenBy(datasets, order, moment));
+    return { datasets: await committer.read(({ datasets }) => takenBy(datasets, order, moment)) };
   }
 
   async #list({ dataset }: ListBasesRequest): Answer {
-    return [await this.#context.committer.readCommitted(({ datasets }) => listBases(datasets, dataset))];
+    return {
+      datasets: [await this.#context.committer.readCommitted(({ datasets }) => listBases(datasets, dataset))],
+    };
   }
 
   async #destroy(rid: bigint, request: DestroyBaseRequest): Answer {
     await destroyBases(this.#context, rid, request);
-    return [];
+    return DONE;
   }
 
   async #bookmark(rid: bigint, request: LabelBaseRequest): Answer {
@@ -143,17 +141,25 @@ export class SnapshotService implements Service {
       BaseEntry.encode(await addBookmark(trees, request)),
     );
     const { name } = await committer.read(({ datasets }) => existingDataset(datasets, request.base.dataset));
-    return [{ name, bases: [BaseEntry.decode(result)] }];
+    return { datasets: [{ name, bases: [BaseEntry.decode(result)] }] };
   }
 
   /** @param flushed - The GUID of a snapshot that this request has made whole. */
   async #open(address: BaseAddress, flushed?: string): Answer {
-    const { dataset, base, entry } = await this.#context.committer.readCommitted(async ({ datasets }) => {
-      const found = await existingBase(datasets, address);
-      return { ...found, entry: await entryOf(datasets, found.base) };
-    });
-    const { guid, state } = base;
-    if (state === "whole" || guid === flushed) return [{ name: dataset.name, bases: [entry] }];
+    const { dataset, base, entry, manifestVersion } = await this.#context.committer.readCommitted(
+      async ({ datasets, state }) => {
+        const found = await existingBase(datasets, address);
+        // Of the same moment as the record: a later manifest may follow its destruction.
+        return {
+          ...found,
+          manifestVersion: state.manifestVersion,
+          entry: await entryOf(datasets, found.base),
+        };
+      },
+    );
+    const { guid } = base;
+    if (base.state === "whole" || guid === flushed)
+      return { datasets: [{ name: dataset.name, bases: [entry] }], manifestVersion };
     const completing =
       this.#completing.get(guid) ?? this.#makeWhole(base).finally(() => this.#completing.delete(guid));
     this.#completing.set(guid, completing);
