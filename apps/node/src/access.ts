@@ -3,6 +3,7 @@
  */
 import type { LockList } from "@holdfast/lock-protocol";
 import type { Change, Entry, StatusReply, TuneRequest, FenceReply, FenceRequest } from "@holdfast/member";
+import type { Call } from "./calls/call.ts";
 
 /** Which items to read; see the scan command. */
 export interface AccessScan {
@@ -13,7 +14,7 @@ export interface AccessScan {
   readonly isReverse?: boolean;
 }
 
-/** Somebody's way to a volume. */
+/** Somebody's way to a volume. `get` and `pages` also read snapshots: "main@monday". */
 export interface Access {
   /** For people: how the volume is reached. */
   readonly via: "own membership" | "local member" | "volume at rest";
@@ -31,4 +32,9 @@ export interface Access {
   tune(change: TuneRequest): Promise<void>;
   fence(request: FenceRequest): Promise<FenceReply>;
   close(): Promise<void>;
+}
+
+/** The same with the calls that only commands make. */
+export interface CommandAccess extends Access {
+  call<Request, Reply>(call: Call<Request, Reply>, request: Request): Promise<Reply>;
 }

@@ -58,6 +58,10 @@ export {
   VolumeEndpointError,
   VolumeError,
   VolumeTooSmallError,
+  type DatasetSpace,
+  type SnapshotSpace,
+  type StoreSpace,
+  type VolumeSpace,
 } from "@holdfast/member";
 export { DeviceError, HoldfastError, type Logger, TransportError } from "@holdfast/environment";
 export type {

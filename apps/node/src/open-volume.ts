@@ -55,6 +55,7 @@ import {
   type TuneRequest,
   VOLUME_FORMAT_HASH,
   type VolumeChange,
+  type VolumeSpace,
   type VolumeTransaction,
   VolumeError,
   type EndpointOptions,
@@ -279,6 +280,11 @@ export class Volume implements AsyncDisposable {
   /** What this process knows of itself. */
   report(): MemberReport {
     return this.#member.report();
+  }
+
+  /** What each dataset, snapshot and object store holds; the parts add up to the volume. It reads samples of the data. */
+  space(options?: DatasetCallOptions): Promise<VolumeSpace> {
+    return this.#member.space(options);
   }
 
   /** What the server says of the volume. */

@@ -8,7 +8,6 @@ import { compareBytes } from "@holdfast/wire-format";
 import type { LockList } from "@holdfast/lock-protocol";
 import {
   type Change,
-  type Dataset,
   type Entry,
   type FenceReply,
   type FenceRequest,
@@ -17,7 +16,9 @@ import {
   type TuneRequest,
   type VolumeAtRest,
 } from "@holdfast/member";
-import type { Access, AccessScan } from "./access.ts";
+import type { CommandAccess, AccessScan } from "./access.ts";
+import { type Call, isReading } from "./calls/call.ts";
+import { openItems } from "./moment-names.ts";
 
 /** How to read, and how to go on. */
 export interface RestingAccessOptions {
@@ -25,25 +26,25 @@ export interface RestingAccessOptions {
   /** Closes the device that `volume` reads from. */
   readonly close: () => Promise<void>;
   /** Ordinary access to the same volume. */
-  readonly join: () => Promise<Access>;
+  readonly join: () => Promise<CommandAccess>;
 }
 
 /** Reads a volume at rest, as long as it is. */
-export class RestingAccess implements Access {
+export class RestingAccess implements CommandAccess {
   readonly #options: RestingAccessOptions;
-  #joined: Promise<Access> | undefined;
+  #joined: Promise<CommandAccess> | undefined;
 
   constructor(options: RestingAccessOptions) {
     this.#options = options;
   }
 
-  get via(): Access["via"] {
+  get via(): CommandAccess["via"] {
     return this.#joined === undefined ? "volume at rest" : "own membership";
   }
 
   get(dataset: string, key: Uint8Array | string): Promise<Uint8Array | undefined> {
     return this.#read(
-      async (volume) => (await volume.dataset(dataset)).get(key),
+      async (volume) => (await openItems(dataset, (name) => volume.dataset(name))).get(key),
       (access) => access.get(dataset, key),
     );
   }
@@ -53,7 +54,7 @@ export class RestingAccess implements Access {
     let missing = scan.limit ?? Infinity;
     try {
       if (this.#joined === undefined) {
-        const items: Dataset = await this.#options.volume.dataset(dataset);
+        const items = await openItems(dataset, (name) => this.#options.volume.dataset(name));
         for await (const page of items.pages(scan)) {
           last = copyOf(page.at(-1)?.key);
           missing -= page.length;
@@ -73,6 +74,14 @@ export class RestingAccess implements Access {
     return this.#read(
       (volume) => volume.datasets(),
       (access) => access.datasets(),
+    );
+  }
+
+  async call<Request, Reply>(call: Call<Request, Reply>, request: Request): Promise<Reply> {
+    if (!isReading(call)) return (await this.#join()).call(call, request);
+    return this.#read(
+      (volume) => call.run(volume, request),
+      (access) => access.call(call, request),
     );
   }
 
@@ -125,7 +134,7 @@ export class RestingAccess implements Access {
 
   async #read<T>(
     atRest: (volume: VolumeAtRest) => Promise<T>,
-    asMember: (access: Access) => Promise<T>,
+    asMember: (access: CommandAccess) => Promise<T>,
   ): Promise<T> {
     if (this.#joined === undefined) {
       try {
@@ -137,7 +146,7 @@ export class RestingAccess implements Access {
     return await asMember(await this.#join());
   }
 
-  #join(): Promise<Access> {
+  #join(): Promise<CommandAccess> {
     this.#joined ??= this.#options.join();
     return this.#joined;
   }
@@ -149,7 +158,7 @@ function copyOf(key: Uint8Array | undefined): Uint8Array | undefined {
 
 /** The rest of a scan whose last item was `last`. Bounds include their key, so that one is asked for again and left out. */
 async function* pagesBehind(
-  access: Access,
+  access: CommandAccess,
   dataset: string,
   scan: AccessScan,
   { last, missing }: { readonly last: Uint8Array; readonly missing: number },

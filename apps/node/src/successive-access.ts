@@ -4,9 +4,10 @@
 import { type Deferred, deferred, firstCause, HoldfastError } from "@holdfast/environment";
 import type { LockList } from "@holdfast/lock-protocol";
 import type { Change, Entry, FenceReply, FenceRequest, StatusReply, TuneRequest } from "@holdfast/member";
-import type { Access, AccessScan } from "./access.ts";
+import type { CommandAccess, AccessScan } from "./access.ts";
 import type { Volume } from "./open-volume.ts";
 import { VolumeAccess } from "./volume-access.ts";
+import type { Call } from "./calls/call.ts";
 
 /** Who asks is told why after so long, in milliseconds: well before a command gives up by itself and knows nothing. */
 const PATIENCE_MS = 5000;
@@ -25,10 +26,10 @@ export class ReopeningError extends HoldfastError<"ERR_HOLDFAST_REOPENING", Reco
 }
 
 /** Reaches a volume through the membership of the moment. */
-export class SuccessiveAccess implements Access {
+export class SuccessiveAccess implements CommandAccess {
   readonly via = "own membership" as const;
-  #access: Access | undefined;
-  #next: Deferred<Access> = deferred();
+  #access: CommandAccess | undefined;
+  #next: Deferred<CommandAccess> = deferred();
   #reason: Error = new Error("it has not begun");
 
   /** A membership has begun. */
@@ -72,6 +73,10 @@ export class SuccessiveAccess implements Access {
     return (await this.#now()).destroyDataset(name);
   }
 
+  async call<Request, Reply>(call: Call<Request, Reply>, request: Request): Promise<Reply> {
+    return (await this.#now()).call(call, request);
+  }
+
   async status(): Promise<StatusReply> {
     return (await this.#now()).status();
   }
@@ -92,7 +97,7 @@ export class SuccessiveAccess implements Access {
     await this.#access?.close();
   }
 
-  #now(): Promise<Access> {
+  #now(): Promise<CommandAccess> {
     if (this.#access !== undefined) return Promise.resolve(this.#access);
     const { promise } = this.#next;
     return new Promise((resolve, reject) => {

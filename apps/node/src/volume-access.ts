@@ -8,11 +8,13 @@ import type {
   FenceReply,
   FenceRequest,
 } from "@holdfast/member";
-import type { Access, AccessScan } from "./access.ts";
+import type { CommandAccess, AccessScan } from "./access.ts";
 import type { Volume } from "./open-volume.ts";
+import type { Call } from "./calls/call.ts";
+import { openItems } from "./moment-names.ts";
 
 /** Access to a volume that this process is a member of. */
-export class VolumeAccess implements Access {
+export class VolumeAccess implements CommandAccess {
   readonly via = "own membership" as const;
   readonly #volume: Volume;
   readonly #datasets: Map<string, Promise<Dataset>> = new Map();
@@ -22,15 +24,19 @@ export class VolumeAccess implements Access {
   }
 
   async get(dataset: string, key: Uint8Array | string): Promise<Uint8Array | undefined> {
-    return (await this.#open(dataset)).get(key);
+    return (await openItems(dataset, (name) => this.#open(name))).get(key);
   }
 
   async batch(dataset: string, changes: readonly Change[]): Promise<void> {
+    if (dataset.includes("@"))
+      throw new RangeError(
+        `"${dataset}" names a snapshot, which cannot be written: clone it, or roll back to it`,
+      );
     return (await this.#open(dataset)).batch(changes);
   }
 
   async *pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void> {
-    yield* (await this.#open(dataset)).pages(scan);
+    yield* (await openItems(dataset, (name) => this.#open(name))).pages(scan);
   }
 
   datasets(): Promise<readonly string[]> {
@@ -47,6 +53,10 @@ export class VolumeAccess implements Access {
 
   destroyDataset(name: string): Promise<void> {
     return this.#volume.destroyDataset(name);
+  }
+
+  call<Request, Reply>(call: Call<Request, Reply>, request: Request): Promise<Reply> {
+    return call.run(this.#volume, request);
   }
 
   status(): Promise<StatusReply> {

@@ -1,6 +1,6 @@
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { expect, test } from "vitest";
-import type { Access } from "../src/access.ts";
+import type { CommandAccess } from "../src/access.ts";
 import { AdminClient } from "../src/admin/admin-client.ts";
 import { startAdminServer } from "../src/admin/admin-server.ts";
 import { useWorkplace } from "./holdfast-process.ts";
@@ -10,7 +10,7 @@ const place = useWorkplace();
 test("a running member lists more names than fit one message", async () => {
   const names = Array.from({ length: 5000 }, (_, index) => String(index).padStart(255, "0"));
   // Only this call is asked for, and creating so many datasets takes seconds.
-  const access = { datasets: async (): Promise<readonly string[]> => names } as Access;
+  const access = { datasets: async (): Promise<readonly string[]> => names } as CommandAccess;
   const common = {
     address: `unix:${place.path("admin.sock")}`,
     identity: { fsid: 1n, key: new Uint8Array(32) },

@@ -4,7 +4,15 @@ export * from "./endpoint/endpoint-options.ts";
 export { loadEndpoint } from "./endpoint/load-endpoint.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";
 export { TermsExhaustedError } from "@holdfast/quorum";
-export { type DatasetTreeEntry, datasetTreeEntry, type VolumeStatfs } from "@holdfast/volume";
+export {
+  type DatasetTreeEntry,
+  datasetTreeEntry,
+  type VolumeStatfs,
+  type DatasetSpace,
+  type SnapshotSpace,
+  type StoreSpace,
+  VolumeSpace,
+} from "@holdfast/volume";
 export { CloseTimeoutError } from "./leaving.ts";
 export * from "./member.ts";
 export * from "./resting/volume-at-rest.ts";

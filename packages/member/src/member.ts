@@ -75,6 +75,7 @@ import {
   checkTiming,
   DEFAULT_MEMBER_TIMING,
   type MemberTiming,
+  type VolumeSpace,
 } from "@holdfast/volume";
 import type { MergeRunner } from "./client/compaction-worker.ts";
 import { leaveInOrder, type LeavingStep } from "./leaving.ts";
@@ -84,6 +85,7 @@ import type { Receiving } from "./receiving/receiving.ts";
 import type { ReceiveLimits } from "./receiving/types.ts";
 import { withDatasetNames } from "./served-names.ts";
 import type { CompactorLimits } from "@holdfast/server";
+import { SpaceReader } from "./client/space-reader.ts";
 
 /**
  * The most attempts to open. An opening starts again if it was disconnected until the server forgot or evicted it. Each attempt may
@@ -181,10 +183,15 @@ export class Member {
   readonly receiving: Receiving;
   readonly #parts: MemberParts;
   readonly #catalog: Catalog;
+  readonly #space: SpaceReader;
   #closing: Promise<void> | undefined;
 
   private constructor(parts: MemberParts, store: ItemStore) {
     this.#parts = parts;
+    this.#space = new SpaceReader({
+      request: (command, body) =>
+        parts.directory.withTree(() => parts.link.request(command, body), undefined),
+    });
     this.rid = parts.rid;
     this.fsid = parts.superBlock.fsid;
     this.label = parts.superBlock.label;
@@ -342,6 +349,11 @@ export class Member {
       isConnected: link.isConnected,
       isServing: reign?.isServing ?? false,
     };
+  }
+
+  /** What each dataset, snapshot and object store holds; the parts add up to the volume. It reads samples of the data. */
+  space(options?: DatasetCallOptions): Promise<VolumeSpace> {
+    return this.#space.read(options);
   }
 
   /** Asks the server for the volume's status; waits until there is a server. @throws {@link CancelledError} when `signal` aborts. */

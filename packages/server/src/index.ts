@@ -1,3 +1,4 @@
+export { accountFor } from "./accounting/account.ts";
 export { DatasetService } from "./datasets/dataset-service.ts";
 export * from "./commits/committer.ts";
 export * from "./commits/volume-trees.ts";

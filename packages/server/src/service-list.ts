@@ -1,3 +1,4 @@
+import { AccountService } from "./accounting/account-service.ts";
 import { RangeLockService } from "./locks/range-lock-service.ts";
 import { ClaimService } from "./claims/claim-service.ts";
 import { CatalogService } from "./datasets/catalog-service.ts";
@@ -18,6 +19,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   RangeLockService,
   NamedLockService,
   SpaceService,
+  AccountService,
   CatalogService,
   DatasetService,
   SweepService,

@@ -80,6 +80,8 @@ export async function volumeStatusOf(
     freeBlocks: BigInt(trees.free.freeBlocks),
     reservedBlocks: BigInt(Math.min(trees.free.freeBlocks, sizesFor(layout.dataCount).kept.data)),
     itemBlocks: BigInt(used.items),
+    snapshotBlocks: BigInt(view.groups.blocks),
+    stagedBlocks: BigInt(view.stagedBlocks),
     objectBlocks: BigInt(used.objects),
     journalBlocks: BigInt(used.journals),
     grantedBlocks: BigInt(used.granted),

@@ -49,6 +49,7 @@ import { TicketMark } from "./renewal-ticket.ts";
 import { SNAPSHOT_MESSAGE_FORMATS } from "./snapshot-messages.ts";
 import { SuperBlock } from "./super-block.ts";
 import { VolumeState } from "./volume-state.ts";
+import { SpacePart, SpaceRequest, VolumeSpace } from "./volume-space.ts";
 
 /** The formats stored on a volume. A change here needs a new format version and an upgrade from the previous one. */
 export const VOLUME_FORMATS: readonly Format[] = [
@@ -114,6 +115,9 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ServerLeaves,
   TuneOperation,
   StatusReply,
+  SpaceRequest,
+  SpacePart,
+  VolumeSpace,
 ];
 
 /** Hash of {@link VOLUME_FORMATS}, stored in the super block of each volume of the present format version. */

@@ -32,6 +32,7 @@ export * from "./sizes.ts";
 export * from "./spares.ts";
 export * from "./super-block.ts";
 export * from "./timing.ts";
+export * from "./volume-space.ts";
 export * from "./volume-state.ts";
 export * from "./respond.ts";
 export * from "./snapshot-messages.ts";

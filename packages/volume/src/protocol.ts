@@ -37,6 +37,7 @@ export const Command = {
   lockUnlessServed: 20,
   dropSegments: 35,
   confirmReign: 36,
+  space: 110,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */
@@ -404,6 +405,10 @@ export interface StatusReply {
   readonly reservedBlocks: bigint;
   /** Segments: items, their older versions, and what was deleted and not dropped yet. */
   readonly itemBlocks: bigint;
+  /** The part of `itemBlocks` that merges have set aside for snapshots. */
+  readonly snapshotBlocks: bigint;
+  /** The part of `itemBlocks` that belongs to unfinished receives, rollbacks and clones. */
+  readonly stagedBlocks: bigint;
   /** Objects, including unfinished ones and deleted ones that are still open. */
   readonly objectBlocks: bigint;
   readonly journalBlocks: bigint;
@@ -441,6 +446,8 @@ export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   freeBlocks: uint64,
   reservedBlocks: uint64,
   itemBlocks: uint64,
+  snapshotBlocks: uint64,
+  stagedBlocks: uint64,
   objectBlocks: uint64,
   journalBlocks: uint64,
   grantedBlocks: uint64,

@@ -10,8 +10,9 @@ import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { DEFAULT_MEMBER_TIMING, makeVolume, type MemberTiming, openVolume } from "holdfast";
+import { makeVolume, openVolume } from "holdfast";
 import type { CrowdAnswer, CrowdOrder } from "./crowd-process.ts";
+import { slowerTiming } from "./slower-timing.ts";
 
 const PROGRAM = fileURLToPath(new URL("crowd-process.js", import.meta.url));
 
@@ -26,7 +27,7 @@ const { values } = parseArgs({
   },
 });
 const [memberCount, lockCount] = [numberOf("members", 1022), numberOf("locks", 255)];
-const timing = timingOf(numberOf("slower", 10));
+const timing = slowerTiming(numberOf("slower", 10));
 const directory = await mkdtemp(join(tmpdir(), "holdfast-crowd-"));
 const url = join(directory, "volume.hf");
 const children: ChildProcess[] = [];
@@ -84,24 +85,6 @@ function ask(child: ChildProcess, order: CrowdOrder): Promise<CrowdAnswer> {
     child.once("exit", () => reject(new Error(`a process ended while it was to ${order.kind}`)));
     child.send(order);
   });
-}
-
-function timingOf(factor: number): MemberTiming {
-  const { session, quorum, leaseMs, recoveryMs, memberTimeoutMs } = DEFAULT_MEMBER_TIMING;
-  return {
-    ...DEFAULT_MEMBER_TIMING,
-    session: {
-      ...session,
-      heartbeatMs: factor * session.heartbeatMs,
-      peerTimeoutMs: factor * session.peerTimeoutMs,
-      greetingTimeoutMs: factor * session.greetingTimeoutMs,
-      reconnectMaxMs: factor * session.reconnectMaxMs,
-    },
-    quorum: { ...quorum, electionTimeoutMs: factor * quorum.electionTimeoutMs },
-    leaseMs: factor * leaseMs,
-    recoveryMs: factor * recoveryMs,
-    memberTimeoutMs: factor * memberTimeoutMs,
-  };
 }
 
 function numberOf(name: keyof typeof values, max: number): number {

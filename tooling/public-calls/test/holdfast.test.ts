@@ -87,6 +87,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
   "Volume.batch": { call: volume.batch.bind(volume), arguments: [argument("changes", [], "array"), signal] },
   "Volume.datasets": { call: volume.datasets.bind(volume), arguments: [signal] },
   "Volume.status": { call: volume.status.bind(volume), arguments: [signal] },
+  "Volume.space": { call: volume.space.bind(volume), arguments: [options] },
   "Volume.fence": {
     call: volume.fence.bind(volume),
     arguments: [argument("rid", 1n, "bigint"), argument("options", { operator: "test" }, "object")],

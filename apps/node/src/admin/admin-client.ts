@@ -38,11 +38,10 @@ import {
   startClientSession,
 } from "@holdfast/net-reliable";
 import { nodePorts } from "@holdfast/platform-node";
-import type { Access, AccessScan } from "../access.ts";
+import type { CommandAccess, AccessScan } from "../access.ts";
 import { checkItem } from "../check-item.ts";
 import {
   ADMIN_FAILED,
-  ADMIN_FORMAT_HASH,
   ADMIN_NAME_LENGTH_MAX,
   ADMIN_NAMES_MAX,
   ADMIN_SESSION_TIMING,
@@ -57,6 +56,8 @@ import {
   AdminValue,
 } from "./admin-protocol.ts";
 import { LongRequests } from "./long-messages.ts";
+import type { Call } from "../calls/call.ts";
+import { ADMIN_FORMAT_HASH } from "../calls/call-list.ts";
 
 /** An error that the member answered with, as it said it. */
 export class RemoteError extends HoldfastError<string, Record<string, never>> {
@@ -105,7 +106,7 @@ export interface AdminClientOptions {
 }
 
 /** Reads and writes through a local member. */
-export class AdminClient implements Access {
+export class AdminClient implements CommandAccess {
   readonly via = "local member" as const;
   readonly #session: ClientSession;
   readonly #requests: LongRequests;
@@ -223,6 +224,10 @@ export class AdminClient implements Access {
   async destroyDataset(name: string): Promise<void> {
     checkText("name", name);
     await this.#ask(AdminCommand.destroyDataset, utf8.encode(name));
+  }
+
+  async call<Request, Reply>(call: Call<Request, Reply>, request: Request): Promise<Reply> {
+    return call.reply.decode(await this.#ask(call.command, call.request.encode(request)));
   }
 
   async status(): Promise<StatusReply> {

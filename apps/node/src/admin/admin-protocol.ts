@@ -13,7 +13,7 @@ import {
   array,
   binary,
   bool,
-  formatHash,
+  type Format,
   type MessageCodec,
   message,
   optional,
@@ -27,7 +27,7 @@ import {
  */
 export const ADMIN_SESSION_TIMING: SessionTiming = { ...DEFAULT_SESSION_TIMING, peerTimeoutMs: 10_000 };
 
-/** Numbers of the requests. */
+/** Numbers of the requests. Those from 30 to 99 are in `calls/`. */
 export const AdminCommand = {
   get: 1,
   batch: 2,
@@ -51,8 +51,8 @@ export const ADMIN_PAGE_BYTES: number = 512 * 1024;
 /** Changes and items in one message. */
 export const ADMIN_ITEMS_MAX = 8192;
 
-/** Longest name of a dataset that travels, in characters: longer than any that there can be. */
-export const ADMIN_NAME_LENGTH_MAX = 256;
+/** Longest name of a dataset or a snapshot that travels, in characters: longer than any that there can be. */
+export const ADMIN_NAME_LENGTH_MAX = 2048;
 
 /** Names in one message. A full one is followed by a request with its last name. */
 export const ADMIN_NAMES_MAX = 2048;
@@ -187,8 +187,8 @@ export const AdminRename: MessageCodec<AdminRename> = message("AdminRename", {
   newName: string(ADMIN_PAGE_BYTES),
 });
 
-/** Hash over everything that a command and a member say to each other. */
-export const ADMIN_FORMAT_HASH: bigint = formatHash([
+/** The formats of these requests and their answers. */
+export const ADMIN_FORMATS: readonly Format[] = [
   ...MESSAGE_FORMATS,
   AdminFailure,
   AdminGet,
@@ -198,4 +198,4 @@ export const ADMIN_FORMAT_HASH: bigint = formatHash([
   AdminPage,
   AdminNames,
   AdminRename,
-]);
+];

@@ -11,10 +11,9 @@ import {
   startServerSessions,
 } from "@holdfast/net-reliable";
 import { nodePorts } from "@holdfast/platform-node";
-import type { Access } from "../access.ts";
+import type { CommandAccess } from "../access.ts";
 import {
   ADMIN_FAILED,
-  ADMIN_FORMAT_HASH,
   ADMIN_ITEMS_MAX,
   ADMIN_NAMES_MAX,
   ADMIN_PAGE_BYTES,
@@ -30,10 +29,11 @@ import {
   AdminValue,
 } from "./admin-protocol.ts";
 import { LongMessages } from "./long-messages.ts";
+import { ADMIN_FORMAT_HASH, CALLS } from "../calls/call-list.ts";
 
 /** What an admin server needs. */
 export interface AdminServerOptions {
-  readonly access: Access;
+  readonly access: CommandAccess;
   readonly identity: Pick<SessionIdentity, "fsid" | "key">;
   /** Unix socket to listen on. */
   readonly address: string;
@@ -79,7 +79,9 @@ export function startAdminServer({
   );
 }
 
-async function answer(access: Access, command: number, body: Uint8Array): Promise<Uint8Array> {
+async function answer(access: CommandAccess, command: number, body: Uint8Array): Promise<Uint8Array> {
+  const call = CALLS.find((other) => other.command === command);
+  if (call !== undefined) return call.reply.encode(await access.call(call, call.request.decode(body)));
   switch (command) {
     case AdminCommand.get: {
       const { dataset, key } = AdminGet.decode(body);
@@ -126,7 +128,7 @@ async function answer(access: Access, command: number, body: Uint8Array): Promis
 }
 
 /** Gathers entries until the message is full. */
-async function page(access: Access, scan: AdminScan): Promise<AdminPage> {
+async function page(access: CommandAccess, scan: AdminScan): Promise<AdminPage> {
   const { dataset, from, to, prefix, after, limit, isReverse } = scan;
   const bound = after === undefined ? {} : isReverse ? { to: after } : { from: after };
   const entries: Entry[] = [];

@@ -61,14 +61,15 @@ function refuseValues(command: Command): void {
     if (argument.name() === "url" && typeof value === "string" && value.startsWith("memory:"))
       throw new UsageError(`${value} would end with this command: memory is for programs, give a path`);
     if (!BYTES.has(argument.name())) refuseRawBytes(`the ${argument.name()}`, value);
-    if (argument.name() === "store" && value === "")
-      throw new UsageError("the store is an empty word; is a variable not set?");
+    if (["store", "dataset"].includes(argument.name()) && value === "")
+      throw new UsageError(`the ${argument.name()} is an empty word; is a variable not set?`);
     if (PLACES.has(argument.name()) && value === "")
       throw new UsageError(`the ${argument.name()} is an empty word: give a path; is a variable not set?`);
   }
   for (const option of command.options) {
     const value: unknown = command.getOptionValue(option.attributeName());
-    if (!BYTES.has(`--${option.name()}`)) refuseRawBytes(`--${option.name()}`, value);
+    const isBytes = BYTES.has(`--${option.name()}`) || option.flags.endsWith("<key>");
+    if (!isBytes) refuseRawBytes(`--${option.name()}`, value);
     if (value === "" && !MAY_BE_EMPTY.has(option.name()))
       throw new UsageError(`--${option.name()} is empty: leave it away, or give it a value`);
   }

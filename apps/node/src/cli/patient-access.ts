@@ -5,24 +5,28 @@
  */
 import type { LockList } from "@holdfast/lock-protocol";
 import type { Change, Entry, StatusReply, TuneRequest, FenceReply, FenceRequest } from "@holdfast/member";
-import { unlessAborted } from "@holdfast/environment";
-import type { Access, AccessScan } from "../access.ts";
+import { sleep, unlessAborted } from "@holdfast/environment";
+import { nodeClock } from "@holdfast/platform-node";
+import type { CommandAccess, AccessScan } from "../access.ts";
 import { UnavailableError } from "./exit-codes.ts";
+import type { Call } from "../calls/call.ts";
+
+const PROBE_EVERY_MS = 1000;
 
 /** Adds limits to another access. */
-export class PatientAccess implements Access {
-  readonly #inner: Access;
+export class PatientAccess implements CommandAccess {
+  readonly #inner: CommandAccess;
   readonly #waitMs: number;
   readonly #signal: AbortSignal;
 
   /** @param signal - Its reason is thrown. */
-  constructor(inner: Access, waitMs: number, signal: AbortSignal) {
+  constructor(inner: CommandAccess, waitMs: number, signal: AbortSignal) {
     this.#inner = inner;
     this.#waitMs = waitMs;
     this.#signal = signal;
   }
 
-  get via(): Access["via"] {
+  get via(): CommandAccess["via"] {
     return this.#inner.via;
   }
 
@@ -65,6 +69,11 @@ export class PatientAccess implements Access {
     return this.#wait(this.#inner.destroyDataset(name), this.#signal);
   }
 
+  call<Request, Reply>(call: Call<Request, Reply>, request: Request): Promise<Reply> {
+    const work = (): Promise<Reply> => this.#inner.call(call, request);
+    return call.isLong === true ? this.whileServed(work) : this.#wait(work(), this.#signal);
+  }
+
   status(): Promise<StatusReply> {
     return this.#wait(this.#inner.status(), this.#signal);
   }
@@ -79,6 +88,26 @@ export class PatientAccess implements Access {
 
   tune(change: TuneRequest): Promise<void> {
     return this.#wait(this.#inner.tune(change), this.#signal);
+  }
+
+  /** Waits for work that may take any time, as long as a server answers beside it. Its signal aborts when the wait ends. */
+  async whileServed<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const over = new AbortController();
+    const watch = async (): Promise<never> => {
+      for (;;) {
+        await sleep(nodeClock, PROBE_EVERY_MS, over.signal);
+        await this.status();
+      }
+    };
+    try {
+      return await unlessAborted(
+        Promise.race([work(over.signal), watch()]),
+        this.#signal,
+        () => this.#signal.reason,
+      );
+    } finally {
+      over.abort();
+    }
   }
 
   /** Leaves in order, even when a signal asked to end. */

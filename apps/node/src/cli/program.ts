@@ -4,16 +4,18 @@
 import { RELEASE } from "@holdfast/environment";
 import { Command, CommanderError, Option } from "commander";
 import { DEFAULT_LISTEN_ADDRESS } from "../listen-address.ts";
-import type { DatasetCommand } from "./commands/dataset.ts";
+import { momentText, parseMoment } from "../moment-names.ts";
+import { addDatasetCommands } from "./commands/dataset-options.ts";
 import type { ItemsTarget } from "./commands/items.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
 import { addObjectCommands } from "./commands/object-options.ts";
 import { addReplicateCommands } from "./commands/replicate-options.ts";
+import { addSnapshotCommands } from "./commands/snapshot-options.ts";
+import { common, type CommonOptions, reachOf, SECONDS, URL_TEXT, withKeyEncoding } from "./common-options.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
-import { KEY_ENCODINGS, type KeyEncoding, parseKey } from "./key-encoding.ts";
+import { type KeyEncoding, parseKey } from "./key-encoding.ts";
 import { refuseMistakes } from "./mistakes.ts";
 import { printError } from "./output.ts";
-import type { ReachOptions } from "./reach.ts";
 import type { KeyRule } from "./record-format.ts";
 import { parseCacheSize, parseCount, parseIdentity, parseSize } from "./size.ts";
 import { bytesOf, typedWords } from "./typed-words.ts";
@@ -42,8 +44,6 @@ export async function runCommandLine(argv: readonly string[]): Promise<number> {
   }
 }
 
-const URL_TEXT = "path of a file or block device, or nbd://HOST/EXPORT";
-
 const AFTER_HELP = `
 First steps:
   holdfast mkfs ./volume.hf --size 1G
@@ -52,12 +52,10 @@ First steps:
   holdfast scan ./volume.hf
 
 Data goes to standard output, everything else to standard error. Exit codes: 0 done, 1 failure, 2 mistake in the call,
-3 no such key, dataset, object or member, 4 no server in time, 5 evicted, 130 SIGINT, 143 SIGTERM.`;
+3 no such key, dataset, snapshot, object or member, 4 no server in time, 5 evicted, 130 SIGINT, 143 SIGTERM.`;
 
 // Loaded on demand: help and mistakes need none of them.
 const volumeCommands = (): Promise<typeof import("./commands/volume.ts")> => import("./commands/volume.ts");
-const datasetCommands = (): Promise<typeof import("./commands/dataset.ts")> =>
-  import("./commands/dataset.ts");
 const itemCommands = (): Promise<typeof import("./commands/items.ts")> => import("./commands/items.ts");
 const importCommands = (): Promise<typeof import("./commands/import.ts")> => import("./commands/import.ts");
 const tuneCommands = (): Promise<typeof import("./commands/tune.ts")> => import("./commands/tune.ts");
@@ -65,14 +63,9 @@ const renewCommands = (): Promise<typeof import("./commands/renew.ts")> => impor
 const memberCommands = (): Promise<typeof import("./commands/run.ts")> => import("./commands/run.ts");
 const fenceCommands = (): Promise<typeof import("./commands/fence.ts")> => import("./commands/fence.ts");
 
-interface CommonOptions {
-  readonly json?: boolean;
-  readonly wait: string;
-  readonly listen: string;
-}
-
 interface ItemOptions extends CommonOptions {
   readonly dataset: string;
+  readonly at?: string;
 }
 
 interface KeyOptions extends ItemOptions {
@@ -81,8 +74,6 @@ interface KeyOptions extends ItemOptions {
 
 /** Changes in one transaction. */
 const KEYS_MAX = 8192;
-
-const SECONDS = { least: 1, most: 86_400 };
 
 function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   const program = new Command("holdfast")
@@ -95,6 +86,8 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
     // Mistakes are told by whoever catches the error.
     .configureOutput({ outputError: () => {}, ...(isJson ? { writeErr: () => {} } : {}) });
   addVolumeCommands(program);
+  addDatasetCommands(program);
+  addSnapshotCommands(program);
   addUpkeepCommands(program);
   addItemCommands(program);
   addBulkCommands(program);
@@ -195,38 +188,11 @@ function addVolumeCommands(program: Command): void {
         });
       },
     );
-  common(program.command("status").description("show the volume, its server and its members")).action(
-    async (url: string, options: CommonOptions) =>
-      (await volumeCommands()).runStatus(url, options.json ?? false, reachOf(options)),
-  );
-  addDatasetCommands(program.command("dataset").description("create, list, rename and destroy datasets"));
-}
-
-function addDatasetCommands(dataset: Command): void {
-  common(dataset.command("create").description("create a dataset"), "<name>").action(
-    async (url: string, name: string, options: CommonOptions) =>
-      (await datasetCommands()).runDatasetCreate(datasetCommandOf(url, options), name),
-  );
-  common(dataset.command("list").description("list datasets")).action(
-    async (url: string, options: CommonOptions) =>
-      (await datasetCommands()).runDatasetList(datasetCommandOf(url, options)),
-  );
-  common(dataset.command("rename").description("give a dataset another name"), "<name>", "<new-name>").action(
-    async (url: string, name: string, newName: string, options: CommonOptions) =>
-      (await datasetCommands()).runDatasetRename(datasetCommandOf(url, options), { name, newName }),
-  );
-  common(dataset.command("destroy").description("delete a dataset with all its items"), "<name>")
-    .option("--yes", "confirm it: the items cannot be brought back")
-    .action(async (url: string, name: string, options: CommonOptions & { yes?: boolean }) =>
-      (await datasetCommands()).runDatasetDestroy(datasetCommandOf(url, options), {
-        name,
-        isConfirmed: options.yes ?? false,
-      }),
+  common(program.command("status").description("show the volume, its server and its members"))
+    .option("--space", "also what each dataset and snapshot holds, as df shows it")
+    .action(async (url: string, options: CommonOptions & { space?: boolean }) =>
+      (await volumeCommands()).runStatus({ url, showsSpace: options.space ?? false }, reachOf(options)),
     );
-}
-
-function datasetCommandOf(url: string, options: CommonOptions): DatasetCommand {
-  return { url, isJson: options.json ?? false, reach: reachOf(options) };
 }
 
 function addUpkeepCommands(program: Command): void {
@@ -309,7 +275,7 @@ function addItemCommands(program: Command): void {
     const item = { key: parseKey(key, options.keyEncoding), value };
     return (await itemCommands()).runPut(target(url, options), item, reachOf(options));
   });
-  onKeys(program.command("get").description("print the value of a key"), "<key>").action(
+  onKeys(atSnapshot(program.command("get").description("print the value of a key")), "<key>").action(
     async (url: string, key: string, options: KeyOptions) =>
       (await itemCommands()).runGet(
         target(url, options),
@@ -327,7 +293,7 @@ function addItemCommands(program: Command): void {
 }
 
 function addBulkCommands(program: Command): void {
-  onKeys(program.command("scan").description("print items in key order"))
+  onKeys(atSnapshot(program.command("scan").description("print items in key order")))
     .option("--from <key>", "first key, included")
     .option("--to <key>", "last key, included")
     .option("--prefix <text>", "only keys that begin with it")
@@ -404,22 +370,14 @@ function addBulkCommands(program: Command): void {
       },
     );
   onItems(
-    program.command("export").description('write a dataset as JSON lines; "-" writes standard output'),
+    atSnapshot(
+      program.command("export").description('write a dataset as JSON lines; "-" writes standard output'),
+    ),
     "<file>",
   ).action(async (url: string, path: string, options: ItemOptions) =>
     (await itemCommands()).runExport(target(url, options), path, reachOf(options)),
   );
 }
-
-/** What the arguments behind the volume are. */
-const ARGUMENTS: Readonly<Record<string, string>> = {
-  "<key>": "1 to 1024 bytes",
-  "<keys...>": "each 1 to 1024 bytes; they need not exist",
-  "<value>": "at most 1 MiB",
-  "<file>": "path",
-  "<name>": "1 to 255 letters, digits, dots, dashes and underscores",
-  "<new-name>": "a name that no dataset has",
-};
 
 /** What every command on items takes. */
 function onItems(command: Command, ...args: readonly string[]): Command {
@@ -428,21 +386,12 @@ function onItems(command: Command, ...args: readonly string[]): Command {
 
 /** What every command takes that is given keys. */
 function onKeys(command: Command, ...args: readonly string[]): Command {
-  return onItems(command, ...args).addOption(
-    new Option("--key-encoding <encoding>", "how keys are written; utf8 takes them as they were typed")
-      .choices(KEY_ENCODINGS)
-      .default("utf8"),
-  );
+  return withKeyEncoding(onItems(command, ...args));
 }
 
-/** What every command on an open volume takes. */
-function common(command: Command, ...args: readonly string[]): Command {
-  command.argument("<url>", URL_TEXT);
-  for (const argument of args) command.argument(argument, ARGUMENTS[argument]);
-  return command
-    .option("--wait <seconds>", "give up any single wait for a server after so long", "15")
-    .option("--listen <address>", "where to listen if this command has to serve", DEFAULT_LISTEN_ADDRESS)
-    .option("--json", "print JSON");
+/** What every command takes that only reads items. */
+function atSnapshot(command: Command): Command {
+  return command.option("--at <snapshot>", "read this snapshot; the same as --dataset DATASET@SNAPSHOT");
 }
 
 function keyRule({ key, number }: { readonly key?: string; readonly number?: string }): KeyRule {
@@ -452,10 +401,7 @@ function keyRule({ key, number }: { readonly key?: string; readonly number?: str
   return number === undefined ? { type: "exported" } : { type: "number", prefix: bytesOf(number) };
 }
 
-function target(url: string, { dataset, json = false }: ItemOptions): ItemsTarget {
-  return { url, dataset, isJson: json };
-}
-
-function reachOf({ wait, listen, json = false }: CommonOptions): ReachOptions {
-  return { waitMs: 1000 * parseCount("--wait", wait, SECONDS), listen, isJson: json };
+function target(url: string, { dataset, at, json = false }: ItemOptions): ItemsTarget {
+  const source = at === undefined ? dataset : `${dataset}@${at}`;
+  return { url, dataset: /[@#]/.test(source) ? momentText(parseMoment(source)) : source, isJson: json };
 }

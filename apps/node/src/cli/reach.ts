@@ -6,7 +6,7 @@ import { deferred, DeviceError, onAbort, signalWithin, SILENT_LOGGER } from "@ho
 import { openBlockDevice } from "@holdfast/block-device";
 import { type SuperBlock, VolumeAtRest } from "@holdfast/member";
 import { nodePorts } from "@holdfast/platform-node";
-import type { Access } from "../access.ts";
+import type { CommandAccess } from "../access.ts";
 import { adminIdentity } from "../admin/admin-identity.ts";
 import { AdminClient } from "../admin/admin-client.ts";
 import { isAbandoned, removeSocket, socketAddresses } from "../admin/admin-socket.ts";
@@ -56,7 +56,7 @@ const FINISHING_MS = 5000;
 export function withAccess<T>(
   url: string,
   options: ReachOptions,
-  use: (access: Access, signal: AbortSignal, superBlock: SuperBlock) => Promise<T>,
+  use: (access: CommandAccess, signal: AbortSignal, superBlock: SuperBlock) => Promise<T>,
   purpose: Purpose = "any",
 ): Promise<T> {
   return withEnding(async (ending) => {
@@ -89,7 +89,7 @@ export async function unlessStuck<T>(work: Promise<T>, ending: AbortSignal): Pro
 
 /** What went wrong first is what the user is told as the error. */
 export async function useAndLeave<T>(
-  access: Pick<Access, "close">,
+  access: Pick<CommandAccess, "close">,
   isJson: boolean,
   use: () => Promise<T>,
 ): Promise<T> {
@@ -110,7 +110,7 @@ export async function useAndLeave<T>(
 export function withReadAccess<T>(
   url: string,
   options: ReachOptions,
-  use: (access: Access, signal: AbortSignal, superBlock: SuperBlock) => Promise<T>,
+  use: (access: CommandAccess, signal: AbortSignal, superBlock: SuperBlock) => Promise<T>,
 ): Promise<T> {
   return withAccess(url, options, use, "reading");
 }
@@ -120,11 +120,12 @@ async function reach(
   found: LocalSuper,
   options: ReachOptions & { readonly purpose: Purpose },
   ending: AbortSignal,
-): Promise<Access> {
+): Promise<CommandAccess> {
   const local =
     options.campaignVotes === undefined ? await reachLocalMember(url, found, options, ending) : undefined;
   if (local !== undefined) return local;
-  const join = async (): Promise<Access> => new VolumeAccess(await joinVolume(url, found, options, ending));
+  const join = async (): Promise<CommandAccess> =>
+    new VolumeAccess(await joinVolume(url, found, options, ending));
   const resting = options.purpose === "reading" ? await openAtRest(url, found, join) : undefined;
   return resting ?? (await join());
 }
@@ -135,7 +136,7 @@ async function reachLocalMember(
   { superBlock, device }: LocalSuper,
   { waitMs }: ReachOptions,
   ending: AbortSignal,
-): Promise<Access | undefined> {
+): Promise<CommandAccess | undefined> {
   const addresses = await socketAddresses({ url, device });
   const identity = adminIdentity(superBlock, device);
   const silent = new Set<string>();
@@ -159,8 +160,8 @@ async function reachLocalMember(
 async function openAtRest(
   url: string,
   { superBlock, device: identity }: LocalSuper,
-  join: () => Promise<Access>,
-): Promise<Access | undefined> {
+  join: () => Promise<CommandAccess>,
+): Promise<CommandAccess | undefined> {
   const device = await openBlockDevice(url, { isReadOnly: true });
   let volume: VolumeAtRest | undefined;
   try {

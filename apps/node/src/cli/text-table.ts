@@ -6,7 +6,7 @@
 export function tableLines(rows: readonly (readonly string[])[]): readonly string[] {
   const shown = rows.map((row) => row.map(visible));
   const widths = (shown[0] ?? []).map((_, column) =>
-    Math.max(...shown.map((row) => row[column]?.length ?? 0)),
+    shown.reduce((width, row) => Math.max(width, row[column]?.length ?? 0), 0),
   );
   return shown.map((row) =>
     row
@@ -27,4 +27,9 @@ export function visible(text: string): string {
 /** The same for text of several lines. */
 export function visibleLines(text: string): string {
   return text.split(/\r?\n/).map(visible).join("\n");
+}
+
+/** A time in UTC, to the second; "-" for 0, which stands for an unknown one. */
+export function timeText(timeMs: number): string {
+  return timeMs === 0 ? "-" : new Date(timeMs).toISOString().replace(/\.\d+/, "");
 }

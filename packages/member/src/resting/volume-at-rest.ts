@@ -28,9 +28,10 @@ import {
   sizesFor,
   newerFormatError,
   type SuperBlock,
+  type VolumeSpace,
   VolumeState,
 } from "@holdfast/volume";
-import { volumeStatusOf, VolumeTrees } from "@holdfast/server";
+import { accountFor, volumeStatusOf, VolumeTrees } from "@holdfast/server";
 import { directoryAtRest } from "./directory-at-rest.ts";
 import { pastAtRest } from "./past-at-rest.ts";
 import { StoreAtRest } from "./store-at-rest.ts";
@@ -106,10 +107,37 @@ export class VolumeAtRest {
 
   /** Reads the volume's status. `server` is 0, because there is none. */
   async status(): Promise<StatusReply> {
+    const trees = this.#trees();
+    const { term, terms } = this.#record;
+    const place = { term, terms, layout: this.#layout, region: this.#region, problemOf: () => "" };
+    const view = await this.#read(() => trees.manifest.view());
+    return {
+      ...(await this.#read(() => volumeStatusOf({ trees, view }, this.#state, place))),
+      server: 0n,
+      commits: 0,
+      served: [],
+      members: [],
+    };
+  }
+
+  /** What each dataset, snapshot and object store holds; the parts add up to the volume. It reads samples of the data. */
+  async space(): Promise<VolumeSpace> {
+    const { device, clock } = this.#ports;
+    const trees = this.#trees();
+    const unrecorded = this.#state.hasItemCatalog ? await this.datasetInfos() : undefined;
+    return await this.#read(() =>
+      accountFor(
+        { device, fsid: this.#region.fsid, pause: () => clock.yield(), read: (look) => look(trees) },
+        unrecorded,
+      ),
+    );
+  }
+
+  #trees(): VolumeTrees {
     const { device } = this.#ports;
     const { dataBlock, dataCount } = this.#layout;
     const { term } = this.#record;
-    const trees = new VolumeTrees(
+    return new VolumeTrees(
       {
         device,
         fsid: this.#region.fsid,
@@ -120,16 +148,6 @@ export class VolumeAtRest {
       },
       this.#state,
     );
-    const { terms } = this.#record;
-    const place = { term, terms, layout: this.#layout, region: this.#region, problemOf: () => "" };
-    const view = await this.#read(() => trees.manifest.view());
-    return {
-      ...(await this.#read(() => volumeStatusOf({ trees, view }, this.#state, place))),
-      server: 0n,
-      commits: 0,
-      served: [],
-      members: [],
-    };
   }
 
   #openCatalog(): Promise<Catalog> {

@@ -160,6 +160,11 @@ export class VolumeTrees {
     return this.#options.rid;
   }
 
+  /** The data area. */
+  get data(): Extent {
+    return this.#options.data;
+  }
+
   /** The state that the next commit will record, except for the roots of changed trees. */
   get state(): VolumeState {
     return this.#state;

@@ -12,6 +12,7 @@ import { print, toJson, writeOut } from "../output.ts";
 import { type ReachOptions, withAccess, withReadAccess } from "../reach.ts";
 import { type ExportedRecord, toExported, toExportedKey } from "../record-format.ts";
 import { bytesOf } from "../typed-words.ts";
+import { pinnedSource } from "../find-moments.ts";
 
 /** More than the longest value, so that a longer one is still refused as such. */
 const STANDARD_INPUT_BYTES_MAX = 16 * 1024 * 1024;
@@ -81,15 +82,19 @@ export function runScan(
   reach: ReachOptions,
 ): Promise<void> {
   return withReadAccess(url, reach, async (access) => {
-    for await (const page of access.pages(dataset, scan)) {
-      const text = page.map((entry) => {
-        if (isJson) return `${toJson(toExported(entry))}\n`;
-        const { key, value } = keyEncoding === "utf8" ? toExported(entry) : withKeyIn(keyEncoding, entry);
-        return `${key}\t${value}\n`;
-      });
+    for await (const page of access.pages(await pinnedSource(access, dataset), scan)) {
+      const text = page.map(
+        (entry) => `${isJson ? toJson(toExported(entry)) : itemText(entry, keyEncoding)}\n`,
+      );
       if (!(await writeOut(text.join("")))) return;
     }
   });
+}
+
+/** Key and value with a tab between. */
+export function itemText(entry: Entry, keyEncoding: KeyEncoding): string {
+  const { key, value } = keyEncoding === "utf8" ? toExported(entry) : withKeyIn(keyEncoding, entry);
+  return `${key}\t${value}`;
 }
 
 function withKeyIn(encoding: KeyEncoding, { key, value }: Entry): Pick<ExportedRecord, "key" | "value"> {
@@ -110,7 +115,7 @@ export async function runExport(
   try {
     const records = await withReadAccess(url, reach, async (access) => {
       let count = 0;
-      for await (const page of access.pages(dataset, {})) {
+      for await (const page of access.pages(await pinnedSource(access, dataset), {})) {
         await writeTo(file, path, page.map((entry) => `${toJson(toExported(entry))}\n`).join(""));
         count += page.length;
       }

@@ -13,6 +13,8 @@ import { type ReachOptions, withReadAccess } from "../reach.ts";
 import { servedDocument, servedLines } from "../served-text.ts";
 import { formatSize } from "../size.ts";
 import { quarantineDocument, quarantineLines } from "./fence.ts";
+import { holderLines } from "./df.ts";
+import { measureSpace } from "../../calls/dataset-calls.ts";
 
 /** What `mkfs` is to make. */
 export interface MkfsCommand {
@@ -67,11 +69,15 @@ export async function runMkfs({
 }
 
 /** Prints what the server says of the volume. */
-export async function runStatus(url: string, isJson: boolean, reach: ReachOptions): Promise<void> {
+export async function runStatus(
+  { url, showsSpace }: { readonly url: string; readonly showsSpace: boolean },
+  reach: ReachOptions,
+): Promise<void> {
   await withReadAccess(url, reach, async (access, _signal, { fsid, label }) => {
     const status = await access.status();
     const server = status.members.find(({ rid }) => rid === status.server);
-    await print(isJson, { url, fsid, label, ...numbers(status), via: access.via }, [
+    const space = showsSpace ? await access.call(measureSpace, {}) : undefined;
+    await print(reach.isJson, { url, fsid, label, ...numbers(status), space, via: access.via }, [
       `volume    ${hex(fsid)}${label === "" ? "" : ` "${label}"`} on ${url}, format ${status.formatVersion}`,
       `server    ${serverText(status, server)}`,
       `terms     ${termsText(status)}`,
@@ -87,6 +93,7 @@ export async function runStatus(url: string, isJson: boolean, reach: ReachOption
         (member) =>
           `  ${hex(member.rid)}  ${member.name}${member.isVoter ? "" : ", no voter"}${stateOf(member)}`,
       ),
+      ...(space === undefined ? [] : ["", ...holderLines(space)]),
     ]);
   });
 }
@@ -131,13 +138,17 @@ function votesText({ votes, members, server }: Pick<StatusReply, "votes" | "memb
 /** What is neither free nor in quarantine. */
 function usesText({
   itemBlocks,
+  snapshotBlocks,
+  stagedBlocks,
   objectBlocks,
   journalBlocks,
   grantedBlocks,
   metadataBlocks,
 }: StatusReply): string {
   return [
-    `items ${sizeOf(itemBlocks)}`,
+    `items ${sizeOf(itemBlocks - snapshotBlocks - stagedBlocks)}`,
+    ...(snapshotBlocks > 0n ? [`set aside for snapshots ${sizeOf(snapshotBlocks)}`] : []),
+    ...(stagedBlocks > 0n ? [`staged ${sizeOf(stagedBlocks)}`] : []),
     ...(objectBlocks > 0n ? [`objects ${sizeOf(objectBlocks)}`] : []),
     `journals ${sizeOf(journalBlocks)}`,
     `given to members ${sizeOf(grantedBlocks)}`,
@@ -157,6 +168,8 @@ function numbers(status: StatusReply): object {
     freeBlocks: Number(status.freeBlocks),
     reservedBlocks: Number(status.reservedBlocks),
     itemBlocks: Number(status.itemBlocks),
+    snapshotBlocks: Number(status.snapshotBlocks),
+    stagedBlocks: Number(status.stagedBlocks),
     objectBlocks: Number(status.objectBlocks),
     journalBlocks: Number(status.journalBlocks),
     grantedBlocks: Number(status.grantedBlocks),

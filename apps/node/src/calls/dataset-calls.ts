@@ -1,0 +1,129 @@
+/* The calls behind `holdfast dataset`, `promote` and `df`. */
+import type { DatasetInfo, DatasetProperties } from "@holdfast/item-store";
+import { VolumeSpace } from "@holdfast/member";
+import { bool, type Kind, message, optional, uint53, uint64 } from "@holdfast/wire-format";
+import { type Call, listOf, Nothing, type ReadingCall, Word } from "./call.ts";
+
+/** Changes of properties; undefined leaves one as it is. */
+export interface PropertyChanges {
+  readonly isReadOnly: boolean | undefined;
+  readonly isPlaceholder: boolean | undefined;
+  /** Here undefined removes one. */
+  readonly user: Readonly<Record<string, string | undefined>>;
+}
+
+const PropertyChanges = message<PropertyChanges>("PropertyChanges", {
+  isReadOnly: optional(bool),
+  isPlaceholder: optional(bool),
+  user: recordOf(optional(Word)),
+});
+
+const Info = message<DatasetInfo>("DatasetInfo", {
+  name: Word,
+  id: uint64,
+  createdMs: uint53,
+  isReadOnly: bool,
+  isPlaceholder: bool,
+  isReceiving: bool,
+  isRestoring: bool,
+  nextId: uint64,
+  user: recordOf(Word),
+});
+
+/** Creates a dataset. */
+export const createDataset: Call<{ name: string; parents: boolean; changes: PropertyChanges }, object> = {
+  command: 30,
+  request: message("CreateDataset", { name: Word, parents: bool, changes: PropertyChanges }),
+  reply: Nothing,
+  async run(volume, { name, parents, changes }) {
+    await volume.createDataset(name, { parents, properties: propertiesOf(changes) });
+    return {};
+  },
+};
+
+/** Renames a dataset. */
+export const renameDataset: Call<{ name: string; newName: string; parents: boolean }, object> = {
+  command: 31,
+  request: message("RenameDataset", { name: Word, newName: Word, parents: bool }),
+  reply: Nothing,
+  async run(volume, { name, newName, parents }) {
+    await volume.renameDataset(name, newName, { parents });
+    return {};
+  },
+};
+
+/** Destroys a dataset. */
+export const destroyDataset: Call<{ name: string; recursive: boolean }, object> = {
+  command: 32,
+  request: message("DestroyDataset", { name: Word, recursive: bool }),
+  reply: Nothing,
+  async run(volume, { name, recursive }) {
+    await volume.destroyDataset(name, { recursive });
+    return {};
+  },
+};
+
+/** Describes one dataset, a subtree, or without a name all datasets. */
+export const describeDatasets: ReadingCall<
+  { name: string | undefined; recursive: boolean },
+  { infos: readonly DatasetInfo[] }
+> = {
+  command: 33,
+  isReading: true,
+  request: message("DescribeDatasets", { name: optional(Word), recursive: bool }),
+  reply: message("DatasetInfos", { infos: listOf(Info) }),
+  async run(volume, { name, recursive }) {
+    if (name === undefined || recursive) return { infos: await volume.datasetInfos({ under: name }) };
+    return { infos: [await (await volume.dataset(name)).info()] };
+  },
+};
+
+/** Changes properties, and describes the result. */
+export const setProperties: Call<{ name: string; changes: PropertyChanges }, DatasetInfo> = {
+  command: 34,
+  request: message("SetProperties", { name: Word, changes: PropertyChanges }),
+  reply: Info,
+  async run(volume, { name, changes }) {
+    const dataset = await volume.dataset(name);
+    await dataset.setProperties(propertiesOf(changes));
+    return await dataset.info();
+  },
+};
+
+/** Makes a replica writable. */
+export const promote: Call<{ name: string }, object> = {
+  command: 35,
+  request: message("Promote", { name: Word }),
+  reply: Nothing,
+  async run(volume, { name }) {
+    await (await volume.dataset(name)).promote();
+    return {};
+  },
+};
+
+/** Accounts for the space of the volume. */
+export const measureSpace: ReadingCall<object, VolumeSpace> = {
+  command: 36,
+  isReading: true,
+  isLong: true,
+  request: Nothing,
+  reply: VolumeSpace,
+  run: (volume) => volume.space(),
+};
+
+function propertiesOf({ isReadOnly, isPlaceholder, user }: PropertyChanges): DatasetProperties {
+  return {
+    ...(isReadOnly !== undefined && { isReadOnly }),
+    ...(isPlaceholder !== undefined && { isPlaceholder }),
+    user,
+  };
+}
+
+function recordOf<T>(of: Kind<T>): Kind<Readonly<Record<string, T>>> {
+  const pairs = listOf(message<{ name: string; value: T }>("Property", { name: Word, value: of }));
+  return {
+    kind: pairs.kind,
+    pack: (record) => pairs.pack(Object.entries(record).map(([name, value]) => ({ name, value }))),
+    unpack: (data) => Object.fromEntries(pairs.unpack(data).map(({ name, value }) => [name, value])),
+  };
+}

@@ -1,0 +1,87 @@
+/* What `holdfast dataset`, `promote` and `df` take. What they do is loaded on demand. */
+import type { Command } from "commander";
+import { common, type CommonOptions, reachOf } from "../common-options.ts";
+import type { DatasetCommand, PropertyFlags } from "./dataset.ts";
+
+/** The options that several commands on datasets and snapshots have. */
+export interface DatasetFlags extends CommonOptions {
+  readonly recursive?: boolean;
+  readonly parents?: boolean;
+  readonly yes?: boolean;
+}
+
+const UNDER_TEXT = "only this dataset and those below it";
+const PARENTS_TEXT = "create the missing datasets above it";
+
+const load = (): Promise<typeof import("./dataset.ts")> => import("./dataset.ts");
+
+/** Adds the commands on datasets to the program. */
+export function addDatasetCommands(program: Command): void {
+  common(program.command("df").description("show the space of datasets, snapshots and objects"))
+    .argument("[dataset]", UNDER_TEXT)
+    .action(async (url: string, name: string | undefined, flags: DatasetFlags) =>
+      (await import("./df.ts")).runDf(commandOf(url, flags), name),
+    );
+  const dataset = program.command("dataset").description("create, list, change, rename and destroy datasets");
+  addTreeCommands(dataset);
+  common(dataset.command("info").description("show the properties of a dataset"), "<name>").action(
+    async (url: string, name: string, flags: DatasetFlags) =>
+      (await load()).runDatasetInfo(commandOf(url, flags), name),
+  );
+  withProperties(common(dataset.command("set").description("change properties of a dataset"), "<name>"))
+    .option("--no-read-only", "accept writes again")
+    .option("--no-placeholder", "make it an ordinary dataset")
+    .option("--unset <name>", "remove a property of your own; may be repeated", gather, [])
+    .action(async (url: string, name: string, flags: DatasetFlags & PropertyFlags) =>
+      (await load()).runDatasetSet(commandOf(url, flags), name, flags),
+    );
+  for (const parent of [dataset, program])
+    common(parent.command("promote").description("make replicas writable; they receive no more"))
+      .argument("[dataset]", "default: all replicas of the volume")
+      .option("-r, --recursive", "also the datasets below it")
+      .action(async (url: string, name: string | undefined, flags: DatasetFlags) =>
+        (await load()).runPromote(commandOf(url, flags), name),
+      );
+}
+
+/** What the options mean. */
+export function commandOf(url: string, flags: DatasetFlags): DatasetCommand {
+  const { json = false, recursive = false, parents = false, yes = false } = flags;
+  return { url, isJson: json, reach: reachOf(flags), recursive, parents, isConfirmed: yes };
+}
+
+function addTreeCommands(dataset: Command): void {
+  withProperties(common(dataset.command("create").description("create a dataset"), "<name>"))
+    .option("-p, --parents", PARENTS_TEXT)
+    .action(async (url: string, name: string, flags: DatasetFlags & PropertyFlags) =>
+      (await load()).runDatasetCreate(commandOf(url, flags), name, flags),
+    );
+  common(dataset.command("list").description("list datasets"))
+    .argument("[dataset]", UNDER_TEXT)
+    .option("-l, --long", "with their properties")
+    .action(async (url: string, name: string | undefined, flags: DatasetFlags & { long?: boolean }) =>
+      (await load()).runDatasetList(commandOf(url, flags), { name, isLong: flags.long ?? false }),
+    );
+  common(dataset.command("rename").description("give a dataset another name"), "<name>", "<new-name>")
+    .option("-p, --parents", PARENTS_TEXT)
+    .action(async (url: string, name: string, newName: string, flags: DatasetFlags) =>
+      (await load()).runDatasetRename(commandOf(url, flags), { name, newName }),
+    );
+  common(dataset.command("destroy").description("delete a dataset with all its items"), "<name>")
+    .option("-r, --recursive", "also its snapshots and the datasets below it")
+    .option("--yes", "confirm it: the items cannot be brought back")
+    .action(async (url: string, name: string, flags: DatasetFlags) =>
+      (await load()).runDatasetDestroy(commandOf(url, flags), name),
+    );
+}
+
+function withProperties(command: Command): Command {
+  return command
+    .option("--read-only", "refuse writes")
+    .option("--placeholder", "only a parent of others: it refuses writes, and replication may fill it")
+    .option("--property <name=value>", "a property of your own; may be repeated", gather, []);
+}
+
+function gather(word: string, earlier: readonly string[]): readonly string[] {
+  return [...earlier, word];
+}

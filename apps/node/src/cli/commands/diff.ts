@@ -1,0 +1,72 @@
+/* `holdfast diff`: prints the keys that were written between two moments. */
+import { isUtf8 } from "node:buffer";
+import type { ChangedEntry } from "@holdfast/item-store";
+import { readChanges } from "../../calls/snapshot-calls.ts";
+import { checkItem } from "../../check-item.ts";
+import { nameWithin, parseMoment, parseSecondMoment } from "../../moment-names.ts";
+import { guidOf } from "../find-moments.ts";
+import { type KeyEncoding, parseKey } from "../key-encoding.ts";
+import { toJson, writeOut } from "../output.ts";
+import { withReadAccess } from "../reach.ts";
+import { toExported, toExportedKey } from "../record-format.ts";
+import { parseCount } from "../size.ts";
+import type { DatasetCommand } from "./dataset.ts";
+import { itemText } from "./items.ts";
+
+/** The options, as they were typed. */
+export interface DiffFlags {
+  readonly after?: string;
+  readonly prefix?: string;
+  readonly limit?: string;
+  readonly keysOnly?: boolean;
+  readonly keyEncoding: KeyEncoding;
+}
+
+const LIMITS = { least: 1, most: 4_000_000_000 };
+
+/** Prints changes in key order, one a line. */
+export function runDiff(
+  { url, isJson, reach }: DatasetCommand,
+  words: { readonly from: string; readonly to: string },
+  flags: DiffFlags,
+): Promise<void> {
+  const from = parseMoment(words.from, ["@", "#"]);
+  const to = parseSecondMoment(words.to, from, "@");
+  const prefix = boundOf(flags.prefix, flags);
+  let after = boundOf(flags.after, flags);
+  let left = flags.limit === undefined ? Infinity : parseCount("--limit", flags.limit, LIMITS);
+  const lineOf = isJson ? recordOf : textOf;
+  return withReadAccess(url, reach, async (access) => {
+    const [fromGuid, toGuid] = [await guidOf(access, from), await guidOf(access, to)];
+    const request = { dataset: to.dataset, from: nameWithin(from), fromGuid, to: to.name, toGuid, prefix };
+    while (left > 0) {
+      const { changes, isLast } = await access.call(readChanges, {
+        ...request,
+        after,
+        limit: Math.min(left, LIMITS.most),
+      });
+      const isRead = await writeOut(changes.map((change) => `${lineOf(change, flags)}\n`).join(""));
+      if (isLast || !isRead) return;
+      after = changes.at(-1)?.key;
+      left -= changes.length;
+    }
+  });
+}
+
+function boundOf(word: string | undefined, { keyEncoding }: DiffFlags): Uint8Array | undefined {
+  if (word === undefined || word === "") return undefined;
+  const key = parseKey(word, keyEncoding);
+  checkItem(key, undefined);
+  return key;
+}
+
+function recordOf({ key, value }: ChangedEntry, { keysOnly = false }: DiffFlags): string {
+  if (value === undefined) return toJson({ ...toExportedKey(Buffer.from(key)), isDeleted: true });
+  return toJson(keysOnly ? toExportedKey(Buffer.from(key)) : toExported({ key, value }));
+}
+
+function textOf({ key, value }: ChangedEntry, { keysOnly = false, keyEncoding }: DiffFlags): string {
+  if (value !== undefined && !keysOnly) return `+\t${itemText({ key, value }, keyEncoding)}`;
+  const encoding = keyEncoding === "utf8" && !isUtf8(key) ? "base64" : keyEncoding;
+  return `${value === undefined ? "-" : "+"}\t${Buffer.from(key).toString(encoding)}`;
+}

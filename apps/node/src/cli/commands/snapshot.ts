@@ -1,0 +1,185 @@
+/* `holdfast snapshot`, `bookmark`, `hold` and `release`. */
+import type { BookmarkInfo, SnapshotInfo } from "@holdfast/item-store";
+import {
+  createBookmark,
+  destroyBookmark,
+  destroySnapshot,
+  setHold,
+  takeSnapshots,
+} from "../../calls/snapshot-calls.ts";
+import { momentText, nameWithin, parseMoment, parseSecondMoment, type Sign } from "../../moment-names.ts";
+import { NotFoundError, UsageError } from "../exit-codes.ts";
+import { findBookmarks, findSnapshots, forEachOf, parseSelection } from "../find-moments.ts";
+import { print } from "../output.ts";
+import { withAccess, withReadAccess } from "../reach.ts";
+import { tableLines, timeText } from "../text-table.ts";
+import type { DatasetCommand } from "./dataset.ts";
+
+/** A snapshot and the tag of a hold, as they were typed. */
+export interface HoldWords {
+  readonly snapshot: string;
+  readonly tag: string;
+}
+
+/** Takes snapshots of one moment. */
+export function runSnapshotCreate(
+  { url, isJson, reach, recursive }: DatasetCommand,
+  words: readonly string[],
+): Promise<void> {
+  const moments = words.map((word) => parseMoment(word));
+  const [name = "", other] = new Set(moments.map((moment) => moment.name));
+  if (other !== undefined)
+    throw new UsageError(`the snapshots of one moment have one name, not "${name}" and "${other}"`);
+  const datasets = [...new Set(moments.map(({ dataset }) => dataset))];
+  return withAccess(url, reach, async (access) => {
+    const { found: snapshots } = await access.call(takeSnapshots, { datasets, name, recursive });
+    await print(
+      isJson,
+      { snapshots },
+      snapshots.map((snapshot) => `created snapshot "${momentText(snapshot)}"`),
+    );
+  });
+}
+
+/** Lists snapshots. */
+export function runSnapshotList(
+  { url, isJson, reach, recursive }: DatasetCommand,
+  word: string | undefined,
+): Promise<void> {
+  const selection = { ...parseSelection(word, "@"), recursive };
+  return withReadAccess(url, reach, async (access) => {
+    const snapshots = await findSnapshots(access, selection);
+    const rows = snapshots.map((snapshot) => [...cellsOf(snapshot, "@"), snapshot.holds.join(", ")]);
+    await print(
+      isJson,
+      { snapshots },
+      rows.length === 0 ? ["no snapshots"] : tableLines([["SNAPSHOT", "CREATED", "GUID", "HOLDS"], ...rows]),
+    );
+  });
+}
+
+/** Destroys a snapshot, if the operator has confirmed it. */
+export function runSnapshotDestroy(
+  { url, isJson, reach, recursive, isConfirmed }: DatasetCommand,
+  word: string,
+): Promise<void> {
+  const { dataset, name } = parseMoment(word);
+  const what = `snapshot "${word}"${recursive ? " and those of its name below it" : ""}`;
+  if (!isConfirmed)
+    throw new UsageError(
+      `this would delete the ${what} from ${url}, and cannot be undone. Nothing was done; add --yes to destroy it`,
+    );
+  return withAccess(url, reach, async (access) => {
+    await access.call(destroySnapshot, { dataset, name, recursive });
+    await print(isJson, { dataset, name }, [`destroyed ${what}`]);
+  });
+}
+
+/** Makes a bookmark of a snapshot or of another bookmark; by default under the same name. */
+export function runBookmarkCreate(
+  { url, isJson, reach }: DatasetCommand,
+  words: { readonly source: string; readonly name: string | undefined },
+): Promise<void> {
+  const source = parseMoment(words.source, ["@", "#"]);
+  const target = parseSecondMoment(words.name ?? source.name, source, "#");
+  return withAccess(url, reach, async (access) => {
+    const bookmark = await access.call(createBookmark, { ...target, source: nameWithin(source) });
+    await print(isJson, bookmark, [`created bookmark "${momentText(target)}"`]);
+  });
+}
+
+/** Lists bookmarks. */
+export function runBookmarkList(
+  { url, isJson, reach, recursive }: DatasetCommand,
+  word: string | undefined,
+): Promise<void> {
+  const selection = { ...parseSelection(word, "#"), recursive };
+  return withReadAccess(url, reach, async (access) => {
+    const bookmarks = await findBookmarks(access, selection);
+    const rows = bookmarks.map((bookmark) => cellsOf(bookmark, "#"));
+    await print(
+      isJson,
+      { bookmarks },
+      rows.length === 0 ? ["no bookmarks"] : tableLines([["BOOKMARK", "CREATED", "GUID"], ...rows]),
+    );
+  });
+}
+
+/** Destroys a bookmark. It keeps no values, so this needs no confirmation. */
+export function runBookmarkDestroy({ url, isJson, reach }: DatasetCommand, word: string): Promise<void> {
+  const { dataset, name } = parseMoment(word, ["#"]);
+  return withAccess(url, reach, async (access) => {
+    await access.call(destroyBookmark, { dataset, name });
+    await print(isJson, { dataset, name }, [`destroyed bookmark "${word}"`]);
+  });
+}
+
+/** Holds snapshots. */
+export function runHold(
+  { url, isJson, reach, recursive }: DatasetCommand,
+  { snapshot, tag }: HoldWords,
+): Promise<void> {
+  const selection = { ...parseMoment(snapshot), recursive };
+  return withAccess(url, reach, async (access) => {
+    const holds = (await findSnapshots(access, selection)).map(({ dataset, name, guid }) => ({
+      dataset,
+      name,
+      guid,
+      tag,
+    }));
+    await forEachOf(holds, (hold) => access.call(setHold, { ...hold, isHeld: true }));
+    await print(
+      isJson,
+      { holds },
+      holds.map((hold) => `put the hold "${tag}" on "${momentText(hold)}"`),
+    );
+  });
+}
+
+/** Releases holds. A tag that holds nothing is an error, since it is probably mistyped. */
+export function runRelease(
+  { url, isJson, reach, recursive }: DatasetCommand,
+  { snapshot, tag }: HoldWords,
+): Promise<void> {
+  const selection = { ...parseMoment(snapshot), recursive };
+  return withAccess(url, reach, async (access) => {
+    const holds = holdsOf(await findSnapshots(access, selection)).filter((hold) => hold.tag === tag);
+    if (holds.length === 0)
+      throw new NotFoundError(`"${snapshot}" has no hold "${tag}"; "holdfast hold list" shows the holds`);
+    await forEachOf(holds, (hold) => access.call(setHold, { ...hold, isHeld: false }));
+    await print(
+      isJson,
+      { holds },
+      holds.map((hold) => `released the hold "${tag}" on "${momentText(hold)}"`),
+    );
+  });
+}
+
+/** Lists holds. */
+export function runHoldList(
+  { url, isJson, reach, recursive }: DatasetCommand,
+  word: string | undefined,
+): Promise<void> {
+  const selection = { ...parseSelection(word, "@"), recursive };
+  return withReadAccess(url, reach, async (access) => {
+    const holds = holdsOf(await findSnapshots(access, selection));
+    const rows = holds.map((hold) => [momentText(hold), hold.tag]);
+    await print(
+      isJson,
+      { holds },
+      rows.length === 0 ? ["no holds"] : tableLines([["SNAPSHOT", "TAG"], ...rows]),
+    );
+  });
+}
+
+function holdsOf(
+  snapshots: readonly SnapshotInfo[],
+): readonly Record<"dataset" | "name" | "guid" | "tag", string>[] {
+  return snapshots.flatMap(({ dataset, name, guid, holds }) =>
+    holds.map((tag) => ({ dataset, name, guid, tag })),
+  );
+}
+
+function cellsOf(info: BookmarkInfo, sign: Sign): readonly string[] {
+  return [momentText({ ...info, sign }), timeText(info.createdMs), info.guid];
+}

@@ -1,0 +1,55 @@
+/* The arguments and options that the commands on an open volume share. */
+import { type Command, Option } from "commander";
+import { DEFAULT_LISTEN_ADDRESS } from "../listen-address.ts";
+import { KEY_ENCODINGS } from "./key-encoding.ts";
+import type { ReachOptions } from "./reach.ts";
+import { parseCount } from "./size.ts";
+
+/** The options of {@link common}, as they were typed. */
+export interface CommonOptions {
+  readonly json?: boolean;
+  readonly wait: string;
+  readonly listen: string;
+}
+
+/** Describes the volume in the help. */
+export const URL_TEXT = "path of a file or block device, or nbd://HOST/EXPORT";
+
+/** The bounds of `--wait`. */
+export const SECONDS = { least: 1, most: 86_400 };
+
+/** What the arguments behind the volume are. */
+const ARGUMENTS: Readonly<Record<string, string>> = {
+  "<key>": "1 to 1024 bytes",
+  "<keys...>": "each 1 to 1024 bytes; they need not exist",
+  "<value>": "at most 1 MiB",
+  "<file>": "path",
+  "<name>": 'letters, digits, dots, dashes and underscores; "a/b" is below "a"',
+  "<snapshot>": "DATASET@SNAPSHOT",
+  "<tag>": "names the hold; each job uses its own",
+  "<new-name>": "a name that no dataset has",
+};
+
+/** What every command on an open volume takes. */
+export function common(command: Command, ...args: readonly string[]): Command {
+  command.argument("<url>", URL_TEXT);
+  for (const argument of args) command.argument(argument, ARGUMENTS[argument]);
+  return command
+    .option("--wait <seconds>", "give up any single wait for a server after so long", "15")
+    .option("--listen <address>", "where to listen if this command has to serve", DEFAULT_LISTEN_ADDRESS)
+    .option("--json", "print JSON");
+}
+
+/** Adds `--key-encoding`. */
+export function withKeyEncoding(command: Command): Command {
+  return command.addOption(
+    new Option("--key-encoding <encoding>", "how keys are written; utf8 takes them as they were typed")
+      .choices(KEY_ENCODINGS)
+      .default("utf8"),
+  );
+}
+
+/** How the options say to reach the volume. */
+export function reachOf({ wait, listen, json = false }: CommonOptions): ReachOptions {
+  return { waitMs: 1000 * parseCount("--wait", wait, SECONDS), listen, isJson: json };
+}

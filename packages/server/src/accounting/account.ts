@@ -1,0 +1,125 @@
+/*
+ * The account of a volume's space (docs/operations/space.md). Names are read after the census: whatever has lost its name by then counts as
+ * being freed, so the sum stays exact.
+ */
+import type { ManifestView } from "@holdfast/compaction";
+import { BLOCK_BYTES } from "@holdfast/environment";
+import type { BaseRecord, DatasetSpace, DatasetTree, VolumeSpace } from "@holdfast/volume";
+import { addTo, sumOf } from "./apportion.ts";
+import { type AccountSources, type Census, takeCensus, viewAfter } from "./census.ts";
+import { NO_DATASET, ownerOf } from "./segment-owners.ts";
+import { SegmentRows } from "./segment-rows.ts";
+import { Sampler, type Share, type Stratum } from "./sharing.ts";
+
+interface Named {
+  readonly id: bigint;
+  readonly name: string;
+}
+
+interface Holder extends Named {
+  readonly snapshots: readonly BaseRecord[];
+}
+
+/** Datasets and snapshots that are read while commits wait. */
+const RECORDS_PER_TURN = 256;
+
+/** @param unrecorded - The datasets of a volume of format 1, which has no tree of them. */
+export async function accountFor(
+  sources: AccountSources,
+  unrecorded?: readonly Named[],
+): Promise<VolumeSpace> {
+  const segments = new SegmentRows(sources);
+  const census = await takeCensus(sources, segments);
+  const { view, totals } = census;
+  const holders = unrecorded?.map((dataset) => ({ ...dataset, snapshots: [] })) ?? (await holdersOf(sources));
+  const totalBytes = sumOf(holders, ({ id, snapshots }) =>
+    snapshots.length === 0 ? 0 : bytesOf(id, census),
+  );
+  const sampler = new Sampler({
+    view,
+    segments,
+    totalBytes,
+    pause: sources.pause,
+    viewAfter: (error) => viewAfter(sources, error),
+  });
+  const staged = stagedBytesOf(view);
+  const datasets: DatasetSpace[] = [];
+  for (const holder of holders) {
+    const shares: Share[] = [];
+    for (const stratum of strataOf(holder, census)) shares.push(...(await sampler.sharesOf(stratum)));
+    datasets.push({ ...spaceOf(holder, shares), stagedBytes: staged.get(holder.id) ?? 0 });
+  }
+  datasets.sort((a, b) => (a.name < b.name ? -1 : 1));
+  const { nextDataset } = await sources.read((trees) => trees.datasets.ledger());
+  const named = new Set(holders.map(({ id }) => id));
+  const owners = [...census.pieces.keys()];
+  const foreign = owners.filter((id) => !named.has(id) && (id === NO_DATASET || id >= nextDataset));
+  const otherBytes = sumOf(foreign, (id) => bytesOf(id, census));
+  const datasetBytes = sumOf(datasets, ({ usedBytes }) => usedBytes);
+  const freeingBytes = sumOf(owners, (id) => bytesOf(id, census)) - datasetBytes - otherBytes;
+  return { ...totals, datasetBytes, freeingBytes, otherBytes, datasets };
+}
+
+async function holdersOf({ read, pause }: AccountSources): Promise<readonly Holder[]> {
+  const holders: Holder[] = [];
+  for (;;) {
+    const some = await read(({ datasets }) => holdersAfter(holders.at(-1)?.id, datasets));
+    if (some.length === 0) return holders;
+    holders.push(...some);
+    await pause();
+  }
+}
+
+async function holdersAfter(after: bigint | undefined, tree: DatasetTree): Promise<readonly Holder[]> {
+  const holders: Holder[] = [];
+  let records = 0;
+  for await (const { id, name } of tree.all(after)) {
+    const bases = await tree.bases.of(id);
+    holders.push({ id, name, snapshots: bases.filter(({ kind }) => kind === "snapshot") });
+    records += 1 + bases.length;
+    if (records >= RECORDS_PER_TURN) break;
+  }
+  return holders;
+}
+
+/** Without the groups of destroyed snapshots. */
+function strataOf({ id, snapshots }: Holder, census: Census): readonly Stratum[] {
+  const cuts = snapshots.map(({ cut }) => cut);
+  return [...(census.pieces.get(id) ?? [])]
+    .filter(([group]) => group === Infinity || cuts.includes(group))
+    .map(([group, pieces]) => ({ dataset: id, cuts, group, pieces }));
+}
+
+function bytesOf(dataset: bigint, { pieces }: Census): number {
+  return sumOf([...(pieces.get(dataset)?.values() ?? [])].flat(), ({ bytes }) => bytes);
+}
+
+function stagedBytesOf({ staged }: ManifestView): ReadonlyMap<bigint, number> {
+  const bytes = new Map<bigint, number>();
+  for (const run of staged.values()) {
+    const ref = run.get(0);
+    if (ref !== undefined) addTo(bytes, ownerOf(ref.first), run.blocks * BLOCK_BYTES);
+  }
+  return bytes;
+}
+
+function spaceOf(holder: Holder, shares: readonly Share[]): Omit<DatasetSpace, "stagedBytes"> {
+  const present = holder.snapshots.length;
+  const bytesWhere = (counts: (share: Share) => boolean): number =>
+    sumOf(shares, (share) => (counts(share) ? share.bytes : 0));
+  const sharedBy = (moment: number): number =>
+    bytesWhere(({ first, last }) => first < last && first <= moment && moment <= last);
+  return {
+    name: holder.name,
+    usedBytes: bytesWhere(() => true),
+    aloneBytes: bytesWhere(({ first, last }) => first === present || first > last),
+    sharedBytes: sharedBy(present),
+    snapshotBytes: bytesWhere(({ first, last }) => first <= last && last < present),
+    snapshots: holder.snapshots.map(({ name, guid }, moment) => ({
+      name,
+      guid,
+      aloneBytes: bytesWhere(({ first, last }) => first === moment && last === moment),
+      sharedBytes: sharedBy(moment),
+    })),
+  };
+}

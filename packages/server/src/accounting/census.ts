@@ -1,0 +1,100 @@
+/*
+ * Gives each block of a volume to one use, and each byte of a segment to one dataset, as of one moment. Commits wait only for the totals.
+ */
+import { ASIDE_LEVEL, groupCutOf, type ManifestView } from "@holdfast/compaction";
+import { BLOCK_BYTES, type BlockDevice } from "@holdfast/environment";
+import { type SegmentRef, StaleSegmentError } from "@holdfast/segment";
+import { sizesFor, type VolumeSpace } from "@holdfast/volume";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import { spaceUse } from "../space/space-use.ts";
+import { divideSegment, isMixed, ownerOf } from "./segment-owners.ts";
+import type { SegmentRows } from "./segment-rows.ts";
+import type { Piece } from "./sharing.ts";
+
+/** A volume, served or at rest. */
+export interface AccountSources {
+  readonly device: BlockDevice;
+  readonly fsid: bigint;
+  /** Runs `look` while no change is being made. */
+  readonly read: <T>(look: (trees: VolumeTrees) => Promise<T>) => Promise<T>;
+  /** Lets other work run. It throws to end the account. */
+  readonly pause: () => Promise<void>;
+}
+
+/** One moment of a volume. */
+export interface Census {
+  readonly view: ManifestView;
+  readonly totals: Omit<VolumeSpace, "datasets" | "datasetBytes" | "freeingBytes" | "otherBytes">;
+  /** By dataset, and by the cut of their group; Infinity for live segments. */
+  readonly pieces: ReadonlyMap<bigint, ReadonlyMap<number, readonly Piece[]>>;
+}
+
+/** About a millisecond of work. */
+const SEGMENTS_PER_TURN = 1024;
+
+/** Counts. If a segment is replaced before it is read, it starts again, and keeps what it has learnt of the others. */
+export async function takeCensus(sources: AccountSources, segments: SegmentRows): Promise<Census> {
+  const divided = new Map<bigint, ReadonlyMap<bigint, number>>();
+  const ownersOf = async (ref: SegmentRef): Promise<Iterable<readonly [bigint, number]>> => {
+    if (!isMixed(ref)) return [[ownerOf(ref.first), ref.extent.lengthBlocks * BLOCK_BYTES]];
+    const owners = divided.get(ref.id) ?? (await divideSegment(ref, segments));
+    divided.set(ref.id, owners);
+    await sources.pause();
+    return owners;
+  };
+  for (;;) {
+    const { view, totals } = await sources.read(totalsOf);
+    const pieces = new Map<bigint, Map<number, Piece[]>>();
+    try {
+      for (const [index, ref] of segmentsOf(view).entries()) {
+        if (index % SEGMENTS_PER_TURN === 0) await sources.pause();
+        for (const [dataset, bytes] of await ownersOf(ref)) enter(pieces, dataset, { ref, bytes });
+      }
+      return { view, totals, pieces };
+    } catch (error) {
+      if (!(error instanceof StaleSegmentError)) throw error;
+      await viewAfter(sources, error);
+    }
+  }
+}
+
+/** The present manifest. @throws `error` if that still has the segment, which is damaged then. */
+export async function viewAfter({ read }: AccountSources, error: StaleSegmentError): Promise<ManifestView> {
+  const view = await read((trees) => trees.manifest.view());
+  if (segmentsOf(view).some(({ id }) => id === error.facts.segment)) throw error;
+  return view;
+}
+
+/** Level 0 comes first, since its segments are replaced soonest. */
+function segmentsOf(view: ManifestView): readonly SegmentRef[] {
+  return [...view.levels.flat(), ...view.groups.segments()];
+}
+
+function enter(pieces: Map<bigint, Map<number, Piece[]>>, dataset: bigint, piece: Piece): void {
+  const group = piece.ref.level === ASIDE_LEVEL ? groupCutOf(piece.ref) : Infinity;
+  const groups = pieces.get(dataset) ?? new Map<number, Piece[]>();
+  const list = groups.get(group) ?? [];
+  list.push(piece);
+  pieces.set(dataset, groups.set(group, list));
+}
+
+async function totalsOf(trees: VolumeTrees): Promise<Omit<Census, "pieces">> {
+  const { start, lengthBlocks } = trees.data;
+  const view = await trees.manifest.view();
+  const used = await spaceUse(trees, view, start);
+  const stores = await trees.objects.stores.list();
+  const { freeBlocks } = trees.free;
+  const totals = {
+    totalBytes: lengthBlocks * BLOCK_BYTES,
+    reservedBytes: Math.min(freeBlocks, sizesFor(BigInt(lengthBlocks)).kept.data) * BLOCK_BYTES,
+    freeBytes: freeBlocks * BLOCK_BYTES,
+    objectBytes: used.objects * BLOCK_BYTES,
+    stagedBytes: view.stagedBlocks * BLOCK_BYTES,
+    journalBytes: used.journals * BLOCK_BYTES,
+    grantedBytes: used.granted * BLOCK_BYTES,
+    metadataBytes: used.metadata * BLOCK_BYTES,
+    quarantinedBytes: used.quarantine * BLOCK_BYTES,
+    stores: stores.map(({ name, counts }) => ({ name, usedBytes: counts.blocks * BLOCK_BYTES })),
+  };
+  return { view, totals };
+}

@@ -1,0 +1,70 @@
+/* Reads the rows of single data blocks for an account, with bounded memory. */
+import type { BlockDevice } from "@holdfast/environment";
+import {
+  BlockCache,
+  cutsOf,
+  keyAt,
+  noPosition,
+  SegmentReader,
+  type SegmentRef,
+  seqAt,
+} from "@holdfast/segment";
+import type { Key } from "@holdfast/wire-format";
+
+/** One version of an item. */
+export interface Row {
+  readonly key: Key;
+  readonly cut: number;
+  /** What it takes in its block. */
+  readonly bytes: number;
+}
+
+/** More than the sources of one key. */
+const READERS_MAX = 64;
+
+const CACHE_BYTES = 2 << 20;
+
+/** Bytes of a row beside its key and its value. */
+const ROW_FIELDS_BYTES = 16;
+
+/** The segments that an account has open. Its calls throw `StaleSegmentError`. */
+export class SegmentRows {
+  readonly #device: BlockDevice;
+  readonly #fsid: bigint;
+  readonly #cache: BlockCache = new BlockCache(CACHE_BYTES);
+  /** The one that was used last is last. */
+  readonly #readers: Map<SegmentRef, SegmentReader> = new Map();
+
+  constructor({ device, fsid }: { readonly device: BlockDevice; readonly fsid: bigint }) {
+    this.#device = device;
+    this.#fsid = fsid;
+  }
+
+  async open(ref: SegmentRef): Promise<SegmentReader> {
+    const reader =
+      this.#readers.get(ref) ?? (await SegmentReader.open(this.#device, this.#fsid, ref, this.#cache));
+    this.#readers.delete(ref);
+    this.#readers.set(ref, reader);
+    const [oldest] = this.#readers.values();
+    if (oldest !== undefined && this.#readers.size > READERS_MAX) {
+      this.#readers.delete(oldest.ref);
+      oldest.close();
+    }
+    return reader;
+  }
+
+  async ofBlock(ref: SegmentRef, number: number): Promise<readonly Row[]> {
+    const reader = await this.open(ref);
+    const block = reader.cachedBlock(number) ?? (await reader.loadBlock(number));
+    const position = noPosition();
+    return Array.from({ length: block.itemCount }, (_, row) => {
+      block.pointAt(row, position);
+      const key = keyAt(position);
+      return {
+        key,
+        cut: cutsOf(ref, seqAt(position)).cut,
+        bytes: ROW_FIELDS_BYTES + key.length + Math.max(0, position.valueLength),
+      };
+    });
+  }
+}

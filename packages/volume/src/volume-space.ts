@@ -1,0 +1,131 @@
+/*
+ * The account of a volume's space (docs/operations/space.md), and the messages that carry it.
+ */
+import { DATASET_NAME_LENGTH_MAX } from "@holdfast/item-store";
+import { array, binary, type MessageCodec, message, string, uint, uint53 } from "@holdfast/wire-format";
+
+/** What one snapshot reads. */
+export interface SnapshotSpace {
+  readonly name: string;
+  readonly guid: string;
+  /** Versions that only this snapshot reads. Destroying it frees them. */
+  readonly aloneBytes: number;
+  /** Versions that the dataset or another snapshot reads too. */
+  readonly sharedBytes: number;
+}
+
+/** One dataset, without those below it. `usedBytes` is counted; its division among snapshots comes from a sample. */
+export interface DatasetSpace {
+  readonly name: string;
+  /** The sum of `aloneBytes`, `sharedBytes` and `snapshotBytes`. */
+  readonly usedBytes: number;
+  /** Versions that no snapshot reads, including replaced ones that compaction has yet to drop. */
+  readonly aloneBytes: number;
+  /** Present versions that a snapshot reads too. */
+  readonly sharedBytes: number;
+  /** Versions that only snapshots read. Destroying all of them frees these. */
+  readonly snapshotBytes: number;
+  /** Its part of {@link VolumeSpace.stagedBytes}. */
+  readonly stagedBytes: number;
+  /** Oldest first. */
+  readonly snapshots: readonly SnapshotSpace[];
+}
+
+/** The named objects of one store. */
+export interface StoreSpace {
+  readonly name: string;
+  readonly usedBytes: number;
+}
+
+/** The figures from `freeBytes` to `quarantinedBytes` are of one moment, and their sum is exactly `totalBytes`. */
+export interface VolumeSpace {
+  readonly totalBytes: number;
+  /** The part of `freeBytes` that is kept for deletions and compaction. */
+  readonly reservedBytes: number;
+  readonly freeBytes: number;
+  /** The sum of `usedBytes` of all datasets. */
+  readonly datasetBytes: number;
+  /** All stores, unfinished objects, and deleted ones that are still open. */
+  readonly objectBytes: number;
+  /** Unfinished receives, rollbacks and clones. */
+  readonly stagedBytes: number;
+  /** What destroyed datasets and snapshots still take. A part of it may pass to older snapshots. */
+  readonly freeingBytes: number;
+  /** Items outside of datasets: those written through `Member.store`, and the catalog of format 1. */
+  readonly otherBytes: number;
+  /** The newest writes are here, and count for their datasets once they are written out. */
+  readonly journalBytes: number;
+  /** Given to members for what they write out next. */
+  readonly grantedBytes: number;
+  readonly metadataBytes: number;
+  readonly quarantinedBytes: number;
+  /** In the order of their names. */
+  readonly datasets: readonly DatasetSpace[];
+  readonly stores: readonly StoreSpace[];
+}
+
+const name = string(DATASET_NAME_LENGTH_MAX);
+
+/** More rows than a volume has. */
+const ROWS_MAX = 1 << 24;
+
+/** Codec of the account. */
+export const VolumeSpace: MessageCodec<VolumeSpace> = message("VolumeSpace", {
+  totalBytes: uint53,
+  reservedBytes: uint53,
+  freeBytes: uint53,
+  datasetBytes: uint53,
+  objectBytes: uint53,
+  stagedBytes: uint53,
+  freeingBytes: uint53,
+  otherBytes: uint53,
+  journalBytes: uint53,
+  grantedBytes: uint53,
+  metadataBytes: uint53,
+  quarantinedBytes: uint53,
+  datasets: array(
+    message<DatasetSpace>("DatasetSpace", {
+      name,
+      usedBytes: uint53,
+      aloneBytes: uint53,
+      sharedBytes: uint53,
+      snapshotBytes: uint53,
+      stagedBytes: uint53,
+      snapshots: array(
+        message<SnapshotSpace>("SnapshotSpace", {
+          name,
+          guid: string(32),
+          aloneBytes: uint53,
+          sharedBytes: uint53,
+        }),
+        ROWS_MAX,
+      ),
+    }),
+    ROWS_MAX,
+  ),
+  stores: array(message<StoreSpace>("StoreSpace", { name, usedBytes: uint53 }), ROWS_MAX),
+});
+
+/** An encoded account travels in parts of this size, since it may exceed a frame. */
+export const SPACE_PART_BYTES: number = 256 * 1024;
+
+/** Asks for a part. Offset 0 makes a new account. */
+export interface SpaceRequest {
+  readonly offset: number;
+}
+
+/** Codec of the request. */
+export const SpaceRequest: MessageCodec<SpaceRequest> = message("SpaceRequest", { offset: uint });
+
+/** A part of the account that this server made last for the asking member. */
+export interface SpacePart {
+  /** Of the whole account; 0 if this server has none. */
+  readonly lengthBytes: number;
+  readonly bytes: Uint8Array;
+}
+
+/** Codec of a part. */
+export const SpacePart: MessageCodec<SpacePart> = message("SpacePart", {
+  lengthBytes: uint,
+  bytes: binary(SPACE_PART_BYTES),
+});
