@@ -1,4 +1,205 @@
 import type { Mutation } from "./mutation.ts";
 
 /** The rules of cuts, versions and receives (snapshots.md, versions.md and receiving.md in docs/protocols). */
-export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [{"rule": "write-looks-for-cut", "omission": "U1: a write does not look for a new cut", "edits": [{"file": "packages/member/src/client/commit-check.ts", "text": "cutOfState(record.payload) > link.cut", "replacement": "false"}]}, {"rule": "replay-knows-cut", "omission": "U2: a replay ignores the cut that an entry took in its check", "edits": [{"file": "packages/item-store/src/replay.ts", "text": "entries[index + 1]?.previousCut ?? 0", "replacement": "0"}]}, {"rule": "eviction-voids-cut", "omission": "U3: a cut counts although a writer was evicted instead of answering", "edits": [{"file": "packages/server/src/snapshots/cutter.ts", "text": "this.#writers.evictionCount === evictionCount", "replacement": "true"}]}, {"rule": "cut-awaits-writers", "omission": "U3, U4: a snapshot is answered before the writers have entered its cut", "edits": [{"file": "packages/server/src/snapshots/cutter.ts", "text": "await this.#writers.ask(SnapshotCommand.enterCut, datasets, { cut });", "replacement": ""}]}, {"rule": "cut-awaits-reports", "omission": "U4: a new server asks the writers before it knows them all", "edits": [{"file": "packages/server/src/snapshots/writers.ts", "text": "return this.#recovered.promise;", "replacement": "return Promise.resolve();"}]}, {"rule": "memtable-keeps-cuts", "omission": "U6: a write replaces the version of an earlier cut in memory", "edits": [{"file": "packages/item-store/src/table-layers.ts", "text": "older < this.#firstRowOfCut", "replacement": "false"}]}, {"rule": "grant-brings-cut", "omission": "U8: a member uses a lock under a cut that is older than the grant", "edits": [{"file": "packages/member/src/client/manifest-follower.ts", "text": "this.#link.learnCut(cut);", "replacement": ""}]}, {"rule": "read-awaits-flush", "omission": "U9: a snapshot is read while its items are in journals", "edits": [{"file": "packages/server/src/snapshots/snapshot-service.ts", "text": "state === \"whole\" || guid === flushed", "replacement": "true"}]}, {"rule": "undecided-cut-is-void", "omission": "U10: a new server keeps the snapshots that were still cutting", "edits": [{"file": "packages/server/src/snapshots/snapshot-records.ts", "text": "(await decided.get([base.creation])) === undefined", "replacement": "false"}]}, {"rule": "holds-keep-snapshots", "omission": "V13: a held snapshot is destroyed", "edits": [{"file": "packages/server/src/snapshots/bases.ts", "text": "holds.length > 0", "replacement": "false"}]}, {"rule": "staging-revokes-grant", "omission": "I1: the blocks of a clone or a replica are freed with the member that wrote them", "edits": [{"file": "packages/server/src/receives/staging.ts", "text": "await trees.members.revoke(rid, extent);", "replacement": ""}]}, {"rule": "run-enters-whole", "omission": "I3: a receive is visible from its first staged segment on", "edits": [{"file": "packages/server/src/receives/staging.ts", "text": "trees.amend({", "replacement": "if (segments.length > 0) await trees.manifest.accept(record.run, trees.state.cut); trees.amend({"}, {"file": "packages/server/src/receives/ending.ts", "text": "await manifest.accept(record.run, trees.state.cut);", "replacement": ""}]}, {"rule": "newest-session-wins", "omission": "I2: a receive that was superseded goes on", "edits": [{"file": "packages/server/src/receives/conditions.ts", "text": "record.session !== session", "replacement": "false"}]}, {"rule": "run-takes-cut", "omission": "I5: the rows of a run count as older than all snapshots", "edits": [{"file": "packages/server/src/receives/ending.ts", "text": "manifest.accept(record.run, trees.state.cut)", "replacement": "manifest.accept(record.run, 0)"}]}, {"rule": "acceptance-recalls-locks", "omission": "I6: members keep their locks and caches over an acceptance", "edits": [{"file": "packages/server/src/receives/receive-service.ts", "text": "datasets.bar(request.dataset, accept)", "replacement": "accept()"}]}, {"rule": "rollback-bans-writes", "omission": "writes go on while a rollback is computed", "edits": [{"file": "packages/server/src/receives/beginning.ts", "text": "isRestoring: true", "replacement": "isRestoring: false"}]}, {"rule": "replica-bans-writes", "omission": "I7: a replica accepts writes", "edits": [{"file": "packages/volume/src/datasets/write-bans.ts", "text": "if (record.isReceiving) return \"receiving\";", "replacement": ""}]}, {"rule": "restore-ends-with-member", "omission": "I8: the rollback of a dead member keeps its dataset read-only", "edits": [{"file": "packages/server/src/receives/receive-sweeper.ts", "text": "restore.owner === gone || (await members.living(restore.owner)) === undefined", "replacement": "false"}]}];
+export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: "write-looks-for-cut",
+    omission: "U1: a write does not look for a new cut",
+    edits: [
+      {
+        file: "packages/member/src/client/commit-check.ts",
+        text: "cutOfState(record.payload) > link.cut",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "replay-knows-cut",
+    omission: "U2: a replay ignores the cut that an entry took in its check",
+    edits: [
+      {
+        file: "packages/item-store/src/replay.ts",
+        text: "entries[index + 1]?.previousCut ?? 0",
+        replacement: "0",
+      },
+    ],
+  },
+  {
+    rule: "eviction-voids-cut",
+    omission: "U3: a cut counts although a writer was evicted instead of answering",
+    edits: [
+      {
+        file: "packages/server/src/snapshots/cutter.ts",
+        text: "this.#writers.evictionCount === evictionCount",
+        replacement: "true",
+      },
+    ],
+  },
+  {
+    rule: "cut-awaits-writers",
+    omission: "U3, U4: a snapshot is answered before the writers have entered its cut",
+    edits: [
+      {
+        file: "packages/server/src/snapshots/cutter.ts",
+        text: "await this.#writers.ask(SnapshotCommand.enterCut, datasets, { cut });",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "cut-awaits-reports",
+    omission: "U4: a new server asks the writers before it knows them all",
+    edits: [
+      {
+        file: "packages/server/src/snapshots/writers.ts",
+        text: "return this.#recovered.promise;",
+        replacement: "return Promise.resolve();",
+      },
+    ],
+  },
+  {
+    rule: "memtable-keeps-cuts",
+    omission: "U6: a write replaces the version of an earlier cut in memory",
+    edits: [
+      {
+        file: "packages/item-store/src/table-layers.ts",
+        text: "older < this.#firstRowOfCut",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "grant-brings-cut",
+    omission: "U8: a member uses a lock under a cut that is older than the grant",
+    edits: [
+      {
+        file: "packages/member/src/client/manifest-follower.ts",
+        text: "this.#link.learnCut(cut);",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "read-awaits-flush",
+    omission: "U9: a snapshot is read while its items are in journals",
+    edits: [
+      {
+        file: "packages/server/src/snapshots/snapshot-service.ts",
+        text: 'state === "whole" || guid === flushed',
+        replacement: "true",
+      },
+    ],
+  },
+  {
+    rule: "undecided-cut-is-void",
+    omission: "U10: a new server keeps the snapshots that were still cutting",
+    edits: [
+      {
+        file: "packages/server/src/snapshots/snapshot-records.ts",
+        text: "(await decided.get([base.creation])) === undefined",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "holds-keep-snapshots",
+    omission: "V13: a held snapshot is destroyed",
+    edits: [
+      { file: "packages/server/src/snapshots/bases.ts", text: "holds.length > 0", replacement: "false" },
+    ],
+  },
+  {
+    rule: "staging-revokes-grant",
+    omission: "I1: the blocks of a clone or a replica are freed with the member that wrote them",
+    edits: [
+      {
+        file: "packages/server/src/receives/staging.ts",
+        text: "await trees.members.revoke(rid, extent);",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "run-enters-whole",
+    omission: "I3: a receive is visible from its first staged segment on",
+    edits: [
+      {
+        file: "packages/server/src/receives/staging.ts",
+        text: "trees.amend({",
+        replacement:
+          "if (segments.length > 0) await trees.manifest.accept(record.run, trees.state.cut); trees.amend({",
+      },
+      {
+        file: "packages/server/src/receives/ending.ts",
+        text: "await manifest.accept(record.run, trees.state.cut);",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "newest-session-wins",
+    omission: "I2: a receive that was superseded goes on",
+    edits: [
+      {
+        file: "packages/server/src/receives/conditions.ts",
+        text: "record.session !== session",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "run-takes-cut",
+    omission: "I5: the rows of a run count as older than all snapshots",
+    edits: [
+      {
+        file: "packages/server/src/receives/ending.ts",
+        text: "manifest.accept(record.run, trees.state.cut)",
+        replacement: "manifest.accept(record.run, 0)",
+      },
+    ],
+  },
+  {
+    rule: "acceptance-recalls-locks",
+    omission: "I6: members keep their locks and caches over an acceptance",
+    edits: [
+      {
+        file: "packages/server/src/receives/receive-service.ts",
+        text: "datasets.bar(request.dataset, accept)",
+        replacement: "accept()",
+      },
+    ],
+  },
+  {
+    rule: "rollback-bans-writes",
+    omission: "writes go on while a rollback is computed",
+    edits: [
+      {
+        file: "packages/server/src/receives/beginning.ts",
+        text: "isRestoring: true",
+        replacement: "isRestoring: false",
+      },
+    ],
+  },
+  {
+    rule: "replica-bans-writes",
+    omission: "I7: a replica accepts writes",
+    edits: [
+      {
+        file: "packages/volume/src/datasets/write-bans.ts",
+        text: 'if (record.isReceiving) return "receiving";',
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "restore-ends-with-member",
+    omission: "I8: the rollback of a dead member keeps its dataset read-only",
+    edits: [
+      {
+        file: "packages/server/src/receives/receive-sweeper.ts",
+        text: "restore.owner === gone || (await members.living(restore.owner)) === undefined",
+        replacement: "false",
+      },
+    ],
+  },
+];

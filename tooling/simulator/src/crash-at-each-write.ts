@@ -2,7 +2,13 @@
  * The `crashes` command: crashes the writer, the server and the power at each device write of each operation on objects and snapshots.
  */
 import { parseArgs } from "node:util";
-import { CRASH_MOMENTS, CRASH_VICTIMS, sweepCrashes, SWEPT_OPERATIONS, type SweptOperation } from "./sweep/crash-sweep.ts";
+import {
+  CRASH_MOMENTS,
+  CRASH_VICTIMS,
+  sweepCrashes,
+  SWEPT_OPERATIONS,
+  type SweptOperation,
+} from "./sweep/crash-sweep.ts";
 
 // The keys of that record are exactly the operations.
 const OPERATIONS = Object.keys(SWEPT_OPERATIONS) as SweptOperation[];

@@ -28,7 +28,12 @@ test.each([
   ["nothing", [0, 10], { x: undefined, y: undefined }, true],
   ["the first write alone", [0, 10], { x: undefined, y: "y1" }, true],
   ["an unanswered write and a later deletion", [0, 10], { x: "x2", y: undefined }, true],
-  ["the second write alone, or a deletion without what was read before it", [0, 10], { x: "x1", y: undefined }, false],
+  [
+    "the second write alone, or a deletion without what was read before it",
+    [0, 10],
+    { x: "x1", y: undefined },
+    false,
+  ],
   ["less than was answered before its call", [4.5, 10], { x: undefined }, false],
   ["a write that began after its answer", [0, 2.5], { x: "x1" }, false],
   ["a value that nobody wrote", [0, 10], { x: "x3" }, false],

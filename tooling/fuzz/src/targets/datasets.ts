@@ -3,7 +3,13 @@
  */
 import { Acceptance, decodeRunEntries, ManifestView } from "@holdfast/compaction";
 import { SegmentRef } from "@holdfast/segment";
-import { DATASET_MESSAGE_FORMATS, DATASET_TREE_FORMATS, RECEIVE_MESSAGE_FORMATS, ReceiveRecord, SNAPSHOT_MESSAGE_FORMATS } from "@holdfast/volume";
+import {
+  DATASET_MESSAGE_FORMATS,
+  DATASET_TREE_FORMATS,
+  RECEIVE_MESSAGE_FORMATS,
+  ReceiveRecord,
+  SNAPSHOT_MESSAGE_FORMATS,
+} from "@holdfast/volume";
 import { type FuzzTarget, verdictOf } from "../target.ts";
 import { family } from "./family.ts";
 import { concatenated } from "./pieces.ts";
@@ -36,7 +42,9 @@ function runEntries(): FuzzTarget {
       verdictOf(() => {
         let at = 0;
         const take = ({ length }: Uint8Array): Uint8Array => input.subarray(at, (at += length));
-        const added = decodeRunEntries(entries.map(({ key, value }) => ({ key: take(key), value: take(value) })));
+        const added = decodeRunEntries(
+          entries.map(({ key, value }) => ({ key: take(key), value: take(value) })),
+        );
         ManifestView.EMPTY.changed({ removed: [], added: [], runs: { removed: [], added } });
       }),
   };

@@ -58,4 +58,3 @@ function parseReference(input: Uint8Array, entropy: number): Verdict {
       throw new FindingError("two values are the same reference");
   });
 }
-

@@ -109,7 +109,7 @@ export const COVERAGE_POINTS: readonly CoveragePoint[] = [
   common("quarantine-alarm", "a server told that much of the volume is in quarantine"),
   ...SERVED_POINTS,
   ...OBJECT_POINTS,
-...SNAPSHOT_POINTS,
+  ...SNAPSHOT_POINTS,
   // Storage.
   rare("node-torn", "a tree node was cut short", ["trap tree-node torn"]),
   rare("journal-torn", "a journal entry was cut short", ["trap journal torn"]),

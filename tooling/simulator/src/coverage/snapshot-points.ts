@@ -25,20 +25,23 @@ const COUNTED = {
 };
 
 /** The points of snapshots. */
-export const SNAPSHOT_POINTS: readonly { name: string; frequency: "common"; what: string }[] = Object.entries(COUNTED).map(
-  ([name, what]) => ({ name, what, frequency: "common" }),
-);
+export const SNAPSHOT_POINTS: readonly { name: string; frequency: "common"; what: string }[] = Object.entries(
+  COUNTED,
+).map(([name, what]) => ({ name, what, frequency: "common" }));
 
 /** The points that a committed state meets. */
 export function* snapshotPointsOf({ segments, runs, datasets }: DatasetsImage): Generator<string> {
   const aside = segments.filter(({ level }) => level === ASIDE_LEVEL);
   if (aside.length > 0) yield "versions-set-aside";
-  const snapshots = datasets.flatMap((item) => (item.type === "base" && item.kind === "snapshot" ? [item] : []));
+  const snapshots = datasets.flatMap((item) =>
+    item.type === "base" && item.kind === "snapshot" ? [item] : [],
+  );
   const isDoomed = aside.some((ref) => {
     const [id, group] = [datasetOf(ref.first), groupCutOf(ref)];
     const heirs = snapshots.filter(({ dataset, cut }) => dataset === id && cut <= group);
     return heirs.length > 0 && heirs.every(({ cut }) => cut < group);
   });
   if (isDoomed) yield "group-doomed";
-  if (datasets.some((item) => item.type === "discarded" && runs.some(({ run }) => run === item.id))) yield "run-discarded";
+  if (datasets.some((item) => item.type === "discarded" && runs.some(({ run }) => run === item.id)))
+    yield "run-discarded";
 }

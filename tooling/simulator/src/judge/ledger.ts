@@ -68,7 +68,9 @@ export class Ledger {
 
 /** A stored ledger in the terms of {@link Increment.write}. */
 export function laneValues(stored: string | undefined): ReadonlyMap<string, string> {
-  return new Map(countsOf(stored).flatMap((count, lane) => (count > 0 ? [[laneKey(lane), String(count)]] : [])));
+  return new Map(
+    countsOf(stored).flatMap((count, lane) => (count > 0 ? [[laneKey(lane), String(count)]] : [])),
+  );
 }
 
 function laneKey(lane: number): string {

@@ -34,7 +34,8 @@ export function checkMoment(
 
 /** When a key may have had a value: disjoint spans in rising order. */
 function spansOf(operations: readonly HistoryOperation[], value: string | undefined): Span[] {
-  const shows = ({ f, v, out }: HistoryOperation): boolean => (f === "read" ? (out ?? undefined) : v) === value;
+  const shows = ({ f, v, out }: HistoryOperation): boolean =>
+    (f === "read" ? (out ?? undefined) : v) === value;
   const replacedAfter = (position: number): number =>
     firstReturn(operations.filter((operation) => operation.calledAt > position && !shows(operation)));
   const showing = operations.filter(shows);

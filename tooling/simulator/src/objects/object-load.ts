@@ -77,13 +77,17 @@ export class ObjectLoad {
     const { storeClientCount, cacheClientCount, isOriginFailing, isRotting } = config.objects;
     this.cache.origin.isFailing = isOriginFailing;
     for (let client = 0; client < storeClientCount; client++) {
-      void this.#clients.repeat(`store-${client}`, THINK_MS_MAX, (host, random) => this.#useStore(host, random));
+      void this.#clients.repeat(`store-${client}`, THINK_MS_MAX, (host, random) =>
+        this.#useStore(host, random),
+      );
       void this.#clients.repeat(`holder-${client}`, THINK_MS_MAX, (host, random) =>
         this.store.read(host, random.pick(NAMES) ?? "", drawHold(random)),
       );
     }
     for (let client = 0; client < cacheClientCount; client++)
-      void this.#clients.repeat(`cache-${client}`, THINK_MS_MAX, (host, random) => this.#useCache(host, random));
+      void this.#clients.repeat(`cache-${client}`, THINK_MS_MAX, (host, random) =>
+        this.#useCache(host, random),
+      );
     // A watcher never writes, so it goes on at a server that was cut off and deposed.
     for (const host of storeClientCount > 0 ? fleet.hosts : [])
       void this.#clients.repeat(host.name, EVENT_GAP_MS_MAX, (_, random) =>

@@ -52,7 +52,10 @@ export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const config = {
     ...(isForObjects || wishes.snapshots === "copies" ? withFewItems(drawn, random.fork("items")) : drawn),
     objects,
-    snapshots: drawSnapshots(random.fork("snapshots"), wishes.snapshots ?? (isForObjects ? "none" : undefined)),
+    snapshots: drawSnapshots(
+      random.fork("snapshots"),
+      wishes.snapshots ?? (isForObjects ? "none" : undefined),
+    ),
   };
   const { chaosMs, damage } = config;
   const faults = drawFaults(random.fork("faults"), { chaosMs, damage, kinds: wishes.faults });

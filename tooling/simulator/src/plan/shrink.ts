@@ -133,7 +133,9 @@ const CHANGES: readonly ((config: RunConfig) => RunConfig | undefined)[] = [
   ...(["cutClientCount", "copyClientCount"] as const).map(
     (name) =>
       ({ snapshots, ...rest }: RunConfig) =>
-        snapshots[name] === 0 ? undefined : { ...rest, snapshots: { ...snapshots, [name]: snapshots[name] >> 1 } },
+        snapshots[name] === 0
+          ? undefined
+          : { ...rest, snapshots: { ...snapshots, [name]: snapshots[name] >> 1 } },
   ),
   (config) => fewer(config, "clientCount"),
   (config) => fewer(config, "groupCount"),

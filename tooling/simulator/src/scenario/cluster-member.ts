@@ -212,7 +212,8 @@ export class MemberCluster implements Cluster {
     this.#datasets?.join(member, ports.clock);
     this.#lockLoad?.start({ process, clock: ports.clock, locks: member.namedLocks });
     const objects = { stores: member, process, clock: ports.clock };
-    if ((this.#world?.config.snapshots.cutClientCount ?? 0) > 0) this.#sideId ??= await makeSideDataset(member);
+    if ((this.#world?.config.snapshots.cutClientCount ?? 0) > 0)
+      this.#sideId ??= await makeSideDataset(member);
     const datasets = { member, clock: ports.clock, sideId: this.#sideId };
     return new SimulatedMember({ datasets, objects }, await member.dataset(), () =>
       this.#acknowledged(member.rid),

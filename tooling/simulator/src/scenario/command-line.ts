@@ -127,7 +127,11 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     chaosMs: values.chaos === undefined ? undefined : parseCount("--chaos", values.chaos, 0),
     faults: values.faults === undefined ? undefined : splitList(values.faults).map(knownFault),
     objects: knownLoad("objects", OBJECT_LOADS, values.objects ?? (broken.length > 0 ? "none" : undefined)),
-snapshots: knownLoad("snapshots", SNAPSHOT_LOADS, values.snapshots ?? (broken.length > 0 ? "none" : undefined)),
+    snapshots: knownLoad(
+      "snapshots",
+      SNAPSHOT_LOADS,
+      values.snapshots ?? (broken.length > 0 ? "none" : undefined),
+    ),
     jobCount: values.jobs === undefined ? undefined : parseCount("--jobs", values.jobs, 1),
   };
 }
@@ -168,7 +172,7 @@ function readOptions(args: readonly string[]): OptionValues {
         break: { type: "string" },
         faults: { type: "string" },
         objects: { type: "string" },
-snapshots: { type: "string" },
+        snapshots: { type: "string" },
         chaos: { type: "string" },
         events: { type: "string" },
         jobs: { type: "string" },
@@ -221,7 +225,11 @@ function knownRule(name: string): string {
   throw new UsageError(`there is no rule ${name}: --break list names them`);
 }
 
-function knownLoad<Kind extends string>(option: string, kinds: readonly Kind[], name: string | undefined): Kind | undefined {
+function knownLoad<Kind extends string>(
+  option: string,
+  kinds: readonly Kind[],
+  name: string | undefined,
+): Kind | undefined {
   const kind = kinds.find((known) => known === name);
   if (kind !== name) throw new UsageError(`--${option} must be one of ${kinds.join(", ")}, not ${name}`);
   return kind;

@@ -80,16 +80,25 @@ export class ContentionLoad {
 
   async #count(host: Host, client: number): Promise<void> {
     const increment = this.#ledger.begin(client);
-    const operation = this.#options.recorder.begin(FIRST_CLIENT, [{ ...increment.write, operation: "write" }]);
+    const operation = this.#options.recorder.begin(FIRST_CLIENT, [
+      { ...increment.write, operation: "write" },
+    ]);
     const end = await this.#call(host, "increment", (store) =>
       store.transaction(async (transaction) => {
         const copies: (string | undefined)[] = [];
         for (const key of LEDGER_KEYS) copies.push(textOf(await transaction.get(this.#key(key))));
-        for (const key of LEDGER_KEYS) transaction.put(this.#key(key), utf8.encode(increment.applyTo(copies[0])));
+        for (const key of LEDGER_KEYS)
+          transaction.put(this.#key(key), utf8.encode(increment.applyTo(copies[0])));
         return copies;
       }),
     );
-    if (end.type === "value") { increment.succeed(end.value); operation.succeed(); } else { increment.forget(); operation.forget(); }
+    if (end.type === "value") {
+      increment.succeed(end.value);
+      operation.succeed();
+    } else {
+      increment.forget();
+      operation.forget();
+    }
   }
 
   /** Writes several values to one key, without an await between them. */
@@ -170,8 +179,8 @@ export class ContentionLoad {
   }
 
   #key(name: string): Key {
- return new DatasetKeys(this.#dataset).key(name);
-}
+    return new DatasetKeys(this.#dataset).key(name);
+  }
 
   #prefixOf(client: number): string {
     return `${NEIGHBOURHOOD}${client % this.#options.fleet.hosts.length}:`;

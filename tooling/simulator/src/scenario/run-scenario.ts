@@ -185,7 +185,14 @@ class Scenario {
       medium: disk.medium,
       entries: () => cluster.objectEntries?.() ?? [],
     });
-    this.#snapshots = new SnapshotLoad({ ...base, fleet, onViolation, keys, recorder: this.#recorder, config: config.snapshots });
+    this.#snapshots = new SnapshotLoad({
+      ...base,
+      fleet,
+      onViolation,
+      keys,
+      recorder: this.#recorder,
+      config: config.snapshots,
+    });
     this.#stage = { ...base, fleet, cluster, objects: this.#objects, snapshots: this.#snapshots };
     this.#world = world;
     this.#network = network;
@@ -245,7 +252,7 @@ class Scenario {
     this.#workload.start();
     this.#sessions.start();
     this.#objects.start();
-this.#snapshots.start();
+    this.#snapshots.start();
     await this.#runUntil(this.#plan.config.chaosMs, () => this.#isWrong());
   }
 
@@ -256,13 +263,14 @@ this.#snapshots.start();
     this.#nemesis.heal();
     this.#sessions.stop();
     this.#objects.stop();
-this.#snapshots.stop();
+    this.#snapshots.stop();
     const comeToRest = (): Promise<boolean> =>
       this.#runUntil(
         this.#livenessMs(),
         () =>
-          [this.#workload, this.#objects, this.#snapshots, this.#sessions].every(({ runningCount }) => runningCount === 0) &&
-          this.#fleet.up().length === hosts.length,
+          [this.#workload, this.#objects, this.#snapshots, this.#sessions].every(
+            ({ runningCount }) => runningCount === 0,
+          ) && this.#fleet.up().length === hosts.length,
       );
     const isEnded =
       (await comeToRest()) || (this.#needsRenewal() && (await this.#renewTerms()) && (await comeToRest()));
@@ -315,7 +323,7 @@ this.#snapshots.stop();
     const isRead = await this.#outside(async () => {
       for (const [index, host] of hosts.entries()) await this.#workload.readAll(host, 10_000 + index);
       await this.#objects.readAll(hosts);
-await this.#snapshots.dismantle(hosts);
+      await this.#snapshots.dismantle(hosts);
     });
     if (!isRead) {
       this.#found({ type: "no-progress", message: "the final read did not end" });
@@ -378,7 +386,8 @@ await this.#snapshots.dismantle(hosts);
     for (const complaint of history === undefined ? [] : checkHistory(history)) {
       this.#found(toViolation(complaint));
     }
-    for (const violation of [...this.#objects.violations(), ...this.#snapshots.violations(history)]) this.#found(violation);
+    for (const violation of [...this.#objects.violations(), ...this.#snapshots.violations(history)])
+      this.#found(violation);
     return {
       seed: this.#plan.seed,
       plan: this.#plan,

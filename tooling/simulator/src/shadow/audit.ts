@@ -42,7 +42,7 @@ export function audit(options: AuditOptions): readonly string[] {
     ...checkFreeSpace(image, free),
     ...checkQuarantine(image),
     ...auditObjects(image.objects),
-...auditRuns(image),
+    ...auditRuns(image),
   ];
   return complaints.slice(0, COMPLAINTS_MAX);
 }

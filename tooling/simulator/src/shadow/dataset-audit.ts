@@ -5,7 +5,13 @@ import { ASIDE_LEVEL, datasetOf, groupCutOf, type RunRecord } from "@holdfast/co
 import { MAIN_DATASET } from "@holdfast/item-store";
 import { ObjectKey } from "@holdfast/object-store";
 import type { SegmentRef } from "@holdfast/segment";
-import { type BaseRecord, type DatasetRecord, DatasetSection, datasetTreeEntry, ReceiveRecord } from "@holdfast/volume";
+import {
+  type BaseRecord,
+  type DatasetRecord,
+  DatasetSection,
+  datasetTreeEntry,
+  ReceiveRecord,
+} from "@holdfast/volume";
 import { NAMELESS_DATASET } from "../scenario/contention-load.ts";
 
 /** An entry of the datasets tree that the audit needs. */
@@ -71,7 +77,9 @@ function unfinished(item: DatasetItem, ids: ReadonlySet<bigint>): string | undef
       if (item.state === "cutting") return `${item.name} is still cutting`;
       return ids.has(item.dataset) ? undefined : `${item.name} outlives its dataset`;
     case "receive":
-      return item.restore === undefined && ids.has(item.dataset) ? undefined : `run ${item.run} cannot be resumed`;
+      return item.restore === undefined && ids.has(item.dataset)
+        ? undefined
+        : `run ${item.run} cannot be resumed`;
     case "discarded":
       return `run ${item.id} is not freed`;
     case "destroyed":

@@ -2,7 +2,12 @@
  * What a committed record says of the volume: what it reaches and who may write where.
  */
 import { type QuarantineEntry, quarantineEntry } from "@holdfast/alloc-extent";
-import { type ManifestEntry, decodeManifestEntries, decodeRunEntries, isRunEntry } from "@holdfast/compaction";
+import {
+  type ManifestEntry,
+  decodeManifestEntries,
+  decodeRunEntries,
+  isRunEntry,
+} from "@holdfast/compaction";
 import { MemberRecord, VolumeState } from "@holdfast/member";
 import { type ObjectTreeEntry, objectTreeEntry } from "@holdfast/object-store";
 import type { Medium } from "../world/medium.ts";
@@ -79,8 +84,11 @@ export class VolumeReader {
     return {
       state,
       nodes: new Set(Object.values(trees).flatMap(({ nodes }) => nodes)),
-      segments: [...decodeManifestEntries(trees.manifest.items.filter((entry) => !isRunEntry(entry))), ...runs.flatMap((record) => ("ref" in record ? [record.ref] : []))],
-runs,
+      segments: [
+        ...decodeManifestEntries(trees.manifest.items.filter((entry) => !isRunEntry(entry))),
+        ...runs.flatMap((record) => ("ref" in record ? [record.ref] : [])),
+      ],
+      runs,
       objects: trees.objects.items,
       datasets: trees.datasets.items,
       members: membersOf(trees.members.items),

@@ -6,7 +6,17 @@ import type { Host } from "../scenario/fleet.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 import { BaseReads } from "./base-reads.ts";
 import type { DatasetAccess } from "./dataset-access.ts";
-import { announce, type Base, basesOf, confirm, creationOf, doom, type Picture, type Subject, titleOf } from "./subjects.ts";
+import {
+  announce,
+  type Base,
+  basesOf,
+  confirm,
+  creationOf,
+  doom,
+  type Picture,
+  type Subject,
+  titleOf,
+} from "./subjects.ts";
 
 /** The calls that all datasets of the load share. */
 export class BaseCalls {
@@ -21,10 +31,15 @@ export class BaseCalls {
   /** Takes one snapshot of several datasets. */
   async take(host: Host, pictures: ReadonlyMap<Subject, Picture>): Promise<void> {
     const name = this.#access.newName("snap");
-    const bases = Array.from(pictures, ([subject, picture]) => announce({ subject, picture, name, kind: "snapshot" }));
+    const bases = Array.from(pictures, ([subject, picture]) =>
+      announce({ subject, picture, name, kind: "snapshot" }),
+    );
     await this.#access.call("snapshot-taken", { host, needs: [...pictures.keys()] }, async ({ member }) => {
       const { term } = member.report();
-      const infos = await member.snapshot(bases.map(({ subject }) => subject.name), name);
+      const infos = await member.snapshot(
+        bases.map(({ subject }) => subject.name),
+        name,
+      );
       if (member.report().term > term) this.#access.count("snapshot-over-fail-over");
       for (const base of bases) {
         const info = infos.find(({ dataset }) => dataset === base.subject.name);
@@ -68,7 +83,7 @@ export class BaseCalls {
       base.presence = "gone";
       if (holds.size > 0) this.#access.complain(`${titleOf(base)} was destroyed under a hold`);
     });
- if (outcome === "refused" && holds.size > 0) this.#access.count("snapshot-kept-by-hold");
+    if (outcome === "refused" && holds.size > 0) this.#access.count("snapshot-kept-by-hold");
   }
 
   /** Also learns of the bases whose creation was never answered. */

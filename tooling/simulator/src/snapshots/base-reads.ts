@@ -32,18 +32,25 @@ export class BaseReads {
   /** Scans a snapshot, and gets some keys. */
   async read(host: Host, base: Base): Promise<void> {
     const { subject, name, picture } = base;
-    await this.#access.on(subject, { what: "snapshot-read", host, needs: [base] }, async (dataset, { clock }) => {
-      const snapshot = dataset.at(name);
-      const found = await collect(snapshot.scan(), this.#drawPause(clock));
-      if (picture.content === undefined) picture.seen(found);
-      const expected = (picture.content ??= found);
-      this.#judge(`${titleOf(base)} has changed`, differenceOf({ found, expected }));
-      for (const key of found.keys()) this.#keys.add(key);
-      const keys = this.#random.shuffle([...this.#keys]).slice(0, 8);
-      const values = await snapshot.getMany(keys);
-      const gotten = new Map(keys.map((key, index) => [key, textOf(values[index])]));
-      this.#judge(`a get at ${titleOf(base)} contradicts the scan`, differenceOf({ found: gotten, expected }, keys));
-    });
+    await this.#access.on(
+      subject,
+      { what: "snapshot-read", host, needs: [base] },
+      async (dataset, { clock }) => {
+        const snapshot = dataset.at(name);
+        const found = await collect(snapshot.scan(), this.#drawPause(clock));
+        if (picture.content === undefined) picture.seen(found);
+        const expected = (picture.content ??= found);
+        this.#judge(`${titleOf(base)} has changed`, differenceOf({ found, expected }));
+        for (const key of found.keys()) this.#keys.add(key);
+        const keys = this.#random.shuffle([...this.#keys]).slice(0, 8);
+        const values = await snapshot.getMany(keys);
+        const gotten = new Map(keys.map((key, index) => [key, textOf(values[index])]));
+        this.#judge(
+          `a get at ${titleOf(base)} contradicts the scan`,
+          differenceOf({ found: gotten, expected }, keys),
+        );
+      },
+    );
   }
 
   /** Lists the changes between two bases in two parts, as after a break. */
@@ -54,11 +61,21 @@ export class BaseReads {
     await this.#access.on(to.subject, call, async (dataset, { clock }) => {
       const span = { from: referenceOf(from), to: to.name };
       const head = await collect(dataset.changes({ ...span, limit: this.#random.between(1, 8) }));
-      const rest = await collect(dataset.changes({ ...span, after: [...head.keys()].at(-1) }), this.#drawPause(clock));
+      const rest = await collect(
+        dataset.changes({ ...span, after: [...head.keys()].at(-1) }),
+        this.#drawPause(clock),
+      );
       const title = `the changes from ${titleOf(from)} to ${to.name}`;
-      this.#judge(`${title} repeat a key`, [...head.keys()].find((key) => rest.has(key)));
-      this.#judge(`after ${title}`, differenceOf({ found: new Map([...before, ...head, ...rest]), expected }));
-      if ([...before.keys()].some((key) => !expected.has(key))) this.#access.count(`deletion-since-${from.kind}`);
+      this.#judge(
+        `${title} repeat a key`,
+        [...head.keys()].find((key) => rest.has(key)),
+      );
+      this.#judge(
+        `after ${title}`,
+        differenceOf({ found: new Map([...before, ...head, ...rest]), expected }),
+      );
+      if ([...before.keys()].some((key) => !expected.has(key)))
+        this.#access.count(`deletion-since-${from.kind}`);
     });
   }
 

@@ -93,7 +93,9 @@ export class CopyCalls {
     const newest = basesOf(replica, "snapshot").at(-1);
     const from = basesOf(source).findLast(({ picture }) => picture === newest?.picture);
     if (newest !== undefined && from === undefined) return await this.destroy(host, replica);
-    const to = basesOf(source, "snapshot").find((base) => from === undefined || creationOf(base) > creationOf(from));
+    const to = basesOf(source, "snapshot").find(
+      (base) => from === undefined || creationOf(base) > creationOf(from),
+    );
     const content = to && (await this.#bases.reads.contentOf(host, to));
     if (to === undefined || content === undefined || this.#replicaOf(source) !== replica) return;
     if (!replica.bases.some(({ name }) => name === to.name))
@@ -101,16 +103,22 @@ export class CopyCalls {
     const needs = [source, to, replica, ...(from === undefined ? [] : [from])];
     const call = { host, needs, refusals: [...RACES, "RECEIVE_DIVERGED"] };
     await this.states.replace(replica, content, (begin) =>
-      this.#access.call("stream-sent", call, (at) => this.#transfer(at, { replica, from, to, changesMax }, begin)),
+      this.#access.call("stream-sent", call, (at) =>
+        this.#transfer(at, { replica, from, to, changesMax }, begin),
+      ),
     );
   }
 
   async promote(host: Host, replica: Subject): Promise<void> {
     this.#unpromoted.set(replica, true);
-    await this.#access.on(replica, { what: "promoted", host, needs: [], refusals: RACES }, async (dataset) => {
-      await dataset.promote();
-      this.#unpromoted.delete(replica);
-    });
+    await this.#access.on(
+      replica,
+      { what: "promoted", host, needs: [], refusals: RACES },
+      async (dataset) => {
+        await dataset.promote();
+        this.#unpromoted.delete(replica);
+      },
+    );
   }
 
   /** Destroys a dataset with its snapshots. */
@@ -124,10 +132,17 @@ export class CopyCalls {
     });
   }
 
-  async #transfer(at: DatasetMember, { replica, from, to, changesMax }: Transfer, begin: () => void): Promise<void> {
+  async #transfer(
+    at: DatasetMember,
+    { replica, from, to, changesMax }: Transfer,
+    begin: () => void,
+  ): Promise<void> {
     const source = await this.#access.open(at, to.subject);
     const { name, guid, createdMs } = await source.at(to.name).info();
-    const receive = await at.member.receiving.begin(replica.name, { fromGuid: from?.info?.guid, to: { name, guid, createdMs } });
+    const receive = await at.member.receiving.begin(replica.name, {
+      fromGuid: from?.info?.guid,
+      to: { name, guid, createdMs },
+    });
     try {
       const { after } = receive;
       let count = 0;
@@ -148,7 +163,11 @@ export class CopyCalls {
 
   #replicaOf(source: Subject): Subject {
     const known = this.#replicas.get(source);
-    if (known !== undefined && this.#unpromoted.get(known) === false && ["coming", "there"].includes(known.presence))
+    if (
+      known !== undefined &&
+      this.#unpromoted.get(known) === false &&
+      ["coming", "there"].includes(known.presence)
+    )
       return known;
     const replica = this.#announce("replica");
     this.#replicas.set(source, replica);

@@ -94,7 +94,14 @@ export class CutCalls {
       const complaint = checkMoment(operations, call, values);
       if (complaint !== undefined)
         return [{ type: "not-atomic", message: `a snapshot shows no moment of its call: ${complaint}` }];
-      const read = { id: 0, c: 0, f: "read", calledAt: call.from, returnedAt: call.until, outcome: "ok" } as const;
+      const read = {
+        id: 0,
+        c: 0,
+        f: "read",
+        calledAt: call.from,
+        returnedAt: call.until,
+        outcome: "ok",
+      } as const;
       for (const [k, value] of values) reads.push({ ...read, k, out: value ?? null });
     }
     if (reads.length === 0) return [];

@@ -21,7 +21,13 @@ export interface Call {
 /** A call that is "refused" has had no effect. */
 export type Outcome = "done" | "refused" | "unknown";
 
-const MISSING = ["DATASET_UNKNOWN", "DATASET_DESTROYED", "SNAPSHOT_UNKNOWN", "SNAPSHOT_DESTROYED", "BOOKMARK_UNKNOWN"];
+const MISSING = [
+  "DATASET_UNKNOWN",
+  "DATASET_DESTROYED",
+  "SNAPSHOT_UNKNOWN",
+  "SNAPSHOT_DESTROYED",
+  "BOOKMARK_UNKNOWN",
+];
 
 /** The way into the members for all calls of the load. */
 export class DatasetAccess {
@@ -56,7 +62,7 @@ export class DatasetAccess {
     const handles = this.#handles.get(at) ?? new Map<Subject, Dataset>();
     this.#handles.set(at, handles);
     const handle = handles.get(subject) ?? (await at.member.dataset(subject.name));
-handles.set(subject, handle);
+    handles.set(subject, handle);
     return handle;
   }
 
@@ -66,7 +72,9 @@ handles.set(subject, handle);
     call: Call & { readonly what: string },
     action: (dataset: Dataset, at: DatasetMember) => Promise<void>,
   ): Promise<Outcome> {
-    return this.call(call.what, { ...call, needs: [subject, ...call.needs] }, async (at) => action(await this.open(at, subject), at));
+    return this.call(call.what, { ...call, needs: [subject, ...call.needs] }, async (at) =>
+      action(await this.open(at, subject), at),
+    );
   }
 
   /** Runs `action` in the process on a host. `what` is the point that its success meets. */
@@ -89,7 +97,11 @@ handles.set(subject, handle);
     return outcome;
   }
 
-  async #attempt(title: string, { needs, refusals = [] }: Call, action: () => Promise<void>): Promise<Outcome> {
+  async #attempt(
+    title: string,
+    { needs, refusals = [] }: Call,
+    action: () => Promise<void>,
+  ): Promise<Outcome> {
     const areThere = (): boolean => needs.every(({ presence }) => presence === "there");
     const wereThere = areThere();
     try {

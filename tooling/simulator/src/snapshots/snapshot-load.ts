@@ -66,7 +66,9 @@ export class SnapshotLoad {
     for (const host of config.cutClientCount > 0 ? fleet.hosts : [])
       void this.#clients.repeat(host.name, PACE_GAP_MS_MAX, () => cuts.pace(host));
     for (let client = 0; client < config.copyClientCount; client++)
-      void this.#clients.repeat(`copy-${client}`, THINK_MS_MAX, (host, random) => this.#useCopies(host, random));
+      void this.#clients.repeat(`copy-${client}`, THINK_MS_MAX, (host, random) =>
+        this.#useCopies(host, random),
+      );
     if (config.copyClientCount > 0)
       void this.#clients.repeat("watch", WATCH_GAP_MS_MAX, (host, random) => this.#watch(host, random));
   }
@@ -96,7 +98,10 @@ export class SnapshotLoad {
 
   /** Judges the whole run, given the history of the other loads. */
   violations(history: History | undefined): readonly Violation[] {
-    return [...(history === undefined ? [] : this.cuts.violations(history)), ...this.copies.states.history.violations()];
+    return [
+      ...(history === undefined ? [] : this.cuts.violations(history)),
+      ...this.copies.states.history.violations(),
+    ];
   }
 
   /** In random order, so that each snapshot is read after others have handed their versions down to it. */
@@ -136,10 +141,14 @@ export class SnapshotLoad {
     if (dice < 0.3) return copies.write(host, subject);
     if (snapshot !== undefined) {
       if (dice < 0.57) return bases.use(host, subject, random);
-      if (dice < 0.72) return copies.replicate(host, subject, random.chance(0.3) ? random.between(1, 8) : Infinity);
+      if (dice < 0.72)
+        return copies.replicate(host, subject, random.chance(0.3) ? random.between(1, 8) : Infinity);
       if (dice < 0.76) return copies.clone(host, snapshot);
     }
-    if (copies.isReplica(subject)) return dice > 0.93 ? copies.promote(host, subject) : bases.list(host, subject);
-    return snapshot !== undefined && dice < 0.84 ? copies.rollBack(host, snapshot) : copies.states.snapshot(host, subject);
+    if (copies.isReplica(subject))
+      return dice > 0.93 ? copies.promote(host, subject) : bases.list(host, subject);
+    return snapshot !== undefined && dice < 0.84
+      ? copies.rollBack(host, snapshot)
+      : copies.states.snapshot(host, subject);
   }
 }

@@ -34,7 +34,12 @@ export class StateCalls {
         end?.({ outcome: "fail" });
         const old = textOf(await transaction.get(STAMP_KEY));
         const writes = this.#states.drawWrites(old, this.#random);
-        end = this.history.begin({ k: subject.name, f: "cas", old: old ?? null, v: writes.get(STAMP_KEY) ?? "" });
+        end = this.history.begin({
+          k: subject.name,
+          f: "cas",
+          old: old ?? null,
+          v: writes.get(STAMP_KEY) ?? "",
+        });
         for (const [key, value] of writes) {
           if (value === undefined) transaction.delete(key);
           else transaction.put(key, value);
@@ -71,7 +76,11 @@ export class StateCalls {
   }
 
   /** Records a call that may give a dataset this content, from the moment when it calls `begin`. */
-  async replace(subject: Subject, content: Content, call: (begin: () => void) => Promise<Outcome>): Promise<Outcome> {
+  async replace(
+    subject: Subject,
+    content: Content,
+    call: (begin: () => void) => Promise<Outcome>,
+  ): Promise<Outcome> {
     const [k, v] = [subject.name, content.get(STAMP_KEY)];
     let end: EndCall | undefined;
     const outcome = await call(() => {
@@ -90,7 +99,10 @@ export class StateCalls {
 }
 
 /** A change that meets the destruction of its dataset may have been visible before. */
-function settle(end: EndCall, { subject, outcome }: { readonly subject: Subject; readonly outcome: Outcome }): void {
+function settle(
+  end: EndCall,
+  { subject, outcome }: { readonly subject: Subject; readonly outcome: Outcome },
+): void {
   if (outcome === "done") end({ out: true });
   else if (outcome === "refused" && ["coming", "there"].includes(subject.presence)) end({ outcome: "fail" });
 }

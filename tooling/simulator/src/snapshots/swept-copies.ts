@@ -6,7 +6,13 @@ import type { SweptCast } from "../sweep/cast.ts";
 import { type Base, basesOf } from "./subjects.ts";
 
 /** The name of an operation. */
-export type SweptCopy = "snapshot" | "rollback" | "clone" | "receive" | "destroy-snapshot" | "destroy-dataset";
+export type SweptCopy =
+  | "snapshot"
+  | "rollback"
+  | "clone"
+  | "receive"
+  | "destroy-snapshot"
+  | "destroy-dataset";
 
 /** Enough hand-overs of locks for a merge, which sets versions aside. */
 const WRITES_PER_SNAPSHOT = 4;
@@ -29,7 +35,8 @@ export const SWEPT_COPIES: Readonly<Record<SweptCopy, (cast: SweptCast) => Promi
       for (const host of [cast.writer, cast.reader]) await cast.snapshots.copies.replicate(host, subject);
     }),
   "destroy-snapshot": (cast) => withPast(cast, (base) => cast.snapshots.bases.destroy(cast.writer, base)),
-  "destroy-dataset": (cast) => withPast(cast, ({ subject }) => cast.snapshots.copies.destroy(cast.writer, subject)),
+  "destroy-dataset": (cast) =>
+    withPast(cast, ({ subject }) => cast.snapshots.copies.destroy(cast.writer, subject)),
 };
 
 /** Gives `change` the second of two snapshots, while the reader has locks and the writer has unflushed items. */

@@ -22,7 +22,10 @@ import type { SweptCast } from "./cast.ts";
 export type SweptOperation = SweptObjectCall | SweptCopy;
 
 /** Each operation, with its preparation. */
-export const SWEPT_OPERATIONS: Readonly<Record<SweptOperation, (cast: SweptCast) => Promise<void>>> = { ...SWEPT_OBJECT_CALLS, ...SWEPT_COPIES };
+export const SWEPT_OPERATIONS: Readonly<Record<SweptOperation, (cast: SweptCast) => Promise<void>>> = {
+  ...SWEPT_OBJECT_CALLS,
+  ...SWEPT_COPIES,
+};
 
 /** What crashes. */
 export const CRASH_VICTIMS = ["writer", "server", "power"] as const;
