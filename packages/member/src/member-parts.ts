@@ -235,6 +235,7 @@ export class MemberParts {
       fsid,
       rid,
       clock,
+      log,
       link: this.link,
       directory: this.directory,
       doubtful: this.#writes.doubtful,

@@ -63,7 +63,7 @@ export class MemberRuns {
       await session.accept();
       return session.dataset;
     } catch (error) {
-      await session.discard();
+      await session.tidied(session.discard());
       throw error;
     }
   }

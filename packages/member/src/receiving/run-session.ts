@@ -3,7 +3,7 @@
  *
  * No operation is cancelled, because its blocks would have no known owner afterwards. A signal ends the work between two operations.
  */
-import { type BlockDevice, checkLive, type Clock, copyBytes } from "@holdfast/environment";
+import { type BlockDevice, checkLive, type Clock, copyBytes, type Logger } from "@holdfast/environment";
 import type { RunItem, RunSink } from "@holdfast/item-store";
 import { SegmentRef } from "@holdfast/segment";
 import {
@@ -19,7 +19,7 @@ import {
 import type { DoubtfulBlocks } from "../client/doubtful-blocks.ts";
 import type { ServerDirectory } from "../client/server-directory.ts";
 import type { ServerLink } from "../client/server-link.ts";
-import { explained, type ReceiveNames } from "./errors.ts";
+import { explained, ReceiveError, type ReceiveNames } from "./errors.ts";
 import { RunBlocks } from "./run-blocks.ts";
 import { RunWriter } from "./run-writer.ts";
 import type { ReceiveLimits } from "./types.ts";
@@ -36,6 +36,7 @@ export interface ReceivePorts {
   readonly fsid: bigint;
   readonly rid: bigint;
   readonly clock: Clock;
+  readonly log: Logger;
   readonly link: Pick<ServerLink, "operation" | "request" | "term" | "failure">;
   readonly directory: Pick<ServerDirectory, "withTree">;
   readonly doubtful: DoubtfulBlocks;
@@ -121,6 +122,21 @@ export class RunSession implements RunSink {
         DiscardRequest.encode({ ...operation, session: this.#session, name: "" }),
       ),
     ]);
+  }
+
+  /** Waits for the tidying after a failure. The caller reports that failure, so a second one must not take its place. */
+  async tidied(work: Promise<void>): Promise<void> {
+    try {
+      await work;
+    } catch (error) {
+      const { link, log } = this.#ports;
+      // A superseded session has nothing to keep, and the server tidies up for a member that has ended.
+      if (error instanceof ReceiveError || link.failure !== undefined) return;
+      log.warn(
+        { event: "receive.untidy", dataset: this.#call.target, err: error },
+        "a second error followed the end of a receive, rollback or clone",
+      );
+    }
   }
 
   #checkLive(): void {

@@ -5,7 +5,6 @@ import { bigintIn, checkBytes, checkOptions, Mutex, U64_MAX, wrongType } from "@
 import { DatasetKeys, type RunItem, userKeyBytes, ValueTooLongError } from "@holdfast/item-store";
 import type { ReceiveState } from "@holdfast/volume";
 import { compareBytes, FIRST_KEY, type Key } from "@holdfast/wire-format";
-import { ReceiveError } from "./errors.ts";
 import { type ReceiveCall, type ReceivePorts, RunSession } from "./run-session.ts";
 import type { AcceptOptions, ReceivedChange, Receiver } from "./types.ts";
 import { withGrace } from "./with-grace.ts";
@@ -46,15 +45,11 @@ export class StreamReceiver implements Receiver {
   }
 
   suspend(): Promise<void> {
-    return this.#inTurn(async () => {
+    const suspending = this.#inTurn(() => {
       this.#end ??= { error: new TypeError("this session is suspended: begin a new one") };
-      try {
-        await this.#session.suspend();
-      } catch (error) {
-        // Such a session has nothing to keep.
-        if (!(error instanceof ReceiveError)) throw error;
-      }
+      return this.#session.suspend();
     });
+    return this.#session.tidied(suspending);
   }
 
   #step(work: () => Promise<void>): Promise<void> {

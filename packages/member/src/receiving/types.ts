@@ -32,7 +32,10 @@ export interface Receiver {
   write(changes: readonly ReceivedChange[]): Promise<void>;
   /** Lets all changes and the snapshot take effect, by one commit. */
   accept(options?: AcceptOptions): Promise<void>;
-  /** Keeps what was written for a later session. Does nothing after {@link accept}. */
+  /**
+   * Keeps as much as it can for a later session, whose `after` tells how much. Does nothing after {@link accept}. It logs its own failure
+   * and does not reject, so it hides no error in a `finally`.
+   */
   suspend(): Promise<void>;
 }
 

@@ -209,3 +209,36 @@ test("a receiver does not write to blocks that its member's farewell has freed",
 
     await expect(receiver.accept()).rejects.toMatchObject({ code: "ERR_HOLDFAST_CLOSED" });
   }));
+
+test("a suspension that fails does not hide why the stream broke, and the stream resumes", () =>
+  play(async ({ server, user }) => {
+    const receiver = await begin(user, 1);
+    await receiver.write(changesOf(items(1, "v")));
+    user.hooks.onWrite = () => {
+      throw new Error("a bad sector");
+    };
+
+    const broken = Promise.reject(new Error("a damaged frame")).finally(() => receiver.suspend());
+
+    await expect(broken).rejects.toThrow("a damaged frame");
+    expect(user.host.events).toContain("receive.untidy");
+    user.hooks.onWrite = () => {};
+    await complete(begin(server, 1), items(2, "v"));
+    expect(await contentOf(await server.member.dataset("copy"))).toEqual(items(2, "v"));
+  }));
+
+test("X8: a replica gives no ids, and after its promotion none that its source can have given", () =>
+  play(async ({ user }) => {
+    await (await begin(user, 1)).accept({ nextId: 77n });
+    const copy = await user.member.dataset("copy");
+    await expect(copy.allocateIds(1)).rejects.toMatchObject(READ_ONLY);
+
+    await copy.promote();
+    await copy.promote();
+
+    expect(await copy.allocateIds(1)).toBe(77n + 2n ** 48n);
+    await copy.rollback("s1", { demote: true });
+    await (await begin(user, 2)).accept({ nextId: 99n });
+    await copy.promote();
+    expect(await copy.allocateIds(1)).toBeGreaterThan(77n + 2n ** 48n);
+  }));
