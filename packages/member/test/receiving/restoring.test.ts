@@ -120,3 +120,45 @@ test.each([1, 9, 17, 25])("X10: a rollback goes on when its server dies at write
     expect(await contentOf(dataset)).toEqual(OLD);
   }),
 );
+
+test("X8: the ids that were given after a snapshot do not come again after a rollback to it", () =>
+  play(async ({ user }) => {
+    const dataset = await changed(user);
+    const first = await dataset.allocateIds(5);
+
+    await dataset.rollback("monday");
+
+    expect(await dataset.allocateIds(1)).toBe(first + 5n);
+  }));
+
+test("X7: a dataset that is made read-only during a rollback does not change afterwards", () =>
+  play(async ({ server, user }) => {
+    const dataset = await changed(user);
+    const other = await server.member.dataset("d");
+    let closing: Promise<void> | undefined;
+
+    const call = dataset.rollback("monday", {
+      onProgress: () => void (closing ??= other.setProperties({ isReadOnly: true })),
+    });
+
+    await expect(call).rejects.toMatchObject({ facts: { reason: "read-only" } });
+    await closing;
+    expect(await contentOf(other)).toEqual(NEW);
+    expect(await other.info()).toMatchObject({ isReadOnly: true, isRestoring: false });
+  }));
+
+test("a clone whose parent moves too deep meanwhile gets no name that cannot be opened", () =>
+  play(async ({ server, user }) => {
+    const dataset = await changed(user);
+    await server.member.createDataset("p");
+    const deep = `${"a/".repeat(31)}p`;
+    let moving: Promise<void> | undefined;
+
+    const call = dataset.clone("monday", "p/twin", {
+      onProgress: () => void (moving ??= server.member.renameDataset("p", deep, { parents: true })),
+    });
+
+    await expect(call).rejects.toThrow('there is no dataset "p"');
+    await moving;
+    expect(await server.member.datasetInfos({ under: deep })).toHaveLength(1);
+  }));

@@ -1,7 +1,7 @@
 /*
  * The changes that begin a receive. Where they ban writes to a dataset that took them, the caller has barred it.
  */
-import { MAIN_DATASET, writeBanOf } from "@holdfast/item-store";
+import { MAIN_DATASET } from "@holdfast/item-store";
 import {
   type BeginRestoreRequest,
   type BeginStreamRequest,
@@ -49,7 +49,7 @@ export async function beginRestore(
 ): Promise<ReceiveRecord> {
   const { source, snapshot, guid, cloneName, isDemotion } = request;
   const dataset =
-    cloneName === undefined ? await prepareRollback(datasets, request) : await reserveNumber(datasets);
+    cloneName === undefined ? await prepareRollback(datasets, source) : await reserveNumber(datasets);
   const place = cloneName === undefined ? undefined : await freePlace(datasets, cloneName);
   const restore = { owner, source, place, isDemotion };
   return await enter(
@@ -74,13 +74,8 @@ async function prepareFirst(
   return found.id;
 }
 
-async function prepareRollback(
-  datasets: DatasetTree,
-  { source, isDemotion }: BeginRestoreRequest,
-): Promise<bigint> {
+async function prepareRollback(datasets: DatasetTree, source: bigint): Promise<bigint> {
   const dataset = await existing(datasets, source);
-  if (!isDemotion && writeBanOf({ ...dataset, isRestoring: false }) !== undefined)
-    throw refused(dataset.isReceiving ? "receiving" : "readOnly");
   await datasets.put({ ...dataset, isRestoring: true });
   return source;
 }

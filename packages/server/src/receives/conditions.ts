@@ -1,7 +1,7 @@
 /*
  * What must hold for a receive. It is checked at the beginning, with each stage, and in the commit of the acceptance.
  */
-import { checkDatasetName, SNAPSHOTS_MAX } from "@holdfast/item-store";
+import { checkDatasetName, isDatasetName, SNAPSHOTS_MAX, writeBanOf } from "@holdfast/item-store";
 import {
   type DatasetPlace,
   type DatasetTree,
@@ -34,7 +34,10 @@ export async function receiveOf(
 export async function checkReceive(datasets: DatasetTree, record: ReceiveRecord): Promise<void> {
   const { restore, snapshot: name, guid } = record;
   if (restore === undefined) return await checkStream(datasets, record);
-  await existing(datasets, restore.source);
+  const dataset = await existing(datasets, restore.source);
+  const isWrite = restore.place === undefined && !restore.isDemotion;
+  if (isWrite && writeBanOf({ ...dataset, isRestoring: false }) !== undefined)
+    throw refused(dataset.isReceiving ? "receiving" : "readOnly");
   // A snapshot that still exists had all its versions while they were read.
   const source = await datasets.bases.get({ dataset: restore.source, kind: "snapshot", name });
   if (source?.guid !== guid) throw refused("noSnapshot");
@@ -60,8 +63,11 @@ export async function freePlace(datasets: DatasetTree, name: string): Promise<Da
 }
 
 async function checkPlace(datasets: DatasetTree, place: DatasetPlace): Promise<void> {
-  if (place.parent !== NO_PARENT && (await datasets.get(place.parent)) === undefined)
-    throw refused("noParent");
+  if (place.parent !== NO_PARENT) {
+    const parent = await datasets.get(place.parent);
+    // A rename may have taken the parent to where the whole name would be too long.
+    if (parent === undefined || !isDatasetName(`${parent.name}/${place.part}`)) throw refused("noParent");
+  }
   if ((await datasets.at(place)) !== undefined) throw refused("datasetExists");
 }
 

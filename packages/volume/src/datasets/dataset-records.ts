@@ -49,7 +49,7 @@ export interface DatasetRecord {
   readonly isPlaceholder: boolean;
   /** Only receives change it, until it is promoted. */
   readonly isReceiving: boolean;
-  /** A rollback or a clone is filling it. */
+  /** A rollback is under way. */
   readonly isRestoring: boolean;
   /** The first id that `allocateIds` has not given. It never falls. */
   readonly nextId: bigint;
