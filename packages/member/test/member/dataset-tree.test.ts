@@ -205,3 +205,22 @@ test("a volume that properties have filled is emptied by its next server, and th
     before.availableBlocks / 2n,
   );
 });
+
+test("snapshots are destroyed with their dataset only on request, and never while one is held", async () => {
+  const { world, server, member } = await stage();
+  const data = await world.finish(member.createDataset("a/b", PARENTS));
+  const before = await world.finish(member.status());
+  await world.finish(data.put("k", "1").then(() => data.snapshot("monday")));
+  await world.finish(data.put("k", "2").then(() => data.bookmark("monday", "sent")));
+
+  await expect(world.finish(member.destroyDataset("a/b"))).rejects.toThrow("has snapshots");
+  await world.finish(data.hold("monday", "backup"));
+  await expect(world.finish(member.destroyDataset("a", { recursive: true }))).rejects.toMatchObject(
+    problem("HELD", "a/b"),
+  );
+  await world.finish(data.release("monday", "backup"));
+  await world.finish(member.destroyDataset("a", { recursive: true }));
+
+  await world.until(() => sweptCount(server) === 2);
+  expect((await world.finish(member.status())).itemBlocks).toBe(before.itemBlocks);
+});

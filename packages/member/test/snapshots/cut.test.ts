@@ -179,3 +179,59 @@ test("a volume that refuses values still takes, reads and destroys a snapshot", 
   await crowd.finish(items.release("s", "backup").then(() => items.destroySnapshot("s")));
   expect(await crowd.finish(items.snapshots())).toEqual([]);
 });
+
+test("a transaction of several MiB over two datasets is in each recursive snapshot whole or not at all", async () => {
+  const { crowd, server, one } = await gather();
+  const datasets = [one.items, await crowd.finish(one.member.createDataset("main/child"))];
+  const keys = Array.from({ length: 16 }, (_, index) => `${index % 2}/${index}`);
+  const write = async (...marks: number[]): Promise<void> => {
+    for (const mark of marks) {
+      const value = new Uint8Array(70_000).fill(mark);
+      await one.member.batch(datasets.flatMap((dataset) => keys.map((key) => ({ dataset, key, value }))));
+    }
+  };
+  await crowd.finish(write(1));
+  const writer = { isDone: false };
+  const names: string[] = [];
+  const take = async (): Promise<void> => {
+    while (!writer.isDone)
+      names.push((await server.items.snapshot(`s${names.length}`, { recursive: true })).name);
+  };
+
+  await crowd.finish(Promise.all([write(2, 3).then(() => (writer.isDone = true)), take()]));
+  one.host.kill();
+
+  const readers = [server.items, await crowd.finish(server.member.dataset("main/child"))];
+  const seen = new Set<string>();
+  for (const name of names) {
+    const values = await crowd.finish(Promise.all(readers.map((each) => each.at(name).getMany(keys))));
+    seen.add([...new Set(values.flat().map((value) => value?.[0]))].join());
+  }
+  expect(["1", "2", "3"]).toEqual(expect.arrayContaining([...seen]));
+  expect(seen.size).toBeGreaterThan(1);
+});
+
+test("U7: with 20 writers and a snapshot after each of their writes, level 0 stays below its limit", async () => {
+  const { crowd, server } = await gather(20, 128 * MIB);
+  const keyOf = ({ number }: Contender, round: number): string =>
+    `${String.fromCharCode(65 + number)}${round}`;
+  const levelZero = async (): Promise<number> => (await crowd.finish(server.member.status())).levels[0] ?? 0;
+
+  for (let round = 0; round < 6; round += 1) {
+    await crowd.each((each) => each.items.put(keyOf(each, round), "new"));
+    expect(await timed(crowd, server.items.snapshot(`new${round}`))).toBeLessThan(AT_ONCE_MS);
+    expect(await levelZero()).toBe(0);
+  }
+  // Overwritten values must be written out, but no writer waits for that.
+  for (let round = 0; round < 6; round += 1) {
+    const puts = crowd.members.map((each) => each.items.put(keyOf(each, 0), String(round)));
+    expect(await timed(crowd, Promise.all(puts))).toBeLessThan(AT_ONCE_MS);
+    await crowd.finish(
+      Promise.all([server.items.snapshot(round === 3 ? "s" : `again${round}`), crowd.sleep(1000)]),
+    );
+    expect(await levelZero()).toBeLessThan(12);
+  }
+
+  const keys = crowd.members.map((each) => keyOf(each, 0));
+  expect(await read(crowd, server, ...keys)).toEqual(keys.map(() => "3"));
+});
