@@ -76,6 +76,7 @@ export async function volumeStatusOf(
     term,
     termsMax: usage.max,
     levels: view.levelLengths,
+    snapshotSegments: view.groups.segments().length,
     termsUsed: usage.used,
     freeBlocks: BigInt(trees.free.freeBlocks),
     reservedBlocks: BigInt(Math.min(trees.free.freeBlocks, sizesFor(layout.dataCount).kept.data)),

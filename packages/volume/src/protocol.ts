@@ -427,6 +427,8 @@ export interface StatusReply {
   readonly votes: number;
   /** Segments of each level. */
   readonly levels: readonly number[];
+  /** Segments that only snapshots read. They are on no level. */
+  readonly snapshotSegments: number;
   readonly commits: number;
   /** The lock ranges in which several members write. */
   readonly served: readonly ServedRangeStatus[];
@@ -447,6 +449,7 @@ export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   reservedBlocks: uint64,
   itemBlocks: uint64,
   snapshotBlocks: uint64,
+  snapshotSegments: uint,
   stagedBlocks: uint64,
   objectBlocks: uint64,
   journalBlocks: uint64,

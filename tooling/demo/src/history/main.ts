@@ -1,6 +1,6 @@
 /*
  * `npm run history`: three processes write at a steady rate while snapshots, bookmarks and holds come and go. Contents must be right,
- * latencies must stay level, and the space must add up at each report. At the end everything is destroyed, and the space must return.
+ * latencies and costs must stay level, and the space must add up at each report. At the end everything is destroyed, and the space must return.
  */
 import { equal, ok } from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -10,14 +10,17 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { makeVolume, openVolume, type VolumeSpace } from "holdfast";
 import { slowerTiming } from "../slower-timing.ts";
+import { type Figures, linesOf, ownUsage, quantile, sum, trendsOf, type Usage } from "./figures.ts";
 import { Keeper } from "./keeper.ts";
 import { DATASETS, TOP } from "./script.ts";
 import { Writers } from "./writers.ts";
 
 const REPORTS = 12;
 
-/** Latencies are level if those of the last third of the reports are within this factor of the first third. */
-const LEVEL_FACTOR = 3;
+/** In a shorter run the datasets still fill during the first third, so its figures rise. */
+const JUDGED_FROM_MS = 30 * 60_000;
+
+const MIB = 2 ** 20;
 
 const RETURN_MS = 120_000;
 
@@ -49,17 +52,21 @@ say(`empty: ${spaceText(empty)}`);
 const writers = new Writers(url, { rate, slower });
 process.on("exit", () => writers.kill());
 const keeper = new Keeper(volume);
-const latencies: Record<"p50" | "p99", number[]> = { p50: [], p99: [] };
-const startCpuMs = await cpuMs();
-const startMs = performance.now();
+const intervals: Figures[] = [];
+let last = await totals();
+const startMs = last.atMs;
+say(
+  "A write is a batch of 11 keys. In a turn the server takes, compares and destroys a snapshot. Space and memory are in MiB.",
+);
 for (let interval = 1; interval <= REPORTS; interval += 1) {
   do await Promise.all([keeper.turn(writers), sleep(everyMs)]);
   while (performance.now() < startMs + (runMs * interval) / REPORTS);
-  await report();
+  const figures = await measure();
+  const { head, row } = linesOf(figures);
+  say(intervals.push(figures) === 1 ? `${head}\n${row}` : row);
 }
-say(
-  `all processes together used ${(((await cpuMs()) - startCpuMs) / (performance.now() - startMs)).toFixed(2)} cores`,
-);
+const trends = trendsOf(intervals);
+for (const { text } of trends) say(text);
 await writers.stop();
 
 await keeper.clear();
@@ -68,6 +75,7 @@ say(
   `${snapshots} snapshots, ${bookmarks} bookmarks, ${holds} holds; ${items} items and ${changes} changes were as written`,
 );
 await awaitSpace("without snapshots", ({ freeingBytes }) => freeingBytes === 0);
+equal((await volume.status()).snapshotBlocks, 0n, "old versions have outlasted their snapshots");
 await volume.destroyDataset(TOP, { recursive: true });
 await awaitSpace(
   "without datasets",
@@ -76,28 +84,41 @@ await awaitSpace(
     space.freeBytes >= empty.freeBytes - SLACK_SHARE * empty.totalBytes,
 );
 await volume.close();
-for (const [name, figures] of Object.entries(latencies)) {
-  const [early, late] = [
-    quantile(figures.slice(0, REPORTS / 3), 0.5),
-    quantile(figures.slice(-REPORTS / 3), 0.5),
-  ];
-  say(`${name} of writes: ${early.toFixed(1)} ms in the first third, ${late.toFixed(1)} ms in the last`);
-  ok(late <= LEVEL_FACTOR * early, "the latencies are not level");
-}
+if (runMs < JUDGED_FROM_MS) say("the run is too short to judge whether its figures are level");
+else for (const { text, isLevel } of trends) ok(isLevel, `not level: ${text}`);
 say("passed");
 
-async function report(): Promise<void> {
-  const reports = await writers.reports();
+async function totals(): Promise<{ atMs: number; server: Usage; others: readonly Usage[] }> {
+  const others = await writers.reports();
+  return { atMs: performance.now(), server: ownUsage(), others };
+}
+
+async function measure(): Promise<Figures> {
+  const [before, now] = [last, await totals()];
+  last = now;
+  const ofServer = (name: keyof Usage): number => now.server[name] - before.server[name];
+  const ofWriters = (name: keyof Usage): number =>
+    sum(now.others.map((usage) => usage[name])) - sum(before.others.map((usage) => usage[name]));
   const [writes, cuts] = [writers.latenciesMs.splice(0), keeper.latenciesMs.splice(0)];
-  latencies.p50.push(quantile(writes, 0.5));
-  latencies.p99.push(quantile(writes, 0.99));
-  const [p50, p99, most] = [0.5, 0.99, 1].map((share) => quantile(writes, share).toFixed(1));
-  const largestBytes = Math.max(...reports.map(({ residentBytes }) => residentBytes));
-  say(
-    `${((performance.now() - startMs) / 60_000).toFixed(1)} min: ${writes.length} writes, p50 ${p50}, p99 ${p99}, max ${most} ms; ` +
-      `snapshot p50 ${quantile(cuts, 0.5).toFixed(1)} ms; ${spaceText(await checkedSpace())}; ` +
-      `memory ${mib(process.memoryUsage.rss())} server, ${mib(largestBytes)} writer`,
-  );
+  const { levels, snapshotSegments } = await volume.status();
+  const parts = Object.entries(partsOf(await checkedSpace()));
+  return {
+    minute: (now.atMs - startMs) / 60_000,
+    writes: writes.length,
+    "p50-ms": quantile(writes, 0.5),
+    "p99-ms": quantile(writes, 0.99),
+    "max-ms": quantile(writes, 1),
+    "snapshot-ms": quantile(cuts, 0.5),
+    cores: (ofServer("cpuMs") + ofWriters("cpuMs")) / (now.atMs - before.atMs),
+    "cpu-ms/write": ofWriters("cpuMs") / writes.length,
+    "cpu-ms/turn": ofServer("cpuMs") / cuts.length,
+    "KiB/write": (ofServer("writtenBytes") + ofWriters("writtenBytes")) / 1024 / writes.length,
+    segments: sum(levels),
+    aside: snapshotSegments,
+    ...Object.fromEntries(parts.map(([name, bytes]) => [name, bytes / MIB])),
+    "server-rss": now.server.residentBytes / MIB,
+    "writer-rss": Math.max(...now.others.map(({ residentBytes }) => residentBytes)) / MIB,
+  };
 }
 
 async function awaitSpace(what: string, hasReturned: (space: VolumeSpace) => boolean): Promise<void> {
@@ -133,26 +154,8 @@ function partsOf(space: VolumeSpace): Readonly<Record<string, number>> {
 
 function spaceText(space: VolumeSpace): string {
   return `MiB ${Object.entries(partsOf(space))
-    .map(([name, bytes]) => `${mib(bytes)} ${name}`)
+    .map(([name, bytes]) => `${(bytes / MIB).toFixed(1)} ${name}`)
     .join(", ")}`;
-}
-
-async function cpuMs(): Promise<number> {
-  const reports = await writers.reports();
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1000 + sum(reports.map((writer) => writer.cpuMs));
-}
-
-function quantile(figures: readonly number[], share: number): number {
-  return figures.toSorted((a, b) => a - b)[Math.ceil(share * figures.length) - 1] ?? NaN;
-}
-
-function sum(figures: readonly number[]): number {
-  return figures.reduce((total, figure) => total + figure, 0);
-}
-
-function mib(bytes: number): string {
-  return (bytes / 2 ** 20).toFixed(1);
 }
 
 function say(text: string): void {

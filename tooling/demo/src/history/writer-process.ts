@@ -2,16 +2,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { openVolume } from "holdfast";
 import { slowerTiming } from "../slower-timing.ts";
+import { ownUsage, type Usage } from "./figures.ts";
 import { changesOf, DATASETS } from "./script.ts";
 
 /** What a writer has done. */
-export interface WriterReport {
+export interface WriterReport extends Usage {
   /** Steps that were acknowledged. */
   readonly steps: number;
   /** Of the steps since the last report. */
   readonly latenciesMs: readonly number[];
-  readonly cpuMs: number;
-  readonly residentBytes: number;
 }
 
 const [url = "", writer = "", rate = "", slower = ""] = process.argv.slice(2);
@@ -21,13 +20,7 @@ const latenciesMs: number[] = [];
 let steps = 0;
 
 process.on("message", () => {
-  const { user, system } = process.cpuUsage();
-  const report: WriterReport = {
-    steps,
-    latenciesMs: latenciesMs.splice(0),
-    cpuMs: (user + system) / 1000,
-    residentBytes: process.memoryUsage.rss(),
-  };
+  const report: WriterReport = { ...ownUsage(), steps, latenciesMs: latenciesMs.splice(0) };
   process.send?.(report);
 });
 

@@ -86,7 +86,7 @@ export async function runStatus(
       `kept      ${sizeOf(status.reservedBlocks)} of what is free, for deletions and compaction alone`,
       `used      ${usesText(status)}`,
       ...(status.quarantinedBlocks === 0n ? [] : quarantineLines(status)),
-      `segments  ${status.levels.map((count, level) => `level ${level}: ${count}`).join(", ") || "none"}`,
+      `segments  ${segmentsText(status)}`,
       ...servedLines(status.served),
       `members   ${status.members.length}`,
       ...status.members.map(
@@ -133,6 +133,12 @@ function votesText({ votes, members, server }: Pick<StatusReply, "votes" | "memb
   const voters = members.filter(({ isVoter, isConnected }) => isVoter && isConnected).length;
   if (voters >= votes || server === 0n) return String(votes);
   return `${votes}, and ${voters === 1 ? "1 voter is" : `${voters} voters are`} connected: when this server ends, nobody follows; start more members`;
+}
+
+function segmentsText({ levels, snapshotSegments }: StatusReply): string {
+  const parts = levels.map((count, level) => `level ${level}: ${count}`);
+  if (snapshotSegments > 0) parts.push(`set aside: ${snapshotSegments}`);
+  return parts.join(", ") || "none";
 }
 
 /** What is neither free nor in quarantine. */
