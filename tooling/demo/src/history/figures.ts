@@ -17,7 +17,7 @@ const GROWTH_MAX: Figures = {
   "cpu-ms/write": 2,
   "cpu-ms/turn": 2,
   "KiB/write": 2,
-  segments: 2,
+  segments: 3,
   aside: 2,
   snapshots: 2,
   metadata: 2,

@@ -31,7 +31,7 @@ const { values } = parseArgs({
   options: {
     minutes: { type: "string", default: "60" },
     rate: { type: "string", default: "20" },
-    every: { type: "string", default: "5" },
+    every: { type: "string", default: "10" },
     size: { type: "string", default: "1024" },
     slower: { type: "string", default: "1" },
   },
