@@ -47,7 +47,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   reads: ["classic-level", "keys of 16 bytes"],
   segments: ["plain merge in memory"],
   objects: ["dd, direct", "direct reads of a file", "files, synced and renamed", "files in the page cache"],
-  large: ["at rest"],
+  large: ["at rest", "at rest, two processors busy"],
   snapshots: ["live scan", "full scan", "no snapshots"],
   sessions: ["bare echo"],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],

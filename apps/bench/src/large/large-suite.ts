@@ -31,6 +31,11 @@ const ITEM_BYTES = 200;
 
 const SEGMENTS_PER_GIB = 256;
 
+/** Items per second of an import that leaves one of two processors to the reader. */
+const STEADY_RATE = 30_000;
+
+const BUSY = "at rest, two processors busy";
+
 /** Measures all rows, once each. */
 export async function measureLarge(sizes: LargeSizes): Promise<readonly Row[]> {
   const rows = await withDirectory(async (directory) => {
@@ -83,25 +88,46 @@ async function latencyRows(
   { count, watchMs }: LargeSizes,
 ): Promise<readonly Row[]> {
   const atRest = await readLatencyUs(reader, count, sleep(watchMs));
-  const during = async (who: string, importing: Promise<readonly number[]>): Promise<readonly Row[]> => {
+  const busy = await whileProcessorsAreBusy(watchMs, (until) => readLatencyUs(reader, count, until));
+  const during = async (what: string, importing: Promise<readonly number[]>): Promise<readonly Row[]> => {
     const ours = await readLatencyUs(reader, count, importing);
-    const ratio = atRest / ours;
     return [
       {
-        ...rowOf(`p99 of a get, ${who} imports`, "µs", [ours]),
-        peers: { "at rest": atRest },
-        ratios: { "at rest": ratio },
-        ratio,
+        ...rowOf(`p99 of a get, ${what}`, "µs", [ours]),
+        peers: { "at rest": atRest, [BUSY]: busy },
+        ratios: { "at rest": atRest / ours, [BUSY]: busy / ours },
+        ratio: atRest / ours,
       },
-      rowOf(`random keys that ${who} imports`, "items/s", await importing),
+      rowOf(`random keys that ${what}`, "items/s", await importing),
     ];
   };
-  const churn = { type: "churn", durationMs: watchMs } as const;
+  const churn = { type: "churn", durationMs: watchMs, prefix: "more/", batchItems: 1000 } as const;
   const beside = await withMember(async (writer) => {
     await writer({ type: "open", url });
-    return await during("another member", writer({ ...churn, prefix: "more/", batchItems: 1000 }));
+    return [
+      ...(await during("another member imports steadily", writer({ ...churn, itemsPerSecond: STEADY_RATE }))),
+      ...(await during("another member imports", writer(churn))),
+    ];
   });
-  return [...beside, ...(await during("the reader", reader({ ...churn, prefix: "self/", batchItems: 100 })))];
+  return [
+    ...beside,
+    ...(await during("the reader imports", reader({ ...churn, prefix: "self/", batchItems: 100 }))),
+  ];
+}
+
+/** Watches while processes that touch no volume take as many processors as an import does: one for its batches, one for merges. */
+function whileProcessorsAreBusy(
+  durationMs: number,
+  watch: (until: Promise<unknown>) => Promise<number>,
+): Promise<number> {
+  const order = { type: "compute", durationMs } as const;
+  return withMember((one) =>
+    withMember(async (other) => {
+      // An answer shows that a process has started.
+      await Promise.all([one({ type: "memory" }), other({ type: "memory" })]);
+      return await watch(Promise.all([one(order), other(order)]));
+    }),
+  );
 }
 
 /** Asks for an item each millisecond, whether or not earlier ones are answered: a reader that waited would count each stall only once. */

@@ -1,6 +1,7 @@
 /*
  * A member that takes the orders of the large suite, several at a time.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Dataset, openVolume, type Volume } from "holdfast";
 import { parentGone } from "../child.ts";
 import { ratePerSecond } from "../contest.ts";
@@ -41,6 +42,11 @@ async function obey(order: Order): Promise<readonly number[]> {
       return [await getAtRandom(order)];
     case "churn":
       return [await churn(order)];
+    case "compute": {
+      const endMs = performance.now() + order.durationMs;
+      while (performance.now() < endMs) next();
+      return [];
+    }
     case "memory":
       return [process.resourceUsage().maxRSS / 1024];
   }
@@ -87,10 +93,18 @@ function getAtRandom({ count, gets, outstanding }: Order & { type: "get" }): Pro
 }
 
 /** Imports random keys, which keep merges busy; gives the rate. */
-async function churn({ prefix, batchItems, durationMs }: Order & { type: "churn" }): Promise<number> {
+async function churn({
+  prefix,
+  batchItems,
+  durationMs,
+  itemsPerSecond = Infinity,
+}: Order & { type: "churn" }): Promise<number> {
   const startMs = performance.now();
   let count = 0;
-  for (; performance.now() - startMs < durationMs; count += batchItems)
+  for (; performance.now() - startMs < durationMs; count += batchItems) {
+    const earlyMs = startMs + (1000 * count) / itemsPerSecond - performance.now();
+    if (earlyMs > 0) await sleep(earlyMs);
     await dataset.batch(Array.from({ length: batchItems }, () => itemOf(next(), prefix)));
+  }
   return (1000 * count) / (performance.now() - startMs);
 }

@@ -15,8 +15,11 @@ export type Order =
       readonly type: "churn";
       readonly prefix: string;
       readonly batchItems: number;
+      /** As fast as possible if absent. */
+      readonly itemsPerSecond?: number;
       readonly durationMs: number;
     }
+  | { readonly type: "compute"; readonly durationMs: number }
   | { readonly type: "memory" };
 
 /** The key of item `number`: 16 bytes, in the order of the numbers. */
