@@ -15,7 +15,7 @@ import { readFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { FileError } from "../cli/exit-codes.ts";
 import { type FieldPair, type Fields, SettingsFile, settingsText, startOf } from "./settings-file.ts";
-import { absoluteSide, type LocalSide, parseLocalSide } from "./side-address.ts";
+import { absoluteSide, type LocalSide, parseLocalSide, withStores } from "./side-address.ts";
 
 /** One who may connect. */
 export interface ClientEntry {
@@ -31,7 +31,7 @@ export interface ClientsFile {
   readonly clients: readonly ClientEntry[];
 }
 
-const CLIENT_FIELDS = ["key-file", "side", "rights"];
+const CLIENT_FIELDS = ["key-file", "side", "rights", "stores"];
 
 /** Where to listen when the file doesn't say: on this host alone, for whoever tries it out. */
 const DEFAULT_LISTEN = "tls://127.0.0.1:7710";
@@ -89,8 +89,20 @@ function readClient(file: SettingsFile, name: string, pair: FieldPair, folder: s
   } catch (error) {
     throw file.failure(startOf(fields.get("side")?.value), (error as Error).message, error);
   }
+  side = readStores(file, fields.get("stores"), side);
   // As in most configurations, a relative path begins where the file is.
   return { name, keyFile: resolve(folder, wordOf(file, fields, "key-file", pair)), side, rights };
+}
+
+function readStores(file: SettingsFile, field: FieldPair | undefined, side: LocalSide): LocalSide {
+  if (field === undefined) return withStores(side, undefined);
+  const stores = file.valueOf(field);
+  if (!Array.isArray(stores)) throw file.failure(startOf(field.key), "stores must be a list, like [files]");
+  try {
+    return withStores(side, stores);
+  } catch (error) {
+    throw file.failure(startOf(field.value), (error as Error).message, error);
+  }
 }
 
 function wordOf(file: SettingsFile, fields: Fields, name: string, owner: FieldPair): string {

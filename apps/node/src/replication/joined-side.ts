@@ -5,7 +5,7 @@
 import { realpath } from "node:fs/promises";
 import { posix } from "node:path";
 import { UsageError } from "../cli/exit-codes.ts";
-import { type LocalSide, parseLocalSide, pathWithin, sideText } from "./side-address.ts";
+import { type LocalSide, parseLocalSide, pathWithin, sideText, withStores } from "./side-address.ts";
 
 /** Who is met, and what is asked for. */
 export interface JoinRequest {
@@ -21,6 +21,8 @@ export interface JoinWords {
   readonly side: string | undefined;
   /** The side that the owner of the key is confined to. */
   readonly only: string | undefined;
+  /** The object stores of that side that the owner may use. */
+  readonly stores?: readonly string[] | undefined;
 }
 
 /**
@@ -34,11 +36,12 @@ export function readJoinRequest(words: JoinWords, originalCommand: string | unde
   const name = words.side ?? wordAfter("--side", originalCommand);
   if (meeting === undefined || !/^[0-9a-f]{32}$/.test(meeting) || name === undefined)
     throw new UsageError('this command is started by ssh, for "holdfast replicate" on another host');
+  if (words.stores !== undefined && words.only === undefined) throw new UsageError("--store needs --only");
   const side = parseLocalSide(Buffer.from(name, "base64url").toString());
   if (words.only !== undefined && pathWithin(side, parseLocalSide(words.only)) === undefined)
     throw new UsageError(`this key is confined to ${words.only}, and ${sideText(side)} lies outside of it`);
   // The client's own spelling might lead elsewhere, through a link and "..".
-  const limit = words.only === undefined ? undefined : parseLocalSide(words.only);
+  const limit = words.only === undefined ? undefined : withStores(parseLocalSide(words.only), words.stores);
   return { meeting, side: limit?.type === "volume" ? { ...limit, root: side.root } : side };
 }
 

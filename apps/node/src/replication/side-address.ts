@@ -11,6 +11,7 @@ import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { devicePath, isNbdUrl } from "@holdfast/block-device";
 import { isDatasetName } from "@holdfast/item-store";
+import { checkStoreName } from "@holdfast/object-store";
 import { UsageError } from "../cli/exit-codes.ts";
 
 /** A side on the host where it is opened. */
@@ -22,6 +23,8 @@ export interface VolumeSide {
   readonly url: string;
   /** A dataset; "" for the whole volume. */
   readonly root: string;
+  /** For a confined client: the only object stores that it may use. */
+  readonly stores?: readonly string[];
 }
 
 interface FileSystemSide {
@@ -104,6 +107,14 @@ export function sideText(side: LocalSide): string {
 export function absoluteSide<T extends SideAddress>(side: T, folder: string = "."): T {
   const path = side.type === "volume" ? devicePath(side.url) : undefined;
   return path === undefined ? side : { ...side, url: resolve(folder, path) };
+}
+
+/** The side that a client is confined to, with the object stores that it may use. A part of a volume has none unless they are listed. */
+export function withStores(side: LocalSide, stores: readonly string[] | undefined): LocalSide {
+  if (stores === undefined) return side.type === "volume" && side.root !== "" ? { ...side, stores: [] } : side;
+  if (side.type !== "volume") throw new UsageError(`${sideText(side)} is no volume, so it has no object stores`);
+  for (const store of stores) checkStoreName("a store", store);
+  return { ...side, stores };
 }
 
 /** As in other URLs of ssh, a plain path is absolute unless it begins with "~/". The other end starts in the home folder. */

@@ -83,7 +83,7 @@ export class SideMembership {
 
   async #open(): Promise<Opened> {
     await this.#leaving;
-    const { url, root } = this.#side;
+    const { url, root, stores } = this.#side;
     const loss = new AbortController();
     const volume = await openVolume(url, {
       ...(this.#listen === undefined ? {} : { listen: this.#listen }),
@@ -97,7 +97,7 @@ export class SideMembership {
     try {
       return {
         volume,
-        endpoint: await volume.endpoint({ url, dataset: root || undefined }),
+        endpoint: await volume.endpoint({ url, dataset: root || undefined, stores }),
         lost: loss.signal,
       };
     } catch (error) {

@@ -125,12 +125,12 @@ test("the remedies of conflicts work as they are printed", async () => {
   }
 });
 
-test("a job of a file pushes over TLS, objects included; a client cannot make the volume", async () => {
+test("a job of a file pushes over TLS, objects included; a client cannot make the volume or use other stores", async () => {
   await putPhoto("main");
   await writeFile(join(folder, "key"), "ab".repeat(32), { mode: 0o600 });
   await writeFile(
     join(folder, "clients.yaml"),
-    "clients:\n  alpha: { key-file: key, side: backup.hf#alpha }\n",
+    "clients:\n  alpha: { key-file: key, side: backup.hf#alpha, stores: [files] }\n",
   );
   const { clients } = await readClientsFile(join(folder, "clients.yaml"));
   const opened = await Promise.all(
@@ -154,6 +154,10 @@ test("a job of a file pushes over TLS, objects included; a client cannot make th
 
     expect(await succeed(mkfs, line, "holdfast get backup.hf ada --dataset alpha/main")).toContain("1815");
     expect(await succeed("holdfast object list backup.hf files")).toContain("photo");
+
+    await (await live.dataset()).put("pay", objectReference("payroll", { name: "may", version: "1" }));
+    await (await live.dataset()).snapshot("later");
+    expect(await type(line)).toMatchObject({ code: 1, stdout: expect.stringContaining('stores: ["payroll"]') });
   } finally {
     await service.close();
     await Promise.all(opened.map(({ endpoint }) => endpoint.close()));

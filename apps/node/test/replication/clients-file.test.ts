@@ -47,6 +47,9 @@ test.each([
   ["clients:\n  a: {key-file: k, side: tank}", '"tank" is no side of a replication'],
   ["clients:\n  a: {key-file: k, side: zfs:x, rights: all}", 'rights of "a" are read or write, not "all"'],
   ["clients:\n  a: {key-file: k, side: zfs:x, right: read}", 'can\'t have "right"'],
+  ["clients:\n  a: {key-file: k, side: zfs:x, stores: [files]}", "zfs:x is no volume"],
+  ["clients:\n  a: {key-file: k, side: x.hf, stores: files}", "stores must be a list"],
+  ["clients:\n  a: {key-file: k, side: x.hf, stores: [a/b]}", 'a name without "/"'],
   ["clients:\n  a b: {key-file: k, side: zfs:x}", '"a b" is no name of a client'],
   [
     "clients:\n  a: {key-file: k, side: zfs:x}\n  b: {key-file: k, side: zfs:x/y}",
@@ -54,6 +57,14 @@ test.each([
   ],
 ])("%j is refused with what is wrong", async (text, message) => {
   await expect(read(text)).rejects.toThrow(message);
+});
+
+test("a client with a part of a volume has no object stores but those that are listed", async () => {
+  const { clients } = await read(
+    "clients:\n  a: {key-file: k, side: x.hf#a}\n  b: {key-file: k, side: x.hf#b, stores: [files]}\n  c: {key-file: k, side: y.hf}",
+  );
+
+  expect(clients.map(({ side }) => ("stores" in side ? side.stores : "all"))).toEqual([[], ["files"], "all"]);
 });
 
 test("clients whose sides only begin alike don't disturb each other", async () => {

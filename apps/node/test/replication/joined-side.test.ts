@@ -33,7 +33,7 @@ test("a link in what a client has sent does not lead it out of its place", async
   for (const path of ["", "restored", "new/one"]) await open(path);
 });
 
-test("a key for a dataset of a volume opens no other dataset and no other file", () => {
+test("a key for a dataset of a volume opens no other dataset, file or object store", () => {
   const words = { meeting: undefined, side: undefined, only: "/srv/b.hf#alpha" };
 
   for (const side of ["/srv/b.hf", "/srv/b.hf#alphabet", "/srv/c.hf#alpha", "zfs:alpha"])
@@ -42,5 +42,8 @@ test("a key for a dataset of a volume opens no other dataset and no other file",
     type: "volume",
     url: "/srv/b.hf",
     root: "alpha/x",
+    stores: [],
   });
+  expect(readJoinRequest({ ...words, stores: ["files"] }, requestFor(words.only)).side).toMatchObject({ stores: ["files"] });
+  expect(() => readJoinRequest({ ...words, only: undefined, stores: ["files"] }, requestFor(words.only))).toThrow("--store needs --only");
 });

@@ -3,6 +3,9 @@ import { expect, test } from "vitest";
 import { objectReference, type Volume, volumeOrigin } from "../../src/index.ts";
 import { volumePair } from "./volume-pair.ts";
 
+/** A stream of objects brings no snapshot, so any will do. */
+const STEP = { through: [], to: { kind: "snapshot", name: "one", guid: "1", order: 1n, createdMs: 0 } } as const;
+
 test("an object is sent once, with its version, however many items, datasets and runs name it", async () => {
   const { source, target, run } = await volumePair();
   const bytes = randomBytes(1_500_000);
@@ -105,6 +108,23 @@ test("pruning deletes a received object once nothing names it, and not during a 
   expect(await night()).toEqual(["linked", "old", "own"]);
   await transfer.close();
   expect(await night()).toEqual(["linked", "own"]);
+});
+
+test("a confined side neither reads, lists, compares nor writes the objects of other stores", async () => {
+  const { source, target } = await volumePair();
+  const { version } = await (await source.objects("payroll")).put("may", "secret");
+  const objects = [{ store: "payroll", name: "may", version }];
+  const [page, step] = [{ sender: "", objects }, { ...STEP, objects }];
+  const [sender, receiver] = [await source.endpoint({ stores: ["files"] }), await target.endpoint({ stores: [] })];
+  const refusal = { code: "ERR_HOLDFAST_REPLICA_STORE" };
+
+  await expect(sender.send("main", step)[Symbol.asyncIterator]().next()).rejects.toMatchObject(refusal);
+  await expect(receiver.volume.lackingObjects("main", page)).rejects.toMatchObject(refusal);
+  await expect(receiver.receive("main", step, (await source.endpoint()).send("main", step))).rejects.toMatchObject(refusal);
+
+  expect((await sender.volume.storedObjects(undefined)).objects).toEqual([]);
+  expect(await sender.volume.lackingObjects(undefined, page)).toEqual({ wanted: objects, taken: [] });
+  expect(await target.objectStores()).toEqual([]);
 });
 
 async function putNamed(volume: Volume, name: string, text: string): Promise<Uint8Array> {

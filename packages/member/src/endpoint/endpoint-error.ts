@@ -8,6 +8,8 @@ export type VolumeEndpointErrorCode =
   | "ERR_HOLDFAST_REPLICA_FOREIGN"
   /** The volume changed under the transfer. */
   | "ERR_HOLDFAST_REPLICA_INTERRUPTED"
+  /** The transfer needs an object store that its side was not given. */
+  | "ERR_HOLDFAST_REPLICA_STORE"
   /** The dataset cannot take the stream until a person decides. */
   | "ERR_HOLDFAST_REPLICA_CONFLICT";
 
@@ -15,6 +17,7 @@ const CATEGORIES: Readonly<Record<VolumeEndpointErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_REPLICA_DAMAGED: "retry",
   ERR_HOLDFAST_REPLICA_FOREIGN: "protocol",
   ERR_HOLDFAST_REPLICA_INTERRUPTED: "retry",
+  ERR_HOLDFAST_REPLICA_STORE: "usage",
   ERR_HOLDFAST_REPLICA_CONFLICT: "conflict",
 };
 

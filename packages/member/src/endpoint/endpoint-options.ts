@@ -8,6 +8,8 @@ export type VolumeEndpoint = DatasetSender & DatasetReceiver & { readonly volume
 export interface EndpointOptions {
   /** This dataset and those below it; the whole volume by default. At a target it need not exist. */
   readonly dataset?: string | undefined;
+  /** The only object stores that the side reads and writes; all by default. Stores belong to no dataset, so `dataset` does not limit them. */
+  readonly stores?: readonly string[] | undefined;
   /** The volume's URL, for messages and the commands in them; its fsid by default. */
   readonly url?: string | undefined;
   /** Bytes of items in a frame, up to 1 MiB; 256 KiB by default. */

@@ -9,6 +9,8 @@ export interface EndpointParts {
   readonly clock: Clock;
   readonly sizeBytes: number;
   readonly stores: (signal: AbortSignal | undefined) => Promise<ReadonlyMap<string, PlainStore>>;
+  /** The stores that the endpoint may use; all without it. */
+  readonly givenStores?: ReadonlySet<string> | undefined;
 }
 
 /** Resolves with undefined if the call fails with one of these codes. */

@@ -7,6 +7,7 @@ import { parseObjectReference } from "@holdfast/object-store";
 import { storeInfo } from "../objects/object-info.ts";
 import type { PlainStore } from "../objects/plain-store.ts";
 import type { EndpointParts } from "./endpoint-parts.ts";
+import { givenStores } from "./given-stores.ts";
 import { positionAfter } from "./key-position.ts";
 
 /** A page travels in one message. */
@@ -54,7 +55,7 @@ export async function storedObjects(
 ): Promise<ObjectsPage> {
   const page = new Page(parts);
   const [first = "", ...rest] = position?.split("/") ?? [];
-  const stores = [...(await parts.stores(signal)).values()].filter(
+  const stores = [...(await givenStores(parts, signal)).values()].filter(
     (store) => store.name >= first && !isCache(store),
   );
   for (const store of stores.toSorted((a, b) => (a.name < b.name ? -1 : 1)))

@@ -12,6 +12,7 @@ import {
 import { binary, message, optional, string, uint53 } from "@holdfast/wire-format";
 import { foreignStream } from "./endpoint-error.ts";
 import { type EndpointParts, tolerating } from "./endpoint-parts.ts";
+import { checkGiven } from "./given-stores.ts";
 import { type FrameReader, FrameType, FrameWriter, streamPreamble } from "./stream-frames.ts";
 
 /** An object as a stream describes it. */
@@ -51,6 +52,7 @@ export async function* sendObjects(
   objects: readonly ObjectVersion[],
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array> {
+  for (const { store } of objects) checkGiven(parts, store);
   const stores = await parts.stores(signal);
   const frames = new FrameWriter();
   let chunk = new Uint8Array(0);

@@ -7,6 +7,7 @@ import { checkObjectName, type ObjectSource, type ReceivedMark } from "@holdfast
 import type { PlainStore } from "../objects/plain-store.ts";
 import { VolumeEndpointError } from "./endpoint-error.ts";
 import type { EndpointParts } from "./endpoint-parts.ts";
+import { checkGiven, givenStores } from "./given-stores.ts";
 import { isCache } from "./object-lists.ts";
 import type { SentObject } from "./object-stream.ts";
 
@@ -54,6 +55,7 @@ export class ReceivedObjects {
   async put(mark: ReceivedMark, object: SentObject, source: ObjectSource): Promise<void> {
     const { signal } = this.#target;
     const { store: storeName, name, ...attributes } = object;
+    checkGiven(this.#parts, storeName);
     checkObjectName("name", name);
     if ((await this.#store(storeName)) === undefined) {
       await this.#parts.member.objects(storeName, { signal });
@@ -102,7 +104,7 @@ export class ReceivedObjects {
   }
 
   async #store(name: string): Promise<PlainStore | undefined> {
-    this.#stores ??= this.#parts.stores(this.#target.signal);
+    this.#stores ??= givenStores(this.#parts, this.#target.signal);
     return (await this.#stores).get(name);
   }
 }

@@ -10,6 +10,7 @@ import { parseObjectReference } from "@holdfast/object-store";
 import type { Member } from "../member.ts";
 import type { PlainStore } from "../objects/plain-store.ts";
 import { type EndpointParts, tolerating } from "./endpoint-parts.ts";
+import { givenStores } from "./given-stores.ts";
 import { isCache, objectKey } from "./object-lists.ts";
 import { OTHER_OBJECT } from "./object-stream.ts";
 import { replicaIds } from "./received-objects.ts";
@@ -26,7 +27,7 @@ const DELETED_AT_ONCE = 64;
 /** Sweeps the objects that came for replicas from `root` on. It does nothing while a transfer with objects is under way. */
 export async function sweepObjects(parts: EndpointParts, root: string, signal: AbortSignal): Promise<void> {
   const { member } = parts;
-  const stores = await parts.stores(signal);
+  const stores = await givenStores(parts, signal);
   const lock = stores.size === 0 ? undefined : await member.namedLocks.tryLock(OBJECTS_LOCK, { signal });
   if (lock === undefined) return;
   const remove = async ({ store, name, version }: ObjectVersion): Promise<unknown> =>

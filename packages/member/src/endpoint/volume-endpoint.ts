@@ -25,6 +25,7 @@ import { partialsOf, stateOf } from "./dataset-states.ts";
 import { VolumeEndpointError } from "./endpoint-error.ts";
 import { type EndpointOptions, VOLUME_TRAITS, type VolumeEndpoint } from "./endpoint-options.ts";
 import { type EndpointParts, GONE, tolerating } from "./endpoint-parts.ts";
+import { checkGiven, checkStoreNames } from "./given-stores.ts";
 import { changesOf, ITEM_HEADER_BYTES, receiveItems, sendItems } from "./item-stream.ts";
 import { holdStep, moveBookmark, releaseHolds } from "./job-marks.ts";
 import { keyBefore } from "./key-position.ts";
@@ -43,11 +44,12 @@ const LISTED_AT_ONCE = 16;
 export function volumeEndpoint(parts: EndpointParts, options: EndpointOptions): VolumeEndpoint {
   checkOptions<EndpointOptions>("options", options, {
     dataset: checkText,
+    stores: checkStoreNames,
     url: checkText,
     frameBytes: integerIn(1, FRAME_BYTES_MAX),
   });
   if (options.dataset !== undefined) checkDatasetName("dataset", options.dataset);
-  return new Endpoint(parts, options);
+  return new Endpoint({ ...parts, givenStores: options.stores && new Set(options.stores) }, options);
 }
 
 class Endpoint implements VolumeEndpoint {
@@ -232,6 +234,7 @@ class Endpoint implements VolumeEndpoint {
   ): Promise<LackingObjects> {
     let info: DatasetInfo | undefined;
     if (path !== undefined) {
+      for (const { store } of page.objects) checkGiven(this.#parts, store);
       info = await this.#info(path, signal);
       if (info !== undefined) await this.#checkReceivable(path, info, signal);
       await this.#guard.keep(path, signal);
