@@ -73,7 +73,7 @@ export interface TransferStep {
   /** The beginning that the receiver has already. */
   readonly partial?: PartialReceive;
   /** Between volumes: the stream has these objects instead of the items, and brings no version. */
-  readonly objects?: readonly ObjectVersion[];
+  readonly objects?: readonly WantedObject[];
   /** Between volumes: true if the items name objects, which the receiver must have kept since it was asked for them. */
   readonly namesObjects?: boolean;
 }
@@ -105,6 +105,12 @@ export interface ObjectVersion {
   readonly version: string;
 }
 
+/** An object that a receiver lacks. */
+export interface WantedObject extends ObjectVersion {
+  /** The length of the beginning that it has from an interrupted transfer. */
+  readonly offset?: number | undefined;
+}
+
 /** A part of a list of objects. It may be empty although more follow. */
 export interface ObjectsPage {
   /** Identity of the volume that has them. */
@@ -116,7 +122,7 @@ export interface ObjectsPage {
 
 /** Objects that a receiver does not have. */
 export interface LackingObjects {
-  readonly wanted: readonly ObjectVersion[];
+  readonly wanted: readonly WantedObject[];
   /** Their names belong to other objects, which this sender may not replace. */
   readonly taken: readonly ObjectVersion[];
 }

@@ -1,4 +1,8 @@
 import { randomBytes } from "node:crypto";
+import { Readable } from "node:stream";
+import type { Clock } from "@holdfast/environment";
+import { nodeClock } from "@holdfast/platform-node";
+import { replicate } from "@holdfast/replication";
 import { expect, test } from "vitest";
 import { objectReference, type Volume, volumeOrigin } from "../../src/index.ts";
 import { volumePair } from "./volume-pair.ts";
@@ -26,6 +30,66 @@ test("an object is sent once, with its version, however many items, datasets and
   const files = await target.objects("files");
   expect(await files.stat("film")).toEqual(stored);
   expect(bytes.equals(await files.read("film"))).toBe(true);
+});
+
+test("a large object resumes after each break, more often than a run has attempts, and replaces the old one only when whole", async () => {
+  const { source, target, run } = await volumePair();
+  await putNamed(source, "film", "old");
+  await run();
+  const bytes = randomBytes(5_000_000);
+  await putNamed(source, "film", bytes);
+  await (await source.dataset()).snapshot("new");
+  const files = await target.objects("files");
+  const sender = await source.endpoint();
+  const send = sender.send.bind(sender);
+  const sizesAtBreaks: number[] = [];
+  sender.send = async function* (...call) {
+    let sentBytes = 0;
+    for await (const piece of send(...call)) {
+      if (sentBytes > 1_100_000) {
+        sizesAtBreaks.push((await files.read("film")).length);
+        return;
+      }
+      sentBytes += piece.length;
+      yield piece;
+    }
+  };
+  // It passes over the pauses between attempts.
+  const clock: Clock = { ...nodeClock, at: (atMs, call) => nodeClock.at(atMs - 2000, call) };
+  const receiver = await target.endpoint({ objectPartBytes: 1_048_577 });
+
+  const { outcomes } = await replicate({ source: sender, target: receiver, job: "job", clock, attempts: 2 }).result;
+
+  expect(outcomes).toMatchObject([{ state: "replicated" }]);
+  expect(sizesAtBreaks.slice(0, 2)).toEqual([3, 3]);
+  expect(bytes.equals(await files.read("film"))).toBe(true);
+  expect(await target.objectStores()).toMatchObject([{ objectsCount: 1 }]);
+});
+
+test("parts that a user has changed are not resumed, and parts that no transfer needs go with the next pruning", async () => {
+  const { source, target, run } = await volumePair();
+  const [sender, receiver] = [await source.endpoint(), await target.endpoint({ objectPartBytes: 1 << 20 })];
+  const bytes = randomBytes(2_500_000);
+  const begin = async (name: string): Promise<string> => {
+    const { version } = await (await source.objects("files")).put(name, bytes);
+    const step = { ...STEP, objects: [{ store: "files", name, version }] };
+    const pieces: Buffer[] = [];
+    for await (const piece of sender.send("main", step)) pieces.push(Buffer.from(piece));
+    await expect(receiver.receive("main", step, Readable.from(pieces.slice(0, -2)))).rejects.toThrow("ends too early");
+    return version;
+  };
+  const [version, unneeded] = [await begin("film"), await begin("unneeded")];
+  const files = await target.objects("files");
+  await files.append(`.receiving/${version}`, "mine");
+  await (await source.dataset()).put("film", objectReference("files", { name: "film", version }));
+
+  await run();
+  expect(await files.stat(`.receiving/${unneeded}`)).toBeDefined();
+  await run({ keep: "last:1" });
+
+  expect(bytes.equals(await files.read("film"))).toBe(true);
+  expect(await files.stat(`.receiving/${unneeded}`)).toBeUndefined();
+  expect(await files.stat(`.receiving/${version}`)).toBeDefined();
 });
 
 test("more objects than a page has arrive, and those that no item names are counted", async () => {
@@ -127,8 +191,8 @@ test("a confined side neither reads, lists, compares nor writes the objects of o
   expect(await target.objectStores()).toEqual([]);
 });
 
-async function putNamed(volume: Volume, name: string, text: string): Promise<Uint8Array> {
-  const reference = objectReference("files", await (await volume.objects("files")).put(name, text));
+async function putNamed(volume: Volume, name: string, content: string | Uint8Array): Promise<Uint8Array> {
+  const reference = objectReference("files", await (await volume.objects("files")).put(name, content));
   await (await volume.dataset()).put(name, reference);
   return reference;
 }

@@ -20,6 +20,7 @@ export async function volumePair(): Promise<VolumePair> {
     if (side.type !== "volume") throw new Error("only volumes are here");
     return (side.url === "a.hf" ? source : target).endpoint({
       url: side.url,
+      objectPartBytes: 1_100_000,
       dataset: side.root || undefined,
     });
   };

@@ -14,6 +14,8 @@ export interface EndpointOptions {
   readonly url?: string | undefined;
   /** Bytes of items in a frame, up to 1 MiB; 256 KiB by default. */
   readonly frameBytes?: number | undefined;
+  /** A larger object is received in parts of this size, and resumes behind the last whole part; 64 MiB by default. */
+  readonly objectPartBytes?: number | undefined;
 }
 
 /** What every volume can do. */

@@ -2,7 +2,7 @@
  * A stream of objects: for each its description and its bytes. The sender leaves out the versions that it does not have; the runner finds
  * them by asking the receiver again.
  */
-import { checkLive, copyBytes, hexId, type ObjectVersion } from "@holdfast/environment";
+import { checkLive, copyBytes, hexId, type ObjectVersion, type WantedObject } from "@holdfast/environment";
 import {
   OBJECT_LABEL_BYTES_MAX,
   OBJECT_NAME_BYTES_MAX,
@@ -21,7 +21,12 @@ export interface SentObject extends ObjectVersion {
   readonly modifiedMs: number;
   readonly contentType?: string | undefined;
   readonly sha256?: Uint8Array | undefined;
+  /** The stream leaves out the bytes before it. */
+  readonly offset: number;
 }
+
+/** The next bytes of an object, which must be read to their end before the next call. */
+export type NextBytes = (lengthBytes: number) => ObjectSource;
 
 const ObjectsBegin = message<{ readonly sender: string }>("ObjectsBegin", { sender: string(16) });
 
@@ -33,6 +38,7 @@ const ObjectDescription = message<SentObject>("SentObject", {
   modifiedMs: uint53,
   contentType: optional(string(OBJECT_LABEL_BYTES_MAX)),
   sha256: optional(binary(32)),
+  offset: uint53,
 });
 
 /** The codes that say that a name does not have the expected version. */
@@ -49,7 +55,7 @@ const SMALL_AT_ONCE = 32;
 /** Writes the stream. A piece is valid until the next one is requested. */
 export async function* sendObjects(
   parts: EndpointParts,
-  objects: readonly ObjectVersion[],
+  objects: readonly WantedObject[],
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array> {
   for (const { store } of objects) checkGiven(parts, store);
@@ -60,7 +66,7 @@ export async function* sendObjects(
     (chunk = chunk.length < length ? new Uint8Array(length) : chunk);
   yield streamPreamble();
   yield frames.add(ObjectsBegin.encode({ sender: hexId(parts.member.fsid) })).seal(FrameType.objectsBegin);
-  for (const { store: storeName, name, version } of objects) {
+  for (const { store: storeName, name, version, offset = 0 } of objects) {
     const store = stores.get(storeName);
     const head = await store?.head(name, { signal });
     if (store === undefined || head?.attributes.version !== version || head.isCached) continue;
@@ -68,9 +74,9 @@ export async function* sendObjects(
     if (object === undefined) continue;
     try {
       yield frames
-        .add(ObjectDescription.encode({ ...head.attributes, store: storeName, name }))
+        .add(ObjectDescription.encode({ ...head.attributes, store: storeName, name, offset }))
         .seal(FrameType.object);
-      for await (const bytes of object.stream({ allocate, signal }))
+      for await (const bytes of object.stream({ start: offset, allocate, signal }))
         yield frames.add(bytes).seal(FrameType.data);
     } finally {
       await object.close();
@@ -79,10 +85,10 @@ export async function* sendObjects(
   yield frames.seal(FrameType.end);
 }
 
-/** Takes the stream. `put` reads each source to its end, or fails. */
+/** Takes the stream. `put` reads each object to its end, or fails. */
 export async function receiveObjects(
   frames: FrameReader,
-  put: (sender: string, object: SentObject, source: ObjectSource) => Promise<void>,
+  put: (sender: string, object: SentObject, next: NextBytes) => Promise<void>,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { sender } = ObjectsBegin.decode(await frames.expect(FrameType.objectsBegin));
@@ -93,14 +99,15 @@ export async function receiveObjects(
       const body = await frames.untilEnd(FrameType.object);
       if (body === undefined) break;
       const object = ObjectDescription.decode(copyBytes(body));
-      if (object.size > SMALL_BYTES_MAX) {
+      if (object.offset > object.size) throw foreignStream("resumes an object behind its end");
+      if (object.size > SMALL_BYTES_MAX || object.offset > 0) {
         await put(sender, object, dataOf(frames, object));
         continue;
       }
       const chunks: Uint8Array[] = [];
-      for await (const bytes of dataOf(frames, object)) chunks.push(copyBytes(bytes));
+      for await (const bytes of dataOf(frames, object)(object.size)) chunks.push(copyBytes(bytes));
       if (puts.length === SMALL_AT_ONCE) await puts.shift();
-      const putting = put(sender, object, chunks);
+      const putting = put(sender, object, () => chunks);
       // It is awaited later.
       putting.catch(() => {});
       puts.push(putting);
@@ -111,12 +118,21 @@ export async function receiveObjects(
   }
 }
 
-async function* dataOf(frames: FrameReader, { name, size }: SentObject): AsyncGenerator<Uint8Array> {
-  for (let left = size; left > 0;) {
-    const bytes = await frames.expect(FrameType.data);
-    if (bytes.length === 0 || bytes.length > left)
-      throw foreignStream(`does not have the ${size} bytes of the object ${JSON.stringify(name)}`);
-    left -= bytes.length;
-    yield bytes;
-  }
+function dataOf(frames: FrameReader, { name, size, offset }: SentObject): (lengthBytes: number) => AsyncIterable<Uint8Array> {
+  let unread = size - offset;
+  let rest: Uint8Array = new Uint8Array(0);
+  return async function* (lengthBytes) {
+    for (let left = lengthBytes; left > 0;) {
+      if (rest.length === 0) {
+        rest = await frames.expect(FrameType.data);
+        unread -= rest.length;
+        if (rest.length === 0 || unread < 0)
+          throw foreignStream(`does not have the ${size} bytes of the object ${JSON.stringify(name)}`);
+      }
+      const bytes = rest.subarray(0, left);
+      rest = rest.subarray(bytes.length);
+      left -= bytes.length;
+      yield bytes;
+    }
+  };
 }

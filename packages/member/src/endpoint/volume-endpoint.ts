@@ -12,6 +12,7 @@ import {
   HoldfastError,
   integerIn,
   type LackingObjects,
+  MIB,
   type ObjectsPage,
   type PartialReceive,
   quoteForShell,
@@ -37,6 +38,9 @@ import { FRAME_BYTES_MAX, FrameReader } from "./stream-frames.ts";
 
 const FRAME_BYTES = 256 * 1024;
 
+/** Each part costs a commit, during which the stream waits. */
+const OBJECT_PART_BYTES = 64 * MIB;
+
 /** Datasets whose versions are requested side by side. */
 const LISTED_AT_ONCE = 16;
 
@@ -47,6 +51,7 @@ export function volumeEndpoint(parts: EndpointParts, options: EndpointOptions): 
     stores: checkStoreNames,
     url: checkText,
     frameBytes: integerIn(1, FRAME_BYTES_MAX),
+    objectPartBytes: integerIn(MIB, Number.MAX_SAFE_INTEGER),
   });
   if (options.dataset !== undefined) checkDatasetName("dataset", options.dataset);
   return new Endpoint({ ...parts, givenStores: options.stores && new Set(options.stores) }, options);
@@ -59,15 +64,17 @@ class Endpoint implements VolumeEndpoint {
   readonly #root: string;
   readonly #url: string;
   readonly #frameBytes: number;
+  readonly #partBytes: number;
   readonly #guard: ObjectGuard;
 
-  constructor(parts: EndpointParts, { dataset = "", url, frameBytes = FRAME_BYTES }: EndpointOptions) {
+  constructor(parts: EndpointParts, { dataset = "", url, frameBytes = FRAME_BYTES, objectPartBytes = OBJECT_PART_BYTES }: EndpointOptions) {
     const identity = hexId(parts.member.fsid);
     this.#parts = parts;
     this.#member = parts.member;
     this.#root = dataset;
     this.#url = url ?? identity;
     this.#frameBytes = frameBytes;
+    this.#partBytes = objectPartBytes;
     this.#guard = new ObjectGuard(parts, dataset);
     this.volume = {
       describe: async () => ({ url: this.#url, identity, sizeBytes: parts.sizeBytes }),
@@ -219,10 +226,10 @@ class Endpoint implements VolumeEndpoint {
     await this.createPlaceholder(path, signal);
     const info = await (await this.#open(path, signal)).info({ signal });
     await this.#checkReceivable(path, info, signal);
-    const objects = new ReceivedObjects(this.#parts, { root: this.#root, dataset: info.id, signal });
+    const objects = new ReceivedObjects(this.#parts, { root: this.#root, dataset: info.id, partBytes: this.#partBytes, signal });
     await receiveObjects(
       frames,
-      (sender, object, source) => objects.put({ sender, dataset: info.id }, object, source),
+      (sender, object, next) => objects.put({ sender, dataset: info.id }, object, next),
       signal,
     );
   }
@@ -239,7 +246,7 @@ class Endpoint implements VolumeEndpoint {
       if (info !== undefined) await this.#checkReceivable(path, info, signal);
       await this.#guard.keep(path, signal);
     }
-    return await new ReceivedObjects(this.#parts, { root: this.#root, dataset: info?.id, signal }).lacking(
+    return await new ReceivedObjects(this.#parts, { root: this.#root, dataset: info?.id, partBytes: this.#partBytes, signal }).lacking(
       page,
     );
   }

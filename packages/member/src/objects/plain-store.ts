@@ -75,9 +75,22 @@ export class PlainStore implements ObjectStore {
     return objectInfo(name, await this.#parts.uploads.put(upload, source));
   }
 
-  async append(name: string, source: ObjectSource, options: AppendOptions = {}): Promise<ObjectInfo> {
+  async append(name: string, source: ObjectSource, options: AppendOptions & { readonly attributes?: ObjectAttributes } = {}): Promise<ObjectInfo> {
     const upload = { ...options, store: this.id, place: this.#place(name), isAppend: true };
     return objectInfo(name, await this.#parts.uploads.put(upload, source));
+  }
+
+  /** Gives an object that was received in parts its name and its attributes, by one commit. */
+  async rename(
+    { formerName, name }: { readonly formerName: string; readonly name: string },
+    { attributes, ifAbsent = false, ifVersion, signal }: PutOptions & { readonly attributes: ObjectAttributes },
+  ): Promise<void> {
+    const noBytes = { draft: 0, extents: [], isAppend: false, isCached: false };
+    const renaming = this.#parts.client.publish(
+      { ...noBytes, store: this.id, formerName, name, attributes, ifAbsent, ifVersion },
+      { place: this.#place(name), signal },
+    );
+    await cancellable(renaming, signal, "naming the object");
   }
 
   /** Writes and records a range of a cached object. Blocks that the server does not take return to the pool. */

@@ -83,6 +83,8 @@ export interface PublishObjectRequest extends Numbered {
   readonly ifAbsent: boolean;
   /** Refused unless the name has this version. */
   readonly ifVersion?: string | undefined;
+  /** The bytes are those of this object of the store, which loses its name. There is no draft and no extent then. */
+  readonly formerName?: string | undefined;
 }
 
 /** Codec of {@link PublishObjectRequest}. */
@@ -99,6 +101,7 @@ export const PublishObjectRequest: MessageCodec<PublishObjectRequest> = message<
     isCached: bool,
     ifAbsent: bool,
     ifVersion: optional(utf8Text(OBJECT_LABEL_BYTES_MAX)),
+    formerName: optional(utf8Text(OBJECT_NAME_BYTES_MAX)),
   },
 );
 

@@ -9,9 +9,9 @@ import {
   type ErrorCategory,
   type Facts,
   HoldfastError,
-  type ObjectVersion,
   type TransferStep,
   utf8,
+  type WantedObject,
 } from "@holdfast/environment";
 import { checkPartial, checkVersions } from "../check-versions.ts";
 import { ReplicationError } from "../replication-error.ts";
@@ -143,11 +143,11 @@ export function checkStep(name: string, value: unknown): asserts value is Transf
 }
 
 /** Refuses what is no list of objects. */
-export function checkObjects(name: string, value: unknown): asserts value is readonly ObjectVersion[] {
+export function checkObjects(name: string, value: unknown): asserts value is readonly WantedObject[] {
   if (!Array.isArray(value) || value.length > OBJECTS_MAX)
     throw unexpected(name, `a list of at most ${OBJECTS_MAX} objects`, value);
   for (const object of value as readonly unknown[])
-    if (!isRecord(object) || ["store", "name", "version"].some((field) => typeof object[field] !== "string"))
+    if (!isWantedObject(object))
       throw unexpected(name, "objects with store, name and version", object);
 }
 
@@ -172,4 +172,10 @@ export function unexpected(name: string, expected: string, value: unknown): Repl
 /** True for an object that is no list. */
 export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+function isWantedObject(value: unknown): boolean {
+  if (!isRecord(value)) return false;
+  const { store, name, version, offset = 0 } = value;
+  return [store, name, version].every((text) => typeof text === "string") && Number.isSafeInteger(offset) && Number(offset) >= 0;
 }

@@ -9,6 +9,7 @@ import {
   quoteForShell,
   type TransferStep,
   type VolumeCalls,
+  type WantedObject,
 } from "@holdfast/environment";
 import { ReplicationError } from "../replication-error.ts";
 import type { SettledOptions } from "./options.ts";
@@ -22,7 +23,7 @@ export async function bringObjects(
   { options, objectTurns }: { readonly options: SettledOptions; readonly objectTurns: Turns },
   { path, targetPath }: DatasetPair,
   step: TransferStep,
-  send: (objects: readonly ObjectVersion[]) => Promise<void>,
+  send: (objects: readonly WantedObject[]) => Promise<void>,
 ): Promise<{ readonly namesObjects: boolean; readonly omitted: readonly OmittedObjects[] }> {
   const [source, target] = [options.source.volume, options.target.volume];
   let namesObjects = false;

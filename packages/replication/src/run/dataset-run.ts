@@ -36,7 +36,7 @@ export interface RunContext extends TransferContext {
 
 /** Brings one dataset up to date, if that is possible. Never throws: what went wrong is in the outcome. */
 export async function runDataset(context: RunContext, pair: DatasetPair): Promise<DatasetOutcome> {
-  const tally: Tally = { snapshotsCount: 0, bytes: 0, newest: undefined, attempted: undefined, omitted: [] };
+  const tally: Tally = { snapshotsCount: 0, bytes: 0, newest: undefined, attempted: undefined, omitted: [], objectPlaces: new Set() };
   const ended = await outcomeOf(context, pair, tally);
   const outcome = tally.omitted.length === 0 ? ended : { ...ended, omittedObjects: tally.omitted };
   if (outcome.state === "failed" || outcome.state === "cancelled") context.places.failed(pair.targetPath);
@@ -238,7 +238,7 @@ function hasArrived(state: DatasetState | undefined): boolean {
 
 /** Changes when the target has more than before, be it only a longer beginning of a stream. */
 function progressOf({ target }: DatasetPair, tally: Tally): string {
-  return `${tally.snapshotsCount} ${target?.partial?.position ?? ""}`;
+  return `${tally.snapshotsCount} ${tally.objectPlaces.size} ${target?.partial?.position ?? ""}`;
 }
 
 /** True if the plan begins with the step that was tried last. */

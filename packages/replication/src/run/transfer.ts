@@ -35,6 +35,8 @@ export interface Tally {
   /** The last step that was begun. */
   attempted: TransferStep | undefined;
   omitted: readonly OmittedObjects[];
+  /** Where streams of objects have begun. A new place shows that the stream before it brought something. */
+  readonly objectPlaces: Set<string>;
 }
 
 /** Takes the target from one version to the next. */
@@ -53,9 +55,10 @@ export async function transfer(
   await turns.run(step.to.createdMs, signal, async () => {
     const { from, to } = step;
     context.feed.tell({ type: "step", path: pair.path, to, ...(from === undefined ? {} : { from }) });
-    const { namesObjects, omitted } = await bringObjects(context, pair, step, (objects) =>
-      stream(context, pair, { ...step, objects }, tally),
-    );
+    const { namesObjects, omitted } = await bringObjects(context, pair, step, (objects) => {
+      tally.objectPlaces.add(`${objects[0]?.version} ${objects.length} ${objects.reduce((sum, { offset = 0 }) => sum + offset, 0)}`);
+      return stream(context, pair, { ...step, objects }, tally);
+    });
     await stream(context, pair, namesObjects ? { ...step, namesObjects } : step, tally);
     tally.omitted = omitted.reduce(withOmitted, tally.omitted);
   });

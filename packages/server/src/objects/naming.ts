@@ -4,6 +4,7 @@
  * O4: one change tests the conditions, names the new object and drops the old one. An object that is not cached gets a name only if its
  * extents hold each of its bytes.
  */
+import { utf8 } from "@holdfast/environment";
 import {
   type DeleteObjectRequest,
   type ObjectAttributes,
@@ -37,6 +38,11 @@ export async function publishObject(change: ObjectChange, request: Publication):
   const old = await change.tree.find(store.id, name);
   if (request.ifAbsent && old !== undefined) throw new RefusedError(ObjectRefusal.exists, "the name exists");
   checkVersion(old, request.ifVersion);
+  if (request.formerName !== undefined) {
+    const renamed = await takeFormer(change.tree, request.formerName, request);
+    if (old !== undefined) await change.unname(old, name);
+    return await change.tree.name(renamed, name);
+  }
   if (isAppend && (isCached || old?.isCached === true))
     throw new RefusedError(ObjectRefusal.wrongKind, "a cached object changes only at its origin");
   const gainedBytes = attributes.size - (isAppend ? 0 : (old?.filledBytes ?? 0));
@@ -79,6 +85,18 @@ export async function nameCached(
     { ...(await newHead(tree, store)), attributes, isCached: true, usedMs: nowMs },
     name,
   );
+}
+
+/** Frees the name of an object that gets another one in this change. Only the replication that wrote an object may rename it. */
+async function takeFormer(tree: ObjectTree, formerName: string, request: Publication): Promise<ObjectHead> {
+  const { store, name, attributes, draft, extents } = request;
+  if (formerName === name || draft !== 0 || extents.length > 0)
+    throw new RangeError("a renamed object gets another name and no other bytes");
+  const head = await tree.find(store, formerName);
+  if (head?.attributes.received === undefined || head.isCached || head.attributes.size !== attributes.size)
+    throw new RefusedError(ObjectRefusal.otherVersion, "the former name does not have these bytes");
+  await tree.names.set(store, utf8.encode(formerName), 0);
+  return { ...head, attributes };
 }
 
 async function finishDraft(change: ObjectChange, request: Publication): Promise<ObjectHead> {
