@@ -9,7 +9,7 @@ import {
   type Dataset,
   USER_KEY_BYTES_MAX,
 } from "@holdfast/item-store";
-import { array, binary, frameSpace, message, optional, string, uint64 } from "@holdfast/wire-format";
+import { array, binary, frameSpace, message, type MessageCodec, optional, string, uint64 } from "@holdfast/wire-format";
 import type { Member } from "../member.ts";
 import { foreignStream, VolumeEndpointError } from "./endpoint-error.ts";
 import { keyBefore, positionAfter } from "./key-position.ts";
@@ -20,7 +20,8 @@ interface Property {
   readonly value: string;
 }
 
-interface ItemsBegin {
+/** What a stream says before its items. */
+export interface ItemsBegin {
   readonly fromGuid: string | undefined;
   readonly toGuid: string;
   readonly after: Uint8Array | undefined;
@@ -31,7 +32,8 @@ interface ItemsBegin {
 /** Above the limits of a dataset, which the receiver applies. */
 const PROPERTY_SIZE_MAX = 65_536;
 
-const ItemsBegin = message<ItemsBegin>("ItemsBegin", {
+/** The body of the first frame. */
+export const ItemsBegin: MessageCodec<ItemsBegin> = message<ItemsBegin>("ItemsBegin", {
   fromGuid: optional(string(32)),
   toGuid: string(32),
   after: optional(binary(USER_KEY_BYTES_MAX)),

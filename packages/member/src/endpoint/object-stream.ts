@@ -6,10 +6,9 @@ import { checkLive, copyBytes, hexId, type ObjectVersion, type WantedObject } fr
 import {
   OBJECT_LABEL_BYTES_MAX,
   OBJECT_NAME_BYTES_MAX,
-  type ObjectSource,
   STORE_NAME_BYTES_MAX,
 } from "@holdfast/object-store";
-import { binary, message, optional, string, uint53 } from "@holdfast/wire-format";
+import { binary, message, type MessageCodec, optional, string, uint53 } from "@holdfast/wire-format";
 import { foreignStream } from "./endpoint-error.ts";
 import { type EndpointParts, tolerating } from "./endpoint-parts.ts";
 import { checkGiven } from "./given-stores.ts";
@@ -26,11 +25,13 @@ export interface SentObject extends ObjectVersion {
 }
 
 /** The next bytes of an object, which must be read to their end before the next call. */
-export type NextBytes = (lengthBytes: number) => ObjectSource;
+export type NextBytes = (lengthBytes: number) => AsyncIterable<Uint8Array> | readonly Uint8Array[];
 
-const ObjectsBegin = message<{ readonly sender: string }>("ObjectsBegin", { sender: string(16) });
+/** The body of the first frame. */
+export const ObjectsBegin: MessageCodec<{ readonly sender: string }> = message<{ readonly sender: string }>("ObjectsBegin", { sender: string(16) });
 
-const ObjectDescription = message<SentObject>("SentObject", {
+/** Codec of {@link SentObject}. */
+export const ObjectDescription: MessageCodec<SentObject> = message<SentObject>("SentObject", {
   store: string(STORE_NAME_BYTES_MAX),
   name: string(OBJECT_NAME_BYTES_MAX),
   version: string(OBJECT_LABEL_BYTES_MAX),
@@ -118,7 +119,7 @@ export async function receiveObjects(
   }
 }
 
-function dataOf(frames: FrameReader, { name, size, offset }: SentObject): (lengthBytes: number) => AsyncIterable<Uint8Array> {
+function dataOf(frames: FrameReader, { name, size, offset }: SentObject): NextBytes {
   let unread = size - offset;
   let rest: Uint8Array = new Uint8Array(0);
   return async function* (lengthBytes) {

@@ -36,6 +36,11 @@ import { receiveObjects, sendObjects } from "./object-stream.ts";
 import { ReceivedObjects } from "./received-objects.ts";
 import { FRAME_BYTES_MAX, FrameReader } from "./stream-frames.ts";
 
+// For tools that read or write streams without a volume.
+export { decodeItems, ItemsBegin } from "./item-stream.ts";
+export { ObjectDescription, ObjectsBegin, receiveObjects } from "./object-stream.ts";
+export { FrameReader, FrameType, FrameWriter, streamPreamble } from "./stream-frames.ts";
+
 const FRAME_BYTES = 256 * 1024;
 
 /** Each part costs a commit, during which the stream waits. */

@@ -5,6 +5,7 @@ import { journalTargets } from "./journals.ts";
 import { nbdTargets } from "./nbd.ts";
 import { extentTargets } from "./object-extents.ts";
 import { objectTargets } from "./objects.ts";
+import { replicaStreamTargets } from "./replica-streams.ts";
 import { segmentTargets } from "./segments.ts";
 import { sessionTargets } from "./sessions.ts";
 import { streamTargets } from "./streams.ts";
@@ -21,6 +22,7 @@ export async function makeTargets(): Promise<readonly FuzzTarget[]> {
     ...journalTargets(),
     ...(await segmentTargets()),
     ...datasetTargets(),
+    ...(await replicaStreamTargets()),
     ...objectTargets(),
     ...(await extentTargets()),
   ];
