@@ -111,8 +111,10 @@ export function absoluteSide<T extends SideAddress>(side: T, folder: string = ".
 
 /** The side that a client is confined to, with the object stores that it may use. A part of a volume has none unless they are listed. */
 export function withStores(side: LocalSide, stores: readonly string[] | undefined): LocalSide {
-  if (stores === undefined) return side.type === "volume" && side.root !== "" ? { ...side, stores: [] } : side;
-  if (side.type !== "volume") throw new UsageError(`${sideText(side)} is no volume, so it has no object stores`);
+  if (stores === undefined)
+    return side.type === "volume" && side.root !== "" ? { ...side, stores: [] } : side;
+  if (side.type !== "volume")
+    throw new UsageError(`${sideText(side)} is no volume, so it has no object stores`);
   for (const store of stores) checkStoreName("a store", store);
   return { ...side, stores };
 }

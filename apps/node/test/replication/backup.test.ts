@@ -67,6 +67,37 @@ test("the first call needs no snapshot and no target, and the second says what i
   expect(await type(line)).toMatchObject({ code: 0, stderr: expect.stringContaining("add --snapshot") });
 });
 
+test("with --every the backup follows the source, both are pruned, and it takes writes only after its promotion", async () => {
+  await makeVolume(join(folder, "backup.hf"), { sizeBytes });
+  const backup = await openVolume(join(folder, "backup.hf"));
+  const [main, copy] = [await live.dataset(), await backup.dataset()];
+  const running = type(`${BACKUP} --every 1h --keep-source last:1 --keep-target last:2`);
+  const arrival = (years: readonly string[]): Promise<void> =>
+    vi.waitFor(async () => {
+      const nights = await Promise.all((await copy.snapshots()).map(({ name }) => contentOf(copy.at(name))));
+      expect(nights).toEqual(years.map((ada) => ({ ada })));
+    }, 10_000);
+  try {
+    await arrival(["1815"]);
+    for (const years of [
+      ["1815", "1816"],
+      ["1816", "1817"],
+    ] as const) {
+      await main.put("ada", years[1]);
+      process.emit("SIGUSR2", "SIGUSR2");
+      await arrival(years);
+    }
+  } finally {
+    process.emit("SIGTERM", "SIGTERM");
+    await Promise.all([running, backup.close()]);
+  }
+
+  expect(await running).toMatchObject({ code: 0, stderr: "" });
+  expect(await main.snapshots()).toHaveLength(1);
+  expect((await type("holdfast put backup.hf ada mine")).stderr).toContain("promote");
+  await succeed("holdfast promote backup.hf", "holdfast put backup.hf ada mine");
+});
+
 test("sides that cannot work are refused before anything is changed", async () => {
   await symlink("data.hf", join(folder, "link.hf"));
   await writeFile(join(folder, "notes.hf"), "notes");
@@ -157,7 +188,10 @@ test("a job of a file pushes over TLS, objects included; a client cannot make th
 
     await (await live.dataset()).put("pay", objectReference("payroll", { name: "may", version: "1" }));
     await (await live.dataset()).snapshot("later");
-    expect(await type(line)).toMatchObject({ code: 1, stdout: expect.stringContaining('stores: ["payroll"]') });
+    expect(await type(line)).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('stores: ["payroll"]'),
+    });
   } finally {
     await service.close();
     await Promise.all(opened.map(({ endpoint }) => endpoint.close()));
@@ -179,10 +213,11 @@ async function putPhoto(dataset: string): Promise<void> {
   ).put("photo", objectReference("files", await (await live.objects("files")).put("photo", "pixels")));
 }
 
-/** Runs a line as a shell in the test's folder would. */
-function type(line: string): Promise<Result> {
+/** Runs a line as a shell in the test's folder would. Progress, which only a slow run prints, is left out. */
+async function type(line: string): Promise<Result> {
   const words = [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
-  return runHere(words.slice(1).map((word) => (/^\w[\w/]*\.hf/.test(word) ? join(folder, word) : word)));
+  const result = await runHere(words.slice(1).map((word) => (/^\w[\w/]*\.hf/.test(word) ? join(folder, word) : word)));
+  return { ...result, stderr: result.stderr.replaceAll(/^.*B\/s\b.*\n/gm, "") };
 }
 
 /** Resolves with the output of the last line. */

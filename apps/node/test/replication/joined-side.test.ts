@@ -44,6 +44,10 @@ test("a key for a dataset of a volume opens no other dataset, file or object sto
     root: "alpha/x",
     stores: [],
   });
-  expect(readJoinRequest({ ...words, stores: ["files"] }, requestFor(words.only)).side).toMatchObject({ stores: ["files"] });
-  expect(() => readJoinRequest({ ...words, only: undefined, stores: ["files"] }, requestFor(words.only))).toThrow("--store needs --only");
+  expect(readJoinRequest({ ...words, stores: ["files"] }, requestFor(words.only)).side).toMatchObject({
+    stores: ["files"],
+  });
+  expect(() =>
+    readJoinRequest({ ...words, only: undefined, stores: ["files"] }, requestFor(words.only)),
+  ).toThrow("--store needs --only");
 });

@@ -1,14 +1,18 @@
 import { randomBytes } from "node:crypto";
 import { Readable } from "node:stream";
 import type { Clock } from "@holdfast/environment";
+import { Dataset } from "@holdfast/item-store";
 import { nodeClock } from "@holdfast/platform-node";
 import { replicate } from "@holdfast/replication";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { objectReference, type Volume, volumeOrigin } from "../../src/index.ts";
 import { volumePair } from "./volume-pair.ts";
 
 /** A stream of objects brings no snapshot, so any will do. */
-const STEP = { through: [], to: { kind: "snapshot", name: "one", guid: "1", order: 1n, createdMs: 0 } } as const;
+const STEP = {
+  through: [],
+  to: { kind: "snapshot", name: "one", guid: "1", order: 1n, createdMs: 0 },
+} as const;
 
 test("an object is sent once, with its version, however many items, datasets and runs name it", async () => {
   const { source, target, run } = await volumePair();
@@ -58,7 +62,8 @@ test("a large object resumes after each break, more often than a run has attempt
   const clock: Clock = { ...nodeClock, at: (atMs, call) => nodeClock.at(atMs - 2000, call) };
   const receiver = await target.endpoint({ objectPartBytes: 1_048_577 });
 
-  const { outcomes } = await replicate({ source: sender, target: receiver, job: "job", clock, attempts: 2 }).result;
+  const { outcomes } = await replicate({ source: sender, target: receiver, job: "job", clock, attempts: 2 })
+    .result;
 
   expect(outcomes).toMatchObject([{ state: "replicated" }]);
   expect(sizesAtBreaks.slice(0, 2)).toEqual([3, 3]);
@@ -75,7 +80,9 @@ test("parts that a user has changed are not resumed, and parts that no transfer 
     const step = { ...STEP, objects: [{ store: "files", name, version }] };
     const pieces: Buffer[] = [];
     for await (const piece of sender.send("main", step)) pieces.push(Buffer.from(piece));
-    await expect(receiver.receive("main", step, Readable.from(pieces.slice(0, -2)))).rejects.toThrow("ends too early");
+    await expect(receiver.receive("main", step, Readable.from(pieces.slice(0, -2)))).rejects.toThrow(
+      "ends too early",
+    );
     return version;
   };
   const [version, unneeded] = [await begin("film"), await begin("unneeded")];
@@ -174,17 +181,46 @@ test("pruning deletes a received object once nothing names it, and not during a 
   expect(await night()).toEqual(["linked", "own"]);
 });
 
+test("a run does not fail when another job destroys a snapshot that its sweep is about to read", async () => {
+  const { source, target, run } = await volumePair();
+  await putNamed(source, "old", "x");
+  await run();
+  await (await source.dataset()).delete("old");
+  const other = await target.createDataset("other");
+  await other.snapshot("monday");
+  const { changePages } = Dataset.prototype;
+  const reading = vi.spyOn(Dataset.prototype, "changePages").mockImplementation(async function* (this: Dataset, options) {
+    if (options.to === "monday") await other.destroySnapshot("monday");
+    yield* changePages.call(this, options);
+  });
+  onTestFinished(() => reading.mockRestore());
+  const job = { source: "a.hf#main", target: "b.hf#main", keep: "last:1" };
+
+  expect((await run(job)).isGood).toBe(true);
+  expect(await target.objectStores()).toMatchObject([{ objectsCount: 1 }]);
+  await run(job);
+  expect(await target.objectStores()).toMatchObject([{ objectsCount: 0 }]);
+});
+
 test("a confined side neither reads, lists, compares nor writes the objects of other stores", async () => {
   const { source, target } = await volumePair();
   const { version } = await (await source.objects("payroll")).put("may", "secret");
   const objects = [{ store: "payroll", name: "may", version }];
-  const [page, step] = [{ sender: "", objects }, { ...STEP, objects }];
-  const [sender, receiver] = [await source.endpoint({ stores: ["files"] }), await target.endpoint({ stores: [] })];
+  const [page, step] = [
+    { sender: "", objects },
+    { ...STEP, objects },
+  ];
+  const [sender, receiver] = [
+    await source.endpoint({ stores: ["files"] }),
+    await target.endpoint({ stores: [] }),
+  ];
   const refusal = { code: "ERR_HOLDFAST_REPLICA_STORE" };
 
   await expect(sender.send("main", step)[Symbol.asyncIterator]().next()).rejects.toMatchObject(refusal);
   await expect(receiver.volume.lackingObjects("main", page)).rejects.toMatchObject(refusal);
-  await expect(receiver.receive("main", step, (await source.endpoint()).send("main", step))).rejects.toMatchObject(refusal);
+  await expect(
+    receiver.receive("main", step, (await source.endpoint()).send("main", step)),
+  ).rejects.toMatchObject(refusal);
 
   expect((await sender.volume.storedObjects(undefined)).objects).toEqual([]);
   expect(await sender.volume.lackingObjects(undefined, page)).toEqual({ wanted: objects, taken: [] });

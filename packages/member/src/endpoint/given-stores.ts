@@ -14,7 +14,10 @@ export function checkStoreNames(name: string, value: unknown): void {
 }
 
 /** Those of the volume's stores that the endpoint may use. */
-export async function givenStores(parts: EndpointParts, signal: AbortSignal | undefined): Promise<ReadonlyMap<string, PlainStore>> {
+export async function givenStores(
+  parts: EndpointParts,
+  signal: AbortSignal | undefined,
+): Promise<ReadonlyMap<string, PlainStore>> {
   return new Map([...(await parts.stores(signal))].filter(([name]) => isGiven(parts, name)));
 }
 

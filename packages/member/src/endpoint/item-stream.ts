@@ -9,7 +9,16 @@ import {
   type Dataset,
   USER_KEY_BYTES_MAX,
 } from "@holdfast/item-store";
-import { array, binary, frameSpace, message, type MessageCodec, optional, string, uint64 } from "@holdfast/wire-format";
+import {
+  array,
+  binary,
+  frameSpace,
+  message,
+  type MessageCodec,
+  optional,
+  string,
+  uint64,
+} from "@holdfast/wire-format";
 import type { Member } from "../member.ts";
 import { foreignStream, VolumeEndpointError } from "./endpoint-error.ts";
 import { keyBefore, positionAfter } from "./key-position.ts";

@@ -3,11 +3,7 @@
  * them by asking the receiver again.
  */
 import { checkLive, copyBytes, hexId, type ObjectVersion, type WantedObject } from "@holdfast/environment";
-import {
-  OBJECT_LABEL_BYTES_MAX,
-  OBJECT_NAME_BYTES_MAX,
-  STORE_NAME_BYTES_MAX,
-} from "@holdfast/object-store";
+import { OBJECT_LABEL_BYTES_MAX, OBJECT_NAME_BYTES_MAX, STORE_NAME_BYTES_MAX } from "@holdfast/object-store";
 import { binary, message, type MessageCodec, optional, string, uint53 } from "@holdfast/wire-format";
 import { foreignStream } from "./endpoint-error.ts";
 import { type EndpointParts, tolerating } from "./endpoint-parts.ts";
@@ -28,7 +24,10 @@ export interface SentObject extends ObjectVersion {
 export type NextBytes = (lengthBytes: number) => AsyncIterable<Uint8Array> | readonly Uint8Array[];
 
 /** The body of the first frame. */
-export const ObjectsBegin: MessageCodec<{ readonly sender: string }> = message<{ readonly sender: string }>("ObjectsBegin", { sender: string(16) });
+export const ObjectsBegin: MessageCodec<{ readonly sender: string }> = message<{ readonly sender: string }>(
+  "ObjectsBegin",
+  { sender: string(16) },
+);
 
 /** Codec of {@link SentObject}. */
 export const ObjectDescription: MessageCodec<SentObject> = message<SentObject>("SentObject", {

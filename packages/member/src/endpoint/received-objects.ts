@@ -72,8 +72,7 @@ export class ReceivedObjects {
     }
     const store = await this.#store(storeName);
     const { state, version } = await this.#placeOf(mark.sender, object);
-    if (store === undefined || state !== "wanted")
-      throw changedMeanwhile(object);
+    if (store === undefined || state !== "wanted") throw changedMeanwhile(object);
     // The condition protects an object that a user puts meanwhile.
     const options = { ...unchanged(version), attributes: { ...attributes, received: mark }, signal };
     const { size } = object;
@@ -83,13 +82,19 @@ export class ReceivedObjects {
       await store.put(name, next(size), { ...options, size });
       return;
     }
-    if (((await this.#withOffset(mark.sender, object)).offset ?? 0) !== offset) throw changedMeanwhile(object);
+    if (((await this.#withOffset(mark.sender, object)).offset ?? 0) !== offset)
+      throw changedMeanwhile(object);
     for (let at = offset; at < size; at += partBytes) {
       const length = Math.min(partBytes, size - at);
       await store.append(formerName, next(length), {
         ...unchanged(at === 0 ? undefined : String(at)),
         size: length,
-        attributes: { size: length, version: String(at + length), modifiedMs: object.modifiedMs, received: mark },
+        attributes: {
+          size: length,
+          version: String(at + length),
+          modifiedMs: object.modifiedMs,
+          received: mark,
+        },
         signal,
       });
     }
@@ -97,7 +102,9 @@ export class ReceivedObjects {
   }
 
   async #withOffset(sender: string, { store, name, version }: ObjectVersion): Promise<WantedObject> {
-    const parts = await (await this.#store(store))?.head(PARTS_FOLDER + version, { signal: this.#target.signal });
+    const parts = await (
+      await this.#store(store)
+    )?.head(PARTS_FOLDER + version, { signal: this.#target.signal });
     const isOwn = parts !== undefined && (await this.#mayReplace(sender, parts.attributes.received));
     return { store, name, version, ...(isOwn ? { offset: parts.attributes.size } : {}) };
   }
@@ -133,7 +140,10 @@ export class ReceivedObjects {
   }
 }
 
-function unchanged(version: string | undefined): { readonly ifAbsent?: boolean; readonly ifVersion?: string } {
+function unchanged(version: string | undefined): {
+  readonly ifAbsent?: boolean;
+  readonly ifVersion?: string;
+} {
   return version === undefined ? { ifAbsent: true } : { ifVersion: version };
 }
 

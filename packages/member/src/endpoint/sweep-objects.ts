@@ -9,7 +9,7 @@ import type { ChangedEntry } from "@holdfast/item-store";
 import { parseObjectReference } from "@holdfast/object-store";
 import type { Member } from "../member.ts";
 import type { PlainStore } from "../objects/plain-store.ts";
-import { type EndpointParts, tolerating } from "./endpoint-parts.ts";
+import { type EndpointParts, GONE, tolerating } from "./endpoint-parts.ts";
 import { givenStores } from "./given-stores.ts";
 import { isCache, objectKey } from "./object-lists.ts";
 import { OTHER_OBJECT } from "./object-stream.ts";
@@ -36,7 +36,9 @@ export async function sweepObjects(parts: EndpointParts, root: string, signal: A
     const replicas = new Set(await replicaIds(parts, root, signal));
     for (const { dataset } of await member.receiving.partials({ signal })) replicas.delete(dataset);
     for await (const candidates of receivedFor(replicas, stores.values(), signal)) {
-      const unnamed = await withoutNamed(member, candidates, signal);
+      // Another job may prune meanwhile. A reading with a gap proves nothing, so the objects stay until the next sweep.
+      const unnamed = await tolerating(GONE, withoutNamed(member, candidates, signal));
+      if (unnamed === undefined) return;
       // After a promotion the objects belong to the dataset's users.
       const current = await replicaIds(parts, root, signal);
       if (![...replicas].every((id) => current.has(id))) return;

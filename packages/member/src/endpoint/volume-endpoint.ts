@@ -72,7 +72,10 @@ class Endpoint implements VolumeEndpoint {
   readonly #partBytes: number;
   readonly #guard: ObjectGuard;
 
-  constructor(parts: EndpointParts, { dataset = "", url, frameBytes = FRAME_BYTES, objectPartBytes = OBJECT_PART_BYTES }: EndpointOptions) {
+  constructor(
+    parts: EndpointParts,
+    { dataset = "", url, frameBytes = FRAME_BYTES, objectPartBytes = OBJECT_PART_BYTES }: EndpointOptions,
+  ) {
     const identity = hexId(parts.member.fsid);
     this.#parts = parts;
     this.#member = parts.member;
@@ -231,7 +234,12 @@ class Endpoint implements VolumeEndpoint {
     await this.createPlaceholder(path, signal);
     const info = await (await this.#open(path, signal)).info({ signal });
     await this.#checkReceivable(path, info, signal);
-    const objects = new ReceivedObjects(this.#parts, { root: this.#root, dataset: info.id, partBytes: this.#partBytes, signal });
+    const objects = new ReceivedObjects(this.#parts, {
+      root: this.#root,
+      dataset: info.id,
+      partBytes: this.#partBytes,
+      signal,
+    });
     await receiveObjects(
       frames,
       (sender, object, next) => objects.put({ sender, dataset: info.id }, object, next),
@@ -251,9 +259,12 @@ class Endpoint implements VolumeEndpoint {
       if (info !== undefined) await this.#checkReceivable(path, info, signal);
       await this.#guard.keep(path, signal);
     }
-    return await new ReceivedObjects(this.#parts, { root: this.#root, dataset: info?.id, partBytes: this.#partBytes, signal }).lacking(
-      page,
-    );
+    return await new ReceivedObjects(this.#parts, {
+      root: this.#root,
+      dataset: info?.id,
+      partBytes: this.#partBytes,
+      signal,
+    }).lacking(page);
   }
 
   /** The server refuses the items for a dataset in use. Its objects come earlier, and must not be replaced either. */

@@ -75,7 +75,11 @@ export class PlainStore implements ObjectStore {
     return objectInfo(name, await this.#parts.uploads.put(upload, source));
   }
 
-  async append(name: string, source: ObjectSource, options: AppendOptions & { readonly attributes?: ObjectAttributes } = {}): Promise<ObjectInfo> {
+  async append(
+    name: string,
+    source: ObjectSource,
+    options: AppendOptions & { readonly attributes?: ObjectAttributes } = {},
+  ): Promise<ObjectInfo> {
     const upload = { ...options, store: this.id, place: this.#place(name), isAppend: true };
     return objectInfo(name, await this.#parts.uploads.put(upload, source));
   }
@@ -83,7 +87,12 @@ export class PlainStore implements ObjectStore {
   /** Gives an object that was received in parts its name and its attributes, by one commit. */
   async rename(
     { formerName, name }: { readonly formerName: string; readonly name: string },
-    { attributes, ifAbsent = false, ifVersion, signal }: PutOptions & { readonly attributes: ObjectAttributes },
+    {
+      attributes,
+      ifAbsent = false,
+      ifVersion,
+      signal,
+    }: PutOptions & { readonly attributes: ObjectAttributes },
   ): Promise<void> {
     const noBytes = { draft: 0, extents: [], isAppend: false, isCached: false };
     const renaming = this.#parts.client.publish(

@@ -147,8 +147,7 @@ export function checkObjects(name: string, value: unknown): asserts value is rea
   if (!Array.isArray(value) || value.length > OBJECTS_MAX)
     throw unexpected(name, `a list of at most ${OBJECTS_MAX} objects`, value);
   for (const object of value as readonly unknown[])
-    if (!isWantedObject(object))
-      throw unexpected(name, "objects with store, name and version", object);
+    if (!isWantedObject(object)) throw unexpected(name, "objects with store, name and version", object);
 }
 
 /**
@@ -177,5 +176,9 @@ export function isRecord(value: unknown): value is Readonly<Record<string, unkno
 function isWantedObject(value: unknown): boolean {
   if (!isRecord(value)) return false;
   const { store, name, version, offset = 0 } = value;
-  return [store, name, version].every((text) => typeof text === "string") && Number.isSafeInteger(offset) && Number(offset) >= 0;
+  return (
+    [store, name, version].every((text) => typeof text === "string") &&
+    Number.isSafeInteger(offset) &&
+    Number(offset) >= 0
+  );
 }

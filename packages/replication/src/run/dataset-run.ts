@@ -36,7 +36,14 @@ export interface RunContext extends TransferContext {
 
 /** Brings one dataset up to date, if that is possible. Never throws: what went wrong is in the outcome. */
 export async function runDataset(context: RunContext, pair: DatasetPair): Promise<DatasetOutcome> {
-  const tally: Tally = { snapshotsCount: 0, bytes: 0, newest: undefined, attempted: undefined, omitted: [], objectPlaces: new Set() };
+  const tally: Tally = {
+    snapshotsCount: 0,
+    bytes: 0,
+    newest: undefined,
+    attempted: undefined,
+    omitted: [],
+    objectPlaces: new Set(),
+  };
   const ended = await outcomeOf(context, pair, tally);
   const outcome = tally.omitted.length === 0 ? ended : { ...ended, omittedObjects: tally.omitted };
   if (outcome.state === "failed" || outcome.state === "cancelled") context.places.failed(pair.targetPath);

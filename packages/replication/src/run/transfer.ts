@@ -56,7 +56,9 @@ export async function transfer(
     const { from, to } = step;
     context.feed.tell({ type: "step", path: pair.path, to, ...(from === undefined ? {} : { from }) });
     const { namesObjects, omitted } = await bringObjects(context, pair, step, (objects) => {
-      tally.objectPlaces.add(`${objects[0]?.version} ${objects.length} ${objects.reduce((sum, { offset = 0 }) => sum + offset, 0)}`);
+      tally.objectPlaces.add(
+        `${objects[0]?.version} ${objects.length} ${objects.reduce((sum, { offset = 0 }) => sum + offset, 0)}`,
+      );
       return stream(context, pair, { ...step, objects }, tally);
     });
     await stream(context, pair, namesObjects ? { ...step, namesObjects } : step, tally);

@@ -12,7 +12,8 @@ const BODIES = [ITEMS, ITEMS.subarray(0, 10), ITEMS.subarray(10)];
 
 /** The targets of this file. */
 export async function replicaStreamTargets(): Promise<readonly FuzzTarget[]> {
-  const { decodeItems, FrameReader, FrameType, FrameWriter, ItemsBegin, streamPreamble } = await loadEndpoint();
+  const { decodeItems, FrameReader, FrameType, FrameWriter, ItemsBegin, streamPreamble } =
+    await loadEndpoint();
   const writer = new FrameWriter();
   const frames = BODIES.map((body) => writer.add(body).seal(FrameType.items).slice());
   const stream = concatenated([streamPreamble(), ...frames, writer.seal(FrameType.end)]);
@@ -38,10 +39,25 @@ export async function replicaStreamTargets(): Promise<readonly FuzzTarget[]> {
           return "refused";
         }),
     },
-    { name: "items of a stream", weight: 1, seeds: BODIES, isFixedLength: false, feed: (input) => verdictOf(() => decodeItems(input)) },
     {
-      name: "beginning of a stream of items", weight: 1,
-      seeds: [ItemsBegin.encode({ fromGuid: "1".repeat(32), toGuid: "2".repeat(32), after: ITEMS, nextId: 7n, properties: [{ name: "owner", value: "ada" }] })],
+      name: "items of a stream",
+      weight: 1,
+      seeds: BODIES,
+      isFixedLength: false,
+      feed: (input) => verdictOf(() => decodeItems(input)),
+    },
+    {
+      name: "beginning of a stream of items",
+      weight: 1,
+      seeds: [
+        ItemsBegin.encode({
+          fromGuid: "1".repeat(32),
+          toGuid: "2".repeat(32),
+          after: ITEMS,
+          nextId: 7n,
+          properties: [{ name: "owner", value: "ada" }],
+        }),
+      ],
       isFixedLength: false,
       feed: (input) => verdictOf(() => ItemsBegin.decode(input)),
     },
@@ -51,13 +67,23 @@ export async function replicaStreamTargets(): Promise<readonly FuzzTarget[]> {
 
 /** The description of an object is mutated, and its data stays. */
 async function lyingObjectTarget(): Promise<FuzzTarget> {
-  const { FrameReader, FrameType, FrameWriter, ObjectDescription, ObjectsBegin, receiveObjects, streamPreamble } = await loadEndpoint();
+  const {
+    FrameReader,
+    FrameType,
+    FrameWriter,
+    ObjectDescription,
+    ObjectsBegin,
+    receiveObjects,
+    streamPreamble,
+  } = await loadEndpoint();
   const dataBytes = concatenated(BODIES).length;
   const object = { store: "files", name: "a", version: "1", modifiedMs: 1 };
   return {
     name: "objects of a stream",
     weight: 1,
-    seeds: [0, 1 << 20].map((offset) => ObjectDescription.encode({ ...object, offset, size: offset + dataBytes })),
+    seeds: [0, 1 << 20].map((offset) =>
+      ObjectDescription.encode({ ...object, offset, size: offset + dataBytes }),
+    ),
     isFixedLength: false,
     async feed(input, entropy) {
       const writer = new FrameWriter();
@@ -71,15 +97,21 @@ async function lyingObjectTarget(): Promise<FuzzTarget> {
       ]);
       const stored: Uint8Array[] = [];
       try {
-        await receiveObjects(new FrameReader(piecesOf(stream, entropy), undefined), async (_sender, { size, offset }, next) => {
-          for await (const bytes of next(size - offset)) stored.push(bytes.slice());
-          if (concatenated(stored).length !== size - offset) throw new FindingError("an object has another size than its description");
-        }, undefined);
+        await receiveObjects(
+          new FrameReader(piecesOf(stream, entropy), undefined),
+          async (_sender, { size, offset }, next) => {
+            for await (const bytes of next(size - offset)) stored.push(bytes.slice());
+            if (concatenated(stored).length !== size - offset)
+              throw new FindingError("an object has another size than its description");
+          },
+          undefined,
+        );
       } catch (error) {
         if (isRefusal(error)) return "refused";
         throw error;
       }
-      if (!equalBytes(concatenated(stored), concatenated(BODIES))) throw new FindingError("an object has other bytes than were sent");
+      if (!equalBytes(concatenated(stored), concatenated(BODIES)))
+        throw new FindingError("an object has other bytes than were sent");
       return "accepted";
     },
   };

@@ -204,15 +204,34 @@ function addJoinCommand(replicate: Command): void {
       "serve a side to a client that comes by ssh; only ssh starts it, or a line of authorized_keys",
     )
     .option("--only <side>", "the client gets nothing that is not below it")
-    .addOption(repeatable("--store <name>", "an object store that the client may use; with a part of a volume it has no others"))
+    .addOption(
+      repeatable(
+        "--store <name>",
+        "an object store that the client may use; with a part of a volume it has no others",
+      ),
+    )
     .option("--read-only", "the client may only read")
     .addOption(new Option("--meeting <id>").hideHelp())
     .addOption(new Option("--side <name>").hideHelp())
-    .action(async (options: { only?: string; store: string[]; readOnly?: boolean; meeting?: string; side?: string }) => {
-      const { only, store, readOnly = false, meeting, side } = options;
-      const { runReplicateJoin } = await import("./replicate-join.ts");
-      await runReplicateJoin({ only, stores: store.length === 0 ? undefined : store, meeting, side, isReadOnly: readOnly });
-    });
+    .action(
+      async (options: {
+        only?: string;
+        store: string[];
+        readOnly?: boolean;
+        meeting?: string;
+        side?: string;
+      }) => {
+        const { only, store, readOnly = false, meeting, side } = options;
+        const { runReplicateJoin } = await import("./replicate-join.ts");
+        await runReplicateJoin({
+          only,
+          stores: store.length === 0 ? undefined : store,
+          meeting,
+          side,
+          isReadOnly: readOnly,
+        });
+      },
+    );
 }
 
 function withOutput(command: Command): Command {
