@@ -216,7 +216,9 @@ async function putPhoto(dataset: string): Promise<void> {
 /** Runs a line as a shell in the test's folder would. Progress, which only a slow run prints, is left out. */
 async function type(line: string): Promise<Result> {
   const words = [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
-  const result = await runHere(words.slice(1).map((word) => (/^\w[\w/]*\.hf/.test(word) ? join(folder, word) : word)));
+  const result = await runHere(
+    words.slice(1).map((word) => (/^\w[\w/]*\.hf/.test(word) ? join(folder, word) : word)),
+  );
   return { ...result, stderr: result.stderr.replaceAll(/^.*B\/s\b.*\n/gm, "") };
 }
 

@@ -189,7 +189,10 @@ test("a run does not fail when another job destroys a snapshot that its sweep is
   const other = await target.createDataset("other");
   await other.snapshot("monday");
   const { changePages } = Dataset.prototype;
-  const reading = vi.spyOn(Dataset.prototype, "changePages").mockImplementation(async function* (this: Dataset, options) {
+  const reading = vi.spyOn(Dataset.prototype, "changePages").mockImplementation(async function* (
+    this: Dataset,
+    options,
+  ) {
     if (options.to === "monday") await other.destroySnapshot("monday");
     yield* changePages.call(this, options);
   });
