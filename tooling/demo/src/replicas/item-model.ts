@@ -5,7 +5,7 @@
 import { createCipheriv } from "node:crypto";
 import { SeededRandom } from "@holdfast/memory-ports";
 
-export const VALUE_BYTES = 1024;
+export const VALUE_BYTES = 4096;
 
 const NOISE_BYTES = 1 << 20;
 const NOISE = createCipheriv("aes-128-ctr", Buffer.alloc(16), Buffer.alloc(16)).update(

@@ -57,6 +57,7 @@ try {
     { source: await newVolume("source"), target: await newVolume("target") },
     options,
   );
+  say("both volumes are made");
   await rounds.fill();
   say(`${mib} MiB written`);
   await startReplication();
@@ -66,6 +67,7 @@ try {
   await rounds.compareAll();
   say("all items are equal");
   const count = await rounds.run(durationMs, (round) => say(`round ${round} is equal`));
+  say(`${count} rounds of ${(mib / 100).toFixed(1)} MiB, one in ${(durationMs / count / 1000).toFixed(1)} s`);
   await rounds.compareAll();
   say(
     `equal at each of ${count + 1} snapshots; killed: ${victims.map(({ name, killCount }) => `${killCount} × ${name}`).join(", ")}`,
@@ -82,10 +84,10 @@ try {
   else say(`the volumes and the logs stay in ${directory}`);
 }
 
-/** This process never serves, so every server is a victim. */
+/** It has room for overwritten items on the upper levels, and for snapshots. This process never serves, so every server is a victim. */
 async function newVolume(name: string): Promise<Dataset> {
   const path = join(directory, `${name}.hf`);
-  await makeVolume(path, { sizeBytes: BigInt(Math.ceil(mib * 1.5 + 256) * MIB), signal });
+  await makeVolume(path, { sizeBytes: BigInt(Math.ceil(mib * 1.9 + 256) * MIB), signal });
   victims.push(new Victim(`${name}-voter`, ["run", path], place));
   const volume = await openVolume(path, { listen: false, signal, onLost: place.fail });
   volumes.push(volume);

@@ -6,7 +6,7 @@
  */
 import { setTimeout as wait } from "node:timers/promises";
 import type { Dataset } from "holdfast";
-import { type Item, ItemModel, keyOf } from "./item-model.ts";
+import { type Item, ItemModel, keyOf, VALUE_BYTES } from "./item-model.ts";
 
 /** The size and pace of a run. */
 export interface RoundsOptions {
@@ -18,10 +18,12 @@ export interface RoundsOptions {
   readonly signal: AbortSignal;
 }
 
-const BATCH_ITEMS = 512;
+const BATCH_ITEMS = 128;
+/** Batches are built, and ranges compared, while others wait for the device. */
+const CALLS_AT_ONCE = 4;
 const STRIPES = 50;
 /** The writer waits when the comparison is so many rounds behind: their snapshots take space. */
-const AHEAD_MAX = 8;
+const AHEAD_MAX = 4;
 const POLL_MS = 200;
 
 /** The writer and the comparison. */
@@ -55,7 +57,7 @@ export class Rounds {
     const { signal, itemCount } = this.#options;
     const { round } = this.#compared;
     // Five minutes, and the whole dataset at 5 MB/s.
-    const deadlineMs = performance.now() + 300_000 + itemCount / 5;
+    const deadlineMs = performance.now() + 300_000 + (itemCount * VALUE_BYTES) / 5000;
     while (!(await this.#target.snapshots({ signal })).some(({ guid }) => guid === this.#guids[round])) {
       if (performance.now() > deadlineMs) throw new Error(`round ${round} does not arrive`);
       await wait(POLL_MS, undefined, { signal });
@@ -63,9 +65,12 @@ export class Rounds {
   }
 
   /** Compares every item of the target's present state, which is its newest snapshot. */
-  compareAll(): Promise<void> {
-    const { signal, itemCount } = this.#options;
-    return this.#compared.expect(this.#target.pages({ signal }), this.#compared.present(0, itemCount));
+  async compareAll(): Promise<void> {
+    await Promise.all(
+      Array.from({ length: CALLS_AT_ONCE }, (_, index) =>
+        this.#compareStripe(this.#target, { index, count: CALLS_AT_ONCE }),
+      ),
+    );
   }
 
   /** Writes rounds for so long, and resolves with their number when all are compared. */
@@ -93,28 +98,46 @@ export class Rounds {
 
   async #write(indexes: Iterable<number>): Promise<void> {
     const { signal } = this.#options;
-    const batch: Item[] = [];
-    for (const index of indexes)
-      if (batch.push(this.#written.item(index)) === BATCH_ITEMS)
-        await this.#source.batch(batch.splice(0), signal);
-    await this.#source.batch(batch, signal);
+    const batches = this.#batchesOf(indexes);
+    await Promise.all(
+      Array.from({ length: CALLS_AT_ONCE }, async () => {
+        for (const batch of batches) await this.#source.batch(batch, signal);
+      }),
+    );
     this.#guids.push((await this.#source.snapshot(`round-${this.#written.round}`, { signal })).guid);
   }
 
+  *#batchesOf(indexes: Iterable<number>): Generator<readonly Item[]> {
+    const batch: Item[] = [];
+    for (const index of indexes)
+      if (batch.push(this.#written.item(index)) === BATCH_ITEMS) yield batch.splice(0);
+    if (batch.length > 0) yield batch;
+  }
+
+  /** The outer stripes are open, so that they show keys that nobody wrote. */
+  #compareStripe(
+    items: Pick<Dataset, "pages">,
+    { index, count }: { readonly index: number; readonly count: number },
+  ): Promise<void> {
+    const { signal, itemCount } = this.#options;
+    const start = Math.floor((index * itemCount) / count);
+    const end = Math.floor(((index + 1) * itemCount) / count);
+    const range = {
+      ...(start === 0 ? {} : { from: keyOf(start) }),
+      ...(end === itemCount ? {} : { to: keyOf(end - 1) }),
+    };
+    return this.#compared.expect(items.pages({ ...range, signal }), this.#compared.present(start, end));
+  }
+
   async #compareNext(): Promise<number> {
-    const { signal, itemCount, isFull } = this.#options;
+    const { signal, isFull } = this.#options;
     const model = this.#compared;
     const changed = model.advance();
     await this.arrival();
     const [from, to] = [`round-${model.round - 1}`, `round-${model.round}`];
     await model.expect(this.#target.changePages({ from, to, signal }), changed.values());
-    const stripes = isFull ? 1 : STRIPES;
-    const edge = (offset: number): number =>
-      Math.floor((((model.round % stripes) + offset) * itemCount) / stripes);
-    await model.expect(
-      this.#target.at(to).pages({ from: keyOf(edge(0)), to: keyOf(edge(1)), signal }),
-      model.present(edge(0), edge(1)),
-    );
+    const count = isFull ? 1 : STRIPES;
+    await this.#compareStripe(this.#target.at(to), { index: model.round % count, count });
     for (const dataset of [this.#source, this.#target])
       for (const { name, guid, holds } of await dataset.snapshots({ signal }))
         if (holds.length === 0 && this.#guids.slice(0, model.round).includes(guid))
