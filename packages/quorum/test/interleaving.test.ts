@@ -1,4 +1,4 @@
-import { importMutant } from "@holdfast/mutants";
+import { importMutants } from "@holdfast/mutants";
 import { array, assert, check, nat, property } from "fast-check";
 import { describe, expect, test } from "vitest";
 import { play, type Story } from "./interleaving.ts";
@@ -8,11 +8,16 @@ const TAPE = array(nat(0xffff), { minLength: 300, maxLength: 900, size: "max" })
 /** `SEED=42 npm test` repeats a run; fast-check prints the seed of one that failed. */
 const SEED = process.env["SEED"] === undefined ? {} : { seed: Number(process.env["SEED"]) };
 
+const without = await importMutants<{ play: typeof play }>(new URL("interleaving.ts", import.meta.url), [
+  "commit-check",
+  "check-next-term-only",
+  "splitter",
+  "one-record-half",
+]);
+
 /** What the search says when a rule is left out; the tapes are always the same, and found within `numRuns` of them. */
-async function findingWithout(rule: string, numRuns: number): Promise<string> {
-  const mutant = await importMutant<{ play: typeof play }>(new URL("interleaving.ts", import.meta.url), [
-    rule,
-  ]);
+function findingWithout(rule: string, numRuns: number): string {
+  const mutant = without(rule);
   const search = property(TAPE, (tape) => {
     mutant.play(tape);
   });
@@ -47,19 +52,19 @@ describe("whatever is paused, torn, late or crashed", () => {
 });
 
 describe("the search notices each rule that is left out", () => {
-  test("the check behind a record", async () => {
-    expect(await findingWithout("commit-check", 400)).toContain("acknowledged logs fork");
+  test("the check behind a record", () => {
+    expect(findingWithout("commit-check", 400)).toContain("acknowledged logs fork");
   });
 
-  test("the check looks past a term that was only claimed", async () => {
-    expect(await findingWithout("check-next-term-only", 2000)).toContain("acknowledged logs fork");
+  test("the check looks past a term that was only claimed", () => {
+    expect(findingWithout("check-next-term-only", 2000)).toContain("acknowledged logs fork");
   });
 
-  test("the splitter looks at Y before it sets it", async () => {
-    expect(await findingWithout("splitter", 400)).toMatch(/term \d was won by \d+ and by \d+/);
+  test("the splitter looks at Y before it sets it", () => {
+    expect(findingWithout("splitter", 400)).toMatch(/term \d was won by \d+ and by \d+/);
   });
 
-  test("a record never overwrites the one before it", async () => {
-    expect(await findingWithout("one-record-half", 1000)).toMatch(/fork|adopted/);
+  test("a record never overwrites the one before it", () => {
+    expect(findingWithout("one-record-half", 1000)).toMatch(/fork|adopted/);
   });
 });

@@ -1,4 +1,4 @@
-import { importMutant } from "@holdfast/mutants";
+import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { playLaps } from "./laps.ts";
 
@@ -12,6 +12,12 @@ const RULES = [
   ["commit-check", "a server does not look for a successor"],
   ["check-next-term-only", "a check stops at a term that was only claimed"],
 ] as const;
+
+const without = await importMutants<{ playLaps: typeof playLaps }>(new URL("laps.ts", import.meta.url), [
+  ...RULES.map(([rule]) => rule),
+  "check-enters-extent",
+  "extent-is-written",
+]);
 
 test(
   "slots are used lap after lap, and nothing that lands late, in part or never loses or forks anything",
@@ -34,10 +40,8 @@ test("T1: a late first record in one copy and a torn write in the other halt ele
   expect(playLaps({ seed: 45, elections: 100, slots: 8 }).halted).toBe(1);
 });
 
-test.each(RULES)("the search notices when a rule is left out: %s (%s)", async (rule) => {
-  const mutant = await importMutant<{ playLaps: typeof playLaps }>(new URL("laps.ts", import.meta.url), [
-    rule,
-  ]);
+test.each(RULES)("the search notices when a rule is left out: %s (%s)", (rule) => {
+  const mutant = without(rule);
   const pausesPreparersOften = rule === "preparer-is-awaited";
   const found: unknown[] = [];
   for (let seed = 1; seed <= 60 && found.length === 0; seed += 1) {
@@ -72,10 +76,8 @@ test(
 test.each([
   ["check-enters-extent", /fork|was adopted/],
   ["extent-is-written", /not this volume's|damaged/],
-])("the search notices when a rule of moves is left out: %s", async (rule, complaint) => {
-  const mutant = await importMutant<{ playLaps: typeof playLaps }>(new URL("laps.ts", import.meta.url), [
-    rule,
-  ]);
+])("the search notices when a rule of moves is left out: %s", (rule, complaint) => {
+  const mutant = without(rule);
 
   expect(() => {
     for (let seed = 1; seed <= 200; seed += 1)

@@ -8,7 +8,7 @@ import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { isAbsolute, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import type { Plugin } from "rolldown";
+import type { Plugin, ResolvedId, ResolveIdResult } from "rolldown";
 import { applyEdit, type Edit } from "./mutation.ts";
 import { mutationOf } from "./mutations.ts";
 
@@ -23,6 +23,36 @@ const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
  */
 export async function importMutant<Module>(entry: URL, rules: Iterable<string>): Promise<Module> {
   const edits = [...rules].flatMap((rule) => mutationOf(rule).edits);
+  return await importCopy<Module>(
+    entry,
+    editing(edits, (source, own) => own.reduce(applyEdit, source)),
+  );
+}
+
+/**
+ * Imports one copy of a module for several rules, so that the code is built and optimised once. The returned function breaks one of the
+ * rules, mends the one before, and returns the copy.
+ *
+ * @throws as {@link importMutant}, and if an edit lies outside the body of a function.
+ */
+export async function importMutants<Module>(
+  entry: URL,
+  rules: readonly string[],
+): Promise<(rule: string) => Module> {
+  const { withSwitches } = await import("./switches.ts");
+  const edits = rules.flatMap((rule) => mutationOf(rule).edits.map((edit) => ({ rule, ...edit })));
+  const copy = await importCopy<Module & { $breakRule(rule: string): void }>(entry, {
+    ...editing(edits, (source, own) => withSwitches(source, own, "$brokenRule")),
+    intro: "let $brokenRule; export function $breakRule(rule) { $brokenRule = rule; }",
+  });
+  return (rule) => {
+    if (!rules.includes(rule)) throw new RangeError(`this copy cannot break ${rule}`);
+    copy.$breakRule(rule);
+    return copy;
+  };
+}
+
+async function importCopy<Module>(entry: URL, changes: Plugin): Promise<Module> {
   // Loaded on demand: most runs of the simulator break no rule.
   const { build } = await import("rolldown");
   const folder = await mkdtemp(join(tmpdir(), "holdfast-mutant-"));
@@ -32,9 +62,9 @@ export async function importMutant<Module>(entry: URL, rules: Iterable<string>):
       input: fileURLToPath(entry),
       platform: "node",
       tsconfig: false,
-      plugins: [workspaceSources(), editing(edits)],
+      plugins: [workspaceSources(), changes],
       // Errors take their names from their classes.
-      output: { file, keepNames: true, codeSplitting: false },
+      output: { file, keepNames: true, codeSplitting: false, minify: false, comments: false },
     });
     // The copy has the exports of the entry, which the caller knows.
     return (await import(pathToFileURL(file).href)) as Module;
@@ -45,30 +75,44 @@ export async function importMutant<Module>(entry: URL, rules: Iterable<string>):
 
 /** Resolves workspace packages to their sources, and leaves other packages where they are installed. */
 function workspaceSources(): Plugin {
+  // Hundreds of modules import the same few packages, and each package has one version.
+  const known = new Map<string, Promise<ResolveIdResult>>();
   return {
     name: "workspace-sources",
     resolveId: {
       filter: { id: /^[@a-z]/ },
-      async handler(specifier, importer) {
-        const resolved = await this.resolve(specifier, importer);
-        if (resolved === null || !isAbsolute(resolved.id)) return resolved;
-        if (!specifier.startsWith("@holdfast/"))
-          return { id: pathToFileURL(resolved.id).href, external: true };
-        return { ...resolved, id: resolved.id.replace(/^(.*)\/dist\/(.*)\.js$/, "$1/src/$2.ts") };
+      handler(specifier, importer) {
+        const place =
+          known.get(specifier) ??
+          this.resolve(specifier, importer).then((resolved) => placeOf(specifier, resolved));
+        known.set(specifier, place);
+        return place;
       },
     },
   };
 }
 
-function editing(edits: readonly Edit[]): Plugin {
+function placeOf(specifier: string, resolved: ResolvedId | null): ResolveIdResult {
+  if (resolved === null || !isAbsolute(resolved.id)) return resolved;
+  if (!specifier.startsWith("@holdfast/")) return { id: pathToFileURL(resolved.id).href, external: true };
+  return { ...resolved, id: resolved.id.replace(/^(.*)\/dist\/(.*)\.js$/, "$1/src/$2.ts") };
+}
+
+function editing<E extends Edit>(
+  edits: readonly E[],
+  change: (source: string, own: readonly E[]) => string,
+): Plugin {
   const pending = new Set(edits);
   return {
     name: "editing",
-    async load(path) {
-      const own = edits.filter(({ file }) => join(ROOT, file) === path);
-      if (own.length === 0) return undefined;
-      for (const edit of own) pending.delete(edit);
-      return own.reduce(applyEdit, await readFile(path, "utf8"));
+    load: {
+      filter: { id: edits.map(({ file }) => `**/${file}`) },
+      async handler(path) {
+        const own = edits.filter(({ file }) => join(ROOT, file) === path);
+        if (own.length === 0) return undefined;
+        for (const edit of own) pending.delete(edit);
+        return change(await readFile(path, "utf8"), own);
+      },
     },
     renderStart() {
       const [missed] = pending;

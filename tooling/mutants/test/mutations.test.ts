@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
+import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import { applyEdit, importMutant, MUTATIONS } from "../src/index.ts";
+import { withSwitches } from "../src/switches.ts";
 
 const ROOT = new URL("../../../", import.meta.url);
 const COMMENTS = /\/\*[^]*?\*\/|(?<!:)\/\/.*/g;
@@ -54,4 +56,25 @@ test.each([
   const entry = new URL("packages/environment/src/units.ts", ROOT);
 
   await expect(importMutant(entry, [rule])).rejects.toThrow(message);
+});
+
+test.each([
+  ["first", 21],
+  ["second", 302],
+  ["none", 3],
+])("a copy for several rules applies only the edits of the chosen rule: %s", (chosen, sum) => {
+  const edits = [
+    { rule: "first", file: "a.ts", text: "+ 2", replacement: "+ 20" },
+    { rule: "second", file: "a.ts", text: "return 1", replacement: "return 300" },
+  ];
+
+  const code = withSwitches("/* 1 … 3 */ function sum() { return 1 + 2; } sum();", edits, "chosen");
+
+  expect(runInNewContext(code, { chosen })).toBe(sum);
+});
+
+test("a copy for several rules refuses an edit that would act only when it loads", () => {
+  const edit = { rule: "limit", file: "a.ts", text: "8", replacement: "9" };
+
+  expect(() => withSwitches("const MAX = 8;", [edit], "chosen")).toThrow("limit cannot be switched");
 });

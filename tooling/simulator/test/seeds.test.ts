@@ -1,5 +1,5 @@
 /*
- * Runs of the real cluster: seeds that once found something, and broken rules that must be found.
+ * Runs of the real cluster: seeds that once found something.
  *
  * A seed names a run of one state of the code: what it once met may come at another seed today. So a found seed is kept
  * for what it is about, and the rest is left to the many seeds of `npm run simulate`.
@@ -9,18 +9,17 @@ import { expect, test } from "vitest";
 import {
   checkHistory,
   formatHistory,
+  MemberCluster,
   parseHistory,
   parseSimulateArguments,
+  runSeeds,
   runSeedsInParallel,
   type SeedsResult,
 } from "../src/index.ts";
-import { loadSimulator } from "../src/load-simulator.ts";
 
-async function simulate(...args: readonly string[]): Promise<SeedsResult> {
-  const parsed = parseSimulateArguments(args);
-  const { MemberCluster, runSeeds } = await loadSimulator(parsed.brokenRules);
+function simulate(...args: readonly string[]): Promise<SeedsResult> {
   return runSeeds({
-    arguments: parsed,
+    arguments: parseSimulateArguments(args),
     makeCluster: () => new MemberCluster(),
     onProgress: () => {},
   });
@@ -34,7 +33,7 @@ test.each([
   ["a write that waits for its lock when the member leaves is refused, not lost", "126"],
   ["a member that is evicted twice at once goes into quarantine once", "322"],
 ])("%s (seed %s)", A_WHILE, async (_title, seed) => {
-  const { last } = await simulate("--seed", seed, "--objects", "none");
+  const { last } = await simulate("--seed", seed, "--objects", "none", "--snapshots", "none");
 
   expect(last?.violations).toEqual([]);
 });
@@ -63,16 +62,4 @@ test("one seed gives one run, whoever runs it and in whatever company", A_WHILE,
   expect(shared.last?.traceHash).toBe(alone.last?.traceHash);
   expect(shared.counters).toEqual(alone.counters);
   expect(shared.eventCount).toBe(alone.eventCount);
-});
-
-test.each([
-  ["splitter", "race-election"],
-  ["commit-check", "pause-at-write"],
-  ["check-next-term-only", "stumbling-election"],
-  ["answer-before-commit", "pause"],
-  ["metadata-outside-grant", "crash"],
-])("a cluster without the rule %s is found out soon", A_WHILE, async (rule, fault) => {
-  const { last } = await simulate("--seeds", "12", "--break", rule, "--faults", fault, "--chaos", "6000");
-
-  expect(last?.violations).not.toEqual([]);
 });

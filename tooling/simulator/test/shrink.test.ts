@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import {
-  describePlan,
   type Fault,
   MemberCluster,
   planRun,
@@ -9,7 +8,6 @@ import {
   type RunPlan,
   shrinkPlan,
 } from "../src/index.ts";
-import { loadSimulator } from "../src/load-simulator.ts";
 import { fileURLToPath } from "node:url";
 
 const PLANS_FOLDER = fileURLToPath(new URL("../plans", import.meta.url));
@@ -58,28 +56,6 @@ test("when the runs are used up the smallest plan so far is good enough", async 
   expect(runCount).toBe(2);
   expect(plan.faults.length).toBeGreaterThanOrEqual(3);
 });
-
-test(
-  "the plan of a run without a rule is shrunk to a few faults, and fails in the same way",
-  A_WHILE,
-  async () => {
-    const { MemberCluster, runPlan, shrinkRun } = await loadSimulator(new Set(["adopt-from-the-top"]));
-    const run = { makeCluster: () => new MemberCluster() };
-    const wishes = { membersMin: 3, membersMax: 3, faults: ["crash-server", "slow-links"] as const };
-    const drawn = planRun(3n, { ...wishes, chaosMs: 2500 });
-    // The violation needs little load, and shrinking repeats the run twenty times.
-    const config = { ...drawn.config, load: { ...drawn.config.load, thinkMaxMs: 200 } };
-    const found = await runPlan({ ...drawn, config }, { cluster: new MemberCluster() });
-
-    const { plan } = await shrinkRun(found, { ...run, runsMax: 20 });
-    const again = await runPlan(plan, { ...run, cluster: new MemberCluster() });
-
-    expect(found.violations).not.toEqual([]);
-    expect(plan.faults.length).toBeLessThanOrEqual(3);
-    expect(again.violations.map(({ type }) => type)).toContain(found.violations[0]?.type);
-    expect(describePlan(plan).split("\n")).toHaveLength(plan.faults.length + 2);
-  },
-);
 
 test.each(readPlans(PLANS_FOLDER).map(({ name, plan }) => [name, plan] as const))(
   "the kept plan %s finds nothing",

@@ -1,5 +1,5 @@
 import { LOCK_REFUSALS, NAMED_LOCK_COMMANDS } from "@holdfast/lock-protocol";
-import { importMutant } from "@holdfast/mutants";
+import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { holdTogether, NamedWorld } from "./named-world.ts";
 
@@ -111,16 +111,18 @@ test("a session that is full for a moment loses neither a lease nor a release", 
   expect(kept.isHeld).toBe(true);
 });
 
+const without = await importMutants<{ holdTogether: typeof holdTogether }>(
+  new URL("named-world.ts", import.meta.url),
+  ["name-renewal-checks", "name-expiry-checks"],
+);
+
 test.each([
   ["K4", "waiter", "name-renewal-checks"],
   ["K6", "holder", "name-expiry-checks"],
 ] as const)(
   "%s: a superseded server makes no second holder when the %s has moved on",
   async (_, mover, rule) => {
-    const mutant = await importMutant<{ holdTogether: typeof holdTogether }>(
-      new URL("named-world.ts", import.meta.url),
-      [rule],
-    );
+    const mutant = without(rule);
 
     expect([await holdTogether(mover), await mutant.holdTogether(mover)]).toEqual([false, true]);
   },
