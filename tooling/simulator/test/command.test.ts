@@ -1,5 +1,5 @@
 /*
- * The command as a process: what it prints of a bad run, and that this is enough to see and repeat it.
+ * The command: what it prints of a bad run, and that this is enough to see and repeat it.
  */
 import { execFile } from "node:child_process";
 import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
@@ -7,11 +7,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
+import { runCommand } from "../src/command.ts";
 
 const MAIN = fileURLToPath(new URL("../dist/main.js", import.meta.url));
 const PLANS = fileURLToPath(new URL("../plans", import.meta.url));
-/** These runs are too short to repay the optimising compiler. Newer versions of V8 lack the flag. */
-const V8_FLAGS = process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : [];
+const ITEMS_ONLY = ["--objects", "none", "--snapshots", "none"];
 const A_WHILE = { timeout: 60_000 };
 
 interface Outcome {
@@ -20,13 +20,18 @@ interface Outcome {
   readonly err: string;
 }
 
-function simulate(...args: readonly string[]): Promise<Outcome> {
+async function simulate(...args: readonly string[]): Promise<Outcome> {
+  const written = { out: "", err: "" };
+  const stdout = { write: (text: string) => (written.out += text) };
+  const stderr = { write: (text: string) => (written.err += text) };
+  const code = await runCommand({ stdout, stderr }, args);
+  return { code, ...written };
+}
+
+function simulateInNewProcess(...args: readonly string[]): Promise<Outcome> {
   return new Promise((resolve) => {
-    const child = execFile(
-      process.execPath,
-      [...V8_FLAGS, MAIN, ...args],
-      { maxBuffer: 2 ** 26 },
-      (_error, out, err) => resolve({ code: child.exitCode ?? -1, out, err }),
+    const child = execFile(process.execPath, [MAIN, ...args], { maxBuffer: 2 ** 26 }, (_error, out, err) =>
+      resolve({ code: child.exitCode ?? -1, out, err }),
     );
   });
 }
@@ -40,12 +45,14 @@ test(
   "a bad seed is told with its protocol log, its violations, and the arguments that repeat it to the last event",
   A_WHILE,
   async () => {
-    const found = await simulate("--seeds", "20", "--break", "answer-before-commit");
+    const found = await simulate("--seeds", "20", "--jobs", "2", "--break", "metadata-outside-grant");
     const again = /^seed \d+: run it again with (.+)$/m.exec(found.out)?.[1] ?? "";
     const repeated = await simulate(...again.split(" "));
 
     expect([found.code, repeated.code]).toEqual([1, 1]);
-    expect(again).toMatch(/^--seed \d+ --members 2\.\.5 --break answer-before-commit --objects none$/);
+    expect(again).toMatch(
+      /^--seed \d+ --members 2\.\.5 --break metadata-outside-grant --objects none --snapshots none$/,
+    );
     const [log, logAgain] = [protocolOf(found), protocolOf(repeated)];
     expect(log.length).toBeGreaterThan(10);
     expect(logAgain).toEqual(log);
@@ -59,7 +66,16 @@ test(
   "the whole protocol log tells of starts, elections, records as they land, and commits, in the order of time",
   A_WHILE,
   async () => {
-    const outcome = await simulate("--seed", "2", "--members", "2..2", "--chaos", "800", "--events-log");
+    const outcome = await simulate(
+      "--seed",
+      "2",
+      "--members",
+      "2..2",
+      "--chaos",
+      "800",
+      ...ITEMS_ONLY,
+      "--events-log",
+    );
     const log = protocolOf(outcome);
     const times = log.map((line) => Number(line.slice(0, 14)));
 
@@ -91,18 +107,24 @@ test(
     onTestFinished(() => rmSync(folder, { recursive: true }));
     for (const name of ["member-crashes.json", "paused-at-its-record.json"])
       copyFileSync(join(PLANS, name), join(folder, name));
-    const short = ["--members", "2..2", "--chaos", "600", "--kept-plans", folder];
+    const short = ["--members", "2..2", "--chaos", "600", ...ITEMS_ONLY, "--kept-plans", folder];
     const count = readdirSync(folder).filter((name) => name.endsWith(".json")).length;
-    const [many, one, broken] = await Promise.all([
-      simulate("--seeds", "2", ...short),
-      simulate("--seed", "5", ...short),
-      simulate("--seeds", "2", "--jobs", "1", "--break", "freed-nodes-wait", ...short),
-    ]);
+    const many = await simulate("--seeds", "2", "--jobs", "1", ...short);
+    const one = await simulate("--seed", "5", ...short);
+    const broken = await simulate(
+      "--seeds",
+      "2",
+      "--jobs",
+      "1",
+      "--break",
+      "metadata-outside-grant",
+      ...short,
+    );
 
-    expect(many?.code).toBe(0);
-    expect(many?.err.split("\n")[0]).toBe(`${count} kept plans, 0 violations`);
+    expect(many.code).toBe(0);
+    expect(many.err.split("\n")[0]).toBe(`${count} kept plans, 0 violations`);
     expect(count).toBeGreaterThan(0);
-    for (const outcome of [one, broken]) expect(outcome?.err).not.toContain("kept plans");
+    for (const outcome of [one, broken]) expect(outcome.err).not.toContain("kept plans");
   },
 );
 
@@ -110,19 +132,17 @@ test(
   "a seed that meets too little fails when coverage is required, and says what never happened",
   A_WHILE,
   async () => {
-    const args = ["--members", "2..2", "--chaos", "600", "--faults", "leave"];
-    const [required, free] = await Promise.all([
-      simulate("--seed", "3", ...args, "--require-coverage"),
-      simulate("--seed", "3", ...args),
-    ]);
+    const args = ["--members", "2..2", "--chaos", "600", ...ITEMS_ONLY, "--faults", "leave"];
+    const required = await simulate("--seed", "3", ...args, "--require-coverage");
+    const free = await simulate("--seed", "3", ...args);
 
-    expect([required?.code, free?.code]).toEqual([1, 0]);
-    expect(required?.err).toContain("never happened in 1 seeds: bit-rot: what stood on the device changed");
+    expect([required.code, free.code]).toEqual([1, 0]);
+    expect(required.err).toContain("never happened in 1 seeds: bit-rot: what stood on the device changed");
   },
 );
 
 test("what makes no sense is told with the way to use the command", async () => {
-  const { code, out, err } = await simulate("--seeds", "many");
+  const { code, out, err } = await simulateInNewProcess("--seeds", "many");
 
   expect([code, out]).toEqual([2, ""]);
   expect(err).toContain("--seeds");

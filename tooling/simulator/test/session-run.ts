@@ -14,7 +14,7 @@ interface Run {
 
 /** Runs the load on sessions alone, without a cluster. */
 export async function run(seed: bigint): Promise<Run> {
-  const { world, network, disk, advance } = simulate(seed);
+  const { world, network, disk } = simulate(seed);
   const counters = new Counters();
   const violations: Violation[] = [];
   const config = { callerCount: 2, requestsInFlightMax: 4, requestBytesMax: 3000, gapMs: 150 };
@@ -27,10 +27,13 @@ export async function run(seed: bigint): Promise<Run> {
     onViolation: (violation) => violations.push(violation),
   });
   load.start();
-  await advance(CHAOS_MS);
+  // After a violation the rest of the run tells nothing new.
+  const isWrong = (): boolean => violations.length > 0;
+  await world.run({ untilMs: CHAOS_MS, isDone: isWrong });
   network.heal();
   load.stop();
-  await world.run({ untilMs: world.nowMs + END_MS, isDone: () => load.runningCount === 0 });
-  if (load.runningCount > 0) violations.push({ type: "no-progress", message: "a caller waits" });
+  await world.run({ untilMs: world.nowMs + END_MS, isDone: () => load.runningCount === 0 || isWrong() });
+  if (load.runningCount > 0 && !isWrong())
+    violations.push({ type: "no-progress", message: "a caller waits" });
   return { counters, violations, traceHash: world.trace.hash() };
 }

@@ -61,7 +61,7 @@ class SeedPool {
     for (let job = 0; job < jobCount; job++) {
       const worker = fork(workerPath, workerArguments, {
         serialization: "advanced",
-        execArgv: WORKER_FLAGS,
+        execArgv: [...WORKER_FLAGS, ...process.execArgv],
       });
       this.#workers.push(worker);
       worker.on("exit", (code) => this.#done.reject(new Error(`a worker ended with status ${code}`)));
