@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { Worker } from "node:worker_threads";
 import { type CompactionJob, type CompactionPorts, runCompaction } from "@holdfast/compaction";
 import { type BlockDevice, deferred, deviceWith, type Logger, SILENT_LOGGER } from "@holdfast/environment";
+import { userKey } from "@holdfast/item-store";
 import { SparseDevice } from "@holdfast/memory-ports";
 import { nodeClock } from "@holdfast/platform-node";
 import { SegmentReader, SegmentWriter } from "@holdfast/segment";
@@ -91,6 +92,28 @@ test("a merge in the thread writes what one in the event loop does, and an idle 
     expect((await reader?.get(new Uint8Array(32).fill(item)))?.value?.at(-1)).toBe(item);
   expect(result).toEqual(await runCompaction(job, ports));
   expect([workers.length, warnings]).toEqual([1, []]);
+});
+
+test("a merge in the thread sets aside the version that a snapshot sees", async () => {
+  const key = userKey(1n, Uint8Array.of(1));
+  const upper = [];
+  for (const id of [12n, 11n]) {
+    const extent = { start: id * 8n, lengthBlocks: 8 };
+    const writer = new SegmentWriter({ device, fsid: 5n, writer: 7n, term: 1n, id, level: 0, extent });
+    writer.add(key, 0n, Uint8Array.of(Number(id)));
+    upper.push({ ...(await writer.finish()), order: id, cuts: { max: Number(id), isFixed: true } });
+  }
+  const bases = [{ dataset: 1n, snapshots: [12], all: [12] }];
+  const past = { bases, known: undefined, pilesMax: 16, firstId: 100n };
+  const outputs = [13n, 14n].map((id) => ({ id, extent: { start: id * 64n, lengthBlocks: 64 } }));
+  const { merges, workers, warnings } = watched(startWorker);
+
+  const result = await merges.run({ ...job, upper, outputs, past }, ports);
+
+  const values = [];
+  for (const ref of [...result.outputs, ...(result.aside ?? [])])
+    values.push((await (await SegmentReader.open(device, 5n, ref)).get(key))?.value?.[0]);
+  expect([values, workers.length, warnings]).toEqual([[12, 11], 1, []]);
 });
 
 test("the footer of a merge in the thread is written durably, after a flush", async () => {

@@ -1,9 +1,10 @@
-import { MIB } from "@holdfast/environment";
+import { BLOCK_BYTES, MIB } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import type { Dataset, Member } from "../../src/index.ts";
 import { MemberWorld } from "../world/member-world.ts";
 
 const VALUE_BYTES = 20_000;
+const NO_SPACE = { code: "ERR_HOLDFAST_NO_SPACE" };
 
 /** Puts every `step`th of so many keys, with values that are filled with `mark`. */
 async function write(
@@ -71,29 +72,39 @@ test("V6: a destroyed dataset gives back the space of its snapshots", async () =
   await world.close(only);
 });
 
-test.each([1, 2])(
-  "V7: a volume that is full of snapshots comes to rest, and takes writes when number %i is destroyed",
-  async (which) => {
+/** Takes snapshots of 150 values until the volume is full, and returns their marks. The second one overwrites every `step`th value. */
+async function fillWithSnapshots(dataset: Dataset, step: number): Promise<number[]> {
+  const marks: number[] = [];
+  const fill = async (): Promise<void> => {
+    for (let mark = 1; ; mark += 1) {
+      await write(dataset, { count: 150, mark, step: mark === 2 ? step : 1 });
+      await dataset.snapshot(`s${mark}`);
+      marks.push(mark);
+    }
+  };
+  await expect(fill()).rejects.toMatchObject(NO_SPACE);
+  return marks;
+}
+
+test.each([
+  ["the oldest", 0],
+  ["the second", 1],
+  ["the newest but one", -2],
+])(
+  "V7: a volume that is full of snapshots comes to rest, and takes writes when %s is destroyed",
+  async (_which, index) => {
     const world = await MemberWorld.format({ sizeBytes: 32 * MIB });
     const only = await world.open();
     const dataset = await world.finish(only.member.createDataset("data"));
-    const marks: number[] = [];
-    const fill = async (): Promise<void> => {
-      for (let mark = 1; ; mark += 1) {
-        await write(dataset, { count: 150, mark });
-        await dataset.snapshot(`s${mark}`);
-        marks.push(mark);
-      }
-    };
+    const marks = await world.finish(fillWithSnapshots(dataset, 1));
     const jobCount = (): number => only.host.events.filter((event) => event === "compaction.started").length;
-    await expect(world.finish(fill())).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
     await world.clock.advance(5000);
     const jobsAtRest = jobCount();
     await world.clock.advance(10_000);
     expect(jobsAtRest).toBeGreaterThan(0);
     expect(jobCount()).toBe(jobsAtRest);
 
-    const [gone] = marks.splice(which - 1, 1);
+    const [gone] = marks.splice(index, 1);
     await world.finish(dataset.destroySnapshot(`s${gone}`));
     await world.finish(write(await world.finish(only.member.dataset("main")), { count: 40, mark: 0 }));
 
@@ -103,3 +114,39 @@ test.each([1, 2])(
     await world.close(only);
   },
 );
+
+test("V6: on a full volume a snapshot that shares half of its values frees the other half", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 32 * MIB });
+  const only = await world.open();
+  const dataset = await world.finish(only.member.createDataset("data"));
+  await world.finish(fillWithSnapshots(dataset, 2));
+  const before = await world.finish(only.member.status());
+
+  await world.finish(dataset.destroySnapshot("s2"));
+  await world.clock.advance(3000);
+
+  const after = await world.finish(only.member.status());
+  expect(Number(before.itemBlocks - after.itemBlocks) * BLOCK_BYTES).toBeGreaterThan(75 * VALUE_BYTES);
+  expect(await world.finish(marksAt(dataset, "s1"))).toEqual(Array(150).fill(1));
+  await world.close(only);
+});
+
+test("V14: a rewrite that a snapshot made futile is tried again when that snapshot is gone", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 32 * MIB });
+  const only = await world.open();
+  const [data, main] = [
+    await world.finish(only.member.createDataset("data")),
+    await world.finish(only.member.dataset("main")),
+  ];
+  await expect(world.finish(write(data, { count: 2000, mark: 1 }))).rejects.toMatchObject(NO_SPACE);
+  await world.finish(data.snapshot("full"));
+  await world.finish(
+    data.batch(Array.from({ length: 200 }, (_, index) => ({ key: `k${1000 + 3 * index}` }))),
+  );
+  await expect(world.finish(write(main, { count: 100, mark: 2 }))).rejects.toMatchObject(NO_SPACE);
+
+  await world.finish(data.destroySnapshot("full"));
+
+  await expect(world.finish(write(main, { count: 100, mark: 2 }))).resolves.toBeUndefined();
+  await world.close(only);
+});
