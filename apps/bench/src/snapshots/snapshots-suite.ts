@@ -30,6 +30,9 @@ const BATCH_ITEMS = 1000;
 const CHANGED_SHARE = 0.001;
 const SNAPSHOTS_PER_RUN = 3;
 
+/** So many later writes that merges spread the changed items among older and newer ones. */
+const LATER_SHARE = 0.2;
+
 /** Linux counts here the bytes that a process has read, also from the page cache. Elsewhere the rows of bytes are left out. */
 const IO_COUNTS = "/proc/self/io";
 
@@ -51,30 +54,48 @@ export function measureSnapshots(sizes: SnapshotsSizes, runs: number): Promise<r
       sizeBytes: BigInt((Math.ceil((sizes.count * ITEM_BYTES) / MIB) + sizes.spareMiB) * MIB),
     });
     await withDataset(url, (dataset) => prepare(dataset, setting));
-    return [
-      ...(await readRows(setting, "")),
-      ...(await withDataset(url, (dataset) => writeRows(dataset, setting))),
-      ...(await readRows(setting, ", after the writers")),
-    ];
+    const fresh = await readRows(setting, "");
+    const writes = await withDataset(url, (dataset) => writeRows(dataset, setting));
+    await withDataset(url, (dataset) => overwrite(dataset, setting, { share: LATER_SHARE, seed: 2 }));
+    return [...fresh, ...writes, ...(await readRows(setting, ", after later writes"))];
   });
 }
 
-async function prepare(dataset: Dataset, { count, writers, changedCount }: Setting): Promise<void> {
-  const share = count / writers;
-  const itemAt = (index: number): Item => itemOf(index % share, prefixOf(Math.floor(index / share)));
+async function prepare(dataset: Dataset, setting: Setting): Promise<void> {
+  const { count } = setting;
   for (let start = 0; start < count; start += BATCH_ITEMS)
     await dataset.batch(
-      Array.from({ length: Math.min(BATCH_ITEMS, count - start) }, (_, index) => itemAt(start + index)),
+      Array.from({ length: Math.min(BATCH_ITEMS, count - start) }, (_, index) =>
+        itemAt(start + index, setting),
+      ),
     );
   await dataset.snapshot("before");
-  const [next, changed] = [seededNumbers(1), new Set<number>()];
-  while (changed.size < changedCount) changed.add(next() % count);
-  for (const left = [...changed]; left.length > 0;)
-    await dataset.batch(left.splice(0, BATCH_ITEMS).map(itemAt));
+  await overwrite(dataset, setting, { share: CHANGED_SHARE, seed: 1 });
   await dataset.snapshot("after");
 }
 
-async function readRows({ url, runs, count, changedCount }: Setting, when: string): Promise<readonly Row[]> {
+/** Writes a share of the items again, in random order. */
+async function overwrite(
+  dataset: Dataset,
+  setting: Setting,
+  { share, seed }: { readonly share: number; readonly seed: number },
+): Promise<void> {
+  const [next, chosen] = [seededNumbers(seed), new Set<number>()];
+  while (chosen.size < share * setting.count) chosen.add(next() % setting.count);
+  for (const left = [...chosen]; left.length > 0;)
+    await dataset.batch(left.splice(-BATCH_ITEMS).map((index) => itemAt(index, setting)));
+}
+
+function itemAt(index: number, { count, writers }: Setting): Item {
+  const ownCount = count / writers;
+  return itemOf(index % ownCount, prefixOf(Math.floor(index / ownCount)));
+}
+
+async function readRows(
+  { url, runs, count, changedCount, windowMs }: Setting,
+  when: string,
+): Promise<readonly Row[]> {
+  await finishMerges(url, windowMs);
   const [live, full, changes]: [Runs, Runs, Runs] = [[], [], []];
   for (let run = 0; run < runs; run += 1) {
     live.push(await withDataset(url, (dataset) => costOf(dataset.pages(), count)));
@@ -98,6 +119,20 @@ async function readRows({ url, runs, count, changedCount }: Setting, when: strin
     changesRow("time", "ms", 0),
     ...(existsSync(IO_COUNTS) ? [changesRow("read", "MiB", 1)] : []),
   ];
+}
+
+/** Merges in the background would count as time and bytes of the reads. Each changes the free space when it begins and when it ends. */
+async function finishMerges(url: string, quietMs: number): Promise<void> {
+  const volume = await openVolume(url);
+  try {
+    for (let before: bigint | undefined; ; await sleep(quietMs)) {
+      const { freeBlocks } = await volume.status();
+      if (freeBlocks === before) return;
+      before = freeBlocks;
+    }
+  } finally {
+    await volume.close();
+  }
 }
 
 /** Milliseconds and MiB that it takes to read all pages. */
