@@ -101,7 +101,7 @@ test("V4: the greatest cut below the snapshot wins, and among equal ones the row
     ["b", 1, "right"],
     ["c", 2, "later"],
   ]);
-  store.commit({ ...aside, level: ASIDE_LEVEL, order: 3n << 32n }, live);
+  store.commit({ ...aside, level: ASIDE_LEVEL, order: 3n }, live);
   const snapshot = store.open().at("2");
 
   expect(await listed(snapshot.scan())).toEqual(["b=right"]);
@@ -129,24 +129,38 @@ test("rows of a received segment count with the cut of its reference", async () 
   expect(await listed(past.changes({ from: "5", to: "6" }).entries())).toEqual(["a=received", "b"]);
 });
 
-test("V12: a thousandth of the items, changed and merged among the others, costs less than a tenth of the bytes", async () => {
+test("V12: a thousandth of the items, merged among older and newer ones, costs less than a tenth of the bytes", async () => {
   const store = new Store();
   const segment = await store.segment(
     1,
-    manyRows(20_000, (index) => Number(index % 1000 === 500)),
+    manyRows(20_000, (index) => (index % 1000 === 500 ? 1 : 2 * (index % 2))),
   );
   store.commit(segment);
 
   expect(await listed(store.open().changes({ from: "1", to: "2" }).entries())).toHaveLength(20);
   expect(store.readBytes).toBeLessThan((segment.extent.lengthBlocks * BLOCK_BYTES) / 10);
   store.readBytes = 0;
-  expect(await listed(store.open().changes({ from: "2", to: "3" }).entries())).toEqual([]);
+  expect(await listed(store.open().changes({ from: "3", to: "4" }).entries())).toEqual([]);
   expect(store.readBytes).toBe(0);
   expect(await store.open().changes({ from: "1", to: "2" }).estimate()).toEqual({
     itemCount: 20,
     sizeBytes: 20 * 107,
   });
-  expect((await store.open().changes({ to: "2" }).estimate()).itemCount / 20_000).toBeCloseTo(1, 1);
+  expect((await store.open().changes({ to: "2" }).estimate()).itemCount / 10_000).toBeCloseTo(1, 1);
+});
+
+test("V12: a segment of later writes is not opened", async () => {
+  const store = new Store();
+  store.commit(
+    await store.segment(
+      1,
+      manyRows(2, (index) => 2 + index),
+    ),
+  );
+
+  expect(await listed(store.open().changes({ from: "1", to: "2" }).entries())).toEqual([]);
+  expect(await listed(store.open().at("2").scan())).toEqual([]);
+  expect(store.readBytes).toBe(0);
 });
 
 test.each([false, true])(
@@ -205,6 +219,17 @@ test("a damaged segment ends the read, also while the manifest keeps changing", 
   });
   store.onManifest = () => store.commit(segment);
   await expect(store.open().at("1").get("a")).rejects.toMatchObject({ code: "ERR_HOLDFAST_SEGMENT_STALE" });
+});
+
+test("changes fail at a damaged segment that was opened ahead, and do not end early", async () => {
+  const store = new Store();
+  const [first, second] = [await store.segment(1, [["a", 1]]), await store.segment(1, [["b", 1]])];
+  store.commit(first, second);
+  store.overwrite(second);
+
+  await expect(listed(store.open().changes({ from: "1", to: "2" }).entries())).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_MANIFEST_DAMAGED",
+  });
 });
 
 test("a scan that finds nothing in segment after segment can be cancelled", async () => {

@@ -11,22 +11,24 @@ const BATCH_READS_MAX = 32;
 const BATCH_BYTES_MAX = 524_288;
 
 /** The first batch is short: a merge of many sources begins all of them, and may need little of each. */
-const FIRST_BATCH_BYTES = 65_536;
+const FIRST_BATCH_BYTES = 131_072;
 
 /** The chosen blocks. */
 export class ChangedBlocks implements BlockSource {
   readonly #blocks: StoredBlocks;
-  readonly #isWanted: (number: number) => boolean;
+  readonly #wanted: readonly number[];
   readonly #scratch: Scratch = new Scratch();
   #runs: readonly BlockRun[] = [];
+  #passedCount = 0;
 
-  constructor(blocks: StoredBlocks, isWanted: (number: number) => boolean) {
+  constructor(blocks: StoredBlocks, wanted: readonly number[]) {
     this.#blocks = blocks;
-    this.#isWanted = isWanted;
+    this.#wanted = wanted;
   }
 
-  skips(number: number): boolean {
-    return !this.#isWanted(number);
+  firstFrom(number: number): number | undefined {
+    while ((this.#wanted[this.#passedCount] ?? number) < number) this.#passedCount += 1;
+    return this.#wanted[this.#passedCount];
   }
 
   peek(number: number): DataBlock | undefined {
@@ -35,11 +37,9 @@ export class ChangedBlocks implements BlockSource {
     return this.#blocks.cached(number) ?? this.#blocks.tryRead(number, this.#scratch);
   }
 
-  async load(number: number, limit: number): Promise<DataBlock> {
+  async load(number: number): Promise<DataBlock> {
     if (this.#runOf(number) === undefined)
-      this.#runs = await Promise.all(
-        this.#batch(number, limit).map(({ from, to }) => this.#blocks.readRun(from, to)),
-      );
+      this.#runs = await Promise.all(this.#batch().map(({ from, to }) => this.#blocks.readRun(from, to)));
     // The page cache may be out of date; only the device can show that a block is stale.
     return this.peek(number) ?? (await this.#blocks.load(number));
   }
@@ -48,11 +48,11 @@ export class ChangedBlocks implements BlockSource {
     return this.#runs.find(({ from, to }) => from <= number && number <= to);
   }
 
-  #batch(first: number, limit: number): readonly Omit<BlockRun, "bytes">[] {
+  #batch(): readonly Omit<BlockRun, "bytes">[] {
     const reads: { from: number; to: number }[] = [];
     let leftBytes = this.#runs.length === 0 ? FIRST_BATCH_BYTES : BATCH_BYTES_MAX;
-    for (let number = first; number <= limit && leftBytes > 0; number += 1) {
-      if (this.skips(number)) continue;
+    for (const number of this.#wanted.slice(this.#passedCount)) {
+      if (leftBytes <= 0) break;
       const last = reads.at(-1);
       if (last?.to === number - 1) last.to = number;
       else if (reads.length < BATCH_READS_MAX) reads.push({ from: number, to: number });

@@ -2,7 +2,7 @@
  * How a segment stands in its extent. docs/formats/segments.md draws it.
  *
  *   data blocks      4 KiB each (more when longer items need it), whole 4 KiB blocks, one after another
- *   tail             index (an entry and a separator per data block), then the filter, padded to whole 4 KiB blocks
+ *   tail             index (an entry and a separator per data block), filter and lists of cuts, padded to whole 4 KiB blocks
  *   footer           one sealed block, the last of the segment
  *
  * A chain of checks makes a lost, misdirected, torn or stale block an error: the manifest keeps the address, the
@@ -183,7 +183,7 @@ export const SegmentFooter: StructCodec<SegmentFooter> = extended(
 export const SEGMENT_FORMAT: Format = {
   signature:
     "Segment{data:segment u64,number u32,count u32,tails and values,rows(key 32,seq u64|since u32 cut u32,offset u16,tail u16,length u32);" +
-    "index:(separator end u32,end u32,xxh32 of 32 lanes u32,cut u32),separators;filter:split-block bloom 10,key hash 2;version u8}",
+    "index:(separator end u32,end u32,xxh32 of 32 lanes u32,cut u32),separators;filter:split-block bloom 10,key hash 2;cuts:steps down,0;version u8}",
 };
 
 /** Whole 4 KiB blocks that `byteCount` bytes take. */

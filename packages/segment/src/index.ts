@@ -11,6 +11,7 @@ export {
   valueAt,
 } from "./cursor.ts";
 export { type ItemCuts, cutAt, cutsOf, seqOfCuts, setCutsAt, sinceAt } from "./cuts.ts";
+export type { CutWindow } from "./cut-lists.ts";
 export { StaleSegmentError, type StaleSegmentFacts } from "./errors.ts";
 export {
   CHUNK_BLOCKS,

@@ -18,8 +18,8 @@ const STREAM_READ_BYTES = 524_288;
 
 /** Where a cursor gets its data blocks from. A block is valid until the next is asked for. */
 export interface BlockSource {
-  /** True if the walk leaves this block out. */
-  skips?(number: number): boolean;
+  /** For a forward walk that leaves blocks out: the first one from `number` on that it reads, if any. */
+  firstFrom?(number: number): number | undefined;
   /** The block if it is at hand. */
   peek(number: number): DataBlock | undefined;
   /** Fetches the block; the next ones to `limit` in the direction of the walk may be fetched with it. */

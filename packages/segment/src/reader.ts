@@ -10,6 +10,7 @@ import { type Key, type KeyRange, checkKey, checkRange } from "@holdfast/wire-fo
 import { BlockCache } from "./block-cache.ts";
 import { ChangedBlocks } from "./changed-blocks.ts";
 import { type ItemPosition, type PositionedCursor, noPosition, seqAt, valueAt } from "./cursor.ts";
+import type { CutWindow } from "./cut-lists.ts";
 import type { DataBlock } from "./data-block.ts";
 import type { SegmentRef } from "./format.ts";
 import { KeyProbe } from "./key-probe.ts";
@@ -130,20 +131,22 @@ export class SegmentReader {
   }
 
   /** Walks forward over the items of a range that stand in {@link blocksIn}. No other block is read. */
-  changed(range: KeyRange, cutMin: number): PositionedCursor {
-    checkRange("range", range);
-    const source = new ChangedBlocks(this.#blocks, (number) => this.blockCutMax(number) >= cutMin);
+  changed(range: KeyRange, { from, to }: CutWindow): PositionedCursor {
+    const source = new ChangedBlocks(this.#blocks, this.blocksIn(range, from, to));
     return new SegmentCursor(this.#index, range, false, source);
   }
 
-  /** The data blocks that may hold items of a range with a cut of at least `cutMin`. */
-  blocksIn(range: KeyRange, cutMin: number): readonly number[] {
+  /** The data blocks of a range that hold an item with a cut from `from` to below `to`. None of them is read. */
+  blocksIn(range: KeyRange, from: number, to: number = Infinity): readonly number[] {
     checkRange("range", range);
-    const numbers: number[] = [];
+    const first = Math.max(0, this.#index.blockOf(PROBE.set(range.start)));
     const last = this.#index.blockOf(PROBE.set(range.end));
-    for (let number = Math.max(0, this.#index.blockOf(PROBE.set(range.start))); number <= last; number += 1)
-      if (this.blockCutMax(number) >= cutMin) numbers.push(number);
-    return numbers;
+    const { max = 0, isFixed = true } = this.ref.cuts ?? {};
+    if (!isFixed)
+      return this.#index.blocksWith({ from, to }).filter((number) => first <= number && number <= last);
+    return from <= max && max < to
+      ? Array.from({ length: last + 1 - first }, (_, index) => first + index)
+      : [];
   }
 
   /** Like {@link stream}, but each row holds its cuts, also where the segment has seqs or a fixed cut. */
@@ -182,12 +185,6 @@ export class SegmentReader {
   /** Length of data block `number` in bytes. */
   blockBytes(number: number): number {
     return this.#blocks.sizeOf(number);
-  }
-
-  /** Greatest cut of an item in data block `number`, without reading it. */
-  blockCutMax(number: number): number {
-    const { cuts } = this.ref;
-    return cuts?.isFixed === false ? this.#index.cutMaxOf(number) : (cuts?.max ?? 0);
   }
 
   /** Gives its part of the cache back. Walks and lookups under way still end well. Idempotent. */

@@ -52,11 +52,9 @@ export class SegmentCursor implements PositionedCursor {
 
   nextSync(): boolean | undefined {
     while (this.#left === 0) {
+      if (this.#source.firstFrom !== undefined)
+        this.#nextBlock = this.#source.firstFrom(this.#nextBlock) ?? this.#highest + 1;
       if (this.#nextBlock < this.#lowest || this.#nextBlock > this.#highest) return false;
-      if (this.#source.skips?.(this.#nextBlock) === true) {
-        this.#nextBlock += this.#isReverse ? -1 : 1;
-        continue;
-      }
       const block = this.#source.peek(this.#nextBlock);
       if (block === undefined) return undefined;
       this.#enter(block);

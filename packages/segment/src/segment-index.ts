@@ -14,6 +14,7 @@ import {
   hash128,
   openReferencedBlock,
 } from "@holdfast/wire-format";
+import { CutListsReader, type CutWindow, hasCutLists } from "./cut-lists.ts";
 import { StaleSegmentError } from "./errors.ts";
 import { filterMayHold } from "./filter.ts";
 import { convertFirstIndex } from "./first-format.ts";
@@ -37,7 +38,7 @@ const TAIL_GUESS_BLOCKS = 16;
 export class SegmentIndex {
   /** Data blocks of the segment. */
   readonly count: number;
-  /** Entries, separators, filter, first key, last key. */
+  /** Entries, separators, filter, first key, last key, lists of cuts. */
   readonly #view: DataView;
   readonly #filterOffset: number;
   readonly #firstOffset: number;
@@ -46,8 +47,12 @@ export class SegmentIndex {
   readonly #sharedBytes: number;
   readonly #version: number;
 
-  /** @param tail - Index and filter; copied. */
-  constructor({ indexCount, filterBytes, first, last }: SegmentFooter, tail: Uint8Array, version: number) {
+  /** @param tail - Copied. */
+  constructor(
+    { indexCount, filterBytes, first, last, cuts }: SegmentFooter,
+    tail: Uint8Array,
+    version: number,
+  ) {
     this.#version = version;
     this.count = indexCount;
     const lastEntry = new DataView(tail.buffer, tail.byteOffset + (indexCount - 1) * INDEX_ENTRY_BYTES);
@@ -55,7 +60,10 @@ export class SegmentIndex {
     this.#firstOffset = this.#filterOffset + filterBytes;
     this.#lastOffset = this.#firstOffset + first.length;
     this.#endOffset = this.#lastOffset + last.length;
-    const bytes = new Uint8Array(this.#endOffset);
+    const listsEnd = hasCutLists(cuts) ? tail.findLastIndex((byte) => byte !== 0) + 1 : 0;
+    const lists = tail.subarray(this.#firstOffset, listsEnd);
+    const bytes = new Uint8Array(this.#endOffset + lists.length);
+    bytes.set(lists, this.#endOffset);
     bytes.set(tail.subarray(0, this.#firstOffset));
     bytes.set(first, this.#firstOffset);
     bytes.set(last, this.#lastOffset);
@@ -65,7 +73,7 @@ export class SegmentIndex {
 
   /** Bytes it keeps in memory. */
   get sizeBytes(): number {
-    return this.#endOffset;
+    return this.#view.byteLength;
   }
 
   /** Number of the data block that may hold the key; −1 when the segment certainly does not. */
@@ -99,8 +107,13 @@ export class SegmentIndex {
     return checksum === this.#field(number, ENTRY_CHECKSUM);
   }
 
-  cutMaxOf(number: number): number {
-    return this.#field(number, ENTRY_CUT_MAX);
+  /** The data blocks that have a row with a cut in the window. */
+  blocksWith(window: CutWindow): number[] {
+    const lists = new CutListsReader(new Uint8Array(this.#view.buffer, this.#endOffset));
+    const numbers: number[] = [];
+    for (let number = 0; number < this.count; number += 1)
+      if (lists.nextHas(this.#field(number, ENTRY_CUT_MAX), window)) numbers.push(number);
+    return numbers;
   }
 
   /** The key lies between the bounds, so it has the bytes that they share. */

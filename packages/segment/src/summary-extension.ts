@@ -15,6 +15,8 @@ import {
 
 /** The cuts of a segment's items. A cut is the number by which snapshots divide writes into earlier and later ones. */
 export interface SegmentCuts {
+  /** Least cut of a row; absent if the cut is fixed. */
+  readonly min?: number;
   /** Greatest cut of an item. */
   readonly max: number;
   /** True: every item has the cut `max`, whatever its row holds. False: each row holds its own in place of a seq. */
@@ -46,6 +48,7 @@ export interface ExtendedFields {
 
 /** What stands in front of the two tails. */
 export interface SummaryExtension extends KeptDeletions {
+  readonly cutMin: number;
   readonly cutMax: number;
   readonly hasRowCuts: boolean;
   readonly largeItemBlocks: number;
@@ -63,6 +66,7 @@ export const SummaryExtension: StructCodec<SummaryExtension> = struct("SummaryEx
   firstCut: u32,
   lastCut: u32,
   baseCount: u32,
+  cutMin: u32,
 });
 
 /** Bytes of an extension with the longest tails. */
@@ -76,16 +80,19 @@ export function extended<Fixed extends Pick<ExtendedFields, "first" | "last">>(
   return { ...fixed, signature: `${fixed.signature}+${SummaryExtension.signature}`, encode, decode };
 
   function encode(value: Fixed & ExtendedFields): Uint8Array {
-    const { first, last, cuts, largeItemBlocks = 0 } = value;
+    const { first, last, cuts, keptDeletions, largeItemBlocks = 0 } = value;
     checkKey("first", first);
     checkKey("last", last);
     const extension: SummaryExtension = {
+      cutMin: cuts?.min ?? 0,
       cutMax: cuts?.max ?? 0,
       hasRowCuts: cuts?.isFixed === false,
       largeItemBlocks,
       firstTailBytes: first.length - KEY_BYTES,
       lastTailBytes: last.length - KEY_BYTES,
-      ...(value.keptDeletions ?? { firstCut: 0, lastCut: 0, baseCount: 0 }),
+      firstCut: keptDeletions?.firstCut ?? 0,
+      lastCut: keptDeletions?.lastCut ?? 0,
+      baseCount: keptDeletions?.baseCount ?? 0,
     };
     if (isEmpty(extension)) return fixed.encode(value);
     const bytes = new Uint8Array(tailsStart + extension.firstTailBytes + extension.lastTailBytes);
@@ -105,23 +112,25 @@ export function extended<Fixed extends Pick<ExtendedFields, "first" | "last">>(
     if (!(bytes instanceof Uint8Array) || bytes.length < tailsStart) return fixed.decode(bytes);
     const value = fixed.decode(bytes.subarray(0, fixed.sizeBytes));
     const extension = SummaryExtension.decode(bytes.subarray(fixed.sizeBytes, tailsStart));
-    const { cutMax, hasRowCuts, largeItemBlocks, firstTailBytes, lastTailBytes, ...keptDeletions } =
-      extension;
+    const { cutMin, cutMax, hasRowCuts, largeItemBlocks, firstTailBytes, lastTailBytes } = extension;
+    const { firstCut, lastCut, baseCount } = extension;
     const sizeBytes = isEmpty(extension) ? fixed.sizeBytes : tailsStart + firstTailBytes + lastTailBytes;
     if (bytes.length !== sizeBytes)
       throw new RangeError(`${fixed.name} has ${sizeBytes} bytes, not ${bytes.length}`);
-    return {
-      ...value,
-      first: joinKey(value.first, bytes.subarray(tailsStart, tailsStart + firstTailBytes)),
-      last: joinKey(value.last, bytes.subarray(tailsStart + firstTailBytes)),
-      ...((hasRowCuts || cutMax > 0) && { cuts: { max: cutMax, isFixed: !hasRowCuts } }),
-      ...(largeItemBlocks > 0 && { largeItemBlocks }),
-      ...(!isEmpty(keptDeletions) && { keptDeletions }),
-    };
+    // Assigned, because spreading takes several times as long, and every reference with cuts comes this way.
+    const fields: { -readonly [Name in keyof ExtendedFields]: ExtendedFields[Name] } = value;
+    if (firstTailBytes > 0)
+      fields.first = joinKey(value.first, bytes.subarray(tailsStart, tailsStart + firstTailBytes));
+    if (lastTailBytes > 0) fields.last = joinKey(value.last, bytes.subarray(tailsStart + firstTailBytes));
+    if (hasRowCuts) fields.cuts = { min: cutMin, max: cutMax, isFixed: false };
+    else if (cutMax > 0) fields.cuts = { max: cutMax, isFixed: true };
+    if (largeItemBlocks > 0) fields.largeItemBlocks = largeItemBlocks;
+    if (firstCut + lastCut + baseCount > 0) fields.keptDeletions = { firstCut, lastCut, baseCount };
+    return value;
   }
 }
 
-function isEmpty(extension: Partial<SummaryExtension>): boolean {
+function isEmpty(extension: SummaryExtension): boolean {
   return !Object.values(extension).some(Boolean);
 }
 

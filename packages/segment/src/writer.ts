@@ -28,6 +28,7 @@ import {
 } from "@holdfast/wire-format";
 import { BLOCK_ROWS_MAX, endsBefore } from "./block-ends.ts";
 import { HeldKey, type ItemPosition, comparePositions, copyKeyAt, noPosition } from "./cursor.ts";
+import { CutListsBuilder } from "./cut-lists.ts";
 import { writeDataHeader } from "./data-block.ts";
 import { fillFilter, filterBytesFor } from "./filter.ts";
 import {
@@ -74,7 +75,7 @@ export interface SegmentWriterOptions {
   readonly extent: SegmentExtent;
   /** Memory to build in, at least as long as the extent; free again when `finish` or `abandon` has settled. */
   readonly buffer?: Uint8Array;
-  /** True: each seq is made by {@link seqOfCuts}, and index and reference tell the greatest cut. */
+  /** True: each seq is made by {@link seqOfCuts}, and index and reference tell the cuts. */
   readonly hasCuts?: boolean;
 }
 
@@ -94,9 +95,9 @@ export class SegmentWriter {
   /** Where the key that was added last stands. */
   readonly #last: ItemPosition = noPosition();
   #first: Key = new Uint8Array(0);
-  /** Separator and greatest cut of the open data block. */
+  /** Separator of the open data block. */
   #separator: Uint8Array = new Uint8Array(0);
-  #blockCutMax = 0;
+  readonly #cutLists: CutListsBuilder | undefined;
   #largeItemBlocks = 0;
   readonly #writes: Promise<void>[] = [];
   #writeError: unknown;
@@ -120,6 +121,7 @@ export class SegmentWriter {
     if (buffer.length < sizeBytes)
       throw new RangeError(`a buffer of ${buffer.length} bytes cannot hold an extent of ${sizeBytes}`);
     this.#options = options;
+    this.#cutLists = options.hasCuts === true ? new CutListsBuilder() : undefined;
     this.#out = buffer;
     this.#outView = new DataView(buffer.buffer, buffer.byteOffset, sizeBytes);
     this.#rowsView = new DataView(this.#rows.buffer);
@@ -238,11 +240,12 @@ export class SegmentWriter {
     return true;
   }
 
-  /** True if index, filter and footer fit behind `dataEnd`, should this key be the last and begin a data block. */
+  /** True if tail and footer fit behind `dataEnd`, should this key be the last and begin a data block. */
   #hasRoomForTail(position: ItemPosition, dataEnd: number): boolean {
     const openBytes = 2 * INDEX_ENTRY_BYTES + this.#separator.length + KEY_BYTES + (position.tailLength ?? 0);
     const footerStart = (this.#options.extent.lengthBlocks - 1) * BLOCK_BYTES;
-    const roomBytes = footerStart - dataEnd - openBytes - filterBytesFor(this.#itemCount + 1);
+    const listsBytes = this.#cutLists?.sizeWith(this.#rowCount + 1) ?? 0;
+    const roomBytes = footerStart - dataEnd - openBytes - listsBytes - filterBytesFor(this.#itemCount + 1);
     // What the keys share matters only near the end of the extent.
     return (
       this.#index.sizeBytes(0) <= roomBytes ||
@@ -288,7 +291,6 @@ export class SegmentWriter {
       this.#seqMaxHigh = high;
       this.#seqMaxLow = low;
     }
-    if (this.#options.hasCuts === true) this.#blockCutMax = Math.max(this.#blockCutMax, high);
     this.#rowCount += 1;
     this.#itemCount += 1;
   }
@@ -313,16 +315,15 @@ export class SegmentWriter {
       separator: this.#separator,
       endBlock: end / BLOCK_BYTES,
       checksum: framesChecksum(frameSpace(this.#out), start, end),
-      cutMax: this.#blockCutMax,
+      cutMax: this.#cutLists?.add(this.#rowsView, this.#rowCount) ?? 0,
     });
-    this.#blockCutMax = 0;
     this.#rowCount = 0;
     this.#blockStart = end;
     this.#valueEnd = end + DATA_HEADER_BYTES;
     if (end - this.#writtenEnd >= WRITE_BYTES) this.#startWrite(end);
   }
 
-  /** Puts index and filter behind the data; returns what the footer will say. */
+  /** Puts the tail behind the data; returns what the footer will say. */
   #buildTail(): SegmentFooter {
     const { extent, id } = this.#options;
     const start = this.#blockStart;
@@ -330,10 +331,12 @@ export class SegmentWriter {
     const sharedBytes = sharedBytesOf(this.#first, last);
     const indexBytes = this.#index.sizeBytes(sharedBytes);
     const filterBytes = filterBytesFor(this.#itemCount);
-    const end = start + blocksFor(indexBytes + filterBytes) * BLOCK_BYTES;
+    const lists = this.#cutLists?.bytes ?? [];
+    const end = start + blocksFor(indexBytes + filterBytes + lists.length) * BLOCK_BYTES;
     this.#out.fill(0, start, end);
     this.#index.write(this.#out.subarray(start), sharedBytes);
     fillFilter(this.#outView, start + indexBytes, filterBytes, this.#hashes, this.#itemCount);
+    this.#out.set(lists, start + indexBytes + filterBytes);
     return {
       id,
       extent: { start: extent.start, lengthBlocks: end / BLOCK_BYTES + 1 },
@@ -352,7 +355,7 @@ export class SegmentWriter {
 
   #extension(): Pick<SegmentRef, "cuts" | "largeItemBlocks"> {
     return {
-      ...(this.#options.hasCuts === true && { cuts: { max: this.#seqMaxHigh, isFixed: false } }),
+      ...(this.#cutLists && { cuts: this.#cutLists.cuts }),
       ...(this.#largeItemBlocks > 0 && { largeItemBlocks: this.#largeItemBlocks }),
     };
   }

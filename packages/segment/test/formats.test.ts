@@ -69,11 +69,44 @@ test("rows can hold cuts; index and reference tell the greatest, and a fixed cut
   const seq = (await reader.get(keyOf(2)))?.seq ?? 0n;
   const fixed = SegmentRef.decode(SegmentRef.encode({ ...ref, cuts: { max: 12, isFixed: true } }));
 
-  expect(ref.cuts).toEqual({ max: 9, isFixed: false });
-  expect([reader.blockCutMax(0), reader.blockCutMax(1)]).toEqual([9, 4]);
+  expect(ref.cuts).toEqual({ min: 2, max: 9, isFixed: false });
+  expect([4, 5, 9, 10].map((cut) => reader.blocksIn({ start: ref.first, end: ref.last }, cut))).toEqual([
+    [0, 1],
+    [0],
+    [0],
+    [],
+  ]);
   expect(cutsOf(ref, seq)).toEqual({ cut: 4, since: 2 });
   expect(cutsOf(fixed, seq)).toEqual({ cut: 12, since: 12 });
   expect(() => seqOfCuts({ cut: 1, since: 2 })).toThrow(RangeError);
+});
+
+test("the index of a full segment names exactly the blocks that have a cut, however far apart the cuts are", async () => {
+  const device = new SparseDevice(512);
+  const extent = { start: 0n, lengthBlocks: 64 };
+  const writer = new SegmentWriter({
+    device,
+    fsid: FSID,
+    writer: 1n,
+    term: 1n,
+    id: 1n,
+    level: 0,
+    extent,
+    hasCuts: true,
+  });
+  const edges = [0, 1, 128, 256, 16_640, 0xffff_ffff];
+  const cutOf = (row: number): number => edges[row] ?? Math.imul(row, 0x9e37_79b1) >>> 0;
+  let rowCount = 0;
+  while (writer.add(keyOf(rowCount), seqOfCuts({ cut: cutOf(rowCount), since: 0 }), undefined)) rowCount += 1;
+
+  const ref = await writer.finish();
+
+  const reader = await SegmentReader.open(device, FSID, ref);
+  const range = { start: ref.first, end: ref.last };
+  const { itemCount } = await reader.loadBlock(0);
+  for (const row of [...edges.keys(), itemCount - 1, itemCount, 1000, rowCount - 1])
+    expect(reader.blocksIn(range, cutOf(row), cutOf(row) + 1)).toEqual([Math.floor(row / itemCount)]);
+  expect(reader.blocksIn(range, 2, 128)).toEqual([]);
 });
 
 test("the longest item fits into the least extent for it, and the reference says how long that is", async () => {

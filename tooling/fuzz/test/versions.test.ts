@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { ModelRun } from "../src/versions/model-run.ts";
 import { type Row, VersionedStore } from "../src/versions/versioned-store.ts";
 
-const SEEDS = process.env["SEED"] === undefined ? [1, 3] : [Number(process.env["SEED"])];
+const SEEDS = process.env["SEED"] === undefined ? [1, 2, 3, 4] : [Number(process.env["SEED"])];
 
 function keyOf(number: number, dataset = 1n): Key {
   return userKey(dataset, utf8.encode(String(10_000 + number)));
@@ -55,7 +55,7 @@ test.each<[string, (ref: SegmentRef) => Partial<CompactionResult>]>([
   ["came twice", (ref) => ({ aside: [ref, ref] })],
   ["share a block", (ref) => ({ aside: [ref, { ...ref, id: ref.id + 1n }] })],
   ["leaves the extents", (ref) => ({ aside: [{ ...ref, extent: { ...ref.extent, start: 1n } }] })],
-  ["belongs to no snapshot", (ref) => ({ aside: [{ ...ref, order: 9n << 32n }] })],
+  ["belongs to no snapshot", (ref) => ({ aside: [{ ...ref, order: 9n }] })],
   ["behind the end", (ref) => ({ stop: { key: ref.first, rests: [] } })],
 ])("V3: a result is refused for its old versions: %s", async (reason, change) => {
   const store = await replacing();
@@ -158,6 +158,22 @@ test("V10: deletions rest under their bookmark, and go with it although nothing 
   await store.settle();
 
   expect(rowCount(store)).toBe(500);
+});
+
+test("V10: a few deletions in a long segment go with their bookmarks, but not at the price of a rewrite for each", async () => {
+  const store = storeWith([], upTo(5));
+  await store.write([...rows([0], 300_000), ...rows(upTo(100), 10)], { cut: 0 });
+  for (const cut of upTo(4)) await store.write(rows([cut]), { cut });
+  await store.flatten();
+
+  const counts = [];
+  for (const goneCount of upTo(4)) {
+    store.bases.set(1n, { dataset: 1n, snapshots: [], all: upTo(5).slice(goneCount) });
+    await store.settle();
+    counts.push(rowCount(store));
+  }
+
+  expect(counts).toEqual([101, 99, 98, 97]);
 });
 
 test("V14: a rewrite frees deleted values under a bookmark, and the deletions stay in the changes", async () => {

@@ -1,8 +1,7 @@
 /*
  * How a reference says that its segment was set aside (V3 in docs/protocols/versions.md).
  *
- * Such a segment has keys of one dataset and the level `ASIDE_LEVEL`. It needs no age, so its `order` holds two cuts: that of its group in
- * the upper 32 bits, and the least one of its rows in the lower.
+ * Such a segment has keys of one dataset and the level `ASIDE_LEVEL`. It needs no age, so its `order` holds the cut of its group.
  */
 import { U64_MAX } from "@holdfast/environment";
 import { CHUNK_BLOCKS, type SegmentRef } from "@holdfast/segment";
@@ -34,20 +33,17 @@ export function datasetOf(key: Key): bigint {
 
 /** The cut of the snapshot in whose group a segment is. */
 export function groupCutOf({ order }: SegmentRef): number {
-  return Number(order >> 32n);
+  return Number(order);
 }
 
 /** The least cut in the rows of a segment that was set aside. */
-export function leastCutOf({ order }: SegmentRef): number {
-  return Number(BigInt.asUintN(32, order));
+export function leastCutOf({ cuts }: SegmentRef): number {
+  return cuts?.min ?? 0;
 }
 
 /** A segment as part of a group. */
-export function inGroup(
-  ref: SegmentRef,
-  cuts: { readonly group: number; readonly least: number },
-): SegmentRef {
-  return { ...ref, level: ASIDE_LEVEL, order: (BigInt(cuts.group) << 32n) | BigInt(cuts.least) };
+export function inGroup(ref: SegmentRef, cut: number): SegmentRef {
+  return { ...ref, level: ASIDE_LEVEL, order: BigInt(cut) };
 }
 
 /** True for a segment that may lie in one chunk with others. */

@@ -60,10 +60,7 @@ export class Piles {
     this.#piles.delete(group);
     this.#heldBytes -= rows.sizeBytes;
     const blocks = Math.floor(rows.sizeBytes / BLOCK_BYTES) + PILE_END_BLOCKS;
-    for (const { ref, leastCut } of await this.#writer.write(
-      rows,
-      blocks < SHARING_BLOCKS ? blocks : undefined,
-    ))
-      this.written.push(inGroup(ref, { group, least: leastCut }));
+    for (const ref of await this.#writer.write(rows, blocks < SHARING_BLOCKS ? blocks : undefined))
+      this.written.push(inGroup(ref, group));
   }
 }

@@ -12,7 +12,6 @@ import {
   type SegmentExtent,
   type SegmentRef,
   SegmentWriter,
-  cutAt,
 } from "@holdfast/segment";
 import { CompactionSpaceError } from "../errors.ts";
 import type { CompactionJob, CompactionOutput } from "../job.ts";
@@ -28,12 +27,6 @@ interface Rows {
   readonly position: ItemPosition;
   nextSync(): boolean | undefined;
   next?(): Promise<boolean>;
-}
-
-/** A segment without a level. */
-interface Written {
-  readonly ref: SegmentRef;
-  readonly leastCut: number;
 }
 
 /** The writer of one job. */
@@ -59,12 +52,12 @@ export class SideWriter {
   }
 
   /**
-   * Writes all rows. No write is in flight when it has failed.
+   * Writes all rows, into segments that have no level yet. No write is in flight when it has failed.
    *
    * @param sharingBlocks - What they take, about, if they may share a chunk.
    */
-  async write(rows: Rows, sharingBlocks?: number): Promise<Written[]> {
-    const written: Written[] = [];
+  async write(rows: Rows, sharingBlocks?: number): Promise<SegmentRef[]> {
+    const written: SegmentRef[] = [];
     let hasRow = rows.nextSync() ?? (await rows.next?.());
     while (hasRow === true) {
       this.#pace.check();
@@ -72,10 +65,8 @@ export class SideWriter {
       const shared = sharingBlocks === undefined ? undefined : takeFirst(this.#shared, leastBlocks);
       const extent = shared ?? this.#takeWhole(leastBlocks);
       const writer = this.#open(extent);
-      let leastCut = Infinity;
       try {
         while (hasRow === true && writer.addAt(rows.position)) {
-          leastCut = Math.min(leastCut, cutAt(rows.position));
           if (this.#pace.isDue()) await this.#pace.rest();
           hasRow = rows.nextSync() ?? (await rows.next?.());
         }
@@ -84,7 +75,7 @@ export class SideWriter {
         throw error;
       }
       const ref = await writer.finish();
-      written.push({ ref, leastCut });
+      written.push(ref);
       const usedBlocks = ref.extent.lengthBlocks;
       if (shared === undefined) this.#whole.push(...partOf(extent, { from: occupiedBlocks(usedBlocks) }));
       if (sharingBlocks !== undefined && usedBlocks < SHARING_BLOCKS)

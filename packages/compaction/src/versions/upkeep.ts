@@ -4,7 +4,7 @@
  * All of it follows from the manifest and the bases. No record says that work is due, so a new server goes on where the last one ended.
  * What this class remembers only spares it from looking twice.
  */
-import type { SegmentRef } from "@holdfast/segment";
+import { CHUNK_BLOCKS, type SegmentRef } from "@holdfast/segment";
 import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format";
 import { type ManifestChange, type ManifestView, blocksOf, compareFirst, rangeOf } from "../manifest-view.ts";
 import { runEndBlocksOf, segmentBlocksOf } from "../output-room.ts";
@@ -22,7 +22,7 @@ const STEP_SEGMENTS = 16;
 /** Full segments that one job hands down. */
 const STEP_FULL_SEGMENTS = 4;
 
-/** While its datasets have bases, a segment is rewritten for its deletions only if they are one in so many of its rows. */
+/** A segment has few deletions if they are less than one in so many of its rows. */
 const DELETIONS_SHARE = 8;
 
 /** The state that upkeep is planned for. */
@@ -50,7 +50,7 @@ export class Upkeep {
       for (const ref of segmentsIn(group)) {
         if (state.busy.has(ref.id) || isSeenInPart(ref, heir)) continue;
         removed.push(ref);
-        if (leastCutOf(ref) < heir) added.push(inGroup(ref, { group: heir, least: leastCutOf(ref) }));
+        if (leastCutOf(ref) < heir) added.push(inGroup(ref, heir));
         if (removed.length === STEP_SEGMENTS) return { removed, added };
       }
     }
@@ -123,14 +123,17 @@ function crowdIn(group: Group): readonly SegmentRef[] | undefined {
   return undefined;
 }
 
-/** Bases of the past only ever vanish, so a smaller count means that one is gone. */
+/**
+ * V10. Bases of the past only ever vanish, so a smaller count means that one is gone.
+ *
+ * A long segment with few deletions waits for half of its bases. Otherwise each pruned snapshot could rewrite the whole dataset.
+ */
 function hasSpentDeletions(ref: SegmentRef, volume: VolumeBases): boolean {
-  const { keptDeletions, tombstoneCount, itemCount } = ref;
-  const bases = basesBetween(volume, datasetsIn(rangeOf(ref)));
-  const isWorthwhile = bases.length === 0 || tombstoneCount * DELETIONS_SHARE >= itemCount;
-  return (
-    keptDeletions !== undefined && isWorthwhile && countBases(bases, keptDeletions) < keptDeletions.baseCount
-  );
+  const { keptDeletions, tombstoneCount, itemCount, extent } = ref;
+  if (keptDeletions === undefined) return false;
+  const leftCount = countBases(basesBetween(volume, datasetsIn(rangeOf(ref))), keptDeletions);
+  const isCheap = extent.lengthBlocks <= CHUNK_BLOCKS || tombstoneCount * DELETIONS_SHARE >= itemCount;
+  return isCheap ? leftCount < keptDeletions.baseCount : 2 * leftCount <= keptDeletions.baseCount;
 }
 
 function compareLength(a: SegmentRef, b: SegmentRef): number {

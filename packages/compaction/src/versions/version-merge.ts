@@ -141,7 +141,7 @@ export class VersionMerge {
       const { first, last, level, order } = input;
       if (compareBytes(first, key) >= 0 || compareBytes(last, key) < 0) continue;
       const rows = inTurn([input], { job: this.#job, ports: this.#ports }, { start: key, end: last });
-      for (const { ref } of await this.#side.write(rows)) rests.push({ ...ref, level, order });
+      for (const ref of await this.#side.write(rows)) rests.push({ ...ref, level, order });
     }
     return rests;
   }

@@ -25,7 +25,7 @@ export async function estimateRuns(
   const ofSegment = async (ref: SegmentRef): Promise<ChangesEstimate> => {
     await pause?.();
     const reader = await open(ref);
-    const blocks = reader.blocksIn(range, ref.cuts?.isFixed === false ? from : 0);
+    const blocks = reader.blocksIn(range, from, to);
     return await sampled(blocks, SAMPLED_BLOCKS_MAX, (number) => countBlock({ reader, ref, number }, walk));
   };
   const { itemCount, sizeBytes } = await sampled(runs, Infinity, (run) =>

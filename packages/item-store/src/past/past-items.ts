@@ -5,7 +5,7 @@
  * then live ones by age. Groups of earlier snapshots hold nothing that C sees.
  *
  * V11: the changes from B to C are those versions whose cut is at least B. A row below B can never hide one of them, so segments and
- * data blocks whose greatest cut is below B are not read (V12).
+ * data blocks without a cut from B to below C are not read (V12).
  */
 import type { ManifestView } from "@holdfast/compaction";
 import { type BlockDevice, objectWith } from "@holdfast/environment";
@@ -92,18 +92,28 @@ export class PastItems {
     const { range, from = 0, to, isReverse = false, pause } = walk;
     const window = { from, to };
     let openedCount = 0;
-    const open = async (ref: SegmentRef): Promise<PositionedCursor> => {
+    const open = async (ref: SegmentRef, next?: SegmentRef): Promise<PositionedCursor> => {
       if (openedCount > 0) await pause?.();
       openedCount += 1;
+      // Sparse changes spend much of their time waiting for indexes. A failed opening is repeated when the walk gets there, and fails it then.
+      if (from > 0 && next !== undefined && this.#readers.find(next) === undefined)
+        this.#readers.open(next).catch(() => undefined);
       const reader = await this.#open(ref);
       const canSkip = from > 0 && !isReverse && ref.cuts?.isFixed === false;
       return new WindowCursor(
-        canSkip ? reader.changed(range, from) : reader.cursor(range, isReverse),
+        canSkip ? reader.changed(range, window) : reader.cursor(range, isReverse),
         ref,
         window,
       );
     };
-    for (const ref of run) if (mayHaveRowsIn(ref, window)) yield () => open(ref);
+    let waiting: SegmentRef | undefined;
+    for (const next of run) {
+      if (!mayHaveRowsIn(next, window)) continue;
+      const ref = waiting;
+      waiting = next;
+      if (ref !== undefined) yield () => open(ref, next);
+    }
+    if (waiting !== undefined) yield () => open(waiting);
   }
 
   #open(ref: SegmentRef): SegmentReader | Promise<SegmentReader> {

@@ -5,6 +5,7 @@
  * picks the greatest cut, and among equal cuts the first source (V4).
  */
 import {
+  type CutWindow,
   type ItemPosition,
   keyAt,
   noPosition,
@@ -15,19 +16,13 @@ import {
 } from "@holdfast/segment";
 import { type Key, KEY_BYTES } from "@holdfast/wire-format";
 
-/** The cuts from `from` to below `to`. */
-export interface CutWindow {
-  readonly from: number;
-  readonly to: number;
-}
-
 /** Where the cut stands in a row: the upper half of the seq. */
 const ROW_CUT = KEY_BYTES + 4;
 
 /** False if the reference shows that no row of the segment is in the window. */
 export function mayHaveRowsIn({ cuts }: SegmentRef, { from, to }: CutWindow): boolean {
   const max = cuts?.max ?? 0;
-  return from <= max && from < to && (max < to || cuts?.isFixed === false);
+  return from <= max && from < to && (cuts?.min ?? max) < to;
 }
 
 /** The cut of a row of this segment. */

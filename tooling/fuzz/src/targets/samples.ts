@@ -83,7 +83,7 @@ export function sampleLongSegment(): SegmentRef {
     ...sampleSegment(),
     first: sampleLongKey(1),
     last: sampleLongKey(12),
-    cuts: { max: 4, isFixed: false },
+    cuts: { min: 2, max: 4, isFixed: false },
     largeItemBlocks: 259,
   };
 }
