@@ -1,11 +1,12 @@
 /*
  * The reference: a map that is copied at each snapshot, and the comparison of a store with it.
  */
-import { deepStrictEqual, ok } from "node:assert";
+import { deepStrictEqual, fail, ok } from "node:assert";
+import { crc32 } from "node:zlib";
 import { groupCutOf, rangeOf } from "@holdfast/compaction";
 import { datasetRange } from "@holdfast/item-store";
-import { type ItemCursor, SegmentReader, cutsOf } from "@holdfast/segment";
-import { type Key, crc32c, toHex } from "@holdfast/wire-format";
+import { type PositionedCursor, SegmentReader, cutsOf } from "@holdfast/segment";
+import type { Key } from "@holdfast/wire-format";
 import { FSID, type Row, type VersionedStore } from "./versioned-store.ts";
 
 /** The last write of each key: its cut, and the checksum of its value unless it was a deletion. */
@@ -43,8 +44,8 @@ export class History {
     else this.#store.bases.set(dataset, { dataset, snapshots, all: risingCuts(bases) });
   }
 
-  wrote({ key, value }: Row, cut: number): void {
-    this.#now.set(toHex(key), { cut, sum: value && crc32c(value) });
+  wrote(name: string, { value }: Row, cut: number): void {
+    this.#now.set(name, { cut, sum: value && crc32(value) });
   }
 
   snapshot(cut: number): Base {
@@ -62,9 +63,14 @@ export class History {
       .sort()
       .map((name) => [name, state.get(name)?.sum])
       .filter(([, sum]) => sum !== undefined);
-    deepStrictEqual(isReverse ? found.reverse() : found, expected, `the items at cut ${cut}`);
+    if (isReverse) found.reverse();
+    ok(
+      found.length === expected.length &&
+        found.every(([name, sum], index) => name === expected[index]?.[0] && sum === expected[index][1]),
+      `the items at cut ${cut}`,
+    );
     const value = await items.get(view, key, cut);
-    ok((value && crc32c(value)) === state.get(toHex(key))?.sum, `one item at cut ${cut}`);
+    ok((value && crc32(value)) === state.get(nameOf(key))?.sum, `one item at cut ${cut}`);
   }
 
   /** The changes lead from one state to the other, and name only keys that were written in between. */
@@ -74,12 +80,10 @@ export class History {
       await rowsOf(items.cursor(view, { range: datasetRange(this.dataset), from: from.cut, to: to.cut })),
     );
     for (const name of changes.keys())
-      ok((to.state.get(name)?.cut ?? -1) >= from.cut, `${name} has not changed since ${from.cut}`);
+      if ((to.state.get(name)?.cut ?? -1) < from.cut) fail(`${name} has not changed since ${from.cut}`);
     for (const [name, { sum }] of to.state)
-      ok(
-        (changes.has(name) ? changes.get(name) : from.state.get(name)?.sum) === sum,
-        `the change of ${name} from ${from.cut} to ${to.cut}`,
-      );
+      if ((changes.has(name) ? changes.get(name) : from.state.get(name)?.sum) !== sum)
+        fail(`the change of ${name} from ${from.cut} to ${to.cut}`);
   }
 
   /** After upkeep each row of a group is what its snapshot sees, and is kept once. */
@@ -89,9 +93,9 @@ export class History {
       const owner = this.#bases.find(({ cut, isSnapshot }) => isSnapshot && cut === groupCutOf(ref));
       const rows = (await SegmentReader.open(this.#store.device, FSID, ref)).stream(rangeOf(ref));
       while (await rows.next()) {
-        const [name, { cut }] = [toHex(rows.key), cutsOf(ref, rows.seq)];
+        const [name, { cut }] = [nameOf(rows.key), cutsOf(ref, rows.seq)];
         deepStrictEqual(
-          { cut, sum: rows.value && crc32c(rows.value) },
+          { cut, sum: rows.value && crc32(rows.value) },
           owner?.state.get(name),
           `${name} is needed in group ${groupCutOf(ref)}`,
         );
@@ -100,14 +104,37 @@ export class History {
       }
     }
   }
+
+  /** After upkeep each deletion that was kept for a base still has one. */
+  async checkDeletions(): Promise<void> {
+    for (const ref of this.#store.view.levels.flat()) {
+      if (ref.keptDeletions === undefined) continue;
+      const rows = (await SegmentReader.open(this.#store.device, FSID, ref)).stream(
+        datasetRange(this.dataset),
+      );
+      while (await rows.next()) {
+        const { cut, since } = cutsOf(ref, rows.seq);
+        ok(
+          rows.value !== undefined || this.#bases.some((base) => since < base.cut && base.cut <= cut),
+          "a kept deletion has a base",
+        );
+      }
+    }
+  }
+}
+
+/** A key as a string of the same order. */
+export function nameOf(key: Key): string {
+  return Buffer.from(key).toString("hex");
 }
 
 function risingCuts(bases: readonly Base[]): number[] {
   return [...new Set(bases.map(({ cut }) => cut))].sort((a, b) => a - b);
 }
 
-async function rowsOf(cursor: ItemCursor): Promise<[string, number | undefined][]> {
+async function rowsOf(cursor: PositionedCursor): Promise<[string, number | undefined][]> {
   const rows: [string, number | undefined][] = [];
-  while (await cursor.next()) rows.push([toHex(cursor.key), cursor.value && crc32c(cursor.value)]);
+  while (cursor.nextSync() ?? (await cursor.next()))
+    rows.push([nameOf(cursor.key), cursor.value && crc32(cursor.value)]);
   return rows;
 }

@@ -3,20 +3,21 @@
  */
 import { parseArgs } from "node:util";
 import { integerIn } from "@holdfast/environment";
-import { ModelRun, RUN_STEPS } from "./model-run.ts";
+import { ModelRun, noCounts } from "./model-run.ts";
 
 const { values } = parseArgs({
   options: { steps: { type: "string", default: "2000000" }, seed: { type: "string", default: "1" } },
 });
 for (const [name, text] of Object.entries(values)) integerIn(1, 2 ** 31)(`--${name}`, Number(text));
 const first = Number(values.seed);
-const runCount = Math.ceil(Number(values.steps) / RUN_STEPS);
+const counts = noCounts();
 
-for (let seed = first; seed < first + runCount; seed += 1) {
+for (let seed = first; counts.steps < Number(values.steps); seed += 1) {
   try {
-    await new ModelRun(seed).run();
+    await new ModelRun(seed, counts).run();
   } catch (cause) {
-    throw new Error(`failed: npm run versions -- --seed ${seed} --steps ${RUN_STEPS}`, { cause });
+    throw new Error(`failed: npm run versions -- --seed ${seed} --steps 1`, { cause });
   }
 }
-process.stdout.write(`${runCount * RUN_STEPS} steps from seed ${first}: no difference\n`);
+const done = Object.entries(counts).map(([name, count]) => `${count} ${name}`);
+process.stdout.write(`no difference from seed ${first} on: ${done.join(", ")}\n`);
