@@ -39,7 +39,12 @@ async function serve(given?: ServerWorld) {
   await rig.join(CALLER);
   const { committer, leadership, trees, fatal } = rig.server;
   const { compactor, log } = rig;
-  const writer = { isWriting: false, isBarred: false, answers: [] as ((error: number) => void)[] };
+  const writer = {
+    isWriting: false,
+    isBarred: false,
+    passCount: 0,
+    answers: [] as ((error: number) => void)[],
+  };
   const service = new SnapshotService({
     committer,
     compactor,
@@ -51,6 +56,7 @@ async function serve(given?: ServerWorld) {
     roster: { want: () => {}, requestWaits: () => {}, isBarred: () => writer.isBarred },
     locks: {
       *writeLocks() {
+        writer.passCount += 1;
         if (writer.isWriting)
           yield { rid: WRITER, range: lockRangeOf(userKey(MAIN_DATASET, Uint8Array.of(1))) };
       },
@@ -120,6 +126,15 @@ test.each([
     const first = await serve();
     await first.addChildren(CHILD_COUNT);
     await Promise.race([first.stopAfter(commitCount), first.take()]);
+    // A volume at rest is read so, without a server that concludes the records.
+    const { bases } = first.rig.server.trees.datasets;
+    for (const dataset of [MAIN_DATASET, MAIN_DATASET + BigInt(CHILD_COUNT)]) {
+      const found = await bases.find({ dataset, kind: "snapshot", name: "s" }, undefined);
+      expect([found !== undefined, (await bases.decidedOf(dataset)).length > 0]).toEqual([
+        count > 0,
+        count > 0,
+      ]);
+    }
 
     const next = await serve(first.world);
 
@@ -236,6 +251,18 @@ test("U9: first readers share one flush, and do not revive a snapshot that is de
     SnapshotRefusal.unknown,
   ]);
   expect([writer.answers, await records()]).toEqual([[], []]);
+});
+
+test("the first reads of a subtree's snapshot do not each walk all locks", async () => {
+  const { addChildren, take, ask, writer } = await serve();
+  await addChildren(3);
+  await take();
+  writer.passCount = 0;
+
+  for (const child of [1n, 2n, 3n])
+    await ask(SnapshotCommand.open, BaseAddress.encode({ ...BASE, dataset: MAIN_DATASET + child }));
+
+  expect(writer.passCount).toBe(1);
 });
 
 test("a slow answer to a reader names no manifest from after the snapshot's destruction", async () => {

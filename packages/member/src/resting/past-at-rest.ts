@@ -13,7 +13,7 @@ export function pastAtRest(
   confirmed: <T>(read: () => Promise<T>) => Promise<T>,
 ): PastPorts {
   const list = async ({ id }: PastDataset, kind: BaseRecord["kind"]): Promise<readonly BaseRecord[]> =>
-    (await bases.of(id)).filter((base) => base.kind === kind && base.state !== "cutting");
+    (await bases.decidedOf(id)).filter((base) => base.kind === kind);
   return {
     snapshots: (dataset) =>
       confirmed(async () => {
@@ -25,10 +25,8 @@ export function pastAtRest(
     bookmarks: async (dataset) =>
       (await confirmed(() => list(dataset, "bookmark"))).map((base) => baseInfo(dataset.name, base)),
     async open({ dataset, kind, name, guid }) {
-      const base = await confirmed(() => bases.get({ dataset: dataset.id, kind, name }));
-      if (base === undefined || base.state === "cutting" || (guid !== undefined && guid !== base.guid))
-        return undefined;
-      return { guid: base.guid, cut: base.cut, manifestVersion: manifest.version };
+      const base = await confirmed(() => bases.find({ dataset: dataset.id, kind, name }, guid));
+      return base && { guid: base.guid, cut: base.cut, manifestVersion: manifest.version };
     },
     manifest: () => Promise.resolve(manifest),
     take: refuse,

@@ -112,8 +112,15 @@ async function coveredBy(datasets: DatasetTree, order: SnapshotOrder): Promise<r
   for (const id of order.datasets) {
     if (covered.has(id)) continue;
     const top = await existingDataset(datasets, id);
-    if (!order.isRecursive) covered.set(id, top);
-    else for await (const dataset of datasets.subtree(top)) covered.set(dataset.id, dataset);
+    for (const dataset of order.isRecursive ? await byName(datasets.subtree(top)) : [top])
+      covered.set(dataset.id, dataset);
   }
   return [...covered.values()];
+}
+
+/** In the order of a list of datasets. The tree has children in the order of a checksum. */
+async function byName(datasets: AsyncIterable<NamedDataset>): Promise<readonly NamedDataset[]> {
+  const keyed: { readonly key: string; readonly dataset: NamedDataset }[] = [];
+  for await (const dataset of datasets) keyed.push({ key: dataset.name.replaceAll("/", " "), dataset });
+  return keyed.sort((a, b) => (a.key < b.key ? -1 : 1)).map(({ dataset }) => dataset);
 }

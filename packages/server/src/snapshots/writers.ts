@@ -6,12 +6,18 @@
  */
 import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
 import { DATASET_ZONE, partOfLock } from "@holdfast/item-store";
-import { CutRequest, NoSpaceError, Refusal } from "@holdfast/volume";
+import { CutRequest, NoSpaceError, Refusal, SnapshotCommand } from "@holdfast/volume";
 import { unpackKey } from "@holdfast/wire-format";
 import type { Removal, ServiceContext } from "../service.ts";
 
 /** Pause before a member is asked again whose window was full, or whose store has ended. */
 const ASK_AGAIN_MS = 250;
+
+/** How long one pass over the lock table serves first reads. Later it would name members that have long stopped writing. */
+const HOLDERS_MS = 500;
+
+/** The members with a WRITE lock, by dataset. */
+type Holders = ReadonlyMap<bigint, ReadonlySet<bigint>>;
 
 /** What {@link Writers} need of their server. */
 export interface WritersContext extends Pick<ServiceContext, "clock"> {
@@ -35,6 +41,7 @@ export class Writers {
   readonly #recovered: Deferred<void> = deferred();
   #unreported: Set<bigint> = new Set();
   #evictionCount = 0;
+  #recent: { readonly cut: number; readonly untilMs: number; readonly holders: Holders } | undefined;
   #failure: { readonly error: unknown } | undefined;
 
   constructor(context: WritersContext) {
@@ -68,11 +75,9 @@ export class Writers {
       awaited: new Map(),
       done: deferred(),
     };
-    for (const { rid, range } of this.#context.locks.writeLocks()) {
-      if (question.awaited.has(rid)) continue;
-      const { zone, first } = unpackKey((partOfLock(range)?.whole ?? range).start);
-      if (zone === DATASET_ZONE && datasets.has(first)) question.awaited.set(rid, undefined);
-    }
+    const holders = command === SnapshotCommand.flushCut ? this.#recentHolders(request) : this.#holders();
+    for (const dataset of datasets)
+      for (const rid of holders.get(dataset) ?? []) question.awaited.set(rid, undefined);
     if (question.awaited.size === 0) return;
     this.#questions.add(question);
     try {
@@ -99,6 +104,7 @@ export class Writers {
   /** All items of a member are recorded, and it writes no more. */
   removed(rid: bigint, how: Removal): void {
     if (how !== "left") this.#evictionCount += 1;
+    this.#recent = undefined;
     this.reported(rid);
     for (const question of this.#questions) strike(question, rid);
   }
@@ -111,6 +117,23 @@ export class Writers {
     this.#failure = { error };
     this.#recovered.reject(error);
     for (const { done } of this.#questions) done.reject(error);
+  }
+
+  #holders(): Holders {
+    const holders = new Map<bigint, Set<bigint>>();
+    for (const { rid, range } of this.#context.locks.writeLocks()) {
+      const { zone, first } = unpackKey((partOfLock(range)?.whole ?? range).start);
+      if (zone === DATASET_ZONE) holders.set(first, (holders.get(first) ?? new Set<bigint>()).add(rid));
+    }
+    return holders;
+  }
+
+  /** A pass for each dataset of a subtree would take quadratic time. A later holder has no items below a cut that is taken (U8). */
+  #recentHolders({ cut }: CutRequest): Holders {
+    const nowMs = this.#context.clock.now();
+    if (this.#recent === undefined || this.#recent.cut < cut || this.#recent.untilMs <= nowMs)
+      this.#recent = { cut, untilMs: nowMs + HOLDERS_MS, holders: this.#holders() };
+    return this.#recent.holders;
   }
 
   #send(question: Question, rid: bigint): void {

@@ -13,12 +13,15 @@ type Held = Pick<BaseRecord, "dataset" | "creation">;
 
 /** Reads and writes bases and holds. */
 export class BaseTable {
+  /** The creation numbers whose snapshots count although their records still say "cutting" (U10). */
+  readonly #decided: TreeSection;
   readonly #bases: TreeSection;
   readonly #cutting: TreeSection;
   readonly #holds: TreeSection;
   readonly #changed: Set<bigint> = new Set();
 
   constructor(tree: BTree) {
+    this.#decided = new TreeSection(tree, DatasetSection.decided);
     this.#bases = new TreeSection(tree, DatasetSection.base);
     this.#cutting = new TreeSection(tree, DatasetSection.cutting);
     this.#holds = new TreeSection(tree, DatasetSection.hold);
@@ -50,6 +53,20 @@ export class BaseTable {
       const base = await this.get({ dataset: entry.word(0), kind: "snapshot", name: entry.text(2) });
       if (base !== undefined) yield base;
     }
+  }
+
+  /** Like {@link of}, without the snapshots that are not decided. */
+  async decidedOf(dataset: bigint): Promise<readonly BaseRecord[]> {
+    const bases: BaseRecord[] = [];
+    for (const base of await this.of(dataset)) if (await this.#isDecided(base)) bases.push(base);
+    return bases;
+  }
+
+  /** The decided base of a name, if it has that GUID or none is given. */
+  async find(name: BaseName, guid: string | undefined): Promise<BaseRecord | undefined> {
+    const base = await this.get(name);
+    if (base === undefined || (guid !== undefined && base.guid !== guid)) return undefined;
+    return (await this.#isDecided(base)) ? base : undefined;
   }
 
   /** Enters a base, or replaces the one of its kind and name. */
@@ -90,9 +107,20 @@ export class BaseTable {
     return this.#holds.delete([dataset, creation, tag]);
   }
 
+  /** True if one of the datasets has a base, in any state. */
+  async hasAny(datasets: readonly bigint[]): Promise<boolean> {
+    for (const dataset of datasets) if ((await this.#bases.first([dataset])) !== undefined) return true;
+    return false;
+  }
+
   /** True if a snapshot of the dataset has a hold. */
   async hasHolds(dataset: bigint): Promise<boolean> {
     return (await this.#holds.first([dataset])) !== undefined;
+  }
+
+  /** False for a snapshot that may still turn out void. Users do not see such a one. */
+  async #isDecided({ state, creation }: BaseRecord): Promise<boolean> {
+    return state !== "cutting" || (await this.#decided.get([creation])) !== undefined;
   }
 }
 
