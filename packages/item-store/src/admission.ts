@@ -2,7 +2,7 @@
  * Reserves the blocks for flushing a transaction before the transaction is written.
  *
  * A full volume therefore refuses new values but can still flush accepted ones, so revoked locks are released and reads continue. Deletions
- * need no reservation, because they are the only way to empty a volume.
+ * need no reservation, because they are the only way to empty a volume; kept-deletions.ts has the exception.
  *
  * Each transaction asks again, and the server refuses only after compaction has tried to free space. A refusal thus describes the present
  * state of the volume.
@@ -45,16 +45,27 @@ export class Admission {
    *
    * @throws the error of a full volume.
    */
-  async admit(need: () => BlockNeed): Promise<void> {
-    const { space, clock } = this.#options;
-    let failureCount = 0;
-    while (!this.isAdmitted(need())) {
-      this.#options.check();
-      try {
+  admit(need: () => BlockNeed): Promise<void> {
+    const { space } = this.#options;
+    return this.askUntil(
+      () => this.isAdmitted(need()),
+      () => {
         const { blocks, endBlocks } = need();
         if (endBlocks > 0 && space.ensureLongRuns !== undefined)
-          await space.ensureLongRuns(blocks, endBlocks);
-        else await space.ensure(blocks);
+          return space.ensureLongRuns(blocks, endBlocks);
+        return space.ensure(blocks);
+      },
+    );
+  }
+
+  /** Like {@link admit}, with another way to ask for blocks. */
+  async askUntil(isEnough: () => boolean, ask: () => Promise<void>): Promise<void> {
+    const { clock } = this.#options;
+    let failureCount = 0;
+    while (!isEnough()) {
+      this.#options.check();
+      try {
+        await ask();
       } catch (error) {
         failureCount += 1;
         if (!isShortOfSpace(error) || failureCount === ADMISSION_FAILURES_MAX) throw error;

@@ -230,15 +230,18 @@ export class GroupCommit {
     if (first === undefined) return;
     const { submission } = first;
     try {
-      await this.#options.memtables.makeRoom(first);
+      await this.#options.memtables.makeRoom(first, submission.operations);
     } catch (error) {
       if (!isShortOfSpace(error)) throw error;
+      const { keptDeletions } = this.#options.memtables;
+      const kept = submission.isDeletesOnly ? keptDeletions.suspects(submission.operations).join() : "";
+      const isAlike = ({ isDeletesOnly, operations }: Submission): boolean =>
+        !isDeletesOnly || (kept !== "" && keptDeletions.suspects(operations).join() === kept);
       // Also refuse queued transactions that need as much space. They have waited as long, and would fail one by one.
       const refused = this.#queue
         .map((queued) => queued.submission)
         .filter(
-          (other) =>
-            other === submission || (!other.isDeletesOnly && other.itemsBytes >= submission.itemsBytes),
+          (other) => other === submission || (other.itemsBytes >= submission.itemsBytes && isAlike(other)),
         );
       // Gone if it was cancelled meanwhile.
       for (const other of refused) if (this.withdraw(other)) other.done(error);
@@ -257,7 +260,11 @@ export class GroupCommit {
         longestValueBytes: Math.max(size.longestValueBytes, queued.longestValueBytes),
         isDeletesOnly: size.isDeletesOnly && queued.isDeletesOnly,
       };
-      if ((count > 0 && together.itemsBytes > GROUP_BYTES_MAX) || !memtables.hasRoom(together)) break;
+      if (
+        (count > 0 && together.itemsBytes > GROUP_BYTES_MAX) ||
+        !memtables.hasRoom(together, queued.submission.operations)
+      )
+        break;
       size = together;
       count += 1;
     }

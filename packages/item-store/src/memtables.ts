@@ -20,6 +20,7 @@ import { ItemTable } from "./item-table.ts";
 import { Admission, type BlockNeed } from "./admission.ts";
 import type { Journal } from "./journal.ts";
 import type { JournalSize } from "./journal-size.ts";
+import { type Writes, KeptDeletions } from "./kept-deletions.ts";
 import type { StoreExtent, StorePorts, StoreSpace } from "./ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
 import { FLUSH_FAILURES_MAX, isShortOfSpace, Shortage } from "./shortage.ts";
@@ -113,6 +114,7 @@ class CountedSpace implements StoreSpace {
 
 /** The memtables of one store and their way into segments. */
 export class Memtables {
+  readonly keptDeletions: KeptDeletions;
   readonly #options: MemtableOptions;
   readonly #shortage: Shortage;
   readonly #admission: Admission;
@@ -129,6 +131,7 @@ export class Memtables {
 
   constructor(options: MemtableOptions) {
     this.#options = options;
+    this.keptDeletions = new KeptDeletions(options.ports);
     this.#shortage = new Shortage(options.ports.clock, () => options.check());
     const { space, clock } = options.ports;
     this.#admission = new Admission({ space, clock, check: () => options.check() });
@@ -232,11 +235,27 @@ export class Memtables {
     this.#cancelRest?.();
   }
 
-  /** True if an entry may be written now. */
-  hasRoom(entry: EntrySize): boolean {
+  /** True if an entry may be written now. @param added - The writes of its last transaction; those before had room. */
+  hasRoom(entry: EntrySize, added: Writes): boolean {
     const { itemsBytes, isDeletesOnly } = entry;
     if (!this.#hasJournalRoom(itemsBytes, isDeletesOnly)) return false;
-    return isDeletesOnly || this.#admission.isAdmitted(this.#need(entry));
+    return isDeletesOnly ? this.#mayDelete(itemsBytes, added) : this.#admission.isAdmitted(this.#need(entry));
+  }
+
+  #mayDelete(itemsBytes: number, deletions: Writes): boolean {
+    return (
+      this.keptDeletions.suspects(deletions).length === 0 ||
+      this.#options.ports.space.freeBlocks >= this.#neededBlocks(itemsBytes)
+    );
+  }
+
+  #admit(entry: EntrySize, writes: Writes): Promise<void> {
+    const { itemsBytes, isDeletesOnly } = entry;
+    if (!isDeletesOnly) return this.#admission.admit(() => this.#need(entry));
+    return this.#admission.askUntil(
+      () => this.#mayDelete(itemsBytes, writes),
+      () => this.keptDeletions.reserve(this.#neededBlocks(itemsBytes), writes),
+    );
   }
 
   #hasJournalRoom(itemsBytes: number, isDeletesOnly: boolean): boolean {
@@ -252,11 +271,11 @@ export class Memtables {
    *
    * @throws the error of a full volume, after repeated refusals.
    */
-  async makeRoom(entry: EntrySize): Promise<void> {
+  async makeRoom(entry: EntrySize, writes: Writes): Promise<void> {
     const { itemsBytes, isDeletesOnly } = entry;
-    while (!this.hasRoom(entry)) {
+    while (!this.hasRoom(entry, writes)) {
       if (this.#hasJournalRoom(itemsBytes, isDeletesOnly))
-        await this.#awaitBlocks(() => this.#admission.admit(() => this.#need(entry)));
+        await this.#awaitBlocks(() => this.#admit(entry, writes));
       else if (this.#frozen !== undefined) await this.#shortage.awaitFlushBriefly(this.#frozen.recorded);
       else if (this.#active.rowCount === 0)
         await this.#awaitBlocks(() => this.#options.size.growFor(itemsBytes));

@@ -87,6 +87,11 @@ export interface StorePool extends StoreSpace {
   blocksInLongRuns?(endBlocks: number): number;
   /** Like {@link ensure}, for {@link blocksInLongRuns}. Without these two methods all runs count as long. */
   ensureLongRuns?(blocks: number, endBlocks: number): Promise<void>;
+  /**
+   * Like {@link ensure}, for deletions in these datasets. It may answer "needless" instead if none of them has a snapshot or a bookmark.
+   * Without this method no deletion reserves blocks.
+   */
+  ensureForDeletions?(blocks: number, datasets: readonly bigint[]): Promise<"ensured" | "needless">;
   /** Returns all blocks beyond `keptBlocks`. Called when the store writes little. */
   release?(keptBlocks: number): Promise<void>;
 }

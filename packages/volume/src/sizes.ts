@@ -39,12 +39,14 @@ export interface VolumeSizes {
  *   1. Metadata may take the last block, since nothing is freed without a commit.
  *   2. Rewrites of segments: the step of compaction that is always possible.
  *   3. Accepted writes (flushes and replays), and journals of joining members, which may have come to delete data.
- *   4. Merges.
- *   5. New data.
+ *   4. Deletions under a snapshot or a bookmark, which may free nothing.
+ *   5. Merges.
+ *   6. New data.
  */
 export interface KeptBlocks {
   readonly rewrite: number;
   readonly accepted: number;
+  readonly keptDeletions: number;
   readonly merge: number;
   readonly data: number;
 }
@@ -120,7 +122,7 @@ export function sizesFor(dataCount: bigint): VolumeSizes {
     keptRunBlocks: keptRunBlocks(journalHalfBlocks),
     segmentBlocks,
     valueBytesMax: Math.min(ITEM_VALUE_BYTES_MAX, Math.floor(segmentBlocks * VALUE_SHARE) * BLOCK_BYTES),
-    kept: { rewrite, accepted, merge, data },
+    kept: { rewrite, accepted, keptDeletions: merge - (DELETION_CHUNKS / 2) * CHUNK_BLOCKS, merge, data },
     pool: { lowBlocks: 0, highBlocks: 4 * refillBlocks, refillBlocks },
   };
 }

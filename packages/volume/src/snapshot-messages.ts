@@ -23,7 +23,7 @@ import {
 import { BASE_NAME_LENGTH_MAX } from "./datasets/dataset-records.ts";
 import type { Operation } from "./protocol.ts";
 
-/** Numbers of the requests. The server sends the last two; it answers the others with a {@link SnapshotReply}. */
+/** Numbers of the requests. The server sends `enterCut` and `flushCut`; it answers those before them with a {@link SnapshotReply}. */
 export const SnapshotCommand = {
   take: 80,
   list: 81,
@@ -34,6 +34,7 @@ export const SnapshotCommand = {
   release: 86,
   enterCut: 87,
   flushCut: 88,
+  takeForDeletions: 89,
 } as const;
 
 /** The reasons of a {@link SnapshotProblem}. */
@@ -203,6 +204,25 @@ export interface CutRequest {
 /** Codec of those requests. */
 export const CutRequest: MessageCodec<CutRequest> = message("CutRequest", { cut: uint });
 
+/** Asks for blocks for deletions (U11). The answer is an extent, or empty if deletions in these datasets need reserve none. */
+export interface TakeForDeletionsRequest extends Operation {
+  readonly datasets: readonly bigint[];
+  /** Blocks wanted, and how many of them are missing now. */
+  readonly blocks: number;
+  readonly leastBlocks: number;
+}
+
+/** Codec of that request. */
+export const TakeForDeletionsRequest: MessageCodec<TakeForDeletionsRequest> = message(
+  "TakeForDeletionsRequest",
+  {
+    ...OPERATION,
+    datasets: array(uint64, SNAPSHOT_DATASETS_MAX),
+    blocks: uint,
+    leastBlocks: uint,
+  },
+);
+
 /** The formats of these messages. */
 export const SNAPSHOT_MESSAGE_FORMATS: readonly Format[] = [
   TakeSnapshotRequest,
@@ -211,4 +231,5 @@ export const SNAPSHOT_MESSAGE_FORMATS: readonly Format[] = [
   LabelBaseRequest,
   SnapshotReply,
   CutRequest,
+  TakeForDeletionsRequest,
 ];

@@ -8,7 +8,9 @@ import {
   Command,
   ExtentMessage,
   type Operation,
+  SnapshotCommand,
   TakeExtentRequest,
+  TakeForDeletionsRequest,
   NoSpaceError,
   type NoSpaceErrorCode,
 } from "@holdfast/volume";
@@ -103,6 +105,30 @@ export class MemberSpace {
    */
   async ensure(blocks: number): Promise<void> {
     if (this.freeBlocks < blocks) await this.#filling.run(() => this.#fillUp(blocks));
+  }
+
+  /** Like {@link ensure}, for deletions. On a full volume they need blocks in advance only in a dataset with a snapshot or a bookmark. */
+  ensureForDeletions(blocks: number, datasets: readonly bigint[]): Promise<"ensured" | "needless"> {
+    return this.#filling.run(async () => {
+      while (this.freeBlocks < blocks) {
+        const wanted = { datasets, blocks: this.#askedFor(blocks), leastBlocks: blocks - this.freeBlocks };
+        const reply = await this.#link
+          .operation(SnapshotCommand.takeForDeletions, (operation) =>
+            TakeForDeletionsRequest.encode({ ...operation, ...wanted }),
+          )
+          .catch((error: unknown) => {
+            if (!(error instanceof NoSpaceError)) throw error;
+            throw new NoSpaceError(
+              wanted.leastBlocks,
+              "deletions that a snapshot or bookmark keeps",
+              error.code,
+            );
+          });
+        if (reply.length === 0) return "needless";
+        this.#pool.put(ExtentMessage.decode(reply));
+      }
+      return "ensured";
+    });
   }
 
   /** Free blocks in runs of at least twice `endBlocks`, without `endBlocks` at the end of each. */
@@ -201,10 +227,15 @@ export class MemberSpace {
   async #fillUp(blocks: number): Promise<void> {
     while (this.freeBlocks < blocks) {
       const missing = blocks - this.freeBlocks;
-      const more = Math.min(this.#pool.refillBlocks, Math.max(blocks, LEAST_ASKED_BLOCKS));
-      const extent = await this.#request(Math.max(missing, more));
+      const extent = await this.#request(this.#askedFor(blocks));
       if (extent === undefined) throw new NoSpaceError(missing, "this member", this.#shortage);
     }
+  }
+
+  /** The length to request when the pool has fewer than `blocks`. */
+  #askedFor(blocks: number): number {
+    const more = Math.min(this.#pool.refillBlocks, Math.max(blocks, LEAST_ASKED_BLOCKS));
+    return Math.max(blocks - this.freeBlocks, more);
   }
 
   /** Requests an extent and adds it to the pool. Returns undefined if the server has no space. */

@@ -57,7 +57,13 @@ export interface VolumeTreesOptions {
   /** Sizes of grants and spares, and the reserves that data may not use. */
   readonly sizes: Pick<
     VolumeSizes,
-    "grantBlocks" | "journalHalfBlocks" | "sparesCount" | "kept" | "keptRunBlocks" | "segmentBlocks"
+    | "grantBlocks"
+    | "journalHalfBlocks"
+    | "sparesCount"
+    | "kept"
+    | "keptRunBlocks"
+    | "restingHalfBlocks"
+    | "segmentBlocks"
   >;
 }
 
@@ -321,6 +327,17 @@ export class VolumeTrees {
     if (hasFewSplinters && freeBlocks - keptBlocks > 2 * plenty)
       return Math.floor(freeBlocks - keptBlocks - plenty);
     return Math.max(0, (await this.free.wholeBlocks()) - keptBlocks);
+  }
+
+  /**
+   * U11: records of snapshots may use the reserves, so that a full volume can be backed up. They leave the journal of a member that comes
+   * to destroy them.
+   *
+   * @throws {@link NoSpaceError} as {@link takeFor}.
+   */
+  async checkRoomForRecords(what: string): Promise<void> {
+    if ((await this.roomFor("accepted")) < 2 * this.#options.sizes.restingHalfBlocks)
+      throw this.noSpace(1, what);
   }
 
   /** The error for a lack of blocks. Its code says whether fencing would help. */

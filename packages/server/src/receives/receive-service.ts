@@ -73,14 +73,17 @@ export class ReceiveService implements Service {
     const request = BeginStreamRequest.decode(body);
     checkCarriedOver(this.#context.committer.committed);
     const { committer, compactor, operations, datasets, clock } = this.#context;
-    const begin = (empty?: bigint): Promise<Uint8Array> =>
-      operations.once(rid, request, async (trees) =>
-        ReceiveSession.encode(
-          await beginStream(trees.datasets, request, { empty, nowMs: Math.floor(clock.wallMs()) }),
-        ),
-      );
     await compactor.loadManifest();
     const found = await committer.read((trees) => trees.datasets.find(request.name));
+    const begin = (empty?: bigint): Promise<Uint8Array> =>
+      operations.once(rid, request, async (trees) => {
+        // A stream that replaces another one brings no further record, and may free much.
+        if (found === undefined || (await new ReceiveTable(trees.datasets).get(found.id)) === undefined)
+          await trees.checkRoomForRecords("a stream");
+        return ReceiveSession.encode(
+          await beginStream(trees.datasets, request, { empty, nowMs: Math.floor(clock.wallMs()) }),
+        );
+      });
     if (request.fromGuid !== undefined || found === undefined || !isReplaceable(found))
       return await this.#begun(await begin());
     const { id } = found;
@@ -96,9 +99,10 @@ export class ReceiveService implements Service {
     checkCarriedOver(this.#context.committer.committed);
     const { compactor, operations, datasets } = this.#context;
     const begin = (): Promise<Uint8Array> =>
-      operations.once(rid, request, async (trees) =>
-        ReceiveSession.encode(await beginRestore(trees.datasets, request, rid)),
-      );
+      operations.once(rid, request, async (trees) => {
+        if (request.cloneName !== undefined) await trees.checkRoomForRecords("a clone");
+        return ReceiveSession.encode(await beginRestore(trees.datasets, request, rid));
+      });
     await compactor.loadManifest();
     return await this.#begun(
       await (request.cloneName === undefined ? datasets.bar(request.source, begin) : begin()),

@@ -1,5 +1,5 @@
 /*
- * The rules for single snapshots, bookmarks and holds. A snapshot that is still cutting takes its name, and is otherwise unknown.
+ * The rules for single snapshots, bookmarks and holds. A snapshot that is not decided yet takes its name, and is otherwise unknown.
  *
  * Each function throws a {@link ProblemError} where a rule forbids its work.
  */
@@ -30,12 +30,11 @@ export async function existingDataset(datasets: DatasetTree, id: bigint): Promis
 }
 
 /** The base at an address; undefined if there is none. */
-export async function baseAt(
+export function baseAt(
   { bases }: DatasetTree,
   { dataset, isBookmark, name, guid }: BaseAddress,
 ): Promise<BaseRecord | undefined> {
-  const base = await bases.get({ dataset, kind: isBookmark ? "bookmark" : "snapshot", name });
-  return base?.state !== "cutting" && (guid === undefined || base?.guid === guid) ? base : undefined;
+  return bases.find({ dataset, kind: isBookmark ? "bookmark" : "snapshot", name }, guid);
 }
 
 /** The base at an address. */
@@ -56,8 +55,7 @@ export async function entryOf({ bases }: DatasetTree, base: BaseRecord): Promise
 export async function listBases(datasets: DatasetTree, id: bigint): Promise<DatasetBases> {
   const { name } = await existingDataset(datasets, id);
   const bases: BaseEntry[] = [];
-  for (const base of await datasets.bases.of(id))
-    if (base.state !== "cutting") bases.push(await entryOf(datasets, base));
+  for (const base of await datasets.bases.decidedOf(id)) bases.push(await entryOf(datasets, base));
   return { name, bases };
 }
 
@@ -72,7 +70,7 @@ export async function addBase(trees: VolumeTrees, { dataset, base }: FoundBase):
       dataset,
       `a dataset has at most ${countMax} ${base.kind}s; destroy one first`,
     );
-  await checkRoom(trees);
+  await trees.checkRoomForRecords(`a ${base.kind}`);
   await bases.put(base);
 }
 
@@ -92,7 +90,7 @@ export async function addHold(trees: VolumeTrees, request: LabelBaseRequest): Pr
   if (tags.includes(request.label)) return;
   if (tags.length >= HOLDS_MAX)
     throw new ProblemError("limit", dataset, `a snapshot has at most ${HOLDS_MAX} holds; release one first`);
-  await checkRoom(trees);
+  await trees.checkRoomForRecords("a hold");
   await datasets.bases.hold(base, request.label);
 }
 
@@ -111,9 +109,4 @@ export async function checkUnheld(datasets: DatasetTree, { dataset, base }: Foun
 function heldSnapshot(datasets: DatasetTree, { base }: LabelBaseRequest): Promise<FoundBase> {
   if (base.isBookmark) throw new RangeError("a bookmark has no holds");
   return existingBase(datasets, base);
-}
-
-/** A volume that refuses data can still be backed up. But records must not take the blocks that compaction needs to empty it. */
-async function checkRoom(trees: VolumeTrees): Promise<void> {
-  if ((await trees.roomFor("accepted")) === 0) throw trees.noSpace(1, "snapshots, bookmarks and holds");
 }

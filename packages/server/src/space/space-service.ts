@@ -15,8 +15,10 @@ import {
   MoveJournalRequest,
   NoSpaceError,
   Refusal,
+  SnapshotCommand,
   type StoredExtent,
   TakeExtentRequest,
+  TakeForDeletionsRequest,
 } from "@holdfast/volume";
 import type { Operations } from "../commits/operations.ts";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
@@ -42,6 +44,7 @@ export interface SpaceServiceOptions {
 export class SpaceService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [Command.takeExtent, (rid, body) => this.take(rid, body)],
+    [SnapshotCommand.takeForDeletions, (rid, body) => this.#takeForDeletions(rid, body)],
     [Command.giveExtents, (rid, body) => this.give(rid, body)],
     [Command.moveJournal, (rid, body) => this.moveJournal(rid, body)],
   ]);
@@ -106,6 +109,20 @@ export class SpaceService implements Service {
     const extent = await trees.takeRun(blocks, "half a journal");
     await trees.members.grant(rid, extent);
     return ExtentMessage.encode(extent);
+  }
+
+  #takeForDeletions(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
+    const request = TakeForDeletionsRequest.decode(body);
+    return withSpace(this.#options.compactor, false, () =>
+      this.#operations.once(rid, request, async (trees) => {
+        const hasRoom = (await trees.roomFor("data")) > 0;
+        if (!hasRoom && !(await trees.datasets.bases.hasAny(request.datasets))) return EMPTY_BODY;
+        const blocks = Math.min(hasRoom ? request.blocks : request.leastBlocks, MEMBER_GRANT_BLOCKS_MAX);
+        const extent = await trees.takeFor(hasRoom ? "data" : "keptDeletions", blocks, "deletions");
+        await trees.members.grant(rid, extent);
+        return ExtentMessage.encode(extent);
+      }),
+    );
   }
 
   /** An optional request triggers no reclaiming. It is served only from the space above the threshold at which rewrites start. */
