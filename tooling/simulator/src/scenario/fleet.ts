@@ -66,6 +66,7 @@ export class Fleet {
   readonly #options: FleetOptions;
   readonly #random: RandomStream;
   #calls = new Map<SimulatedProcess, Set<() => void>>();
+  readonly #leaving: Set<SimulatedProcess> = new Set();
   #isDown = false;
 
   constructor(options: FleetOptions) {
@@ -158,9 +159,15 @@ export class Fleet {
   /** Closes the member of a host as its program would, then ends the process. */
   async leave(host: Host): Promise<CallEnd<void>> {
     const { process } = host;
+    if (process !== undefined) this.#leaving.add(process);
     const end = await this.call(host, (member) => member.close());
     process?.kill();
     return end;
+  }
+
+  /** True once a process was told to leave. */
+  isLeaving(process: SimulatedProcess | undefined): boolean {
+    return process !== undefined && this.#leaving.has(process);
   }
 
   /** Calls a host's member from outside. */

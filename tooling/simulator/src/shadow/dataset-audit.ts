@@ -62,7 +62,10 @@ export function datasetLeftovers({ segments, datasets }: DatasetsImage): readonl
   }
   const strays = segments.flatMap((ref) => {
     const [first, last] = [datasetOf(ref.first), datasetOf(ref.last)];
-    if (first === last && !ids.has(first)) return [`segment ${ref.id} outlives dataset ${first}`];
+    // The sweep's own deletions hide items in segments that datasets share, so they must stay until a merge.
+    const isOfSweep = ref.level !== ASIDE_LEVEL && ref.tombstoneCount === ref.itemCount;
+    if (first === last && !ids.has(first) && !isOfSweep)
+      return [`segment ${ref.id} outlives dataset ${first}`];
     const isDoomed = ref.level === ASIDE_LEVEL && !groups.has(`${first}@${groupCutOf(ref)}`);
     return isDoomed ? [`segment ${ref.id} outlives the snapshot with cut ${groupCutOf(ref)}`] : [];
   });

@@ -83,11 +83,14 @@ export class DatasetAccess {
     const title = `${what} (${call.needs.map(({ name }) => name).join(", ")})`;
     const gone = call.needs.find(({ presence }) => presence === "gone");
     world.note(call.host.name, `${title} begins`);
+    const { process } = call.host;
     const end = await fleet.call(call.host, ({ datasets }) => {
       invariant(datasets !== undefined, "only a cluster with datasets gets their load");
       return this.#attempt(title, call, () => action(datasets));
     });
-    if (end.type === "error" && end.error instanceof HoldfastError && !isOwnFault(end.error))
+    const isOwn = (error: HoldfastError): boolean =>
+      isOwnFault(error) || (hasCode(error, "STORE_CLOSED") && fleet.isLeaving(process));
+    if (end.type === "error" && end.error instanceof HoldfastError && !isOwn(end.error))
       onViolation({ type: "unexpected-error", message: `${title}: ${describeError(end.error)}` });
     const outcome = end.type === "value" ? end.value : "unknown";
     world.note(call.host.name, `${title} is ${outcome}`);
