@@ -5,6 +5,8 @@ export interface Edit {
   /** Code without comments that occurs exactly once in the file. */
   readonly text: string;
   readonly replacement: string;
+  /** Another file, whose code has the names that only the replacement uses. */
+  readonly namesFrom?: string;
 }
 
 /** A change of the source that takes one safety rule out. */

@@ -102,6 +102,73 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "merge-sets-aside",
+    omission: "V2: a merge drops a version that a snapshot needs",
+    edits: [
+      {
+        file: "packages/compaction/src/versions/version-merge.ts",
+        text: "this.#setAside(older, since);",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "row-remembers-since",
+    omission: "V1: a row forgets the age of the versions that it replaced",
+    edits: [
+      {
+        file: "packages/compaction/src/versions/version-merge.ts",
+        text: "setCutsAt(newest, { cut: cutAt(newest), since });",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "merge-knows-cutting",
+    omission: "V5: merges ignore snapshots that are still cutting",
+    edits: [
+      {
+        file: "packages/volume/src/datasets/base-table.ts",
+        text: "yield BaseRecord.decode(entry.value);",
+        replacement:
+          'if (BaseRecord.decode(entry.value).state !== "cutting") yield BaseRecord.decode(entry.value);',
+      },
+    ],
+  },
+  {
+    rule: "group-is-handed-down",
+    omission: "V6: the versions of a destroyed snapshot go although an older one sees them",
+    edits: [
+      {
+        file: "packages/compaction/src/versions/version-merge.ts",
+        text: "this.#setAside(merged.position, cut);",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "handed-down-is-kept",
+    omission: "V6: the space of a segment is freed although an older snapshot has inherited it",
+    edits: [
+      {
+        file: "packages/server/src/manifest/hand-down.ts",
+        text: "!added.some(({ id }) => id === ref.id)",
+        replacement: "true",
+      },
+    ],
+  },
+  {
+    rule: "bookmark-keeps-deletions",
+    omission: "V9: a merge drops a deletion that the changes since a bookmark need",
+    edits: [
+      {
+        file: "packages/server/src/manifest/known-bases.ts",
+        text: "all: cutsOf(records)",
+        replacement: "all: snapshots",
+      },
+    ],
+  },
+  {
     rule: "holds-keep-snapshots",
     omission: "V13: a held snapshot is destroyed",
     edits: [
@@ -185,9 +252,33 @@ export const SNAPSHOT_MUTATIONS: readonly Mutation[] = [
     omission: "I7: a replica accepts writes",
     edits: [
       {
-        file: "packages/volume/src/datasets/write-bans.ts",
-        text: 'if (record.isReceiving) return "receiving";',
+        file: "packages/item-store/src/datasets/dataset-errors.ts",
+        text: 'if (dataset.isReceiving) return "receiving";',
         replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "destroy-spares-others",
+    omission: "destroying a dataset frees segments of younger ones, such as its clones",
+    edits: [
+      {
+        file: "packages/server/src/datasets/dataset-service.ts",
+        text: "const { start, end } = datasetRange(dataset);",
+        replacement: "const { start } = datasetRange(dataset); const { end } = datasetRange(dataset + 8n);",
+      },
+    ],
+  },
+  {
+    rule: "clone-keeps-space",
+    omission: "X11: space is freed that a clone reaches",
+    edits: [
+      {
+        file: "packages/server/src/receives/ending.ts",
+        text: "const { dataset: id, restore } = record;",
+        replacement:
+          "const { dataset: id, restore } = record; if (restore?.place !== undefined) for (const ref of (await manifest.view()).staged.get(record.run)?.slice(0, 1) ?? []) await trees.free.add(ref.extent);",
+        namesFrom: "packages/server/src/receives/receive-sweeper.ts",
       },
     ],
   },

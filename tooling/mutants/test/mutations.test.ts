@@ -27,7 +27,8 @@ test.each(EDITS)("the mutation $rule matches its file exactly once, outside comm
 test("a replacement uses only names that occur in the files of its mutation", () => {
   const stale = EDITS.flatMap(({ rule, edit }) => {
     const names = EDITS.filter((other) => other.rule === rule).flatMap(({ source }) => namesIn(source));
-    const known = new Set([...LITERALS, ...names]);
+    const lent = edit.namesFrom === undefined ? "" : readFileSync(new URL(edit.namesFrom, ROOT), "utf8");
+    const known = new Set([...LITERALS, ...names, ...namesIn(lent)]);
     return namesIn(edit.replacement)
       .filter((name) => !known.has(name))
       .map((name) => `${rule}: ${name}`);

@@ -4,6 +4,7 @@ import {
   type HistoryOperation,
   MemberCluster,
   parseSimulateArguments,
+  planRun,
   RandomStream,
   runScenario,
   STAMP_KEY,
@@ -58,15 +59,24 @@ test("a broken rule runs without snapshots unless they are asked for", () => {
   expect(() => parseSimulateArguments(["--snapshots", "all"])).toThrow("none, cuts, copies, both");
 });
 
-test("snapshots and copies stay right while members crash", { timeout: 60_000 }, async () => {
+test("each run that is mainly about snapshots has both loads, and kills a member and the server", () => {
+  for (let seed = 1n; seed <= 20n; seed++) {
+    const { config, faults } = planRun(seed, { membersMin: 2, membersMax: 5, snapshots: "mainly" });
+
+    expect(Math.min(config.snapshots.cutClientCount, config.snapshots.copyClientCount)).toBeGreaterThan(0);
+    expect(faults.filter(({ atMs }) => atMs < config.chaosMs).map(({ kind }) => kind)).toEqual(
+      expect.arrayContaining(["crash", "crash-server"]),
+    );
+  }
+});
+
+test("snapshots and copies stay right while a member and the server crash", { timeout: 60_000 }, async () => {
   const { violations, counters } = await runScenario({
     seed: 2n,
     membersMin: 3,
     membersMax: 3,
-    objects: "none",
-    snapshots: "both",
-    faults: ["crash"],
-    chaosMs: 1200,
+    snapshots: "mainly",
+    chaosMs: 800,
     cluster: new MemberCluster(),
   });
 

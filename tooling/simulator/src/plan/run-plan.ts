@@ -9,6 +9,7 @@ import { drawFaults, type Fault } from "./draw-faults.ts";
 import type { FaultKind } from "./fault-kinds.ts";
 import { drawObjects, type ObjectLoadKind } from "./objects-config.ts";
 import { type ConfigWishes, drawConfig, USUAL_MIB, type RunConfig } from "./run-config.ts";
+import { aroundSnapshots } from "./snapshots-plan.ts";
 import { drawSnapshots, type SnapshotLoadKind } from "./snapshots-config.ts";
 
 /** Everything that decides a run. */
@@ -26,7 +27,7 @@ export interface PlanWishes extends ConfigWishes {
   readonly faults?: readonly FaultKind[] | undefined;
   /** The load on objects. If one is named, the other loads are kept small; without it the seed draws. */
   readonly objects?: ObjectLoadKind | undefined;
-  /** The load of snapshots. With "copies" the other loads are kept small; without a wish the seed draws. */
+  /** The load of snapshots. With "copies" or "mainly" the other loads are kept small; without a wish the seed draws. */
   readonly snapshots?: SnapshotLoadKind | undefined;
 }
 
@@ -47,6 +48,7 @@ const BEHIND_LONG_PAUSE_MS = 1500;
 export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const random = new RandomStream(seed, "plan");
   const drawn = drawConfig(random.fork("config"), wishes);
+  if (wishes.snapshots === "mainly") return { seed, ...aroundSnapshots(drawn, random, wishes) };
   const objects = drawObjects(random.fork("objects"), wishes.objects);
   const isForObjects = (wishes.objects ?? "none") !== "none";
   const config = {

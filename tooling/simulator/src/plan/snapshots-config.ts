@@ -11,8 +11,8 @@ export interface SnapshotsConfig {
   readonly copyClientCount: number;
 }
 
-/** The loads that can be asked for. */
-export const SNAPSHOT_LOADS = ["none", "cuts", "copies", "both"] as const;
+/** The loads that can be asked for. "mainly" is both, with few clients and little else. */
+export const SNAPSHOT_LOADS = ["none", "cuts", "copies", "both", "mainly"] as const;
 
 /** One of {@link SNAPSHOT_LOADS}. */
 export type SnapshotLoadKind = (typeof SNAPSHOT_LOADS)[number];
@@ -27,6 +27,7 @@ export function drawSnapshots(random: RandomStream, wished: SnapshotLoadKind | u
   const drawn = random.chance(SEED_SHARE) ? random.pick(["cuts", "copies", "both"]) : "none";
   const kind = wished ?? drawn;
   if (kind === "none") return NO_SNAPSHOTS;
+  if (kind === "mainly") return { cutClientCount: 1, copyClientCount: 2 };
   return {
     cutClientCount: kind === "copies" ? 0 : random.fork("cuts").between(1, 3),
     copyClientCount: kind === "cuts" ? 0 : random.fork("copies").between(2, 4),

@@ -67,7 +67,7 @@ export const USAGE: string = `simulate [options]
   --break RULE      break a safety rule on purpose; several separated by commas; "list" names them
   --faults KINDS    use these kinds of fault instead of what the seed draws, e.g. crash-server,pause
   --objects LOAD    none, or mainly objects: store, cache, both (drawn by the seed; none with --break)
-  --snapshots LOAD  none, cuts, copies, both (drawn by the seed; none with --break)
+  --snapshots LOAD  none, cuts, copies, both, or mainly: both and little else (drawn by the seed; none with --break)
   --chaos MS        length of the chaos in virtual milliseconds (drawn by the seed)
   --plan FILE       run the plan in FILE instead of what seeds draw
   --kept-plans DIR  run the plans in DIR before many seeds (the simulator's own)

@@ -85,10 +85,10 @@ export class Workload {
 
   /** Reads every key through one member, as a client of its own. */
   async readAll(host: Host, client: number): Promise<void> {
-    const { keys } = this.#options;
+    const { keys, load } = this.#options;
     for (const key of keys.single) await this.#calls.get(host, client, key);
     for (const group of keys.groups) await this.#calls.readGroup(host, client, group);
-    await this.#calls.scan(host, client);
+    if (load.scanShare > 0) await this.#calls.scan(host, client);
     await this.#contention.readAll(host, client);
   }
 

@@ -55,7 +55,9 @@ export class BaseCalls {
     const snapshot = random.pick(snapshots);
     const dice = random.unit();
     if (snapshot === undefined || dice < 0.08) return await this.list(host, subject);
-    if (dice < 0.3) return await this.reads.read(host, snapshot);
+    if (dice < 0.2) return await this.reads.read(host, snapshot);
+    const [oldest, next] = snapshots;
+    if (dice < 0.38 && oldest !== undefined && next !== undefined) return await this.retire(host, oldest);
     if (dice < 0.45) return await this.bookmark(host, snapshot);
     if (dice < 0.55) return await this.#holdOrRelease(host, snapshot);
     const older = random.pick(basesOf(subject).filter((base) => creationOf(base) < creationOf(snapshot)));
@@ -72,6 +74,13 @@ export class BaseCalls {
     await this.#access.on(subject, { what: "bookmark-made", host, needs: [snapshot] }, async (dataset) =>
       confirm(base, await dataset.bookmark(snapshot.name, base.name)),
     );
+  }
+
+  /** Replaces a snapshot by a bookmark, as a sender does. Then only the bookmark keeps deletions. */
+  async retire(host: Host, snapshot: Base): Promise<void> {
+    await this.reads.contentOf(host, snapshot);
+    await this.bookmark(host, snapshot);
+    await this.destroy(host, snapshot);
   }
 
   async destroy(host: Host, base: Base): Promise<void> {

@@ -8,14 +8,20 @@ import { type Base, basesOf } from "./subjects.ts";
 /** The name of an operation. */
 export type SweptCopy =
   | "snapshot"
+  | "cut"
+  | "first-write"
   | "rollback"
   | "clone"
   | "receive"
   | "destroy-snapshot"
+  | "destroy-bookmark"
   | "destroy-dataset";
 
 /** Enough hand-overs of locks for a merge, which sets versions aside. */
 const WRITES_PER_SNAPSHOT = 4;
+
+/** Many commits long, and shorter than every time-out. */
+const LATE_NEWS_MS = 150;
 
 /** Each operation, with its preparation. */
 export const SWEPT_COPIES: Readonly<Record<SweptCopy, (cast: SweptCast) => Promise<void>>> = {
@@ -27,6 +33,25 @@ export const SWEPT_COPIES: Readonly<Record<SweptCopy, (cast: SweptCast) => Promi
     await copies.write(writer, subject);
     for (const base of basesOf(subject)) await bases.reads.read(reader, base);
   },
+  cut: async ({ snapshots: { cuts }, writer, reader, world, delayWriter, begin }) => {
+    for (const host of [reader, writer]) await cuts.pace(host);
+    delayWriter(LATE_NEWS_MS);
+    begin();
+    const taken = cuts.take(reader);
+    await world.sleep(LATE_NEWS_MS / 2);
+    // The reader has entered the cut. The writer meets it in the check of its write.
+    for (const host of [reader, writer]) await cuts.pace(host);
+    await taken;
+    await cuts.pace(writer);
+  },
+  // The writer had no lock, so the cut has not asked it.
+  "first-write": async ({ snapshots: { copies }, writer, reader, begin }) => {
+    const subject = await copies.create(reader);
+    await copies.write(reader, subject);
+    await copies.states.snapshot(reader, subject);
+    begin();
+    await copies.write(writer, subject);
+  },
   rollback: (cast) => withPast(cast, (base) => cast.snapshots.copies.rollBack(cast.writer, base)),
   clone: (cast) => withPast(cast, (base) => cast.snapshots.copies.clone(cast.writer, base)),
   receive: (cast) =>
@@ -35,6 +60,22 @@ export const SWEPT_COPIES: Readonly<Record<SweptCopy, (cast: SweptCast) => Promi
       for (const host of [cast.writer, cast.reader]) await cast.snapshots.copies.replicate(host, subject);
     }),
   "destroy-snapshot": (cast) => withPast(cast, (base) => cast.snapshots.bases.destroy(cast.writer, base)),
+  "destroy-bookmark": async ({ snapshots: { copies, bases }, writer, reader, begin }) => {
+    const subject = await copies.create(writer);
+    await copies.write(writer, subject);
+    await copies.states.snapshot(writer, subject);
+    for (const base of basesOf(subject)) await bases.retire(writer, base);
+    for (let count = 0; count < 2 * WRITES_PER_SNAPSHOT; count++) {
+      await copies.write(writer, subject);
+      await copies.states.read(reader, subject);
+    }
+    await copies.states.snapshot(writer, subject);
+    const [from, to] = basesOf(subject);
+    invariant(from !== undefined && to !== undefined, "nothing fails before the sweep begins");
+    await bases.reads.changes(reader, { from, to });
+    begin();
+    await bases.destroy(writer, from);
+  },
   "destroy-dataset": (cast) =>
     withPast(cast, ({ subject }) => cast.snapshots.copies.destroy(cast.writer, subject)),
 };

@@ -74,7 +74,8 @@ async function play(stage: ScriptStage, sweep: Sweep, index: number): Promise<vo
   invariant(writer !== undefined && reader !== undefined, "a sweep has three members");
   const begin = (): void =>
     setTrap(field, { ...sweep, host: sweep.victim === "server" ? server : writer }, index);
-  await SWEPT_OPERATIONS[sweep.operation]({ objects, snapshots, writer, reader, begin });
+  const delayWriter = (delayMs: number): void => stage.network.slow(server.name, writer.name, delayMs);
+  await SWEPT_OPERATIONS[sweep.operation]({ objects, snapshots, writer, reader, world, delayWriter, begin });
   // Freeing goes on after the answer, and its writes count too.
   while (stage.counters.count("swept crash") === 0 && (cluster.leftovers?.().length ?? 0) > 0)
     await world.sleep(POLL_MS);
@@ -107,12 +108,13 @@ function setTrap(
 function quietPlan({ seed, operation }: Sweep): RunPlan {
   const drawn = drawConfig(new RandomStream(seed, "sweep"), { membersMin: 3, membersMax: 3, chaosMs: 0 });
   const { volume, device, load } = drawn;
+  const isCopy = operation in SWEPT_COPIES;
   const config = {
     ...drawn,
     voterCount: 3,
     contenderCount: 0,
     lockerCount: 0,
-    snapshots: { cutClientCount: 0, copyClientCount: operation in SWEPT_COPIES ? 1 : 0 },
+    snapshots: { cutClientCount: operation === "cut" ? 1 : 0, copyClientCount: isCopy ? 1 : 0 },
     damage: "none",
     volume: {
       ...volume,
@@ -124,7 +126,14 @@ function quietPlan({ seed, operation }: Sweep): RunPlan {
       isRenewed: false,
     },
     device: { ...device, isCacheVolatile: true },
-    load: { ...load, clientCount: 0, visitorCount: 0, keyCount: 1, groupCount: 0 },
+    load: {
+      ...load,
+      clientCount: 0,
+      visitorCount: 0,
+      keyCount: 1,
+      groupCount: 0,
+      scanShare: isCopy ? 0 : load.scanShare,
+    },
   } as const;
   return { seed, config, faults: [] };
 }
