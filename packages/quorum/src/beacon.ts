@@ -4,7 +4,7 @@
  * They stand among the hints, where any voter may overwrite them a moment later, and look like hints of a generation that never
  * comes, so voters pass them over. Two blocks hold each: a beacon that is lost all the same costs another greeting.
  */
-import { BlockType, openBlock, sealBlock } from "@holdfast/wire-format";
+import { BlockType, openBlock, sealBlock, toHex } from "@holdfast/wire-format";
 import { HintBody } from "./hint.ts";
 import type { QuorumRegion } from "./region.ts";
 import { unlessDamaged } from "./unless-damaged.ts";
@@ -58,10 +58,6 @@ export function readBeacon(
     if (header.seq !== BEACON_GENERATION || header.writer !== id) return undefined;
     return fromHex(HintBody.decode(payload).address);
   });
-}
-
-function toHex(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 function fromHex(text: string): Uint8Array {

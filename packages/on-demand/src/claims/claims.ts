@@ -8,8 +8,9 @@
  *
  * A claim saves work and protects nothing: bytes that are fetched twice are recorded once. So nothing here is durable.
  */
+import type { CacheTrouble } from "@holdfast/object-store";
 import type { Claim } from "../protocol/claim-messages.ts";
-import { type CacheActivity, type ReportedTrouble, TROUBLES_MAX } from "../protocol/status-messages.ts";
+import { type CacheActivity, TROUBLES_MAX } from "../protocol/status-messages.ts";
 import type { FetchFailure, WaitCause, WaitReply } from "../protocol/wait-messages.ts";
 import { type ByteRange, holdsByte, rangesWithout } from "../ranges.ts";
 import type { Asker, ClaimEnd, ClaimsEffect, ClaimsEvent, RangeWanted } from "./events.ts";
@@ -77,7 +78,7 @@ export class Claims {
   /** What the cache does now. */
   activity(now: number): Omit<CacheActivity, "evictedBytes" | "damagedCount"> {
     const waiters = [...this.#waiters.values()].toSorted((a, b) => a.sinceMs - b.sinceMs);
-    const troubles = new Map<string, ReportedTrouble>();
+    const troubles = new Map<string, CacheTrouble>();
     for (const { name, task, sinceMs } of waiters) {
       if (troubles.size === TROUBLES_MAX) break;
       const cause = this.#causeOf(task, now);

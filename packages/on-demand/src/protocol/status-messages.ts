@@ -1,5 +1,5 @@
 /* The part of a cache's status that only the server's memory holds. */
-import type { CacheWaitReason } from "@holdfast/object-store";
+import type { CacheStatus, CacheTrouble } from "@holdfast/object-store";
 import { array, type MessageCodec, message, uint53 } from "@holdfast/wire-format";
 import { objectName, troubleText, waitReason } from "./kinds.ts";
 
@@ -16,35 +16,18 @@ export const ActivityRequest: MessageCodec<ActivityRequest> = message<ActivityRe
   store: uint53,
 });
 
-/** A name whose readers wait. */
-export interface ReportedTrouble {
-  readonly name: string;
-  readonly reason: CacheWaitReason;
-  readonly message: string;
-  readonly forMs: number;
-}
-
-/** Codec of {@link ReportedTrouble}. */
-export const ReportedTrouble: MessageCodec<ReportedTrouble> = message<ReportedTrouble>("ReportedTrouble", {
+const trouble = message<CacheTrouble>("ReportedTrouble", {
   name: objectName,
   reason: waitReason,
   message: troubleText,
   forMs: uint53,
 });
 
-/** See `CacheStatus`. */
-export interface CacheActivity {
-  readonly fillersCount: number;
-  readonly fetchingCount: number;
-  readonly waitingCount: number;
-  readonly oldestWaitMs: number;
-  readonly fetchedBytes: number;
-  readonly evictedBytes: number;
-  readonly retriesCount: number;
-  readonly takeOversCount: number;
-  readonly damagedCount: number;
-  readonly troubles: readonly ReportedTrouble[];
-}
+/** A {@link CacheStatus} without the facts that the volume holds. */
+export type CacheActivity = Omit<
+  CacheStatus,
+  "origin" | "limitBytes" | "maxAgeMs" | "usedBytes" | "objectsCount"
+>;
 
 /** Codec of {@link CacheActivity}. */
 export const CacheActivity: MessageCodec<CacheActivity> = message<CacheActivity>("CacheActivity", {
@@ -57,5 +40,5 @@ export const CacheActivity: MessageCodec<CacheActivity> = message<CacheActivity>
   retriesCount: uint53,
   takeOversCount: uint53,
   damagedCount: uint53,
-  troubles: array(ReportedTrouble, TROUBLES_MAX),
+  troubles: array(trouble, TROUBLES_MAX),
 });
