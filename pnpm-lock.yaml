@@ -1425,6 +1425,9 @@ importers:
       '@holdfast/alloc-extent':
         specifier: workspace:^
         version: link:../../packages/alloc-extent
+      '@holdfast/on-demand':
+        specifier: workspace:^
+        version: link:../../packages/on-demand
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../tsconfig

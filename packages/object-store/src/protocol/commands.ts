@@ -22,7 +22,6 @@ import {
 import {
   AbandonDraftRequest,
   DeleteObjectRequest,
-  ForgetExtentRequest,
   PublishObjectRequest,
   RecordExtentsReply,
   RecordExtentsRequest,
@@ -48,12 +47,8 @@ export const ObjectCommand = {
   abandon: 46,
   /** DeleteObjectRequest → RemovalReply */
   delete: 47,
-  /** ForgetExtentRequest → RemovalReply */
-  forget: 48,
   /** OpenObjectRequest → OpenObjectReply */
   open: 49,
-  /** ObjectPin → OpenObjectReply */
-  pin: 50,
   /** LocateRequest → LocatedExtents */
   locate: 51,
   /** UnpinRequest → nothing */
@@ -104,6 +99,5 @@ export const OBJECT_MESSAGE_FORMATS: readonly Format[] = [
   PublishObjectRequest,
   AbandonDraftRequest,
   DeleteObjectRequest,
-  ForgetExtentRequest,
   RemovalReply,
 ];

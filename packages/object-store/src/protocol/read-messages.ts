@@ -22,7 +22,7 @@ export const OpenObjectRequest: MessageCodec<OpenObjectRequest> = message<OpenOb
   },
 );
 
-/** Keeps the blocks of an object from being freed. As a request, it opens an object by its id. */
+/** Keeps the blocks of an object from being freed. */
 export interface ObjectPin {
   readonly pin: number;
   readonly object: number;

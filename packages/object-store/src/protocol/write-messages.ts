@@ -1,14 +1,5 @@
 /* Messages that change objects (docs/protocols/objects.md). A refused request has changed nothing: its blocks stay with the sender. */
-import {
-  array,
-  bool,
-  type MessageCodec,
-  message,
-  optional,
-  uint,
-  uint53,
-  uint64,
-} from "@holdfast/wire-format";
+import { array, bool, type MessageCodec, message, optional, uint, uint53 } from "@holdfast/wire-format";
 import { OBJECT_NAME_BYTES_MAX, OBJECT_LABEL_BYTES_MAX, RECORDED_EXTENTS_MAX } from "./limits.ts";
 import { NUMBERED, type Numbered } from "./numbered.ts";
 import { ObjectAttributes, ObjectExtent } from "./records.ts";
@@ -135,25 +126,6 @@ export const DeleteObjectRequest: MessageCodec<DeleteObjectRequest> = message<De
     store: uint53,
     name: utf8Text(OBJECT_NAME_BYTES_MAX),
     ifVersion: optional(utf8Text(OBJECT_LABEL_BYTES_MAX)),
-  },
-);
-
-/** Makes a hole of a damaged extent of a cached object. */
-export interface ForgetExtentRequest extends Numbered {
-  readonly object: number;
-  readonly offset: number;
-  /** Its first block. An extent that has replaced the damaged one stays. */
-  readonly start: bigint;
-}
-
-/** Codec of {@link ForgetExtentRequest}. */
-export const ForgetExtentRequest: MessageCodec<ForgetExtentRequest> = message<ForgetExtentRequest>(
-  "ForgetExtentRequest",
-  {
-    ...NUMBERED,
-    object: uint53,
-    offset: uint53,
-    start: uint64,
   },
 );
 

@@ -6,8 +6,6 @@ import {
   LocatedExtents,
   LocateRequest,
   ObjectCommand,
-  type ObjectHead,
-  ObjectPin,
   OpenObjectReply,
   OpenObjectRequest,
   PinReport,
@@ -22,7 +20,7 @@ import type { Handler, Service, ServiceContext } from "../service.ts";
 import { listObjects } from "./listing.ts";
 import type { Objects } from "./objects.ts";
 import { knownStore } from "./stores.ts";
-import { hasObjects, type ObjectTree } from "./tree/object-tree.ts";
+import { hasObjects } from "./tree/object-tree.ts";
 
 /** Extents in the answer to an opening. Most objects have no more, and a reader of a large one may start elsewhere. */
 const FIRST_EXTENTS_MAX = 32;
@@ -37,8 +35,7 @@ export class ObjectReaderService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [ObjectCommand.stores, (_rid, body) => this.#stores(StoresRequest.decode(body))],
     [ObjectCommand.list, (_rid, body) => this.#list(ListObjectsRequest.decode(body))],
-    [ObjectCommand.open, (rid, body) => this.#openName(rid, OpenObjectRequest.decode(body))],
-    [ObjectCommand.pin, (rid, body) => this.#openId(rid, ObjectPin.decode(body))],
+    [ObjectCommand.open, (rid, body) => this.#open(rid, OpenObjectRequest.decode(body))],
     [ObjectCommand.locate, (_rid, body) => this.#locate(LocateRequest.decode(body))],
     [ObjectCommand.unpin, (rid, body) => this.#unpin(rid, UnpinRequest.decode(body))],
   ]);
@@ -95,27 +92,11 @@ export class ObjectReaderService implements Service {
     });
   }
 
-  #openName(rid: bigint, { store, name, pin }: OpenObjectRequest): Promise<Uint8Array> {
-    return this.#open(rid, pin, async (tree) => tree.find((await knownStore(tree, store)).id, name));
-  }
-
-  #openId(rid: bigint, { pin, object }: ObjectPin): Promise<Uint8Array> {
-    return this.#open(rid, pin, async (tree) => {
-      const head = await tree.head(object);
-      const isDraft = head?.isNamed === false && !(await tree.dropped.has(object));
-      return isDraft ? undefined : head;
-    });
-  }
-
   /** No change runs between finding the head and pinning it (O5). */
-  async #open(
-    rid: bigint,
-    pin: number,
-    find: (tree: ObjectTree) => Promise<ObjectHead | undefined>,
-  ): Promise<Uint8Array> {
+  async #open(rid: bigint, { store, name, pin }: OpenObjectRequest): Promise<Uint8Array> {
     const objects = this.#objects;
     const reply = await objects.read(async (tree) => {
-      const head = await find(tree);
+      const head = await tree.find((await knownStore(tree, store)).id, name);
       if (head === undefined || pin === 0) return { head, located: NOTHING_LOCATED };
       const whole = { object: head.id, start: 0, end: head.attributes.size };
       const located = await tree.extents.locate(whole, FIRST_EXTENTS_MAX);

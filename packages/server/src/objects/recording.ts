@@ -5,7 +5,6 @@
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import {
-  type ForgetExtentRequest,
   OBJECT_EXTENT_BYTES_MAX,
   type ObjectExtent,
   type ObjectHead,
@@ -19,7 +18,12 @@ import { checkLimit, knownStore } from "./stores.ts";
 import type { ObjectTree } from "./tree/object-tree.ts";
 
 /** Names an extent of a cached object. */
-export type ExtentPlace = Pick<ForgetExtentRequest, "object" | "offset" | "start">;
+export interface ExtentPlace {
+  readonly object: number;
+  readonly offset: number;
+  /** Its first block, which tells it from an extent that has replaced it. */
+  readonly start: bigint;
+}
 
 /** Extents, and the member that holds their blocks. */
 export interface Written {

@@ -3,7 +3,6 @@ import {
   AbandonDraftRequest,
   DeleteObjectRequest,
   DropStoreRequest,
-  ForgetExtentRequest,
   ObjectCommand,
   ObjectHead,
   PublishObjectRequest,
@@ -21,7 +20,7 @@ import type { Handler, Service, ServiceContext } from "../service.ts";
 import { deleteObject, publishObject } from "./naming.ts";
 import type { ObjectChange } from "./object-change.ts";
 import type { Objects } from "./objects.ts";
-import { forgetExtent, recordExtents } from "./recording.ts";
+import { recordExtents } from "./recording.ts";
 import { dropStore, putStore } from "./stores.ts";
 
 /** The writers of objects at one server. */
@@ -37,7 +36,6 @@ export class ObjectWriterService implements Service {
       this.#removal(AbandonDraftRequest, (change, { draft }, rid) => change.abandon(rid, draft)),
     ],
     [ObjectCommand.delete, this.#removal(DeleteObjectRequest, deleteObject)],
-    [ObjectCommand.forget, this.#removal(ForgetExtentRequest, forgetExtent)],
   ]);
   readonly #context: ServiceContext;
   readonly #objects: Objects;

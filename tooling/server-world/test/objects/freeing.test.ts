@@ -10,9 +10,9 @@ test("a deleted object stays until its last reader lets go", async () => {
   const [own, reader] = [stage.own, await stage.join()];
   const { id } = await own.put("a", 70);
   await own.open("a", 1);
+  await reader.open("a", 1);
 
   await own.delete("a");
-  await reader.pin({ pin: 1, object: id });
   await own.unpin(1);
 
   expect((await reader.locate(id)).extents).toHaveLength(1);

@@ -9,6 +9,7 @@ import {
   OpenObjectRequest,
   DeleteObjectRequest,
 } from "@holdfast/object-store";
+import { CacheNote } from "@holdfast/on-demand";
 import { Refusal } from "@holdfast/volume";
 import { expect, test } from "vitest";
 import { inlineByte, NO_OBJECTS, ObjectStage, refusalOf, STORE } from "./object-stage.ts";
@@ -82,7 +83,7 @@ test("holes, overlaps, foreign blocks and foreign drafts never get a name", asyn
     expect(await refusalOf(own.publish("a", extents, { size: 2 }))).toBe(Refusal.malformed);
   expect(await refusalOf(own.publish("a", [await other.extent(1)]))).toBe(Refusal.notYours);
   expect(await refusalOf(own.publish("a", [], { draft }))).toBe(ObjectRefusal.unknownObject);
-  expect((await own.pin({ pin: 1, object: draft })).head).toBeUndefined();
+  expect((await own.open("a", 1)).head).toBeUndefined();
   expect(await own.list()).toEqual([]);
 });
 
@@ -163,21 +164,24 @@ test("a malformed note of a cache does not end the reign", async () => {
   expect(await stage.audit()).toEqual(NO_OBJECTS);
 });
 
-test("a latecomer to a range of a cached object keeps its blocks, and a forgotten range can be filled again", async () => {
+test("a latecomer to a range of a cached object keeps its blocks, and a damaged range can be filled again", async () => {
   const stage = await ObjectStage.start();
   const [own, late] = [stage.own, await stage.join()];
+  const plain = await own.publish("p", [inlineByte()]);
+  await own.putStore("s", { settings: { note: CacheNote.encode({ expectsFiller: false }) } });
   const { id } = await own.publish("c", [], { isCached: true, size: 2 ** 41 });
   const [first, second] = [await own.extent(2, 2 ** 40), await late.extent(1, 2 ** 40 + 4096)];
   await own.record(id, [first]);
   await own.open("c", 1);
 
   expect((await late.record(id, [second, inlineByte()])).taken).toEqual([false, true]);
-  expect(await late.forget(id, { ...first, start: second.start })).toBe(false);
-  expect(await late.forget(id, first)).toBe(true);
+  await late.reportDamage(id, { ...first, start: second.start });
+  expect((await own.locate(id)).extents).toEqual([inlineByte(), first]);
+  await late.reportDamage(id, first);
   expect((await late.record(id, [second])).taken).toEqual([true]);
   expect((await own.locate(id)).extents).toEqual([inlineByte(), second]);
   expect(await own.objectBlocks()).toBe(1);
   expect(await refusalOf(own.record(id, [inlineByte(2 ** 41)]))).toBe(Refusal.malformed);
   expect(await refusalOf(own.publish("c", [], { isAppend: true }))).toBe(ObjectRefusal.wrongKind);
-  expect(await refusalOf(own.forget((await own.put("p", 1)).id, first))).toBe(ObjectRefusal.wrongKind);
+  expect(await refusalOf(own.reportDamage(plain.id, inlineByte()))).toBe(ObjectRefusal.wrongKind);
 });

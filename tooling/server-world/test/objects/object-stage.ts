@@ -4,6 +4,7 @@ import { BLOCK_BYTES, MIB } from "@holdfast/environment";
 import { RequestError } from "@holdfast/net-reliable";
 import * as wire from "@holdfast/object-store";
 import { ObjectCommand } from "@holdfast/object-store";
+import { ClaimCommand, DamageNotice } from "@holdfast/on-demand";
 import type { ServerRole } from "@holdfast/server";
 import {
   Command,
@@ -152,20 +153,13 @@ export class Client {
     return this.#remove(ObjectCommand.abandon, wire.AbandonDraftRequest.encode({ ...this.next(), draft }));
   }
 
-  forget(object: number, extent: wire.ObjectExtent): Promise<boolean> {
-    return this.#remove(
-      ObjectCommand.forget,
-      wire.ForgetExtentRequest.encode({ ...this.next(), object, ...extent }),
-    );
+  async reportDamage(object: number, extent: wire.ObjectExtent): Promise<void> {
+    await this.ask(ClaimCommand.damaged, DamageNotice.encode({ store: STORE, object, ...extent }));
   }
 
   async open(name: string, pin = 0): Promise<wire.OpenObjectReply> {
     const body = wire.OpenObjectRequest.encode({ store: STORE, name, pin });
     return wire.OpenObjectReply.decode(await this.ask(ObjectCommand.open, body));
-  }
-
-  async pin(pin: wire.ObjectPin): Promise<wire.OpenObjectReply> {
-    return wire.OpenObjectReply.decode(await this.ask(ObjectCommand.pin, wire.ObjectPin.encode(pin)));
   }
 
   async unpin(...pins: number[]): Promise<void> {
