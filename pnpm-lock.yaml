@@ -1363,6 +1363,9 @@ importers:
       holdfast:
         specifier: workspace:*
         version: link:../../apps/node
+      rolldown:
+        specifier: 'catalog:'
+        version: 1.2.19
     devDependencies:
       '@holdfast/file-systems':
         specifier: workspace:*

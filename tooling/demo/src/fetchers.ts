@@ -6,7 +6,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { type FetcherKillsVerdict, killFetchers } from "@holdfast/real-faults";
+import { type FetcherKillsVerdict, type Gaps, killFetchers, type Kills } from "@holdfast/real-faults";
 
 const MIB = 1 << 20;
 const HOUR_MS = 3_600_000;
@@ -20,6 +20,7 @@ const { values } = parseArgs({
     "min-ms": { type: "string", default: "10" },
     "max-ms": { type: "string", default: "200" },
     "server-ms": { type: "string", default: "3000" },
+    "mount-ms": { type: "string", default: "10000" },
     mount: { type: "boolean", default: false },
     json: { type: "boolean", default: false },
   },
@@ -32,7 +33,7 @@ const options = {
   lifeMsMin,
   lifeMsMax: numberOf("max-ms", lifeMsMin, HOUR_MS),
   serverLifeMs: numberOf("server-ms", 1, HOUR_MS),
-  isMounted: values.mount,
+  mountLifeMs: values.mount ? numberOf("mount-ms", 1, HOUR_MS) : undefined,
 };
 
 const directory = await mkdtemp(join(tmpdir(), "holdfast-fetchers-"));
@@ -61,13 +62,28 @@ function numberOf(name: keyof typeof values, min: number, max: number): number {
 }
 
 function textOf(verdict: FetcherKillsVerdict): string {
-  const { durationMs, fetcherKills, serverKills, killGapMs, fetchedBytes, mostFetches, faults } = verdict;
-  const pace = killGapMs === undefined ? "" : ` (${killGapMs} ms apart in the median)`;
+  const { durationMs, fetcherKills, serverKills, mountKills, fetchedBytes, mostFetches, faults } = verdict;
   return [
     `${values.mib} MiB in ${Math.round(durationMs / 1000)} s: every byte was right, and no read failed`,
-    `killed: ${fetcherKills} fetchers${pace}, ${serverKills} servers`,
+    ...killLines("fetchers", fetcherKills),
+    ...killLines("servers", serverKills),
+    ...(values.mount ? killLines("serving processes of the mount", mountKills) : []),
     `the origin sent ${(fetchedBytes / options.sizeBytes).toFixed(2)} times the object, and no range more than ${mostFetches} times`,
     `${faults.length} fetches that no kill explains`,
     ...faults.slice(0, FAULTS_SHOWN).map((fault) => `wrong: ${fault}`),
   ].join("\n");
+}
+
+function killLines(victims: string, { count, gaps, pauses }: Kills): readonly string[] {
+  return [
+    `${count} ${victims} killed`,
+    ...(gaps === undefined ? [] : [`  ${gaps.count} gaps: ${spreadOf(gaps)}`]),
+    ...(pauses === undefined
+      ? []
+      : [`  ${pauses.count} more gaps, in which spares started: ${spreadOf(pauses)}`]),
+  ];
+}
+
+function spreadOf({ leastMs, medianMs, p90Ms, mostMs }: Gaps): string {
+  return `least ${leastMs}, median ${medianMs}, p90 ${p90Ms}, most ${mostMs} ms`;
 }

@@ -2,6 +2,7 @@ export { contend, type ContendOptions } from "./contend/contend.ts";
 export type { Verdict } from "./contend/judge.ts";
 export { Crew, CrewMember, nameOfOwn, type Place, placeOnLoopback, sharedNow } from "./crew.ts";
 export { type FetcherKillsOptions, type FetcherKillsVerdict, killFetchers } from "./filling/kill-fetchers.ts";
+export type { Gaps, Kills } from "./filling/kill-times.ts";
 export { killLoop, type KillLoopOptions, type KillLoopResult } from "./kill-loop.ts";
 export { Ledger } from "./ledger.ts";
 export * from "./loop-devices.ts";

@@ -6,7 +6,7 @@ import { on } from "node:events";
 import { appendFileSync } from "node:fs";
 import { inspect } from "node:util";
 import { generatedContent } from "@holdfast/test-origin";
-import { httpOrigin, type ObjectStore, openVolume } from "holdfast";
+import { httpOrigin, type ObjectStore, openVolume, type Volume } from "holdfast";
 import {
   FETCHER_HEADER,
   OBJECT,
@@ -27,38 +27,45 @@ const { role, url, originUrl, sizeBytes, logPath } = JSON.parse(process.argv[2] 
   role: Role;
 };
 const name = `${role}-${process.pid}`;
-const volume = await openVolume(url, {
-  name,
-  log: { debug: () => {}, info: log, warn: log, error: log },
-  ...(role === "server" ? {} : { listen: false }),
-});
-const store = await openStore();
-const closing = new AbortController();
-let filling: Promise<void> | undefined;
-report(true);
+// The bundle is a script, which cannot await at its top level.
+void act();
 
-for await (const [order] of on(process, "message") as AsyncIterable<[Order]>) {
-  // oxlint-disable-next-line unicorn/no-array-fill-with-reference-type -- a store is no array
-  if (order === "fill") filling = store.fill({ signal: closing.signal });
-  if (order === "read") await readEverything();
-  if (order === "close") {
-    closing.abort();
-    await filling;
-    await volume.close();
+async function act(): Promise<void> {
+  const volume = await openVolume(url, {
+    name,
+    // Thirty processes share the cores, so none may spin.
+    pollMaxUs: 0,
+    log: { debug: () => {}, info: log, warn: log, error: log },
+    ...(role === "server" ? {} : { listen: false }),
+  });
+  const store = await openStore(volume);
+  const closing = new AbortController();
+  let filling: Promise<void> | undefined;
+  report(true);
+
+  for await (const [order] of on(process, "message") as AsyncIterable<[Order]>) {
+    // oxlint-disable-next-line unicorn/no-array-fill-with-reference-type -- a store is no array
+    if (order === "fill") filling = store.fill({ signal: closing.signal });
+    if (order === "read") await readEverything(store);
+    if (order === "close") {
+      closing.abort();
+      await filling;
+      await volume.close();
+    }
+    report(order !== "is-serving" || volume.report().isServing);
   }
-  report(order !== "is-serving" || volume.report().isServing);
 }
 
-async function openStore(): Promise<ObjectStore> {
+async function openStore(volume: Volume): Promise<ObjectStore> {
   if (role !== "fetcher") return await volume.objects(STORE, { fetch: false });
   const origin = httpOrigin(originUrl, { headers: { [FETCHER_HEADER]: String(process.pid) } });
-  // Loading and compiling would otherwise take up most of a fetcher's short life.
+  // The first use of the code would otherwise take up most of a fetcher's short life.
   await (await volume.objects(name, { origin })).warm(WARM_UP);
   await volume.dropObjectStore(name);
   return await volume.objects(STORE, { origin });
 }
 
-async function readEverything(): Promise<void> {
+async function readEverything(store: ObjectStore): Promise<void> {
   const content = generatedContent(sizeBytes);
   const ranges = shuffledRanges().values();
   const object = await store.open(OBJECT);

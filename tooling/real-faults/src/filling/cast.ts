@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { generatedContent, startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
 import { makeVolume, openVolume } from "holdfast";
+import { bundleActor } from "./bundle-actor.ts";
 import {
   OBJECT,
   type Order,
@@ -17,11 +18,10 @@ import {
   WARM_UP,
 } from "./orders.ts";
 
-const PROGRAM = new URL("../../dist/filling/actor-process.js", import.meta.url);
 const MIB = 1 << 20;
 
 /** Room for the blocks of killed members, so that the cache never evicts. */
-const SPARE_MIB = 2048;
+const SPARE_MIB = { least: 256, forEachMib: 8, most: 2048 };
 
 /** A member in a process of its own. */
 export interface Actor {
@@ -37,11 +37,13 @@ export class Cast {
   readonly origin: TestOrigin;
   /** Rejects when a process ends that was not killed. */
   readonly failure: Promise<never>;
+  readonly #program: string;
   readonly #living: Set<ChildProcess> = new Set();
   #fail: (error: Error) => void = () => {};
   #isOver = false;
 
-  private constructor(scene: Scene, origin: TestOrigin) {
+  private constructor(scene: Scene, origin: TestOrigin, program: string) {
+    this.#program = program;
     this.scene = scene;
     this.origin = origin;
     this.failure = new Promise((_resolve, reject) => (this.#fail = reject));
@@ -50,25 +52,28 @@ export class Cast {
   /** Makes a volume in `directory`, with an empty cache of a new origin. */
   static async prepare(directory: string, sizeBytes: number): Promise<Cast> {
     const url = join(directory, "volume.hf");
-    await makeVolume(url, { sizeBytes: BigInt((Math.ceil((1.5 * sizeBytes) / MIB) + SPARE_MIB) * MIB) });
+    const sizeMib = sizeBytes / MIB;
+    const spareMib = Math.min(SPARE_MIB.most, SPARE_MIB.least + SPARE_MIB.forEachMib * sizeMib);
+    await makeVolume(url, { sizeBytes: BigInt(Math.ceil(1.5 * sizeMib + spareMib) * MIB) });
     const volume = await openVolume(url);
+    // The volume does not hold the origin's address, so a mount cannot fetch.
+    await volume.objects(STORE, { fetch: false }).finally(() => volume.close());
+    const program = await bundleActor(directory);
     const origin = await startTestOrigin({
       [OBJECT]: generatedContent(sizeBytes),
-      [WARM_UP]: generatedContent(8 * MIB, 1),
+      [WARM_UP]: generatedContent(2 * MIB, 1),
     });
-    try {
-      await volume.objects(STORE, { origin: origin.url }).finally(() => volume.close());
-    } catch (error) {
-      await origin.close();
-      throw error;
-    }
-    return new Cast({ url, originUrl: origin.url, sizeBytes, logPath: join(directory, "log") }, origin);
+    return new Cast(
+      { url, originUrl: origin.url, sizeBytes, logPath: join(directory, "log") },
+      origin,
+      program,
+    );
   }
 
   /** Resolves when the process has opened the cache. */
   async start(role: Role, onRead?: (read: Span) => void): Promise<Actor> {
     if (this.#isOver) throw new Error("the run is over");
-    const child = fork(PROGRAM, [JSON.stringify({ ...this.scene, role })], { execArgv: [] });
+    const child = fork(this.#program, [JSON.stringify({ ...this.scene, role })], { execArgv: [] });
     let answer: ((value: boolean) => void) | undefined;
     let isKilled = false;
     const answered = (): Promise<boolean> =>

@@ -2,12 +2,15 @@
  * An object is read through a cache while the process that fetches it is killed again and again, and the server too.
  */
 import { randomInt } from "node:crypto";
+import { EventEmitter, once } from "node:events";
+import { availableParallelism } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SeenRequest } from "@holdfast/test-origin";
 import { PATIENCE_MS, until } from "../until.ts";
 import { type Actor, Cast } from "./cast.ts";
 import { type Fetch, FetchJudge } from "./fetch-judge.ts";
-import { FETCHER_HEADER, OBJECT } from "./orders.ts";
+import { type Kills, KillTimes } from "./kill-times.ts";
+import { FETCHER_HEADER, OBJECT, type Span } from "./orders.ts";
 import { md5sumOnMount, randomRanges, type Workload } from "./workloads.ts";
 
 const PROGRESS_MS = 5000;
@@ -20,13 +23,13 @@ export interface FetcherKillsOptions {
   readonly readers: number;
   /** Fetchers that are started in one batch. */
   readonly spares: number;
-  /** The time from a fetcher's first request for data to its kill lies between these. */
+  /** The time between two kills of fetchers lies between these, if the next one begins to fetch in time. */
   readonly lifeMsMin: number;
   readonly lifeMsMax: number;
   /** The pause between two kills of the server. */
   readonly serverLifeMs: number;
-  /** True: md5sum reads through a mount, instead of `readers` processes through the library. */
-  readonly isMounted: boolean;
+  /** If given, md5sum reads through a mount instead of `readers` processes through the library. Its serving process lives this long. */
+  readonly mountLifeMs?: number | undefined;
   /** Slows each answer of the origin down, so that a small object outlasts several fetchers. */
   readonly bytesPerSecond?: number;
   readonly onProgress?: (progress: { readonly readBytes: number; readonly fetcherKills: number }) => void;
@@ -35,10 +38,9 @@ export interface FetcherKillsOptions {
 /** What happened in a run in which every byte was right and no read failed. */
 export interface FetcherKillsVerdict {
   readonly durationMs: number;
-  readonly fetcherKills: number;
-  readonly serverKills: number;
-  /** The median time between two kills of fetchers. */
-  readonly killGapMs: number | undefined;
+  readonly fetcherKills: Kills;
+  readonly serverKills: Kills;
+  readonly mountKills: Kills;
   readonly fetchedBytes: number;
   /** Of any one range. */
   readonly mostFetches: number;
@@ -61,9 +63,10 @@ class Run {
   readonly #options: FetcherKillsOptions;
   readonly #judge: FetchJudge;
   readonly #over: AbortController = new AbortController();
-  readonly #killTimesMs: number[] = [];
-  readonly #awaitedFetches: (() => void)[] = [];
-  #serverKills = 0;
+  readonly #fetcherKills: KillTimes = new KillTimes();
+  readonly #serverKills: KillTimes = new KillTimes();
+  readonly #mountKills: KillTimes = new KillTimes();
+  readonly #fetches: EventEmitter = new EventEmitter();
 
   constructor(cast: Cast, options: FetcherKillsOptions) {
     this.#cast = cast;
@@ -71,7 +74,8 @@ class Run {
     this.#judge = new FetchJudge(options.sizeBytes);
     cast.origin.behave = (request) => {
       if (!isForData(request)) return undefined;
-      for (const resolve of this.#awaitedFetches.splice(0)) resolve();
+      this.#fetches.emit("any");
+      this.#fetches.emit(String(fetchOf(request).pid));
       return { bytesPerSecond: options.bytesPerSecond ?? Infinity };
     };
   }
@@ -79,9 +83,12 @@ class Run {
   async run(): Promise<FetcherKillsVerdict> {
     const cast = this.#cast;
     const servers = [await cast.start("server"), await cast.start("server")];
-    const workload = this.#options.isMounted
-      ? await md5sumOnMount(cast)
-      : await randomRanges(cast, this.#options, (read) => this.#judge.wasRead(read));
+    const { mountLifeMs, readers } = this.#options;
+    const onRead = (read: Span): void => this.#judge.wasRead(read);
+    const workload = await (mountLifeMs === undefined
+      ? randomRanges(cast, readers, onRead)
+      : md5sumOnMount(cast, onRead));
+    const { nextServingPid } = workload;
     const beganMs = performance.now();
     try {
       await Promise.race([
@@ -89,6 +96,7 @@ class Run {
         cast.failure,
         this.#killFetchers(workload),
         this.#killServers(servers),
+        ...(nextServingPid === undefined ? [] : [this.#killMounts(nextServingPid)]),
         this.#watch(workload),
       ]);
       return this.#verdict(performance.now() - beganMs);
@@ -100,13 +108,44 @@ class Run {
 
   async #killFetchers(workload: Workload): Promise<never> {
     for (;;) {
-      const fetches = this.#nextFetch();
-      const fetcher = await workload.nextFetcher();
-      this.#judge.turnBegan(fetcher.pid);
-      await fetches;
-      await this.#sleep(randomInt(this.#options.lifeMsMin, this.#options.lifeMsMax + 1));
-      fetcher.signal("SIGKILL");
-      this.#killTimesMs.push(performance.now());
+      for (const fetcher of await this.#startSpares()) {
+        const fetches = this.#nextFetch(fetcher.pid);
+        this.#judge.turnBegan(fetcher.pid);
+        await Promise.all([fetcher.ask("fill"), workload.readBytes(), fetches]);
+        await this.#sleep(this.#drawLifeMs());
+        fetcher.signal("SIGKILL");
+        this.#fetcherKills.killed(performance.now());
+      }
+    }
+  }
+
+  /** A process takes longer to start than a fetcher lives. Nothing is fetched meanwhile, so every byte arrives under kills. */
+  async #startSpares(): Promise<readonly Actor[]> {
+    this.#fetcherKills.paused();
+    const spares: Actor[] = [];
+    let begunCount = 0;
+    const lane = async (): Promise<void> => {
+      while (begunCount++ < this.#options.spares) spares.push(await this.#cast.start("fetcher"));
+    };
+    // A starting process often waits for the server's commits.
+    await Promise.all(Array.from({ length: 2 * availableParallelism() }, lane));
+    return spares;
+  }
+
+  /** The take-over counts towards the gap. After one that used it all up the gap begins anew, or a slow machine would never advance. */
+  #drawLifeMs(): number {
+    const { lifeMsMin, lifeMsMax } = this.#options;
+    const leftMs = Math.floor(this.#fetcherKills.lastMs + lifeMsMax - performance.now());
+    return randomInt(lifeMsMin, (leftMs < lifeMsMin ? lifeMsMax : leftMs) + 1);
+  }
+
+  async #killMounts(nextServingPid: () => Promise<number>): Promise<never> {
+    for (;;) {
+      const pid = await nextServingPid();
+      await this.#sleep(this.#options.mountLifeMs ?? 0);
+      await this.#nextFetch();
+      process.kill(pid, "SIGKILL");
+      this.#mountKills.killed(performance.now());
     }
   }
 
@@ -121,7 +160,7 @@ class Run {
       await this.#nextFetch();
       server.signal("SIGKILL");
       this.#judge.serverKilled();
-      this.#serverKills += 1;
+      this.#serverKills.killed(performance.now());
       servers[servers.indexOf(server)] = await this.#cast.start("server");
     }
   }
@@ -132,27 +171,26 @@ class Run {
       await this.#sleep(PROGRESS_MS);
       const readBytes = await workload.readBytes();
       if (readBytes > last.readBytes) last = { readBytes, atMs: performance.now() };
-      this.#options.onProgress?.({ readBytes, fetcherKills: this.#killTimesMs.length });
+      this.#options.onProgress?.({ readBytes, fetcherKills: this.#fetcherKills.count });
     }
     throw new Error(`the readers are stuck after ${last.readBytes} bytes`);
   }
 
   #verdict(durationMs: number): FetcherKillsVerdict {
     const requests = this.#cast.origin.requests.filter(isForData);
-    const times = this.#killTimesMs;
-    const gapsMs = times.slice(1).map((ms, index) => Math.round(ms - (times[index] ?? ms)));
     return {
       durationMs: Math.round(durationMs),
-      fetcherKills: times.length,
-      serverKills: this.#serverKills,
-      killGapMs: gapsMs.sort((a, b) => a - b)[gapsMs.length >> 1],
+      fetcherKills: this.#fetcherKills.summary(),
+      serverKills: this.#serverKills.summary(),
+      mountKills: this.#mountKills.summary(),
       fetchedBytes: requests.reduce((sum, { sentBytes }) => sum + sentBytes, 0),
       ...this.#judge.verdict(requests.map(fetchOf)),
     };
   }
 
-  #nextFetch(): Promise<void> {
-    return new Promise((resolve) => this.#awaitedFetches.push(resolve));
+  /** The requests of a killed process may still arrive, so a turn waits for those of its own `pid`. */
+  #nextFetch(pid: number | "any" = "any"): Promise<unknown> {
+    return once(this.#fetches, String(pid), { signal: this.#over.signal });
   }
 
   #sleep(ms: number): Promise<void> {

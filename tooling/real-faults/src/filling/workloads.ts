@@ -7,34 +7,34 @@ import { on, once } from "node:events";
 import { appendFileSync } from "node:fs";
 import { mkdir, readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import { generatedContent } from "@holdfast/test-origin";
-import type { Actor, Cast } from "./cast.ts";
+import type { Cast } from "./cast.ts";
 import { OBJECT, type Span, STORE } from "./orders.ts";
 
 const COMMAND = join(dirname(createRequire(import.meta.url).resolve("holdfast")), "main.js");
 const HASHED_BYTES = 512 * 1024;
 
-/** Readers at work, and the processes that fetch for them one after the other. */
+/** More than md5sum reads of libraries and locales. */
+const OTHER_FILES_BYTES = 64 * 1024;
+
+/** Readers at work. They fetch nothing themselves. */
 export interface Workload {
   /** Reads everything. Rejects on a wrong byte or an error. */
   read(): Promise<unknown>;
-  /** The bytes that the readers have read so far, on average. */
+  /** The bytes that the readers have read so far, on average. `onRead` has been told of them. */
   readBytes(): Promise<number>;
-  nextFetcher(): Promise<Pick<Actor, "pid" | "signal">>;
+  /** With a mount: the id of the next process that serves it. */
+  readonly nextServingPid?: () => Promise<number>;
   close(): Promise<void>;
 }
 
-/**
- * Processes read random ranges. A process takes longer to start than a fetcher lives, so fetchers start in batches and wait as spares.
- * Nothing is fetched while a batch starts: every byte arrives under kills.
- */
+/** Processes read random ranges. */
 export async function randomRanges(
   cast: Cast,
-  counts: { readonly readers: number; readonly spares: number },
+  readersCount: number,
   onRead: (read: Span) => void,
 ): Promise<Workload> {
   let readBytes = 0;
@@ -42,29 +42,16 @@ export async function randomRanges(
     readBytes += read.end - read.start;
     onRead(read);
   };
-  const readers = await Promise.all(
-    Array.from({ length: counts.readers }, () => cast.start("reader", count)),
-  );
-  const spares: Actor[] = [];
-  const nextFetcher = async (): Promise<Actor> => {
-    const spare = spares.pop();
-    if (spare !== undefined) return await spare.ask("fill").then(() => spare);
-    while (spares.length < counts.spares) {
-      const length = Math.min(availableParallelism(), counts.spares - spares.length);
-      spares.push(...(await Promise.all(Array.from({ length }, () => cast.start("fetcher")))));
-    }
-    return await nextFetcher();
-  };
+  const readers = await Promise.all(Array.from({ length: readersCount }, () => cast.start("reader", count)));
   return {
     read: () => Promise.all(readers.map((reader) => reader.ask("read"))),
     readBytes: async () => readBytes / readers.length,
-    nextFetcher,
     close: async () => {},
   };
 }
 
-/** `md5sum` reads a mounted file. The process that serves the mount is also the one that fetches. */
-export async function md5sumOnMount({ scene }: Cast): Promise<Workload> {
+/** `md5sum` reads a mounted file. */
+export async function md5sumOnMount({ scene }: Cast, onRead: (read: Span) => void): Promise<Workload> {
   const content = generatedContent(scene.sizeBytes);
   const hash = createHash("md5");
   for (let start = 0; start < content.length; start += HASHED_BYTES)
@@ -88,6 +75,7 @@ export async function md5sumOnMount({ scene }: Cast): Promise<Workload> {
   const lines = on(log, "line");
   await Promise.race([once(mount.stdout, "data"), gone]);
   const summing = promisify(execFile)("md5sum", [join(directory, OBJECT)]);
+  let readBytes = 0;
   return {
     async read() {
       const { stdout } = await summing;
@@ -97,14 +85,15 @@ export async function md5sumOnMount({ scene }: Cast): Promise<Workload> {
     async readBytes() {
       // The file goes when md5sum ends.
       const counters = await readFile(`/proc/${summing.child.pid}/io`, "utf8").catch(() => "");
-      return Number(/rchar: (\d+)/.exec(counters)?.[1] ?? scene.sizeBytes);
+      const start = readBytes;
+      readBytes = Math.max(start, Number(/rchar: (\d+)/.exec(counters)?.[1] ?? 0) - OTHER_FILES_BYTES);
+      onRead({ start, end: readBytes });
+      return readBytes;
     },
-    async nextFetcher() {
+    async nextServingPid() {
       for (;;) {
         const line = String((await Promise.race([lines.next(), gone])).value);
-        if (!line.includes('"mount.serving"')) continue;
-        const { servingPid: pid } = JSON.parse(line) as { servingPid: number };
-        return { pid, signal: (name) => void process.kill(pid, name) };
+        if (line.includes('"mount.serving"')) return (JSON.parse(line) as { servingPid: number }).servingPid;
       }
     },
     async close() {
