@@ -33,6 +33,33 @@ test("fillers that die at each step of their work fail no reader, and waste at m
     expect(origin.counts.bytes).toBeLessThanOrEqual(3 * 3 * PIECE);
   }));
 
+test("bytes are not fetched again because their fetcher died while they were being committed", () =>
+  withCache({ fetch: false }, async ({ world, origin, cache, filler, sleep }) => {
+    const sum = origin.set("a", PIECE);
+    const dying = await filler();
+    const write = world.device.write.bind(world.device);
+    const written = deferred<void>();
+    let delayMs = 0;
+    world.device.write = async (offset, bytes, options) => {
+      if (delayMs > 0) await sleep(delayMs);
+      await write(offset, bytes, options);
+      if (bytes.length !== PIECE) return;
+      delayMs = 40;
+      written.resolve();
+    };
+    origin.onChunk = async (chunk, offset) => {
+      if (offset === 0 && origin.counts.reads === 1) await filler().then(() => sleep(20));
+      return chunk;
+    };
+    const reading = cache.read("a");
+    await written.promise;
+    await sleep(10);
+    dying.host.kill();
+    expect(digest(await reading)).toBe(sum);
+    await sleep(200);
+    expect([(await cache.cacheStatus()).takeOversCount, origin.counts.reads]).toEqual([1, 1]);
+  }));
+
 test("a new server goes on with waits and fillers, and fetches nothing that is recorded", () =>
   withCache({ fetch: false }, async ({ origin, first, join, filler, sleep }) => {
     const sum = origin.set("a", 2 * MIB);

@@ -75,6 +75,11 @@ export class Claims {
     return this.#heldBy(rid, claim)?.holder.claim;
   }
 
+  /** Like {@link held}, without the bytes that have been recorded since the grant. */
+  remaining(rid: bigint, claim: number): Claim | undefined {
+    return this.#heldBy(rid, claim)?.task.toClaim(claim);
+  }
+
   /** What the cache does now. */
   activity(now: number): Omit<CacheActivity, "evictedBytes" | "damagedCount"> {
     const waiters = [...this.#waiters.values()].toSorted((a, b) => a.sinceMs - b.sinceMs);

@@ -13,7 +13,10 @@ import {
 import type { ServiceContext } from "../service.ts";
 
 /** What the driver needs. */
-export interface ClaimsDriverOptions extends Pick<ServiceContext, "clock" | "log" | "roster" | "onFatal"> {
+export interface ClaimsDriverOptions extends Pick<
+  ServiceContext,
+  "committer" | "clock" | "log" | "roster" | "onFatal"
+> {
   readonly storeName: string;
   /** Resolves when the cache has room for all claims. */
   readonly makeRoom: () => Promise<void>;
@@ -161,10 +164,26 @@ export class ClaimsDriver {
 
   async #deliver(grants: readonly { readonly rid: bigint; readonly claim: Claim }[]): Promise<void> {
     if (grants.some(({ claim }) => claim.range !== undefined)) await this.#options.makeRoom();
+    if (grants.some(({ claim }) => claim.range?.isResumed === true)) await this.#awaitRecords();
     if (this.#isStopped) return;
-    const held = grants.filter(({ rid, claim }) => this.machine.held(rid, claim.claim) !== undefined);
+    const held = grants.flatMap(({ rid, claim }) => {
+      const remaining = this.machine.remaining(rid, claim.claim);
+      return remaining === undefined ? [] : { rid, claim: remaining };
+    });
     for (const { rid, claim } of held) this.#peer(rid).claims.set(claim.claim, claim);
     for (const { rid } of held) send(this.#peer(rid));
+  }
+
+  /** A lost fetcher's last record may still be on its way. A successor that ran into it would drop its own bytes, and fetch them again. */
+  async #awaitRecords(): Promise<void> {
+    const { committer, clock } = this.#options;
+    try {
+      await committer.readCommitted(() => Promise.resolve());
+    } catch (error) {
+      if (!this.#isStopped && !committer.isStopped) throw error;
+    }
+    // The machine hears of a record just after its commit.
+    await clock.yield();
   }
 }
 

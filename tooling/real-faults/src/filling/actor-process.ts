@@ -35,7 +35,7 @@ async function act(): Promise<void> {
     name,
     // Thirty processes share the cores, so none may spin.
     pollMaxUs: 0,
-    log: { debug: () => {}, info: log, warn: log, error: log },
+    log: { debug: logFetch, info: log, warn: log, error: log },
     ...(role === "server" ? {} : { listen: false }),
   });
   const store = await openStore(volume);
@@ -97,6 +97,11 @@ function shuffledRanges(): Span[] {
 
 function report(message: Report): void {
   process.send?.(message);
+}
+
+/** These events tell why a fetcher asked for a range again. */
+function logFetch(facts: object): void {
+  if ("event" in facts && String(facts.event).startsWith("fetch.")) log(facts);
 }
 
 function log(facts: object): void {
