@@ -31,7 +31,11 @@ export function parseMoment(word: string, signs: readonly Sign[] = ["@"]): Momen
 }
 
 /** Reads a second moment of the dataset of `first`. The word may leave out the dataset, and then the sign. @throws RangeError */
-export function parseSecondMoment(word: string, { dataset }: MomentName, sign: Sign): Moment {
+export function parseSecondMoment(
+  word: string,
+  { dataset }: Pick<MomentName, "dataset">,
+  sign: Sign,
+): Moment {
   const signed = /[@#]/.test(word) ? word : `${sign}${word}`;
   const moment = parseMoment(/^[@#]/.test(signed) ? `${dataset}${signed}` : signed, [sign]);
   if (moment.dataset !== dataset)
@@ -42,6 +46,26 @@ export function parseSecondMoment(word: string, { dataset }: MomentName, sign: S
 /** The reverse of {@link parseMoment}. */
 export function momentText({ dataset, name, sign = "@" }: MomentName & { readonly sign?: Sign }): string {
   return `${dataset}${sign}${name}`;
+}
+
+/** What `--dataset` and `--at` name together. @throws RangeError */
+export function sourceOf(dataset: string, at: string | undefined): string {
+  if (`${dataset}${at ?? ""}`.includes("#"))
+    throw new RangeError('"#" names a bookmark, which has no items; only "holdfast diff" starts from one');
+  if (at === undefined) return dataset.includes("@") ? momentText(parseMoment(dataset)) : dataset;
+  if (dataset.includes("@")) throw new RangeError("--at and --dataset DATASET@SNAPSHOT exclude each other");
+  // "main" is the default, which a whole name overrides.
+  const isWhole = dataset === "main" && at.indexOf("@") > 0;
+  return momentText(isWhole ? parseMoment(at) : parseSecondMoment(at, { dataset }, "@"));
+}
+
+/** @throws RangeError if a word that must name a dataset names a moment. */
+export function refuseMoment(word: string | undefined): void {
+  if (word === undefined || !/[@#]/.test(word)) return;
+  const kind = word.includes("@") ? "snapshot" : "bookmark";
+  throw new RangeError(
+    `"${word}" names a ${kind}, and this command takes a dataset; see "holdfast ${kind} --help"`,
+  );
 }
 
 /** A moment as the calls of its dataset take it. */

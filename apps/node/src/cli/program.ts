@@ -4,7 +4,7 @@
 import { RELEASE } from "@holdfast/environment";
 import { Command, CommanderError, Option } from "commander";
 import { DEFAULT_LISTEN_ADDRESS } from "../listen-address.ts";
-import { momentText, parseMoment } from "../moment-names.ts";
+import { sourceOf } from "../moment-names.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
 import type { ItemsTarget } from "./commands/items.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
@@ -402,6 +402,5 @@ function keyRule({ key, number }: { readonly key?: string; readonly number?: str
 }
 
 function target(url: string, { dataset, at, json = false }: ItemOptions): ItemsTarget {
-  const source = at === undefined ? dataset : `${dataset}@${at}`;
-  return { url, dataset: /[@#]/.test(source) ? momentText(parseMoment(source)) : source, isJson: json };
+  return { url, dataset: sourceOf(dataset, at), isJson: json };
 }

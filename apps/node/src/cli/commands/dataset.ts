@@ -57,7 +57,7 @@ export function runDatasetList(
     const { infos } = await access.call(describeDatasets, { name, recursive: true });
     const datasets = infos.map((info) => info.name);
     await (isLong
-      ? print(isJson, { datasets, infos }, infoLines(infos))
+      ? print(isJson, { datasets, infos: infos.map(documentOf) }, infoLines(infos))
       : print(isJson, { datasets }, datasets));
   });
 }
@@ -66,7 +66,7 @@ export function runDatasetList(
 export function runDatasetInfo({ url, isJson, reach }: DatasetCommand, name: string): Promise<void> {
   return withReadAccess(url, reach, async (access) => {
     const { infos } = await access.call(describeDatasets, { name, recursive: false });
-    await print(isJson, infos[0], infoLines(infos));
+    await print(isJson, infos.map(documentOf)[0], infoLines(infos));
   });
 }
 
@@ -81,7 +81,7 @@ export function runDatasetSet(
     throw new UsageError('no property was given; "holdfast dataset set --help" lists the options');
   return withAccess(url, reach, async (access) => {
     const info = await access.call(setProperties, { name, changes });
-    await print(isJson, info, infoLines([info]));
+    await print(isJson, documentOf(info), infoLines([info]));
   });
 }
 
@@ -144,6 +144,11 @@ function parseProperty(word: string): readonly [name: string, value: string] {
   const end = word.indexOf("=");
   if (end < 1) throw new UsageError(`--property takes NAME=VALUE, not "${word}"`);
   return [word.slice(0, end), word.slice(end + 1)];
+}
+
+/** A counter is decimal, unlike the identities in JSON. It may exceed what a JSON number holds exactly. */
+function documentOf(info: DatasetInfo): object {
+  return { ...info, nextId: String(info.nextId) };
 }
 
 function infoLines(infos: readonly DatasetInfo[]): readonly string[] {

@@ -1,6 +1,8 @@
 /* What the commands on snapshots take. What they do is loaded on demand. */
+import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { common, withKeyEncoding } from "../common-options.ts";
+import { UsageError } from "../exit-codes.ts";
 import { commandOf, type DatasetFlags } from "./dataset-options.ts";
 import type { DiffFlags } from "./diff.ts";
 import type { RestoreCommand } from "./restore.ts";
@@ -31,7 +33,10 @@ export function addSnapshotCommands(program: Command): void {
       .addHelpText("after", SNAPSHOT_HELP),
   );
   addBookmarks(
-    program.command("bookmark").description("mark a snapshot's moment for diff, without keeping its values"),
+    program
+      .command("bookmark")
+      .description("mark a snapshot's moment for diff, without keeping its values")
+      .hook("preSubcommand", refuseUnknownVerb),
   );
   addHolds(program);
   withKeyEncoding(common(program.command("diff").description("print what was written between two snapshots")))
@@ -110,7 +115,10 @@ function addBookmarks(bookmark: Command): void {
 }
 
 function addHolds(program: Command): void {
-  const hold = program.command("hold").description("keep a snapshot from being destroyed");
+  const hold = program
+    .command("hold")
+    .description("keep a snapshot from being destroyed")
+    .hook("preSubcommand", refuseUnknownVerb);
   onTree(
     hold.command("create", { isDefault: true }).description('hold a snapshot; "create" may be left out'),
     "<snapshot>",
@@ -127,6 +135,16 @@ function addHolds(program: Command): void {
     onTree(parent.command("release").description("end a hold on a snapshot"), "<snapshot>", "<tag>").action(
       async (url: string, snapshot: string, tag: string, flags: DatasetFlags) =>
         (await load()).runRelease(commandOf(url, flags), { snapshot, tag }),
+    );
+}
+
+/** Since "create" may be left out, a mistyped verb would pass for the volume. */
+function refuseUnknownVerb(group: Command): void {
+  const [word = ""] = group.args;
+  const verbs = group.commands.map((command) => command.name());
+  if (/^[a-z]+$/.test(word) && !verbs.includes(word) && !existsSync(word))
+    throw new UsageError(
+      `"${word}" is neither a volume nor a command of "holdfast ${group.name()}": ${verbs.join(", ")}`,
     );
 }
 
