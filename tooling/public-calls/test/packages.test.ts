@@ -373,6 +373,10 @@ describe("item-store", async () => {
   const dataset = argument("dataset", 1n, "bigint");
   const keys = new DatasetKeys(1n);
   const calls = {
+    checkSnapshotName: {
+      call: (name: string) => itemStore.checkSnapshotName("name", name),
+      arguments: [argument("name", "monday", "text")],
+    },
     checkGuid: {
       call: (guid: string) => itemStore.checkGuid("guid", guid),
       arguments: [argument("guid", "0".repeat(32), "text")],
@@ -410,7 +414,7 @@ describe("item-store", async () => {
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
-    parseJournalHalf replayJournal visitItems writeSegments
+    parseJournalHalf replayJournal visitItems writeSegments PastItems unknownBase
   `,
   );
 });
