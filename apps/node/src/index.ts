@@ -60,6 +60,7 @@ export {
   VolumeTooSmallError,
   type DatasetSpace,
   type SnapshotSpace,
+  type SpaceOptions,
   type StoreSpace,
   type VolumeSpace,
 } from "@holdfast/member";

@@ -55,6 +55,7 @@ import {
   type TuneRequest,
   VOLUME_FORMAT_HASH,
   type VolumeChange,
+  type SpaceOptions,
   type VolumeSpace,
   type VolumeTransaction,
   VolumeError,
@@ -283,8 +284,8 @@ export class Volume implements AsyncDisposable {
     return this.#member.report();
   }
 
-  /** What each dataset, snapshot and object store holds; the parts add up to the volume. It reads samples of the data. */
-  space(options?: DatasetCallOptions): Promise<VolumeSpace> {
+  /** What each dataset, snapshot and object store holds; the parts add up to the volume. */
+  space(options?: SpaceOptions): Promise<VolumeSpace> {
     return this.#member.space(options);
   }
 

@@ -58,6 +58,12 @@ test.each([
   ["dataset set URL main --property x=1 --unset x", "twice"],
   ["diff URL a@x b@y", 'the dataset "a"'],
   ["get URL key --dataset main@x --at y", "DATASET@SNAPSHOT"],
+  ["get URL key --dataset a --at b@y", 'the dataset "a"'],
+  ["scan URL --at #x", "has no items"],
+  ["dataset destroy URL a@x --yes", "holdfast snapshot --help"],
+  ["df URL a#x", "takes a dataset"],
+  ["hold lst URL", "create, list, release"],
+  ["bookmark delete URL main#x", "create, list, destroy"],
   ["promote URL ", "empty word"],
 ])("%s is refused before the volume is opened", async (line, message) => {
   expect(await run(line)).toMatchObject({ code: 2, stdout: "", stderr: expect.stringContaining(message) });
@@ -119,7 +125,7 @@ describe("beside a running member", () => {
   test("properties that are not named stay as they are", async () => {
     await text("dataset create URL notes --read-only --property owner=a=b --property tier=1");
 
-    expect(await json("dataset set URL notes --unset tier")).toMatchObject({ isReadOnly: true });
+    expect(await json("dataset set URL notes --unset tier")).toMatchObject({ isReadOnly: true, nextId: "1" });
     expect(await refusal("put URL k v --dataset notes")).toBe("1 DATASET_READ_ONLY");
     await text("dataset set URL notes --no-read-only");
     expect(await text("dataset info URL notes")).toMatch(/writable +1 +owner="a=b"\n$/);
@@ -129,6 +135,7 @@ describe("beside a running member", () => {
     await text(`export URL ${place.path("out")} --at monday`);
 
     expect(await text("get URL ada --dataset main@monday")).toBe("old");
+    expect(await text("get URL ada --at main@monday")).toBe("old");
     expect(await text("scan URL --at monday --reverse --limit 2")).toBe("cy\told\nbob\told\n");
     expect(await readFile(place.path("out"), "utf8")).toContain('{"key":"bob","value":"old"}');
   });
@@ -200,6 +207,10 @@ describe("beside a running member", () => {
       via: "local member",
       datasets: [{ name: "main", snapshots: [{ name: "monday" }, { name: "tuesday" }] }],
     });
+    expect(await json("df URL main --exact")).toMatchObject({
+      via: "own membership",
+      datasets: [{ isEstimate: false }],
+    });
     expect(await text("status URL --space")).toContain("\nmain@monday ");
   });
 
@@ -230,5 +241,6 @@ test("without a member a snapshot is taken, and the past is read without a write
   expect(await text("scan URL --at a")).toBe("");
   expect(await text("get URL ada --at b")).toBe("1815");
   expect(await text("df URL")).toMatch(/\nmain@b +- +0 B +\d+ KiB/);
+  expect(await text("df URL --exact")).toMatch(/\nvolume +16 MiB +100.0 %\n$/);
   expect(await digestOf(url)).toBe(before);
 });

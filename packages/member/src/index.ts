@@ -1,4 +1,5 @@
 export type { MergeRunner } from "./client/compaction-worker.ts";
+export type { SpaceOptions } from "./client/space-reader.ts";
 export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
 export * from "./endpoint/endpoint-options.ts";
 export { loadEndpoint } from "./endpoint/load-endpoint.ts";

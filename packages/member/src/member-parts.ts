@@ -33,6 +33,7 @@ import { SegmentRef } from "@holdfast/segment";
 import type { OwnVote } from "./awaited-server.ts";
 import { checkCommitted } from "./client/commit-check.ts";
 import { answerCut, isCutCommand } from "./client/cut-requests.ts";
+import { answerWriteOut } from "./client/space-reader.ts";
 import { nearTransport } from "./client/near-transport.ts";
 import { NewestSeen } from "./client/newest-seen.ts";
 import { OperationLink } from "./client/operation-link.ts";
@@ -627,6 +628,7 @@ export class MemberParts {
     if (command === Command.invalidate) this.#locks.handleInvalidate(body, respond);
     else if (command === Command.compact) this.worker.accept(body, respond);
     else if (command === Command.makeRoom) this.#makeRoom(respond);
+    else if (command === Command.writeOut) answerWriteOut(this.#store, respond);
     else if (command === Command.serverLeaves) this.#serverLeaves(body, respond);
     else if (command === ObjectCommand.reportPins) void this.#reportPins(respond);
     else if (isCutCommand(command))

@@ -85,7 +85,7 @@ import type { Receiving } from "./receiving/receiving.ts";
 import type { ReceiveLimits } from "./receiving/types.ts";
 import { withDatasetNames } from "./served-names.ts";
 import type { CompactorLimits } from "@holdfast/server";
-import { SpaceReader } from "./client/space-reader.ts";
+import { type SpaceOptions, SpaceReader } from "./client/space-reader.ts";
 
 /**
  * The most attempts to open. An opening starts again if it was disconnected until the server forgot or evicted it. Each attempt may
@@ -189,8 +189,8 @@ export class Member {
   private constructor(parts: MemberParts, store: ItemStore) {
     this.#parts = parts;
     this.#space = new SpaceReader({
-      request: (command, body) =>
-        parts.directory.withTree(() => parts.link.request(command, body), undefined),
+      request: (command, body, signal) =>
+        parts.directory.withTree(() => parts.link.request(command, body, signal), signal),
     });
     this.rid = parts.rid;
     this.fsid = parts.superBlock.fsid;
@@ -351,8 +351,8 @@ export class Member {
     };
   }
 
-  /** What each dataset, snapshot and object store holds; the parts add up to the volume. It reads samples of the data. */
-  space(options?: DatasetCallOptions): Promise<VolumeSpace> {
+  /** What each dataset, snapshot and object store holds; the parts add up to the volume. */
+  space(options?: SpaceOptions): Promise<VolumeSpace> {
     return this.#space.read(options);
   }
 

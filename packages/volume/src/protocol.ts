@@ -38,6 +38,8 @@ export const Command = {
   dropSegments: 35,
   confirmReign: 36,
   space: 110,
+  dropSpace: 111,
+  writeOut: 112,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */

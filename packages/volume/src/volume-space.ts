@@ -2,7 +2,7 @@
  * The account of a volume's space (docs/operations/space.md), and the messages that carry it.
  */
 import { DATASET_NAME_LENGTH_MAX } from "@holdfast/item-store";
-import { array, binary, type MessageCodec, message, string, uint, uint53 } from "@holdfast/wire-format";
+import { array, binary, bool, type MessageCodec, message, string, uint, uint53 } from "@holdfast/wire-format";
 
 /** What one snapshot reads. */
 export interface SnapshotSpace {
@@ -14,9 +14,11 @@ export interface SnapshotSpace {
   readonly sharedBytes: number;
 }
 
-/** One dataset, without those below it. `usedBytes` is counted; its division among snapshots comes from a sample. */
+/** One dataset, without those below it. */
 export interface DatasetSpace {
   readonly name: string;
+  /** True if a sample divided `usedBytes` among the dataset and its snapshots, or if writes in a journal may be missing. */
+  readonly isEstimate: boolean;
   /** The sum of `aloneBytes`, `sharedBytes` and `snapshotBytes`. */
   readonly usedBytes: number;
   /** Versions that no snapshot reads, including replaced ones that compaction has yet to drop. */
@@ -53,7 +55,7 @@ export interface VolumeSpace {
   readonly freeingBytes: number;
   /** Items outside of datasets: those written through `Member.store`, and the catalog of format 1. */
   readonly otherBytes: number;
-  /** The newest writes are here, and count for their datasets once they are written out. */
+  /** The journals of members, empty or not. */
   readonly journalBytes: number;
   /** Given to members for what they write out next. */
   readonly grantedBytes: number;
@@ -86,6 +88,7 @@ export const VolumeSpace: MessageCodec<VolumeSpace> = message("VolumeSpace", {
   datasets: array(
     message<DatasetSpace>("DatasetSpace", {
       name,
+      isEstimate: bool,
       usedBytes: uint53,
       aloneBytes: uint53,
       sharedBytes: uint53,
@@ -112,10 +115,14 @@ export const SPACE_PART_BYTES: number = 256 * 1024;
 /** Asks for a part. Offset 0 makes a new account. */
 export interface SpaceRequest {
   readonly offset: number;
+  readonly isExact: boolean;
 }
 
 /** Codec of the request. */
-export const SpaceRequest: MessageCodec<SpaceRequest> = message("SpaceRequest", { offset: uint });
+export const SpaceRequest: MessageCodec<SpaceRequest> = message("SpaceRequest", {
+  offset: uint,
+  isExact: bool,
+});
 
 /** A part of the account that this server made last for the asking member. */
 export interface SpacePart {

@@ -7,6 +7,8 @@ const URL = "memory:public-calls?size=64M";
 await holdfast.makeVolume(URL);
 const volume = await holdfast.openVolume(URL);
 const dataset = await volume.dataset();
+await dataset.snapshot("monday");
+const monday = dataset.at("monday");
 const store = await volume.objects("store");
 const stored = await store.put("name", "bytes");
 const object = await store.open("name");
@@ -25,6 +27,10 @@ const name = argument("name", "name", "text", "undefined");
 const lockName = argument("name", "name", "text");
 const options = argument("options", {}, "undefined", "object");
 const optionsOrSignal = argument("options", {}, "undefined", "object", "signal");
+
+const snapshotName = argument("snapshot", "monday", "text");
+const tag = argument("tag", "job", "text");
+const span = argument("options", { to: "monday" }, "object");
 
 /** What users get from other calls, and do not make. */
 const NOT_CALLED = { Volume: "openVolume makes it", Dataset: "Volume.dataset makes it" };
@@ -122,6 +128,30 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: dataset.view.bind(dataset),
     arguments: [key, argument("read", () => undefined, "function"), signal],
   },
+  "Volume.snapshot": {
+    call: volume.snapshot.bind(volume),
+    arguments: [argument("datasets", ["main"]), lockName, options],
+  },
+  "Dataset.snapshot": { call: dataset.snapshot.bind(dataset), arguments: [lockName, options] },
+  "Dataset.snapshots": { call: dataset.snapshots.bind(dataset), arguments: [options] },
+  "Dataset.destroySnapshot": { call: dataset.destroySnapshot.bind(dataset), arguments: [lockName, options] },
+  "Dataset.bookmark": { call: dataset.bookmark.bind(dataset), arguments: [snapshotName, lockName, options] },
+  "Dataset.bookmarks": { call: dataset.bookmarks.bind(dataset), arguments: [options] },
+  "Dataset.destroyBookmark": { call: dataset.destroyBookmark.bind(dataset), arguments: [lockName, options] },
+  "Dataset.hold": { call: dataset.hold.bind(dataset), arguments: [snapshotName, tag, options] },
+  "Dataset.release": { call: dataset.release.bind(dataset), arguments: [snapshotName, tag, options] },
+  "Dataset.at": { call: dataset.at.bind(dataset), arguments: [snapshotName, options] },
+  "Dataset.changes": { call: dataset.changes.bind(dataset), arguments: [span] },
+  "Dataset.changePages": { call: dataset.changePages.bind(dataset), arguments: [span] },
+  "Dataset.estimateChanges": { call: dataset.estimateChanges.bind(dataset), arguments: [span] },
+  "Snapshot.get": { call: monday.get.bind(monday), arguments: [key, signal] },
+  "Snapshot.getMany": {
+    call: monday.getMany.bind(monday),
+    arguments: [argument("keys", [], "array"), signal],
+  },
+  "Snapshot.scan": { call: monday.scan.bind(monday), arguments: [options] },
+  "Snapshot.pages": { call: monday.pages.bind(monday), arguments: [options] },
+  "Snapshot.info": { call: monday.info.bind(monday), arguments: [options] },
   "Dataset.rollback": {
     call: dataset.rollback.bind(dataset),
     arguments: [argument("snapshot", "monday", "text"), options],
@@ -208,6 +238,18 @@ testRefusals({
     argument("prefix", "c", "text", "bytes", "undefined"),
     argument("limit", 1, "count", "undefined"),
     argument("isReverse", true, "boolean", "undefined"),
+    signal,
+  ]),
+  ...optionsOf("Dataset.changes", (given) => dataset.changes({ to: "monday", ...given }), [
+    argument("from", "monday", "text", "undefined"),
+    argument("to", "monday", "text"),
+    argument("after", "b", "text", "bytes", "undefined"),
+    argument("prefix", "c", "text", "bytes", "undefined"),
+    argument("limit", 1, "count", "undefined"),
+    signal,
+  ]),
+  ...optionsOf("Volume.space", (given) => volume.space(given), [
+    argument("isExact", true, "boolean", "undefined"),
     signal,
   ]),
   ...optionsOf("Dataset.batch", change, [

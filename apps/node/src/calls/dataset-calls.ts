@@ -102,13 +102,13 @@ export const promote: Call<{ name: string }, object> = {
 };
 
 /** Accounts for the space of the volume. */
-export const measureSpace: ReadingCall<object, VolumeSpace> = {
+export const measureSpace: ReadingCall<{ isExact: boolean }, VolumeSpace> = {
   command: 36,
   isReading: true,
   isLong: true,
-  request: Nothing,
+  request: message("MeasureSpace", { isExact: bool }),
   reply: VolumeSpace,
-  run: (volume) => volume.space(),
+  run: (volume, { isExact }) => volume.space({ isExact }),
 };
 
 function propertiesOf({ isReadOnly, isPlaceholder, user }: PropertyChanges): DatasetProperties {

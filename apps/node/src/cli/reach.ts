@@ -29,6 +29,8 @@ export interface ReachOptions {
   readonly isJson: boolean;
   /** Becomes a member that campaigns with so many votes, even if another one runs on this host. */
   readonly campaignVotes?: number;
+  /** Uses no member of this host, so that long work ends with the command. */
+  readonly worksAlone?: boolean;
 }
 
 /** What a command needs of a volume. */
@@ -122,7 +124,9 @@ async function reach(
   ending: AbortSignal,
 ): Promise<CommandAccess> {
   const local =
-    options.campaignVotes === undefined ? await reachLocalMember(url, found, options, ending) : undefined;
+    options.campaignVotes === undefined && options.worksAlone !== true
+      ? await reachLocalMember(url, found, options, ending)
+      : undefined;
   if (local !== undefined) return local;
   const join = async (): Promise<CommandAccess> =>
     new VolumeAccess(await joinVolume(url, found, options, ending));

@@ -1,19 +1,48 @@
-/* Fetches the server's account of space, part by part. */
+/* A member's part in the server's account of space. */
 import {
   CancelledError,
+  checkBoolean,
   checkLive,
   checkOptions,
   checkSignal,
   Mutex,
   unlessAborted,
 } from "@holdfast/environment";
-import type { DatasetCallOptions } from "@holdfast/item-store";
-import { Command, SpacePart, SpaceRequest, VolumeSpace } from "@holdfast/volume";
+import type { DatasetCallOptions, ItemStore } from "@holdfast/item-store";
+import {
+  Command,
+  EMPTY_BODY,
+  Refusal,
+  type Respond,
+  SpacePart,
+  SpaceRequest,
+  VolumeSpace,
+} from "@holdfast/volume";
 import type { ServerLink } from "./server-link.ts";
 
 const WHAT = "measuring the space";
 
-/** The server keeps one account for each member. So fetches take turns, and one that has begun ends even if its caller has left. */
+/** Options of `space`. */
+export interface SpaceOptions extends DatasetCallOptions {
+  /** Counts every row instead of sampling large datasets. It takes longer than a scan of them. Default: false. */
+  readonly isExact?: boolean | undefined;
+}
+
+/** @throws TypeError; {@link CancelledError} when the signal has aborted. */
+export function checkSpaceOptions(options: SpaceOptions): void {
+  checkOptions<SpaceOptions>("options", options, { signal: checkSignal, isExact: checkBoolean });
+  checkLive(options.signal, WHAT);
+}
+
+/** Records the journal for an account. If that fails, the account marks the figures, and the store tells its writers why. */
+export function answerWriteOut(store: ItemStore | undefined, respond: Respond): void {
+  Promise.resolve(store?.flush()).then(
+    () => respond(0, EMPTY_BODY),
+    () => respond(Refusal.busy, EMPTY_BODY),
+  );
+}
+
+/** The server keeps one account for each member, so fetches take turns. */
 export class SpaceReader {
   readonly #link: Pick<ServerLink, "request">;
   readonly #turn: Mutex = new Mutex();
@@ -22,25 +51,29 @@ export class SpaceReader {
     this.#link = link;
   }
 
-  async read(options: DatasetCallOptions = {}): Promise<VolumeSpace> {
-    checkOptions<DatasetCallOptions>("options", options, { signal: checkSignal });
-    const { signal } = options;
+  async read(options: SpaceOptions = {}): Promise<VolumeSpace> {
+    checkSpaceOptions(options);
+    const { signal, isExact = false } = options;
     const fetched = this.#turn.run(async () => {
-      for (;;) {
-        checkLive(signal, WHAT);
-        const bytes = await this.#fetch();
-        if (bytes !== undefined) return VolumeSpace.decode(bytes);
+      checkLive(signal, WHAT);
+      try {
+        for (;;) {
+          const bytes = await this.#gather({ isExact, signal });
+          if (bytes !== undefined) return VolumeSpace.decode(bytes);
+        }
+      } finally {
+        if (signal?.aborted === true) await this.#link.request(Command.dropSpace, EMPTY_BODY);
       }
     });
     return await unlessAborted(fetched, signal, () => new CancelledError(WHAT, { cause: signal?.reason }));
   }
 
   /** Undefined if the server changed between two parts. */
-  async #fetch(): Promise<Uint8Array | undefined> {
+  async #gather({ isExact = false, signal }: SpaceOptions): Promise<Uint8Array | undefined> {
     let whole: Uint8Array | undefined;
     for (let offset = 0; whole === undefined || offset < whole.length;) {
       const { lengthBytes, bytes } = SpacePart.decode(
-        await this.#link.request(Command.space, SpaceRequest.encode({ offset })),
+        await this.#link.request(Command.space, SpaceRequest.encode({ offset, isExact }), signal),
       );
       if (bytes.length === 0) return undefined;
       whole ??= new Uint8Array(lengthBytes);

@@ -7,7 +7,7 @@
  */
 import { BTree } from "@holdfast/btree";
 import { ManifestMirror } from "@holdfast/compaction";
-import { type BlockDevice, type Clock, HoldfastError } from "@holdfast/environment";
+import { type BlockDevice, checkLive, type Clock, HoldfastError } from "@holdfast/environment";
 import {
   ItemsAtRest,
   Catalog,
@@ -32,6 +32,7 @@ import {
   VolumeState,
 } from "@holdfast/volume";
 import { accountFor, volumeStatusOf, VolumeTrees } from "@holdfast/server";
+import { checkSpaceOptions, type SpaceOptions } from "../client/space-reader.ts";
 import { directoryAtRest } from "./directory-at-rest.ts";
 import { pastAtRest } from "./past-at-rest.ts";
 import { StoreAtRest } from "./store-at-rest.ts";
@@ -120,15 +121,21 @@ export class VolumeAtRest {
     };
   }
 
-  /** What each dataset, snapshot and object store holds; the parts add up to the volume. It reads samples of the data. */
-  async space(): Promise<VolumeSpace> {
+  /** What each dataset, snapshot and object store holds; the parts add up to the volume. */
+  async space(options: SpaceOptions = {}): Promise<VolumeSpace> {
+    checkSpaceOptions(options);
+    const { signal, isExact = false } = options;
     const { device, clock } = this.#ports;
     const trees = this.#trees();
+    const pause = async (): Promise<void> => {
+      await clock.yield();
+      checkLive(signal, "measuring the space");
+    };
     const unrecorded = this.#state.hasItemCatalog ? await this.datasetInfos() : undefined;
     return await this.#read(() =>
       accountFor(
-        { device, fsid: this.#region.fsid, pause: () => clock.yield(), read: (look) => look(trees) },
-        unrecorded,
+        { device, fsid: this.#region.fsid, pause, read: (look) => look(trees) },
+        { isExact, unrecorded },
       ),
     );
   }

@@ -1,4 +1,4 @@
-import { KIB, MIB, utf8 } from "@holdfast/environment";
+import { KIB, MIB, sleep, utf8 } from "@holdfast/environment";
 import { SPACE_PART_BYTES, SpacePart, SpaceRequest } from "@holdfast/volume";
 import { expect, test } from "vitest";
 import { SpaceReader } from "../../src/client/space-reader.ts";
@@ -20,9 +20,8 @@ async function writePart(dataset: Dataset, part: number): Promise<void> {
     );
 }
 
-/** The account with all writes in segments. Its sums must be exact. */
+/** Its sums must be exact. */
 async function account(member: Member): Promise<VolumeSpace> {
-  await member.store.flush();
   const space = await member.space();
   const { totalBytes, reservedBytes: _, datasets, stores: __, ...parts } = space;
   expect(Object.values(parts).reduce((sum, bytes) => sum + bytes)).toBe(totalBytes);
@@ -66,6 +65,90 @@ test("a snapshot holds what was overwritten, before and after merges, and inheri
   await world.clock.advance(5000);
   const space = await world.finish(account(member));
   expect([space.freeingBytes, sharing(space)]).toEqual([0, [[2, 1]]]);
+});
+
+/** A snapshot of small items, one of which is overwritten afterwards. */
+async function changeOneOf(count: number, member: Member): Promise<void> {
+  const main = await member.dataset();
+  for (let start = 0; start < count; start += 5000)
+    await main.batch(
+      Array.from({ length: 5000 }, (_, index) => ({ key: `k${100_000 + start + index}`, value: "v" })),
+    );
+  await main.snapshot("a");
+  await member.store.flush();
+  // With new keys everywhere the manifest tells nothing, before or after a merge.
+  const added = Array.from({ length: 1 + count / 500 }, (_, index) => `k${100_000 + 500 * index}+`);
+  await main.batch(["k100007", ...added].map((key) => ({ key, value: "w" })));
+  await member.store.flush();
+}
+
+test("one overwritten item among thousands shows as its snapshot's own", async () => {
+  const { world, member } = await stage();
+  await world.finish(changeOneOf(5000, member));
+
+  const { datasets } = await world.finish(account(member));
+
+  expect(datasets).toMatchObject([
+    { isEstimate: false, snapshots: [{ aloneBytes: expect.closeTo(55, -2) }] },
+  ]);
+});
+
+test("a large dataset is marked as estimated, is counted on request, and a cancelled count stops reading", async () => {
+  const { world, member } = await stage();
+  await world.finish(changeOneOf(65_000, member));
+  await world.clock.advance(1000);
+  expect((await world.finish(account(member))).datasets).toMatchObject([{ isEstimate: true }]);
+
+  const reads = { long: 0, aborter: new AbortController() };
+  world.device.onRead = async (_block, count) => {
+    if (count < 32) return;
+    reads.long += 1;
+    reads.aborter.abort();
+    await sleep(world.clock, 5);
+  };
+  const { signal } = reads.aborter;
+  await expect(world.finish(member.space({ isExact: true, signal }))).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_CANCELLED",
+  });
+  await world.clock.advance(1000);
+  const readsOfCancelled = reads.long;
+
+  const [counted] = (await world.finish(member.space({ isExact: true }))).datasets;
+  expect(counted?.isEstimate).toBe(false);
+  // The 132 newer rows, which are too few for a sample.
+  expect(counted?.aloneBytes).toBeGreaterThan(132 * 48);
+  expect(counted?.aloneBytes).toBeLessThanOrEqual(16 * KIB);
+  expect(readsOfCancelled).toBeLessThan(reads.long / 4);
+});
+
+test("writes in another member's journal count; if that member is silent they are marked as missing, and it is not evicted", async () => {
+  const { world, member } = await stage();
+  const other = await world.open();
+  const written = await world.finish(other.member.createDataset("written"));
+  await world.finish(written.put("key", "old"));
+  await world.finish(written.snapshot("a"));
+  await world.finish(written.put("key", "new"));
+
+  const [, counted] = (await world.finish(account(member))).datasets;
+  other.host.kill();
+  const { datasets } = await world.finish(account(member));
+
+  expect(counted?.snapshots[0]?.aloneBytes).toBeGreaterThan(0);
+  expect([counted, ...datasets].map((dataset) => dataset?.isEstimate)).toEqual([false, false, true]);
+  expect((await world.finish(member.status())).members).toHaveLength(2);
+});
+
+test("an unreadable segment fails the account, and the server goes on", async () => {
+  const { world, member } = await stage();
+  await world.finish(changeOneOf(5000, member));
+  const { term } = await world.finish(member.status());
+  world.device.onRead = (_block, count) => {
+    if (count >= 32) throw new Error("bad sector");
+  };
+
+  await expect(world.finish(member.space())).rejects.toMatchObject({ name: "OperationRefusedError" });
+
+  expect(await world.finish(member.status())).toMatchObject({ term });
 });
 
 test("datasets in one segment are told apart, and an empty one between them has nothing", async () => {

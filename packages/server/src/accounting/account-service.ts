@@ -1,62 +1,107 @@
 /* Answers `volume.space()`. */
-import { makeAborter, Mutex } from "@holdfast/environment";
+import { DeviceError, Mutex } from "@holdfast/environment";
 import {
   Command,
   EMPTY_BODY,
+  Refusal,
   SPACE_PART_BYTES,
   SpacePart,
   SpaceRequest,
   VolumeSpace,
 } from "@holdfast/volume";
 import { checkCarriedOver } from "../datasets/carry-over.ts";
+import { RefusedError } from "../refusals.ts";
 import type { Handler, Service, ServiceContext } from "../service.ts";
 import { accountFor } from "./account.ts";
+import { writeOut } from "./write-out.ts";
 
-/** Makes one account at a time, and keeps it until its member has fetched the last part. */
+interface Order {
+  readonly isExact: boolean;
+  account?: Promise<Uint8Array>;
+}
+
+/** Makes an account for each member that asks, and keeps it until that member has fetched the last part or given up. */
 export class AccountService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [Command.space, (rid, body) => this.#part(rid, SpaceRequest.decode(body))],
+    [Command.dropSpace, (rid) => this.#drop(rid)],
   ]);
   readonly #context: ServiceContext;
-  readonly #turn: Mutex = new Mutex();
-  readonly #accounts: Map<bigint, Promise<Uint8Array>> = new Map();
-  readonly #reign = makeAborter();
+  /** Turns bound the memory. Exact accounts have their own, because they can take minutes. */
+  readonly #turns = { quick: new Mutex(), exact: new Mutex() };
+  readonly #orders: Map<bigint, Order> = new Map();
+  /** Members of an earlier server whose locks are not known yet. */
+  #unreported: Set<bigint> = new Set();
+  #failure: { readonly error: unknown } | undefined;
 
   constructor(context: ServiceContext) {
     this.#context = context;
   }
 
+  opened(members: readonly bigint[]): void {
+    this.#unreported = new Set(members);
+  }
+
+  memberEntered(rid: bigint): void {
+    this.#unreported.delete(rid);
+  }
+
+  memberRemoved(rid: bigint): void {
+    this.#unreported.delete(rid);
+  }
+
   memberGone(rid: bigint): void {
-    this.#accounts.delete(rid);
+    this.#orders.delete(rid);
   }
 
   close(error: unknown): void {
-    this.#reign.abort(error);
+    this.#failure = { error };
   }
 
-  async #part(rid: bigint, { offset }: SpaceRequest): Promise<Uint8Array> {
-    if (offset === 0)
-      this.#accounts.set(
-        rid,
-        this.#turn.run(() => this.#account()),
-      );
-    const whole = (await this.#accounts.get(rid)) ?? EMPTY_BODY;
+  #drop(rid: bigint): Promise<Uint8Array> {
+    this.#orders.delete(rid);
+    return Promise.resolve(EMPTY_BODY);
+  }
+
+  async #part(rid: bigint, { offset, isExact }: SpaceRequest): Promise<Uint8Array> {
+    if (offset === 0) this.#begin(rid, { isExact });
+    const order = this.#orders.get(rid);
+    const whole = (await order?.account) ?? EMPTY_BODY;
     const end = offset + SPACE_PART_BYTES;
-    if (end >= whole.length) this.#accounts.delete(rid);
+    if (end >= whole.length && this.#orders.get(rid) === order) this.#orders.delete(rid);
     return SpacePart.encode({ lengthBytes: whole.length, bytes: whole.subarray(offset, end) });
   }
 
-  async #account(): Promise<Uint8Array> {
+  #begin(rid: bigint, order: Order): void {
     const { device, fsid, committer, compactor, clock } = this.#context;
-    const { signal } = this.#reign;
     const pause = async (): Promise<void> => {
       await clock.yield();
-      if (signal.aborted) throw signal.reason;
+      if (this.#failure !== undefined) throw this.#failure.error;
+      if (this.#orders.get(rid) !== order)
+        throw new RefusedError(Refusal.busy, "the member has given up its account");
     };
-    checkCarriedOver(committer.committed);
-    await compactor.loadManifest();
-    return VolumeSpace.encode(
-      await accountFor({ device, fsid, pause, read: (look) => committer.read(look) }),
-    );
+    this.#orders.set(rid, order);
+    const { isExact } = order;
+    const kind = isExact ? "exact" : "quick";
+    order.account = this.#turns[kind].run(async () => {
+      checkCarriedOver(committer.committed);
+      await compactor.loadManifest();
+      const isRecovering = this.#unreported.size > 0;
+      const behind = await writeOut(this.#context, { kind, pause });
+      const isBehind = (dataset: bigint): boolean => isRecovering || behind.has(dataset);
+      return VolumeSpace.encode(
+        await accountFor(
+          { device, fsid, pause, read: (look) => committer.read(look) },
+          { isExact, isBehind },
+        ).catch(failRequestOnly),
+      );
+    });
   }
+}
+
+/** An error of the device would end the reign, and the repeated request would end each later one at the same bad sector. */
+function failRequestOnly(error: unknown): never {
+  throw error instanceof DeviceError
+    ? new Error("the account of space cannot be read", { cause: error })
+    : error;
 }

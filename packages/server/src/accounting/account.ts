@@ -9,7 +9,7 @@ import { addTo, sumOf } from "./apportion.ts";
 import { type AccountSources, type Census, takeCensus, viewAfter } from "./census.ts";
 import { NO_DATASET, ownerOf } from "./segment-owners.ts";
 import { SegmentRows } from "./segment-rows.ts";
-import { Sampler, type Share, type Stratum } from "./sharing.ts";
+import { Divider, type Division, type Share, type Stratum } from "./sharing.ts";
 
 interface Named {
   readonly id: bigint;
@@ -23,10 +23,19 @@ interface Holder extends Named {
 /** Datasets and snapshots that are read while commits wait. */
 const RECORDS_PER_TURN = 256;
 
-/** @param unrecorded - The datasets of a volume of format 1, which has no tree of them. */
+/** How to make an account. */
+export interface AccountOptions {
+  readonly isExact: boolean;
+  /** True if journals may have writes to a dataset from before the request. */
+  readonly isBehind?: (dataset: bigint) => boolean;
+  /** The datasets of a volume of format 1, which has no tree of them. */
+  readonly unrecorded?: readonly Named[] | undefined;
+}
+
+/** Gives each byte of a volume to one holder. */
 export async function accountFor(
   sources: AccountSources,
-  unrecorded?: readonly Named[],
+  { isExact, isBehind, unrecorded }: AccountOptions,
 ): Promise<VolumeSpace> {
   const segments = new SegmentRows(sources);
   const census = await takeCensus(sources, segments);
@@ -35,7 +44,8 @@ export async function accountFor(
   const totalBytes = sumOf(holders, ({ id, snapshots }) =>
     snapshots.length === 0 ? 0 : bytesOf(id, census),
   );
-  const sampler = new Sampler({
+  const divider = new Divider({
+    isExact,
     view,
     segments,
     totalBytes,
@@ -45,9 +55,13 @@ export async function accountFor(
   const staged = stagedBytesOf(view);
   const datasets: DatasetSpace[] = [];
   for (const holder of holders) {
-    const shares: Share[] = [];
-    for (const stratum of strataOf(holder, census)) shares.push(...(await sampler.sharesOf(stratum)));
-    datasets.push({ ...spaceOf(holder, shares), stagedBytes: staged.get(holder.id) ?? 0 });
+    const divisions: Division[] = [];
+    for (const stratum of strataOf(holder, census)) divisions.push(await divider.divide(stratum));
+    datasets.push({
+      ...spaceOf(holder, divisions),
+      isEstimate: isBehind?.(holder.id) === true || divisions.some(({ isEstimate }) => isEstimate),
+      stagedBytes: staged.get(holder.id) ?? 0,
+    });
   }
   datasets.sort((a, b) => (a.name < b.name ? -1 : 1));
   const { nextDataset } = await sources.read((trees) => trees.datasets.ledger());
@@ -74,7 +88,7 @@ async function holdersAfter(after: bigint | undefined, tree: DatasetTree): Promi
   const holders: Holder[] = [];
   let records = 0;
   for await (const { id, name } of tree.all(after)) {
-    const bases = await tree.bases.of(id);
+    const bases = await tree.bases.decidedOf(id);
     holders.push({ id, name, snapshots: bases.filter(({ kind }) => kind === "snapshot") });
     records += 1 + bases.length;
     if (records >= RECORDS_PER_TURN) break;
@@ -103,7 +117,11 @@ function stagedBytesOf({ staged }: ManifestView): ReadonlyMap<bigint, number> {
   return bytes;
 }
 
-function spaceOf(holder: Holder, shares: readonly Share[]): Omit<DatasetSpace, "stagedBytes"> {
+function spaceOf(
+  holder: Holder,
+  divisions: readonly Division[],
+): Omit<DatasetSpace, "stagedBytes" | "isEstimate"> {
+  const shares = divisions.flatMap((division) => division.shares);
   const present = holder.snapshots.length;
   const bytesWhere = (counts: (share: Share) => boolean): number =>
     sumOf(shares, (share) => (counts(share) ? share.bytes : 0));

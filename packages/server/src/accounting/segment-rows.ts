@@ -24,6 +24,8 @@ const READERS_MAX = 64;
 
 const CACHE_BYTES = 2 << 20;
 
+const READ_AHEAD_BYTES = 128 << 10;
+
 /** Bytes of a row beside its key and its value. */
 const ROW_FIELDS_BYTES = 16;
 
@@ -53,8 +55,11 @@ export class SegmentRows {
     return reader;
   }
 
-  async ofBlock(ref: SegmentRef, number: number): Promise<readonly Row[]> {
+  /** @param last - The caller will go on up to this block. */
+  async ofBlock(ref: SegmentRef, number: number, last: number = number): Promise<readonly Row[]> {
     const reader = await this.open(ref);
+    if (last > number && reader.cachedBlock(number) === undefined)
+      await readAhead(reader, { first: number, last });
     const block = reader.cachedBlock(number) ?? (await reader.loadBlock(number));
     const position = noPosition();
     return Array.from({ length: block.itemCount }, (_, row) => {
@@ -67,4 +72,19 @@ export class SegmentRows {
       };
     });
   }
+}
+
+async function readAhead(
+  reader: SegmentReader,
+  { first, last }: Readonly<Record<"first" | "last", number>>,
+): Promise<void> {
+  let end = first;
+  for (
+    let bytes = reader.blockBytes(end);
+    end < last && bytes < READ_AHEAD_BYTES;
+    bytes += reader.blockBytes(end)
+  )
+    end += 1;
+  for (const [index, block] of (await reader.readBlocks(first, end)).entries())
+    reader.keep(first + index, block);
 }

@@ -1,16 +1,15 @@
 /*
- * Estimates which moments read the bytes of a dataset. The moments are its snapshots, oldest first, and then the present.
- *
- * A version is read by a span of moments: from the first snapshot after its cut, to the last one before the version that replaced it (V2).
- * That is the snapshot of its group if it was set aside. Otherwise newer segments are asked for its key, since a merge may be far off. No
- * counter follows these spans, so rows are sampled at even distances through the bytes.
+ * Divides the bytes of a dataset among spans of moments. A write does not look at the version that it replaces, so no counter can follow
+ * the spans. Where the manifest does not tell them, rows are read: all within a budget, otherwise a sample at even distances.
  */
 import type { ManifestView } from "@holdfast/compaction";
+import { BLOCK_BYTES, KIB } from "@holdfast/environment";
 import { datasetRange } from "@holdfast/item-store";
-import { cutsOf, type SegmentRef, StaleSegmentError } from "@holdfast/segment";
+import { type SegmentRef, StaleSegmentError } from "@holdfast/segment";
 import { addTo, apportion, sumOf } from "./apportion.ts";
 import { ownerOf } from "./segment-owners.ts";
 import type { Row, SegmentRows } from "./segment-rows.ts";
+import { commonSpan, lastMoment, type Span, spanOf } from "./spans.ts";
 
 /** The bytes that one dataset has in a segment. */
 export interface Piece {
@@ -28,23 +27,38 @@ export interface Stratum {
   readonly pieces: readonly Piece[];
 }
 
-/** Bytes that the moments from `first` to `last` read; none reads them if `first` is greater. */
-export interface Share {
-  readonly first: number;
-  readonly last: number;
+/** The bytes that a span of moments reads. */
+export interface Share extends Span {
   readonly bytes: number;
 }
 
-/** What a sampler needs. */
-export interface SamplerOptions {
+/** The sum of the shares is exactly that of the pieces, also in an estimate. */
+export interface Division {
+  readonly shares: readonly Share[];
+  readonly isEstimate: boolean;
+}
+
+/** What a divider needs. */
+export interface DividerOptions {
+  /** Lifts the budget. */
+  readonly isExact: boolean;
   readonly view: ManifestView;
   readonly segments: SegmentRows;
-  /** Bytes of all strata that will be sampled. */
+  /** Bytes of all strata that may be sampled. */
   readonly totalBytes: number;
   readonly pause: () => Promise<void>;
   /** The present manifest. It throws the error if that still has the segment. */
   readonly viewAfter: (error: StaleSegmentError) => Promise<ManifestView>;
 }
+
+/** Rows plus KiB that one account reads without sampling: some tenths of a second. */
+const BUDGET = 65_536;
+
+/** A stratum of this cost is counted beyond the budget, since its sample would cost as much. */
+const TRIFLE = 256;
+
+/** More than the moments of a dataset, so that a span fits one number. */
+const SPAN_BASE = 1 << 15;
 
 /** Samples of one account: the standard error of a share is at most 1.6 % of the sampled bytes. */
 const SAMPLES = 1024;
@@ -55,98 +69,128 @@ const SAMPLES_MIN = 32;
 /** Its multiples spread evenly, and fall in step with no pattern of keys. */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
-/** Samples the strata of one account. */
-export class Sampler {
-  readonly #options: SamplerOptions;
+/** Amounts by packed span. */
+type Weights = Map<number, number>;
+
+/** Divides the strata of one account. */
+export class Divider {
+  readonly #options: DividerOptions;
   #view: ManifestView;
+  #budget: number;
   #phase = 0;
 
-  constructor(options: SamplerOptions) {
+  constructor(options: DividerOptions) {
     this.#options = options;
     this.#view = options.view;
+    this.#budget = options.isExact ? Infinity : BUDGET;
   }
 
-  /** The sum of the shares is exactly that of the pieces. */
-  async sharesOf(stratum: Stratum): Promise<readonly Share[]> {
-    const { cuts, group, pieces } = stratum;
-    const bytes = sumOf(pieces, (piece) => piece.bytes);
-    const newest = lastMoment(cuts, group);
-    const unshared = [{ first: newest, last: newest, bytes }];
-    if (newest === 0) return unshared;
-    const count = Math.max(SAMPLES_MIN, Math.ceil((SAMPLES * bytes) / this.#options.totalBytes));
-    const hits = new Map<number, number>();
-    // A span as one number.
-    const base = cuts.length + 2;
-    for (const [ref, points] of apportion(count, new Map(pieces.map((piece) => [piece.ref, piece.bytes]))))
-      for await (const { cut, until } of this.#sample(stratum, ref, points))
-        addTo(hits, countUpTo(cuts, cut) * base + lastMoment(cuts, until) + 1, 1);
-    if (hits.size === 0) return unshared;
-    return [...apportion(bytes, hits)].map(([span, part]) => ({
-      first: Math.floor(span / base),
-      last: (span % base) - 1,
-      bytes: part,
-    }));
-  }
-
-  /** A segment that compaction has replaced meanwhile gives fewer samples. */
-  async *#sample(
-    { dataset, group }: Stratum,
-    ref: SegmentRef,
-    count: number,
-  ): AsyncGenerator<{ cut: number; until: number }, void, void> {
-    const isLive = group === Infinity;
-    if (count === 0 || (isLive && !this.#view.has(ref))) return;
-    try {
-      for await (const row of this.#rows(dataset, ref, count))
-        yield { cut: row.cut, until: isLive ? await this.#replacedAt(row, ref) : group };
-    } catch (error) {
-      if (!(error instanceof StaleSegmentError)) throw error;
-      this.#view = await this.#options.viewAfter(error);
+  async divide(stratum: Stratum): Promise<Division> {
+    const bytes: Weights = new Map();
+    const mixed: Piece[] = [];
+    for (const piece of stratum.pieces) {
+      const span = commonSpan({ ...stratum, ref: piece.ref, view: this.#options.view });
+      if (span === undefined) mixed.push(piece);
+      else addTo(bytes, pack(span), piece.bytes);
     }
+    const cost = sumOf(mixed, costOf);
+    const isCounted = cost <= Math.max(TRIFLE, this.#budget);
+    if (isCounted) this.#budget -= cost;
+    const rest = isCounted ? await this.#count({ ...stratum, pieces: mixed }, bytes) : mixed;
+    if (rest.length > 0) {
+      const hits = await this.#sample({ ...stratum, pieces: mixed });
+      addAll(bytes, apportion(bytesOf(rest), hits));
+    }
+    return {
+      shares: Array.from(bytes, ([span, part]) => ({ ...unpack(span), bytes: part })),
+      isEstimate: rest.length > 0,
+    };
   }
 
-  async *#rows(dataset: bigint, ref: SegmentRef, count: number): AsyncGenerator<Row, void, void> {
-    const { segments, pause } = this.#options;
-    const reader = await segments.open(ref);
-    const blocks = reader.blocksIn(datasetRange(dataset), 0);
-    for (const [number, points] of apportion(
-      count,
-      new Map(blocks.map((block) => [block, reader.blockBytes(block)])),
-    )) {
-      if (points === 0) continue;
-      await pause();
-      const rows = (await segments.ofBlock(ref, number)).filter(({ key }) => ownerOf(key) === dataset);
-      for (let point = 0; point < points; point += 1) {
-        this.#phase = (this.#phase + GOLDEN_RATIO) % 1;
-        const row = rowAt(rows, this.#phase);
-        if (row !== undefined) yield row;
+  /** Adds to `bytes`, and returns the pieces that compaction took away before they were counted. */
+  async #count(stratum: Stratum, bytes: Weights): Promise<readonly Piece[]> {
+    const lost: Piece[] = [];
+    for (const piece of stratum.pieces) {
+      const weights = await this.#weigh(stratum, piece.ref, "all");
+      if (weights.size === 0) lost.push(piece);
+      else addAll(bytes, apportion(piece.bytes, weights));
+    }
+    return lost;
+  }
+
+  async #sample(stratum: Stratum): Promise<Weights> {
+    const { cuts, group, pieces } = stratum;
+    const count = Math.max(SAMPLES_MIN, Math.ceil((SAMPLES * bytesOf(pieces)) / this.#options.totalBytes));
+    const hits: Weights = new Map();
+    for (const [ref, points] of apportion(count, new Map(pieces.map((piece) => [piece.ref, piece.bytes]))))
+      if (points > 0) addAll(hits, await this.#weigh(stratum, ref, points));
+    const newest = lastMoment(cuts, group);
+    return hits.size > 0 ? hits : hits.set(pack({ first: newest, last: newest }), 1);
+  }
+
+  /** The bytes of all rows, or the hits of a sample. Empty if the segment has left the manifest. */
+  async #weigh(stratum: Stratum, ref: SegmentRef, count: number | "all"): Promise<Weights> {
+    const { segments, viewAfter } = this.#options;
+    while (this.#view.has(ref)) {
+      const place = { ...stratum, ref, view: this.#view };
+      const weights: Weights = new Map();
+      try {
+        for await (const rows of this.#rows(stratum.dataset, ref, count))
+          for (const row of rows)
+            addTo(weights, pack(await spanOf(row, place, segments)), count === "all" ? row.bytes : 1);
+        return weights;
+      } catch (error) {
+        if (!(error instanceof StaleSegmentError)) throw error;
+        this.#view = await viewAfter(error);
       }
     }
+    return new Map();
   }
 
-  /** The cut of the next version of a live row; Infinity if it has none. */
-  async #replacedAt({ key }: Row, own: SegmentRef): Promise<number> {
-    let since = Infinity;
-    for (const ref of this.#view.sourcesFor(key)) {
-      if (ref.id === own.id) break;
-      const item = await (await this.#options.segments.open(ref)).get(key);
-      if (item !== undefined) since = cutsOf(ref, item.seq).since;
+  async *#rows(
+    dataset: bigint,
+    ref: SegmentRef,
+    count: number | "all",
+  ): AsyncGenerator<readonly Row[], void, void> {
+    const { segments, pause } = this.#options;
+    const reader = await segments.open(ref);
+    const sizes = new Map(
+      reader.blocksIn(datasetRange(dataset), 0).map((block) => [block, reader.blockBytes(block)]),
+    );
+    const last = [...sizes.keys()].at(-1);
+    for (const [number, points] of count === "all" ? sizes : apportion(count, sizes)) {
+      if (points === 0) continue;
+      await pause();
+      const rows = (await segments.ofBlock(ref, number, count === "all" ? last : number)).filter(
+        ({ key }) => ownerOf(key) === dataset,
+      );
+      yield count === "all" ? rows : Array.from({ length: points }).flatMap(() => this.#pick(rows) ?? []);
     }
-    return since;
+  }
+
+  #pick(rows: readonly Row[]): Row | undefined {
+    this.#phase = (this.#phase + GOLDEN_RATIO) % 1;
+    let left = this.#phase * bytesOf(rows);
+    return rows.find(({ bytes }) => (left -= bytes) < 0);
   }
 }
 
-/** The row at a fraction of the bytes. */
-function rowAt(rows: readonly Row[], fraction: number): Row | undefined {
-  let left = fraction * sumOf(rows, ({ bytes }) => bytes);
-  return rows.find(({ bytes }) => (left -= bytes) < 0);
+function costOf({ ref, bytes }: Piece): number {
+  return (ref.itemCount * bytes) / (ref.extent.lengthBlocks * BLOCK_BYTES) + bytes / KIB;
 }
 
-/** The last moment that does not have a write of this cut; −1 if all have it. */
-function lastMoment(cuts: readonly number[], cut: number): number {
-  return cut === Infinity ? cuts.length : countUpTo(cuts, cut) - 1;
+function bytesOf(parts: readonly { readonly bytes: number }[]): number {
+  return sumOf(parts, ({ bytes }) => bytes);
 }
 
-function countUpTo(cuts: readonly number[], cut: number): number {
-  return cuts.findLastIndex((other) => other <= cut) + 1;
+function addAll(weights: Weights, more: ReadonlyMap<number, number>): void {
+  for (const [span, amount] of more) addTo(weights, span, amount);
+}
+
+function pack({ first, last }: Span): number {
+  return first * SPAN_BASE + last + 1;
+}
+
+function unpack(span: number): Span {
+  return { first: Math.floor(span / SPAN_BASE), last: (span % SPAN_BASE) - 1 };
 }

@@ -1,5 +1,6 @@
 /* What `holdfast dataset`, `promote` and `df` take. What they do is loaded on demand. */
 import type { Command } from "commander";
+import { refuseMoment } from "../../moment-names.ts";
 import { common, type CommonOptions, reachOf } from "../common-options.ts";
 import type { DatasetCommand, PropertyFlags } from "./dataset.ts";
 
@@ -17,18 +18,19 @@ const load = (): Promise<typeof import("./dataset.ts")> => import("./dataset.ts"
 
 /** Adds the commands on datasets to the program. */
 export function addDatasetCommands(program: Command): void {
-  common(program.command("df").description("show the space of datasets, snapshots and objects"))
+  onDataset(program.command("df").description("show the space of datasets, snapshots and objects"))
     .argument("[dataset]", UNDER_TEXT)
-    .action(async (url: string, name: string | undefined, flags: DatasetFlags) =>
-      (await import("./df.ts")).runDf(commandOf(url, flags), name),
+    .option("--exact", "count every row instead of sampling large datasets")
+    .action(async (url: string, under: string | undefined, flags: DatasetFlags & { exact?: boolean }) =>
+      (await import("./df.ts")).runDf(commandOf(url, flags), { under, isExact: flags.exact ?? false }),
     );
   const dataset = program.command("dataset").description("create, list, change, rename and destroy datasets");
   addTreeCommands(dataset);
-  common(dataset.command("info").description("show the properties of a dataset"), "<name>").action(
+  onDataset(dataset.command("info").description("show the properties of a dataset"), "<name>").action(
     async (url: string, name: string, flags: DatasetFlags) =>
       (await load()).runDatasetInfo(commandOf(url, flags), name),
   );
-  withProperties(common(dataset.command("set").description("change properties of a dataset"), "<name>"))
+  withProperties(onDataset(dataset.command("set").description("change properties of a dataset"), "<name>"))
     .option("--no-read-only", "accept writes again")
     .option("--no-placeholder", "make it an ordinary dataset")
     .option("--unset <name>", "remove a property of your own; may be repeated", gather, [])
@@ -36,7 +38,7 @@ export function addDatasetCommands(program: Command): void {
       (await load()).runDatasetSet(commandOf(url, flags), name, flags),
     );
   for (const parent of [dataset, program])
-    common(parent.command("promote").description("make replicas writable; they receive no more"))
+    onDataset(parent.command("promote").description("make replicas writable; they receive no more"))
       .argument("[dataset]", "default: all replicas of the volume")
       .option("-r, --recursive", "also the datasets below it")
       .action(async (url: string, name: string | undefined, flags: DatasetFlags) =>
@@ -56,23 +58,28 @@ function addTreeCommands(dataset: Command): void {
     .action(async (url: string, name: string, flags: DatasetFlags & PropertyFlags) =>
       (await load()).runDatasetCreate(commandOf(url, flags), name, flags),
     );
-  common(dataset.command("list").description("list datasets"))
+  onDataset(dataset.command("list").description("list datasets"))
     .argument("[dataset]", UNDER_TEXT)
     .option("-l, --long", "with their properties")
     .action(async (url: string, name: string | undefined, flags: DatasetFlags & { long?: boolean }) =>
       (await load()).runDatasetList(commandOf(url, flags), { name, isLong: flags.long ?? false }),
     );
-  common(dataset.command("rename").description("give a dataset another name"), "<name>", "<new-name>")
+  onDataset(dataset.command("rename").description("give a dataset another name"), "<name>", "<new-name>")
     .option("-p, --parents", PARENTS_TEXT)
     .action(async (url: string, name: string, newName: string, flags: DatasetFlags) =>
       (await load()).runDatasetRename(commandOf(url, flags), { name, newName }),
     );
-  common(dataset.command("destroy").description("delete a dataset with all its items"), "<name>")
+  onDataset(dataset.command("destroy").description("delete a dataset with all its items"), "<name>")
     .option("-r, --recursive", "also its snapshots and the datasets below it")
     .option("--yes", "confirm it: the items cannot be brought back")
     .action(async (url: string, name: string, flags: DatasetFlags) =>
       (await load()).runDatasetDestroy(commandOf(url, flags), name),
     );
+}
+
+/** The word behind the volume names an existing dataset. */
+function onDataset(command: Command, ...args: readonly string[]): Command {
+  return common(command, ...args).hook("preAction", () => refuseMoment(command.args[1]));
 }
 
 function withProperties(command: Command): Command {

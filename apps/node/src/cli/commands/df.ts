@@ -1,22 +1,28 @@
 /* `holdfast df`: shows what takes the space of a volume. */
-import { DatasetError, type DatasetSpace, type VolumeSpace } from "@holdfast/member";
-import { measureSpace } from "../../calls/dataset-calls.ts";
+import { BLOCK_BYTES } from "@holdfast/environment";
+import type { DatasetSpace, VolumeSpace } from "@holdfast/member";
+import { describeDatasets, measureSpace } from "../../calls/dataset-calls.ts";
 import { print } from "../output.ts";
 import { withReadAccess } from "../reach.ts";
 import { formatSize } from "../size.ts";
 import { tableLines } from "../text-table.ts";
 import type { DatasetCommand } from "./dataset.ts";
 
+const ESTIMATE_NOTE = '~ is an estimate; "holdfast df --exact" counts, as far as writers and merges allow';
+
 /** Prints the totals, and the datasets from `under` down, or all. */
-export function runDf({ url, isJson, reach }: DatasetCommand, under: string | undefined): Promise<void> {
-  return withReadAccess(url, reach, async (access) => {
-    const whole = await access.call(measureSpace, {});
+export function runDf(
+  { url, isJson, reach }: DatasetCommand,
+  { under, isExact }: { readonly under: string | undefined; readonly isExact: boolean },
+): Promise<void> {
+  return withReadAccess(url, { ...reach, worksAlone: isExact }, async (access, _signal, { blockCount }) => {
+    // A mistyped name is refused before the long part.
+    if (under !== undefined) await access.call(describeDatasets, { name: under, recursive: false });
+    const whole = await access.call(measureSpace, { isExact });
     const datasets = whole.datasets.filter(
       ({ name }) => under === undefined || `${name}/`.startsWith(`${under}/`),
     );
-    if (under !== undefined && datasets.length === 0)
-      throw new DatasetError("ERR_HOLDFAST_DATASET_UNKNOWN", under);
-    const space = { ...whole, datasets };
+    const space = { sizeBytes: Number(blockCount) * BLOCK_BYTES, ...whole, datasets };
     await print(isJson, { url, ...space, via: access.via }, [
       ...holderLines(space),
       "",
@@ -30,34 +36,37 @@ export function holderLines({ datasets, stores }: VolumeSpace): readonly string[
   const storeRows = stores.map(({ name, usedBytes }) => [name, formatSize(usedBytes)]);
   return [
     ...tableLines([["DATASET", "USED", "ALONE", "SHARED", "SNAPSHOTS", ""], ...datasets.flatMap(rowsOf)]),
+    ...(datasets.some(({ isEstimate }) => isEstimate) ? [ESTIMATE_NOTE] : []),
     ...(stores.length === 0 ? [] : ["", ...tableLines([["STORE", "USED"], ...storeRows])]),
   ];
 }
 
 function rowsOf(dataset: DatasetSpace): readonly (readonly string[])[] {
   const { name, usedBytes, aloneBytes, sharedBytes, snapshotBytes, stagedBytes, snapshots } = dataset;
+  const share = (bytes: number): string => `${dataset.isEstimate ? "~" : ""}${formatSize(bytes)}`;
   return [
     [
       name,
-      ...[usedBytes, aloneBytes, sharedBytes, snapshotBytes].map(formatSize),
+      formatSize(usedBytes),
+      ...[aloneBytes, sharedBytes, snapshotBytes].map(share),
       stagedBytes === 0 ? "" : `and ${formatSize(stagedBytes)} staged`,
     ],
     ...snapshots.map((snapshot) => [
       `${name}@${snapshot.name}`,
       "-",
-      formatSize(snapshot.aloneBytes),
-      formatSize(snapshot.sharedBytes),
+      share(snapshot.aloneBytes),
+      share(snapshot.sharedBytes),
       "-",
       "",
     ]),
   ];
 }
 
-function totalLines(space: VolumeSpace): readonly string[] {
+function totalLines(space: VolumeSpace & { readonly sizeBytes: number }): readonly string[] {
   const row = (name: string, bytes: number, note = ""): readonly string[] => [
     name,
     formatSize(bytes),
-    `${((100 * bytes) / space.totalBytes).toFixed(1)} %`.padStart(7),
+    `${((100 * bytes) / space.sizeBytes).toFixed(1)} %`.padStart(7),
     note,
   ];
   const parts: readonly Parameters<typeof row>[] = [
@@ -65,9 +74,10 @@ function totalLines(space: VolumeSpace): readonly string[] {
     ["staged", space.stagedBytes, "unfinished receives, rollbacks and clones"],
     ["freeing", space.freeingBytes, "destroyed datasets and snapshots"],
     ["other items", space.otherBytes, "outside of datasets"],
-    ["journals", space.journalBytes, "with the newest writes"],
+    ["journals", space.journalBytes],
     ["given to members", space.grantedBytes],
     ["metadata", space.metadataBytes],
+    ["elections", space.sizeBytes - space.totalBytes, "term slots and super blocks"],
     ["quarantine", space.quarantinedBytes, 'see "holdfast fence"'],
   ];
   return tableLines([
@@ -78,6 +88,6 @@ function totalLines(space: VolumeSpace): readonly string[] {
       space.freeBytes,
       `${formatSize(space.reservedBytes)} of it kept for deletions and compaction`,
     ),
-    row("volume", space.totalBytes),
+    row("volume", space.sizeBytes),
   ]);
 }

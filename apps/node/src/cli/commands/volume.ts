@@ -76,7 +76,7 @@ export async function runStatus(
   await withReadAccess(url, reach, async (access, _signal, { fsid, label }) => {
     const status = await access.status();
     const server = status.members.find(({ rid }) => rid === status.server);
-    const space = showsSpace ? await access.call(measureSpace, {}) : undefined;
+    const space = showsSpace ? await access.call(measureSpace, { isExact: false }) : undefined;
     await print(reach.isJson, { url, fsid, label, ...numbers(status), space, via: access.via }, [
       `volume    ${hex(fsid)}${label === "" ? "" : ` "${label}"`} on ${url}, format ${status.formatVersion}`,
       `server    ${serverText(status, server)}`,

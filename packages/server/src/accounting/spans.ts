@@ -1,0 +1,63 @@
+/*
+ * Finds the moments that read the rows of a dataset. The moments are its snapshots, oldest first, and then the present.
+ *
+ * A version is read by a span of moments: from the first snapshot after its cut, to the last one before the version that replaced it (V2).
+ * That is the snapshot of its group if it was set aside. Otherwise newer segments are asked for its key, since a merge may be far off.
+ */
+import { type ManifestView, rangeOf } from "@holdfast/compaction";
+import { cutsOf, type SegmentRef } from "@holdfast/segment";
+import type { Row, SegmentRows } from "./segment-rows.ts";
+
+/** The moments from `first` to `last`; none if `first` is greater. */
+export interface Span {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** A segment, as seen by one dataset. */
+export interface Place {
+  readonly ref: SegmentRef;
+  readonly view: ManifestView;
+  /** Of the dataset's snapshots, rising. */
+  readonly cuts: readonly number[];
+  /** The cut of the segment's group; Infinity for a live one. */
+  readonly group: number;
+}
+
+/** The span of all rows of a segment, if the manifest shows that they have the same. */
+export function commonSpan({ ref, view, cuts, group }: Place): Span | undefined {
+  const last = lastMoment(cuts, group);
+  if (last === 0) return { first: 0, last };
+  const isLive = group === Infinity;
+  const first = countUpTo(cuts, ref.cuts?.max ?? 0);
+  if (first !== countUpTo(cuts, ref.cuts?.min ?? ref.cuts?.max ?? 0)) return undefined;
+  if (first === cuts.length) return { first, last };
+  return isLive && view.sourcesIn(rangeOf(ref))[0]?.id !== ref.id ? undefined : { first, last };
+}
+
+/** The span of one row. @throws `StaleSegmentError` */
+export async function spanOf(
+  { key, cut }: Row,
+  { ref, view, cuts, group }: Place,
+  segments: SegmentRows,
+): Promise<Span> {
+  const first = countUpTo(cuts, cut);
+  let until = group;
+  // A row that is newer than all snapshots counts for the present, replaced or not.
+  if (group === Infinity && first < cuts.length)
+    for (const newer of view.sourcesFor(key)) {
+      if (newer.id === ref.id) break;
+      const item = await (await segments.open(newer)).get(key);
+      if (item !== undefined) until = cutsOf(newer, item.seq).since;
+    }
+  return { first, last: lastMoment(cuts, until) };
+}
+
+/** The last moment that does not have a write of this cut; −1 if all have it. */
+export function lastMoment(cuts: readonly number[], cut: number): number {
+  return cut === Infinity ? cuts.length : countUpTo(cuts, cut) - 1;
+}
+
+function countUpTo(cuts: readonly number[], cut: number): number {
+  return cuts.findLastIndex((other) => other <= cut) + 1;
+}

@@ -1,0 +1,44 @@
+/*
+ * Has writers record their journals before an account, which sees only segments. A figure is not worth an eviction or a stall of writers, so
+ * a member may be left out.
+ */
+import { datasetOfItemLock, partOfLock } from "@holdfast/item-store";
+import { Command, EMPTY_BODY } from "@holdfast/volume";
+import type { ServiceContext } from "../service.ts";
+
+/** Each answer may add a segment to level 0. A quick account asks so many members; an exact one asks all, so many at a time. */
+const WIDTH = 4;
+
+const PATIENCE_MS = { quick: 2000, exact: 15_000 };
+
+/** Returns the datasets that may still have earlier writes in journals. `pause` throws to end it. */
+export async function writeOut(
+  context: ServiceContext,
+  { kind, pause }: { readonly kind: "quick" | "exact"; readonly pause: () => Promise<void> },
+): Promise<ReadonlySet<bigint>> {
+  const writers = new Map<bigint, Set<bigint>>();
+  for (const { rid, range } of context.locks.writeLocks()) {
+    const dataset = datasetOfItemLock(partOfLock(range)?.whole ?? range);
+    if (dataset !== undefined) writers.set(rid, (writers.get(rid) ?? new Set<bigint>()).add(dataset));
+  }
+  const waiting = [...writers.keys()].filter((rid) => context.roster.isConnected(rid));
+  do {
+    await pause();
+    await Promise.all(
+      waiting.splice(0, WIDTH).map(async (rid) => {
+        if (await ask(context, rid, PATIENCE_MS[kind])) writers.delete(rid);
+      }),
+    );
+  } while (kind === "exact" && waiting.length > 0);
+  return new Set([...writers.values()].flatMap((datasets) => Array.from(datasets)));
+}
+
+function ask({ sessions, clock }: ServiceContext, rid: bigint, patienceMs: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const cancel = clock.at(clock.now() + patienceMs, () => resolve(false));
+    sessions.call(rid, Command.writeOut, EMPTY_BODY, (error) => {
+      cancel();
+      resolve(error === 0);
+    });
+  });
+}
