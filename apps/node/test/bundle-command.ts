@@ -21,6 +21,13 @@ declare module "vitest" {
 
 const MAIN = fileURLToPath(new URL("../dist/main.js", import.meta.url));
 
+/** Each becomes `NAME.cjs` in the folder of the command. */
+const PROGRAMS = {
+  main: MAIN,
+  remote: fileURLToPath(new URL("remote-member.mjs", import.meta.url)),
+  loop: fileURLToPath(new URL("command-loop.mjs", import.meta.url)),
+};
+
 /** A script cannot await at its top level. 13 is the exit code of a module whose await never ends. */
 const mainAsScript: Plugin = {
   name: "main-as-script",
@@ -47,7 +54,7 @@ export default async function bundleCommand(project: TestProject): Promise<() =>
   // Some tests run it as another user.
   await chmod(folder, 0o755);
   const bundle = await rolldown({
-    input: { main: MAIN },
+    input: PROGRAMS,
     platform: "node",
     plugins: [mainAsScript, ownUrls],
   });
@@ -64,9 +71,9 @@ export default async function bundleCommand(project: TestProject): Promise<() =>
     await writeFile(path, source);
     await writeFile(`${path}.bytecode`, compileWhole({ source, path }));
   }
-  const command = join(folder, "main.cjs");
-  await copyFile(new URL("cached-command.cjs", import.meta.url), command);
-  project.provide("command", command);
+  for (const name of Object.keys(PROGRAMS))
+    await copyFile(new URL("cached-command.cjs", import.meta.url), join(folder, `${name}.cjs`));
+  project.provide("command", join(folder, "main.cjs"));
   return () => rm(folder, { recursive: true });
 }
 

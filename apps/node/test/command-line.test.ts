@@ -14,14 +14,14 @@ test("--version prints the version of the package", async () => {
 });
 
 test("--help goes to standard output and tells the exit codes", async () => {
-  const help = await place.succeed(["--help"]);
+  const help = await place.succeed(["--help"], { isNewProcess: true });
 
   expect(help).toContain("Usage: holdfast");
   expect(help).toContain("4 no server in time");
 });
 
 test("without a command the help goes to standard error", async () => {
-  const result = await place.run([]);
+  const result = await place.run([], { isNewProcess: true });
 
   expect(result).toMatchObject({ code: 2, stdout: "" });
   expect(result.stderr).toContain("Usage: holdfast");

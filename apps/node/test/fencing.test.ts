@@ -4,36 +4,17 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmod, readFile, writeFile } from "node:fs/promises";
-import { fileURLToPath } from "node:url";
-import { expect, test } from "vitest";
+import { dirname, join } from "node:path";
+import { expect, inject, test } from "vitest";
 import { digestOf, errorOf, useWorkplace } from "./holdfast-process.ts";
 
 const place = useWorkplace();
 
-const APP = fileURLToPath(new URL("..", import.meta.url));
-
-/** A member that says of itself that it runs on another host. Prints its rid, and never ends. */
-const REMOTE_MEMBER = `
-import { openBlockDevice } from "@holdfast/block-device";
-import { SILENT_LOGGER } from "@holdfast/environment";
-import { openMember, readSuper, VOLUME_FORMAT_HASH } from "@holdfast/member";
-import { createNodeTransport, nodeClock, nodeCryptography, nodeProcesses, nodeRandom } from "@holdfast/platform-node";
-const device = await openBlockDevice(process.argv[1]);
-const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
-const own = { ...nodeProcesses.own, hostName: "elsewhere", bootId: "another-boot" };
-const member = await openMember({
-  device, clock: nodeClock, random: nodeRandom, cryptography: nodeCryptography, log: SILENT_LOGGER, name: "remote",
-  transport: createNodeTransport({ key: superBlock.key, log: SILENT_LOGGER }),
-  processes: { own, isGone: () => Promise.resolve(false) },
-});
-await (await member.dataset()).put("held", "1");
-console.log(member.rid.toString(16).padStart(16, "0"));
-setInterval(() => {}, 1000);
-`;
+/** The bundle of remote-member.mjs. */
+const REMOTE_MEMBER = join(dirname(inject("command")), "remote.cjs");
 
 async function startRemote(url: string): Promise<{ readonly child: ChildProcess; readonly rid: string }> {
-  const child = spawn(process.execPath, ["--input-type=module", "-e", REMOTE_MEMBER, url], {
-    cwd: APP,
+  const child = spawn(process.execPath, [REMOTE_MEMBER, url], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   const [line]: unknown[] = await once(child.stdout, "data");

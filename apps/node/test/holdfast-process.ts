@@ -1,5 +1,5 @@
 /*
- * Runs the compiled command in processes of its own, as a user would, in a directory of its own.
+ * Runs the compiled command in other processes, as a user would, in a directory of its own.
  */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -9,25 +9,25 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { createVolumeFile } from "@holdfast/block-device";
-import { afterAll, beforeAll, expect, inject } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, inject } from "vitest";
 import { makeVolume } from "../src/index.ts";
+import { type Result, runInReusedProcess } from "./reused-process.ts";
+
+export type { Result };
 
 const COMMAND = inject("command");
 
 /** Enough for the tests of one file, and soon written. */
 export const VOLUME_BYTES: bigint = 64n << 20n;
 
-/** What a command left behind. */
-export interface Result {
-  readonly code: number | null;
-  readonly signal: NodeJS.Signals | null;
-  readonly stdout: string;
-  readonly stderr: string;
-}
+/** These never run in a reused process: they take over its signals or descriptors, or pass them to other programs. */
+const NEED_OWN_PROCESS = new Set(["run", "serve", "fill", "mount", "lock", "object"]);
 
 /** How to run a command. */
 export interface RunSettings {
   readonly input?: string | Uint8Array;
+  /** For tests of how a process starts and ends, and of its standard input. Each setting below implies it. */
+  readonly isNewProcess?: true;
   readonly uid?: number;
   /** Program and arguments that start the command, as `unshare` does. */
   readonly within?: readonly string[];
@@ -62,9 +62,14 @@ export class Workplace {
     this.directory = await mkdtemp(join(tmpdir(), "hf-"));
   }
 
+  /** Gives a function that kills the processes which were started since this call. */
+  watchProcesses(): () => Promise<void> {
+    const former = new Set(this.#children);
+    return () => kill([...this.#children].filter((child) => !former.has(child)));
+  }
+
   async close(): Promise<void> {
-    for (const child of this.#children) child.kill("SIGKILL");
-    await Promise.all([...this.#children].map((child) => once(child, "exit")));
+    await kill([...this.#children]);
     await rm(this.directory, { recursive: true, force: true });
   }
 
@@ -86,8 +91,11 @@ export class Workplace {
 
   /** Runs a command to its end. */
   async run(args: readonly string[], settings: RunSettings = {}): Promise<Result> {
+    const { input = "", ...ofProcess } = settings;
+    if (Object.keys(ofProcess).length === 0 && !NEED_OWN_PROCESS.has(args[0] ?? ""))
+      return runInReusedProcess({ args, input, ...this.#surroundings }, this.#children);
     const child = this.spawn(args, settings);
-    child.stdin?.end(settings.input ?? "");
+    child.stdin?.end(input);
     return ended(child);
   }
 
@@ -176,6 +184,8 @@ export class MemberProcess {
 export function useWorkplace(): Workplace {
   const workplace = new Workplace();
   beforeAll(() => workplace.open());
+  // A member that outlives its test would take processor time from the others.
+  beforeEach(({ task }) => (task.concurrent === true ? undefined : workplace.watchProcesses()));
   afterAll(() => workplace.close());
   return workplace;
 }
@@ -202,6 +212,11 @@ export function errorOf({ stderr }: Result): { readonly code: string; readonly m
   const document: { readonly error: { readonly code: string; readonly message: string } } =
     JSON.parse(stderr);
   return document.error;
+}
+
+async function kill(children: readonly ChildProcess[]): Promise<void> {
+  for (const child of children) child.kill("SIGKILL");
+  await Promise.all(children.map((child) => once(child, "exit")));
 }
 
 async function ended(child: ChildProcess): Promise<Result> {

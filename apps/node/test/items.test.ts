@@ -153,7 +153,7 @@ describe("what no item can be is refused:", () => {
 
   test("a value of more than 1 MiB; one of 1 MiB is taken", async () => {
     const put = ["put", url, "long", "-"];
-    const refused = await place.run(put, { input: "x".repeat(1_048_577) });
+    const refused = await place.run(put, { input: "x".repeat(1_048_577), isNewProcess: true });
 
     expect(refused).toMatchObject({
       code: 2,

@@ -17,9 +17,9 @@ test("the longest keys and values pass import and export, at rest and through a 
     .join("");
   const member = await place.member(url);
 
-  await place.succeed(["import", url, "-"], { input });
+  await place.succeed(["import", url, "-"], { input, isNewProcess: true });
 
-  expect((await place.succeed(["export", url, "-"])) === input).toBe(true);
+  expect((await place.succeed(["export", url, "-"], { isNewProcess: true })) === input).toBe(true);
   await member.end("SIGTERM");
   expect((await place.succeed(["get", url, first])) === "\u0001".repeat(MIB)).toBe(true);
 });

@@ -12,7 +12,7 @@ const place = useWorkplace();
 /** A volume with so few terms that a handful of commands uses them up. */
 async function volumeOf(name: string, termsMax: number): Promise<string> {
   const url = place.path(name);
-  await createVolumeFile(url, 64n << 20n);
+  await createVolumeFile(url, 64n << 20n, { isSparse: true });
   const device = await openBlockDevice(url);
   try {
     await formatVolume(device, { label: "", votes: 1, termsMax }, nodeRandom);
@@ -25,7 +25,8 @@ async function volumeOf(name: string, termsMax: number): Promise<string> {
 test("a volume goes on for ever when one command after the other writes to it", async () => {
   const url = await volumeOf("one-by-one.hf", 3);
 
-  for (let count = 0; count < 7; count += 1) await place.succeed(["put", url, `k${count}`, `${count}`]);
+  for (let count = 0; count < 7; count += 1)
+    await place.succeed(["put", url, `k${count}`, `${count}`], { isNewProcess: true });
 
   expect(await place.succeed(["scan", url])).toBe("k0\t0\nk1\t1\nk2\t2\nk3\t3\nk4\t4\nk5\t5\nk6\t6\n");
   expect(JSON.parse(await place.succeed(["status", url, "--json"])).term).toBeGreaterThan(6);

@@ -62,9 +62,11 @@ describe("words of a call", () => {
   });
 
   test("U+FFFD that was typed is a letter as any other", async () => {
-    await place.succeed(["put", "v.hf", "a\uFFFD", "\uFFFD!"]);
+    await place.succeed(["put", "v.hf", "a\uFFFD", "\uFFFD!"], { isNewProcess: true });
 
-    expect(await place.succeed(["scan", "v.hf", "--prefix", "a\uFFFD"])).toBe("a\uFFFD\t\uFFFD!\n");
+    expect(await place.succeed(["scan", "v.hf", "--prefix", "a\uFFFD"], { isNewProcess: true })).toBe(
+      "a\uFFFD\t\uFFFD!\n",
+    );
   });
 
   test("files are found by names that are no UTF-8, and numbers stand behind prefixes that are none", async () => {

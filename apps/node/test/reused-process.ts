@@ -1,0 +1,70 @@
+/*
+ * Starting Node.js costs ten times what most commands then do. So a process whose command has left nothing behind runs the next one too.
+ */
+import { type ChildProcess, fork } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { dirname, join } from "node:path";
+import type { Readable } from "node:stream";
+import { inject } from "vitest";
+
+/** A call of the command line. */
+export interface Call {
+  readonly args: readonly string[];
+  readonly cwd: string;
+  readonly env: NodeJS.ProcessEnv;
+  readonly input: string | Uint8Array;
+}
+
+/** What a command left behind. */
+export interface Result {
+  readonly code: number | null;
+  readonly signal: NodeJS.Signals | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+/** Follows the output of each command, with its exit code. */
+const END_MARK = `${randomUUID()}:`;
+const END = new RegExp(`${END_MARK}(\\d+)\n$`);
+
+/** Shared by the test files of a worker. They end when the worker does. */
+const idle: ChildProcess[] = [];
+
+/** Runs a command to its end. Its process is in `running` meanwhile. */
+export async function runInReusedProcess(call: Call, running: Set<ChildProcess>): Promise<Result> {
+  const child = idle.pop() ?? start();
+  if (!child.connected) throw new Error(`a process ended after its command: ${child.stderr?.read()}`);
+  const forget = (): void => void running.delete(child);
+  running.add(child);
+  child.once("exit", forget).send({ ...call, endMark: END_MARK });
+  const [out, error] = await Promise.all([outputOf(child.stdout), outputOf(child.stderr)]);
+  const output = { stdout: out.text, stderr: error.text };
+  if (out.code === undefined) {
+    if (running.has(child)) await once(child, "exit");
+    return { code: child.exitCode, signal: child.signalCode, ...output };
+  }
+  forget();
+  idle.push(child.off("exit", forget));
+  return { code: out.code, signal: null, ...output };
+}
+
+function start(): ChildProcess {
+  return fork(join(dirname(inject("command")), "loop.cjs"), {
+    execArgv: [],
+    serialization: "advanced",
+    stdio: ["ignore", "pipe", "pipe", "ipc"],
+  });
+}
+
+/** Reads up to the end mark. There is no code if the process ends instead. */
+async function outputOf(stream: Readable | null): Promise<{ readonly text: string; readonly code?: number }> {
+  if (stream === null) throw new Error("the command has no output");
+  let text = "";
+  for await (const piece of stream.setEncoding("utf8").iterator({ destroyOnReturn: false })) {
+    text += String(piece);
+    const end = END.exec(text);
+    if (end !== null) return { text: text.slice(0, end.index), code: Number(end[1]) };
+  }
+  return { text };
+}
