@@ -1,10 +1,11 @@
 /*
  * What the command line takes and answers: its help says the commands, arguments and options, and a session with each command tells exit codes and the fields of `--json`.
  */
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
 
 /** Commands as people type them, in their order; `run` is a member meanwhile. */
 const BEFORE_MEMBERS = ["mkfs volume.hf --size 64M --label name --votes 1 --json", "renew volume.hf --json"];
@@ -32,13 +33,22 @@ const BESIDE_A_MEMBER = [
   "unheard-of --json",
 ];
 
-/** Reads the command line of the script `command`. */
-export async function recordCommands(command: string): Promise<readonly string[]> {
+/** Prints the help of each command that it is given, followed by a zero byte. A process for each would take ten times as long. */
+const PRINT_HELP = `
+const [program, ...paths] = process.argv.slice(1);
+const { runCommandLine } = await import(program);
+for (const path of paths) {
+  await runCommandLine([...JSON.parse(path), "--help"]);
+  process.stdout.write("\\0");
+}`;
+
+/** Reads the command line of the script `command`. `program` is its module that exports `runCommandLine`. */
+export async function recordCommands(command: string, program: URL): Promise<readonly string[]> {
   const folder = mkdtempSync(join(tmpdir(), "holdfast-surface-"));
   const run = (line: string): Promise<Answer> => answerOf(command, folder, line.split(" "));
   try {
     writeFileSync(join(folder, "people.jsonl"), '{"id":"ada","born":1815}\n{"id":"alan","born":1912}\n');
-    const lines = await readHelp(run, []);
+    const lines = await readHelp(program, [[]]);
     for (const line of BEFORE_MEMBERS) lines.push(...describeAnswer(line, await run(line)));
     const member = spawn(process.execPath, [command, "run", "volume.hf", "--log-level", "silent", "--json"], {
       cwd: folder,
@@ -68,8 +78,6 @@ interface Answer {
 async function answerOf(command: string, cwd: string, args: readonly string[]): Promise<Answer> {
   const child = spawn(process.execPath, [command, ...args], {
     cwd,
-    // Help fits its lines to the terminal.
-    env: { ...process.env, COLUMNS: "1000" },
     stdio: ["ignore", "pipe", "pipe"],
   });
   let output = "";
@@ -80,9 +88,26 @@ async function answerOf(command: string, cwd: string, args: readonly string[]): 
   return { code: code ?? -1, output: output + errors };
 }
 
-/** What the help of a command says of it, and of those below it. */
-async function readHelp(run: (line: string) => Promise<Answer>, path: readonly string[]): Promise<string[]> {
-  const { output } = await run([...path, "--help"].join(" "));
+/** The words that name a command. */
+type Path = readonly string[];
+
+/** What the help of commands says of them, and of those below them. */
+async function readHelp(program: URL, paths: readonly Path[]): Promise<string[]> {
+  if (paths.length === 0) return [];
+  const words = [program.href, ...paths.map((path) => JSON.stringify(path))];
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    "--input-type=module",
+    "-e",
+    PRINT_HELP,
+    ...words,
+  ]);
+  const texts = stdout.split("\0");
+  const found = paths.map((path, index) => parseHelp(path, texts[index] ?? ""));
+  const deeper = found.flatMap(({ below }) => below);
+  return [...found.flatMap(({ lines }) => lines), ...(await readHelp(program, deeper))];
+}
+
+function parseHelp(path: Path, output: string): { readonly lines: string[]; readonly below: Path[] } {
   const name = ["holdfast", ...path].join(" ");
   const usage = /^Usage: (.*)$/m.exec(output)?.[1] ?? "";
   const parameters = [...usage.matchAll(/<([\w.]+)>|\[(?!options\]|command\])([\w.]+)\]/g)].map(
@@ -96,8 +121,7 @@ async function readHelp(run: (line: string) => Promise<Answer>, path: readonly s
   );
   const below = [...section(output, "Commands").matchAll(/^ {2}([\w-]+)/gm)].map(([, one = ""]) => one);
   const lines = [`${name}: command (${parameters.join(", ")})`, ...options];
-  const deeper = below.filter((one) => one !== "help").map((one) => readHelp(run, [...path, one]));
-  return [...lines, ...(await Promise.all(deeper)).flat()];
+  return { lines, below: below.filter((one) => one !== "help").map((one) => [...path, one]) };
 }
 
 function section(help: string, title: string): string {

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { recordCommands } from "./commands.ts";
 import { recordErrorCodes } from "./error-codes.ts";
 import { recordExports } from "./exports.ts";
@@ -8,5 +9,6 @@ export async function recordSurface(
   root: string,
   command: string = join(root, "apps", "node", "dist", "main.js"),
 ): Promise<readonly string[]> {
-  return [...recordExports(root), ...recordErrorCodes(root), ...(await recordCommands(command))];
+  const program = pathToFileURL(join(root, "apps", "node", "dist", "cli", "program.js"));
+  return [...recordExports(root), ...recordErrorCodes(root), ...(await recordCommands(command, program))];
 }
