@@ -49,6 +49,9 @@ const victims: Victim[] = [];
 const volumes: Volume[] = [];
 for (const name of ["SIGINT", "SIGTERM"]) process.once(name, () => place.fail(new Error(`ended by ${name}`)));
 
+// A restart costs the first transfer seconds, which add to the length of the run.
+let meanKillMs = 3 * killMs;
+let killsEndMs = Infinity;
 let killing: Promise<void> | undefined;
 process.exitCode = 1;
 try {
@@ -66,6 +69,7 @@ try {
   say("the first transfer has arrived");
   await rounds.compareAll();
   say("all items are equal");
+  [meanKillMs, killsEndMs] = [killMs, performance.now() + durationMs];
   const count = await rounds.run(durationMs, (round) => say(`round ${round} is equal`));
   say(`${count} rounds of ${(mib / 100).toFixed(1)} MiB, one in ${(durationMs / count / 1000).toFixed(1)} s`);
   await rounds.compareAll();
@@ -118,7 +122,8 @@ async function startReplication(): Promise<void> {
 async function killAtRandom(): Promise<void> {
   const random = new SeededRandom(seed);
   for (;;) {
-    await wait(random.u32() % Math.ceil(2 * killMs), undefined, { signal });
+    await wait(random.u32() % Math.ceil(2 * meanKillMs), undefined, { signal });
+    if (performance.now() > killsEndMs) return;
     const victim = victims[random.u32() % victims.length];
     say(`the ${victim?.name} is killed`);
     await victim?.restart();
