@@ -102,15 +102,37 @@ test("parts that a user has changed are not resumed, and parts that no transfer 
 test("more objects than a page has arrive, and those that no item names are counted", async () => {
   const { source, target, run } = await volumePair();
   await Promise.all(
-    Array.from({ length: 260 }, (_, index) => putNamed(source, `n/${index}`, "x".repeat(index))),
+    Array.from({ length: 66 }, (_, index) =>
+      putNamed(source, `n/${index}`.padEnd(1000, "."), "x".repeat(index)),
+    ),
   );
   for (const name of ["a", "z"]) await (await source.objects("files")).put(name, "unnamed");
 
   const { warnings } = await run();
 
-  expect(await target.objectStores()).toMatchObject([{ objectsCount: 260 }]);
+  expect(await target.objectStores()).toMatchObject([{ objectsCount: 66 }]);
   expect(warnings).toEqual([
     'b.hf lacks 2 objects (first "a" in the store "files"): only objects that replicated items name are sent',
+  ]);
+});
+
+test("a page has at most 256 objects, and the next one goes on behind it", async () => {
+  const { source } = await volumePair();
+  await source.objects("files");
+  const names = Array.from({ length: 260 }, (_, index) => `n/${1000 + index}`);
+  const main = await source.dataset();
+  await main.batch(
+    names.map((name) => ({ key: name, value: objectReference("files", { name, version: "1" }) })),
+  );
+  const step = { ...STEP, to: { ...STEP.to, guid: (await main.snapshot("one")).guid } };
+  const { volume } = await source.endpoint();
+
+  const first = await volume.namedObjects("main", step, undefined);
+  const second = await volume.namedObjects("main", step, first.next);
+
+  expect([first, second].map(({ objects }) => objects.map(({ name }) => name))).toEqual([
+    names.slice(0, 256),
+    names.slice(256),
   ]);
 });
 
