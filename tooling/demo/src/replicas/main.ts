@@ -17,6 +17,9 @@ import { VALUE_BYTES } from "./item-model.ts";
 import { Rounds } from "./rounds.ts";
 import { Victim } from "./victim.ts";
 
+/** A kill is drawn this often. */
+const KILL_TICK_MS = 100;
+
 const { values } = parseArgs({
   options: {
     mib: { type: "string", default: "10240" },
@@ -76,6 +79,7 @@ try {
   say(
     `equal at each of ${count + 1} snapshots; killed: ${victims.map(({ name, killCount }) => `${killCount} × ${name}`).join(", ")}`,
   );
+  if (victims.every(({ killCount }) => killCount === 0)) throw new Error("nothing was killed: run longer");
   process.exitCode = 0;
 } catch (error) {
   throw signal.aborted ? signal.reason : error;
@@ -122,8 +126,9 @@ async function startReplication(): Promise<void> {
 async function killAtRandom(): Promise<void> {
   const random = new SeededRandom(seed);
   for (;;) {
-    await wait(random.u32() % Math.ceil(2 * meanKillMs), undefined, { signal });
+    await wait(KILL_TICK_MS, undefined, { signal });
     if (performance.now() > killsEndMs) return;
+    if (random.u32() % Math.ceil(meanKillMs) >= KILL_TICK_MS) continue;
     const victim = victims[random.u32() % victims.length];
     say(`the ${victim?.name} is killed`);
     await victim?.restart();
