@@ -3,7 +3,7 @@
  */
 import { invariant } from "@holdfast/environment";
 import type { SweptCast } from "../sweep/cast.ts";
-import { type Base, basesOf } from "./subjects.ts";
+import { type Base, basesOf, type Subject } from "./subjects.ts";
 
 /** The name of an operation. */
 export type SweptCopy =
@@ -18,7 +18,7 @@ export type SweptCopy =
   | "destroy-dataset";
 
 /** Enough hand-overs of locks for a merge, which sets versions aside. */
-const WRITES_PER_SNAPSHOT = 4;
+const WRITES_FOR_MERGES = 10;
 
 /** Many commits long, and shorter than every time-out. */
 const LATE_NEWS_MS = 150;
@@ -60,15 +60,14 @@ export const SWEPT_COPIES: Readonly<Record<SweptCopy, (cast: SweptCast) => Promi
       for (const host of [cast.writer, cast.reader]) await cast.snapshots.copies.replicate(host, subject);
     }),
   "destroy-snapshot": (cast) => withPast(cast, (base) => cast.snapshots.bases.destroy(cast.writer, base)),
-  "destroy-bookmark": async ({ snapshots: { copies, bases }, writer, reader, begin }) => {
+  "destroy-bookmark": async (cast) => {
+    const { writer, reader, begin } = cast;
+    const { copies, bases } = cast.snapshots;
     const subject = await copies.create(writer);
     await copies.write(writer, subject);
     await copies.states.snapshot(writer, subject);
     for (const base of basesOf(subject)) await bases.retire(writer, base);
-    for (let count = 0; count < 2 * WRITES_PER_SNAPSHOT; count++) {
-      await copies.write(writer, subject);
-      await copies.states.read(reader, subject);
-    }
+    await overwrite(cast, subject, 2 * WRITES_FOR_MERGES);
     await copies.states.snapshot(writer, subject);
     const [from, to] = basesOf(subject);
     invariant(from !== undefined && to !== undefined, "nothing fails before the sweep begins");
@@ -81,16 +80,15 @@ export const SWEPT_COPIES: Readonly<Record<SweptCopy, (cast: SweptCast) => Promi
 };
 
 /** Gives `change` the second of two snapshots, while the reader has locks and the writer has unflushed items. */
-async function withPast(
-  { snapshots: { copies, bases }, writer, reader, begin }: SweptCast,
-  change: (base: Base) => Promise<void>,
-): Promise<void> {
+async function withPast(cast: SweptCast, change: (base: Base) => Promise<void>): Promise<void> {
+  const { writer, reader, begin } = cast;
+  const { copies, bases } = cast.snapshots;
   const subject = await copies.create(writer);
   await copies.write(writer, subject);
-  for (let count = 0; count < 2 * WRITES_PER_SNAPSHOT; count++) {
-    if (count % WRITES_PER_SNAPSHOT === 0) await copies.states.snapshot(writer, subject);
-    await copies.write(writer, subject);
-    await copies.states.read(reader, subject);
+  // The second group gets versions that the first snapshot sees too, and others.
+  for (const count of [1, WRITES_FOR_MERGES]) {
+    await copies.states.snapshot(writer, subject);
+    await overwrite(cast, subject, count);
   }
   for (const base of basesOf(subject)) await bases.reads.read(reader, base);
   await copies.write(writer, subject);
@@ -99,4 +97,16 @@ async function withPast(
   begin();
   await change(base);
   for (const one of copies.subjects) await copies.states.read(reader, one);
+}
+
+/** Each read takes the writer's locks, and so adds a segment to level 0. */
+async function overwrite(
+  { snapshots: { copies }, writer, reader }: SweptCast,
+  subject: Subject,
+  count: number,
+): Promise<void> {
+  for (let done = 0; done < count; done++) {
+    await copies.write(writer, subject);
+    await copies.states.read(reader, subject);
+  }
 }
