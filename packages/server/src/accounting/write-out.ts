@@ -22,6 +22,7 @@ export async function writeOut(
     if (dataset !== undefined) writers.set(rid, (writers.get(rid) ?? new Set<bigint>()).add(dataset));
   }
   const waiting = [...writers.keys()].filter((rid) => context.roster.isConnected(rid));
+  if (kind === "quick") waiting.splice(WIDTH);
   do {
     await pause();
     await Promise.all(
@@ -29,7 +30,7 @@ export async function writeOut(
         if (await ask(context, rid, PATIENCE_MS[kind])) writers.delete(rid);
       }),
     );
-  } while (kind === "exact" && waiting.length > 0);
+  } while (waiting.length > 0);
   return new Set([...writers.values()].flatMap((datasets) => Array.from(datasets)));
 }
 
