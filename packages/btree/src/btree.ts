@@ -305,9 +305,8 @@ function ownKey(key: unknown): Uint8Array {
 function ownRange(range: ScanRange): ScanRange {
   checkOptions<ScanRange>("range", range, SCAN_RANGE);
   const { from, to, isReverse = false } = range;
-  return {
-    ...(from === undefined ? {} : { from: copyBytes(from) }),
-    ...(to === undefined ? {} : { to: copyBytes(to) }),
-    isReverse,
-  };
+  const own: { from?: Uint8Array; to?: Uint8Array; isReverse: boolean } = { isReverse };
+  if (from !== undefined) own.from = copyBytes(from);
+  if (to !== undefined) own.to = copyBytes(to);
+  return own;
 }

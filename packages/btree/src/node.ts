@@ -95,20 +95,28 @@ export function withEntry(
   const { index, isPresent } = at;
   if (!isPresent) {
     return {
-      ...leaf,
+      type: "leaf",
+      level: 0,
       keys: leaf.keys.toSpliced(index, 0, key),
       values: leaf.values.toSpliced(index, 0, value),
       bytes: leaf.bytes + entryBytes(key.length, value.length),
     };
   }
   const growth = value.length - (leaf.values[index] as Uint8Array).length;
-  return { ...leaf, values: leaf.values.with(index, value), bytes: leaf.bytes + growth };
+  return {
+    type: "leaf",
+    level: 0,
+    keys: leaf.keys,
+    values: leaf.values.with(index, value),
+    bytes: leaf.bytes + growth,
+  };
 }
 
 /** The leaf without the entry at `index`. */
 export function withoutEntry(leaf: Leaf, index: number): Leaf {
   return {
-    ...leaf,
+    type: "leaf",
+    level: 0,
     keys: leaf.keys.toSpliced(index, 1),
     values: leaf.values.toSpliced(index, 1),
     bytes: leaf.bytes - sizeAt(leaf, index),
@@ -121,7 +129,8 @@ export function withChildren(branch: Branch, index: number, count: number, piece
   for (let old = index; old < index + count; old += 1) bytes -= sizeAt(branch, old);
   for (const { key } of pieces) bytes += entryBytes(key.length, BlockRef.sizeBytes);
   return {
-    ...branch,
+    type: "branch",
+    level: branch.level,
     keys: branch.keys.toSpliced(index, count, ...pieces.map(({ key }) => key)),
     children: branch.children.toSpliced(index, count, ...pieces.map(({ node }) => node)),
     bytes,

@@ -122,7 +122,7 @@ export class SlotReading {
         const state = readSlot(this.#region, address, block);
         this.#states.set(address, state);
         if (block === undefined) this.#withheld.add(address);
-        else this.#withheld.delete(address);
+        else if (this.isPartial) this.#withheld.delete(address);
         if (isWorthAnotherLook(state)) damaged.push({ address, count: 1 });
         index += 1;
       }
@@ -142,7 +142,7 @@ export class SlotReading {
   /** What a block says; it was in one of the ranges. */
   at(address: bigint): SlotState {
     const state = this.#states.get(address);
-    invariant(state !== undefined, `block ${address} was read`);
+    if (state === undefined) invariant(false, `block ${address} was read`);
     return state;
   }
 }

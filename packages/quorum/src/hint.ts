@@ -51,11 +51,10 @@ export const HintBody: StructCodec<Omit<Hint, "rid">> = struct("HintBody", {
  * @throws RangeError when the address is longer than `RECORD_ADDRESS_BYTES_MAX` bytes.
  */
 export function sealHint(region: QuorumRegion, block: bigint, hint: Hint): Uint8Array {
-  const { rid: writer, ...body } = hint;
   const { fsid, generation } = region;
   const seq = BigInt(generation);
-  const identity = { fsid, address: block, term: 0n, writer, seq, type: BlockType.hint };
-  return sealBlock(identity, HintBody.encode(body));
+  const identity = { fsid, address: block, term: 0n, writer: hint.rid, seq, type: BlockType.hint };
+  return sealBlock(identity, HintBody.encode(hint));
 }
 
 /** The hint in a block, or undefined when there is none of this generation that can be read. */

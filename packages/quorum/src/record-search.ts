@@ -148,16 +148,14 @@ interface TermPlace {
 
 /** The newest record of one term whose four blocks were read. */
 function newestOf(use: QuorumRegion, reading: SlotReading, place: TermPlace): RecordFinding {
-  const { term } = place;
-  const slots = ([0, 1] as const).flatMap((copy) => {
-    const address = recordBlock(use, term, copy);
-    return [reading.at(address), reading.at(address + 1n)];
-  });
+  const { term, copies } = place;
+  const [first, second] = [recordBlock(use, term, 0), recordBlock(use, term, 1)];
+  const slots = [first, first + 1n, second, second + 1n].map((address) => reading.at(address));
   if (slots.some((slot) => isOfLap(slot, "later"))) return { type: "late", term };
   if (isLeftOut(slots)) return { type: "none" };
   let newest: CommitRecord | undefined;
   for (const half of [0n, 1n]) {
-    const finding = readHalf(use, reading, { half, ...place });
+    const finding = readHalf(use, reading, { term, copies, half });
     if (finding === "corrupt") return isHalfPrepared(slots) ? { type: "none" } : { type: "corrupt", term };
     if (finding !== "empty" && (newest === undefined || finding.seq > newest.seq)) newest = finding;
   }

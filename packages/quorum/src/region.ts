@@ -109,8 +109,19 @@ export function areaOf(region: QuorumRegion, term: bigint): QuorumRegion {
 /** The first lap of an extent, as a region of its own. */
 export function extentArea(region: QuorumRegion, { start, termsMax, termBase }: TermExtent): QuorumRegion {
   const blocks = 2n * BigInt(termsMax);
-  const places = { recordsBlock: start, slotsBlock: start + blocks, recordsCopyBlock: start + 2n * blocks };
-  return { ...region, ...places, termsMax, termBase, generation: 0, extents: [] };
+  const { fsid, hintsBlock, hintsCount } = region;
+  return {
+    fsid,
+    hintsBlock,
+    hintsCount,
+    slotsBlock: start + blocks,
+    recordsBlock: start,
+    recordsCopyBlock: start + 2n * blocks,
+    termsMax,
+    termBase,
+    generation: 0,
+    extents: [],
+  };
 }
 
 /** `term` if it exists, else the last term before the move that skipped it. */
@@ -129,7 +140,7 @@ export function bankNumber(region: QuorumRegion, term: bigint): number {
 export function useOf(region: QuorumRegion, term: bigint): QuorumRegion {
   const area = areaOf(region, term);
   const index = term - firstTerm(area);
-  invariant(index >= 0n, `term ${term} is one of this region`);
+  if (index < 0n) invariant(false, `term ${term} is one of this region`);
   return bankOf(area, Number(index / BigInt(area.termsMax)), bankNumber(area, term));
 }
 
@@ -146,7 +157,7 @@ export function generationOf(region: QuorumRegion, term: bigint): number {
 export function bankOf(region: QuorumRegion, lap: number, bank: number): QuorumRegion {
   const skipped = bankStart(region, bank);
   const blocks = 2n * BigInt(skipped);
-  return {
+  const use: { -readonly [K in keyof QuorumRegion]: QuorumRegion[K] } = {
     fsid: region.fsid,
     hintsBlock: region.hintsBlock,
     hintsCount: region.hintsCount,
@@ -156,8 +167,9 @@ export function bankOf(region: QuorumRegion, lap: number, bank: number): QuorumR
     termsMax: bankStart(region, bank + 1) - skipped,
     termBase: region.termBase + BigInt(lap) * BigInt(region.termsMax) + BigInt(skipped),
     generation: region.generation + lap,
-    ...(region.extents === undefined ? undefined : { extents: region.extents }),
   };
+  if (region.extents !== undefined) use.extents = region.extents;
+  return use;
 }
 
 /** What belongs at a block; the block is one of the region's slots or records. */

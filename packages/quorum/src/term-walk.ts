@@ -246,13 +246,13 @@ export class TermWalk {
 
   #finish(window: TermWindow, more: Partial<Pick<WalkEnd, "isExhausted" | "obstacle">> = {}): undefined {
     this.#end = {
-      ...window,
-      marked: this.#marked,
       region: this.#region,
       use: this.#use,
       isExhausted: false,
       obstacle: undefined,
+      ...window,
       ...more,
+      marked: this.#marked,
     };
     return undefined;
   }

@@ -140,11 +140,27 @@ export function resealBlock(identity: BlockIdentity, length: number, block: Uint
   checkLength(length);
   block.fill(0, BlockHeader.sizeBytes + length);
   const view = new DataView(block.buffer, block.byteOffset, BLOCK_BYTES);
-  BlockHeader.write(view, 0, { checksum: 0, magic: BLOCK_MAGIC, ...identity, length, reserved: RESERVED });
+  const { fsid, address, term, writer, seq, type } = identity;
+  BlockHeader.write(view, 0, {
+    checksum: 0,
+    magic: BLOCK_MAGIC,
+    fsid,
+    address,
+    term,
+    writer,
+    seq,
+    type,
+    length,
+    reserved: RESERVED,
+  });
   view.setUint32(0, checksumOf(view, BlockHeader.sizeBytes + length), true);
 }
 
 const RESERVED = new Uint8Array(12);
+/** Holds the block that is being opened. A copy into fixed memory is searched in half the time that a new view takes. */
+const OPENED = new Uint8Array(BLOCK_BYTES);
+const OPENED_VIEW = new DataView(OPENED.buffer);
+const OPENED_WORDS = new Int32Array(OPENED.buffer);
 const checkObject = objectWith();
 
 function checkLength(payloadBytes: number): void {
@@ -168,7 +184,8 @@ export function openBlock(block: Uint8Array, expected: BlockExpectation): Opened
       { block: address },
     );
   }
-  const view = new DataView(block.buffer, block.byteOffset, BLOCK_BYTES);
+  OPENED.set(block);
+  const view = OPENED_VIEW;
   const magic = view.getUint32(4, true);
   if (magic !== BLOCK_MAGIC) {
     throw new BlockError(
@@ -177,7 +194,7 @@ export function openBlock(block: Uint8Array, expected: BlockExpectation): Opened
       { block: address, magic },
     );
   }
-  const zerosStart = startOfFinalZeros(view);
+  const zerosStart = startOfFinalZeros();
   const checksum = view.getUint32(0, true);
   const computed = checksumOf(view, zerosStart);
   if (checksum !== computed) {
@@ -187,7 +204,7 @@ export function openBlock(block: Uint8Array, expected: BlockExpectation): Opened
       computed,
     });
   }
-  const header = BlockHeader.read(view, 0);
+  const header = openedHeader();
   checkIdentity(header, expected);
   const payloadEnd = BlockHeader.sizeBytes + header.length;
   if (
@@ -231,6 +248,23 @@ export function refTo(block: Uint8Array): BlockRef {
   return { address: view.getBigUint64(16, true), seq: view.getBigUint64(40, true), hash: hash128(block) };
 }
 
+/** {@link BlockHeader} of {@link OPENED}, spelled out: the codec takes longer than the checksum of a nearly empty block. */
+function openedHeader(): BlockHeader {
+  const view = OPENED_VIEW;
+  return {
+    checksum: view.getUint32(0, true),
+    magic: view.getUint32(4, true),
+    fsid: view.getBigUint64(8, true),
+    address: view.getBigUint64(16, true),
+    term: view.getBigUint64(24, true),
+    writer: view.getBigUint64(32, true),
+    seq: view.getBigUint64(40, true),
+    type: view.getUint16(48, true),
+    length: view.getUint16(50, true),
+    reserved: OPENED.slice(52, 64),
+  };
+}
+
 function checkIdentity(header: BlockHeader, expected: BlockExpectation): void {
   const block = expected.address;
   if (header.fsid !== expected.fsid) {
@@ -262,17 +296,24 @@ function checksumOf(view: DataView, zerosStart: number): number {
   return crc32cOfZeroRuns(runCount, crc32cOfView(view, 4, BLOCK_BYTES - runCount * ZERO_RUN_BYTES));
 }
 
-/** The offset behind the last byte that is not zero. The block has its magic, so there is such a byte. */
-function startOfFinalZeros(view: DataView): number {
-  let end = BLOCK_BYTES;
+/** The offset behind the last byte of {@link OPENED} that is not zero. The block has its magic, so there is such a byte. */
+function startOfFinalZeros(): number {
+  const words = OPENED_WORDS;
+  let at = words.length - 8;
+  // The magic ends the loop within the array, which the compiler cannot see.
   while (
-    (view.getInt32(end - 4, true) |
-      view.getInt32(end - 8, true) |
-      view.getInt32(end - 12, true) |
-      view.getInt32(end - 16, true)) ===
+    ((words[at] as number) |
+      (words[at + 1] as number) |
+      (words[at + 2] as number) |
+      (words[at + 3] as number) |
+      (words[at + 4] as number) |
+      (words[at + 5] as number) |
+      (words[at + 6] as number) |
+      (words[at + 7] as number)) ===
     0
   )
-    end -= 16;
-  while (view.getUint8(end - 1) === 0) end -= 1;
+    at -= 8;
+  let end = 4 * (at + 8);
+  while (OPENED[end - 1] === 0) end -= 1;
   return end;
 }

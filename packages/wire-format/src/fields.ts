@@ -89,7 +89,7 @@ export function bytes(count: number): Field<Uint8Array> {
       if (value.length !== count) throw new RangeError(`${count} bytes wanted, ${value.length} given`);
       new Uint8Array(view.buffer, view.byteOffset + offset, count).set(value);
     },
-    read: (view, offset) => copyBytes(new Uint8Array(view.buffer, view.byteOffset + offset, count)),
+    read: (view, offset) => copyOut(view, offset, count),
   };
 }
 
@@ -107,11 +107,7 @@ export function blob(maxBytes: number): Field<Uint8Array> {
       view.setUint16(offset, value.length, true);
       target.set(value, 2);
     },
-    read(view, offset) {
-      const length = view.getUint16(offset, true);
-      if (length > maxBytes) throw new RangeError(`length ${length} exceeds ${maxBytes}`);
-      return copyBytes(new Uint8Array(view.buffer, view.byteOffset + offset + 2, length));
-    },
+    read: (view, offset) => copyBytes(blobAt(view, offset, maxBytes)),
   };
 }
 
@@ -127,7 +123,7 @@ export function text(maxBytes: number): Field<string> {
     },
     read(view, offset) {
       try {
-        return utf8.decode(inner.read(view, offset));
+        return utf8.decode(blobAt(view, offset, maxBytes));
       } catch (cause) {
         throw new RangeError("text is not valid UTF-8", { cause });
       }
@@ -158,6 +154,23 @@ export function list<T>(of: Field<T>, maxCount: number): Field<readonly T[]> {
       return values;
     },
   };
+}
+
+/** The bytes of a {@link blob}, not copied. */
+function blobAt(view: DataView, offset: number, maxBytes: number): Uint8Array {
+  const length = view.getUint16(offset, true);
+  if (length > maxBytes) throw new RangeError(`length ${length} exceeds ${maxBytes}`);
+  return new Uint8Array(view.buffer, view.byteOffset + offset + 2, length);
+}
+
+/** Up to this length a loop is faster than making a second view. */
+const SHORT_BYTES = 32;
+
+function copyOut(view: DataView, offset: number, count: number): Uint8Array {
+  if (count > SHORT_BYTES) return copyBytes(new Uint8Array(view.buffer, view.byteOffset + offset, count));
+  const copy = new Uint8Array(count);
+  for (let at = 0; at < count; at += 1) copy[at] = view.getUint8(offset + at);
+  return copy;
 }
 
 /** The greatest length or count that a u16 can tell. */

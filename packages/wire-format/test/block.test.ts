@@ -9,6 +9,7 @@ import {
   BlockType,
   crc32c,
   NO_BLOCK,
+  BlockHeader,
   openBlock,
   openReferencedBlock,
   refTo,
@@ -221,4 +222,15 @@ test("the checksum of a block is the CRC-32C of all its other bytes, however man
     expect(new DataView(block.buffer).getUint32(0, true)).toBe(crc32c(block, 4));
     expect(openBlock(block, EXPECTED).header.length).toBe(length);
   }
+});
+
+test("an opened block has the header that the declared layout gives", () => {
+  const block = sealBlock(
+    { fsid: 1n, address: 2n, term: 3n, writer: 4n, seq: 5n, type: 6 },
+    new Uint8Array(7),
+  );
+
+  const { header } = openBlock(block, { fsid: 1n, address: 2n, types: [6] });
+
+  expect(header).toEqual(BlockHeader.decode(block.subarray(0, BlockHeader.sizeBytes)));
 });

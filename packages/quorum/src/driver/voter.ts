@@ -229,7 +229,7 @@ class VoterDriver implements Voter {
     const { region, address } = this.#options;
     const { device, random } = this.#ports;
     const block = region.hintsBlock + BigInt(random.u32() % region.hintsCount);
-    const sealed = sealHint(region, block, { ...hint, address: address() });
+    const sealed = sealHint(region, block, { address: address(), ...hint });
     try {
       await device.write(blockOffset(block), sealed, { isDurable: false });
     } catch (error) {

@@ -97,7 +97,7 @@ export function planPruning(input: PruningInput): readonly PruningDecision[] {
     if (!withAge.has(snapshot)) return kept("future");
     if (rules.length === 0) return kept("no-rules");
     const rule = ruleOf.get(snapshot);
-    if (rule !== undefined) return { ...kept("rule"), rule };
+    if (rule !== undefined) return { snapshot, isKept: true, reason: "rule", rule };
     if (snapshot === newest) return kept("newest");
     return { snapshot, isKept: false, reason: "expired" };
   });
