@@ -1,3 +1,4 @@
+export * from "./device-image.ts";
 export * from "./manual-clock.ts";
 export * from "./memory-network.ts";
 export * from "./memory-session-ports.ts";

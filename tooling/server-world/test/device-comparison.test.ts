@@ -1,4 +1,4 @@
-import { MemoryDevice } from "@holdfast/memory-ports";
+import { DeviceImage, MemoryDevice } from "@holdfast/memory-ports";
 import { ServerWorld } from "../src/index.ts";
 import { expect, test } from "vitest";
 import { DeviceComparison } from "@holdfast/volume";
@@ -7,7 +7,7 @@ test("a device is known again by whatever handle, and told from a copy of it", a
   const { device, superBlock, random } = await ServerWorld.format();
   const [sameData, copy] = [new MemoryDevice(0), new MemoryDevice(0)];
   sameData.bytes = device.bytes;
-  copy.bytes = device.bytes.slice();
+  copy.bytes = new DeviceImage(device.bytes).copy();
   const comparison = new DeviceComparison(device, superBlock, random);
 
   expect(await comparison.isNoneOf([copy])).toBe(true);
@@ -18,7 +18,7 @@ test("a device is known again by whatever handle, and told from a copy of it", a
 test("nothing is concluded where hints have overwritten what was compared, or a device cannot be read", async () => {
   const { device, superBlock, random, region } = await ServerWorld.format();
   const copy = new MemoryDevice(0);
-  copy.bytes = device.bytes.slice();
+  copy.bytes = new DeviceImage(device.bytes).copy();
   const comparison = new DeviceComparison(device, superBlock, random);
   copy.onRead = () => {
     for (let index = 0; index < region.hintsCount; index += 1)

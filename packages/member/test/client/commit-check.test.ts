@@ -1,6 +1,7 @@
 import { readSlot } from "@holdfast/quorum";
 import { ServerWorld, type TestServer } from "@holdfast/server-world";
 import { VolumeState } from "@holdfast/volume";
+import { DeviceImage } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { type CommitCheckOptions, checkCommitted } from "../../src/client/commit-check.ts";
 import { NewestSeen } from "../../src/client/newest-seen.ts";
@@ -200,11 +201,11 @@ test("a membership that ended before the look, or during it, ends the check", as
 
 test("scenario 23: a device that went back to an earlier state ends the membership, loudly", async () => {
   const { world, server, link, check } = await fixture();
-  const before = world.device.bytes.slice();
+  const before = new DeviceImage(world.device.bytes);
   for (let commits = 0; commits < 3; commits += 1)
     await server.committer.mutate((trees) => Promise.resolve(trees.amend({})));
   await check();
-  world.device.bytes.set(before);
+  world.device.bytes = before.copy();
 
   await expect(check()).rejects.toMatchObject({ code: "ERR_HOLDFAST_DEVICE_ROLLED_BACK" });
   expect(link.failure).toMatchObject({ code: "ERR_HOLDFAST_DEVICE_ROLLED_BACK" });
@@ -212,10 +213,10 @@ test("scenario 23: a device that went back to an earlier state ends the membersh
 
 test("scenario 23: so does one that went back to before the term of the present server", async () => {
   const { world, link, check } = await fixture();
-  const before = world.device.bytes.slice();
+  const before = new DeviceImage(world.device.bytes);
   link.term = (await world.serve(2n)).leadership.term;
   await check();
-  world.device.bytes.set(before);
+  world.device.bytes = before.copy();
 
   await expect(check()).rejects.toMatchObject({ code: "ERR_HOLDFAST_DEVICE_ROLLED_BACK" });
 });

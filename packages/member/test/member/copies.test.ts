@@ -2,7 +2,7 @@
  * A volume that is copied while members have it open has its identity, its key and its server's address twice.
  */
 import { DeviceError } from "@holdfast/environment";
-import { MemoryDevice } from "@holdfast/memory-ports";
+import { DeviceImage, MemoryDevice } from "@holdfast/memory-ports";
 import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
@@ -10,7 +10,7 @@ import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 /** What `cp` makes of a device. */
 function copyOf({ bytes }: MemoryDevice): MemoryDevice {
   const copy = new MemoryDevice(bytes.length);
-  copy.bytes = bytes.slice();
+  copy.bytes = new DeviceImage(bytes).copy();
   return copy;
 }
 

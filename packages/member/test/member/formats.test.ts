@@ -6,6 +6,7 @@ import type { WriteOptions } from "@holdfast/environment";
 import { formatHash } from "@holdfast/wire-format";
 import { readFileSync } from "node:fs";
 import { brotliDecompressSync } from "node:zlib";
+import { DeviceImage } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import {
   FIRST_FORMAT_VERSION,
@@ -23,7 +24,9 @@ import {
 import { itemsAfter, ROUNDS } from "../fixtures/items.mjs";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
-const image = brotliDecompressSync(readFileSync(new URL("../fixtures/format-1.br", import.meta.url)));
+const image = new DeviceImage(
+  brotliDecompressSync(readFileSync(new URL("../fixtures/format-1.br", import.meta.url))),
+);
 const ITEMS = itemsAfter(ROUNDS + 2);
 
 async function itemsOf(world: MemberWorld, { member }: TestMember, dataset?: string): Promise<unknown> {

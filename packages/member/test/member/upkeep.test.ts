@@ -5,7 +5,7 @@ import {
   type FenceAgent,
   type FenceTarget,
 } from "@holdfast/environment";
-import { processOf, TestProcesses } from "@holdfast/memory-ports";
+import { DeviceImage, processOf, TestProcesses } from "@holdfast/memory-ports";
 import { layoutFor, takeTicket } from "@holdfast/volume";
 import { beforeEach, describe, expect, test } from "vitest";
 import {
@@ -261,11 +261,11 @@ describe("renewal of the terms", () => {
       await put(only, world, "k", value);
       await world.close(only);
     }
-    const bytes = world.device.bytes.slice();
+    const image = new DeviceImage(world.device.bytes);
     const writes = await countWrites(() => renew(world));
     const found: string[] = [];
     for (let stopAt = 1; stopAt <= writes; stopAt += STRIDE) {
-      world.device.bytes = bytes.slice();
+      world.device.bytes = image.copy();
       await expect(renew(world, NOBODY, undefined, failingAfter(stopAt))).rejects.toThrow("power");
       found.push(await opening());
 

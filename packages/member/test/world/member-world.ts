@@ -2,7 +2,7 @@
  * Whole members of one volume in one process: a device and a network in memory, and a clock that the test moves.
  */
 import { type Cryptography, MIB, utf8 } from "@holdfast/environment";
-import { ManualClock, MemoryNetwork, SeededRandom, MemoryDevice } from "@holdfast/memory-ports";
+import { DeviceImage, ManualClock, MemoryNetwork, SeededRandom, MemoryDevice } from "@holdfast/memory-ports";
 import { createHash, createHmac } from "node:crypto";
 import {
   formatVolume,
@@ -74,9 +74,9 @@ export class MemberWorld {
   }
 
   /** A world whose device holds what somebody made elsewhere. */
-  static of(image: Uint8Array): MemberWorld {
-    const world = new MemberWorld(image.length);
-    world.device.bytes.set(image);
+  static of(image: DeviceImage | Uint8Array): MemberWorld {
+    const world = new MemberWorld(0);
+    world.device.bytes = (image instanceof DeviceImage ? image : new DeviceImage(image)).copy();
     return world;
   }
 

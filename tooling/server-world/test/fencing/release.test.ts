@@ -1,6 +1,6 @@
 import { BTree } from "@holdfast/btree";
 import { FencingRig, DRAINED, ServerWorld } from "../../src/index.ts";
-import { processOf } from "@holdfast/memory-ports";
+import { DeviceImage, processOf } from "@holdfast/memory-ports";
 import { NodeStore } from "@holdfast/volume";
 import { BlockError } from "@holdfast/wire-format";
 import { expect, test } from "vitest";
@@ -195,10 +195,10 @@ test("B6: blocks that a reign behind a farewell was writing to, in the name of i
 
 test("B7: a release that a crash cuts off at any write is finished by the next server", async () => {
   const world = (await succeeded(100)).world;
-  const image = world.device.bytes.slice();
+  const image = new DeviceImage(world.device.bytes);
   let survived = 0;
   for (let writes = 0; ; writes += 1) {
-    world.device.bytes = image.slice();
+    world.device.bytes = image.copy();
     const rig = await FencingRig.start(world, 3n);
     await rig.evict(NEXT);
     let left = writes;
