@@ -2,7 +2,7 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Short files that run long. In a fresh clone Vitest knows no durations, and starts with the largest files. */
 const LONG =
-  /\/(?:apps\/bench|tooling\/simulator)\/test\/|\/apps\/node\/test\/(?:terms|full-volume|upkeep)\./;
+  /\/(?:apps\/bench|tooling\/simulator)\/test\/|\/apps\/node\/test\/(?:terms|full-volume|upkeep)\.|\/(?:laps|moved-terms|versions)\.test\./;
 
 /** Starts the longest files of each project first: begun last, one of them would run on alone. */
 export class LongestFirst extends BaseSequencer {

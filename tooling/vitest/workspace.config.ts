@@ -45,6 +45,9 @@ const OPTIMISE_CHEAPLY = IS_NODE_20
     ]
   : [];
 
+/** A simulation runs through much of V8's own code, whose addresses the processor finds faster in large pages. */
+const LARGE_PAGES = IS_NODE_20 ? ["--use-largepages=silent"] : [];
+
 /** Each 64 MiB of new buffers would start a marking of the whole heap, and no processor is free for the collector's threads. */
 const COLLECT_SELDOM = [
   "--single-threaded-gc",
@@ -78,9 +81,15 @@ export default defineConfig({
           "--max-semi-space-size=64",
           ...COLLECT_SELDOM,
           ...OPTIMISE_CHEAPLY,
+          ...LARGE_PAGES,
         ],
       }),
-      project({ name: "isolated", include: ISOLATED, isolate: true }),
+      project({
+        name: "isolated",
+        include: ISOLATED,
+        isolate: true,
+        execArgv: [...COLLECT_SELDOM, ...OPTIMISE_LATE],
+      }),
     ],
     sequence: { sequencer: LongestFirst },
     reporters: ["default", new ClosingLine()],

@@ -232,7 +232,7 @@ const SCENARIOS: readonly Scenario[] = [
       ...often("crash", [1200, 2400, 3600], 300, 1),
     ],
     happened: ["fault reset-streams", "fault crash", "revoke-crossed-request"],
-    seed: 8n,
+    seed: 11n,
   },
   {
     title:

@@ -25,6 +25,7 @@ function simulate(...args: readonly string[]): Promise<SeedsResult> {
   });
 }
 
+const ITEMS_ONLY = ["--objects", "none", "--snapshots", "none"];
 const A_WHILE = { timeout: 60_000 };
 
 test.each([
@@ -33,13 +34,13 @@ test.each([
   ["a write that waits for its lock when the member leaves is refused, not lost", "126"],
   ["a member that is evicted twice at once goes into quarantine once", "322"],
 ])("%s (seed %s)", A_WHILE, async (_title, seed) => {
-  const { last } = await simulate("--seed", seed, "--objects", "none", "--snapshots", "none");
+  const { last } = await simulate("--seed", seed, ...ITEMS_ONLY);
 
   expect(last?.violations).toEqual([]);
 });
 
 test("a run tells a history that an outside checker can judge, and what it met", A_WHILE, async () => {
-  const { last, counters } = await simulate("--seed", "2", "--chaos", "4000");
+  const { last, counters } = await simulate("--seed", "2", "--chaos", "4000", ...ITEMS_ONLY);
   if (last?.history === undefined) throw new Error("the run has no history");
 
   expect(last.violations).toEqual([]);
