@@ -158,7 +158,7 @@ async function writeRows(
   { url, runs, count, writers, windowMs }: Setting,
 ): Promise<readonly Row[]> {
   const children: Child[] = [];
-  const [calm, cut, calls]: [Runs, Runs, Runs] = [[], [], []];
+  const [calm, cut, read, calls]: [Runs, Runs, Runs, Runs] = [[], [], [], []];
   try {
     for (let writer = 0; writer < writers; writer += 1)
       children.push(
@@ -168,12 +168,19 @@ async function writeRows(
     await write(children, windowMs);
     for (let run = 0; run < runs; run += 1) {
       calm.push(await write(children, windowMs));
-      const [figures, times] = await Promise.all([
+      const names = Array.from({ length: SNAPSHOTS_PER_RUN }, (_, index) => `run-${run}-${index}`);
+      const [whileTaken, takeMs] = await Promise.all([
         write(children, windowMs),
-        takeSnapshots(dataset, `run-${run}`, windowMs),
+        timeEach(names, windowMs, (name) => dataset.snapshot(name)),
       ]);
-      cut.push(figures);
-      calls.push(times);
+      // The first read of a snapshot makes the writers write their tables out.
+      const [whileRead, getMs] = await Promise.all([
+        write(children, windowMs),
+        timeEach(names.slice(-1), windowMs, (name) => dataset.at(name).get(itemOf(0, prefixOf(0)).key)),
+      ]);
+      cut.push(whileTaken);
+      read.push(whileRead);
+      calls.push([takeMs, getMs]);
     }
   } finally {
     await Promise.all(children.map((child) => child.stop()));
@@ -181,6 +188,9 @@ async function writeRows(
   const worst = (all: Runs): Runs => [[Math.max(...column(all, 0))]];
   return [
     rowOf({ row: `longest wait of a put, ${writers} writers`, unit: "ms", figure: 0 }, worst(cut), {
+      "no snapshots": worst(calm),
+    }),
+    rowOf({ row: "longest wait of a put during the first get", unit: "ms", figure: 0 }, worst(read), {
       "no snapshots": worst(calm),
     }),
     rowOf({ row: "p99 of a put", unit: "ms", figure: 1 }, cut, { "no snapshots": calm }),
@@ -201,18 +211,20 @@ async function write(children: readonly Child[], windowMs: number): Promise<read
   ];
 }
 
-/** The median times of taking a snapshot, and of its first read, which makes the writers write their tables out. */
-async function takeSnapshots(dataset: Dataset, name: string, windowMs: number): Promise<readonly number[]> {
-  const times: Runs = [];
-  for (let index = 0; index < SNAPSHOTS_PER_RUN; index += 1) {
+/** The median time of calls that are spread over one run of the writers. */
+async function timeEach(
+  names: readonly string[],
+  windowMs: number,
+  call: (name: string) => Promise<unknown>,
+): Promise<number> {
+  const timesMs: number[] = [];
+  for (const name of names) {
     await sleep(windowMs / (SNAPSHOTS_PER_RUN + 2));
     const startMs = performance.now();
-    const snapshot = await dataset.snapshot(`${name}-${index}`);
-    const takenMs = performance.now();
-    await dataset.at(snapshot.name).get(itemOf(0, prefixOf(0)).key);
-    times.push([takenMs - startMs, performance.now() - takenMs]);
+    await call(name);
+    timesMs.push(performance.now() - startMs);
   }
-  return [median(column(times, 0)), median(column(times, 1))];
+  return median(timesMs);
 }
 
 /** A new opening has empty caches. */
