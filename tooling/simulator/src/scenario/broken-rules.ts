@@ -120,10 +120,7 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
     sweep: { seed: 1n, operation: "destroy-bookmark", victim: "writer", moment: "after" },
   },
   { name: "merge-knows-cutting", aim: ["--snapshots", "mainly", "--faults", "slow-links,pause"] },
-  {
-    name: "group-is-handed-down",
-    sweep: { seed: 1n, operation: "destroy-snapshot", victim: "writer", moment: "after" },
-  },
+  { name: "group-is-handed-down", aim: ["--snapshots", "mainly", "--faults", "wall-jump"] },
   { name: "handed-down-is-kept", aim: ["--snapshots", "copies", "--faults", "wall-jump"] },
   {
     name: "bookmark-keeps-deletions",

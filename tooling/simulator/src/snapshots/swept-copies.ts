@@ -85,7 +85,6 @@ async function withPast(cast: SweptCast, change: (base: Base) => Promise<void>):
   const { copies, bases } = cast.snapshots;
   const subject = await copies.create(writer);
   await copies.write(writer, subject);
-  // The second group gets versions that the first snapshot sees too, and others.
   for (const count of [1, WRITES_FOR_MERGES]) {
     await copies.states.snapshot(writer, subject);
     await overwrite(cast, subject, count);
