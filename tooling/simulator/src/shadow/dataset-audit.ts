@@ -2,7 +2,7 @@
  * Datasets, snapshots and receives of a committed state, held against the segments that stand for them.
  */
 import { ASIDE_LEVEL, datasetOf, groupCutOf, type RunRecord } from "@holdfast/compaction";
-import { MAIN_DATASET } from "@holdfast/item-store";
+import { DATASET_ZONE, MAIN_DATASET } from "@holdfast/item-store";
 import { ObjectKey } from "@holdfast/object-store";
 import type { SegmentRef } from "@holdfast/segment";
 import {
@@ -64,7 +64,8 @@ export function datasetLeftovers({ segments, datasets }: DatasetsImage): readonl
     const [first, last] = [datasetOf(ref.first), datasetOf(ref.last)];
     // The sweep's own deletions hide items in segments that datasets share, so they must stay until a merge.
     const isOfSweep = ref.level !== ASIDE_LEVEL && ref.tombstoneCount === ref.itemCount;
-    if (first === last && !ids.has(first) && !isOfSweep)
+    const isOfOneDataset = first === last && ref.first[0] === DATASET_ZONE;
+    if (isOfOneDataset && !ids.has(first) && !isOfSweep)
       return [`segment ${ref.id} outlives dataset ${first}`];
     const isDoomed = ref.level === ASIDE_LEVEL && !groups.has(`${first}@${groupCutOf(ref)}`);
     return isDoomed ? [`segment ${ref.id} outlives the snapshot with cut ${groupCutOf(ref)}`] : [];
