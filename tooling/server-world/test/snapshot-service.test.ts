@@ -96,7 +96,7 @@ async function serve(given?: ServerWorld) {
         for (let index = 0; index < count; index += 1)
           await datasets.create({ parent: MAIN_DATASET, part: `c${index}`, isReceiving });
       }),
-    async records(): Promise<BaseRecord[]> {
+    records: async (): Promise<BaseRecord[]> => {
       await ask(SnapshotCommand.list, ListBasesRequest.encode({ dataset: MAIN_DATASET }));
       const found: BaseRecord[] = [];
       for await (const base of trees.datasets.bases.between()) found.push(base);

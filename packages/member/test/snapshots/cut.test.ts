@@ -33,8 +33,8 @@ test.each(["own locks", "a served range", "a split range"])(
       await crowd.each(({ items, number }) =>
         crowd.repeat(700, (index) => items.put(`user:${number}:${index % 2}`, "0"), 40),
       );
-      expect(await crowd.states()).toEqual(["u in 3 parts"]);
     }
+    expect((await crowd.states()).join() === "u in 3 parts").toBe(way === "a split range");
     let answered = 0;
     const write = async (): Promise<void> => {
       await one.items.put(x, String(answered + 1));

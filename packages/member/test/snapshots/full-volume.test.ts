@@ -1,7 +1,7 @@
 /*
  * Under a snapshot, deletions free nothing and take space themselves. Destroying the snapshot must remain possible.
  */
-import { MIB } from "@holdfast/environment";
+import { HoldfastError, MIB } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import type { Dataset } from "../../src/index.ts";
 import { MemberWorld } from "../world/member-world.ts";
@@ -16,7 +16,7 @@ async function change(dataset: Dataset, countMax: number, value?: Uint8Array): P
     try {
       await dataset.batch(keys.map((key) => ({ key, value })));
     } catch (error) {
-      expect(error).toMatchObject(NO_SPACE);
+      if (!(error instanceof HoldfastError) || error.code !== NO_SPACE.code) throw error;
       return count;
     }
   }
