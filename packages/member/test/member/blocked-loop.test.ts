@@ -172,6 +172,8 @@ async function block(run: Run, at: { readonly write: number; readonly fate: Fate
   await world.until(() => loop.isBlocked);
   const pending = own.filter(({ outcome }) => outcome === "pending");
   const linesBefore = server.host.lines.length;
+  // A commit submits all its runs of nodes in one turn of the loop.
+  const submittedCount = run.writes - at.write + 1;
 
   await world.clock.advance(BLOCKED_MS);
 
@@ -184,7 +186,7 @@ async function block(run: Run, at: { readonly write: number; readonly fate: Fate
   const successor = others.find(({ member }) => member.report().isServing);
   expect(successor?.host.events).toContain("member.evicted");
   expect(run.successors.size).toBeGreaterThan(0);
-  expect(run.landLate()).toBe(at.fate === "late" ? 1 : 0);
+  expect(run.landLate()).toBe(at.fate === "late" ? submittedCount : 0);
   await run.put(others[0], "b-key", "after");
 
   const data = await server.member.dataset();
