@@ -95,6 +95,8 @@ export interface SessionsSizes {
 export interface FailoverSizes {
   /** Faults of each kind. */
   readonly runs: number;
+  /** How long a member writes before each fault. */
+  readonly loadMs: number;
   readonly volumeBytes: bigint;
 }
 
@@ -143,7 +145,7 @@ export const FULL_SIZES: Sizes = {
   segments: { itemsPerSegment: 25_000, gets: 200_000 },
   objects: { largeMiB: 4096, randomReads: 30_000, smallObjects: 2000 },
   cache: { objectMiB: 1024, readers: 50, processes: 4, rounds: 3 },
-  failover: { runs: 30, volumeBytes: 1024n * MIB },
+  failover: { runs: 30, loadMs: 400, volumeBytes: 1024n * MIB },
   contention: { durationMs: 4000, volumeBytes: 512n * MIB },
   large: {
     count: 5_000_000,
@@ -170,7 +172,7 @@ export const QUICK_SIZES: Sizes = {
   segments: { itemsPerSegment: 25_000, gets: 50_000 },
   objects: { largeMiB: 512, randomReads: 8000, smallObjects: 500 },
   cache: { objectMiB: 64, readers: 50, processes: 4, rounds: 1 },
-  failover: { runs: 3, volumeBytes: 1024n * MIB },
+  failover: { runs: 3, loadMs: 400, volumeBytes: 1024n * MIB },
   contention: { durationMs: 1000, volumeBytes: 256n * MIB },
   large: {
     count: 1_000_000,

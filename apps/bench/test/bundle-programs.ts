@@ -1,7 +1,7 @@
 /*
  * The suites start dozens of processes. At the sizes of tests, loading modules one by one is most of their work.
  */
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "rolldown";
@@ -13,13 +13,13 @@ export async function bundlePrograms(): Promise<() => Promise<void>> {
   const programs = (await readdir(join(PACKAGE, "src"), { recursive: true }))
     .filter((path) => path.endsWith("-process.ts"))
     .map((path) => path.slice(0, -".ts".length));
-  const { devDependencies } = JSON.parse(await readFile(join(PACKAGE, "package.json"), "utf8"));
-  // The peers' libraries are not bundled, and are found from here.
+  // External libraries are found from here.
   const folder = await mkdtemp(join(PACKAGE, "node_modules", ".programs-"));
   await writeFile(join(folder, "package.json"), JSON.stringify({ type: "module" }));
   await build({
     input: Object.fromEntries(programs.map((name) => [name, join(PACKAGE, "dist", `${name}.js`)])),
-    external: Object.keys(devDependencies).filter((name) => !name.includes("holdfast")),
+    // These have native parts, or would take longer to bundle than to load.
+    external: ["classic-level", "pg", /^@aws-sdk\//],
     platform: "node",
     output: { dir: folder, comments: false },
   });

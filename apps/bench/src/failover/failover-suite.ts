@@ -12,9 +12,6 @@ import { EtcdCluster, hasEtcd } from "./etcd.ts";
 import { type Fault, FAULTS, type PreparedFault } from "./faults.ts";
 import type { Waits } from "./member-process.ts";
 
-/** Load before a fault. */
-const LOAD_MS = 400;
-
 /** Our median is to be at most half of etcd's. */
 const GOAL = 2;
 
@@ -57,7 +54,7 @@ export async function measureFailover(sizes: FailoverSizes): Promise<readonly Ro
 async function measureFault(
   fault: Fault,
   directory: string,
-  { runs, volumeBytes }: FailoverSizes,
+  { runs, loadMs, volumeBytes }: FailoverSizes,
 ): Promise<FaultReport> {
   const path = join(directory, "volume.hf");
   await makeVolume(path, { sizeBytes: volumeBytes, label: "failover" });
@@ -66,7 +63,8 @@ async function measureFault(
     const cluster = await Cluster.start(prepared.places);
     try {
       const waits: Waits[] = [];
-      for (let run = 0; run < runs; run += 1) waits.push(await measureRun(cluster, prepared, run));
+      for (let run = 0; run < runs; run += 1)
+        waits.push(await measureRun(cluster, prepared, { run, loadMs }));
       return { fault: fault.name, waits, endedCount: cluster.endedCount };
     } finally {
       await cluster.end();
@@ -76,7 +74,11 @@ async function measureFault(
   }
 }
 
-async function measureRun(cluster: Cluster, fault: PreparedFault, run: number): Promise<Waits> {
+async function measureRun(
+  cluster: Cluster,
+  fault: PreparedFault,
+  { run, loadMs }: { readonly run: number; readonly loadMs: number },
+): Promise<Waits> {
   const { server, others } = await cluster.roles();
   const writer = others[run % others.length];
   const keeper = others[(run + 1) % others.length];
@@ -86,7 +88,7 @@ async function measureRun(cluster: Cluster, fault: PreparedFault, run: number): 
   await server.ask({ kind: "hold", key: heldKey });
   await keeper.ask({ kind: "hold", key: keptKey });
   await writer.ask({ kind: "write" });
-  await sleep(LOAD_MS);
+  await sleep(loadMs);
   const beganMs = now();
   await fault.strike(server);
   const waits = await writer.ask<Waits>({ kind: "fault", beganMs, doneMs: now(), heldKey, keptKey });

@@ -1,6 +1,7 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { type Deferred, deferred } from "@holdfast/environment";
+import { programPath } from "../child.ts";
 import type { Order } from "./work.ts";
 
 /** Gives a member process an order and resolves with its figures. Calls may overlap. */
@@ -8,7 +9,7 @@ export type Ask = (order: Order) => Promise<readonly number[]>;
 
 /** Runs `work` with a new process, which has closed its volume and ended when this resolves. */
 export async function withMember<T>(work: (ask: Ask) => Promise<T>): Promise<T> {
-  const child = fork(new URL("../../dist/large/member-process.js", import.meta.url), { execArgv: [] });
+  const child = fork(programPath("large/member-process.js"), { execArgv: [] });
   const exited = once(child, "exit");
   const answers: Deferred<readonly number[]>[] = [];
   child.on("message", ({ id, figures }: { id: number; figures: number[] }) => answers[id]?.resolve(figures));

@@ -1,7 +1,7 @@
 /*
  * Replication of real file systems, beside the tools that people use for it and the bare commands.
  */
-import { fileURLToPath } from "node:url";
+import { programPath } from "../child.ts";
 import { obstacleToBtrfs, obstacleToZfs } from "@holdfast/file-systems";
 import { type Measure, measureRow, type Row } from "../contest.ts";
 import type { ReplicationSizes } from "../sizes.ts";
@@ -10,7 +10,7 @@ import { openBtrfsArena } from "./btrfs-arena.ts";
 import type { ReplicationCosts } from "./replicate-process.ts";
 import { openZfsArena } from "./zfs-arena.ts";
 
-const PROCESS = fileURLToPath(new URL("../../dist/replication/replicate-process.js", import.meta.url));
+const PROCESS = "replication/replicate-process.js";
 
 /** We are to take at most half of the peer's time for many small steps. */
 const SMALL_STEPS_GOAL = 2;
@@ -124,7 +124,7 @@ async function largeRows(arena: Arena, { largeBytes, rounds }: ReplicationSizes)
 
 async function replicateAnew(arena: Arena, { source, target }: Roots): Promise<ReplicationCosts> {
   return JSON.parse(
-    await arena.run([process.execPath, PROCESS, arena.fileSystem, source, target]),
+    await arena.run([process.execPath, programPath(PROCESS), arena.fileSystem, source, target]),
   ) as ReplicationCosts;
 }
 
