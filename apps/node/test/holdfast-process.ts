@@ -26,12 +26,12 @@ const NEED_OWN_PROCESS = new Set(["run", "serve", "fill", "mount", "lock", "obje
 /** How to run a command. */
 export interface RunSettings {
   readonly input?: string | Uint8Array;
+  readonly env?: NodeJS.ProcessEnv;
   /** For tests of how a process starts and ends, and of its standard input. Each setting below implies it. */
   readonly isNewProcess?: true;
   readonly uid?: number;
   /** Program and arguments that start the command, as `unshare` does. */
   readonly within?: readonly string[];
-  readonly env?: NodeJS.ProcessEnv;
   /** File descriptor for stderr, which nobody reads here then. */
   readonly stderr?: number;
 }
@@ -91,9 +91,10 @@ export class Workplace {
 
   /** Runs a command to its end. */
   async run(args: readonly string[], settings: RunSettings = {}): Promise<Result> {
-    const { input = "", ...ofProcess } = settings;
+    const { input = "", env, ...ofProcess } = settings;
+    const { cwd, env: surroundings } = this.#surroundings;
     if (Object.keys(ofProcess).length === 0 && !NEED_OWN_PROCESS.has(args[0] ?? ""))
-      return runInReusedProcess({ args, input, ...this.#surroundings }, this.#children);
+      return runInReusedProcess({ args, input, cwd, env: { ...surroundings, ...env } }, this.#children);
     const child = this.spawn(args, settings);
     child.stdin?.end(input);
     return ended(child);
