@@ -91,6 +91,8 @@ export class Stranger {
       "node",
       "--skipLibCheck",
       "false",
+      // TypeScript's own declarations would take most of the time.
+      "--skipDefaultLibCheck",
     ];
     try {
       const args = [...options, "--module", module, "--moduleResolution", moduleResolution, ...files];
