@@ -38,6 +38,9 @@ const CLOSE_SHARE = 0.1;
 const BUSY_ATTEMPTS_MAX = 50;
 const BUSY_PAUSE_MS = 100;
 
+/** Datasets that are emptied together, so that they share commits and checks. Each may hold a page of a scan. */
+const DATASETS_AT_ONCE = 16;
+
 /** Pauses after failed sweeps. */
 const RETRY_MS_MIN = 1000;
 const RETRY_MS_MAX = 60_000;
@@ -135,19 +138,34 @@ export class DatasetSweeper {
   }
 
   async #sweep(store: ItemStore, term: bigint): Promise<void> {
-    const { directory, log } = this.#options;
+    const { directory } = this.#options;
     await this.#ask(Command.confirmReign, ConfirmReignRequest.encode({ term }));
     const list = (): Promise<Uint8Array> => this.#ask(DatasetCommand.listDestroyed, EMPTY_BODY);
     const { datasets } = DestroyedReply.decode(await directory.withTree(list, this.#stop.signal));
-    for (const dataset of datasets) {
+    const subjects = datasets.map((dataset) => ({ term, dataset }));
+    while (subjects.length > 0) {
       this.#hasWork = true;
-      await this.#remove(store, { term, dataset });
-      log.info({ event: "dataset.swept", dataset }, "the items of a destroyed dataset are removed");
+      await this.#remove(store, subjects.splice(0, DATASETS_AT_ONCE));
     }
     this.#isDue ||= datasets.length === DESTROYED_PER_MESSAGE;
   }
 
-  async #remove(store: ItemStore, subject: DropSegmentsRequest): Promise<void> {
+  async #remove(store: ItemStore, subjects: readonly DropSegmentsRequest[]): Promise<void> {
+    const sweeps = subjects.map((subject) => ({ subject, emptied: this.#empty(store, subject) }));
+    // All of them end before a failure starts the next attempt (X4).
+    await Promise.allSettled(sweeps.map(({ emptied }) => emptied));
+    // In order, because a child is found only through its parent.
+    for (const { subject, emptied } of sweeps) {
+      await emptied;
+      await this.#ask(DatasetCommand.forget, DropSegmentsRequest.encode(subject));
+      this.#options.log.info(
+        { event: "dataset.swept", dataset: subject.dataset },
+        "the items of a destroyed dataset are removed",
+      );
+    }
+  }
+
+  async #empty(store: ItemStore, subject: DropSegmentsRequest): Promise<void> {
     const request = DropSegmentsRequest.encode(subject);
     await this.#ask(DatasetCommand.strip, request);
     // Before the recall too, because members may need the space to write their items out.
@@ -159,7 +177,6 @@ export class DatasetSweeper {
     const { firstBytes } = RemainsReply.decode(await this.#ask(DatasetCommand.findRemains, request));
     const ranges = firstBytes.map((byte) => itemLockOf(subject.dataset, byte));
     await deleteRemains(store, ranges, this.#stop.signal);
-    await this.#ask(DatasetCommand.forget, request);
   }
 
   async #dropSegments(request: Uint8Array): Promise<void> {
