@@ -227,6 +227,19 @@ test("a run does not fail when another job destroys a snapshot that its sweep is
   expect(await target.objectStores()).toMatchObject([{ objectsCount: 0 }]);
 });
 
+test("a full target is named, and takes the transfer once it has room", async () => {
+  const { source, target, run } = await volumePair();
+  const [own, bytes] = [await target.objects("own"), new Uint8Array(22 << 20)];
+  await own.put("ballast", bytes);
+  await putNamed(source, "film", bytes);
+
+  expect((await run({ attempts: 1 })).datasets).toMatchObject([
+    { reason: expect.stringContaining("b.hf is full") },
+  ]);
+  await own.delete("ballast");
+  expect((await run()).isGood).toBe(true);
+});
+
 test("a confined side neither reads, lists, compares nor writes the objects of other stores", async () => {
   const { source, target } = await volumePair();
   const { version } = await (await source.objects("payroll")).put("may", "secret");

@@ -10,6 +10,8 @@ export type VolumeEndpointErrorCode =
   | "ERR_HOLDFAST_REPLICA_INTERRUPTED"
   /** The transfer needs an object store that its side was not given. */
   | "ERR_HOLDFAST_REPLICA_STORE"
+  /** The target has no room. Merges or a pruning may be about to make some. */
+  | "ERR_HOLDFAST_REPLICA_FULL"
   /** The dataset cannot take the stream until a person decides. */
   | "ERR_HOLDFAST_REPLICA_CONFLICT";
 
@@ -18,6 +20,7 @@ const CATEGORIES: Readonly<Record<VolumeEndpointErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_REPLICA_FOREIGN: "protocol",
   ERR_HOLDFAST_REPLICA_INTERRUPTED: "retry",
   ERR_HOLDFAST_REPLICA_STORE: "usage",
+  ERR_HOLDFAST_REPLICA_FULL: "retry",
   ERR_HOLDFAST_REPLICA_CONFLICT: "conflict",
 };
 

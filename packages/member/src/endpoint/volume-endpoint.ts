@@ -21,6 +21,7 @@ import {
   type VolumeCalls,
 } from "@holdfast/environment";
 import { checkDatasetName, type Dataset, type DatasetInfo } from "@holdfast/item-store";
+import { NoSpaceError } from "@holdfast/volume";
 import type { Member } from "../member.ts";
 import { partialsOf, stateOf } from "./dataset-states.ts";
 import { VolumeEndpointError } from "./endpoint-error.ts";
@@ -201,6 +202,9 @@ class Endpoint implements VolumeEndpoint {
     try {
       if (step.objects === undefined) await this.#receiveItems(path, { step, frames }, signal);
       else await this.#receiveObjects(path, frames, signal);
+    } catch (error) {
+      // If the error came from the sender, the runner reports the sender's own.
+      throw error instanceof NoSpaceError ? this.#full(error) : error;
     } finally {
       frames.close();
     }
@@ -272,6 +276,14 @@ class Endpoint implements VolumeEndpoint {
     if (info.isReceiving || info.isPlaceholder) return;
     const state = await this.#stateOf(info, undefined, signal);
     if (state?.isVacant !== true) throw this.#conflict(path, state);
+  }
+
+  #full(cause: Error): Error {
+    return new VolumeEndpointError(
+      "ERR_HOLDFAST_REPLICA_FULL",
+      `${this.#url} is full: destroy old snapshots there, or replicate to a larger volume. To see what takes its space: \`${quoteForShell(["holdfast", "df", this.#url])}\``,
+      { cause },
+    );
   }
 
   #conflict(path: string, state: DatasetState | undefined, cause?: Error): Error {
