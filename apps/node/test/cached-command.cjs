@@ -1,6 +1,6 @@
 // Starts the bundled program of its own name, with the bytecode that bundle-command.ts has left beside each chunk.
 const { readFileSync } = require("node:fs");
-const { basename } = require("node:path");
+const nodePath = require("node:path");
 const { Script } = require("node:vm");
 
 const chunks = new Map();
@@ -18,4 +18,4 @@ function load(name) {
   return chunks.get(name).exports;
 }
 
-load(`./${basename(__filename, ".cjs")}.js`);
+load(`./${nodePath.basename(__filename, ".cjs")}.js`);

@@ -210,7 +210,7 @@ test("a run does not fail when another job destroys a snapshot that its sweep is
   await (await source.dataset()).delete("old");
   const other = await target.createDataset("other");
   await other.snapshot("monday");
-  const { changePages } = Dataset.prototype;
+  const changePages = Reflect.get(Dataset.prototype, "changePages");
   const reading = vi.spyOn(Dataset.prototype, "changePages").mockImplementation(async function* (
     this: Dataset,
     options,
