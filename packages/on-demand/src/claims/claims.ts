@@ -30,6 +30,9 @@ const STALE_PATIENCE_MS = 3000;
 /** How long a task without waiters keeps its history. Its readers are usually just asking again. */
 const LINGER_MS = 10_000;
 
+/** The same for a question that the origin failed to answer. While that is remembered, readers get a stale version without waiting. */
+const FAILURE_LINGER_MS = 1000;
+
 /** With more tasks than this, no prefetch is planned. */
 const PREFETCH_TASKS_MAX = 4096;
 
@@ -243,8 +246,9 @@ export class Claims {
     if (task.holder !== undefined || task.isResting) return;
     if (task.waiters.size > 0 || task.isAhead) this.#scheduler.enqueue(task);
     else this.#scheduler.release(task);
+    const hasFailed = task.question.object === undefined && task.cause?.reason === "origin" && !task.isAhead;
     if (task.waiters.size > 0) this.#timers.clear(task);
-    else this.#timers.set(task, this.#now + LINGER_MS);
+    else this.#timers.set(task, this.#now + (hasFailed ? FAILURE_LINGER_MS : LINGER_MS));
   }
 
   #planAll(): void {
