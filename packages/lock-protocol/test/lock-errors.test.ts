@@ -12,6 +12,7 @@ test("a refusal tells its user what may be done: only a full table is worth anot
     ["ERR_HOLDFAST_LOCK_REFUSED", "protocol"],
     ["ERR_HOLDFAST_LOCK_REFUSED", "protocol"],
     ["ERR_HOLDFAST_LOCK_REFUSED", "protocol"],
+    ["ERR_HOLDFAST_LOCK_REFUSED", "protocol"],
   ]);
   expect(errors.map(({ facts }) => facts.refusal)).toEqual(Object.values(LOCK_REFUSALS));
 });

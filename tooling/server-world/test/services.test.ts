@@ -361,7 +361,11 @@ test("a member is confirmed with the number of evictions so far", async () => {
   await server.join(B);
   await markEvicted(server, B);
 
-  expect(Membership.decode(await server.members.confirm(A))).toEqual({ evictGeneration: 1n, votes: 1 });
+  expect(Membership.decode(await server.members.confirm(A))).toEqual({
+    cut: 0,
+    evictGeneration: 1n,
+    votes: 1,
+  });
 });
 
 test("a member with more extents than one commit should touch leaves, and is evicted, in several", async () => {

@@ -37,9 +37,18 @@ function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, number) => total + number, 0);
 }
 
-/** Processes that this one has started, and that are still there. */
+function allChildren(): string[] {
+  return readFileSync(`/proc/self/task/${process.pid}/children`, "utf8").split(" ");
+}
+
+/** Earlier test files of this process keep some for later ones. */
+const OLDER_CHILDREN = new Set(allChildren());
+
+/** Processes that this file has started, and that are still there. */
 function children(): string {
-  return readFileSync(`/proc/self/task/${process.pid}/children`, "utf8");
+  return allChildren()
+    .filter((pid) => !OLDER_CHILDREN.has(pid))
+    .join(" ");
 }
 
 test("most of a long stream goes past this process, and arrives whole and counted", async () => {
