@@ -135,6 +135,14 @@ test("a stale version is served after three seconds of a hanging origin, and at 
   expect([rig.replies.get(first), rig.replies.get(rig.describe(1n, { hasStale: true }))]).toEqual([{}, {}]);
 });
 
+test("one failure of the origin does not bring a reader a stale version seconds later", () => {
+  const rig = new Rig(1n);
+  rig.describe(1n, { hasStale: true });
+  rig.fail("unavailable");
+  rig.advance(2000);
+  expect(rig.replies.has(rig.describe(1n, { hasStale: true }))).toBe(false);
+});
+
 test("a small read does not wait behind a scan of another object", () => {
   const rig = new Rig(1n);
   for (let part = 0; part < 100; part += 1) rig.want(1n, { start: part * 100 * MIB, bytes: 64 * MIB });

@@ -128,20 +128,6 @@ test("an old name is confirmed, replaced or removed, and served stale while the 
     expect([await failure(later()), (await cache.usage()).objectsCount]).toEqual(["OBJECT_UNKNOWN", 0]);
   }));
 
-test("one failure of the origin does not bring a reader an old version seconds later", () =>
-  withCache({}, async ({ origin, cache, sleep }) => {
-    origin.set("a", 1000, { freshMs: 200 });
-    await cache.read("a");
-    const next = origin.set("a", 1000);
-    await sleep(300);
-    origin.onDescribe = () => Promise.reject(originError("UNAVAILABLE"));
-    await cache.stat("a");
-    origin.onDescribe = () => {};
-    await sleep(2000);
-    expect(await cache.stat("a")).toMatchObject({ version: "v2" });
-    expect(digest(await cache.read("a"))).toBe(next);
-  }));
-
 test("wrong bytes of a small object with a digest reach no reader", () =>
   withCache({}, async ({ origin, cache }) => {
     const sum = origin.set("a", 3 * PIECE, { hasDigest: true });
