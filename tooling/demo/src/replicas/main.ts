@@ -12,9 +12,10 @@ import { setTimeout as wait } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { MIB } from "@holdfast/environment";
 import { SeededRandom } from "@holdfast/memory-ports";
-import { type Dataset, makeVolume, openVolume, type Volume } from "holdfast";
+import { makeVolume } from "holdfast";
 import { VALUE_BYTES } from "./item-model.ts";
 import { Rounds } from "./rounds.ts";
+import { Side } from "./side.ts";
 import { Victim } from "./victim.ts";
 
 /** A kill is drawn this often. */
@@ -49,7 +50,7 @@ const options = {
 const directory = await mkdtemp(join(values.directory, "holdfast-replicas-"));
 const place = { directory, fail: (error: Error): void => ending.abort(error) };
 const victims: Victim[] = [];
-const volumes: Volume[] = [];
+const sides: Side[] = [];
 for (const name of ["SIGINT", "SIGTERM"]) process.once(name, () => place.fail(new Error(`ended by ${name}`)));
 
 // A restart costs the first transfer seconds, which add to the length of the run.
@@ -79,6 +80,9 @@ try {
   say(
     `equal at each of ${count + 1} snapshots; killed: ${victims.map(({ name, killCount }) => `${killCount} × ${name}`).join(", ")}`,
   );
+  say(
+    `evictions of this process at source and target: ${sides.map((side) => side.evictionCount).join(", ")}`,
+  );
   if (victims.every(({ killCount }) => killCount === 0)) throw new Error("nothing was killed: run longer");
   process.exitCode = 0;
 } catch (error) {
@@ -86,20 +90,20 @@ try {
 } finally {
   ending.abort();
   await killing;
-  await Promise.allSettled(volumes.map((volume) => volume.close({ signal })));
+  await Promise.allSettled(sides.map((side) => side.close()));
   await Promise.all(victims.map((victim) => victim.kill()));
   if (process.exitCode === 0) await rm(directory, { recursive: true });
   else say(`the volumes and the logs stay in ${directory}`);
 }
 
-/** It has room for overwritten items on the upper levels, and for snapshots. This process never serves, so every server is a victim. */
-async function newVolume(name: string): Promise<Dataset> {
+/** It has room for overwritten items on the upper levels, and for snapshots. */
+async function newVolume(name: string): Promise<Side> {
   const path = join(directory, `${name}.hf`);
   await makeVolume(path, { sizeBytes: BigInt(Math.ceil(mib * 1.9 + 256) * MIB), signal });
   victims.push(new Victim(`${name}-voter`, ["run", path], place));
-  const volume = await openVolume(path, { listen: false, signal, onLost: place.fail });
-  volumes.push(volume);
-  return await volume.dataset();
+  const side = new Side(path, signal);
+  sides.push(side);
+  return side;
 }
 
 async function startReplication(): Promise<void> {

@@ -7,6 +7,7 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { Dataset } from "holdfast";
 import { type Item, ItemModel, keyOf, VALUE_BYTES } from "./item-model.ts";
+import type { Side } from "./side.ts";
 
 /** The size and pace of a run. */
 export interface RoundsOptions {
@@ -28,18 +29,15 @@ const POLL_MS = 200;
 
 /** The writer and the comparison. */
 export class Rounds {
-  readonly #source: Dataset;
-  readonly #target: Dataset;
+  readonly #source: Side;
+  readonly #target: Side;
   readonly #options: RoundsOptions;
   readonly #written: ItemModel;
   readonly #compared: ItemModel;
   /** The GUID of each round's snapshot. */
   readonly #guids: string[] = [];
 
-  constructor(
-    { source, target }: { readonly source: Dataset; readonly target: Dataset },
-    options: RoundsOptions,
-  ) {
+  constructor({ source, target }: { readonly source: Side; readonly target: Side }, options: RoundsOptions) {
     this.#source = source;
     this.#target = target;
     this.#options = options;
@@ -58,7 +56,11 @@ export class Rounds {
     const { round } = this.#compared;
     // Five minutes, and the whole dataset at 5 MB/s.
     const deadlineMs = performance.now() + 300_000 + (itemCount * VALUE_BYTES) / 5000;
-    while (!(await this.#target.snapshots({ signal })).some(({ guid }) => guid === this.#guids[round])) {
+    while (
+      !(await this.#target.use((dataset) => dataset.snapshots({ signal }))).some(
+        ({ guid }) => guid === this.#guids[round],
+      )
+    ) {
       if (performance.now() > deadlineMs) throw new Error(`round ${round} does not arrive`);
       await wait(POLL_MS, undefined, { signal });
     }
@@ -68,7 +70,7 @@ export class Rounds {
   async compareAll(): Promise<void> {
     await Promise.all(
       Array.from({ length: CALLS_AT_ONCE }, (_, index) =>
-        this.#compareStripe(this.#target, { index, count: CALLS_AT_ONCE }),
+        this.#target.use((dataset) => this.#compareStripe(dataset, { index, count: CALLS_AT_ONCE })),
       ),
     );
   }
@@ -101,10 +103,16 @@ export class Rounds {
     const batches = this.#batchesOf(indexes);
     await Promise.all(
       Array.from({ length: CALLS_AT_ONCE }, async () => {
-        for (const batch of batches) await this.#source.batch(batch, signal);
+        for (const batch of batches) await this.#source.use((dataset) => dataset.batch(batch, signal));
       }),
     );
-    this.#guids.push((await this.#source.snapshot(`round-${this.#written.round}`, { signal })).guid);
+    const name = `round-${this.#written.round}`;
+    const { guid } = await this.#source.use(
+      async (dataset) =>
+        (await dataset.snapshots({ signal })).find((taken) => taken.name === name) ??
+        (await dataset.snapshot(name, { signal })),
+    );
+    this.#guids.push(guid);
   }
 
   *#batchesOf(indexes: Iterable<number>): Generator<readonly Item[]> {
@@ -135,13 +143,17 @@ export class Rounds {
     const changed = model.advance();
     await this.arrival();
     const [from, to] = [`round-${model.round - 1}`, `round-${model.round}`];
-    await model.expect(this.#target.changePages({ from, to, signal }), changed.values());
     const count = isFull ? 1 : STRIPES;
-    await this.#compareStripe(this.#target.at(to), { index: model.round % count, count });
-    for (const dataset of [this.#source, this.#target])
-      for (const { name, guid, holds } of await dataset.snapshots({ signal }))
-        if (holds.length === 0 && this.#guids.slice(0, model.round).includes(guid))
-          await dataset.destroySnapshot(name, { signal });
+    await this.#target.use(async (dataset) => {
+      await model.expect(dataset.changePages({ from, to, signal }), changed.values());
+      await this.#compareStripe(dataset.at(to), { index: model.round % count, count });
+    });
+    for (const side of [this.#source, this.#target])
+      await side.use(async (dataset) => {
+        for (const { name, guid, holds } of await dataset.snapshots({ signal }))
+          if (holds.length === 0 && this.#guids.slice(0, model.round).includes(guid))
+            await dataset.destroySnapshot(name, { signal });
+      });
     return model.round;
   }
 }
