@@ -529,6 +529,7 @@ export class MemberParts {
       commandLock: Command.lock,
       commandLockUnlessServed: Command.lockUnlessServed,
       checkWritable: (range) => this.directory.checkWritable(range),
+      goneError: () => link.goneError(),
       tenureMs: TENURE_MS,
       idleLimit: IDLE_LOCKS_MAX,
       // Before there is a store there is no lock, and nothing to write back.

@@ -222,6 +222,11 @@ export class ServerLink {
     this.#evictGeneration = evictGeneration;
   }
 
+  /** Why the server no longer knows this member. */
+  goneError(): Error {
+    return this.#isLeaving ? new ClosedError() : new EvictedError(this.#options.rid);
+  }
+
   /**
    * Leaves in order. Resolves when a server's answer or the volume shows that this member is removed. The member reports no locks to a
    * new server from now on: a server that still knows the member removes it regardless of its locks.

@@ -330,6 +330,7 @@ class Driver implements LockClientDriver {
 
   #errorOf({ cause, error }: LockClientEffect & { type: "fail" }): unknown {
     if (cause === CALL_OVERLOADED) return new RequestError(this.#options.commandLock, cause, NOTHING);
+    if (cause === LOCK_REFUSALS.memberGone) return this.#options.goneError?.() ?? lockErrorOf(cause);
     if (typeof cause === "number") return cause >= SESSION_ERRORS_MIN ? closedError() : lockErrorOf(cause);
     switch (cause) {
       case "closed":

@@ -31,6 +31,8 @@ export interface LockClientStats extends LockClientCounts {
 export interface LockClientOptions {
   /** Called after WRITE was refused as read-only. Rejects with the reason, or resolves if the range accepts writes again. */
   readonly checkWritable?: (range: KeyRange) => Promise<void>;
+  /** The error for waits that the server refuses because the membership has ended. */
+  readonly goneError?: () => Error;
   /** Sends a request to the server; `done` is called exactly once, also on a new server, as `ClientSession.call`. */
   call(command: number, body: Uint8Array, done: (error: number, body: Uint8Array) => void): Cancel;
   /** Command number of LOCK. */

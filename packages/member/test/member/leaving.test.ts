@@ -36,6 +36,26 @@ function stall({ host }: Pick<TestMember, "host">): () => void {
   return release;
 }
 
+test.each([0, 1])(
+  "calls that wait for a lock when member %i closes fail as closed, and not as refused",
+  async (index) => {
+    const world = await MemberWorld.format();
+    const { member } = [await world.open(), await world.open()][index] as TestMember;
+    const holder = await world.open();
+    await put(holder, world, "k", "1");
+    const data = await member.dataset();
+    const release = stall(holder);
+    const calls = Promise.allSettled([data.put("k", "2"), data.get("k")]);
+    await world.finish(sleep(world.clock, 20));
+
+    await world.finish(member.close());
+    release();
+
+    const closed = { reason: { code: "ERR_HOLDFAST_CLOSED" } };
+    expect(await world.finish(calls)).toMatchObject([closed, closed]);
+  },
+);
+
 test("a server that closes is succeeded within two heartbeats, and others' writes only take that long", async () => {
   const world = await MemberWorld.format();
   const [server, second, third] = [await world.open(), await world.open(), await world.open()];
