@@ -71,7 +71,6 @@ import { openOrigin, storedOrigin } from "./origins/open-origin.ts";
 import { ThreadedMerges } from "./merges/threaded-merges.ts";
 import { openFenceAgent } from "./open-fence-agent.ts";
 import { openWithTerms } from "./opening-renewal.ts";
-import { pacedDevice } from "./paced-device.ts";
 import { socketsBeside } from "./sockets-beside.ts";
 import { DEFAULT_LISTEN_ADDRESS, checkListenAddress } from "./listen-address.ts";
 import { createNodeTransport, nodePorts, nodeProcesses } from "@holdfast/platform-node";
@@ -409,7 +408,7 @@ async function openOnce(url: string, options: OpenVolumeOptions, limit: OpeningL
     const sockets = await socketsBeside(device, transport, log);
     const member = await openMember({
       ...nodePorts,
-      device: pacedDevice(device, nodePorts.clock),
+      device,
       transport,
       log,
       merges: new ThreadedMerges(log),

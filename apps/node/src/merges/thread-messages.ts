@@ -7,11 +7,11 @@
 import type { CompactionJob, CompactionPorts, CompactionResult } from "@holdfast/compaction";
 import type { BlockDevice, HoldfastError } from "@holdfast/environment";
 
-/** Bytes of a slot. The member's event loop copies so many at a time, and a get may wait behind their read. */
-export const SLOT_BYTES = 262_144;
+/** Bytes of a slot. The member's event loop copies so many at a time, in about a tenth of a millisecond. */
+export const SLOT_BYTES = 524_288;
 
 /** Slots of a thread: one full segment can be on its way. */
-export const SLOT_COUNT = 16;
+export const SLOT_COUNT = 8;
 
 /** Starts a merge. */
 export interface MergeOrder extends Pick<CompactionPorts, "fsid" | "rid" | "term"> {
