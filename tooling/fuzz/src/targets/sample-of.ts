@@ -1,6 +1,7 @@
 /*
  * Makes a valid message from the signature of its codec, so that a new message or field is under fire without a sample of its own.
  */
+import { FIRST_KEY } from "@holdfast/wire-format";
 
 const SCALARS: Readonly<Record<string, unknown>> = {
   uint: 300,
@@ -10,6 +11,7 @@ const SCALARS: Readonly<Record<string, unknown>> = {
   string: "a/ü",
   utf8: "a/ü",
   binary: Uint8Array.of(1, 2, 3),
+  key: FIRST_KEY,
 };
 
 /** A value with every optional field, and with two elements in each array. @throws RangeError for an unknown kind of field. */
