@@ -6,6 +6,7 @@ import { Command, CommanderError, Option } from "commander";
 import { DEFAULT_LISTEN_ADDRESS } from "../listen-address.ts";
 import { sourceOf } from "../moment-names.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
+import { addImportCommand } from "./commands/import-options.ts";
 import type { ItemsTarget } from "./commands/items.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
 import { addObjectCommands } from "./commands/object-options.ts";
@@ -16,9 +17,8 @@ import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
 import { type KeyEncoding, parseKey } from "./key-encoding.ts";
 import { refuseMistakes } from "./mistakes.ts";
 import { printError } from "./output.ts";
-import type { KeyRule } from "./record-format.ts";
 import { parseCacheSize, parseCount, parseIdentity, parseSize } from "./size.ts";
-import { bytesOf, typedWords } from "./typed-words.ts";
+import { typedWords } from "./typed-words.ts";
 
 /** Runs the command line and resolves with the exit code. Never throws. */
 export async function runCommandLine(argv: readonly string[]): Promise<number> {
@@ -57,7 +57,6 @@ Data goes to standard output, everything else to standard error. Exit codes: 0 d
 // Loaded on demand: help and mistakes need none of them.
 const volumeCommands = (): Promise<typeof import("./commands/volume.ts")> => import("./commands/volume.ts");
 const itemCommands = (): Promise<typeof import("./commands/items.ts")> => import("./commands/items.ts");
-const importCommands = (): Promise<typeof import("./commands/import.ts")> => import("./commands/import.ts");
 const tuneCommands = (): Promise<typeof import("./commands/tune.ts")> => import("./commands/tune.ts");
 const renewCommands = (): Promise<typeof import("./commands/renew.ts")> => import("./commands/renew.ts");
 const memberCommands = (): Promise<typeof import("./commands/run.ts")> => import("./commands/run.ts");
@@ -331,44 +330,7 @@ function addBulkCommands(program: Command): void {
         return (await itemCommands()).runScan(target(url, options), scan, reachOf(options));
       },
     );
-  onItems(
-    program.command("import").description('import JSON lines or a JSON array; "-" reads standard input'),
-    "<file>",
-  )
-    .option("--key <field>", "the field that is the key; the whole record is the value")
-    .option("--number <prefix>", "number the records behind this prefix; the whole record is the value")
-    .option("--encoding <label>", "what the source is written in, e.g. windows-1252, gbk; default UTF-8")
-    .option("--batch <count>", "records in one transaction", "1000")
-    .option("--quiet", "show no progress")
-    .action(
-      async (
-        url: string,
-        path: string,
-        options: ItemOptions & {
-          key?: string;
-          number?: string;
-          encoding?: string;
-          batch: string;
-          quiet?: boolean;
-        },
-      ) => {
-        const { dataset, encoding, batch, quiet = false, json = false } = options;
-        const batchCount = parseCount("--batch", batch, { least: 1, most: KEYS_MAX });
-        return (await importCommands()).runImport(
-          {
-            url,
-            path,
-            encoding,
-            dataset,
-            rule: keyRule(options),
-            batchCount,
-            isJson: json,
-            isQuiet: quiet,
-          },
-          reachOf(options),
-        );
-      },
-    );
+  addImportCommand(program);
   onItems(
     atSnapshot(
       program.command("export").description('write a dataset as JSON lines; "-" writes standard output'),
@@ -392,13 +354,6 @@ function onKeys(command: Command, ...args: readonly string[]): Command {
 /** What every command takes that only reads items. */
 function atSnapshot(command: Command): Command {
   return command.option("--at <snapshot>", "read this snapshot; the same as --dataset DATASET@SNAPSHOT");
-}
-
-function keyRule({ key, number }: { readonly key?: string; readonly number?: string }): KeyRule {
-  if (key !== undefined && number !== undefined)
-    throw new UsageError("--key and --number exclude each other");
-  if (key !== undefined) return { type: "field", field: key };
-  return number === undefined ? { type: "exported" } : { type: "number", prefix: bytesOf(number) };
 }
 
 function target(url: string, { dataset, at, json = false }: ItemOptions): ItemsTarget {
