@@ -76,6 +76,11 @@ export class LastingMembership {
     return new LastingMembership(options, await openOnce(options));
   }
 
+  /** The membership of the moment. Between two of them it is the one that has ended. */
+  get volume(): Volume {
+    return this.#volume;
+  }
+
   /** The rid of the moment. */
   get rid(): bigint {
     return this.#volume.rid;

@@ -2,8 +2,7 @@
  * The command line: what commands there are and what they take. What they do is in `commands/`.
  */
 import { RELEASE } from "@holdfast/environment";
-import { Command, CommanderError, Option } from "commander";
-import { DEFAULT_LISTEN_ADDRESS } from "../listen-address.ts";
+import { Command, CommanderError } from "commander";
 import { sourceOf } from "../moment-names.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
 import { addImportCommand } from "./commands/import-options.ts";
@@ -11,13 +10,14 @@ import type { ItemsTarget } from "./commands/items.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
 import { addObjectCommands } from "./commands/object-options.ts";
 import { addReplicateCommands } from "./commands/replicate-options.ts";
+import { addRunCommand } from "./commands/run-options.ts";
 import { addSnapshotCommands } from "./commands/snapshot-options.ts";
-import { common, type CommonOptions, reachOf, SECONDS, URL_TEXT, withKeyEncoding } from "./common-options.ts";
+import { common, type CommonOptions, reachOf, URL_TEXT, withKeyEncoding } from "./common-options.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
 import { type KeyEncoding, parseKey } from "./key-encoding.ts";
 import { refuseMistakes } from "./mistakes.ts";
 import { printError } from "./output.ts";
-import { parseCacheSize, parseCount, parseIdentity, parseSize } from "./size.ts";
+import { parseCount, parseIdentity, parseSize } from "./size.ts";
 import { typedWords } from "./typed-words.ts";
 
 /** Runs the command line and resolves with the exit code. Never throws. */
@@ -59,7 +59,6 @@ const volumeCommands = (): Promise<typeof import("./commands/volume.ts")> => imp
 const itemCommands = (): Promise<typeof import("./commands/items.ts")> => import("./commands/items.ts");
 const tuneCommands = (): Promise<typeof import("./commands/tune.ts")> => import("./commands/tune.ts");
 const renewCommands = (): Promise<typeof import("./commands/renew.ts")> => import("./commands/renew.ts");
-const memberCommands = (): Promise<typeof import("./commands/run.ts")> => import("./commands/run.ts");
 const fenceCommands = (): Promise<typeof import("./commands/fence.ts")> => import("./commands/fence.ts");
 
 interface ItemOptions extends CommonOptions {
@@ -98,64 +97,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
       (await import("./commands/locks.ts")).runLocks({ url, prefix }, reachOf(options)),
     );
   addReplicateCommands(program, exit);
-  program
-    .command("run")
-    .description("run a member until SIGTERM")
-    .argument("<url>", URL_TEXT)
-    .option("--listen <address>", "where to listen when serving", DEFAULT_LISTEN_ADDRESS)
-    .option("--no-vote", "never serve and never vote")
-    .option("--name <name>", "name in the status; default host/process")
-    .option(
-      "--fence-agent <path>",
-      "executable that cuts dead members off from the volume while this one serves",
-    )
-    .option(
-      "--cache <size>",
-      "memory for reading, such as 256M; default a sixteenth of the machine, 1G at most",
-    )
-    .option("--no-page-cache", "read a volume in a file past the kernel's page cache")
-    .option("--wait <seconds>", "end with an error when it is no member after so long; default never")
-    .addOption(
-      new Option("--log-level <level>", "least level of log lines")
-        .choices(["debug", "info", "warn", "error", "silent"])
-        .default("info"),
-    )
-    .option("--json", "print JSON")
-    .action(
-      async (
-        url: string,
-        options: {
-          listen: string;
-          vote: boolean;
-          cache?: string;
-          pageCache: boolean;
-          name?: string;
-          fenceAgent?: string;
-          wait?: string;
-          logLevel: string;
-          json?: boolean;
-        },
-      ) => {
-        const { vote, name, fenceAgent, wait, logLevel, json = false } = options;
-        const openTimeoutMs = wait === undefined ? undefined : 1000 * parseCount("--wait", wait, SECONDS);
-        const cacheBytes = options.cache === undefined ? undefined : parseCacheSize(options.cache);
-        const { runMember } = await memberCommands();
-        const listen = vote && options.listen;
-        exit(
-          await runMember({
-            url,
-            listen,
-            name,
-            fenceAgent,
-            cacheBytes,
-            usesPageCache: options.pageCache,
-            openTimeoutMs,
-            logLevel,
-            isJson: json,
-          }),
-        );
-      },
-    );
+  addRunCommand(program, exit);
   refuseMistakes(program);
   return program;
 }

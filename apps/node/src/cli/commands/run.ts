@@ -31,6 +31,33 @@ export interface RunCommand {
   readonly isJson: boolean;
 }
 
+/** What a service works with. */
+export interface RunningMember {
+  readonly command: RunCommand;
+  readonly membership: LastingMembership;
+  readonly found: LocalSuper;
+  /** Where the commands of this host look for the member. */
+  readonly addresses: readonly string[];
+  readonly log: Logger;
+  /** Aborts at SIGTERM or SIGINT. */
+  readonly signal: AbortSignal;
+}
+
+/** Something that runs beside the member. */
+export interface RunService {
+  /** Its fields in the JSON that announces the member. */
+  readonly facts?: object;
+  /** The same for people. */
+  readonly line?: string;
+  close(): Promise<void>;
+}
+
+/** Resolves with undefined if the service is not asked for. */
+type StartService = (member: RunningMember) => Promise<RunService | undefined>;
+
+/** They start in this order once the process is a member, and end in reverse before it leaves. */
+const SERVICES: readonly StartService[] = [serveCommands];
+
 /** How long it may take to become a member before the log says what is waited for; then so often. */
 const WAITING_MS = 15_000;
 
@@ -78,8 +105,11 @@ export async function runMember(command: RunCommand): Promise<number> {
       clearInterval(waiting),
     );
     try {
-      const end = Promise.race([stopped.promise, membership.ended]);
-      await serveCommands(membership, { ...command, addresses, found, log }, end);
+      const member = { command, membership, found, addresses, log, signal };
+      await withServices(SERVICES, member, (services) => {
+        announce(member, services);
+        return Promise.race([stopped.promise, membership.ended]);
+      });
     } catch (error) {
       log.error({ event: "run.lost", err: error }, "this process is no member any more, and ends");
       // It says once more why the last membership ended.
@@ -102,30 +132,37 @@ function sayWaiting(log: Logger, isVoter: boolean): void {
   log.warn({ event: "run.waiting", isVoter }, text);
 }
 
-async function serveCommands(
-  membership: LastingMembership,
-  options: RunCommand & {
-    readonly addresses: readonly string[];
-    readonly found: LocalSuper;
-    readonly log: Logger;
-  },
-  end: Promise<void>,
+/** Runs `use` while the services run. */
+async function withServices(
+  [start, ...others]: readonly StartService[],
+  member: RunningMember,
+  use: (services: readonly RunService[]) => Promise<void>,
 ): Promise<void> {
-  const { addresses, found, log, isJson } = options;
+  if (start === undefined) return await use([]);
+  const service = await start(member);
+  if (service === undefined) return await withServices(others, member, use);
+  try {
+    await withServices(others, member, (later) => use([service, ...later]));
+  } finally {
+    await service.close();
+  }
+}
+
+function announce({ command, membership, found }: RunningMember, services: readonly RunService[]): void {
   const { fsid, label } = found.superBlock;
   const { pid } = process;
-  const { access, rid } = membership;
+  const { rid } = membership;
+  // Nobody has to read it.
+  new LogOutput(1).write(
+    textOf(command.isJson, Object.assign({ fsid, rid, label, pid }, ...services.map(({ facts }) => facts)), [
+      `member ${hex(rid)} of volume ${hex(fsid)} runs as process ${pid}; stop it with SIGTERM`,
+      ...services.flatMap(({ line }) => line ?? []),
+    ]),
+  );
+}
+
+async function serveCommands({ membership, addresses, found, log }: RunningMember): Promise<RunService> {
   const identity = adminIdentity(found.superBlock, found.device);
-  const admin = await startAdminServers({ access, identity, addresses, log });
-  try {
-    // Nobody has to read it.
-    new LogOutput(1).write(
-      textOf(isJson, { fsid, rid, label, pid, socket: admin.address }, [
-        `member ${hex(rid)} of volume ${hex(fsid)} runs as process ${pid}; stop it with SIGTERM`,
-      ]),
-    );
-    await end;
-  } finally {
-    await admin.close();
-  }
+  const admin = await startAdminServers({ access: membership.access, identity, addresses, log });
+  return { facts: { socket: admin.address }, close: () => admin.close() };
 }

@@ -1,0 +1,63 @@
+/* What `holdfast run` takes. */
+import { type Command, Option } from "commander";
+import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
+import { SECONDS, URL_TEXT } from "../common-options.ts";
+import { parseCacheSize, parseCount } from "../size.ts";
+import type { RunCommand } from "./run.ts";
+
+interface RunFlags {
+  readonly listen: string;
+  readonly vote: boolean;
+  readonly cache?: string;
+  readonly pageCache: boolean;
+  readonly name?: string;
+  readonly fenceAgent?: string;
+  readonly wait?: string;
+  readonly logLevel: string;
+  readonly json?: boolean;
+}
+
+/** Declares the command. */
+export function addRunCommand(program: Command, exit: (code: number) => void): void {
+  program
+    .command("run")
+    .description("run a member until SIGTERM")
+    .argument("<url>", URL_TEXT)
+    .option("--listen <address>", "where to listen when serving", DEFAULT_LISTEN_ADDRESS)
+    .option("--no-vote", "never serve and never vote")
+    .option("--name <name>", "name in the status; default host/process")
+    .option(
+      "--fence-agent <path>",
+      "executable that cuts dead members off from the volume while this one serves",
+    )
+    .option(
+      "--cache <size>",
+      "memory for reading, such as 256M; default a sixteenth of the machine, 1G at most",
+    )
+    .option("--no-page-cache", "read a volume in a file past the kernel's page cache")
+    .option("--wait <seconds>", "end with an error when it is no member after so long; default never")
+    .addOption(
+      new Option("--log-level <level>", "least level of log lines")
+        .choices(["debug", "info", "warn", "error", "silent"])
+        .default("info"),
+    )
+    .option("--json", "print JSON")
+    .action(async (url: string, flags: RunFlags) => {
+      const command = commandOf(url, flags);
+      exit(await (await import("./run.ts")).runMember(command));
+    });
+}
+
+function commandOf(url: string, flags: RunFlags): RunCommand {
+  return {
+    url,
+    listen: flags.vote && flags.listen,
+    name: flags.name,
+    fenceAgent: flags.fenceAgent,
+    openTimeoutMs: flags.wait === undefined ? undefined : 1000 * parseCount("--wait", flags.wait, SECONDS),
+    cacheBytes: flags.cache === undefined ? undefined : parseCacheSize(flags.cache),
+    usesPageCache: flags.pageCache,
+    logLevel: flags.logLevel,
+    isJson: flags.json ?? false,
+  };
+}
