@@ -31,6 +31,7 @@ catalog:
   classic-level: 3.0.0
   cli-progress: 3.12.0
   commander: 14.0.3
+  csv-parse: 7.0.3
   fast-check: 4.10.2
   mrmime: 2.0.1
   pg: 8.23.1

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
+import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Access, connectToMember } from "../src/index.ts";
 import { errorOf, useWorkplace } from "./holdfast-process.ts";
@@ -156,6 +157,55 @@ test.each([
     expect(await scan(dataset)).toBe("a\t1\n");
   },
 );
+
+test("a packed table is imported, and its invalid rows are counted and listed", async () => {
+  await writeFile(place.path("t.csv.gz"), Buffer.concat([gzipSync("id;n\na;1\nb\n"), gzipSync(";3\nd;4\n")]));
+  await access.createDataset("packed");
+  const call = ["import", url, "t.csv.gz", "--dataset", "packed", "--key", "id", "--skip-invalid", "--json"];
+
+  const dry = await place.run([...call, "--dry-run", "--value", "n"]);
+  expect(JSON.parse(dry.stdout)).toMatchObject({
+    records: 2,
+    skippedRecords: 2,
+    sample: [{ key: "a", value: "1" }, { key: "d" }],
+  });
+  expect(await scan("packed")).toBe("");
+
+  for (const skippedPath of ["t.csv.gz.skipped.jsonl", "t.csv.gz.skipped-2.jsonl"]) {
+    expect(JSON.parse((await place.run(call)).stdout)).toMatchObject({
+      records: 2,
+      skippedRecords: 2,
+      skippedPath,
+    });
+    const lines = (await readFile(place.path(skippedPath), "utf8")).trimEnd().split("\n");
+    expect(lines.map((line): unknown => JSON.parse(line))).toEqual([
+      { line: 3, text: "b", reason: expect.stringContaining("has 1 cell") },
+      { line: 4, text: ";3", reason: expect.stringContaining('"id"') },
+    ]);
+  }
+  expect(await scan("packed")).toBe('a\t{"id":"a","n":"1"}\nd\t{"id":"d","n":"4"}\n');
+});
+
+test("--skip-invalid hides neither a cut file nor a source without a valid record, and overwrites nothing", async () => {
+  await writeFile(place.path("cut.gz"), gzipSync('{"id":1}\n').subarray(0, -4));
+  await writeFile(place.path("none.jsonl"), '{"name":1}\n');
+  const run = (...args: string[]) =>
+    place.run(["import", url, ...args, "--key", "id", "--skip-invalid", "--dry-run"]);
+
+  expect(await run("cut.gz")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("gzip data is cut off"),
+  });
+  expect(await run("none.jsonl")).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("no valid record"),
+  });
+  expect(await run("none.jsonl", "--skipped", "none.jsonl")).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("is there already"),
+  });
+  expect(await run("none.jsonl", "--dataset", "nothing")).toMatchObject({ code: 3 });
+});
 
 test("an empty source holds no records", async () => {
   const result = await importInto("empty", "");

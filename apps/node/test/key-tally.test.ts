@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { KeyTally } from "../src/cli/key-tally.ts";
+import { KeyTally } from "../src/cli/import/key-tally.ts";
 
 test("each key that comes again is known, however many came between", () => {
   const keys = Array.from({ length: 20_000 }, (_, index) => Buffer.from(`key-${index}`));

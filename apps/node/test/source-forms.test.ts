@@ -3,55 +3,7 @@
  * the same however the source comes in pieces.
  */
 import { describe, expect, test } from "vitest";
-import { recordsOf } from "../src/cli/json-records.ts";
-import { type KeyRule, toChange } from "../src/cli/record-format.ts";
-import { textOf } from "../src/cli/source-text.ts";
-
-/** Pieces of one byte, of few, and such as files come in. */
-const PIECE_BYTES = [1, 7, 65_536];
-
-/** Longer sources come in the last of them alone. */
-const SHORT_BYTES = 4096;
-
-const BY_ID: KeyRule = { type: "field", field: "id" };
-const NUMBERED: KeyRule = { type: "number", prefix: Buffer.from("n") };
-const EXPORTED: KeyRule = { type: "exported" };
-
-interface Reading {
-  readonly items: readonly string[];
-  readonly error?: string;
-}
-
-/** The items of a source, `key=value`, and the error that ended it. */
-async function read(source: string | Uint8Array, rule: KeyRule, encoding?: string): Promise<Reading> {
-  const bytes = Buffer.from(source);
-  const lengths = PIECE_BYTES.slice(bytes.length > SHORT_BYTES ? -1 : 0);
-  const readings = await Promise.all(lengths.map((length) => readInPieces(bytes, length, rule, encoding)));
-  for (const reading of readings) expect(reading).toEqual(readings[0]);
-  return readings[0] ?? { items: [] };
-}
-
-async function readInPieces(
-  bytes: Buffer,
-  length: number,
-  rule: KeyRule,
-  encoding: string | undefined,
-): Promise<Reading> {
-  const items: string[] = [];
-  try {
-    for await (const record of recordsOf(textOf(pieces(bytes, length), encoding))) {
-      const { key, value } = toChange(record, items.length, rule);
-      items.push(`${key.toString()}=${value.toString()}`);
-    }
-    return { items };
-  } catch (error) {
-    return { items, error: String(error) };
-  }
-}
-
-async function* pieces(bytes: Buffer, length: number): AsyncGenerator<Uint8Array, void, void> {
-  for (let at = 0; at < bytes.length; at += length) yield bytes.subarray(at, at + length);
-}
+import { BY_ID, EXPORTED, NUMBERED, read, type ReadOptions } from "./read-source.ts";
 
 describe("values are kept as they are written:", () => {
   test.each([
@@ -147,7 +99,7 @@ describe("a source is read in what it is written in:", () => {
       Buffer.from('"}\n{"key":"b","value":1}\n'),
     ]);
 
-    expect(await read(source, EXPORTED, encoding)).toEqual({ items: [`a=${text}`, "b=1"] });
+    expect(await read(source, EXPORTED, { encoding })).toEqual({ items: [`a=${text}`, "b=1"] });
   });
 });
 
@@ -189,10 +141,10 @@ describe("what cannot be kept or read is refused by its line and cause:", () => 
       error: "the source is written in UTF-32: save it in UTF-8",
     },
     {
-      what: "gzip",
+      what: "gzip within gzip",
       source: Buffer.from([0x1f, 0x8b, 8, 0, 0]),
       items: 0,
-      error: 'the source is compressed: "gunzip --stdout FILE | holdfast import URL -" reads it',
+      error: "the source is compressed with gzip: unpack it",
     },
     {
       what: "half a character in a key",
@@ -226,9 +178,9 @@ describe("what cannot be kept or read is refused by its line and cause:", () => 
       error: "the array ends in the middle, in element 1 (line 2): the source is cut off",
     },
     {
-      what: "a second array",
-      source: '[{"id":1}]\n[{"id":2}]',
-      error: "line 2 stands behind the end of the array: the source has one array, or one record a line",
+      what: "a record behind an array",
+      source: '[{"id":1}]\n{"id":2}',
+      error: 'line 2 stands behind the end of the array: "--format jsonl" takes each array as one record',
     },
     {
       what: "a comment",
@@ -251,8 +203,8 @@ describe("what cannot be kept or read is refused by its line and cause:", () => 
       error: expect.stringMatching(/^line 2 is not JSON: /),
     },
     {
-      what: "two values on a line",
-      source: '{"id":1}\n{"id":2}{"id":3}\n',
+      what: "text behind a record",
+      source: '{"id":1}\n{"id":2} three\n',
       error: expect.stringMatching(/^line 2 is not JSON: Unexpected non-whitespace character/),
     },
     {
@@ -261,12 +213,9 @@ describe("what cannot be kept or read is refused by its line and cause:", () => 
       error: expect.stringMatching(/^line 2 is not JSON: /),
     },
     {
-      what: "a record over several lines",
-      source: '{\n"id":1}',
-      items: 0,
-      error: expect.stringMatching(
-        /^line 1 is not JSON: .*; a record has a line of its own, or is an element of an array$/,
-      ),
+      what: "a mistake deep in a record over several lines",
+      source: '{\n"id":1\n}\n{\n "id":2\n "a":3\n}',
+      error: expect.stringMatching(/^line 4 is not JSON: .* in line 6$/),
     },
     {
       what: "a line without end",
@@ -279,7 +228,7 @@ describe("what cannot be kept or read is refused by its line and cause:", () => 
       error: "element 1 (line 2) has more than 8388608 characters: no record can",
     },
   ])("$what", async ({ source, encoding, items = 1, error }) => {
-    const reading = await read(source, BY_ID, encoding);
+    const reading = await read(source, BY_ID, { encoding });
 
     expect(reading.items).toHaveLength(items);
     expect(reading.error?.replace("UsageError: ", "")).toEqual(error);
@@ -291,4 +240,86 @@ describe("what cannot be kept or read is refused by its line and cause:", () => 
       expect(await read(source, BY_ID)).toEqual({ items: [] });
     },
   );
+});
+
+describe("JSON in other forms:", () => {
+  const RECORDS = [{ id: 1, tags: [{ id: "}" }] }, { id: 2 }];
+  const ITEMS = RECORDS.map((record) => `${record.id}=${JSON.stringify(record)}`);
+  const [a = "", b = ""] = RECORDS.map((record) => JSON.stringify(record));
+  const pretty = RECORDS.map((record) => JSON.stringify(record, null, 2)).join("\n");
+
+  test.each<[string, string, ReadOptions?]>([
+    ["two values on a line", `${a}${b}`],
+    ["records over several lines", pretty],
+    ["the same without indentation, from Windows", pretty.replaceAll(/\n */g, "\r\n")],
+    ["record separators and marks of joined files", `\u001E${a}\n\uFEFF${b}\n`],
+    ["a second array", `[${a}]\n[${b}]`],
+    ["JSON in a file that is called a table", `${a}\n${b}`, { path: "x.csv" }],
+    ["an array below a field", `{"x":{"cities":[7]},"cities":[${a},${b}],"n":2}`, { at: "cities" }],
+    ["a path with an index and a dotted name", `[0,{"a.b":{"c":[${a},${b}]}}]`, { at: "1.a.b.c" }],
+    ["pages with a record each", `{"data":${a}}\n{"data":[${b}]}`, { at: "data" }],
+    ["the values of an object", `{"x":${a},"y":${b}}`, { format: "object" }],
+  ])("%s", async (_, source, options = {}) => {
+    expect(await read(source, BY_ID, options)).toEqual({ items: ITEMS });
+  });
+
+  test("one object holds keys and values", async () => {
+    const object = '{\n "a": "text",\n "\\u00e4": [1.10, 2],\n "value": null\n}';
+    const items = ["a=text", "ä=[1.10,2]", "value=null"];
+
+    expect(await read(object, EXPORTED)).toEqual({ items });
+    expect(await read(`{"x":${object}}`, EXPORTED, { at: "x" })).toEqual({ items });
+    expect(await read('{"key":1,"value":2}', EXPORTED, { format: "object" })).toEqual({
+      items: ["key=1", "value=2"],
+    });
+  });
+
+  test("an object, and a field that is passed over, may be longer than any record", async () => {
+    const object = `{${Array.from({ length: 20 }, (_, index) => `"${index}":"${"x ".repeat(280_000)}"`).join()}}`;
+
+    expect((await read(object, EXPORTED)).items).toHaveLength(20);
+    expect(await read(`{"x":${object},"y":[${a},${b}]}`, BY_ID, { at: "y" })).toEqual({ items: ITEMS });
+  });
+
+  test("records whose key is not named are not taken for keys and values", async () => {
+    for (const source of [pretty, `${a}\n${b}`, '{"Key":"a","Value":1}'])
+      expect(await read(source, EXPORTED)).toEqual({
+        items: [],
+        error: expect.stringContaining("with --key"),
+      });
+  });
+
+  test("a forgotten or misspelt --at is pointed out", async () => {
+    const source = `{"cities":[${a}]}`;
+
+    expect((await read(source, BY_ID)).error).toContain('--at "cities"');
+    expect((await read(source, EXPORTED)).warnings).toEqual([expect.stringContaining('--at "cities"')]);
+    expect((await read(source, BY_ID, { at: "citys" })).error).toContain(
+      'nothing at "citys"; it has "cities"',
+    );
+    expect((await read(source.slice(0, -1), BY_ID, { at: "cities" })).error).toContain(
+      "the source is cut off",
+    );
+  });
+
+  test("lines that are arrays are not poured together", async () => {
+    expect((await read("[1]\n[2]", NUMBERED)).error).toContain("--format jsonl");
+    expect(await read("[1]\n[2]", NUMBERED, { format: "jsonl" })).toEqual({
+      items: ["n00000000=[1]", "n00000001=[2]"],
+    });
+  });
+
+  test.each([
+    '{"id":',
+    '{"id":"cut',
+    '{"id":9,',
+    '{"id":9,"a":[',
+    "12 apples",
+    '{\n "a": NaN,\n "b": [\n  {"id":9}\n ]\n}',
+  ])("the broken record %j takes no other with it, and gives none", async (broken) => {
+    expect(await read(`${a}\n${broken}\n${b}\n`, BY_ID, { skips: true })).toEqual({
+      items: ITEMS,
+      skipped: [2],
+    });
+  });
 });

@@ -22,11 +22,14 @@ const CARRIAGE_RETURN = 0x0d;
 
 /** First bytes of what is text only to those who unpack it. */
 const PACKED: readonly { readonly magic: readonly number[]; readonly hint: string }[] = [
-  { magic: [0x1f, 0x8b], hint: 'is compressed: "gunzip --stdout FILE | holdfast import URL -" reads it' },
+  { magic: [0x1f, 0x8b], hint: "is compressed with gzip: unpack it" },
+  { magic: [0xfd, 0x37, 0x7a, 0x58], hint: 'is compressed: "xzcat FILE | holdfast import URL -" reads it' },
+  { magic: [0x42, 0x5a, 0x68, 0x39], hint: 'is compressed: "bzcat FILE | holdfast import URL -" reads it' },
+  { magic: [0xd0, 0xcf, 0x11, 0xe0], hint: "is a spreadsheet or another Office file: save it as CSV" },
   { magic: [0x28, 0xb5, 0x2f, 0xfd], hint: 'is compressed: "zstdcat FILE | holdfast import URL -" reads it' },
   {
     magic: [0x50, 0x4b, 0x03, 0x04],
-    hint: "is a ZIP archive or a spreadsheet: unpack it, or save it as JSON",
+    hint: "is a ZIP archive or a spreadsheet: unpack it, or save it as CSV",
   },
   { magic: [0xff, 0xfe, 0, 0], hint: "is written in UTF-32: save it in UTF-8" },
   { magic: [0, 0, 0xfe, 0xff], hint: "is written in UTF-32: save it in UTF-8" },
@@ -41,7 +44,7 @@ const MARKS: readonly { readonly magic: readonly number[]; readonly encoding: st
 type Decode = (bytes: Uint8Array) => string;
 
 /**
- * The text of a source, piece by piece, with "\n" at the end of each line; what stands before something unreadable comes first.
+ * The text of a source, piece by piece; what stands before something unreadable comes first.
  *
  * @param label - What it is written in, unless it says so itself: any label of the Encoding Standard.
  * @throws {@link UsageError} naming the line and byte of what cannot be read.
@@ -130,7 +133,7 @@ class SourceReader {
     this.#decoder = decoder;
     this.#offset = offset;
     const whole = decoder.make();
-    this.#decode = (bytes) => withNewlines(whole.decode(bytes));
+    this.#decode = (bytes) => whole.decode(bytes);
   }
 
   /** The line that comes next, or goes on. */
@@ -181,7 +184,7 @@ class SourceReader {
     } catch {
       // This is what was looked for; a character that is cut off at the end throws nothing here.
     }
-    return { text: withNewlines(text), at };
+    return { text, at };
   }
 
   #unreadable(offset: number, byte: number, cause: unknown): UsageError {
@@ -197,12 +200,14 @@ class SourceReader {
   }
 }
 
-/** However lines end: within strings JSON has none of these characters. */
-function withNewlines(text: string): string {
+/** The text with "\n" at the end of each line. */
+export function withNewlines(text: string): string {
   return text.includes("\r") ? text.replace(/\r\n?/g, "\n") : text;
 }
 
-function newlinesIn(text: string): number {
+/** The number of line ends of any kind. */
+export function newlinesIn(piece: string): number {
+  const text = withNewlines(piece);
   let count = 0;
   for (let at = text.indexOf("\n"); at >= 0; at = text.indexOf("\n", at + 1)) count += 1;
   return count;

@@ -3,7 +3,7 @@
  */
 import { isMap, isScalar, LineCounter, type Node, type Pair, parseDocument, type YAMLMap } from "yaml";
 import { UsageError } from "../cli/exit-codes.ts";
-import { textOf } from "../cli/source-text.ts";
+import { textOf, withNewlines } from "../cli/source-text.ts";
 
 /** A field: its name and its value, each with its place. */
 export type FieldPair = Pair<Node, Node | null>;
@@ -15,7 +15,7 @@ export type Fields = ReadonlyMap<string, FieldPair>;
 export async function settingsText(path: string, bytes: Uint8Array): Promise<string> {
   let text = "";
   try {
-    for await (const piece of textOf(piecesOf(bytes), undefined)) text += piece;
+    for await (const piece of textOf(piecesOf(bytes), undefined)) text += withNewlines(piece);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     throw new UsageError(`${path}: ${error.message}`, { cause: error });

@@ -1,16 +1,25 @@
 /* What `holdfast import` takes. */
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { common, type CommonOptions, reachOf } from "../common-options.ts";
 import { UsageError } from "../exit-codes.ts";
-import type { KeyRule } from "../record-format.ts";
+import type { KeyRule, SourceOptions } from "../import/source-record.ts";
 import { parseCount } from "../size.ts";
 import { bytesOf } from "../typed-words.ts";
 
-interface ImportFlags extends CommonOptions {
+interface ImportFlags extends CommonOptions, Pick<SourceOptions, "format" | "at"> {
   readonly dataset: string;
   readonly key?: string;
   readonly number?: string;
+  readonly value?: string;
   readonly encoding?: string;
+  readonly separator?: string;
+  readonly quote?: string;
+  readonly escape?: string;
+  readonly headerLine?: string;
+  readonly columns?: string;
+  readonly skipInvalid?: boolean;
+  readonly skipped?: string;
+  readonly dryRun?: boolean;
   readonly batch: string;
   readonly quiet?: boolean;
 }
@@ -18,31 +27,100 @@ interface ImportFlags extends CommonOptions {
 /** Changes in one transaction. */
 const BATCH_COUNT_MAX = 8192;
 
+const AFTER_HELP = `
+Examples:
+  holdfast import ./volume.hf people.csv --key id --dry-run
+  holdfast import ./volume.hf world.json.gz --at cities --key name --skip-invalid`;
+
 /** Adds `import` to the program. */
 export function addImportCommand(program: Command): void {
   common(
-    program.command("import").description('import JSON lines or a JSON array; "-" reads standard input'),
+    program.command("import").description('import JSON, CSV or TSV, also gzipped; "-" reads standard input'),
     "<file>",
   )
     .option("--dataset <name>", "which dataset", "main")
-    .option("--key <field>", "the field that is the key; the whole record is the value")
+    .option("--key <field>", "the field or column that is the key; the whole record is the value")
     .option("--number <prefix>", "number the records behind this prefix; the whole record is the value")
+    .option("--value <field>", "store this field or column in place of the whole record")
+    .addOption(
+      new Option(
+        "--format <format>",
+        "detected by default; jsonl: each value is a record; object: each field is one",
+      ).choices(["csv", "tsv", "json", "jsonl", "object"]),
+    )
     .option("--encoding <label>", "what the source is written in, e.g. windows-1252, gbk; default UTF-8")
+    .option("--at <field>", "JSON: the field that holds the records, e.g. cities or data.items")
+    .option("--separator <character>", 'tables: what stands between cells, or "tab"; detected by default')
+    .option("--quote <character>", 'tables: what encloses cells, or "none"; default the double quote')
+    .option("--escape <character>", "tables: what precedes a quote within quotes; default a second quote")
+    .option("--header-line <number>", "tables: the line with the names of the columns; detected by default")
+    .option("--columns <names>", "tables: names with commas between, for a table without a header")
+    .option("--skip-invalid", "go on behind invalid records, and list them in SOURCE.skipped.jsonl")
+    .option("--skipped <file>", "list them in this new file; implies --skip-invalid")
+    .option("--dry-run", "read and check the whole source, show the first items, store nothing")
     .option("--batch <count>", "records in one transaction", "1000")
     .option("--quiet", "show no progress")
+    .addHelpText("after", AFTER_HELP)
     .action(async (url: string, path: string, flags: ImportFlags) => {
-      const { dataset, encoding, batch, quiet = false, json = false } = flags;
-      const batchCount = parseCount("--batch", batch, { least: 1, most: BATCH_COUNT_MAX });
-      return (await import("./import.ts")).runImport(
-        { url, path, encoding, dataset, rule: keyRule(flags), batchCount, isJson: json, isQuiet: quiet },
-        reachOf(flags),
-      );
+      const {
+        dataset,
+        encoding,
+        skipped,
+        skipInvalid = false,
+        dryRun = false,
+        quiet = false,
+        json = false,
+      } = flags;
+      const command = {
+        ...sourceOptions(flags),
+        url,
+        path,
+        encoding,
+        dataset,
+        batchCount: parseCount("--batch", flags.batch, { least: 1, most: BATCH_COUNT_MAX }),
+        skipsInvalid: skipInvalid || skipped !== undefined,
+        skippedPath: skipped,
+        isDryRun: dryRun,
+        isJson: json,
+        isQuiet: quiet,
+      };
+      return (await import("./import.ts")).runImport(command, reachOf(flags));
     });
 }
 
-function keyRule({ key, number }: { readonly key?: string; readonly number?: string }): KeyRule {
+function sourceOptions(flags: ImportFlags): SourceOptions {
+  const { format, at, headerLine } = flags;
+  const table = {
+    separator: character("--separator", flags.separator),
+    quote: flags.quote !== "none" && character("--quote", flags.quote),
+    escape: character("--escape", flags.escape),
+    headerLine:
+      headerLine === undefined
+        ? undefined
+        : parseCount("--header-line", headerLine, { least: 1, most: 1_000_000 }),
+    columns: flags.columns?.split(",").map((name) => name.trim()),
+  };
+  const isTable = format === "csv" || format === "tsv";
+  const isJson = at !== undefined || (format !== undefined && !isTable);
+  if (isJson && (isTable || Object.values(table).some((value) => value !== undefined)))
+    throw new UsageError(
+      'options for JSON and for tables exclude each other; "holdfast import --help" marks them',
+    );
+  if (table.separator === (table.quote ?? '"')) throw new UsageError("the separator cannot be the quote");
+  return { ...table, format, at, rule: keyRule(flags) };
+}
+
+function character(option: string, word: string | undefined): string | undefined {
+  if (word === "tab" || word === "\\t") return "\t";
+  if (word === undefined || /^.$/u.test(word)) return word;
+  throw new UsageError(`${option} takes one character, not ${JSON.stringify(word)}`);
+}
+
+function keyRule({ key, number, value }: ImportFlags): KeyRule {
   if (key !== undefined && number !== undefined)
     throw new UsageError("--key and --number exclude each other");
-  if (key !== undefined) return { type: "field", field: key };
-  return number === undefined ? { type: "exported" } : { type: "number", prefix: bytesOf(number) };
+  if (key !== undefined) return { type: "field", field: key, value };
+  if (number !== undefined) return { type: "number", prefix: bytesOf(number), value };
+  if (value !== undefined) throw new UsageError("--value needs --key or --number");
+  return { type: "exported" };
 }

@@ -1,26 +1,47 @@
+/* `holdfast import`. */
 import { HoldfastError } from "@holdfast/environment";
 import type { Access } from "../../access.ts";
-import { Importer } from "../importer.ts";
-import { type ImportSource, openSource } from "../import-source.ts";
-import { KeyTally } from "../key-tally.ts";
+import { withByteProgress } from "../byte-progress.ts";
+import { UsageError } from "../exit-codes.ts";
+import { openFileInput } from "../file-input.ts";
+import { Importer } from "../import/importer.ts";
+import { skippedPathFor, SkippedRecords } from "../import/skipped-records.ts";
+import {
+  shortened,
+  type SourceNotes,
+  type SourceOptions,
+  type SourceRecord,
+} from "../import/source-record.ts";
+import { recordsOf } from "../import/source-records.ts";
+import { Repeats, Shortened } from "../import/tallies.ts";
+import { type ImportedChange, toChange } from "../import/to-change.ts";
 import { print, printWarning } from "../output.ts";
-import { startProgress } from "../progress.ts";
-import { type ReachOptions, withAccess } from "../reach.ts";
-import { type KeyRule, toChange } from "../record-format.ts";
+import { type ReachOptions, withAccess, withReadAccess } from "../reach.ts";
+import { type ExportedRecord, toExported } from "../record-format.ts";
+import { textOf } from "../source-text.ts";
+import { tableLines, visible } from "../text-table.ts";
 
 /** What to import, and how. */
-export interface ImportCommand {
+export interface ImportCommand extends SourceOptions {
   readonly url: string;
   readonly path: string;
   /** What the source is written in, unless it says so itself. */
   readonly encoding: string | undefined;
   readonly dataset: string;
-  readonly rule: KeyRule;
   /** Records in one transaction. */
   readonly batchCount: number;
+  readonly skipsInvalid: boolean;
+  readonly skippedPath: string | undefined;
+  readonly isDryRun: boolean;
   readonly isJson: boolean;
   readonly isQuiet: boolean;
 }
+
+/** Small enough for the member of this process to answer between two chunks. */
+const CHUNK_BYTES = 64 * 1024;
+
+/** Items that a dry run shows. */
+const SAMPLE_COUNT = 3;
 
 /** An import that did not come to the end of its source: what ended it, and how far it had come. */
 export class ImportEndedError extends HoldfastError<string, { readonly records: number }> {
@@ -37,107 +58,117 @@ export class ImportEndedError extends HoldfastError<string, { readonly records: 
  * @throws {@link ImportEndedError} with the code of what ended it, naming the first record that cannot be imported.
  */
 export async function runImport(command: ImportCommand, reach: ReachOptions): Promise<void> {
-  const source = await openSource(command.path, command.encoding);
-  try {
-    await withAccess(command.url, reach, (access, signal) => importAll(command, source, access, signal));
-  } finally {
-    await source.close();
-  }
+  const input = await openFileInput(command.path, CHUNK_BYTES);
+  const run = new ImportRun(command);
+  await (command.isDryRun ? withReadAccess : withAccess)(command.url, reach, async (access, signal) => {
+    const [, { seconds }] = await withByteProgress("import", command, (report) => {
+      const text = textOf(input.chunks(signal, report), command.encoding);
+      return command.isDryRun ? run.rehearse(text, access) : run.store(text, access, signal);
+    }).finally(() => run.end());
+    await run.report(access, seconds);
+  });
 }
 
-async function importAll(
-  { dataset, rule, batchCount, isJson, isQuiet }: ImportCommand,
-  source: ImportSource,
-  access: Access,
-  signal: AbortSignal,
-): Promise<void> {
-  const progress = startProgress("import", isQuiet || source.totalBytes === 0);
-  const importer = new Importer(access, dataset, batchCount);
-  const repeats = new Repeats();
-  const shortened = new Shortened();
-  const startedMs = performance.now();
-  let records = 0;
-  try {
-    for await (const record of source.records(signal)) {
-      const change = toChange(record, records, rule);
-      // Numbers never repeat.
-      if (rule.type !== "number") repeats.look(change.key, record.where);
-      if (change.leftOut !== undefined) shortened.count(change.leftOut, record.where);
-      const adding = importer.add(change);
-      if (adding !== undefined) await adding;
-      records += 1;
-      progress.update(source.readBytes(), source.totalBytes);
-    }
-    await importer.finish();
-  } catch (error) {
-    const ended = await (signal.aborted ? importer.settle() : importer.finish()).then(
-      () => error,
-      (failure: unknown) => (signal.aborted ? error : failure),
-    );
-    throw ended instanceof HoldfastError ? new ImportEndedError(ended, importer.acknowledgedCount) : ended;
-  } finally {
-    progress.stop();
-  }
-  if (repeats.count > 0) printWarning(isJson, repeats.text);
-  if (shortened.records > 0) printWarning(isJson, shortened.text);
-  const seconds = (performance.now() - startedMs) / 1000;
-  const rate = Math.round(records / Math.max(seconds, 0.001));
-  const way = access.via === "local member" ? "a local member" : "an own membership";
-  await print(
-    isJson,
-    {
-      records,
-      repeatedKeys: repeats.count,
-      shortenedRecords: shortened.records,
-      seconds,
-      recordsPerSecond: rate,
-      dataset,
-      via: access.via,
-    },
-    [`imported ${records} records into "${dataset}" in ${seconds.toFixed(1)} s (${rate}/s) through ${way}`],
-  );
-}
-
-/** Records with the key of an earlier one: they take its place, and whoever wanted both must know. */
-class Repeats {
-  readonly #keys = new KeyTally();
+class ImportRun {
+  readonly #command: ImportCommand;
+  readonly #skipped: SkippedRecords;
+  readonly #notes: SourceNotes = { warnings: [] };
+  readonly #repeats = new Repeats();
+  readonly #shortened = new Shortened();
+  readonly #sample: ExportedRecord[] = [];
   #count = 0;
-  #first = "";
 
-  get count(): number {
-    return this.#count;
+  constructor(command: ImportCommand) {
+    const { path, skippedPath, skipsInvalid, isDryRun } = command;
+    this.#command = command;
+    this.#skipped = new SkippedRecords(
+      skippedPath ?? (skipsInvalid && !isDryRun ? skippedPathFor(path) : undefined),
+    );
   }
 
-  /** For people. */
-  get text(): string {
-    const least = this.#keys.isWhole ? "" : "at least ";
-    return `${least}${this.#count} ${this.#count === 1 ? "record" : "records"} had the key of an earlier one and took its place, first ${this.#first}`;
+  async store(text: AsyncIterable<string>, access: Access, signal: AbortSignal): Promise<void> {
+    const importer = new Importer(access, this.#command.dataset, this.#command.batchCount);
+    try {
+      for await (const record of recordsOf(text, this.#command, this.#notes)) {
+        const change = this.#changeOf(record);
+        const adding = change && importer.add(change);
+        if (adding !== undefined) await adding;
+      }
+      await importer.finish();
+    } catch (error) {
+      const ended = await (signal.aborted ? importer.settle() : importer.finish()).then(
+        () => error,
+        (failure: unknown) => (signal.aborted ? error : failure),
+      );
+      throw ended instanceof HoldfastError ? new ImportEndedError(ended, importer.acknowledgedCount) : ended;
+    }
   }
 
-  look(key: Uint8Array, where: string): void {
-    if (!this.#keys.add(key)) return;
-    if (this.#count === 0) this.#first = where;
+  async rehearse(text: AsyncIterable<string>, access: Access): Promise<void> {
+    // Fails if there is no such dataset.
+    await access.get(this.#command.dataset, Uint8Array.of(0));
+    for await (const record of recordsOf(text, this.#command, this.#notes)) {
+      const change = this.#changeOf(record);
+      if (change !== undefined && this.#sample.length < SAMPLE_COUNT) this.#sample.push(toExported(change));
+    }
+  }
+
+  /** Says what was left out, also if the import has failed. */
+  end(): void {
+    this.#skipped.close();
+    for (const warning of this.#notes.warnings) printWarning(this.#command.isJson, warning);
+    if (this.#skipped.count > 0) printWarning(this.#command.isJson, this.#skipped.text);
+  }
+
+  async report({ via }: Access, seconds: number): Promise<void> {
+    const { dataset, isJson, isDryRun } = this.#command;
+    const [records, skipped, { readAs }] = [this.#count, this.#skipped, this.#notes];
+    if (records === 0 && skipped.count > 0) throw new UsageError("the source has no valid record");
+    if (this.#repeats.count > 0) printWarning(isJson, this.#repeats.text);
+    if (this.#shortened.records > 0) printWarning(isJson, this.#shortened.text);
+    const rate = Math.round(records / Math.max(seconds, 0.001));
+    const way = via === "local member" ? "a local member" : "an own membership";
+    const outcome = isDryRun
+      ? `would import ${records} records into "${dataset}"`
+      : `imported ${records} records into "${dataset}" in ${seconds.toFixed(1)} s (${rate}/s) through ${way}`;
+    await print(
+      isJson,
+      {
+        records,
+        repeatedKeys: this.#repeats.count,
+        shortenedRecords: this.#shortened.records,
+        skippedRecords: skipped.count,
+        skippedPath: skipped.path,
+        readAs,
+        seconds,
+        recordsPerSecond: rate,
+        dataset,
+        via,
+        ...(isDryRun && { isDryRun, sample: this.#sample }),
+      },
+      [
+        skipped.count === 0 ? outcome : `${outcome}; skipped ${skipped.count}`,
+        ...(readAs === undefined ? [] : [`read as ${visible(readAs)}`]),
+        ...tableLines(this.#sample.map(({ key, value }) => ["", shortened(key, 40), shortened(value, 200)])),
+      ],
+    );
+  }
+
+  /** Undefined for a record that is skipped. It keeps its number, so that a corrected source gives the others the same keys. */
+  #changeOf(record: SourceRecord): ImportedChange | undefined {
+    const { rule, skipsInvalid } = this.#command;
+    let change: ImportedChange;
+    try {
+      change = toChange(record, this.#count + this.#skipped.count, rule);
+    } catch (error) {
+      if (!skipsInvalid || !(error instanceof UsageError)) throw error;
+      this.#skipped.add(record, error.message);
+      return undefined;
+    }
+    // Numbers never repeat.
+    if (rule.type !== "number") this.#repeats.look(change.key, record.where);
+    if (change.leftOut !== undefined) this.#shortened.count(change.leftOut, record.where);
     this.#count += 1;
-  }
-}
-
-/** Records of `{"key", "value"}` with more in them: that is not stored, and whoever has such records does not expect it. */
-class Shortened {
-  #records = 0;
-  #first = "";
-
-  get records(): number {
-    return this.#records;
-  }
-
-  /** For people. */
-  get text(): string {
-    const those = this.#records === 1 ? "1 record has" : `${this.#records} records have`;
-    return `${those} more fields than "key" and "value", which were not imported, first ${this.#first}: "--key key" imports whole records`;
-  }
-
-  count(field: string, where: string): void {
-    if (this.#records === 0) this.#first = `${JSON.stringify(field)} in ${where}`;
-    this.#records += 1;
+    return change;
   }
 }

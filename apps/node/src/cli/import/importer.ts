@@ -2,8 +2,8 @@
  * Puts a stream of items into a dataset: in batches, several at a time, and so that of two items with one key the
  * later one stays. Batches under way are not ordered among each other, hence a key that is under way waits.
  */
-import type { Access } from "../access.ts";
-import type { ImportedChange } from "./record-format.ts";
+import type { Access } from "../../access.ts";
+import type { ImportedChange } from "./to-change.ts";
 
 /** Batches under way at a time: the journal writes of several go together. */
 const BATCHES_IN_FLIGHT = 4;

@@ -1,0 +1,66 @@
+/* The records that `--skip-invalid` passes over: their count, and a file of JSON lines that is made for the first of them. */
+import { closeSync, existsSync, openSync, writeFileSync } from "node:fs";
+import { basename } from "node:path";
+import { FileError } from "../exit-codes.ts";
+import { bytesOf } from "../typed-words.ts";
+import type { SourceRecord } from "./source-record.ts";
+
+/** A free name in the working directory, after the source. */
+export function skippedPathFor(source: string): string {
+  const stem = source === "-" || source.startsWith("/dev/") ? "import" : basename(source);
+  for (let number = 1; ; number += 1) {
+    const path = `${stem}.skipped${number === 1 ? "" : `-${number}`}.jsonl`;
+    if (!existsSync(bytesOf(path))) return path;
+  }
+}
+
+/** The skipped records of one import. */
+export class SkippedRecords {
+  readonly #path: string | undefined;
+  #descriptor: number | undefined;
+  #count = 0;
+  #first = "";
+
+  /** Without a path they are only counted. @throws {@link FileError} if the file exists. */
+  constructor(path: string | undefined) {
+    if (path !== undefined && existsSync(bytesOf(path)))
+      throw new FileError("write", path, "it is there already: give the name of a new file");
+    this.#path = path;
+  }
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** The file, if there is one by now. */
+  get path(): string | undefined {
+    return this.#count === 0 ? undefined : this.#path;
+  }
+
+  /** For people. */
+  get text(): string {
+    const place = this.#path === undefined ? "" : `, listed in ${this.#path}`;
+    return `skipped ${this.#count} invalid ${this.#count === 1 ? "record" : "records"}${place}; the first: ${this.#first}`;
+  }
+
+  /** Writes at once, so that the file of a killed import is complete. */
+  add({ line, name, row, text }: SourceRecord, reason: string): void {
+    const written = row ?? (name === undefined ? text : `${name}:${text}`);
+    if (this.#path !== undefined)
+      try {
+        this.#descriptor ??= openSync(bytesOf(this.#path), "wx");
+        writeFileSync(
+          this.#descriptor,
+          `${JSON.stringify({ line, reason, text: written.replace(/\r?\n$|\r$/, "") })}\n`,
+        );
+      } catch (error) {
+        throw new FileError("write", this.#path, error);
+      }
+    if (this.#count === 0) this.#first = reason;
+    this.#count += 1;
+  }
+
+  close(): void {
+    if (this.#descriptor !== undefined) closeSync(this.#descriptor);
+  }
+}

@@ -1,0 +1,161 @@
+/*
+ * Finds the separator and the header of a table in its first lines. Two readings that are equally good are refused, and so is a header
+ * that may be data. The delimiter detection of csv-parse always gives an answer, and knows no titles.
+ */
+import { UsageError } from "../exit-codes.ts";
+import { newlinesIn } from "../source-text.ts";
+import { nameList, type SourceOptions } from "./source-record.ts";
+import { type Dialect, isBlank, type Row, rowsOf } from "./table-rows.ts";
+
+/** One reading of the first lines. */
+export interface TableLayout {
+  readonly dialect: Dialect;
+  /** The rows above the header. */
+  readonly title: readonly Row[];
+  /** Its text is empty if the table has none. */
+  readonly header: Row;
+  readonly line: number;
+  /** "" for a column without a name. */
+  readonly names: readonly string[];
+  /** The cells of a row: one more than the names if all rows end with a separator. */
+  readonly width: number;
+  /** The share of the rows that fit. */
+  readonly fit: number;
+}
+
+/** The first lines of a table. */
+export interface TableSample {
+  readonly text: string;
+  readonly line: number;
+}
+
+const SEPARATORS = [",", ";", "\t", "|"];
+
+const HEADER_HINT = "give the line of the header with --header-line, or name the columns with --columns";
+
+/** @throws {@link UsageError} with the option that settles the question. */
+export function layoutOf(sample: TableSample, options: SourceOptions): TableLayout {
+  const separators = options.separator === undefined ? SEPARATORS : [options.separator];
+  const usual = options.separator ?? (options.format === "tsv" ? "\t" : ",");
+  const hasColumns = ({ names }: TableLayout): number => Number(missingColumn(names, options) === undefined);
+  const isPromised = ({ dialect }: TableLayout): number =>
+    Number(usual === "\t" && dialect.separator === usual);
+  const compare = (a: TableLayout, b: TableLayout): number =>
+    hasColumns(b) - hasColumns(a) ||
+    Number(b.names.length > 1) - Number(a.names.length > 1) ||
+    b.fit - a.fit ||
+    a.line - b.line ||
+    isPromised(b) - isPromised(a);
+  const [best = readWith(usual, sample, options), second] = separators
+    .map((separator) => readWith(separator, sample, options))
+    .filter(({ names, dialect }) => names.length > 1 || dialect.separator === usual)
+    .sort(compare);
+  checkHeader(best, options);
+  if (second !== undefined && best.fit > 0 && compare(best, second) === 0)
+    throw new UsageError(
+      `line ${best.line} can be split at ${JSON.stringify(best.dialect.separator)} or at ${JSON.stringify(second.dialect.separator)}: choose with --separator`,
+    );
+  return best;
+}
+
+/** The columns that the import needs. */
+export function wantedColumns({ rule }: SourceOptions): readonly string[] {
+  if (rule.type === "exported") return ["key", "value"];
+  return [rule.type === "field" ? rule.field : undefined, rule.value].filter((name) => name !== undefined);
+}
+
+/** The column of this name, or the only one that differs from it in case or in the encoding of accents; else −1. */
+export function columnOf(names: readonly string[], wanted: string): number {
+  if (names.includes(wanted)) return names.indexOf(wanted);
+  const isAlike = (name: string): boolean =>
+    name.normalize().toLowerCase() === wanted.trim().normalize().toLowerCase();
+  return names.filter(isAlike).length === 1 ? names.findIndex(isAlike) : -1;
+}
+
+function missingColumn(names: readonly string[], options: SourceOptions): string | undefined {
+  return wantedColumns(options).find((wanted) => columnOf(names, wanted) < 0);
+}
+
+function readWith(separator: string, sample: TableSample, options: SourceOptions): TableLayout {
+  const dialect = { separator, quote: options.quote ?? '"', escape: options.escape, isSpaced: false };
+  const spaced = readAs({ ...dialect, isSpaced: true }, sample, options);
+  const [, ...others] = spaced.header.text.trim().split(separator);
+  const isSpaced =
+    spaced.names.length > 1 && others.length > 0 && others.every((part) => part.startsWith(" "));
+  return isSpaced ? spaced : readAs(dialect, sample, options);
+}
+
+function readAs(dialect: Dialect, sample: TableSample, options: SourceOptions): TableLayout {
+  const { columns, headerLine } = options;
+  const rows = [...rowsOf(sample.text, dialect, { isLast: true })];
+  const title = rows.splice(0, (columns ?? headerLine) === undefined ? headerIndex(rows, options) : 0);
+  const hasHeader = columns === undefined || headerLine !== undefined;
+  const header = (hasHeader ? rows.shift() : undefined) ?? { cells: [], text: "" };
+  const names = columns ?? namesOf(header);
+  const data = rows.filter((row) => !isBlank(row));
+  const hasSpare = data.length > 1 && data.every(({ cells }) => cells[names.length] === "");
+  const width = names.length + Number(hasSpare);
+  const fit = data.length === 0 ? 1 : data.filter(({ cells }) => cells.length === width).length / data.length;
+  const line = title.reduce((sum, { text }) => sum + newlinesIn(text), sample.line);
+  return { dialect, title, header, line, names, width, fit };
+}
+
+/** A header has more names than each row above it has values. It has the wanted columns, or stands below something that looks like a title. */
+function headerIndex(rows: readonly Row[], options: SourceOptions): number {
+  const counts = rows.map(({ cells }) => cells.filter((cell) => cell.trim() !== "").length);
+  const candidates = rows
+    .map((row, index) => ({ row, index, count: counts[index] ?? 0 }))
+    .filter(({ index, count }) => count > Math.max(0, ...counts.slice(0, index)));
+  const named = candidates.findLast(({ row }) => missingColumn(namesOf(row), options) === undefined);
+  if (named !== undefined && wantedColumns(options).length > 0) return named.index;
+  const titled = candidates.findLast(({ row, index }) => {
+    const [above, below] = [rows.slice(0, index), rows.slice(index + 1).filter((other) => !isBlank(other))];
+    const isTitle = ({ cells, text, problem }: Row): boolean =>
+      problem === undefined && (text.startsWith("# ") || cells.slice(1).every((cell) => cell.trim() === ""));
+    const isSetOff = counts[index - 1] === 0 && above.every(({ cells }) => cells.slice(2).join("") === "");
+    const fitting = below.filter(({ cells }) => cells.length === row.cells.length);
+    return (above.every(isTitle) || isSetOff) && 2 * fitting.length > below.length;
+  });
+  return (
+    titled?.index ??
+    Math.max(
+      0,
+      rows.findIndex((row) => !isBlank(row)),
+    )
+  );
+}
+
+/** Data frames leave the name of their first column empty. */
+function namesOf({ cells }: Row): readonly string[] {
+  return cells.map((cell, index) => cell.trim() || (index === 0 ? "column1" : ""));
+}
+
+function checkHeader({ header, names, line }: TableLayout, options: SourceOptions): void {
+  const { rule, format, columns, headerLine } = options;
+  const missing = missingColumn(names, options);
+  const isConfirmed =
+    (columns ?? headerLine) !== undefined || (wantedColumns(options).length > 0 && missing === undefined);
+  if (format === undefined && !isConfirmed && (names.length < 2 || /^\s*[[{<]/.test(header.text)))
+    throw new UsageError(
+      "the source begins neither with JSON nor with the header of a table: see --format and --separator",
+    );
+  if (header.problem !== undefined) throw new UsageError(`line ${line} ${header.problem}`);
+  const subject = columns === undefined ? `the header in line ${line}` : "--columns";
+  if (missing !== undefined) {
+    const hint =
+      rule.type === "exported"
+        ? "name the column that is the key with --key, or number the rows with --number PREFIX"
+        : `name one of them, or ${HEADER_HINT}`;
+    throw new UsageError(`${subject} has no column "${missing}", only ${nameList(names)}: ${hint}`);
+  }
+  const twice = names.toSorted().find((name, index, sorted) => name !== "" && name === sorted[index + 1]);
+  if (twice !== undefined)
+    throw new UsageError(
+      `${subject} has the column ${nameList([twice])} twice: --header-line ${line} with --columns gives other names`,
+    );
+  const number = names.find((name) => /^[-+]?\d[\d.,:/-]*$/.test(name));
+  if (!isConfirmed && number !== undefined)
+    throw new UsageError(
+      `line ${line} has ${nameList([number])}, so it may be data and no header: ${HEADER_HINT}`,
+    );
+}

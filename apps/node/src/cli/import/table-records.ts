@@ -1,0 +1,105 @@
+/* The rows of a CSV or TSV table as JSON objects. Each cell stays text: `007`, `1.10` and `01/02/2024` are not interpreted. */
+import { UsageError } from "../exit-codes.ts";
+import {
+  nameList,
+  RECORD_LENGTH_MAX,
+  type SourceNotes,
+  type SourceOptions,
+  type SourceRecord,
+  tooLong,
+} from "./source-record.ts";
+import { columnOf, layoutOf, type TableLayout, wantedColumns } from "./table-layout.ts";
+import { isBlank, LINE, type Row, rowsOf } from "./table-rows.ts";
+import { endOfLine, type Reading, type TextCursor } from "./text-cursor.ts";
+
+/** The layout is found in so many lines, or in fewer long ones. */
+const SAMPLE_LINES = 100;
+const SAMPLE_LENGTH = 64 * 1024;
+
+/** Reads to the end of the source. */
+export function* readTable(cursor: TextCursor, options: SourceOptions, notes: SourceNotes): Reading {
+  const layout = yield* readHead(cursor, options, notes);
+  const toRecord = recordMaker(layout, options);
+  let last = { line: 0, label: "" };
+  for (;;) {
+    const [text, isLast] = [cursor.look(Infinity), cursor.isEnded];
+    const lines = isLast ? text : text.slice(0, Math.max(text.lastIndexOf("\n"), text.lastIndexOf("\r")) + 1);
+    for (const row of rowsOf(lines, layout.dialect, { isLast })) {
+      const { line } = cursor;
+      cursor.take(row.text.length);
+      if (isBlank(row)) continue;
+      last = { line, label: row.cells[0] ?? "" };
+      yield toRecord(row, line);
+    }
+    if (isLast) break;
+    if (cursor.length > RECORD_LENGTH_MAX)
+      throw tooLong(`the row in line ${cursor.line}`, "; is a quote not closed?");
+    yield* cursor.more();
+  }
+  if (/^(?:grand )?(?:totals?|sum):?$/i.test(last.label.trim()))
+    notes.warnings.push(`line ${last.line} looks like a row of totals, and is taken as a record`);
+}
+
+/** Takes all that stands before the first row of data. */
+function* readHead(cursor: TextCursor, options: SourceOptions, notes: SourceNotes): Reading<TableLayout> {
+  const { headerLine = 1 } = options;
+  const first = cursor.look(yield* behindLine(cursor, 0));
+  const declared = /^"?sep=(.)"?(?:\1| )*[\r\n]/i.exec(first)?.[1];
+  if (declared !== undefined) cursor.take(first.length);
+  while (cursor.line < headerLine) if (cursor.take(yield* behindLine(cursor, 0)) === "") break;
+  let length = 0;
+  for (let count = 0; count < SAMPLE_LINES && length < SAMPLE_LENGTH; count += 1)
+    length = yield* behindLine(cursor, length);
+  if (length === 0) throw new UsageError(`the source ends in line ${cursor.line}, before its header`);
+  const sample = { text: cursor.look(length), line: cursor.line };
+  const layout = layoutOf(sample, { ...options, separator: options.separator ?? declared });
+  const { title, header, names, dialect, line } = layout;
+  for (const { text } of [...title, header]) cursor.take(text.length);
+  const leftOut = title.filter((row) => !isBlank(row)).map(({ text }) => text.trim());
+  if (leftOut.length > 0)
+    notes.warnings.push(
+      `line ${line} is taken as the header, and the text above it is left out: ${nameList(leftOut)}; --header-line confirms or corrects that`,
+    );
+  notes.readAs = `a table with ${JSON.stringify(dialect.separator)} between the columns ${nameList(names.filter((name) => name !== ""))}`;
+  return layout;
+}
+
+function* behindLine(cursor: TextCursor, offset: number): Reading<number> {
+  const end = yield* cursor.reach(endOfLine, offset);
+  if (end === Infinity) throw tooLong(`a line from line ${cursor.line} on`);
+  return end + (LINE.exec(cursor.look(2, end))?.[0].length ?? 0);
+}
+
+function recordMaker(layout: TableLayout, options: SourceOptions): (row: Row, line: number) => SourceRecord {
+  const { names } = layout;
+  const columns = names.flatMap((name, index) =>
+    name === "" ? [] : [{ name, index, label: `${JSON.stringify(name)}:` }],
+  );
+  const wanted = [...new Set(wantedColumns(options))].map((name) => ({ name, index: columnOf(names, name) }));
+  // The import warns of columns beside "key" and "value".
+  if (options.rule.type === "exported")
+    wanted.push(...columns.filter((column) => wanted.every(({ index }) => index !== column.index)));
+  return (row, line) => {
+    const where = `line ${line}`;
+    const problem = row.problem ?? problemOf(row, layout);
+    if (problem !== undefined)
+      return { text: "", row: row.text, line, where, problem: `${where} ${problem}` };
+    const text = `{${columns.map(({ label, index }) => label + JSON.stringify(row.cells[index])).join()}}`;
+    const fields = wanted.map(({ name, index }) => ({ name, text: JSON.stringify(row.cells[index]) }));
+    return { text, row: row.text, fields, line, where };
+  };
+}
+
+function problemOf({ cells }: Row, { names, width, header, line, dialect }: TableLayout): string | undefined {
+  if (cells.length > width || cells.length <= names.findLastIndex((name) => name !== "")) {
+    const hint =
+      cells.length > width ? `: a cell with ${JSON.stringify(dialect.separator)} in it needs quotes` : "";
+    return `has ${cells.length} ${cells.length === 1 ? "cell" : "cells"}, and the table has ${names.length} from line ${line} on${hint}`;
+  }
+  const nameless = cells.findIndex((cell, index) => (names[index] ?? "") === "" && cell.trim() !== "");
+  if (nameless >= 0)
+    return `has a value in column ${nameless + 1}, which has no name in line ${line}: see --header-line and --columns`;
+  if (cells.length > 1 && cells.every((cell, index) => cell.trim() === header.cells[index]?.trim()))
+    return "repeats the header: import joined files one by one, or add --skip-invalid";
+  return undefined;
+}

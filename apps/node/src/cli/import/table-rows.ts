@@ -1,0 +1,102 @@
+/* Splits text into rows and cells with csv-parse, and goes on behind a row that it refuses. */
+import { CsvError, type Options, parse } from "csv-parse/sync";
+import { newlinesIn } from "../source-text.ts";
+
+/** How a table is written. */
+export interface Dialect {
+  readonly separator: string;
+  readonly quote: string | false;
+  readonly escape: string | undefined;
+  /** Spaces around the separators are layout. */
+  readonly isSpaced: boolean;
+}
+
+/** One row. */
+export interface Row {
+  readonly cells: readonly string[];
+  /** As it is written, with its line end. */
+  readonly text: string;
+  /** Completes "line 7 …". */
+  readonly problem?: string;
+}
+
+/** A line with its end. */
+export const LINE: RegExp = /^[^\r\n]*(?:\r\n?|\n)?/;
+
+/** The rows of whole lines. A last row whose quote is still open is left out if more text may follow. */
+export function* rowsOf(
+  text: string,
+  dialect: Dialect,
+  { isLast }: { readonly isLast: boolean },
+): Generator<Row> {
+  const options = optionsOf(dialect);
+  let [rest, bytes] = [text, Buffer.from(text)];
+  const take = (lineCount: number): string => {
+    let length = 0;
+    for (let line = 0; line < lineCount; line += 1) length += LINE.exec(rest.slice(length))?.[0].length ?? 0;
+    const taken = rest.slice(0, length);
+    rest = rest.slice(length);
+    return taken;
+  };
+  while (rest !== "") {
+    const start = rest;
+    const { rows, error } = parsed(bytes, options);
+    for (const cells of rows)
+      yield { cells, text: take(cells.reduce((sum, cell) => sum + newlinesIn(cell), 1)) };
+    if (error === undefined) {
+      // The parser gives no row for spaces at the very end.
+      if (rest !== "") yield { cells: [], text: rest };
+      return;
+    }
+    if (error.code === "CSV_QUOTE_NOT_CLOSED" && !isLast) return;
+    yield refusedRow(take(1), error, options);
+    bytes = bytes.subarray(Buffer.byteLength(start.slice(0, start.length - rest.length)));
+  }
+}
+
+/** True if a row has nothing but separators and spaces. */
+export function isBlank({ cells, problem }: Row): boolean {
+  return problem === undefined && cells.every((cell) => cell.trim() === "");
+}
+
+function optionsOf({ separator, quote, escape, isSpaced }: Dialect): Options {
+  return {
+    delimiter: separator,
+    record_delimiter: ["\r\n", "\n", "\r"],
+    quote,
+    escape: escape ?? quote,
+    trim: isSpaced,
+    relax_column_count: true,
+  };
+}
+
+/** The rows before the first error. They are parsed twice then, because a callback for each row would slow every table. */
+function parsed(
+  bytes: Buffer,
+  options: Options,
+): { readonly rows: readonly string[][]; readonly error?: CsvError } {
+  try {
+    return { rows: parse(bytes, options) };
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error;
+    const to = Number(error["records"]);
+    return { rows: to === 0 ? [] : parse(bytes, { ...options, to }), error };
+  }
+}
+
+/** A quote within a plain cell is a character, as in `5" disk`. That holds for one line only, so that no stray quote joins two rows. */
+function refusedRow(text: string, { code }: CsvError, options: Options): Row {
+  const [cells] =
+    code === "INVALID_OPENING_QUOTE"
+      ? parsed(Buffer.from(text), { ...options, relax_quotes: true }).rows
+      : [];
+  if (cells !== undefined) return { cells, text };
+  const problem =
+    code === "CSV_QUOTE_NOT_CLOSED"
+      ? "has a quote that is never closed"
+      : "has a quote that does not end with its cell";
+  const hint = text.includes('\\"')
+    ? "--escape '\\' reads \\\" as a quote"
+    : '"--quote none" reads quotes as text';
+  return { cells: [], text, problem: `${problem}; ${hint}` };
+}

@@ -1,0 +1,96 @@
+/* Tables as people have them: each is read right, or refused with its line and cause. */
+import { expect, test } from "vitest";
+import { BY_ID, EXPORTED, NUMBERED, read, type ReadOptions } from "./read-source.ts";
+
+const VALUES = ['{"id":"007","price":"1,10"}', '{"id":"é","price":"2,5"}'];
+const ITEMS = [`007=${VALUES[0]}`, `é=${VALUES[1]}`];
+const NUMBERED_ITEMS = VALUES.map((value, index) => `n0000000${index}=${value}`);
+const ROWS = "007;1,10\né;2,5\n";
+const TABLE = `id;price\n${ROWS}`;
+const TEXTS = { ...BY_ID, value: "text" };
+
+test.each<[string, string | Buffer, ReadOptions?]>([
+  ["commas and quotes", '"id","price"\n007,"1,10"\né,"2,5"'],
+  ["semicolons beside decimal commas", TABLE],
+  ["tabs in UTF-16", Buffer.from(`\uFEFF${TABLE.replaceAll(";", "\t")}`, "utf16le")],
+  ["bars in a code page", Buffer.from(TABLE.replaceAll(";", "|"), "latin1"), { encoding: "windows-1252" }],
+  ["a sep= line", `sep=:\r\n${TABLE.replaceAll(";", ":")}`],
+  ["spaces behind the separators", 'id, price\n007, "1,10"\né, "2,5"\n '],
+  ["mixed line ends and empty rows", "\nid;price\r007;1,10\r\n;\n  \né;2,5\n;\n"],
+  ["a separator at the end of each line", TABLE.replaceAll("\n", ";\n")],
+  ["a separator at the end of the data only", `id;price\n${ROWS.replaceAll("\n", ";\n")}`],
+  ["single quotes", "id,price\n007,'1,10'\né,'2,5'", { quote: "'" }],
+  ["no header", ROWS, { columns: ["id", "price"], separator: ";" }],
+  ["other names", `"odd\na;a\n${ROWS}`, { columns: ["id", "price"], headerLine: 2, separator: ";" }],
+])("a table with %s", async (_, source, options = {}) => {
+  expect(await read(source, BY_ID, options)).toEqual({ items: ITEMS });
+  expect(await read(source, NUMBERED, options)).toEqual({ items: NUMBERED_ITEMS });
+});
+
+test.each(["Prices\n", "Prices, 2024\n", "Prices;\n;\n", "# made today\n# by a program\n"])(
+  "the title %j is left out, with a warning",
+  async (title) => {
+    const warnings = [expect.stringContaining(`line ${title.split("\n").length} is taken as the header`)];
+
+    expect(await read(title + TABLE, BY_ID)).toEqual({ items: ITEMS, warnings });
+    expect(await read(title + TABLE, NUMBERED)).toEqual({ items: NUMBERED_ITEMS, warnings });
+  },
+);
+
+test("cells keep their spaces, quotes and line ends, and lines are counted through them", async () => {
+  const source = `id,text\r\n${"0,\r\n".repeat(100)}1," a\r\n""b"" "\r\n2,5" disk\r\n3, x \r\n4\r\n`;
+
+  const { items, error } = await read(source, TEXTS);
+
+  expect(items.slice(100)).toEqual(['1= a\r\n"b" ', '2=5" disk', "3= x "]);
+  expect(error).toContain("line 106 has 1 cell");
+});
+
+test("quotes may be text, or be escaped with a backslash", async () => {
+  expect(await read('id\ttext\n1\t"a" b', TEXTS, { quote: false })).toEqual({ items: ['1="a" b'] });
+  expect(await read('id,text\n1,"\\"a\\" b"', TEXTS, { escape: "\\" })).toEqual({ items: ['1="a" b'] });
+});
+
+test("columns are found in any case, and may have any name", async () => {
+  expect(await read("Value ,KEY\n1,a", EXPORTED)).toEqual({ items: ["a=1"] });
+  expect(await read(",ID,__proto__\n0,a,b", BY_ID)).toEqual({
+    items: ['a={"column1":"0","ID":"a","__proto__":"b"}'],
+  });
+  expect(await read("id\na;b", BY_ID)).toEqual({ items: ['a;b={"id":"a;b"}'] });
+});
+
+test("a row of totals is pointed out", async () => {
+  expect((await read(`${TABLE}Total;3,6\n`, BY_ID)).warnings).toEqual([
+    expect.stringContaining("line 4 looks like a row of totals"),
+  ]);
+});
+
+test.each([
+  ["a,b\nx,1,234\n", "line 2 has 3 cells"],
+  ['a,b\nx,"open\ny,2\n', "line 2 has a quote that is never closed"],
+  ['a,b\nx,"open\ny,"2"\n', "line 2 has a quote that does not end with its cell"],
+  ["a,b;c\nx,y;z\n", 'line 1 can be split at "," or at ";"'],
+  ["ada,1815\nalan,1912\n", 'line 1 has "1815", so it may be data'],
+  ["a,a\nx,y\n", 'line 1 has the column "a" twice'],
+  ["who,,what,\na,b,c,d\nw,x,y,z\n", "line 2 has a value in column 2, which has no name"],
+  ["a,b\na,b\n", "line 2 repeats the header"],
+  ["Not Found\n", "neither with JSON nor with the header of a table"],
+  ['// note\n{"a":1,"b":2}\n{"a":3,"b":4}\n', "neither with JSON nor with the header of a table"],
+  ["```csv\na,b\nx,y\n```\n", "code fence"],
+])("%j is refused: %s", async (source, message) => {
+  expect(await read(source, NUMBERED)).toEqual({ items: [], error: expect.stringContaining(message) });
+});
+
+test("a row of data is not taken for the header because it has the name of the key", async () => {
+  expect(await read("code,land\nde,Germany\nid,Indonesia\nit,Italy\n", BY_ID)).toEqual({
+    items: [],
+    error: expect.stringContaining('line 1 has no column "id", only "code", "land"'),
+  });
+});
+
+test("a stray quote takes no other row with it", async () => {
+  expect(await read('id,text\n1,"a\n2,b\n3,"c"\n4,"d\n5,e\n', TEXTS, { skips: true })).toEqual({
+    items: ["2=b", "3=c", "5=e"],
+    skipped: [2, 5],
+  });
+});
