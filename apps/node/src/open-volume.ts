@@ -62,6 +62,7 @@ import {
   type EndpointOptions,
   type VolumeEndpoint,
   type FenceOptions,
+  type ItemOwner,
   type FenceReply,
 } from "@holdfast/member";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
@@ -195,6 +196,11 @@ export class Volume implements AsyncDisposable {
   /** The size and the free space of the volume. It costs the server less than a status. */
   statfs(options?: DatasetCallOptions): Promise<VolumeStatfs> {
     return this.#member.statfs(options);
+  }
+
+  /** An owner for `{ ephemeral: owner }`: its items end when it closes, or with this member. It costs nothing until its first write. */
+  itemOwner(): ItemOwner {
+    return this.#member.itemOwner();
   }
 
   /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */

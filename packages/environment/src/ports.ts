@@ -17,7 +17,7 @@ export interface Clock {
    * behind. Use it for expiry times. If it is absent, `now` includes all time.
    */
   elapsed?(): number;
-  /** Milliseconds since 1970 for people to read; may jump; no rule may depend on it. */
+  /** Milliseconds since 1970 for people to read, and for items that expire; may jump; no other rule may depend on it. */
   wallMs(): number;
   /** Calls `action` once when {@link now} has reached `deadlineMs`, never synchronously. */
   at(deadlineMs: number, action: () => void): Cancel;

@@ -3,6 +3,7 @@
  * error.
  */
 import { firstCause, HoldfastError } from "@holdfast/environment";
+import { LIFETIME_BYTES } from "@holdfast/segment";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 
 /** A user key that is empty or has more bytes than fit one key. */
@@ -26,7 +27,8 @@ export class ValueTooLongError extends HoldfastError<
   { readonly lengthBytes: number; readonly maxBytes: number }
 > {
   constructor(lengthBytes: number, maxBytes: number) {
-    const isVolumeSmall = lengthBytes <= ITEM_VALUE_BYTES_MAX;
+    const isVolumeSmall =
+      lengthBytes <= ITEM_VALUE_BYTES_MAX && maxBytes < ITEM_VALUE_BYTES_MAX - LIFETIME_BYTES;
     const remedy = isVolumeSmall ? ": volumes of 256 MiB or more take values of 1 MiB" : "";
     super(
       "ERR_HOLDFAST_VALUE_TOO_LONG",

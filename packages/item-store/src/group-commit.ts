@@ -9,6 +9,7 @@
  * written. If the journal has no room because the volume is full, only the affected transaction is refused, before any of it is written.
  */
 import type { Mutex } from "@holdfast/environment";
+import { hasLifetime } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
 import { CommitQueueFullError } from "./errors.ts";
 import type { Journal } from "./journal.ts";
@@ -51,6 +52,8 @@ export interface GroupCommitOptions {
   checkCommitted(): Promise<void>;
   /** The newest cut that the member knows. */
   cut(): number;
+  /** Told of each item with a lifetime that enters the memtable. */
+  onLifetime(): void;
   /** Told once when a group failed. */
   failed(error: unknown): void;
 }
@@ -194,9 +197,10 @@ export class GroupCommit {
     journal.renumber(cut);
     memtables.active.enterCut(cut);
     for (const { submission } of group)
-      submission.operations.forEach(({ key, value }, index) =>
-        memtables.active.put(key, submission.seqs[index] ?? 0n, value),
-      );
+      submission.operations.forEach(({ key, value }, index) => {
+        memtables.active.put(key, submission.seqs[index] ?? 0n, value);
+        if (hasLifetime(value)) this.#options.onLifetime();
+      });
     this.#group = [];
     memtables.applied();
     this.#finish(group);

@@ -35,6 +35,13 @@ export {
   LockRanges,
   lockRangeOf,
 } from "./lock-ranges.ts";
+export { checkLifetime, writeOptionsOf } from "./lifetimes/lifetime-arguments.ts";
+export { storedValueOf, userValueOf } from "./lifetimes/stored-value.ts";
+export type * from "./lifetimes/types.ts";
+export { type Codec, DecodingError, type Encoding } from "./values/codecs.ts";
+export { CounterError } from "./values/counters.ts";
+export * from "./values/encoded-dataset.ts";
+export { checkDeletedRange, checkItemRange, type ItemRangeOptions } from "./values/ranges.ts";
 export { MEMTABLE_BYTES_MAX } from "./memtables.ts";
 export type { ScanItem } from "./page.ts";
 export { checkGuid, checkSnapshotName, SNAPSHOT_NAME_LENGTH_MAX, unknownBase } from "./past/arguments.ts";

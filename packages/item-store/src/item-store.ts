@@ -27,6 +27,8 @@ import { StoreClosedError } from "./errors.ts";
 import { COMMIT_QUEUE_BYTES_MAX, GroupCommit, type Operation } from "./group-commit.ts";
 import { Journal, type JournalRegion } from "./journal.ts";
 import { JournalSize } from "./journal-size.ts";
+import { Lifetimes } from "./lifetimes/lifetimes.ts";
+import { Reaper } from "./lifetimes/reaper.ts";
 import { type CachedRange, LockRanges } from "./lock-ranges.ts";
 import { ManifestRenewal } from "./manifest-renewal.ts";
 import { MEMTABLE_BYTES_MAX, Memtables } from "./memtables.ts";
@@ -103,6 +105,10 @@ export class ItemStore {
   readonly past: Past | undefined;
   /** Knows the datasets, if the store has a server; for {@link Catalog}. */
   readonly directory: StorePorts["directory"];
+  /** Judges the items that end by themselves; for {@link Dataset}. The calls of the store take and give values as they are stored. */
+  readonly lifetimes: Lifetimes;
+  /** Deletes the items that have ended; undefined without its port. */
+  readonly reaper: Reaper | undefined;
   readonly #ports: StorePorts;
   readonly #journal: Journal;
   readonly #budget: CacheBudget;
@@ -171,9 +177,26 @@ export class ItemStore {
       budget: this.#budget,
       isListed: (ref) => ports.manifest().view.has?.(ref) ?? true,
     });
+    const lifetimes = new Lifetimes({
+      clock: ports.clock,
+      owners: ports.lifetimes?.owners,
+      valueBytesMax: options.valueBytesMax,
+    });
+    this.lifetimes = lifetimes;
+    this.reaper =
+      ports.lifetimes &&
+      new Reaper({
+        store: this,
+        ports,
+        member: ports.lifetimes,
+        lifetimes,
+        readers: this.#segments.readers,
+        tables: () => this.#memtables.tables,
+      });
     const items = new PastItems(this.#segments.readers);
     this.past =
-      ports.past && new Past({ ports: ports.past, items, clock: ports.clock, check: () => this.#check() });
+      ports.past &&
+      new Past({ ports: ports.past, items, lifetimes, clock: ports.clock, check: () => this.#check() });
     const failed = (error: unknown): void => {
       if (this.#failure !== undefined) return;
       this.#fail(error);
@@ -200,6 +223,7 @@ export class ItemStore {
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
       checkCommitted: () => ports.checkCommitted(),
       cut: () => ports.cut?.() ?? 0,
+      onLifetime: () => this.reaper?.wake(),
       failed,
     });
     this.#reads = new Reads(ports, this.#memtables, cache, this.#segments);
@@ -480,6 +504,7 @@ export class ItemStore {
   }
 
   async #close(): Promise<void> {
+    this.reaper?.stop();
     this.#executor.close();
     this.#commits.close(new StoreClosedError());
     await this.#shipping.settled();
@@ -501,6 +526,7 @@ export class ItemStore {
     if (this.#failure !== undefined) return;
     this.#failure = error;
     this.#executor.close();
+    this.reaper?.stop();
     this.#commits.fail(error);
     this.#memtables.ended();
   }

@@ -9,6 +9,7 @@ import { mergeCursors, StaleSegmentError } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { CacheBudget } from "./cache-budget.ts";
 import { ManifestDamagedError } from "./errors.ts";
+import { Lifetimes } from "./lifetimes/lifetimes.ts";
 import type { ScanItem } from "./page.ts";
 import { Past } from "./past/past.ts";
 import { PastItems } from "./past/past-items.ts";
@@ -34,6 +35,8 @@ export interface ItemsAtRestOptions {
 export class ItemsAtRest {
   /** A snapshot never changes, so its reads need no check for a new writer. */
   readonly past: Past | undefined;
+  /** No member has the volume open, so all ephemeral items have ended. */
+  readonly lifetimes: Lifetimes;
   readonly #options: ItemsAtRestOptions;
   readonly #pace: ScanPace = new ScanPace();
   readonly #segments: SegmentLookup;
@@ -45,9 +48,17 @@ export class ItemsAtRest {
       fsid: options.fsid,
       budget: new CacheBudget(),
     });
+    this.lifetimes = new Lifetimes({ clock: options.clock });
     const items = new PastItems(this.#segments.readers);
     this.past =
-      options.past && new Past({ ports: options.past, items, clock: options.clock, check: () => {} });
+      options.past &&
+      new Past({
+        ports: options.past,
+        items,
+        lifetimes: this.lifetimes,
+        clock: options.clock,
+        check: () => {},
+      });
   }
 
   /** The value of a key, undefined if there is none. */

@@ -9,6 +9,7 @@ import type { SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { DatasetDirectory } from "./datasets/directory.ts";
 import type { JournalHalf } from "./journal.ts";
+import type { LifetimePorts } from "./lifetimes/types.ts";
 import type { PastPorts } from "./past/ports.ts";
 import type { OperationExecutor } from "./served/executor.ts";
 import type { OperateReply, OperateRequest } from "./served/messages.ts";
@@ -115,6 +116,8 @@ export interface StorePorts extends RetiredOptions {
   readonly server?: StoreServer;
   /** Without it the store has no snapshots. */
   readonly past?: PastPorts;
+  /** Without it no item gets a lifetime. */
+  readonly lifetimes?: LifetimePorts;
   readonly lease: StoreLease;
   readonly space: StorePool;
   /** The newest committed manifest that this member knows. */

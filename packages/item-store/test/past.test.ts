@@ -4,6 +4,7 @@ import { ManualClock, MemoryDevice } from "@holdfast/memory-ports";
 import { type SegmentRef, SegmentWriter, seqOfCuts } from "@holdfast/segment";
 import { expect, test } from "vitest";
 import { type ChangedEntry, PastItems, type PastPorts, userKey } from "../src/index.ts";
+import { Lifetimes } from "../src/lifetimes/lifetimes.ts";
 import { type DatasetPast, Past } from "../src/past/past.ts";
 
 type Row = readonly [key: string, cut: number, value?: string];
@@ -70,6 +71,7 @@ class Store {
     };
     const clock = Object.assign(new ManualClock(), { yield: async () => this.onTurn() });
     const past = new Past({
+      lifetimes: Lifetimes.NONE,
       ports: ports as PastPorts,
       items: PastItems.on(device, 1n),
       clock,

@@ -42,6 +42,7 @@ import { foreignVolume } from "./client/same-volume.ts";
 import { isForgotten } from "./client/farewell-check.ts";
 import { CompactionWorker } from "./client/compaction-worker.ts";
 import { DatasetSweeper } from "./client/dataset-sweeper.ts";
+import { ItemOwners } from "./client/item-owners.ts";
 import { ManifestFollower } from "./client/manifest-follower.ts";
 import { MemberJournal } from "./client/member-journal.ts";
 import { MemberSpace } from "./client/member-space.ts";
@@ -142,6 +143,7 @@ export class MemberParts {
   readonly link: ServerLink;
   readonly space: MemberSpace;
   readonly namedLocks: NamedLockClient;
+  readonly itemOwners: ItemOwners;
   readonly worker: CompactionWorker;
   readonly directory: ServerDirectory;
   readonly runs: MemberRuns;
@@ -172,6 +174,8 @@ export class MemberParts {
   #votes: number;
   #serverRelease: string | undefined;
   #wonTerm = 0n;
+  /** The last term in which this process has met lifetimes in the manifest that it served. */
+  #reapingTerm: bigint | undefined;
   #lastSegmentId = 0n;
   #hasWarnedOfCopy = false;
   #store: ItemStore | undefined;
@@ -213,6 +217,7 @@ export class MemberParts {
     this.link = this.#makeLink(timing);
     const { name = hexId(rid), lockLeaseMs: leaseMs } = options;
     this.namedLocks = createNamedLocks(this.link, rid, { clock, log, name, leaseMs });
+    this.itemOwners = new ItemOwners(rid, this.link, log);
     this.#manifest = new ManifestFollower(options, fsid, this.link);
     this.#sizes = sizesFor(layout.dataCount);
     const pool = new MemberPool(this.#sizes.pool);
@@ -255,6 +260,7 @@ export class MemberParts {
     });
     this.#operations = new OperationLink({ rid, link: this.link, locks: this.#locks, log });
     this.#operations.onDatasetDestroyed = () => this.sweeper.destroyed();
+    this.#operations.onLifetimes = (term) => this.#reapIn(term);
     this.reign = this.#makeReign(timing, layout);
   }
 
@@ -276,6 +282,7 @@ export class MemberParts {
         server: this.#operations,
         directory: this.directory,
         past: new SnapshotClient(link, this.#manifest, (restore) => this.runs.restore(restore)),
+        lifetimes: { owners: this.itemOwners, log, reapsSegments: () => this.reapsSegments },
         lease: link.lease,
         space,
         term: () => link.term,
@@ -302,6 +309,7 @@ export class MemberParts {
     );
     this.#store = store;
     this.sweeper.start(store);
+    if (this.reapsSegments) store.reaper?.wake();
     return store;
   }
 
@@ -340,6 +348,11 @@ export class MemberParts {
     return { isVoter: this.reign !== undefined, votes: this.#options.votes ?? this.#votes };
   }
 
+  /** True while this member deletes the ended items of all segments (Z4). */
+  get reapsSegments(): boolean {
+    return this.#reapingTerm === this.link.term;
+  }
+
   /** True while a write of this member may still land. */
   get mayStillWrite(): boolean {
     return this.#writes.mayStillLand;
@@ -371,6 +384,17 @@ export class MemberParts {
     await this.reign?.stop();
   }
 
+  /** Waits until the link has left the former server, which does not know the newest owners. */
+  #reapIn(term: bigint): void {
+    if (term <= (this.#reapingTerm ?? 0n)) return;
+    this.#reapingTerm = term;
+    this.link.termAfter(term - 1n).then(
+      () => this.#store?.reaper?.wake(),
+      // The membership has ended, which is reported elsewhere.
+      () => {},
+    );
+  }
+
   #makeLink(timing: MemberTiming): ServerLink {
     const { name = "", clock, device } = this.#options;
     return new ServerLink(
@@ -395,6 +419,7 @@ export class MemberParts {
         handle: (_server, command, body, respond) => this.#handle(command, body, respond),
         serverRelease: () => this.#serverRelease,
         onServer: (term) => this.namedLocks.meet(term),
+        scopeReport: () => this.itemOwners.report(),
         onHeard: (term) => this.reign?.heard(term),
         onLost: (error) => this.#lost(error),
       },

@@ -25,6 +25,7 @@ import {
 } from "@holdfast/environment";
 import { checkLockLease } from "@holdfast/lock-client";
 import {
+  type ItemOwner,
   type ItemStore,
   type ItemStoreOptions,
   Catalog,
@@ -278,6 +279,11 @@ export class Member {
     );
   }
 
+  /** An owner for `{ ephemeral: owner }`: its items end when it closes, or with this member. It costs nothing until its first write. */
+  itemOwner(): ItemOwner {
+    return this.#parts.itemOwners.create();
+  }
+
   /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
   renameDataset(name: string, newName: string, options?: RenameDatasetOptions | AbortSignal): Promise<void> {
     return this.#catalog.rename(name, newName, options);
@@ -438,6 +444,9 @@ export class Member {
     this.#parts.namedLocks.fail(new ClosedError());
     const steps: readonly LeavingStep[] = [
       ...sweeper.leave(),
+      ...(this.#parts.reapsSegments
+        ? [{ name: "ended items", run: async () => await this.store.reaper?.finish() }]
+        : []),
       { name: "write-back", run: () => this.store.close() },
       { name: "objects", run: () => this.#parts.closeObjects() },
       { name: "receives", run: () => this.#parts.runs.close() },

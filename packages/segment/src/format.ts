@@ -128,7 +128,7 @@ export interface SegmentRef extends SegmentSummary {
   readonly writer: bigint;
 }
 
-type Fixed<Summary> = Omit<Summary, "cuts" | "keptDeletions" | "largeItemBlocks">;
+type Fixed<Summary> = Omit<Summary, "cuts" | "keptDeletions" | "largeItemBlocks" | "firstEndMs">;
 
 /** Layout of a reference to a segment: `sizeBytes`, and more with long keys, large values or cuts. */
 export const SegmentRef: StructCodec<SegmentRef> = extended(

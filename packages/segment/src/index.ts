@@ -27,6 +27,15 @@ export {
   VALUE_BYTES_MAX,
   leastSegmentBlocks,
 } from "./format.ts";
+export {
+  hasLifetime,
+  type Lifetime,
+  LIFETIME_BYTES,
+  LIFETIME_FORMAT,
+  lifetimeAt,
+  readLifetime,
+  withLifetime,
+} from "./lifetime-header.ts";
 export { KeyProbe, compareKeysAt, compareTailsAt } from "./key-probe.ts";
 export {
   type MergeOptions,

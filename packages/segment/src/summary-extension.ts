@@ -11,6 +11,7 @@ import {
   struct,
   u16,
   u32,
+  u64,
 } from "@holdfast/wire-format";
 
 /** The cuts of a segment's items. A cut is the number by which snapshots divide writes into earlier and later ones. */
@@ -44,6 +45,8 @@ export interface ExtendedFields {
   readonly keptDeletions?: KeptDeletions;
   /** The least extent, in blocks, that holds its longest item. Absent if no value exceeds 64 KiB. */
   readonly largeItemBlocks?: number;
+  /** The earliest time at which one of its items may end, in milliseconds since 1970. Absent if all are permanent. */
+  readonly firstEndMs?: number;
 }
 
 /** What stands in front of the two tails. */
@@ -54,6 +57,7 @@ export interface SummaryExtension extends KeptDeletions {
   readonly largeItemBlocks: number;
   readonly firstTailBytes: number;
   readonly lastTailBytes: number;
+  readonly firstEndMs: bigint;
 }
 
 /** Layout of {@link SummaryExtension}. */
@@ -67,6 +71,7 @@ export const SummaryExtension: StructCodec<SummaryExtension> = struct("SummaryEx
   lastCut: u32,
   baseCount: u32,
   cutMin: u32,
+  firstEndMs: u64,
 });
 
 /** Bytes of an extension with the longest tails. */
@@ -93,6 +98,7 @@ export function extended<Fixed extends Pick<ExtendedFields, "first" | "last">>(
       firstCut: keptDeletions?.firstCut ?? 0,
       lastCut: keptDeletions?.lastCut ?? 0,
       baseCount: keptDeletions?.baseCount ?? 0,
+      firstEndMs: BigInt(value.firstEndMs ?? 0),
     };
     if (isEmpty(extension)) return fixed.encode(value);
     const bytes = new Uint8Array(tailsStart + extension.firstTailBytes + extension.lastTailBytes);
@@ -124,6 +130,9 @@ export function extended<Fixed extends Pick<ExtendedFields, "first" | "last">>(
     if (lastTailBytes > 0) fields.last = joinKey(value.last, bytes.subarray(tailsStart + firstTailBytes));
     if (hasRowCuts) fields.cuts = { min: cutMin, max: cutMax, isFixed: false };
     else if (cutMax > 0) fields.cuts = { max: cutMax, isFixed: true };
+    if (extension.firstEndMs > Number.MAX_SAFE_INTEGER)
+      throw new RangeError(`${fixed.name} has no valid first end`);
+    if (extension.firstEndMs > 0n) fields.firstEndMs = Number(extension.firstEndMs);
     if (largeItemBlocks > 0) fields.largeItemBlocks = largeItemBlocks;
     if (firstCut + lastCut + baseCount > 0) fields.keptDeletions = { firstCut, lastCut, baseCount };
     return value;

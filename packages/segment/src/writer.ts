@@ -51,6 +51,7 @@ import {
 } from "./format.ts";
 import { IndexBuilder, sharedBytesOf } from "./index-builder.ts";
 import { copyWords, hashKey } from "./key-probe.ts";
+import { earliestEndMs, hasLifetimeAt, readLifetime } from "./lifetime-header.ts";
 
 /** Bytes that a write to the device carries at least, the last ones of a segment excepted. */
 export const WRITE_BYTES: number = MIB;
@@ -99,6 +100,7 @@ export class SegmentWriter {
   #separator: Uint8Array = new Uint8Array(0);
   readonly #cutLists: CutListsBuilder | undefined;
   #largeItemBlocks = 0;
+  #firstEndMs = Infinity;
   readonly #writes: Promise<void>[] = [];
   #writeError: unknown;
   #hashes: Uint32Array = new Uint32Array(1024);
@@ -281,6 +283,8 @@ export class SegmentWriter {
     const { rowOffset: row, tailLength = 0 } = this.#last;
     if (valueLength > SMALL_VALUE_BYTES_MAX)
       this.#largeItemBlocks = Math.max(this.#largeItemBlocks, leastSegmentBlocks(tailLength + valueLength));
+    if (hasLifetimeAt(this.#out, this.#valueEnd, valueLength))
+      this.#firstEndMs = Math.min(this.#firstEndMs, earliestEndMs(readLifetime(this.#out, this.#valueEnd)));
     rows.setUint16(row + ROW_VALUE_OFFSET, this.#valueEnd - this.#blockStart, true);
     rows.setUint32(row + ROW_VALUE_LENGTH, valueLength < 0 ? TOMBSTONE : valueLength, true);
     if (valueLength < 0) this.#tombstoneCount += 1;
@@ -353,9 +357,10 @@ export class SegmentWriter {
     };
   }
 
-  #extension(): Pick<SegmentRef, "cuts" | "largeItemBlocks"> {
+  #extension(): Pick<SegmentRef, "cuts" | "largeItemBlocks" | "firstEndMs"> {
     return {
       ...(this.#cutLists && { cuts: this.#cutLists.cuts }),
+      ...(this.#firstEndMs < Infinity && { firstEndMs: this.#firstEndMs }),
       ...(this.#largeItemBlocks > 0 && { largeItemBlocks: this.#largeItemBlocks }),
     };
   }

@@ -5,6 +5,7 @@ import { CatalogService } from "./datasets/catalog-service.ts";
 import { SweepService } from "./datasets/sweep-service.ts";
 import { DatasetService } from "./datasets/dataset-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
+import { ItemOwnerService } from "./membership/item-owner-service.ts";
 import { NamedLockService } from "./named-locks/named-lock-service.ts";
 import { ObjectReaderService } from "./objects/reader-service.ts";
 import { ObjectWriterService } from "./objects/writer-service.ts";
@@ -18,6 +19,7 @@ import { SpaceService } from "./space/space-service.ts";
 const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   RangeLockService,
   NamedLockService,
+  ItemOwnerService,
   SpaceService,
   AccountService,
   CatalogService,

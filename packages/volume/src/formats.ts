@@ -19,7 +19,7 @@ import { BeaconCall, Challenge, Greeting, Sighting, Welcome } from "@holdfast/ne
 import { OBJECT_MESSAGE_FORMATS, OBJECT_TREE_FORMATS } from "@holdfast/object-store";
 import { CacheNote, CLAIM_MESSAGES, ObjectNote } from "@holdfast/on-demand";
 import { QUORUM_FORMATS } from "@holdfast/quorum";
-import { SEGMENT_FORMAT, SegmentFooter, SegmentRef } from "@holdfast/segment";
+import { LIFETIME_FORMAT, SEGMENT_FORMAT, SegmentFooter, SegmentRef } from "@holdfast/segment";
 import { BlockHeader, BlockRef, type Format, formatHash } from "@holdfast/wire-format";
 import {
   CompactedRequest,
@@ -43,6 +43,7 @@ import { LeaseRecord } from "./records/lease-record.ts";
 import { OwnerRecord } from "./records/owner-record.ts";
 import { MemberRecord } from "./records/member-records.ts";
 import { ConfirmReignRequest, DropSegmentsReply, DropSegmentsRequest } from "./datasets/sweep-messages.ts";
+import { ITEM_OWNER_FORMATS } from "./item-owner-messages.ts";
 import { DATASET_MESSAGE_FORMATS } from "./datasets/dataset-messages.ts";
 import { DATASET_TREE_FORMATS } from "./datasets/dataset-records.ts";
 import { TicketMark } from "./renewal-ticket.ts";
@@ -109,6 +110,8 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ConfirmReignRequest,
   DropSegmentsRequest,
   DropSegmentsReply,
+  ...ITEM_OWNER_FORMATS,
+  LIFETIME_FORMAT,
   ...DATASET_MESSAGE_FORMATS,
   CompactedRequest,
   FarewellRequest,

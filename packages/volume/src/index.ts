@@ -14,6 +14,7 @@ export * from "./errors.ts";
 export * from "./format-version.ts";
 export * from "./format-volume.ts";
 export * from "./formats.ts";
+export * from "./item-owner-messages.ts";
 export * from "./layout.ts";
 export * from "./living-voters.ts";
 export * from "./node-store.ts";

@@ -10,6 +10,7 @@ import { OBJECT_MUTATIONS } from "./object-mutations.ts";
 import { SEGMENT_MUTATIONS } from "./segment-mutations.ts";
 import { SERVED_MUTATIONS } from "./served-mutations.ts";
 import { SNAPSHOT_MUTATIONS } from "./snapshot-mutations.ts";
+import { LIFETIME_MUTATIONS } from "./lifetime-mutations.ts";
 import { NAMED_LOCK_MUTATIONS } from "./named-lock-mutations.ts";
 
 /** All mutations, grouped by package. */
@@ -306,6 +307,7 @@ export const MUTATIONS: readonly Mutation[] = [
     ],
   },
   ...COURTESY_MUTATIONS,
+  ...LIFETIME_MUTATIONS,
   {
     rule: "mark-before-replay",
     omission: "a journal is replayed before its member is marked as evicted",

@@ -161,7 +161,28 @@ const calls: Readonly<Record<string, PublicCall>> = {
     arguments: [argument("snapshot", "monday", "text"), argument("newName", "twin", "text"), options],
   },
   "Dataset.tryGet": { call: dataset.tryGet.bind(dataset), arguments: [key] },
-  "Dataset.put": { call: dataset.put.bind(dataset), arguments: [key, value, signal] },
+  "Dataset.put": { call: dataset.put.bind(dataset), arguments: [key, value, optionsOrSignal] },
+  "Dataset.as": { call: dataset.as.bind(dataset), arguments: [argument("encoding", "json", "text")] },
+  "Dataset.lifetime": { call: dataset.lifetime.bind(dataset), arguments: [key, signal] },
+  "Dataset.increment": {
+    // The step may be negative, which no kind here allows: the tests of counters give it wrong values.
+    call: (counter: string, given: object) => dataset.increment(counter, 1, given),
+    arguments: [key, optionsOrSignal],
+  },
+  "Dataset.compareAndSet": {
+    call: dataset.compareAndSet.bind(dataset),
+    arguments: [
+      key,
+      argument("expected", "old", "text", "bytes", "undefined"),
+      argument("value", "new", "text", "bytes", "undefined"),
+      optionsOrSignal,
+    ],
+  },
+  "Dataset.count": { call: dataset.count.bind(dataset), arguments: [options] },
+  "Dataset.deleteRange": {
+    call: dataset.deleteRange.bind(dataset),
+    arguments: [argument("options", { prefix: "none" })],
+  },
   "Dataset.delete": { call: dataset.delete.bind(dataset), arguments: [key, signal] },
   "Dataset.batch": {
     call: dataset.batch.bind(dataset),
@@ -232,6 +253,12 @@ testRefusals({
     signal,
   ]),
   ...optionsOf("Volume.tune", tune, [argument("votes", 1, "count"), argument("isForced", true, "boolean")]),
+  ...optionsOf("Dataset.put", (given) => dataset.put("key", "value", given), [
+    argument("expiresMs", 1, "count", "fraction", "undefined"),
+    argument("expiresAtMs", 1, "count", "fraction", "undefined"),
+    argument("ephemeral", true, "boolean", "undefined"),
+    signal,
+  ]),
   ...optionsOf("Dataset.scan", scan, [
     argument("from", "a", "text", "bytes", "undefined"),
     argument("to", "b", "text", "bytes", "undefined"),

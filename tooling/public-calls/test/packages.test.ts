@@ -357,7 +357,7 @@ describe("segment", async () => {
     calls,
     `
     BlockCache KeyProbe SegmentWriter compareKeysAt concatenateCursors keyAt mergeCursors
-    noPosition positioned seqAt valueAt comparePositions compareTailsAt cutsOf leastSegmentBlocks seqOfCuts
+    noPosition positioned seqAt valueAt comparePositions compareTailsAt hasLifetime lifetimeAt readLifetime withLifetime cutsOf leastSegmentBlocks seqOfCuts
     RowBuffer cutAt setCutsAt sinceAt
   `,
   );
@@ -413,6 +413,7 @@ describe("item-store", async () => {
     `
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
+    EncodedDataset checkDeletedRange checkItemRange checkLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
     parseJournalHalf replayJournal visitItems writeSegments PastItems unknownBase
   `,

@@ -66,6 +66,27 @@ test("a stream that is damaged, short or out of order brings no snapshot, and th
   expect(await contentOf(await target.dataset())).toEqual(await contentOf(main));
 });
 
+test("Z8: a replica has the end of an expiring item, and no ephemeral item nor what that has replaced", async () => {
+  const { source, target, run } = await volumePair();
+  const [main, expiresAtMs] = [await source.dataset(), Date.now() + 3_600_000];
+  await main.batch([
+    { key: "session", value: "1", expiresAtMs },
+    { key: "ended", value: "1", expiresAtMs: 0 },
+    { key: "service", value: "1", ephemeral: true },
+    { key: "replaced", value: "1" },
+  ]);
+  await main.snapshot("first");
+  await run();
+  await main.put("replaced", "2", { ephemeral: true });
+  await main.snapshot("second");
+
+  await run();
+
+  const copy = await target.dataset();
+  expect(await contentOf(copy)).toEqual({ session: "1" });
+  expect(await copy.lifetime("session")).toMatchObject({ expiresAtMs });
+});
+
 test("a run resumes an interrupted first transfer", async () => {
   const { source, target, run } = await volumePair();
   const main = await source.dataset();

@@ -2,6 +2,7 @@
  * The inside of a handle, for calls that are given several datasets.
  */
 import { wrongType } from "@holdfast/environment";
+import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { DatasetKeys } from "../user-key.ts";
 import type { DatasetStore } from "./dataset.ts";
 import type { Life } from "./life.ts";
@@ -11,6 +12,7 @@ export interface Binding {
   readonly store: DatasetStore;
   readonly id: bigint;
   readonly keys: DatasetKeys;
+  readonly lifetimes: Lifetimes;
   /** Undefined if the dataset cannot be destroyed. */
   readonly life: Life | undefined;
 }

@@ -4,6 +4,7 @@
 import { checkBytes, checkLive, objectWith, ownBytes, wrongType } from "@holdfast/environment";
 import { ownOperations } from "../arguments.ts";
 import type { Operation } from "../group-commit.ts";
+import { checkLifetime, isPermanent } from "../lifetimes/lifetime-arguments.ts";
 import { type Binding, bindingIn, findBinding } from "./binding.ts";
 import type { Bytes, Change, Dataset, DatasetStore } from "./dataset.ts";
 import { duringAll, type Life } from "./life.ts";
@@ -45,7 +46,7 @@ export function writeDuring(
 
 /** The operation for the argument `name`. */
 export function operationOf(
-  { store, id, keys }: Binding,
+  { store, id, keys, lifetimes }: Binding,
   name: string,
   change: Change & { readonly dataset?: unknown },
 ): Operation {
@@ -55,7 +56,9 @@ export function operationOf(
   if (named !== undefined && (named.id !== id || named.store !== store))
     throw new TypeError(`${name}.dataset is another dataset: volume.batch() writes to several`);
   const own = keys.key(key, `${name}.key`);
-  if (value !== undefined) return { key: own, value: bytesOf(`${name}.value`, value) };
+  if (!isPermanent(change)) checkLifetime(name, change);
+  if (value !== undefined)
+    return { key: own, value: lifetimes.wrap(bytesOf(`${name}.value`, value), change) };
   const others = named === undefined ? change : { ...change, dataset: undefined };
   refuseMisnamedValue(name, others);
   return { key: own };

@@ -9,6 +9,10 @@
 import { DatasetKeys, datasetRange, hasUserKey, prefixRange, userKeyBytes } from "../user-key.ts";
 import type { ItemStore } from "../item-store.ts";
 import type { Operation } from "../group-commit.ts";
+import { writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
+import { type Ends, entryOf, Lifetimes } from "../lifetimes/lifetimes.ts";
+import type { EntryLifetime, ItemLifetime, LifetimeOptions, WriteOptions } from "../lifetimes/types.ts";
+import { isSameValue } from "../one-moment.ts";
 import type { ScanItem } from "../page.ts";
 import type { DatasetPast } from "../past/past.ts";
 import type { Snapshot } from "../past/snapshot.ts";
@@ -24,6 +28,10 @@ import type {
   SnapshotOptions,
 } from "../past/types.ts";
 import type { CloneOptions, RollbackOptions } from "../restoring/types.ts";
+import type { Codec, Encoding } from "../values/codecs.ts";
+import { increment } from "../values/counters.ts";
+import { EncodedDataset } from "../values/encoded-dataset.ts";
+import { countRange, deleteRange, type ItemRangeOptions } from "../values/ranges.ts";
 import {
   checkBoolean,
   checkFunction,
@@ -40,6 +48,7 @@ import {
   SILENT_LOGGER,
   wrongType,
 } from "@holdfast/environment";
+import { hasLifetime } from "@holdfast/segment";
 import { compareBytes, type Key, type KeyRange, keyAfter, keyBefore } from "@holdfast/wire-format";
 import { type Binding, BINDINGS } from "./binding.ts";
 import { bytesOf, operationOf, writeDuring } from "./changes.ts";
@@ -55,14 +64,14 @@ import { transactAcross, type TransactionPart } from "./volume-transaction.ts";
 export type Bytes = Uint8Array | string;
 
 /** One change in a batch: a value to put, or none to delete. */
-export interface Change {
+export interface Change extends LifetimeOptions {
   readonly key: Bytes;
   /** Absent: the key is deleted. */
   readonly value?: Bytes | undefined;
 }
 
 /** One item of a scan. */
-export interface Entry {
+export interface Entry extends EntryLifetime {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
@@ -85,7 +94,7 @@ export interface ScanOptions {
 /** What a transaction may do; see {@link Dataset.transaction}. */
 export interface DatasetTransaction {
   get(key: Bytes): Promise<Uint8Array | undefined>;
-  put(key: Bytes, value: Bytes): void;
+  put(key: Bytes, value: Bytes, options?: LifetimeOptions): void;
   delete(key: Bytes): void;
 }
 
@@ -109,6 +118,11 @@ export class DatasetError extends HoldfastError<
 
 const checkBound = (name: string, value: unknown): void => void ownBytes(name, value);
 
+const checkStep = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
+
+/** Items that a short scan fetches at a time once it has met ended ones. */
+const SKIPPING_PAGE_ITEMS = 64;
+
 const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   from: checkBound,
   to: checkBound,
@@ -120,7 +134,7 @@ const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
 
 /** What a dataset needs of a store. One that is only read has no gates. */
 export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction"> &
-  Partial<Pick<ItemStore, "gates" | "past" | "directory">>;
+  Partial<Pick<ItemStore, "gates" | "lifetimes" | "past" | "directory">>;
 
 /** The request for a scan, in keys of the store. */
 interface ScanPlan {
@@ -155,7 +169,7 @@ export class Dataset {
     this.#id = id;
     this.#keys = new DatasetKeys(id);
     this.#log = log;
-    this.#binding = { store, id, keys: this.#keys, life };
+    this.#binding = { store, id, keys: this.#keys, life, lifetimes: store.lifetimes ?? Lifetimes.NONE };
     BINDINGS.set(this, this.#binding);
   }
 
@@ -209,7 +223,7 @@ export class Dataset {
     } catch (error) {
       return Promise.reject(error);
     }
-    return this.#binding.life === undefined ? this.#store.get(own, signal) : this.#view(own, copyOf, signal);
+    return this.#view(own, copyOf, signal);
   }
 
   /**
@@ -219,7 +233,7 @@ export class Dataset {
    */
   async getMany(keys: readonly Bytes[], signal?: AbortSignal): Promise<(Uint8Array | undefined)[]> {
     checkLive(signal, "the read");
-    const values = await getMany(this.#keys, keys, (key) => this.#store.get(key, signal));
+    const values = await getMany(this.#keys, keys, (key) => this.#view(key, copyOf, signal));
     await this.#binding.life?.confirm(signal);
     return values;
   }
@@ -240,13 +254,76 @@ export class Dataset {
   /** The result of {@link get} if it is available at once from the cache; otherwise undefined. */
   tryGet(key: Bytes): { readonly value: Uint8Array | undefined } | undefined {
     const known = this.#store.tryGet(this.#keys.key(key));
-    return this.#binding.life?.isCertain === false ? undefined : known;
+    if (this.#binding.life?.isCertain === false) return undefined;
+    if (!hasLifetime(known?.value)) return known;
+    const opened = this.#binding.lifetimes.tryOpen(known.value);
+    return opened && { value: copyOf(opened.value) };
   }
 
-  /** Puts one value; resolves when it is durable and no fail-over can lose it. */
-  async put(key: Bytes, value: Bytes, signal?: AbortSignal): Promise<void> {
-    const operation = { key: this.#keys.key(key), value: bytesOf("value", value) };
-    await this.#write([operation], signal);
+  /** How long an item will live; undefined if there is none. */
+  async lifetime(key: Bytes, signal?: AbortSignal): Promise<ItemLifetime | undefined> {
+    const stored = await this.#store.get(this.#keys.key(key), signal);
+    await this.#binding.life?.confirm(signal);
+    return await this.#binding.lifetimes.describe(stored, signal);
+  }
+
+  /** A view of the same items with text keys, and values in this encoding. */
+  as(encoding: "text"): EncodedDataset<string>;
+  as<T = unknown>(encoding: "json" | Codec<T>): EncodedDataset<T>;
+  as<T>(encoding: Encoding<T>): EncodedDataset<T> {
+    return new EncodedDataset(this, encoding);
+  }
+
+  /** Puts one value; resolves when it is durable and no fail-over can lose it. The item has the lifetime of this call, or none. */
+  async put(key: Bytes, value: Bytes, options?: WriteOptions | AbortSignal): Promise<void> {
+    const given = writeOptionsOf(options);
+    const operation = {
+      key: this.#keys.key(key),
+      value: this.#binding.lifetimes.wrap(bytesOf("value", value), given),
+    };
+    await this.#write([operation], given.signal);
+  }
+
+  /** Writes `value` if the key holds `expected`, in one step; false if it does not. Undefined stands for no item, in both. */
+  async compareAndSet(
+    key: Bytes,
+    expected: Bytes | undefined,
+    value: Bytes | undefined,
+    options?: WriteOptions | AbortSignal,
+  ): Promise<boolean> {
+    const [own, given] = [ownBytes("key", key), { ...writeOptionsOf(options) }];
+    const before = expected === undefined ? undefined : ownBytes("expected", expected);
+    const after = value === undefined ? undefined : ownBytes("value", value);
+    return await this.transaction(async (transaction) => {
+      if (!isSameValue(await transaction.get(own), before)) return false;
+      if (after !== undefined) transaction.put(own, after, given);
+      else if (before !== undefined) transaction.delete(own);
+      return true;
+    }, given.signal);
+  }
+
+  /**
+   * Adds a whole number to the decimal text under a key, in one step, and resolves with the sum. An absent key counts as 0 and gets the
+   * lifetime of this call; an existing one keeps its own.
+   *
+   * @throws {@link CounterError} `ERR_HOLDFAST_NOT_A_COUNTER`, `ERR_HOLDFAST_COUNTER_OVERFLOW`.
+   */
+  async increment(key: Bytes, by: number = 1, options?: WriteOptions | AbortSignal): Promise<number> {
+    const [own, given] = [this.#keys.key(key), writeOptionsOf(options)];
+    checkStep("by", by);
+    checkLive(given.signal, "the increment");
+    const lifetime = this.#binding.lifetimes.begin(given);
+    return await increment(this.#binding, own, { by, lifetime, signal: given.signal });
+  }
+
+  /** The number of items that a scan would find. It takes as long as that scan. */
+  count(options: ItemRangeOptions = {}): Promise<number> {
+    return countRange(this, options);
+  }
+
+  /** Deletes the items that a scan finds, and resolves with their number. It is not atomic: after a failure, call it again. */
+  deleteRange(options: ItemRangeOptions): Promise<number> {
+    return deleteRange(this, options);
   }
 
   /** Deletes one key; it need not exist. */
@@ -379,22 +456,29 @@ export class Dataset {
 
   async *#pages(plan: () => ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
     const { range, limit, isReverse, signal } = plan();
-    const { life } = this.#binding;
+    const { life, lifetimes } = this.#binding;
     let [left, missing] = [range, limit];
-    while (left !== undefined && missing > 0) {
-      let leftOutCount = 0;
-      let rest: KeyRange | undefined;
-      for await (const page of this.#store.scan(left, { limit: missing, isReverse, signal })) {
+    // The store counts omitted items against its limit. If the last page comes out short, it is read again without a limit.
+    for (const reach of [
+      { limit },
+      { limit: Infinity, pageItemsMax: Math.max(limit, SKIPPING_PAGE_ITEMS) },
+    ]) {
+      if (left === undefined || missing === 0) break;
+      const asked = left;
+      let fetchedCount = 0;
+      for await (const page of this.#store.scan(asked, { ...reach, isReverse, signal })) {
         if (life?.isCertain === false) await life.confirm(signal);
-        const entries = this.#entries(page);
-        leftOutCount += page.length - entries.length;
+        const ends = lifetimes.endsOf(page, signal);
+        const entries = this.#entries(page, ends && (await ends), missing);
+        fetchedCount += page.length;
+        if (fetchedCount >= reach.limit && entries.length < missing) break;
         missing -= entries.length;
         // Computed before the page is yielded: the consumer may change its keys.
-        rest = behind(left, page.at(-1)?.key, isReverse);
+        left = behind(asked, page.at(-1)?.key, isReverse);
         if (entries.length > 0) yield entries;
+        if (missing === 0) break;
       }
-      // The store counted omitted items against the limit, so it may have stopped too early.
-      left = leftOutCount > 0 ? rest : undefined;
+      if (fetchedCount < reach.limit) break;
     }
     // A scan must not seem complete because the rest of its items was removed.
     if (life?.isCertain === false) await life.confirm(signal);
@@ -404,11 +488,15 @@ export class Dataset {
    * Converts items to entries. Release 0.1.0 accepted a number as a key and wrote an item that no user key names. Such an item is omitted,
    * since it would make the whole scan fail.
    */
-  #entries(page: readonly ScanItem[]): readonly Entry[] {
+  #entries(page: readonly ScanItem[], ends: Ends | undefined, countMax: number): readonly Entry[] {
     const entries: Entry[] = [];
     for (const { key, value } of page) {
-      if (hasUserKey(key)) entries.push({ key: userKeyBytes(key), value });
-      else this.#warn(value.length);
+      if (!hasUserKey(key)) {
+        this.#warn(value.length);
+        continue;
+      }
+      const entry = entryOf(userKeyBytes(key), value, ends);
+      if (entry !== undefined && entries.push(entry) === countMax) break;
     }
     return entries;
   }
@@ -447,11 +535,11 @@ export class Dataset {
     read: (value: Uint8Array | undefined) => T,
     signal: AbortSignal | undefined,
   ): Promise<T> {
-    const { life } = this.#binding;
+    const { life, lifetimes } = this.#binding;
     const checked = (value: Uint8Array | undefined): T | Promise<T> => {
-      if (life?.isCertain !== false) return read(value);
+      if (life?.isCertain !== false) return lifetimes.open(value, read, signal);
       const kept = copyOf(value);
-      return life.confirm(signal).then(() => read(kept));
+      return life.confirm(signal).then(() => lifetimes.open(kept, read, signal));
     };
     // A promise that resolves with a promise takes on its result.
     return this.#store.view(key, checked, signal) as Promise<T>;
@@ -481,7 +569,7 @@ export class Dataset {
 }
 
 async function* entriesOf(pages: AsyncIterable<readonly Entry[]>): AsyncGenerator<Entry, void, void> {
-  for await (const page of pages) for (const { key, value } of page) yield { key, value: copyBytes(value) };
+  for await (const page of pages) for (const entry of page) yield { ...entry, value: copyBytes(entry.value) };
 }
 
 /** Reports a wrong argument at the first step. */

@@ -6,7 +6,7 @@ import type { KeyRange } from "@holdfast/wire-format";
 import type { ItemStore } from "../item-store.ts";
 
 /** Bytes of keys in one batch of deletions: it fits the shortest journal, which cannot grow on a full volume. */
-const BATCH_KEY_BYTES = 16_384;
+export const BATCH_KEY_BYTES = 16_384;
 
 /** Deletes all items in the ranges. */
 export async function deleteRemains(

@@ -3,9 +3,14 @@
  *
  * The gates of the datasets that a run has used are entered after its body, and left before the next run: a body never delays a destruction.
  */
-import { checkFunction, type Deferred, deferred } from "@holdfast/environment";
+import { checkFunction, type Deferred, copyBytes, deferred } from "@holdfast/environment";
+import { hasLifetime, LIFETIME_BYTES } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
+import { writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
+import { userValueOf } from "../lifetimes/stored-value.ts";
+import type { ItemLifetime } from "../lifetimes/types.ts";
 import type { Transaction } from "../transactions.ts";
+import { keyName } from "../watches.ts";
 import { type Binding, bindingIn } from "./binding.ts";
 import { bytesOf } from "./changes.ts";
 import type { Bytes, Dataset, DatasetStore, DatasetTransaction } from "./dataset.ts";
@@ -22,6 +27,13 @@ export interface TransactionPart extends DatasetTransaction {
 export interface VolumeTransaction {
   /** The reads and writes of this transaction in `dataset`. */
   in(dataset: Dataset): TransactionPart;
+}
+
+/** What the parts of one run share. */
+interface Run {
+  readonly signal: AbortSignal | undefined;
+  /** Each lifetime is judged once, so that two reads of one key agree. */
+  judged?: Map<string, Promise<ItemLifetime | undefined>>;
 }
 
 /** Runs `run` so that all that it read and wrote happened at one moment. */
@@ -47,12 +59,13 @@ export async function transactAcross<T>(
   const body = async (inner: Transaction): Promise<T> => {
     stay?.resolve();
     const lives = new Set<Life>();
+    const shared: Run = { signal };
     try {
       return await run({
         in(dataset) {
           const binding = bindingIn(store, "dataset", dataset);
           if (binding.life !== undefined) lives.add(binding.life);
-          return partOf(inner, binding, signal);
+          return partOf(inner, binding, shared);
         },
       });
     } finally {
@@ -69,20 +82,22 @@ export async function transactAcross<T>(
   }
 }
 
-function partOf(
-  inner: Transaction,
-  { keys, life }: Binding,
-  signal: AbortSignal | undefined,
-): TransactionPart {
+function partOf(inner: Transaction, { keys, life, lifetimes }: Binding, run: Run): TransactionPart {
+  const { signal } = run;
   const get = async (key: Key): Promise<Uint8Array | undefined> => {
     const value = await inner.get(key);
     if (life?.isCertain === false) await life.confirm(signal);
-    return value;
+    if (!hasLifetime(value)) return value;
+    const header = keyName(value.subarray(0, LIFETIME_BYTES));
+    run.judged ??= new Map();
+    if (!run.judged.has(header)) run.judged.set(header, lifetimes.describe(value, signal));
+    return (await run.judged.get(header)) && copyBytes(userValueOf(value));
   };
   return {
     get: async (key) => await get(keys.key(key)),
     getMany: (userKeys) => getMany(keys, userKeys, get),
-    put: (key, value) => inner.put(keys.key(key), bytesOf("value", value)),
+    put: (key, value, options) =>
+      inner.put(keys.key(key), lifetimes.wrap(bytesOf("value", value), writeOptionsOf(options))),
     delete: (key) => inner.del(keys.key(key)),
   };
 }

@@ -3,6 +3,7 @@
  */
 import { copyBytes, ownBytes } from "@holdfast/environment";
 import { compareBytes, type KeyRange } from "@holdfast/wire-format";
+import { entryOf } from "../lifetimes/lifetimes.ts";
 import { rest } from "../scan.ts";
 import { DatasetKeys, hasUserKey, prefixRange, userKeyBytes } from "../user-key.ts";
 import { CHANGES_OPTIONS, ownOptions, wantedBase, wantedSnapshot } from "./arguments.ts";
@@ -17,6 +18,8 @@ export class ChangeList {
   /** Undefined: no key can be in it. */
   readonly #range: KeyRange | undefined;
   readonly #limit: number;
+  /** False for a list of all items, which has no deletions. */
+  readonly #hasBase: boolean;
   readonly #signal: AbortSignal | undefined;
 
   constructor(sources: PastSources, dataset: PastDataset, options: ChangesOptions) {
@@ -39,6 +42,7 @@ export class ChangeList {
     });
     this.#range = rangeOf(dataset.id, options);
     this.#limit = limit;
+    this.#hasBase = from !== undefined;
     this.#signal = signal;
   }
 
@@ -52,23 +56,26 @@ export class ChangeList {
       let foundCount = 0;
       for await (const { page, deleted } of pastPages(this.#reading, range, { limit, signal })) {
         const entries: ChangedEntry[] = [];
+        const ends = await this.#reading.sources.lifetimes.endsOf(page.items, signal);
         page.items.forEach(({ key, value }, index) => {
-          if (hasUserKey(key))
-            entries.push({ key: userKeyBytes(key), value: deleted.has(index) ? undefined : value });
+          if (!hasUserKey(key)) return;
+          const own = userKeyBytes(key);
+          const entry = deleted.has(index) ? undefined : entryOf(own, value, ends);
+          if (entry !== undefined || this.#hasBase) entries.push(entry ?? { key: own, value: undefined });
         });
         foundCount += page.items.length;
         missing -= entries.length;
         left = rest(range, page.items.at(-1)?.key, false);
         if (entries.length > 0) yield entries;
       }
-      // Otherwise items without a user's key, which scans omit too, may have used up the limit.
+      // Otherwise the items that scans omit too may have used up the limit.
       if (foundCount < limit) return;
     }
   }
 
   async *entries(): AsyncGenerator<ChangedEntry, void, void> {
     for await (const page of this.pages())
-      for (const { key, value } of page) yield { key, value: value && copyBytes(value) };
+      for (const entry of page) yield { ...entry, value: entry.value && copyBytes(entry.value) };
   }
 
   async estimate(): Promise<ChangesEstimate> {

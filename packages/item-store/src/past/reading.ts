@@ -10,6 +10,7 @@ import type { ManifestView } from "@holdfast/compaction";
 import { CancelledError, checkLive, type Clock, unlessAborted } from "@holdfast/environment";
 import { StaleSegmentError } from "@holdfast/segment";
 import { ManifestDamagedError } from "../errors.ts";
+import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { ScanPace } from "../scan-pace.ts";
 import { unknownBase } from "./arguments.ts";
 import { SnapshotError } from "./errors.ts";
@@ -26,6 +27,7 @@ const STALE_READS_MAX = 32;
 export interface PastSources {
   readonly ports: PastPorts;
   readonly items: PastItems;
+  readonly lifetimes: Lifetimes;
   readonly clock: Clock;
   readonly pace: ScanPace;
   /** Throws if the store has ended. */

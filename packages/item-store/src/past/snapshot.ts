@@ -63,13 +63,14 @@ export class Snapshot {
 }
 
 function storeOf(reading: Reading): DatasetStore {
-  const { items, pace } = reading.sources;
+  const { items, lifetimes, pace } = reading.sources;
   const get = async (key: Key, signal?: AbortSignal): Promise<Uint8Array | undefined> => {
     const value = await reading.attempt(({ view, to }) => items.get(view, key, to), signal);
     if (pace.isDueAfter({ sizeBytes: value?.length ?? 0, items: [] })) await reading.pause(signal);
     return value;
   };
   return {
+    lifetimes,
     get,
     view: async (key, read, signal) => read(await get(key, signal)),
     tryGet: () => undefined,

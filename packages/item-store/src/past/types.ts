@@ -2,6 +2,7 @@
  * Snapshots, bookmarks and changes as users see them.
  */
 import type { Bytes } from "../datasets/dataset.ts";
+import type { EntryLifetime } from "../lifetimes/types.ts";
 
 /** A moment of a dataset from which changes can be listed. It keeps no values. */
 export interface BookmarkInfo {
@@ -63,9 +64,9 @@ export interface ChangesOptions extends PastOptions {
 }
 
 /** A key that was written between two moments. {@link Dataset.batch} accepts it. */
-export interface ChangedEntry {
+export interface ChangedEntry extends EntryLifetime {
   readonly key: Uint8Array;
-  /** Its value at the later moment; undefined if it was deleted. */
+  /** Its value at the later moment; undefined if it was deleted, or has ended by now. */
   readonly value: Uint8Array | undefined;
 }
 

@@ -23,6 +23,7 @@ export class OperationLink implements StoreServer, OperationHost {
   readonly rid: bigint;
   server: NearServer | undefined;
   onDatasetDestroyed: () => void = () => {};
+  onLifetimes: (term: bigint) => void = () => {};
   readonly #options: OperationLinkOptions;
   readonly #executor: Deferred<OperationExecutor> = deferred();
 

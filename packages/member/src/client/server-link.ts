@@ -31,6 +31,7 @@ import {
   Command,
   EMPTY_BODY,
   FarewellRequest,
+  ItemOwnerCommand,
   JoinReply,
   JoinRequest,
   Membership,
@@ -64,6 +65,8 @@ export interface ServerLinkOptions {
   readonly onVotes: (votes: number) => void;
   /** Called when the session meets the server of this term, before any waiting request goes there. */
   readonly onServer?: (term: bigint) => void;
+  /** What a new server must know of the owners of ephemeral items before it counts this member in. */
+  readonly scopeReport?: () => Uint8Array | undefined;
   /** Handles requests from the server. */
   readonly handle: RequestHandler;
   /** A frame came from the server of this term. */
@@ -324,6 +327,8 @@ export class ServerLink {
 
   /** Reports this member's locks. Resolves with the time of the last request. */
   async #report(ask: (command: number, body: Uint8Array) => Promise<Uint8Array>): Promise<number> {
+    const scopes = this.#options.scopeReport?.();
+    if (scopes !== undefined) await ask(ItemOwnerCommand.report, scopes);
     const reports = this.#locks().report();
     for (let from = 0; ; from += RECLAIM_LOCKS_MAX) {
       const locks = reports.slice(from, from + RECLAIM_LOCKS_MAX);

@@ -57,6 +57,10 @@ export const ItemsBegin: MessageCodec<ItemsBegin> = message<ItemsBegin>("ItemsBe
 export const ITEM_HEADER_BYTES = 6;
 const DELETED = 0xffff_ffff;
 
+/** Added to the length of the key if the item's end (u64) precedes the key. */
+const EXPIRES = 0x8000;
+const END_BYTES = 8;
+
 /** The changes that a step still has to bring. */
 export function changesOf(
   { from, to, partial }: TransferStep,
@@ -89,13 +93,23 @@ export async function* sendItems(
   };
   const frames = new FrameWriter();
   const header = frameSpace(new Uint8Array(ITEM_HEADER_BYTES));
+  const end = frameSpace(new Uint8Array(END_BYTES));
   yield streamPreamble();
   yield frames.add(ItemsBegin.encode(begin)).seal(FrameType.itemsBegin);
   for await (const page of dataset.changePages(changesOf(step, signal)))
-    for (const { key, value } of page) {
-      header.view.setUint16(0, key.length, true);
+    for (const entry of page) {
+      // Z8: the owner of an ephemeral item is no member of the other volume. The key may have an older value there.
+      if (entry.ephemeral === true && step.from === undefined) continue;
+      const { key, value, expiresAtMs }: ChangedEntry =
+        entry.ephemeral === true ? { key: entry.key, value: undefined } : entry;
+      header.view.setUint16(0, key.length + (expiresAtMs === undefined ? 0 : EXPIRES), true);
       header.view.setUint32(2, value?.length ?? DELETED, true);
-      frames.add(header.bytes).add(key);
+      frames.add(header.bytes);
+      if (expiresAtMs !== undefined) {
+        end.view.setBigUint64(0, BigInt(expiresAtMs), true);
+        frames.add(end.bytes);
+      }
+      frames.add(key);
       if (value !== undefined) frames.add(value);
       if (frames.bodyBytes >= frameBytes) yield frames.seal(FrameType.items);
     }
@@ -165,15 +179,18 @@ export function decodeItems(body: Uint8Array): readonly ChangedEntry[] {
   const { view } = frameSpace(body);
   const items: ChangedEntry[] = [];
   for (let at = 0; at < body.length;) {
-    const keyAt = at + ITEM_HEADER_BYTES;
-    if (keyAt > body.length) throw foreignStream("has a frame that ends within an item");
-    const valueAt = keyAt + view.getUint16(at, true);
+    const endAt = at + ITEM_HEADER_BYTES;
+    if (endAt > body.length) throw foreignStream("has a frame that ends within an item");
+    const keyWord = view.getUint16(at, true);
+    const keyAt = keyWord < EXPIRES ? endAt : endAt + END_BYTES;
+    const valueAt = keyAt + (keyWord % EXPIRES);
     const valueBytes = view.getUint32(at + 2, true);
     at = valueBytes === DELETED ? valueAt : valueAt + valueBytes;
     if (at > body.length) throw foreignStream("has a frame that ends within an item");
     items.push({
       key: body.subarray(keyAt, valueAt),
       value: valueBytes === DELETED ? undefined : body.subarray(valueAt, at),
+      expiresAtMs: keyAt === endAt ? undefined : Number(view.getBigUint64(endAt, true)),
     });
   }
   return items;

@@ -1,8 +1,22 @@
 /*
  * Checks the changes of a stream, and gives them the keys of the receiving dataset.
  */
-import { bigintIn, checkBytes, checkOptions, Mutex, U64_MAX, wrongType } from "@holdfast/environment";
-import { DatasetKeys, type RunItem, userKeyBytes, ValueTooLongError } from "@holdfast/item-store";
+import {
+  bigintIn,
+  checkBytes,
+  checkOptions,
+  integerIn,
+  Mutex,
+  U64_MAX,
+  wrongType,
+} from "@holdfast/environment";
+import {
+  DatasetKeys,
+  type RunItem,
+  storedValueOf,
+  userKeyBytes,
+  ValueTooLongError,
+} from "@holdfast/item-store";
 import type { ReceiveState } from "@holdfast/volume";
 import { compareBytes, FIRST_KEY, type Key } from "@holdfast/wire-format";
 import { type ReceiveCall, type ReceivePorts, RunSession } from "./run-session.ts";
@@ -71,15 +85,22 @@ export class StreamReceiver implements Receiver {
   *#itemsOf(changes: readonly ReceivedChange[]): Generator<RunItem, void, void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
     const { valueBytesMax } = this.#ports.sizes;
-    for (const { key: given, value } of changes) {
-      const key = this.#keys.key(given);
+    for (const change of changes) {
+      const key = this.#keys.key(change.key);
       if (compareBytes(key, this.#last) <= 0) throw new RangeError("the keys of a stream must rise strictly");
-      if (value !== undefined) {
-        checkBytes("value", value);
-        if (value.length > valueBytesMax) throw new ValueTooLongError(value.length, valueBytesMax);
-      }
+      const value = valueToStore(change);
+      if (value !== undefined && value.length > valueBytesMax)
+        throw new ValueTooLongError(value.length, valueBytesMax);
       this.#last = key;
       if (this.#staged === undefined || compareBytes(key, this.#staged) > 0) yield { key, value };
     }
   }
+}
+
+function valueToStore({ value, expiresAtMs }: ReceivedChange): Uint8Array | undefined {
+  if (value === undefined) return undefined;
+  checkBytes("value", value);
+  if (expiresAtMs === undefined) return storedValueOf(value, undefined);
+  integerIn(1, Number.MAX_SAFE_INTEGER)("expiresAtMs", expiresAtMs);
+  return storedValueOf(value, { endMs: expiresAtMs, owner: undefined });
 }

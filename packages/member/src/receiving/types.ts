@@ -16,6 +16,8 @@ export interface ReceiveOptions {
 export interface ReceivedChange {
   readonly key: Uint8Array;
   readonly value?: Uint8Array | undefined;
+  /** When the item ends, in whole milliseconds since 1970. */
+  readonly expiresAtMs?: number | undefined;
 }
 
 /** What an acceptance sets beside items and snapshot. */

@@ -27,12 +27,14 @@ export class ReadOnlyError extends HoldfastError<"ERR_HOLDFAST_READ_ONLY", Recor
 /** Reads items, and refuses to write. */
 export class StoreAtRest implements DatasetStore {
   readonly past: Past | undefined;
+  readonly lifetimes: ItemsAtRest["lifetimes"];
   directory: DatasetDirectory | undefined;
   readonly #items: ItemsAtRest;
 
   constructor(items: ItemsAtRest) {
     this.#items = items;
     this.past = items.past;
+    this.lifetimes = items.lifetimes;
   }
 
   async get(key: Key, signal?: AbortSignal): Promise<Uint8Array | undefined> {

@@ -27,6 +27,8 @@ export interface PendingChanges {
 
 /** A manifest whose view costs only what has changed. */
 export class WorkingManifest {
+  /** Called when segments whose items end by themselves are read or added. */
+  onLifetimes: () => void = () => {};
   readonly #stored: Manifest;
   readonly #reader: NodeReader;
   /** The root that {@link #pending} builds on, and its view once that is read. */
@@ -76,6 +78,7 @@ export class WorkingManifest {
   async add(ref: SegmentRef): Promise<SegmentRef> {
     const entered = await this.#stored.add(ref);
     this.#pending = { change: { removed: [], added: [entered] }, earlier: this.#pending };
+    this.#notice([entered]);
     return entered;
   }
 
@@ -98,7 +101,9 @@ export class WorkingManifest {
 
   /** Makes the staged segments of a run the newest source of level 0, with rows of this cut. */
   async accept(run: bigint, cut: number): Promise<void> {
-    if (!(await this.view()).staged.has(run)) return;
+    const staged = (await this.view()).staged.get(run);
+    if (staged === undefined) return;
+    this.#notice(staged.slice(0));
     await this.changeRuns({ removed: [], added: [{ run, cut, order: await this.#stored.nextOrder() }] });
   }
 
@@ -137,6 +142,10 @@ export class WorkingManifest {
     this.#root = root;
   }
 
+  #notice(refs: readonly SegmentRef[]): void {
+    if (refs.some(({ firstEndMs }) => firstEndMs !== undefined)) this.onLifetimes();
+  }
+
   async #read(mirror: ManifestMirror): Promise<void> {
     while (this.#base === undefined) {
       const missed: ManifestChange[] = [];
@@ -144,6 +153,7 @@ export class WorkingManifest {
       try {
         const view = await mirror.follow(this.#root);
         this.#base = missed.reduce((older, change) => older.changed(change), view);
+        for (const level of view.levels) this.#notice(level);
       } catch (error) {
         // Only a later version can have freed a node of this one.
         if (!(error instanceof BlockError) || missed.length === 0) throw error;

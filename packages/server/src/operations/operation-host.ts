@@ -20,6 +20,8 @@ export interface OperationHost {
   executor(term: bigint): Promise<OperationExecutor>;
   /** The destruction of a dataset is committed, and its items wait for a sweep. */
   onDatasetDestroyed?(): void;
+  /** The server of this term has met a segment whose items end by themselves. */
+  onLifetimes?(term: bigint): void;
   attach(server: NearServer): void;
   detach(server: NearServer): void;
 }

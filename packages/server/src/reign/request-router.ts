@@ -8,7 +8,7 @@
 import { copyBytes, DeviceError, type Logger } from "@holdfast/environment";
 import { COMMAND_FAREWELL, type Respond } from "@holdfast/net-reliable";
 import { DeposedError, DeviceStalledError, RecordWriteError } from "@holdfast/quorum";
-import { Command, EMPTY_BODY, Refusal } from "@holdfast/volume";
+import { Command, EMPTY_BODY, ItemOwnerCommand, Refusal } from "@holdfast/volume";
 import type { Membership } from "../membership/membership.ts";
 import { refusalFor } from "../refusals.ts";
 import { Services } from "../service.ts";
@@ -69,6 +69,9 @@ export class RequestRouter {
         return this.#answer(respond, membership.join(rid, body));
       case Command.reclaim:
         return this.#answer(respond, membership.reclaim(rid, body));
+      // Z6: it precedes the report of locks, so its sender is not present yet.
+      case ItemOwnerCommand.report:
+        return this.#answer(respond, this.#handlers.handle(rid, command, body));
       case COMMAND_FAREWELL:
         return this.#answer(
           (error, reply) => {

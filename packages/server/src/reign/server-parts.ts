@@ -136,6 +136,7 @@ export class ServerParts {
     const data = { start: layout.dataBlock, lengthBlocks: Number(layout.dataCount) };
     const sizes = this.#sizes;
     const trees = new VolumeTrees({ device, fsid, rid, term, data, sizes }, opening);
+    trees.manifest.onLifetimes = () => this.#options.operationHost?.onLifetimes?.(term);
     const onRecorded = (written: VolumeTrees): void => this.membership.fencing.recorded(written);
     const { address } = sessions;
     return new Committer({ trees, leadership, address, log, onFatal, onRecorded }, opening);

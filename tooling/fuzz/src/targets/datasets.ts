@@ -5,6 +5,7 @@ import { Acceptance, decodeRunEntries, ManifestView } from "@holdfast/compaction
 import { SegmentRef } from "@holdfast/segment";
 import {
   DATASET_MESSAGE_FORMATS,
+  ITEM_OWNER_FORMATS,
   DATASET_TREE_FORMATS,
   RECEIVE_MESSAGE_FORMATS,
   ReceiveRecord,
@@ -18,6 +19,7 @@ import { sampleSegment } from "./samples.ts";
 /** The targets of this file. */
 export function datasetTargets(): readonly FuzzTarget[] {
   return [
+    family("messages about owners of items", ITEM_OWNER_FORMATS),
     family("messages about datasets", DATASET_MESSAGE_FORMATS),
     family("messages about snapshots", SNAPSHOT_MESSAGE_FORMATS),
     family("messages about receives", RECEIVE_MESSAGE_FORMATS),

@@ -85,6 +85,7 @@ export function sampleLongSegment(): SegmentRef {
     last: sampleLongKey(12),
     cuts: { min: 2, max: 4, isFixed: false },
     largeItemBlocks: 259,
+    firstEndMs: 1_800_000_000_000,
   };
 }
 

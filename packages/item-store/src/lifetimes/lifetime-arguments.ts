@@ -1,0 +1,48 @@
+/*
+ * Checks the options that give an item a lifetime.
+ */
+import { checkOptions, checkSignal, numberIn, type OptionChecks, wrongType } from "@holdfast/environment";
+import type { LifetimeOptions, WriteOptions } from "./types.ts";
+
+/** The last time that a `Date` can hold. */
+export const TIME_MS_MAX = 8.64e15;
+
+const WRITE_OPTIONS: OptionChecks<WriteOptions> = {
+  expiresMs: numberIn(1, TIME_MS_MAX),
+  expiresAtMs: numberIn(0, TIME_MS_MAX),
+  ephemeral(name, value) {
+    const isOwner = typeof value === "object" && value !== null && "close" in value;
+    if (typeof value !== "boolean" && !isOwner) throw wrongType(name, "true, false or an item owner", value);
+  },
+  signal: checkSignal,
+};
+
+/** Other stores' names. Ignoring one would keep an item for ever. */
+const FOREIGN_OPTION =
+  /^(ttl|ttlMs|ex|px|maxAge|maxAgeMs|expire|expiry|expiresIn|expiration|expirationTtl)$/i;
+
+const NO_OPTIONS: WriteOptions = {};
+
+/** The checked options of a write. A signal may stand in their place. */
+export function writeOptionsOf(given: WriteOptions | AbortSignal | undefined): WriteOptions {
+  if (given === undefined) return NO_OPTIONS;
+  const options =
+    typeof given === "object" && given !== null && "aborted" in given ? { signal: given } : given;
+  checkLifetime("options", options);
+  for (const name in options)
+    if (FOREIGN_OPTION.test(name) && Reflect.get(options, name) !== undefined)
+      throw new TypeError(`options has no "${name}": "expiresMs" is meant, it seems`);
+  return options;
+}
+
+/** Checks the fields of a lifetime in the argument `name`. */
+export function checkLifetime(name: string, given: unknown): void {
+  checkOptions<WriteOptions>(name, given, WRITE_OPTIONS);
+  if (given.expiresMs !== undefined && given.expiresAtMs !== undefined)
+    throw new TypeError(`${name} takes expiresMs or expiresAtMs, not both`);
+}
+
+/** True if the options ask for no lifetime. */
+export function isPermanent({ expiresMs, expiresAtMs, ephemeral = false }: LifetimeOptions): boolean {
+  return expiresMs === undefined && expiresAtMs === undefined && ephemeral === false;
+}

@@ -1,0 +1,24 @@
+/*
+ * Converts between the values of users and those of the store, which may begin with a lifetime.
+ */
+import { hasLifetime, type Lifetime, LIFETIME_BYTES, withLifetime } from "@holdfast/segment";
+import type { EntryLifetime } from "./types.ts";
+
+const PERMANENT: Lifetime = { endMs: Infinity, owner: undefined };
+
+/** The value as it is stored. Z1: a permanent value gets a header only if it would be mistaken for one. */
+export function storedValueOf(value: Uint8Array, lifetime: Lifetime | undefined): Uint8Array {
+  if (lifetime !== undefined) return withLifetime(value, lifetime);
+  return hasLifetime(value) ? withLifetime(value, PERMANENT) : value;
+}
+
+/** The user's part of a stored value, as a view, whether or not the item has ended. */
+export function userValueOf(stored: Uint8Array): Uint8Array {
+  return hasLifetime(stored) ? stored.subarray(LIFETIME_BYTES) : stored;
+}
+
+/** The fields with which an entry shows a lifetime. */
+export function fieldsOf({ endMs, owner }: Lifetime): EntryLifetime {
+  if (owner === undefined) return endMs === Infinity ? {} : { expiresAtMs: endMs };
+  return endMs === Infinity ? { ephemeral: true } : { expiresAtMs: endMs, ephemeral: true };
+}

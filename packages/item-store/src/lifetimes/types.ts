@@ -1,0 +1,55 @@
+/*
+ * Lifetimes as users see them, and what they need of a member.
+ */
+import type { Logger } from "@holdfast/environment";
+
+/** An owner of ephemeral items that can end before its member, such as the connection of one client. */
+export interface ItemOwner {
+  /** Ends its items, also those whose writes are under way. Resolves when no member reads them any more. Idempotent. */
+  close(): Promise<void>;
+}
+
+/** How long an item lives. Without these options it is permanent, whatever it was before. */
+export interface LifetimeOptions {
+  /** The item ends so many milliseconds after the call; at least 1. */
+  readonly expiresMs?: number | undefined;
+  /** The item ends at this time, in milliseconds since 1970. A past time ends it at once. */
+  readonly expiresAtMs?: number | undefined;
+  /** The item ends when this member closes, dies or is evicted; with an owner, also when that closes. */
+  readonly ephemeral?: boolean | ItemOwner | undefined;
+}
+
+/** Options of a call that writes one item. */
+export interface WriteOptions extends LifetimeOptions {
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What a listed item says of its lifetime. A permanent item has neither field. */
+export interface EntryLifetime {
+  /** When it ends, in milliseconds since 1970. */
+  readonly expiresAtMs?: number | undefined;
+  readonly ephemeral?: boolean | undefined;
+}
+
+/** How long an item will live. */
+export interface ItemLifetime extends EntryLifetime {
+  /** The milliseconds that remain; absent if it does not expire. */
+  readonly expiresMs?: number | undefined;
+  readonly ephemeral: boolean;
+}
+
+/** Knows the owners of ephemeral items. */
+export interface Owners {
+  /** The number of this member, or of one of its owners, for a write that follows. @throws TypeError for a closed or foreign owner. */
+  claim(owner: true | ItemOwner): bigint;
+  /** Those of `owners` that have ended. An end is final. */
+  findEnded(owners: ReadonlySet<bigint>, signal: AbortSignal | undefined): Promise<ReadonlySet<bigint>>;
+}
+
+/** What lifetimes need of a member. */
+export interface LifetimePorts {
+  readonly owners: Owners;
+  readonly log: Logger;
+  /** True while this member serves a volume with lifetimes in its segments, and is counted in by its own server. */
+  reapsSegments(): boolean;
+}

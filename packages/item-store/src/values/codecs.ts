@@ -1,0 +1,61 @@
+/*
+ * The encodings of values.
+ */
+import {
+  checkText,
+  firstCause,
+  HoldfastError,
+  objectWith,
+  outOfRange,
+  utf8,
+  wrongType,
+} from "@holdfast/environment";
+import type { Bytes } from "../datasets/dataset.ts";
+
+/** Turns values into bytes and back. */
+export interface Codec<T> {
+  encode(value: T): Bytes;
+  /** May keep the bytes. */
+  decode(bytes: Uint8Array): T;
+}
+
+/** A built-in encoding, or a codec. */
+export type Encoding<T> = "text" | "json" | Codec<T>;
+
+/** An item does not have the encoding with which it was read. */
+export class DecodingError extends HoldfastError<"ERR_HOLDFAST_DECODING", { readonly key: string }> {
+  constructor(part: "key" | "value", key: string, options?: ErrorOptions) {
+    const what =
+      part === "key"
+        ? `the key ${key} is no UTF-8`
+        : `the value of ${key} cannot be decoded${firstCause(options?.cause)}`;
+    super("ERR_HOLDFAST_DECODING", "usage", `${what}; read it as bytes`, { key }, options);
+  }
+}
+
+const TEXT: Codec<unknown> = {
+  encode(value) {
+    checkText("value", value);
+    return value;
+  },
+  decode: (bytes) => utf8.decode(bytes),
+};
+
+const JSON_TEXT: Codec<unknown> = {
+  encode(value) {
+    const text: string | undefined = JSON.stringify(value);
+    if (text === undefined) throw wrongType("value", "a value that JSON can hold", value);
+    return text;
+  },
+  decode: (bytes): unknown => JSON.parse(utf8.decode(bytes)),
+};
+
+/** The codec of an encoding. */
+export function codecOf<T>(encoding: Encoding<T>): Codec<T> {
+  // The caller says what its text or JSON holds.
+  if (encoding === "text") return TEXT as Codec<T>;
+  if (encoding === "json") return JSON_TEXT as Codec<T>;
+  if (typeof encoding === "string") throw outOfRange("encoding", '"text", "json" or a codec', encoding);
+  objectWith("encode", "decode")("encoding", encoding);
+  return encoding;
+}

@@ -1,0 +1,121 @@
+/*
+ * Counters: items that hold a whole number as decimal text.
+ *
+ * Concurrent transactions on one key would overtake each other. So a store has one transaction per counter under way, and the increments
+ * that arrive meanwhile share the next one.
+ */
+import {
+  CancelledError,
+  type Deferred,
+  deferred,
+  HoldfastError,
+  unlessAborted,
+  utf8,
+} from "@holdfast/environment";
+import { hasLifetime, type Lifetime, readLifetime } from "@holdfast/segment";
+import type { Key } from "@holdfast/wire-format";
+import type { Binding } from "../datasets/binding.ts";
+import type { DatasetStore } from "../datasets/dataset.ts";
+import { storedValueOf } from "../lifetimes/stored-value.ts";
+import type { Transaction } from "../transactions.ts";
+import { userKeyBytes } from "../user-key.ts";
+import { keyName } from "../watches.ts";
+import { shownKey } from "./shown-key.ts";
+
+/** An increment met a value that is no counter, or would leave the safe integers. It changed nothing. */
+export class CounterError extends HoldfastError<
+  "ERR_HOLDFAST_NOT_A_COUNTER" | "ERR_HOLDFAST_COUNTER_OVERFLOW",
+  { readonly key: string }
+> {
+  constructor(code: CounterError["code"], key: string) {
+    const message =
+      code === "ERR_HOLDFAST_NOT_A_COUNTER"
+        ? `the value of ${key} is no whole number in decimal digits within`
+        : `the counter ${key} would leave the range of`;
+    super(code, "conflict", `${message} ±${Number.MAX_SAFE_INTEGER}`, { key });
+  }
+}
+
+/** One increment. */
+export interface Step {
+  readonly by: number;
+  /** For a counter that this step creates. */
+  readonly lifetime: Lifetime | undefined;
+  readonly signal: AbortSignal | undefined;
+}
+
+interface Waiting extends Step {
+  readonly result: Deferred<number>;
+}
+
+/** Above the longest safe integer with a sign and a line end. */
+const TEXT_BYTES_MAX = 32;
+
+/** The steps that wait at each counter with a transaction under way. */
+const QUEUES = new WeakMap<DatasetStore, Map<string, Waiting[]>>();
+
+/** Adds to a counter, and resolves with its new number. */
+export function increment(binding: Binding, key: Key, step: Step): Promise<number> {
+  const queues = QUEUES.get(binding.store) ?? new Map<string, Waiting[]>();
+  QUEUES.set(binding.store, queues);
+  const [name, result] = [keyName(key), deferred<number>()];
+  const queue = queues.get(name) ?? [];
+  queue.push({ ...step, result });
+  const drain = async (): Promise<void> => {
+    queues.set(name, queue);
+    // Calls of the same turn join the first transaction.
+    await Promise.resolve();
+    while (queue.length > 0) await commit(binding, key, queue.splice(0));
+    queues.delete(name);
+  };
+  if (!queues.has(name)) void drain();
+  return unlessAborted(result.promise, step.signal, () => cancelled(step));
+}
+
+async function commit(binding: Binding, key: Key, steps: readonly Waiting[]): Promise<void> {
+  const { store, life } = binding;
+  const run = (): Promise<ReadonlyMap<Waiting, number | Error>> =>
+    store.transaction((transaction) => apply(transaction, { binding, key }, steps));
+  try {
+    for (const [{ result }, outcome] of await (life?.during(run, undefined) ?? run()))
+      if (typeof outcome === "number") result.resolve(outcome);
+      else result.reject(outcome);
+  } catch (error) {
+    for (const { result } of steps) result.reject(error);
+  }
+}
+
+async function apply(
+  transaction: Transaction,
+  { binding, key }: { readonly binding: Binding; readonly key: Key },
+  steps: readonly Waiting[],
+): Promise<ReadonlyMap<Waiting, number | Error>> {
+  const refusal = (code: CounterError["code"]): Error => new CounterError(code, shownKey(userKeyBytes(key)));
+  const stored = await transaction.get(key);
+  const before = await binding.lifetimes.open(stored, numberOf, undefined);
+  if (before !== undefined && !Number.isSafeInteger(before)) throw refusal("ERR_HOLDFAST_NOT_A_COUNTER");
+  let [count, lifetime] = [before, hasLifetime(stored) ? readLifetime(stored) : undefined];
+  const outcomes = new Map<Waiting, number | Error>();
+  for (const step of steps) {
+    const sum = (count ?? 0) + step.by;
+    if (step.signal?.aborted === true) outcomes.set(step, cancelled(step));
+    else if (Number.isSafeInteger(sum)) {
+      if (count === undefined) ({ lifetime } = step);
+      count = sum;
+      outcomes.set(step, sum);
+    } else outcomes.set(step, refusal("ERR_HOLDFAST_COUNTER_OVERFLOW"));
+  }
+  if (count !== before) transaction.put(key, storedValueOf(utf8.encode(String(count)), lifetime));
+  return outcomes;
+}
+
+/** NaN if the value is no number. A line end is allowed, as `echo` leaves one. */
+function numberOf(value: Uint8Array | undefined): number | undefined {
+  if (value === undefined) return undefined;
+  const text = value.length > TEXT_BYTES_MAX ? "" : String.fromCharCode(...value);
+  return /^[+-]?\d+(\r?\n)?$/.test(text) ? Number(text) : Number.NaN;
+}
+
+function cancelled({ signal }: Step): Error {
+  return new CancelledError("the increment", { cause: signal?.reason });
+}

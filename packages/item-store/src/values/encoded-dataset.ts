@@ -1,0 +1,170 @@
+/*
+ * A view of a dataset with text keys and decoded values. It needs only the public calls, so it also wraps a client without the disk.
+ */
+import { checkFunction, objectWith, utf8, wrongType } from "@holdfast/environment";
+import type { Bytes, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
+import type { EntryLifetime, ItemLifetime, LifetimeOptions, WriteOptions } from "../lifetimes/types.ts";
+import { type Codec, codecOf, DecodingError, type Encoding } from "./codecs.ts";
+import type { ItemRangeOptions } from "./ranges.ts";
+import { shownKey } from "./shown-key.ts";
+
+/** The calls that a view wraps. */
+export type ByteItems = Pick<
+  Dataset,
+  | "get"
+  | "getMany"
+  | "put"
+  | "delete"
+  | "batch"
+  | "scan"
+  | "count"
+  | "deleteRange"
+  | "increment"
+  | "compareAndSet"
+  | "lifetime"
+> &
+  Partial<Pick<Dataset, "transaction">>;
+
+/** One item of a view. */
+export interface EncodedEntry<T> extends EntryLifetime {
+  readonly key: string;
+  readonly value: T;
+}
+
+/** One change in a batch of a view: a value to put, or none to delete. */
+export interface EncodedChange<T> extends LifetimeOptions {
+  readonly key: string;
+  readonly value?: T | undefined;
+}
+
+/** What a transaction of a view may do. */
+export interface EncodedTransaction<T> {
+  get(key: string): Promise<T | undefined>;
+  getMany(keys: readonly string[]): Promise<(T | undefined)[]>;
+  put(key: string, value: T, options?: LifetimeOptions): void;
+  delete(key: string): void;
+}
+
+/** The calls of {@link Dataset} for values of one encoding. A read of another value rejects with `ERR_HOLDFAST_DECODING`. */
+export class EncodedDataset<T> {
+  readonly #items: ByteItems;
+  readonly #codec: Codec<T>;
+
+  constructor(items: ByteItems, encoding: Encoding<T>) {
+    this.#items = items;
+    this.#codec = codecOf(encoding);
+  }
+
+  async get(key: string, signal?: AbortSignal): Promise<T | undefined> {
+    return this.#found(key, await this.#items.get(key, signal));
+  }
+
+  async getMany(keys: readonly string[], signal?: AbortSignal): Promise<(T | undefined)[]> {
+    return this.#allFound(keys, await this.#items.getMany(keys, signal));
+  }
+
+  async put(key: string, value: T, options?: WriteOptions | AbortSignal): Promise<void> {
+    await this.#items.put(key, this.#encode(value), options);
+  }
+
+  delete(key: string, signal?: AbortSignal): Promise<void> {
+    return this.#items.delete(key, signal);
+  }
+
+  async batch(changes: readonly EncodedChange<T>[], signal?: AbortSignal): Promise<void> {
+    if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
+    const encoded = Array.from(changes, (change: EncodedChange<T>, index) => {
+      objectWith()(`changes[${index}]`, change);
+      return { ...change, key: change.key, value: this.#given(change.value) };
+    });
+    await this.#items.batch(encoded, signal);
+  }
+
+  /** Compares encoded bytes: two JSON objects differ if their fields stand in another order. */
+  async compareAndSet(
+    key: string,
+    expected: T | undefined,
+    value: T | undefined,
+    options?: WriteOptions | AbortSignal,
+  ): Promise<boolean> {
+    return await this.#items.compareAndSet(key, this.#given(expected), this.#given(value), options);
+  }
+
+  increment(key: string, by?: number, options?: WriteOptions | AbortSignal): Promise<number> {
+    return this.#items.increment(key, by, options);
+  }
+
+  lifetime(key: string, signal?: AbortSignal): Promise<ItemLifetime | undefined> {
+    return this.#items.lifetime(key, signal);
+  }
+
+  count(options?: ItemRangeOptions): Promise<number> {
+    return this.#items.count(options);
+  }
+
+  deleteRange(options: ItemRangeOptions): Promise<number> {
+    return this.#items.deleteRange(options);
+  }
+
+  scan(options?: ScanOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
+    return this.#entries(this.#items.scan(options));
+  }
+
+  async transaction<R>(
+    run: (transaction: EncodedTransaction<T>) => Promise<R>,
+    signal?: AbortSignal,
+  ): Promise<R> {
+    checkFunction("run", run);
+    if (this.#items.transaction === undefined) throw new TypeError("these items have no transactions");
+    return await this.#items.transaction(
+      (inner) =>
+        run({
+          get: async (key) => this.#found(key, await inner.get(key)),
+          getMany: async (keys) => this.#allFound(keys, await inner.getMany(keys)),
+          put: (key, value, options) => inner.put(key, this.#encode(value), options),
+          delete: (key) => inner.delete(key),
+        }),
+      signal,
+    );
+  }
+
+  async *#entries(entries: AsyncIterable<Entry>): AsyncGenerator<EncodedEntry<T>, void, void> {
+    for await (const entry of entries)
+      yield { ...entry, key: textOf(entry.key), value: this.#decode(entry.key, entry.value) };
+  }
+
+  #given(value: T | undefined): Bytes | undefined {
+    return value === undefined ? undefined : this.#encode(value);
+  }
+
+  #encode(value: T): Bytes {
+    const bytes: Bytes | undefined = this.#codec.encode(value);
+    // A batch would take it for a deletion.
+    if (bytes === undefined) throw wrongType("the result of encode", "a string or a Uint8Array", bytes);
+    return bytes;
+  }
+
+  #allFound(keys: readonly string[], values: readonly (Uint8Array | undefined)[]): (T | undefined)[] {
+    return values.map((value, index) => this.#found(keys[index] ?? "", value));
+  }
+
+  #found(key: Bytes, value: Uint8Array | undefined): T | undefined {
+    return value === undefined ? undefined : this.#decode(key, value);
+  }
+
+  #decode(key: Bytes, value: Uint8Array): T {
+    try {
+      return this.#codec.decode(value);
+    } catch (cause) {
+      throw new DecodingError("value", shownKey(key), { cause });
+    }
+  }
+}
+
+function textOf(key: Uint8Array): string {
+  try {
+    return utf8.decode(key);
+  } catch (cause) {
+    throw new DecodingError("key", shownKey(key), { cause });
+  }
+}

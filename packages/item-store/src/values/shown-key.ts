@@ -1,0 +1,14 @@
+/* Names a user's key in a message. */
+import { utf8 } from "@holdfast/environment";
+
+/** The key in quotes if it is printable text; otherwise its bytes in hexadecimal. */
+export function shownKey(key: Uint8Array | string): string {
+  const bytes = typeof key === "string" ? utf8.encode(key) : key;
+  try {
+    const text = utf8.decode(bytes);
+    if (!/\p{C}/u.test(text)) return JSON.stringify(text);
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+  }
+  return `0x${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+}

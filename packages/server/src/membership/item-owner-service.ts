@@ -1,0 +1,78 @@
+/*
+ * Says which owners of ephemeral items have ended (Z5 to Z7 in docs/protocols/lifetimes.md). It keeps nothing on the volume: members are
+ * recorded anyway, and report their scopes to each server.
+ */
+import { type Deferred, deferred } from "@holdfast/environment";
+import {
+  EMPTY_BODY,
+  FindEndedReply,
+  FindEndedRequest,
+  ItemOwnerCommand,
+  MEMBER_SCOPE,
+  type MemberScope,
+  ScopeReport,
+} from "@holdfast/volume";
+import type { Handler, Service } from "../service.ts";
+
+interface Scopes extends Omit<ScopeReport, "open"> {
+  readonly open: ReadonlySet<number>;
+}
+
+const NO_SCOPES: Scopes = { version: 0, lastScope: MEMBER_SCOPE, open: new Set() };
+
+/** The owners that one server knows. */
+export class ItemOwnerService implements Service {
+  readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
+    [ItemOwnerCommand.report, async (rid, body) => this.#note(rid, ScopeReport.decode(body))],
+    [ItemOwnerCommand.findEnded, (_rid, body) => this.#findEnded(FindEndedRequest.decode(body))],
+  ]);
+  readonly #members: Map<bigint, Scopes> = new Map();
+  /** Recorded members that have neither reported nor been removed. */
+  readonly #awaited: Map<bigint, Deferred<void>> = new Map();
+
+  opened(members: readonly bigint[]): void {
+    for (const rid of members) {
+      this.#members.set(rid, NO_SCOPES);
+      this.#awaited.set(rid, deferred());
+    }
+  }
+
+  memberEntered(rid: bigint): void {
+    if (!this.#members.has(rid)) this.#members.set(rid, NO_SCOPES);
+    this.#settle(rid);
+  }
+
+  memberRemoved(rid: bigint): void {
+    this.#members.delete(rid);
+    this.#settle(rid);
+  }
+
+  /** Z7: courtesy would keep the address of a dead service listed for an hour. */
+  isWanted(rid: bigint): boolean {
+    return (this.#members.get(rid)?.open.size ?? 0) > 0;
+  }
+
+  #settle(rid: bigint): void {
+    this.#awaited.get(rid)?.resolve();
+    this.#awaited.delete(rid);
+  }
+
+  #note(rid: bigint, { version, lastScope, open }: ScopeReport): Uint8Array {
+    const known = this.#members.get(rid);
+    if (known !== undefined && known.version < version)
+      this.#members.set(rid, { version, lastScope, open: new Set(open) });
+    return EMPTY_BODY;
+  }
+
+  async #findEnded({ owners }: FindEndedRequest): Promise<Uint8Array> {
+    const undecided = owners.flatMap(({ rid }) => this.#awaited.get(rid)?.promise ?? []);
+    if (undecided.length > 0) await Promise.all(undecided);
+    return FindEndedReply.encode({ haveEnded: owners.map((owner) => this.#hasEnded(owner)) });
+  }
+
+  #hasEnded({ rid, scope }: MemberScope): boolean {
+    const scopes = this.#members.get(rid);
+    if (scopes === undefined) return true;
+    return scope !== MEMBER_SCOPE && scope <= scopes.lastScope && !scopes.open.has(scope);
+  }
+}

@@ -1,0 +1,70 @@
+/*
+ * What members tell and ask about the owners of ephemeral items (docs/protocols/lifetimes.md).
+ */
+import {
+  array,
+  bool,
+  type Format,
+  message,
+  type MessageCodec,
+  uint,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format";
+
+/** Command numbers. */
+export const ItemOwnerCommand = { report: 125, findEnded: 126 } as const;
+
+/** The scope of the items that end only with their member. */
+export const MEMBER_SCOPE = 0;
+
+/** Open scopes of one member, which fit one report. */
+export const OPEN_SCOPES_MAX = 65_536;
+
+/** Owners in one question. */
+export const OWNERS_PER_MESSAGE = 4096;
+
+/** The scopes in which a member has written ephemeral items. */
+export interface ScopeReport {
+  /** Rises, because an old report may be repeated after a newer one. */
+  readonly version: number;
+  /** The scopes from 1 to this one have ended unless they are open. */
+  readonly lastScope: number;
+  readonly open: readonly number[];
+}
+
+/** Codec of a report. */
+export const ScopeReport: MessageCodec<ScopeReport> = message("ScopeReport", {
+  version: uint53,
+  lastScope: uint,
+  open: array(uint, OPEN_SCOPES_MAX),
+});
+
+/** One owner. */
+export interface MemberScope {
+  readonly rid: bigint;
+  readonly scope: number;
+}
+
+/** Asks which owners have ended. */
+export interface FindEndedRequest {
+  readonly owners: readonly MemberScope[];
+}
+
+/** Codec of that question. */
+export const FindEndedRequest: MessageCodec<FindEndedRequest> = message("FindEndedRequest", {
+  owners: array(message<MemberScope>("MemberScope", { rid: uint64, scope: uint }), OWNERS_PER_MESSAGE),
+});
+
+/** The answer, in the order of the question. */
+export interface FindEndedReply {
+  readonly haveEnded: readonly boolean[];
+}
+
+/** Codec of that answer. */
+export const FindEndedReply: MessageCodec<FindEndedReply> = message("FindEndedReply", {
+  haveEnded: array(bool, OWNERS_PER_MESSAGE),
+});
+
+/** The formats of these messages. */
+export const ITEM_OWNER_FORMATS: readonly Format[] = [ScopeReport, FindEndedRequest, FindEndedReply];
