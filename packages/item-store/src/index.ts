@@ -106,6 +106,13 @@ export {
   userKeyBytes,
 } from "./user-key.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./write-segments.ts";
+export * from "./watch/errors.ts";
+export { LOG_ZONE, logKey, LogRow, type PlacedRow } from "./watch/log-format.ts";
+export type { LogSpan } from "./watch/log-rows.ts";
+export * from "./watch/paged-watcher.ts";
+export * from "./watch/ports.ts";
+export { type LogPosition, parsePosition } from "./watch/position.ts";
+export type * from "./watch/types.ts";
 export * from "./datasets/catalog.ts";
 export {
   PROPERTY_NAME_LENGTH_MAX,

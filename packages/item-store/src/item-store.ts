@@ -50,6 +50,8 @@ import { acquireAll, checkedSizeBytes, type HeldLocks, submit, want } from "./su
 import { type Transaction, runTransaction, type TransactionSources } from "./transactions.ts";
 import { Turns } from "./turns.ts";
 import { Watches } from "./watches.ts";
+import { LogReader } from "./watch/log-reader.ts";
+import { LogWriter } from "./watch/log-writer.ts";
 
 /** Warm reads between two turns of other events: a loop of them must let an invalidation in. */
 const WARM_READS_PER_TURN = 1000;
@@ -109,6 +111,8 @@ export class ItemStore {
   readonly lifetimes: Lifetimes;
   /** Deletes the items that have ended; undefined without its port. */
   readonly reaper: Reaper | undefined;
+  /** Reads changes for watchers; undefined without their port. */
+  readonly logReader: LogReader | undefined;
   readonly #ports: StorePorts;
   readonly #journal: Journal;
   readonly #budget: CacheBudget;
@@ -121,6 +125,7 @@ export class ItemStore {
   readonly #commits: GroupCommit;
   readonly #reads: Reads;
   readonly #watches: Watches = new Watches();
+  readonly #logs: LogWriter;
   readonly #turns: Turns;
   readonly #shipping: Shipping;
   readonly #router: Router;
@@ -235,7 +240,9 @@ export class ItemStore {
       check: () => this.#check(),
       checkFailure: () => this.#checkFailure(),
     });
-    this.#router = new Router(ports, this.#shipping);
+    this.#logs = new LogWriter(ports, this.#ranges, this.#itemsBytesMax);
+    this.logReader = ports.watch && new LogReader(ports.watch, () => this.#check());
+    this.#router = new Router(ports, this.#shipping, this.#logs);
     this.#order = new WriteOrder(this.#router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX);
     const unleased = { ...ports, lease: { isValid: true, valid: () => Promise.resolve() } };
     this.#executor = new Executor({
@@ -337,7 +344,11 @@ export class ItemStore {
     for (const range of ranges) want(wanted, range, "write");
     const commit = (held: HeldLocks): Promise<void> => {
       const seqs = ranges.map((range) => held.get(range)?.writeSeq ?? 0n);
-      const committed = submit(this.#commits, { operations, seqs, itemsBytes, held }, signal);
+      const committed = submit(
+        this.#commits,
+        this.#logs.withRows({ operations, seqs, itemsBytes, held }),
+        signal,
+      );
       this.#watches.touched(operations);
       return committed;
     };
@@ -378,6 +389,7 @@ export class ItemStore {
       reads: this.#reads,
       commits: this.#commits,
       watches: this.#watches,
+      logs: this.#logs,
       turns: this.#turns,
       itemsBytesMax: this.#itemsBytesMax,
       check,
@@ -468,6 +480,7 @@ export class ItemStore {
     this.#checkFailure();
     const range = this.#router.parts.revoked(lock);
     if (to === "null") this.gates.revoked(range.start);
+    if (to === "null") this.#logs.revoked(range.start);
     await this.#memtables.flushRange(range);
     if (to === "null") this.#cache.drop(range, this.#ranges);
   }

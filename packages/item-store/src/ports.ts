@@ -13,6 +13,7 @@ import type { LifetimePorts } from "./lifetimes/types.ts";
 import type { PastPorts } from "./past/ports.ts";
 import type { OperationExecutor } from "./served/executor.ts";
 import type { OperateReply, OperateRequest } from "./served/messages.ts";
+import type { WatchPorts } from "./watch/ports.ts";
 
 /** A lock that is held until it is released. */
 export interface StoreLockHold {
@@ -118,6 +119,8 @@ export interface StorePorts extends RetiredOptions {
   readonly past?: PastPorts;
   /** Without it no item gets a lifetime. */
   readonly lifetimes?: LifetimePorts;
+  /** Without it the store has no watches. It needs `server`. */
+  readonly watch?: WatchPorts;
   readonly lease: StoreLease;
   readonly space: StorePool;
   /** The newest committed manifest that this member knows. */

@@ -11,9 +11,15 @@ import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 import { itemSizeBytes } from "./journal-format.ts";
 import type { CachedRange } from "./lock-ranges.ts";
 import type { StoreLockHold, StoreLocks } from "./ports.ts";
+import { LOG_ZONE } from "./watch/log-format.ts";
 
 /** The locks that a transaction holds. */
 export type HeldLocks = ReadonlyMap<CachedRange, StoreLockHold>;
+
+/** Operations with their locks. */
+export interface LockedTransaction extends Pick<Submission, "operations" | "seqs" | "itemsBytes"> {
+  readonly held: HeldLocks;
+}
 
 /**
  * Bytes that operations take in a journal entry.
@@ -85,12 +91,7 @@ export function releaseAll(held: HeldLocks): void {
  */
 export function submit(
   commits: GroupCommit,
-  transaction: {
-    readonly operations: readonly Operation[];
-    readonly seqs: readonly bigint[];
-    readonly itemsBytes: number;
-    readonly held: HeldLocks;
-  },
+  transaction: LockedTransaction,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -100,7 +101,10 @@ export function submit(
       operations: transaction.operations,
       seqs: transaction.seqs,
       itemsBytes: transaction.itemsBytes,
-      isDeletesOnly: transaction.operations.every((write) => write.value === undefined),
+      // J8: deletions take their rows along into the reserve.
+      isDeletesOnly: transaction.operations.every(
+        ({ key, value }) => value === undefined || key[0] === LOG_ZONE,
+      ),
       done(error?: HoldfastError) {
         isDone = true;
         unwatch?.();

@@ -34,6 +34,7 @@ import type { Call, Router } from "./served/router.ts";
 import { type HeldLocks, checkedSizeBytes, releaseAll, submit, want } from "./submit.ts";
 import type { Turns } from "./turns.ts";
 import { type Watcher, type Watches, keyName } from "./watches.ts";
+import type { LogWriter } from "./watch/log-writer.ts";
 
 /** Attempts before a transaction gives up. */
 export const TRANSACTION_ATTEMPTS_MAX = 32;
@@ -67,6 +68,7 @@ export interface TransactionSources {
   readonly reads: Reads;
   readonly commits: GroupCommit;
   readonly watches: Watches;
+  readonly logs: LogWriter;
   readonly turns: Turns;
   readonly router: Router;
   /** Bytes of items that one entry of the journal takes. */
@@ -222,7 +224,7 @@ class Attempt implements Transaction, Watcher {
    * @param failureCount - Earlier runs; undefined if no turn is wanted.
    */
   async commit(hasWrites: boolean, failureCount: number | undefined): Promise<boolean> {
-    const { ranges, ports, commits, watches, router, itemsBytesMax } = this.#sources;
+    const { ranges, ports, commits, watches, logs, router, itemsBytesMax } = this.#sources;
     this.#sources.check();
     const operations = hasWrites ? [...this.#writes.values()] : [];
     // A reader needs no turn for its second run, unless that run reads other keys.
@@ -245,7 +247,7 @@ class Attempt implements Transaction, Watcher {
     }
     this.end();
     const seqs = operations.map(({ key }) => held.get(ranges.of(key))?.writeSeq ?? 0n);
-    const committed = submit(commits, { operations, seqs, itemsBytes, held }, this.#signal);
+    const committed = submit(commits, logs.withRows({ operations, seqs, itemsBytes, held }), this.#signal);
     watches.touched(operations);
     await committed;
     return true;

@@ -30,7 +30,7 @@ export class CloseTimeoutError extends HoldfastError<
 export interface LeavingStep {
   /** Names the wait in the log. */
   readonly name: string;
-  readonly run: () => Promise<void>;
+  readonly run: () => Promise<unknown>;
 }
 
 /** The time limit of leaving, and its log. */

@@ -49,6 +49,7 @@ import { MemberSpace } from "./client/member-space.ts";
 import { ServerDirectory } from "./client/server-directory.ts";
 import { ServerLink } from "./client/server-link.ts";
 import { TermStatusReader } from "./client/term-status-reader.ts";
+import { watchLink } from "./client/watch-link.ts";
 import { WriteWatch } from "./client/write-watch.ts";
 import {
   segmentsOfMember,
@@ -283,6 +284,7 @@ export class MemberParts {
         directory: this.directory,
         past: new SnapshotClient(link, this.#manifest, (restore) => this.runs.restore(restore)),
         lifetimes: { owners: this.itemOwners, log, reapsSegments: () => this.reapsSegments },
+        watch: watchLink(link, this.#manifest, clock),
         lease: link.lease,
         space,
         term: () => link.term,

@@ -87,6 +87,7 @@ import type { ReceiveLimits } from "./receiving/types.ts";
 import { withDatasetNames } from "./served-names.ts";
 import type { CompactorLimits } from "@holdfast/server";
 import { type SpaceOptions, SpaceReader } from "./client/space-reader.ts";
+import { withinTime } from "./within-time.ts";
 
 /**
  * The most attempts to open. An opening starts again if it was disconnected until the server forgot or evicted it. Each attempt may
@@ -442,7 +443,12 @@ export class Member {
     const { link, space, sweeper, worker, clock, log, timing } = this.#parts;
     // Holders are told now. The farewell frees their locks, after the writes that are under way.
     this.#parts.namedLocks.fail(new ClosedError());
+    // A volume that only short commands open must get rid of its logs too.
+    const tidied = this.#parts.reign?.logsTidied();
     const steps: readonly LeavingStep[] = [
+      ...(tidied === undefined
+        ? []
+        : [{ name: "logs of watches", run: () => withinTime(clock, timing.closeMs / 10, tidied) }]),
       ...sweeper.leave(),
       ...(this.#parts.reapsSegments
         ? [{ name: "ended items", run: async () => await this.store.reaper?.finish() }]

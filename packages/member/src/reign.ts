@@ -129,6 +129,11 @@ export class Reign {
     this.#voter.vacant(term, server);
   }
 
+  /** See {@link ServerRole.logsTidied}; undefined if this process does not serve. */
+  logsTidied(): Promise<unknown> | undefined {
+    return this.#role?.logsTidied();
+  }
+
   /** See {@link ServerRole.finishUpkeep}; resolves at once if this process does not serve. */
   async finishUpkeep(waitMs: number): Promise<void> {
     await this.#role?.finishUpkeep(waitMs);

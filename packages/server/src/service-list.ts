@@ -14,6 +14,7 @@ import { ReceiveService } from "./receives/receive-service.ts";
 import { type Service, type ServiceContext, Services } from "./service.ts";
 import { SnapshotService } from "./snapshots/snapshot-service.ts";
 import { SpaceService } from "./space/space-service.ts";
+import { WatchService } from "./watches/watch-service.ts";
 
 /** Add a new service here. Hooks are called in this order. */
 const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
@@ -29,6 +30,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   SnapshotService,
   ReceiveService,
   OperationService,
+  WatchService,
   ObjectReaderService,
   ObjectWriterService,
   ClaimService,

@@ -11,6 +11,7 @@ import { LOCK_FORMATS, NAMED_LOCK_FORMATS } from "@holdfast/lock-protocol";
 import {
   JournalEntryHeader,
   JournalRegion,
+  LogRow,
   OperateReply,
   OperateRequest,
   CatalogEntry,
@@ -51,6 +52,7 @@ import { SNAPSHOT_MESSAGE_FORMATS } from "./snapshot-messages.ts";
 import { SuperBlock } from "./super-block.ts";
 import { VolumeState } from "./volume-state.ts";
 import { SpacePart, SpaceRequest, VolumeSpace } from "./volume-space.ts";
+import { LogRecord, LogReply, LogRequest } from "./datasets/watch-messages.ts";
 
 /** The formats stored on a volume. A change here needs a new format version and an upgrade from the previous one. */
 export const VOLUME_FORMATS: readonly Format[] = [
@@ -76,6 +78,8 @@ export const VOLUME_FORMATS: readonly Format[] = [
   SegmentFooter,
   Acceptance,
   ReceiveRecord,
+  LogRecord,
+  LogRow,
   JournalEntryHeader,
   JournalRegion,
 ];
@@ -96,6 +100,8 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ...SNAPSHOT_MESSAGE_FORMATS,
   OperateRequest,
   OperateReply,
+  LogRequest,
+  LogReply,
   CompactionJob,
   CompactionResult,
   FenceRequest,

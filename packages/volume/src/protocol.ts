@@ -11,7 +11,18 @@ import type { BlockExtent } from "@holdfast/environment";
 import { RELEASE_BYTES_MAX } from "./format-version.ts";
 import { ProcessMessage, type ProcessRecord } from "./process-record.ts";
 import { SERVED_RANGES_MAX, ServedRangeStatus } from "./served-status.ts";
-import { array, binary, bool, type MessageCodec, message, string, uint, uint64 } from "@holdfast/wire-format";
+import {
+  array,
+  binary,
+  bool,
+  type MessageCodec,
+  message,
+  optional,
+  string,
+  uint,
+  uint64,
+} from "@holdfast/wire-format";
+import { WATCHED_DATASETS_MAX } from "@holdfast/item-store";
 
 /** Numbers of the requests; a number is never given twice. Named locks have 23 to 27 (`NAMED_LOCK_COMMANDS`), objects 40 to 59. */
 export const Command = {
@@ -279,6 +290,8 @@ export interface ManifestReply {
   readonly version: bigint;
   /** Encoded reference to the root of the manifest tree. */
   readonly root: Uint8Array;
+  /** The datasets whose writes are logged; none by default. */
+  readonly watched?: readonly bigint[] | undefined;
 }
 
 /** Codec of {@link ManifestReply}. */
@@ -286,6 +299,7 @@ export const ManifestReply: MessageCodec<ManifestReply> = message("ManifestReply
   cut: uint,
   version: uint64,
   root: binary(64),
+  watched: optional(array(uint64, WATCHED_DATASETS_MAX)),
 });
 
 /** A finished, or failed, compaction. Unless its result is taken, the blocks granted for it stay with the member. */

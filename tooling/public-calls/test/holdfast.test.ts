@@ -143,6 +143,10 @@ const calls: Readonly<Record<string, PublicCall>> = {
   "Dataset.at": { call: dataset.at.bind(dataset), arguments: [snapshotName, options] },
   "Dataset.changes": { call: dataset.changes.bind(dataset), arguments: [span] },
   "Dataset.changePages": { call: dataset.changePages.bind(dataset), arguments: [span] },
+  "Dataset.watch": {
+    call: (given?: holdfast.WatchOptions) => dataset.watch(given).ready,
+    arguments: [options],
+  },
   "Dataset.estimateChanges": { call: dataset.estimateChanges.bind(dataset), arguments: [span] },
   "Snapshot.get": { call: monday.get.bind(monday), arguments: [key, signal] },
   "Snapshot.getMany": {

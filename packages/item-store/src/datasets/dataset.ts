@@ -59,6 +59,8 @@ import { getMany } from "./get-many.ts";
 import { DatasetDestroyedError, type Life, lifeOf } from "./life.ts";
 import { refuseForeignBounds } from "./misnamed-fields.ts";
 import { transactAcross, type TransactionPart } from "./volume-transaction.ts";
+import type { Watcher, WatchOptions } from "../watch/types.ts";
+import { watchDataset } from "../watch/watch-dataset.ts";
 
 /** A key or a value: bytes, or text that stands for its UTF-8. */
 export type Bytes = Uint8Array | string;
@@ -134,7 +136,7 @@ const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
 
 /** What a dataset needs of a store. One that is only read has no gates. */
 export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction"> &
-  Partial<Pick<ItemStore, "gates" | "lifetimes" | "past" | "directory">>;
+  Partial<Pick<ItemStore, "gates" | "lifetimes" | "past" | "directory" | "logReader">>;
 
 /** The request for a scan, in keys of the store. */
 interface ScanPlan {
@@ -363,6 +365,17 @@ export class Dataset {
   /** Items in key order. */
   scan(options: ScanOptions = {}): AsyncGenerator<Entry, void, void> {
     return entriesOf(this.pages(options));
+  }
+
+  /**
+   * Every put and deletion by any member, once each and in one order, also across fail-overs.
+   *
+   * @throws {@link WatchExpiredError} `ERR_HOLDFAST_WATCH_EXPIRED` in place of a gap: watch without `from`, and read the items again.
+   * @example
+   * for await (const { key, value } of settings.watch({ prefix: "mail/" })) apply(key, value);
+   */
+  watch(options: WatchOptions = {}): Watcher {
+    return watchDataset(this.#store.logReader, { id: this.#id, name: this.name }, options);
   }
 
   /**

@@ -32,6 +32,7 @@ import { RoundPace } from "./round-pace.ts";
 import type { Place } from "./name-queues.ts";
 import { type LockedWrite, type NamedItem, Rounds, type RoundSources, type Verdict } from "./rounds.ts";
 import { ownerOfSlot, SLOT_RANGE, slotItem, SLOTS_PER_MEMBER } from "./slots.ts";
+import { LogRows } from "../watch/log-rows.ts";
 
 /** From this many failures on, a turn starts from committed values: a tentative one may never come true. */
 const EXACT_FROM_FAILURES = 2;
@@ -53,6 +54,8 @@ export interface OperationCaller {
 export interface OperationExecutor {
   /** False once the store closes. Operations are then declined (D11). */
   readonly isOpen: boolean;
+  /** The logs of watched datasets. */
+  readonly logRows: LogRows;
   /**
    * @param slot - Where a write is recorded. A caller in this process needs none.
    * @throws what ended the store during a write, whose outcome is unknown.
@@ -93,6 +96,7 @@ interface Tentative {
 
 /** The executor of one store. */
 export class Executor implements OperationExecutor {
+  readonly logRows: LogRows;
   readonly #sources: ExecutorSources;
   readonly #pace: RoundPace;
   readonly #rounds: Rounds;
@@ -103,6 +107,7 @@ export class Executor implements OperationExecutor {
 
   constructor(sources: ExecutorSources) {
     this.#sources = sources;
+    this.logRows = new LogRows(sources);
     this.#pace = new RoundPace(sources.ports.clock);
     this.#rounds = new Rounds(sources, this.#pace);
     this.#kept = new KeptKeys(sources.ports.clock);
@@ -210,16 +215,28 @@ export class Executor implements OperationExecutor {
   }
 
   async #lock({ caller, reads, writes }: Work): Promise<LockedWrite> {
-    const { ports, ranges, itemsBytesMax } = this.#sources;
+    const { ports, ranges, logs, itemsBytesMax } = this.#sources;
     const itemsBytes = checkedSizeBytes(writes, itemsBytesMax);
     const wanted = new Map<CachedRange, LockMode>();
     const written = writes.map(({ key }) => ranges.of(key));
     for (const { key } of reads) want(wanted, ranges.of(key), "read");
     for (const range of written) want(wanted, range, "write");
-    const held = await acquireAll(ports.locks, wanted, caller.signal);
+    const items = await acquireAll(ports.locks, wanted, caller.signal);
+    const isLogged = logs.isLogged(wanted);
+    const held = isLogged ? await logs.lock(wanted, items, caller.signal) : items;
     const seqs = written.map((range) => held.get(range)?.writeSeq ?? 0n);
     const { rid, onError } = caller;
-    return { rid, reads, writes, seqs, itemsBytes, held, onError, isLive: () => this.#isLive(caller) };
+    return {
+      rid,
+      reads,
+      writes,
+      seqs,
+      itemsBytes,
+      held,
+      isLogged,
+      onError,
+      isLive: () => this.#isLive(caller),
+    };
   }
 
   async #read(

@@ -29,6 +29,8 @@ export interface LockedWrite {
   readonly seqs: readonly bigint[];
   readonly itemsBytes: number;
   readonly held: HeldLocks;
+  /** True if it writes to a watched dataset. */
+  readonly isLogged: boolean;
   /** False once it may no longer be executed. */
   isLive(): boolean;
   /** Told why a read or the journal's queue has failed it. */
@@ -41,13 +43,16 @@ export type Verdict = "done" | "conflict" | "declined";
 /** What rounds work with. */
 export type RoundSources = Pick<
   TransactionSources,
-  "ranges" | "reads" | "commits" | "watches" | "itemsBytesMax"
+  "ranges" | "reads" | "commits" | "watches" | "logs" | "itemsBytesMax"
 >;
 
 interface Entry extends Watcher {
   readonly write: LockedWrite;
   readonly verdict: Deferred<Verdict>;
 }
+
+/** With its rows, a write takes less than so many times its own bytes. */
+const LOGGED_GROWTH = 3;
 
 type Values = Map<string, Uint8Array | undefined>;
 
@@ -103,15 +108,16 @@ export class Rounds {
     const shares = new Map<bigint, number>();
     let leftBytes = Math.min(GROUP_BYTES_MAX, this.#sources.itemsBytesMax);
     for (const entry of this.#waiting) {
-      const { rid, itemsBytes } = entry.write;
+      const { rid, itemsBytes, isLogged } = entry.write;
+      const entryBytes = isLogged ? LOGGED_GROWTH * itemsBytes : itemsBytes;
       const shareBytes = shares.get(rid) ?? 0;
-      if (round.length > 0 && (itemsBytes > leftBytes || shareBytes >= SHIPPED_BYTES_MAX)) {
+      if (round.length > 0 && (entryBytes > leftBytes || shareBytes >= SHIPPED_BYTES_MAX)) {
         rest.push(entry);
         continue;
       }
       round.push(entry);
       shares.set(rid, shareBytes + itemsBytes);
-      leftBytes -= itemsBytes;
+      leftBytes -= entryBytes;
     }
     // Members that got nothing in this round come first in the next.
     this.#waiting = rest.toSorted(
@@ -159,7 +165,7 @@ export class Rounds {
   }
 
   async #submit(accepted: readonly LockedWrite[]): Promise<Verdict> {
-    const { commits, watches } = this.#sources;
+    const { commits, watches, logs } = this.#sources;
     const operations: Operation[] = [];
     const seqs: bigint[] = [];
     let itemsBytes = 0;
@@ -168,7 +174,8 @@ export class Rounds {
       operations.push(...write.writes);
       seqs.push(...write.seqs);
     }
-    const committed = submit(commits, { operations, seqs, itemsBytes, held: new Map() }, undefined);
+    const transaction = logs.withRows({ operations, seqs, itemsBytes, held: new Map() }, accepted);
+    const committed = submit(commits, transaction, undefined);
     watches.touched(operations);
     try {
       await committed;

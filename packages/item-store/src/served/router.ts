@@ -3,7 +3,7 @@
  *
  * Both ways are correct in every state of a range, so the server's advice may be wrong or old (D1). A cached lock is used whatever the
  * advice says (D4). A call that is shipped holds no lock (D13). A call that the server declines, or that is too large, insists on its locks
- * (D5).
+ * (D5). The log of a watched dataset counts as a served range.
  */
 import { CancelledError, unlessAborted } from "@holdfast/environment";
 import { type LockMode, type LockRange, lockIdOf } from "@holdfast/lock-protocol";
@@ -23,6 +23,7 @@ import {
 import { LastWrites } from "./last-writes.ts";
 import { OwnParts } from "./parts.ts";
 import type { Departure, Shipping } from "./shipping.ts";
+import type { LogWriter } from "../watch/log-writer.ts";
 
 /** Ranges remembered as served. Forgetting one costs a refused request for its lock. */
 const ADVICE_MAX = 4096;
@@ -52,11 +53,13 @@ export class Router {
   readonly lastWrites: LastWrites;
   readonly #ports: StorePorts;
   readonly #shipping: Shipping;
+  readonly #logs: LogWriter;
   /** The served ranges, and when a server last said so. */
   readonly #advice: Map<string, { readonly term: bigint; readonly atMs: number }> = new Map();
   readonly #askedAhead: WeakSet<CachedRange> = new WeakSet();
 
-  constructor(ports: StorePorts, shipping: Shipping) {
+  constructor(ports: StorePorts, shipping: Shipping, logs: LogWriter) {
+    this.#logs = logs;
     this.parts = new OwnParts(ports.locks);
     this.lastWrites = new LastWrites(ports.clock);
     this.#ports = ports;
@@ -96,7 +99,7 @@ export class Router {
       }
       held.set(range, hold);
     }
-    return held;
+    return this.#logs.tryLock(call.wanted, held);
   }
 
   /** True if a call takes part in the server's turns even with its locks at hand (D19). */
@@ -119,7 +122,10 @@ export class Router {
     const isShippable =
       server !== undefined && shippedBytes(reads) + shippedBytes(writes) <= SHIPPED_BYTES_MAX;
     const route = isShippable ? await this.#followAdvice(server, call) : undefined;
-    return route ?? { held: await acquireAll(locks, call.wanted, call.signal) };
+    if (route?.result !== undefined) return route;
+    const { wanted, signal } = call;
+    const held = route?.held ?? (await acquireAll(locks, wanted, signal));
+    return { held: this.#logs.isLogged(wanted) ? await this.#logs.lock(wanted, held, signal) : held };
   }
 
   /** The lock, or undefined if the range is served. */
@@ -160,7 +166,9 @@ export class Router {
   async #followAdvice(server: StoreServer, call: Call): Promise<Route | undefined> {
     for (let round = 1; round <= ROUNDS_MAX; round += 1) {
       const held = this.needsServer(call) || this.#lacksServed(call) ? undefined : await this.#ask(call);
-      if (held !== undefined) return { held };
+      // The grants may have brought the news that the dataset is watched.
+      if (held !== undefined && !this.#logs.lacksLock(call.wanted)) return { held };
+      if (held !== undefined) releaseAll(held);
       const result = await this.#ship(server, call);
       // A closing server has no advice, nor has one that was asked in place of its predecessor.
       const isAdvice = result.outcome === OperateOutcome.delegated || result.served.length > 0;
@@ -189,7 +197,7 @@ export class Router {
       if (hold === undefined) return true;
       hold.release();
     }
-    return false;
+    return this.#logs.lacksLock(call.wanted);
   }
 
   /** Takes all locks in key order, or none if one of the ranges is served. */

@@ -12,6 +12,8 @@ import type { ServerLink } from "./server-link.ts";
 
 /** Follows the manifest. */
 export class ManifestFollower {
+  /** The datasets whose writes are logged, as of {@link current} or later. */
+  watched: ReadonlySet<bigint> = new Set();
   readonly #link: Pick<ServerLink, "request" | "learnCut">;
   readonly #mirror: ManifestMirror;
   readonly #mutex: Mutex = new Mutex();
@@ -53,11 +55,12 @@ export class ManifestFollower {
   async #follow(): Promise<void> {
     let failed: bigint | undefined;
     for (;;) {
-      const { cut, version, root } = ManifestReply.decode(
+      const { cut, version, root, watched } = ManifestReply.decode(
         await this.#link.request(Command.manifest, EMPTY_BODY),
       );
       // U8: a grant waits for its manifest, so no lock is used under a cut older than the grant.
       this.#link.learnCut(cut);
+      this.watched = new Set(watched);
       if (version === this.#current.version) return;
       try {
         this.#current = { version, view: await this.#mirror.follow(BlockRef.decode(root)) };

@@ -48,7 +48,12 @@ export class Committer {
 
   /** True if that commit bans writes to a dataset. */
   isBanned(dataset: bigint): boolean {
-    return this.#options.trees.datasets.bans.has(dataset);
+    return this.#options.trees.datasets.bans.committed.has(dataset);
+  }
+
+  /** The datasets whose writes are logged as of that commit. */
+  get watched(): ReadonlySet<bigint> {
+    return this.#options.trees.datasets.watched.committed;
   }
 
   /** True once no further change can be committed. */

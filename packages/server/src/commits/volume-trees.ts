@@ -493,6 +493,7 @@ export class VolumeTrees {
   async flush(): Promise<VolumeState> {
     await this.#grantAhead();
     await this.datasets.bans.commitStarted();
+    await this.datasets.watched.commitStarted();
     const { device, fsid, rid, term } = this.#options;
     const batch = new NodeBatch(device, { fsid, term, writer: rid });
     const writer = {
@@ -536,6 +537,7 @@ export class VolumeTrees {
     this.#metadata.commitDone();
     this.free.commitDone();
     this.datasets.bans.commitDone();
+    this.datasets.watched.commitDone();
   }
 
   /**

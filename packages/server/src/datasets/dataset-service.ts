@@ -22,7 +22,8 @@ import type { Handler, Service, ServiceContext } from "../service.ts";
 /** Segments of one commit: each may touch a leaf of the manifest and leaves of the free space. */
 const SEGMENTS_PER_COMMIT = 32;
 
-type Context = Pick<ServiceContext, "committer" | "compactor" | "leadership">;
+type Context = Pick<ServiceContext, "committer" | "compactor" | "leadership"> &
+  Partial<Pick<ServiceContext, "datasets">>;
 
 /** Destroyed datasets at one server. */
 export class DatasetService implements Service {
@@ -36,6 +37,7 @@ export class DatasetService implements Service {
 
   constructor(context: Context) {
     this.#context = context;
+    void this.#recovered.promise.then(() => context.datasets?.onRecovered());
   }
 
   opened(members: readonly bigint[]): void {

@@ -82,8 +82,14 @@ export class ManifestService implements Service {
   async root(): Promise<Uint8Array> {
     const { committer, leadership } = this.#options;
     const { cut, manifestVersion, manifestRoot } = committer.committed;
+    const watched = [...committer.watched];
     await leadership.check();
-    return ManifestReply.encode({ cut, version: manifestVersion, root: BlockRef.encode(manifestRoot) });
+    return ManifestReply.encode({
+      cut,
+      version: manifestVersion,
+      root: BlockRef.encode(manifestRoot),
+      watched,
+    });
   }
 
   /** Takes the result of a compaction. If the result is rejected, the worker keeps the granted blocks and returns them itself. */

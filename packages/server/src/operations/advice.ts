@@ -3,6 +3,7 @@
  */
 import {
   datasetOf,
+  datasetOfItemLock,
   LOCK_PREFIX_BYTES,
   LockRanges,
   OFFERED_PARTS_MAX,
@@ -25,6 +26,9 @@ import { type HandOver, HandOvers } from "./hand-overs.ts";
 import { RangePolicy, type RangeUse } from "./range-policy.ts";
 import { hullOf } from "./spans.ts";
 
+/** Writes to a watched dataset that follow each other within this time get their ranges served. Rarer ones leave readers their caches. */
+const LOGGED_PAUSE_MS = 300;
+
 /** The advice of one reign. */
 export class Advice {
   readonly #context: ServiceContext;
@@ -32,6 +36,8 @@ export class Advice {
   readonly #handOvers: HandOvers;
   /** The members whose requests wait and may be refused as served, by range. */
   readonly #waiting: Map<string, Set<bigint>> = new Map();
+  /** When each watched dataset was last written. */
+  readonly #loggedMs: Map<bigint, number> = new Map();
   readonly #ranges: LockRanges = new LockRanges(() => 0);
 
   constructor(context: ServiceContext) {
@@ -104,8 +110,8 @@ export class Advice {
     else answer(LOCK_REFUSALS.served, EMPTY_BODY);
   }
 
-  /** Counts an operation. The server should execute it if one of its ranges is served. */
-  consider(rid: bigint, shipment: Shipment): Pick<OperateReply, "served" | "parts"> {
+  /** Counts an operation. The server should execute it if one of its ranges is served, or if it writes to a watched dataset. */
+  consider(rid: bigint, shipment: Shipment): Pick<OperateReply, "served" | "parts"> & { isLogged: boolean } {
     const now = this.#context.clock.now();
     const uses = this.#usesOf(shipment);
     for (const start of shipment.inherited ?? []) this.#policy.inherit(this.#ranges.of(start).range, now);
@@ -114,8 +120,10 @@ export class Advice {
       // Only the server can end a turn, so such an operation fits no part.
       this.#policy.used(rid, shipment.turn === undefined ? use : { ...use, keys: use.range }, now);
     }
-    if (!uses.some(({ range }) => this.isServed(range)))
+    const isLogged = this.#considerLogs(uses, now);
+    if (!isLogged && !uses.some(({ range }) => this.isServed(range)))
       return {
+        isLogged,
         served: [],
         parts: uses
           .flatMap(({ range }) => this.#policy.find(range, now)?.parts?.get(rid) ?? [])
@@ -127,9 +135,27 @@ export class Advice {
       else if (isWrite) this.#takes(-rid, range)?.end(now);
     }
     return {
+      isLogged,
       served: uses.filter(({ range }) => this.isServed(range)).map(({ range }) => range.start),
       parts: [],
     };
+  }
+
+  /** True if a watched dataset is written. Even its only writer would otherwise take a lock from the server for each read. */
+  #considerLogs(uses: readonly RangeUse[], now: number): boolean {
+    const { watched } = this.#context.committer;
+    if (watched.size === 0) return false;
+    if (this.#loggedMs.size > watched.size) this.#loggedMs.clear();
+    const written = new Set<bigint>();
+    for (const { range, isWrite } of uses) {
+      const dataset = datasetOfItemLock(range);
+      if (!isWrite || dataset === undefined || !watched.has(dataset)) continue;
+      written.add(dataset);
+      const isBusy = now - (this.#loggedMs.get(dataset) ?? -Infinity) < LOGGED_PAUSE_MS;
+      if (isBusy && !this.isServed(range)) this.#policy.serve(range, "watched", now);
+    }
+    for (const dataset of written) this.#loggedMs.set(dataset, now);
+    return written.size > 0;
   }
 
   #wait(rid: bigint, { id }: LockRange): () => void {

@@ -92,9 +92,9 @@ export class OperationService implements Service, NearServer {
 
   async execute(rid: bigint, shipment: Shipment, slot?: OperateRequest): Promise<OperateReply> {
     if (!this.#canServe) return emptyReply(OperateOutcome.declined);
-    const { served, parts } = this.#advice.consider(rid, shipment);
+    const { served, parts, isLogged } = this.#advice.consider(rid, shipment);
     // Old advice must not take a lock away from a member that uses it alone.
-    if (served.length === 0) return { ...emptyReply(OperateOutcome.delegated), parts };
+    if (served.length === 0 && !isLogged) return { ...emptyReply(OperateOutcome.delegated), parts };
     const { outcome, items, turn } = await this.#run(this.#callerOf(rid), shipment, slot);
     return { outcome, items, turn, served, parts };
   }

@@ -57,7 +57,7 @@ export interface RangeUse {
   readonly isWrite: boolean;
 }
 
-type ServingReason = "contended" | "starving" | "crossed" | "inherited";
+type ServingReason = "contended" | "starving" | "crossed" | "inherited" | "watched";
 
 /** A change of a range's state, with its reason. */
 export type RangeChange =

@@ -5,6 +5,7 @@ import { MAIN_DATASET } from "@holdfast/item-store";
 import { type DatasetTree, PLAIN_DATASET, type ReceiveRecord, ReceiveTable } from "@holdfast/volume";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { existing } from "./conditions.ts";
+import { endLogging } from "../watches/logging.ts";
 
 /** What an acceptance needs beside its receive. */
 export interface AcceptanceFacts {
@@ -23,6 +24,8 @@ export async function acceptReceive(
   const table = new ReceiveTable(datasets);
   await manifest.accept(record.run, trees.state.cut);
   trees.amend({ manifestVersion: trees.state.manifestVersion + 1n });
+  // J6: no log has the changes of a run.
+  await endLogging(trees, id);
   await table.remove(id);
   const source = await existing(datasets, restore?.source ?? id);
   if (restore?.place !== undefined) {

@@ -144,6 +144,7 @@ export class ReceiveService implements Service {
       });
     await compactor.loadManifest();
     const result = await datasets.bar(request.dataset, accept);
+    datasets.onReplaced(request.dataset);
     compactor.lookForWork();
     if (this.#sweeper.isOwner(rid)) this.#sweeper.look();
     return result;

@@ -49,6 +49,7 @@ export class ServerParts {
   readonly committer: Committer;
   readonly compactor: Compactor;
   readonly objects: Objects;
+  readonly datasets: Datasets;
   readonly services: Services;
   readonly locks: LockServerDriver;
   readonly membership: Membership;
@@ -115,6 +116,7 @@ export class ServerParts {
     };
     this.objects = new Objects({ ...common, nodeSweep: () => this.membership.fencing.sweeping });
     const context: ServiceContext = { ...common, objects: this.objects };
+    this.datasets = context.datasets;
     this.services = createServices(context);
     this.membership = this.#makeMembership(context);
     this.router = this.#makeRequestRouter();

@@ -208,6 +208,7 @@ export class ServerRole {
     await upgradeVolume({ device, committer, leadership: this.#leadership, region, log });
     const members = await this.#parts.committer.read((trees) => trees.members.list());
     await committer.read((trees) => trees.datasets.bans.load());
+    await committer.read((trees) => trees.datasets.watched.load());
     const away = await committer.read((trees) => trees.members.away());
     if (this.#isEnded) return;
     const evicted = this.#parts.membership.open(members, away);
@@ -257,6 +258,11 @@ export class ServerRole {
   /** Gives the freeing of destroyed snapshots up to `waitMs`, before this process leaves. The next server does the rest. */
   async finishUpkeep(waitMs: number): Promise<void> {
     await this.#parts.compactor.finishUpkeep(waitMs);
+  }
+
+  /** Resolves when the logs of watches are trimmed; undefined if there are none. */
+  logsTidied(): Promise<unknown> | undefined {
+    return this.#parts.datasets.logsTidied();
   }
 
   /** A failure of background work ends the reign; the next server starts the work again. */

@@ -11,7 +11,7 @@ import { crc32c } from "@holdfast/wire-format";
 import { BaseTable } from "./base-table.ts";
 import { DatasetLedger, DatasetRecord, NO_PARENT, PLAIN_DATASET } from "./dataset-records.ts";
 import { DatasetSection, type SectionKey, TreeSection } from "./tree-section.ts";
-import { WriteBans } from "./write-bans.ts";
+import { DatasetMarks } from "./dataset-marks.ts";
 
 /** A dataset that exists. */
 export interface NamedDataset extends DatasetRecord {
@@ -33,7 +33,12 @@ const FIRST_LEDGER: DatasetLedger = { nextDataset: MAIN_DATASET + 1n, nextCreati
 /** The datasets of a volume, and the other sections of their tree. */
 export class DatasetTree {
   readonly bases: BaseTable;
-  readonly bans: WriteBans;
+  /** The datasets that accept no writes. */
+  readonly bans: DatasetMarks;
+  /** The datasets whose writes are logged. */
+  readonly watched: DatasetMarks;
+  /** The records of their logs, by dataset. */
+  readonly logs: TreeSection;
   /** The users' own properties, by dataset and name. */
   readonly properties: TreeSection;
   readonly #tree: BTree;
@@ -45,7 +50,9 @@ export class DatasetTree {
   constructor(tree: BTree) {
     this.#tree = tree;
     this.bases = new BaseTable(tree);
-    this.bans = new WriteBans(this.section(DatasetSection.unwritable));
+    this.bans = new DatasetMarks(this.section(DatasetSection.unwritable));
+    this.watched = new DatasetMarks(this.section(DatasetSection.watched));
+    this.logs = this.section(DatasetSection.log);
     this.properties = this.section(DatasetSection.property);
     this.#ledger = this.section(DatasetSection.ledger);
     this.#records = this.section(DatasetSection.dataset);

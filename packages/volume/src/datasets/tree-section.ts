@@ -20,6 +20,8 @@ export const DatasetSection = {
   receive: 16,
   discarded: 17,
   head: 18,
+  watched: 20,
+  log: 21,
 } as const;
 
 /** The words of a key, and perhaps a text as the last part. */

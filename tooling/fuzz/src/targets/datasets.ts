@@ -2,11 +2,15 @@
  * Messages about datasets, snapshots and receives, values of the datasets tree, and the entries of runs in the manifest.
  */
 import { Acceptance, decodeRunEntries, ManifestView } from "@holdfast/compaction";
+import { LogRow } from "@holdfast/item-store";
 import { SegmentRef } from "@holdfast/segment";
 import {
   DATASET_MESSAGE_FORMATS,
   ITEM_OWNER_FORMATS,
   DATASET_TREE_FORMATS,
+  LogRecord,
+  LogReply,
+  LogRequest,
   RECEIVE_MESSAGE_FORMATS,
   ReceiveRecord,
   SNAPSHOT_MESSAGE_FORMATS,
@@ -24,6 +28,7 @@ export function datasetTargets(): readonly FuzzTarget[] {
     family("messages about snapshots", SNAPSHOT_MESSAGE_FORMATS),
     family("messages about receives", RECEIVE_MESSAGE_FORMATS),
     family("values of the datasets tree", [...DATASET_TREE_FORMATS, ReceiveRecord]),
+    family("messages and logs of watches", [LogRequest, LogReply, LogRecord, LogRow]),
     runEntries(),
   ];
 }

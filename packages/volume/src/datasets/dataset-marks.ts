@@ -1,10 +1,10 @@
 /*
- * The datasets that accept no writes, in memory: the lock table cannot wait for the tree. A change counts once it is committed.
+ * A set of datasets in the tree, with a copy in memory: the lock table cannot wait for the tree. A change counts once it is committed.
  */
 import type { TreeSection } from "./tree-section.ts";
 
-/** The marks of unwritable datasets. */
-export class WriteBans {
+/** The marks of one kind. */
+export class DatasetMarks {
   readonly #marks: TreeSection;
   readonly #committed: Set<bigint> = new Set();
   /** Marks that may have changed since the last commit. The change may also have been undone. */
@@ -19,9 +19,16 @@ export class WriteBans {
     for await (const entry of this.#marks.scan()) this.#committed.add(entry.word(0));
   }
 
-  /** True if the last commit bans writes to the dataset. */
-  has(dataset: bigint): boolean {
-    return this.#committed.has(dataset);
+  /** The datasets that the last commit marks. */
+  get committed(): ReadonlySet<bigint> {
+    return this.#committed;
+  }
+
+  /** The number of marks, committed or not. */
+  async count(): Promise<number> {
+    let count = 0;
+    for await (const _ of this.#marks.scan()) count += 1;
+    return count;
   }
 
   async add(dataset: bigint): Promise<void> {
@@ -29,8 +36,11 @@ export class WriteBans {
     await this.#marks.put([dataset]);
   }
 
-  async delete(dataset: bigint): Promise<void> {
-    if (await this.#marks.delete([dataset])) this.#touched.set(dataset, false);
+  /** False if it had no mark. */
+  async delete(dataset: bigint): Promise<boolean> {
+    const wasMarked = await this.#marks.delete([dataset]);
+    if (wasMarked) this.#touched.set(dataset, false);
+    return wasMarked;
   }
 
   /** No change follows before {@link commitDone}. */
@@ -40,8 +50,8 @@ export class WriteBans {
   }
 
   commitDone(): void {
-    for (const [dataset, isBanned] of this.#touched) {
-      if (isBanned) this.#committed.add(dataset);
+    for (const [dataset, isMarked] of this.#touched) {
+      if (isMarked) this.#committed.add(dataset);
       else this.#committed.delete(dataset);
     }
     this.#touched.clear();

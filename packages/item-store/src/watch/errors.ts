@@ -1,0 +1,26 @@
+import { HoldfastError } from "@holdfast/environment";
+
+/** Why a watch cannot go on. */
+export type WatchExpiry = "trimmed" | "ended" | "too-large";
+
+const REASONS: Readonly<Record<WatchExpiry, string>> = {
+  trimmed: "the changes behind its position are no longer kept",
+  ended:
+    "its position is from before a rollback, a receive or a long time without watchers, or from another dataset",
+  "too-large": "a transaction was too large to be kept for watchers",
+};
+
+/** A watch would have a gap. */
+export class WatchExpiredError extends HoldfastError<
+  "ERR_HOLDFAST_WATCH_EXPIRED",
+  { readonly dataset: string; readonly reason: WatchExpiry }
+> {
+  constructor(dataset: string, reason: WatchExpiry) {
+    super(
+      "ERR_HOLDFAST_WATCH_EXPIRED",
+      "conflict",
+      `the watch of "${dataset}" must begin anew, because ${REASONS[reason]}: watch without a position, and read the items again`,
+      { dataset, reason },
+    );
+  }
+}

@@ -1,0 +1,164 @@
+/*
+ * Adds the rows of the log to each transaction that writes to a watched dataset (docs/protocols/watches.md).
+ *
+ * J1: under a WRITE lock of items, this member knows whether their dataset is watched. J2: changes and rows are one transaction. J3: places
+ * are taken under the log's WRITE lock, with no await before the submission, so they rise in the order of effect.
+ */
+import type { LockMode } from "@holdfast/lock-protocol";
+import type { Key } from "@holdfast/wire-format";
+import { datasetOfItemLock } from "../datasets/dataset-locks.ts";
+import { TransactionTooLargeError } from "../errors.ts";
+import type { Operation } from "../group-commit.ts";
+import { itemSizeBytes } from "../journal-format.ts";
+import type { CachedRange, LockRanges } from "../lock-ranges.ts";
+import type { StoreLockHold, StorePorts } from "../ports.ts";
+import { acquireAll, type HeldLocks, type LockedTransaction, releaseAll } from "../submit.ts";
+import { datasetOf, hasUserKey, userKeyBytes } from "../user-key.ts";
+import { LOG_ZONE, type LoggedChange, logKey, LogRow, rowsOf } from "./log-format.ts";
+
+type Wanted = ReadonlyMap<CachedRange, LockMode>;
+
+const NO_LOGS: Wanted = new Map();
+
+/** J6: stands for changes that are missing. */
+const GAP: LogRow = { changes: [], isContinued: false };
+
+/** The logged writes of one store. */
+export class LogWriter {
+  /** Told when a log may have grown, here or at another member. */
+  onChange: (dataset: bigint) => void = () => {};
+  readonly #ports: Pick<StorePorts, "locks" | "watch">;
+  readonly #ranges: LockRanges;
+  readonly #itemsBytesMax: number;
+  #count = 0n;
+
+  constructor(ports: Pick<StorePorts, "locks" | "watch">, ranges: LockRanges, itemsBytesMax: number) {
+    this.#ports = ports;
+    this.#ranges = ranges;
+    this.#itemsBytesMax = itemsBytesMax;
+  }
+
+  /** True if a call writes to a watched dataset. Until it holds its locks, that is a guess. */
+  isLogged(wanted: Wanted): boolean {
+    return this.#logsOf(wanted).size > 0;
+  }
+
+  /** True if a call needs the lock of a log that this member does not have. */
+  lacksLock(wanted: Wanted): boolean {
+    for (const { range } of this.#logsOf(wanted).keys()) {
+      const hold = this.#ports.locks.tryAcquire(range, "write");
+      if (hold === undefined) return true;
+      hold.release();
+    }
+    return false;
+  }
+
+  /** Like {@link lock}, from the cache. Undefined, with nothing held, if that would need a wait. */
+  tryLock(wanted: Wanted, held: Map<CachedRange, StoreLockHold>): HeldLocks | undefined {
+    for (const log of this.#logsOf(wanted).keys()) {
+      const hold = this.#ports.locks.tryAcquire(log.range, "write");
+      if (hold === undefined) {
+        releaseAll(held);
+        return undefined;
+      }
+      held.set(log, this.#announcing(log, hold));
+    }
+    return held;
+  }
+
+  /** Adds the locks of the logs to those of a call's items. After an error nothing is held. */
+  async lock(wanted: Wanted, held: HeldLocks, signal: AbortSignal | undefined): Promise<HeldLocks> {
+    try {
+      const logs = await acquireAll(this.#ports.locks, this.#logsOf(wanted), signal);
+      const all = new Map(held);
+      for (const [log, hold] of logs) all.set(log, this.#announcing(log, hold));
+      return all;
+    } catch (error) {
+      releaseAll(held);
+      throw error;
+    }
+  }
+
+  /** The member gives up the lock that starts at this key, which may be that of a log. */
+  revoked(start: Key): void {
+    if (start[0] === LOG_ZONE) this.onChange(datasetOf(start));
+  }
+
+  /**
+   * The transaction with its rows, to be submitted at once.
+   *
+   * @param parts - The writes that it consists of, if they keep their locks themselves.
+   * @throws {@link TransactionTooLargeError} if not even a gap fits; its locks are then released.
+   */
+  withRows(
+    transaction: LockedTransaction,
+    parts?: readonly { readonly held: HeldLocks }[],
+  ): LockedTransaction {
+    if ((this.#ports.watch?.watched().size ?? 0) === 0) return transaction;
+    const tokens = new Map<bigint, bigint>();
+    for (const { held } of parts ?? [transaction])
+      for (const [{ range }, { writeSeq }] of held)
+        if (range.start[0] === LOG_ZONE) tokens.set(datasetOf(range.start), writeSeq);
+    if (tokens.size === 0) return transaction;
+    const changes = changesByDataset(transaction.operations);
+    const whole = this.#extend(transaction, tokens, (dataset) => rowsOf(changes.get(dataset) ?? []));
+    if (whole.itemsBytes <= this.#itemsBytesMax) return whole;
+    const marked = this.#extend(transaction, tokens, () => [GAP]);
+    if (marked.itemsBytes <= this.#itemsBytesMax) return marked;
+    releaseAll(transaction.held);
+    throw new TransactionTooLargeError(marked.itemsBytes, this.#itemsBytesMax);
+  }
+
+  #extend(
+    transaction: LockedTransaction,
+    tokens: ReadonlyMap<bigint, bigint>,
+    rowsFor: (dataset: bigint) => Iterable<LogRow>,
+  ): LockedTransaction {
+    const [operations, seqs] = [[...transaction.operations], [...transaction.seqs]];
+    let { itemsBytes } = transaction;
+    for (const [dataset, token] of tokens) {
+      for (const row of rowsFor(dataset)) {
+        this.#count += BigInt(Math.max(1, row.changes.length));
+        const value = LogRow.encode(row);
+        operations.push({ key: logKey(dataset, (token << 64n) | this.#count), value });
+        seqs.push(token);
+        itemsBytes += itemSizeBytes(value);
+      }
+    }
+    return { operations, seqs, itemsBytes, held: transaction.held };
+  }
+
+  #logsOf(wanted: Wanted): Wanted {
+    const watched = this.#ports.watch?.watched();
+    if (watched === undefined || watched.size === 0) return NO_LOGS;
+    const logs = new Map<CachedRange, LockMode>();
+    for (const [{ range }, mode] of wanted) {
+      const dataset = mode === "write" ? datasetOfItemLock(range) : undefined;
+      if (dataset !== undefined && watched.has(dataset)) logs.set(this.#ranges.of(logKey(dataset, 0n)), mode);
+    }
+    return logs;
+  }
+
+  /** A write releases its locks when it is applied, even if its caller has given up. */
+  #announcing({ range }: CachedRange, hold: StoreLockHold): StoreLockHold {
+    return {
+      writeSeq: hold.writeSeq,
+      release: () => {
+        hold.release();
+        this.onChange(datasetOf(range.start));
+      },
+    };
+  }
+}
+
+function changesByDataset(operations: readonly Operation[]): ReadonlyMap<bigint, readonly LoggedChange[]> {
+  const byDataset = new Map<bigint, LoggedChange[]>();
+  for (const { key, value } of operations) {
+    if (!hasUserKey(key)) continue;
+    const dataset = datasetOf(key);
+    const changes = byDataset.get(dataset) ?? [];
+    byDataset.set(dataset, changes);
+    changes.push({ key: userKeyBytes(key), value });
+  }
+  return byDataset;
+}

@@ -1,0 +1,147 @@
+/* The loop of a watch, over any source of pages: a log, or a member behind a socket. */
+import {
+  CancelledError,
+  checkLive,
+  checkOptions,
+  checkSignal,
+  deferred,
+  type OptionChecks,
+  ownBytes,
+  unlessAborted,
+} from "@holdfast/environment";
+import { KeyTooLongError } from "../errors.ts";
+import { USER_KEY_BYTES_MAX } from "../user-key.ts";
+import { parsePosition } from "./position.ts";
+import type { Watcher, WatchEvent, WatchOptions } from "./types.ts";
+
+/** The next changes, perhaps none, and the position behind them. */
+export interface WatchPage {
+  readonly events: readonly WatchEvent[];
+  readonly position: string;
+}
+
+/** A watch that has begun. */
+export interface WatchSource {
+  readonly start: string;
+  /** Waits for the page behind the last one. */
+  next(): Promise<WatchPage>;
+  /** The loop has ended, perhaps during that wait. */
+  stop?(): void;
+}
+
+/** The checked options of a watch. */
+export interface WatchWish {
+  readonly prefix: Uint8Array;
+  readonly from: string | undefined;
+}
+
+const WATCH_OPTIONS: OptionChecks<WatchOptions> = {
+  prefix: (name, value) => void ownBytes(name, value),
+  from: (name, value) => void parsePosition(name, value),
+  signal: checkSignal,
+};
+
+const WHAT = "the watch";
+
+/** A watcher that holds one page at a time. */
+export class PagedWatcher implements Watcher {
+  readonly ready: Promise<string>;
+  readonly #source: Promise<WatchSource>;
+  readonly #loop: AsyncGenerator<WatchEvent, void, void> = this.#events();
+  #signal: AbortSignal | undefined;
+  #position: string | undefined;
+  #hasLoop = false;
+  #isClosed = false;
+  #endWait: () => void = () => {};
+
+  constructor(options: WatchOptions, begin: (wish: WatchWish) => Promise<WatchSource>) {
+    this.#source = this.#begin(options, begin);
+    this.ready = this.#source.then(({ start }) => (this.#position = start));
+    // The loop gets the error too, and its owner need not await both.
+    this.ready.catch(() => {});
+  }
+
+  get position(): string | undefined {
+    return this.#position;
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  next(): Promise<IteratorResult<WatchEvent, void>> {
+    return this.#loop.next();
+  }
+
+  return(): Promise<IteratorResult<WatchEvent, void>> {
+    this.close();
+    return this.#loop.return();
+  }
+
+  async *pages(): AsyncGenerator<readonly WatchEvent[], void, void> {
+    for await (const { events, position } of this.#pages()) {
+      this.#position = position;
+      yield events;
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#endWait();
+  }
+
+  async #begin(
+    options: WatchOptions,
+    begin: (wish: WatchWish) => Promise<WatchSource>,
+  ): Promise<WatchSource> {
+    checkOptions<WatchOptions>("options", options, WATCH_OPTIONS);
+    const prefix = ownBytes("prefix", options.prefix ?? "");
+    if (prefix.length > USER_KEY_BYTES_MAX) throw new KeyTooLongError(prefix.length, USER_KEY_BYTES_MAX);
+    this.#signal = options.signal;
+    checkLive(this.#signal, WHAT);
+    return await this.#unlessCancelled(begin({ prefix, from: options.from }));
+  }
+
+  async *#events(): AsyncGenerator<WatchEvent, void, void> {
+    for await (const { events } of this.#pages()) {
+      for (const event of events) {
+        if (this.#isClosed) return;
+        checkLive(this.#signal, WHAT);
+        this.#position = event.position;
+        yield event;
+      }
+    }
+  }
+
+  async *#pages(): AsyncGenerator<WatchPage, void, void> {
+    if (this.#hasLoop) throw new TypeError("a watcher serves one loop: watch again from its position");
+    this.#hasLoop = true;
+    const source = await this.#unlessClosed(() => this.#source);
+    if (source === undefined) return;
+    try {
+      for (;;) {
+        const page = await this.#unlessClosed(() => source.next());
+        if (page === undefined) return;
+        if (page.events.length > 0) yield page;
+        this.#position = page.position;
+      }
+    } finally {
+      source.stop?.();
+    }
+  }
+
+  #unlessClosed<T>(work: () => Promise<T>): Promise<T | undefined> {
+    if (this.#isClosed) return Promise.resolve(undefined);
+    const done = deferred<T | undefined>();
+    this.#endWait = () => done.resolve(undefined);
+    work().then(
+      (result) => done.resolve(result),
+      (error: unknown) => done.reject(error),
+    );
+    return this.#unlessCancelled(done.promise);
+  }
+
+  #unlessCancelled<T>(work: Promise<T>): Promise<T> {
+    return unlessAborted(work, this.#signal, () => new CancelledError(WHAT, { cause: this.#signal?.reason }));
+  }
+}

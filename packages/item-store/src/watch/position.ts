@@ -1,0 +1,29 @@
+/* Positions, and their text for users: the log and the two halves of the place, in hexadecimal. */
+import { checkText } from "@holdfast/environment";
+
+/** A point in the changes of a dataset. */
+export interface LogPosition {
+  /** Names one unbroken log of one dataset. */
+  readonly log: bigint;
+  readonly place: bigint;
+}
+
+const FORM = /^([0-9a-f]{16})-([0-9a-f]{16})-([0-9a-f]{16})$/;
+
+/** The text of a position. Its length is fixed, so a part of it is never taken for an earlier position. */
+export function positionText({ log, place }: LogPosition): string {
+  return `${digits(log)}-${digits(place >> 64n)}-${digits(BigInt.asUintN(64, place))}`;
+}
+
+/** The position in the argument `name`. @throws TypeError, RangeError */
+export function parsePosition(name: string, text: unknown): LogPosition {
+  checkText(name, text);
+  const [, log, token, count] = FORM.exec(text) ?? [];
+  if (log === undefined)
+    throw new RangeError(`${name} must be a position that a watch has given, not a key or a snapshot`);
+  return { log: BigInt(`0x${log}`), place: BigInt(`0x${token}${count}`) };
+}
+
+function digits(word: bigint): string {
+  return word.toString(16).padStart(16, "0");
+}

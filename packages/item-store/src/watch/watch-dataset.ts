@@ -1,0 +1,61 @@
+/* One watch of a dataset: picks its changes from the pages that all watchers of the member share. */
+import { copyBytes } from "@holdfast/environment";
+import { DatasetStateError } from "../datasets/dataset-errors.ts";
+import type { OpenedDataset } from "../datasets/directory.ts";
+import { DatasetDestroyedError } from "../datasets/life.ts";
+import { WatchExpiredError } from "./errors.ts";
+import type { LogPage } from "./log-page.ts";
+import type { LogReader } from "./log-reader.ts";
+import { PagedWatcher, type WatchPage } from "./paged-watcher.ts";
+import { type LogProblem, WATCHED_DATASETS_MAX } from "./ports.ts";
+import { type LogPosition, parsePosition, positionText } from "./position.ts";
+import type { Watcher, WatchEvent, WatchOptions } from "./types.ts";
+
+/** Begins a watch. */
+export function watchDataset(
+  reader: LogReader | undefined,
+  { id, name }: OpenedDataset,
+  options: WatchOptions,
+): Watcher {
+  return new PagedWatcher(options, async ({ prefix, from }) => {
+    if (reader === undefined) throw new TypeError("a watch needs a volume that is open for writing");
+    reader.check();
+    const start = await reader.open(id, from === undefined ? undefined : parsePosition("from", from));
+    if (typeof start === "string") throw errorOf(start, name);
+    let after = start;
+    const next = async (): Promise<WatchPage> => {
+      reader.check();
+      const page = await reader.next(id, after);
+      if (typeof page === "string") throw errorOf(page, name);
+      if (page.isBeforeGap && page.last === after.place) throw new WatchExpiredError(name, "too-large");
+      const events = eventsOf(page, after, prefix);
+      after = { log: after.log, place: page.last };
+      return { events, position: page.end };
+    };
+    return { start: positionText(start), next };
+  });
+}
+
+function eventsOf({ changes }: LogPage, after: LogPosition, prefix: Uint8Array): readonly WatchEvent[] {
+  const events: WatchEvent[] = [];
+  for (const { key, value, place } of changes) {
+    if (!beginsWith(key, prefix) || place <= after.place) continue;
+    const position = positionText({ log: after.log, place });
+    events.push({ key: copyBytes(key), value: value && copyBytes(value), position });
+  }
+  return events;
+}
+
+/** From the end, where the prefixes of many watchers differ. */
+function beginsWith(key: Uint8Array, prefix: Uint8Array): boolean {
+  if (key.length < prefix.length) return false;
+  for (let index = prefix.length - 1; index >= 0; index -= 1) if (key[index] !== prefix[index]) return false;
+  return true;
+}
+
+function errorOf(problem: LogProblem, name: string): Error {
+  if (problem === "destroyed") return new DatasetDestroyedError(name);
+  if (problem !== "too-many") return new WatchExpiredError(name, problem);
+  const predicate = `cannot be watched: ${WATCHED_DATASETS_MAX} others are, or were in the last minutes`;
+  return new DatasetStateError("ERR_HOLDFAST_DATASET_LIMIT", name, predicate);
+}

@@ -1,0 +1,194 @@
+/*
+ * The log of one dataset at the server: answers watchers, trims the log, and ends it (docs/protocols/watches.md).
+ *
+ * J5: a position is checked after its rows were read. J7: a floor is committed before the rows below it are deleted.
+ */
+import { Mutex } from "@holdfast/environment";
+import {
+  type LogAnswer,
+  type LogPosition,
+  type LogProblem,
+  type PlacedRow,
+  WATCHED_DATASETS_MAX,
+} from "@holdfast/item-store";
+import { LogRecord } from "@holdfast/volume";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import type { ServiceContext } from "../service.ts";
+import { LogTail } from "./log-tail.ts";
+import { endLogging, startLogging } from "./logging.ts";
+import type { OwnRows } from "./own-rows.ts";
+import { distanceMs, keptBytesOf, recordedPlace, retained, RETENTION_MS, REVIEW_MS } from "./retention.ts";
+
+/** What a log works with. */
+export interface LogContext extends ServiceContext {
+  readonly rows: OwnRows;
+}
+
+const NO_RECORD: LogRecord = { log: 0n, floor: 0n, usedMs: 0, stretches: [] };
+
+/** `usedMs` is written anew at this age, so an idle watch costs few commits. */
+const USE_LAG_MS = 2 * REVIEW_MS;
+
+/** A log ends at this age of `usedMs`. A watcher may have waited for a whole review since. */
+const UNUSED_MS = RETENTION_MS + USE_LAG_MS + REVIEW_MS;
+
+/** One log in one reign. */
+export class ChangeLog {
+  readonly tail: LogTail;
+  readonly #context: LogContext;
+  readonly #dataset: bigint;
+  /** Held for each change of the record. */
+  readonly #turn: Mutex = new Mutex();
+  #record: LogRecord;
+  /** The part of the tail's bytes that the record accounts for. */
+  #recordedBytes = 0;
+  #erased = 0n;
+  #usedMs: number;
+  #openingCount = 0;
+
+  constructor(context: LogContext, dataset: bigint, record: LogRecord = NO_RECORD) {
+    this.#context = context;
+    this.#dataset = dataset;
+    this.#record = record;
+    this.#usedMs = record.usedMs;
+    this.tail = new LogTail(recordedPlace(record), (span) => context.rows.read({ ...span, dataset }));
+  }
+
+  /** True if nothing of it is on the volume, and no watcher is starting it. */
+  get isGone(): boolean {
+    return this.#record === NO_RECORD && this.#openingCount === 0;
+  }
+
+  /** Answers with the head, after starting the log if need be. */
+  async open(): Promise<LogAnswer> {
+    this.#usedMs = this.#nowMs();
+    this.#openingCount += 1;
+    try {
+      const problem = await this.#turn.run(() => this.#start());
+      if (problem !== undefined) return refusal(problem);
+      const { log } = this.#record;
+      await this.tail.catchUp();
+      await this.#context.leadership.check();
+      return { problem: undefined, head: { log, place: this.tail.head }, rows: [] };
+    } finally {
+      this.#openingCount -= 1;
+    }
+  }
+
+  /** Tells whether a watch can begin at a position. */
+  async check(from: LogPosition): Promise<LogAnswer> {
+    await this.#reach(from);
+    return from.place > this.tail.head ? refusal("ended") : this.#answer(from, []);
+  }
+
+  /** The rows behind a position. At the head it waits until the tail is woken, so there may be none. */
+  async read(after: LogPosition): Promise<LogAnswer> {
+    const { tail } = this;
+    const { news } = tail;
+    await this.#reach(after);
+    if (this.#problemAt(after) !== undefined) return this.#answer(after, []);
+    if (after.place >= tail.head) await news.then(() => this.#reach(after));
+    return this.#answer(after, after.place < tail.head ? await tail.pageAfter(after.place) : []);
+  }
+
+  /** Deletes what is no longer kept: at last the whole log. One call at a time. */
+  async tidy(): Promise<void> {
+    if (this.#record === NO_RECORD) return;
+    const ended = await this.#turn.run(() => this.#review());
+    const { floor } = this.#record;
+    if (floor > this.#erased)
+      await this.#context.rows.erase({ dataset: this.#dataset, after: this.#erased, last: floor });
+    this.#erased = floor;
+    if (ended !== undefined) await this.#turn.run(() => this.#forget(ended));
+  }
+
+  get #isOn(): boolean {
+    return this.#context.committer.watched.has(this.#dataset);
+  }
+
+  async #reach(position: LogPosition): Promise<void> {
+    if (this.#problemAt(position) !== undefined) return;
+    this.#usedMs = this.#nowMs();
+    await this.tail.catchUp();
+  }
+
+  #problemAt({ log, place }: LogPosition): LogProblem | undefined {
+    if (!this.#isOn || log !== this.#record.log) return "ended";
+    return place < this.#record.floor ? "trimmed" : undefined;
+  }
+
+  #answer(after: LogPosition, rows: readonly PlacedRow[]): LogAnswer {
+    return { problem: this.#problemAt(after), head: { log: after.log, place: this.tail.head }, rows };
+  }
+
+  async #start(): Promise<LogProblem | undefined> {
+    const { committer, datasets, fsid, log } = this.#context;
+    const dataset = this.#dataset;
+    if (this.#isOn) return undefined;
+    const start = async (trees: VolumeTrees): Promise<LogProblem | undefined> => {
+      if ((await trees.datasets.get(dataset)) === undefined) return "destroyed";
+      if ((await trees.datasets.watched.count()) >= WATCHED_DATASETS_MAX) return "too-many";
+      // Before the commit, so that the former log's positions never count in the new one.
+      this.#record = {
+        ...this.#record,
+        log: fsid ^ (await startLogging(trees, dataset)),
+        usedMs: this.#usedMs,
+      };
+      await trees.datasets.logs.put([dataset], LogRecord.encode(this.#record));
+      return undefined;
+    };
+    const problem = await datasets.bar(dataset, () => committer.mutate(start));
+    if (problem === undefined) log.debug({ event: "watch.log-started", dataset }, "a dataset is watched");
+    return problem;
+  }
+
+  /** Commits what is kept. Resolves with the record if the log has ended. */
+  async #review(): Promise<LogRecord | undefined> {
+    const { committer, device } = this.#context;
+    await this.#endIfUnused();
+    // Read first: only a log that had ended before has no rows behind the head.
+    const isOn = this.#isOn;
+    await this.tail.catchUp();
+    const isFull = await committer.read(async (trees) => !trees.hasSpareBlocks);
+    const keptBytes = keptBytesOf({ sizeBytes: device.sizeBytes, logCount: committer.watched.size, isFull });
+    const { head, passedBytes } = this.tail;
+    const state = { head, looseBytes: passedBytes - this.#recordedBytes, nowMs: this.#nowMs() };
+    const kept = retained(this.#record, { ...state, keptBytes: isOn ? keptBytes : 0 });
+    if (kept !== this.#record || distanceMs(this.#usedMs, kept.usedMs) >= USE_LAG_MS) {
+      const record = { ...kept, usedMs: this.#usedMs };
+      await committer.mutate((trees) => trees.datasets.logs.put([this.#dataset], LogRecord.encode(record)));
+      this.#record = record;
+      if (recordedPlace(record) === head) this.#recordedBytes = passedBytes;
+    }
+    return isOn ? undefined : this.#record;
+  }
+
+  async #endIfUnused(): Promise<void> {
+    const { committer, datasets } = this.#context;
+    const isUnused = (): boolean => distanceMs(this.#nowMs(), this.#usedMs) >= UNUSED_MS;
+    if (!this.#isOn || !isUnused()) return;
+    await datasets.bar(this.#dataset, async () => {
+      if (isUnused()) await committer.mutate((trees) => endLogging(trees, this.#dataset));
+    });
+    this.tail.wake();
+  }
+
+  async #forget(ended: LogRecord): Promise<void> {
+    const { committer, log } = this.#context;
+    if (this.#record !== ended || this.#openingCount > 0) return;
+    await committer.mutate((trees) => trees.datasets.logs.delete([this.#dataset]));
+    this.#record = NO_RECORD;
+    // A later server would find an empty log at this place too.
+    this.tail.head = 0n;
+    log.debug({ event: "watch.log-removed", dataset: this.#dataset }, "a dataset is no longer watched");
+  }
+
+  #nowMs(): number {
+    return Math.floor(this.#context.clock.wallMs());
+  }
+}
+
+/** The answer that tells a problem. */
+export function refusal(problem: LogProblem): LogAnswer {
+  return { problem, head: { log: 0n, place: 0n }, rows: [] };
+}

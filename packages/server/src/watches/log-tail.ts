@@ -1,0 +1,69 @@
+/*
+ * Follows the end of one log. J4: reading leaves the log's lock at the server's member, which then either makes the next write or loses the
+ * lock. It reports both, so nothing polls.
+ */
+import { type Deferred, deferred, Mutex } from "@holdfast/environment";
+import { itemSizeBytes, type LogSpan, type PlacedRow } from "@holdfast/item-store";
+
+type ReadRows = (span: Omit<LogSpan, "dataset">) => AsyncIterable<readonly PlacedRow[]>;
+
+/** The tail of one log in one reign. */
+export class LogTail {
+  /** The last place of a whole transaction. */
+  head: bigint;
+  /** Bytes of the rows by which the head has moved. */
+  passedBytes = 0;
+  readonly #read: ReadRows;
+  readonly #turn: Mutex = new Mutex();
+  readonly #pages: Map<bigint, Promise<readonly PlacedRow[]>> = new Map();
+  #news: Deferred<void> = deferred();
+  #wakeCount = 1;
+  /** The count at which the last complete read began. */
+  #readCount = 0;
+
+  constructor(head: bigint, read: ReadRows) {
+    this.head = head;
+    this.#read = read;
+  }
+
+  /** Resolves at the next {@link wake}. */
+  get news(): Promise<void> {
+    return this.#news.promise;
+  }
+
+  /** The log may have changed. */
+  wake(): void {
+    this.#wakeCount += 1;
+    this.#news.resolve();
+    this.#news = deferred();
+  }
+
+  /** Moves the head behind all writes that were answered before the call. */
+  catchUp(): Promise<void> {
+    const wantedCount = this.#wakeCount;
+    return this.#turn.run(async () => {
+      if (this.#readCount >= wantedCount) return;
+      const wakeCount = this.#wakeCount;
+      let [last, sizeBytes] = [undefined as PlacedRow | undefined, 0];
+      for await (const rows of this.#read({ after: this.head })) {
+        last = rows.at(-1);
+        for (const { bytes } of rows) sizeBytes += itemSizeBytes(bytes);
+      }
+      this.head = last?.place ?? this.head;
+      this.passedBytes += sizeBytes;
+      this.#readCount = wakeCount;
+    });
+  }
+
+  /** The next rows up to the head. Members that ask at the same time share the read. */
+  pageAfter(after: bigint): Promise<readonly PlacedRow[]> {
+    const page = this.#pages.get(after) ?? this.#firstPage(after).finally(() => this.#pages.delete(after));
+    this.#pages.set(after, page);
+    return page;
+  }
+
+  async #firstPage(after: bigint): Promise<readonly PlacedRow[]> {
+    for await (const rows of this.#read({ after, last: this.head })) return rows;
+    return [];
+  }
+}

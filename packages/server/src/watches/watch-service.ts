@@ -1,0 +1,117 @@
+/* Serves watchers, and looks after the logs of watched datasets (docs/protocols/watches.md). Without a log it has no timer. */
+import { type Cancel, type Deferred, deferred, HoldfastError } from "@holdfast/environment";
+import type { LogAnswer } from "@holdfast/item-store";
+import { LogRecord, LogReply, LogRequest, WatchCommand } from "@holdfast/volume";
+import type { Handler, Service, ServiceContext } from "../service.ts";
+import { ChangeLog, type LogContext, refusal } from "./change-log.ts";
+import { endLogging } from "./logging.ts";
+import { OwnRows } from "./own-rows.ts";
+import { REVIEW_MS } from "./retention.ts";
+
+/** The watches of one reign. */
+export class WatchService implements Service {
+  readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
+    [WatchCommand.open, this.#handler((request) => this.#open(request))],
+    [WatchCommand.read, this.#handler(({ dataset, after }) => after && this.#logs.get(dataset)?.read(after))],
+  ]);
+  readonly #context: LogContext;
+  readonly #logs: Map<bigint, ChangeLog> = new Map();
+  readonly #loaded: Deferred<void> = deferred();
+  readonly #due: Set<bigint> = new Set();
+  readonly #tidying: Map<bigint, Promise<void>> = new Map();
+  #cancelReview: Cancel | undefined;
+  #isClosed = false;
+
+  constructor(context: ServiceContext) {
+    this.#context = { ...context, rows: new OwnRows(context, (dataset) => this.#wake(dataset)) };
+    context.datasets.cleaners.push((dataset) => this.#destroyed(dataset));
+    context.datasets.onReplaced = (dataset) => this.#wake(dataset);
+    // Not earlier: a request for a lock shortens the time that absent members have to come back.
+    context.datasets.onRecovered = () => void this.#loaded.promise.then(() => this.#review());
+    context.datasets.logsTidied = () =>
+      this.#logs.size === 0 ? undefined : Promise.all(this.#tidying.values());
+  }
+
+  opened(): void {
+    this.#context.committer
+      .read(async ({ datasets }) => {
+        for await (const entry of datasets.logs.scan())
+          this.#logs.set(
+            entry.word(0),
+            new ChangeLog(this.#context, entry.word(0), LogRecord.decode(entry.value)),
+          );
+      })
+      .then(() => this.#loaded.resolve(), this.#context.onFatal);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelReview?.();
+  }
+
+  /** @param ask - Gives nothing if there is no such log. */
+  #handler(ask: (request: LogRequest) => Promise<LogAnswer> | undefined): Handler {
+    return async (_rid, body) => {
+      const request = LogRequest.decode(body);
+      await this.#loaded.promise;
+      const answer = (await ask(request)) ?? refusal("ended");
+      if (answer.problem === undefined) return LogReply.encode(answer);
+      // This also checks the reign: a successor may know the position.
+      const found = await this.#context.committer.readCommitted((trees) =>
+        trees.datasets.get(request.dataset),
+      );
+      return LogReply.encode(refusal(found === undefined ? "destroyed" : answer.problem));
+    };
+  }
+
+  #open({ dataset, after }: LogRequest): Promise<LogAnswer> | undefined {
+    const known = this.#logs.get(dataset);
+    if (after !== undefined) return known?.check(after).finally(() => this.#tidySoon(dataset));
+    const log = known ?? new ChangeLog(this.#context, dataset);
+    this.#logs.set(dataset, log);
+    return log.open().finally(() => this.#tidySoon(dataset));
+  }
+
+  async #destroyed(dataset: bigint): Promise<void> {
+    const { committer } = this.#context;
+    if (!committer.watched.has(dataset)) return;
+    await committer.mutate((trees) => endLogging(trees, dataset));
+    this.#wake(dataset);
+  }
+
+  /** Also answers the waiting requests. Only members that still have watchers ask again. */
+  #review(): void {
+    for (const dataset of this.#logs.keys()) this.#wake(dataset);
+  }
+
+  #wake(dataset: bigint): void {
+    this.#logs.get(dataset)?.tail.wake();
+    this.#tidySoon(dataset);
+  }
+
+  #tidySoon(dataset: bigint): void {
+    const { clock, onFatal } = this.#context;
+    const log = this.#logs.get(dataset);
+    if (log === undefined || this.#isClosed) return;
+    this.#due.add(dataset);
+    if (!this.#tidying.has(dataset)) this.#tidying.set(dataset, this.#tidy(dataset, log).catch(onFatal));
+    this.#cancelReview ??= clock.at(clock.now() + REVIEW_MS, () => {
+      this.#cancelReview = undefined;
+      this.#review();
+    });
+  }
+
+  async #tidy(dataset: bigint, log: ChangeLog): Promise<void> {
+    try {
+      while (this.#due.delete(dataset) && !this.#isClosed) await log.tidy();
+    } catch (err) {
+      if (!(err instanceof HoldfastError)) throw err;
+      this.#context.log.debug(
+        { event: "watch.trim-failed", dataset, err },
+        "a log is trimmed at its next review",
+      );
+    }
+    this.#tidying.delete(dataset);
+    if (log.isGone) this.#logs.delete(dataset);
+  }
+}
