@@ -4,11 +4,13 @@ import { ADMIN_FORMATS } from "../admin/admin-protocol.ts";
 import type { Call } from "./call.ts";
 import * as datasetCalls from "./dataset-calls.ts";
 import * as snapshotCalls from "./snapshot-calls.ts";
+import { readWatched } from "./watch-calls.ts";
 
 /** In the order of their numbers, since a bundler may order the exports of a module otherwise. */
 export const CALLS: readonly Call<unknown, unknown>[] = [
   ...Object.values(datasetCalls),
   ...Object.values(snapshotCalls),
+  readWatched,
 ].sort((a, b) => a.command - b.command);
 
 /** Hash over everything that a command and a member say to each other. */

@@ -11,6 +11,7 @@ import { addLockCommand } from "./commands/lock-options.ts";
 import { addObjectCommands } from "./commands/object-options.ts";
 import { addReplicateCommands } from "./commands/replicate-options.ts";
 import { addRunCommand } from "./commands/run-options.ts";
+import { addWatchCommand } from "./commands/watch-options.ts";
 import { addSnapshotCommands } from "./commands/snapshot-options.ts";
 import { common, type CommonOptions, reachOf, URL_TEXT, withKeyEncoding } from "./common-options.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
@@ -87,6 +88,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addDatasetCommands(program);
   addSnapshotCommands(program);
   addUpkeepCommands(program);
+  addWatchCommand(program);
   addItemCommands(program);
   addBulkCommands(program);
   addObjectCommands(program, URL_TEXT);

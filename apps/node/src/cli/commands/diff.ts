@@ -35,7 +35,8 @@ export function runDiff(
   const prefix = boundOf(flags.prefix, flags);
   let after = boundOf(flags.after, flags);
   let left = flags.limit === undefined ? Infinity : parseCount("--limit", flags.limit, LIMITS);
-  const lineOf = isJson ? recordOf : textOf;
+  const lineOf = (change: ChangedEntry): string =>
+    isJson ? toJson(changeRecord(change, flags)) : changeText(change, flags);
   return withReadAccess(url, reach, async (access) => {
     const [fromGuid, toGuid] = [await guidOf(access, from), await guidOf(access, to)];
     const request = { dataset: to.dataset, from: nameWithin(from), fromGuid, to: to.name, toGuid, prefix };
@@ -45,7 +46,7 @@ export function runDiff(
         after,
         limit: Math.min(left, LIMITS.most),
       });
-      const isRead = await writeOut(changes.map((change) => `${lineOf(change, flags)}\n`).join(""));
+      const isRead = await writeOut(changes.map((change) => `${lineOf(change)}\n`).join(""));
       if (isLast || !isRead) return;
       after = changes.at(-1)?.key;
       left -= changes.length;
@@ -53,19 +54,25 @@ export function runDiff(
   });
 }
 
-function boundOf(word: string | undefined, { keyEncoding }: DiffFlags): Uint8Array | undefined {
+/** The key or prefix in an option, unless that is absent or empty. */
+export function boundOf(word: string | undefined, { keyEncoding }: DiffFlags): Uint8Array | undefined {
   if (word === undefined || word === "") return undefined;
   const key = parseKey(word, keyEncoding);
   checkItem(key, undefined);
   return key;
 }
 
-function recordOf({ key, value }: ChangedEntry, { keysOnly = false }: DiffFlags): string {
-  if (value === undefined) return toJson({ ...toExportedKey(Buffer.from(key)), isDeleted: true });
-  return toJson(keysOnly ? toExportedKey(Buffer.from(key)) : toExported({ key, value }));
+/** A change for `--json`. */
+export function changeRecord({ key, value }: ChangedEntry, { keysOnly = false }: DiffFlags): object {
+  if (value === undefined) return { ...toExportedKey(Buffer.from(key)), isDeleted: true };
+  return keysOnly ? toExportedKey(Buffer.from(key)) : toExported({ key, value });
 }
 
-function textOf({ key, value }: ChangedEntry, { keysOnly = false, keyEncoding }: DiffFlags): string {
+/** A change as a line. */
+export function changeText(
+  { key, value }: ChangedEntry,
+  { keysOnly = false, keyEncoding }: DiffFlags,
+): string {
   if (value !== undefined && !keysOnly) return `+\t${itemText({ key, value }, keyEncoding)}`;
   const encoding = keyEncoding === "utf8" && !isUtf8(key) ? "base64" : keyEncoding;
   return `${value === undefined ? "-" : "+"}\t${Buffer.from(key).toString(encoding)}`;

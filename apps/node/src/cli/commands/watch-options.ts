@@ -1,0 +1,27 @@
+/* What `holdfast watch` takes. */
+import { type Command, Option } from "commander";
+import { common, type CommonOptions, reachOf, withKeyEncoding } from "../common-options.ts";
+import type { WatchFlags } from "./watch.ts";
+
+const AFTER_HELP = `
+Example:
+  holdfast watch ./volume.hf --prefix services/ --initial
+
+A line is "+", key and value for a put, or "-" and key for a deletion. With --json each change has its position.`;
+
+/** Adds `watch` to the program. */
+export function addWatchCommand(program: Command): void {
+  withKeyEncoding(common(program.command("watch")))
+    .description("print each put and deletion as it happens")
+    .option("--dataset <name>", "which dataset", "main")
+    .option("--prefix <key>", "only keys that begin with it")
+    .option("--from <position>", "go on behind a position of an earlier watch")
+    .addOption(new Option("--initial", "first print the present items, as puts").conflicts("from"))
+    .option("--limit <count>", "end after so many changes")
+    .option("--keys-only", "leave the values out")
+    .addHelpText("after", AFTER_HELP)
+    .action(async (url: string, flags: WatchFlags & CommonOptions) => {
+      const { runWatch } = await import("./watch.ts");
+      await runWatch(url, flags, reachOf(flags));
+    });
+}

@@ -1,0 +1,134 @@
+/* `holdfast watch`: prints changes as they happen. If its member ends, it reaches the volume again and goes on from its position. */
+import { HoldfastError, sleep } from "@holdfast/environment";
+import { type ChangedEntry, parsePosition } from "@holdfast/item-store";
+import { nodeClock } from "@holdfast/platform-node";
+import type { CommandAccess } from "../../access.ts";
+import { readWatched, watchThrough } from "../../calls/watch-calls.ts";
+import { UsageError } from "../exit-codes.ts";
+import { standardError, textOf, toJson, writeOut } from "../output.ts";
+import { type ReachOptions, withAccess } from "../reach.ts";
+import { parseCount } from "../size.ts";
+import { boundOf, changeRecord, changeText, type DiffFlags } from "./diff.ts";
+
+/** The options, as they were typed. */
+export interface WatchFlags extends Omit<DiffFlags, "after"> {
+  readonly dataset: string;
+  readonly from?: string;
+  readonly initial?: boolean;
+}
+
+const LIMITS = { least: 1, most: 4_000_000_000 };
+
+/** Errors which say that the member has ended, beside those of the category "fenced". */
+const MEMBER_ENDS: ReadonlySet<string> = new Set([
+  "ERR_HOLDFAST_MEMBER_GONE",
+  "ERR_HOLDFAST_CLOSED",
+  "ERR_HOLDFAST_STORE_CLOSED",
+  "ERR_HOLDFAST_REOPENING",
+]);
+
+const RETRY_PAUSE_MS = 100;
+
+/** Prints changes until the limit, a signal, or the end of the output's reader. */
+export async function runWatch(url: string, flags: WatchFlags, reach: ReachOptions): Promise<void> {
+  if (flags.dataset.includes("@"))
+    throw new UsageError(`"${flags.dataset}" names a snapshot, which never changes: watch its dataset`);
+  if (flags.from !== undefined) parsePosition("--from", flags.from);
+  await new PrintedWatch(flags, reach).run(url);
+}
+
+class PrintedWatch {
+  readonly #flags: WatchFlags;
+  readonly #reach: ReachOptions;
+  readonly #prefix: Uint8Array;
+  #leftCount: number;
+  /** Behind all that is printed. Undefined until the watch has begun. */
+  #position: string | undefined;
+  /** Since when it has no member. */
+  #lostMs: number | undefined;
+
+  constructor(flags: WatchFlags, reach: ReachOptions) {
+    this.#flags = flags;
+    this.#reach = reach;
+    this.#prefix = boundOf(flags.prefix, flags) ?? new Uint8Array(0);
+    this.#leftCount = flags.limit === undefined ? Infinity : parseCount("--limit", flags.limit, LIMITS);
+  }
+
+  async run(url: string): Promise<void> {
+    try {
+      while (!(await this.#attempt(url))) await sleep(nodeClock, RETRY_PAUSE_MS);
+    } finally {
+      this.#tell("stopped");
+    }
+  }
+
+  /** False if the member has ended, and another one should be tried. */
+  async #attempt(url: string): Promise<boolean> {
+    try {
+      await withAccess(url, this.#reach, (access) => this.#follow(access));
+      return true;
+    } catch (error) {
+      this.#lostMs ??= nodeClock.now();
+      const isLost =
+        error instanceof HoldfastError && (error.category === "fenced" || MEMBER_ENDS.has(error.code));
+      const isPatient = nodeClock.now() - this.#lostMs < this.#reach.waitMs;
+      if (!isLost || !isPatient || this.#position === undefined) throw error;
+      return this.#leftCount === 0;
+    }
+  }
+
+  async #follow(access: CommandAccess): Promise<void> {
+    const { dataset, from } = this.#flags;
+    // A quiet dataset must not look like a silent member.
+    const waitMsMax = Math.floor(this.#reach.waitMs / 2);
+    const watcher = watchThrough(
+      async (request) => {
+        // The watcher asks when the last page is printed.
+        if (request.waitMs > 0) this.#position = request.from;
+        return await access.call(readWatched, {
+          ...request,
+          dataset,
+          waitMs: Math.min(request.waitMs, waitMsMax),
+        });
+      },
+      { prefix: this.#prefix, from: this.#position ?? from },
+    );
+    const start = await watcher.ready;
+    this.#lostMs = undefined;
+    if (this.#position === undefined && !(await this.#begin(access, start))) return;
+    for await (const page of watcher.pages()) {
+      const events = page.slice(0, this.#leftCount);
+      if (!(await this.#print(events))) return;
+      this.#position = events.at(-1)?.position;
+      this.#leftCount -= events.length;
+      if (this.#leftCount === 0) return;
+    }
+  }
+
+  /** False if the output's reader is gone. */
+  async #begin(access: CommandAccess, start: string): Promise<boolean> {
+    const { dataset, initial = false } = this.#flags;
+    for await (const page of initial ? access.pages(dataset, { prefix: this.#prefix }) : [])
+      if (!(await this.#print(page))) return false;
+    this.#position = start;
+    this.#tell("watching");
+    return true;
+  }
+
+  #print(changes: readonly (ChangedEntry & { readonly position?: string })[]): Promise<boolean> {
+    const lines = changes.map((change) =>
+      this.#reach.isJson
+        ? toJson({ ...changeRecord(change, this.#flags), position: change.position })
+        : changeText(change, this.#flags),
+    );
+    return writeOut(lines.map((line) => `${line}\n`).join(""));
+  }
+
+  #tell(state: "watching" | "stopped"): void {
+    const position = this.#position;
+    if (position === undefined) return;
+    standardError().write(
+      textOf(this.#reach.isJson, { [state]: { position } }, [`${state} at position ${position}`]),
+    );
+  }
+}
