@@ -12,6 +12,7 @@ import { SERVED_MUTATIONS } from "./served-mutations.ts";
 import { SNAPSHOT_MUTATIONS } from "./snapshot-mutations.ts";
 import { LIFETIME_MUTATIONS } from "./lifetime-mutations.ts";
 import { NAMED_LOCK_MUTATIONS } from "./named-lock-mutations.ts";
+import { WATCH_MUTATIONS } from "./watch-mutations.ts";
 
 /** All mutations, grouped by package. */
 export const MUTATIONS: readonly Mutation[] = [
@@ -241,6 +242,7 @@ export const MUTATIONS: readonly Mutation[] = [
     ],
   },
   ...SERVED_MUTATIONS,
+  ...WATCH_MUTATIONS,
   {
     rule: "answer-before-commit",
     omission: "the server answers before the record of the effect is committed",

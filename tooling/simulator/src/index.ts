@@ -53,3 +53,4 @@ export * from "./scenario/kept-plans.ts";
 export * from "./scenario/shrink-run.ts";
 export * from "./scenario/violation.ts";
 export * from "./scenario/write-kinds.ts";
+export { WatchJudge } from "./watches/watch-judge.ts";

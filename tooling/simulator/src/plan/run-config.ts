@@ -100,6 +100,8 @@ export interface RunConfig {
   readonly driftPpmMax: number;
   /** Tasks in each member that take named locks. */
   readonly lockerCount: number;
+  /** True: each member watches a dataset that all of them write. */
+  readonly isWatched: boolean;
   readonly objects: ObjectsConfig;
   readonly snapshots: SnapshotsConfig;
   readonly damage: DamageScope;
@@ -144,11 +146,13 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
   const contenders = random.fork("contenders");
   const drift = random.fork("drift");
   const network = random.fork("network");
+  const volume = drawVolume(random.fork("volume"), voterCount);
+  const damage = drawDamage(random.fork("damage"));
   return {
     hostCount,
     voterCount,
     contenderCount: contenders.chance(CONTENDED) ? contenders.between(3, 6) : 0,
-    volume: drawVolume(random.fork("volume"), voterCount),
+    volume,
     load: drawLoad(random.fork("load")),
     device: drawDevice(random.fork("device")),
     network: {
@@ -159,9 +163,10 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
     sessions: drawSessions(random.fork("sessions")),
     driftPpmMax: drift.chance(RARE) ? 1000 : 200,
     lockerCount: random.fork("lockers").pick([0, 0, 1, 2]) ?? 0,
+    isWatched: random.fork("watchers").chance(RARE) && volume.sizeMiB === USUAL_MIB && damage !== "anything",
     objects: NO_OBJECTS,
     snapshots: NO_SNAPSHOTS,
-    damage: drawDamage(random.fork("damage")),
+    damage,
     chaosMs: wishes.chaosMs ?? Math.round(random.fork("chaos").range(CHAOS_MIN_MS, CHAOS_MAX_MS)),
   };
 }

@@ -86,6 +86,7 @@ function withFewItems(config: RunConfig, random: RandomStream): RunConfig {
     ...config,
     contenderCount: 0,
     lockerCount: 0,
+    isWatched: false,
     load: {
       ...config.load,
       ...(random.chance(0.5) ? { clientCount: 1 } : { clientCount: 0, visitorCount: 0 }),

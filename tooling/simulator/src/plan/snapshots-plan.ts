@@ -34,6 +34,7 @@ export function aroundSnapshots(
     ...drawn,
     contenderCount: random.fork("contenders").chance(CONTENDED_SHARE) ? 2 : 0,
     lockerCount: 0,
+    isWatched: false,
     load: { ...drawn.load, clientCount: 1, visitorCount: 0, scanShare: 0 },
     sessions: { ...drawn.sessions, callerCount: 0 },
     objects: drawObjects(random.fork("objects"), wishes.objects ?? "none"),

@@ -36,6 +36,7 @@ import { makeSideDataset } from "../snapshots/side-dataset.ts";
 import type { LandingWrite } from "../world/landings.ts";
 import type { SimulatedPorts } from "../world/ports.ts";
 import type { SimulatedProcess } from "../world/process.ts";
+import { WatchLoad } from "../watches/watch-load.ts";
 import { ageVolume, GONE } from "./aged-volume.ts";
 import type {
   Cluster,
@@ -77,6 +78,7 @@ export class MemberCluster implements Cluster {
   #judges: Judges | undefined;
   #datasets: DatasetLoad | undefined;
   #lockLoad: LockLoad | undefined;
+  #watchLoad: WatchLoad | undefined;
   #sideId: bigint | undefined;
   #unfinished: readonly string[] | undefined;
   #commitCount = 0;
@@ -91,6 +93,7 @@ export class MemberCluster implements Cluster {
     this.#world = world;
     this.#datasets = new DatasetLoad(world, () => this.#judges?.shadow.newest?.image.datasets ?? []);
     this.#lockLoad = new LockLoad(world);
+    this.#watchLoad = new WatchLoad(world);
   }
 
   readonly judgeLanding = (write: LandingWrite): string | undefined => {
@@ -106,6 +109,7 @@ export class MemberCluster implements Cluster {
       ...this.#datasetLeftovers(),
       ...(this.#datasets?.leftovers() ?? []),
       ...(this.#lockLoad?.leftovers() ?? []),
+      ...(this.#watchLoad?.leftovers() ?? []),
     ];
   }
 
@@ -211,6 +215,7 @@ export class MemberCluster implements Cluster {
     process.rid = member.rid;
     this.#datasets?.join(member, ports.clock);
     this.#lockLoad?.start({ process, clock: ports.clock, locks: member.namedLocks });
+    this.#watchLoad?.join({ member, process, clock: ports.clock });
     const objects = { stores: member, process, clock: ports.clock };
     if ((this.#world?.config.snapshots.cutClientCount ?? 0) > 0)
       this.#sideId ??= await makeSideDataset(member);
