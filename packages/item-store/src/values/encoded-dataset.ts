@@ -4,6 +4,8 @@
 import { checkFunction, objectWith, utf8, wrongType } from "@holdfast/environment";
 import type { Bytes, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
 import type { EntryLifetime, ItemLifetime, LifetimeOptions, WriteOptions } from "../lifetimes/types.ts";
+import { DecodedWatcher } from "../watch/decoded-watcher.ts";
+import type { Watcher, WatchEvent, WatchOptions } from "../watch/types.ts";
 import { type Codec, codecOf, DecodingError, type Encoding } from "./codecs.ts";
 import type { ItemRangeOptions } from "./ranges.ts";
 import { shownKey } from "./shown-key.ts";
@@ -23,7 +25,7 @@ export type ByteItems = Pick<
   | "compareAndSet"
   | "lifetime"
 > &
-  Partial<Pick<Dataset, "transaction">>;
+  Partial<Pick<Dataset, "transaction" | "watch">>;
 
 /** One item of a view. */
 export interface EncodedEntry<T> extends EntryLifetime {
@@ -108,6 +110,15 @@ export class EncodedDataset<T> {
 
   scan(options?: ScanOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
     return this.#entries(this.#items.scan(options));
+  }
+
+  watch(options?: WatchOptions): Watcher<WatchEvent<string, T>> {
+    if (this.#items.watch === undefined) throw new TypeError("these items have no watches");
+    return new DecodedWatcher(this.#items.watch(options), ({ key, value, position }) => ({
+      key: textOf(key),
+      value: this.#found(key, value),
+      position,
+    }));
   }
 
   async transaction<R>(

@@ -3,6 +3,7 @@ import { copyBytes } from "@holdfast/environment";
 import { DatasetStateError } from "../datasets/dataset-errors.ts";
 import type { OpenedDataset } from "../datasets/directory.ts";
 import { DatasetDestroyedError } from "../datasets/life.ts";
+import { userValueOf } from "../lifetimes/stored-value.ts";
 import { WatchExpiredError } from "./errors.ts";
 import type { LogPage } from "./log-page.ts";
 import type { LogReader } from "./log-reader.ts";
@@ -41,7 +42,7 @@ function eventsOf({ changes }: LogPage, after: LogPosition, prefix: Uint8Array):
   for (const { key, value, place } of changes) {
     if (!beginsWith(key, prefix) || place <= after.place) continue;
     const position = positionText({ log: after.log, place });
-    events.push({ key: copyBytes(key), value: value && copyBytes(value), position });
+    events.push({ key: copyBytes(key), value: value && copyBytes(userValueOf(value)), position });
   }
   return events;
 }

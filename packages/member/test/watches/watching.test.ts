@@ -158,3 +158,31 @@ test("the only writer of a watched dataset reads and writes without a commit of 
 
   expect(commitCount() - before).toBeLessThan(3);
 });
+
+test("a watcher sees an item expire, and an ephemeral one go with its killed member", async () => {
+  const { world, server, user } = await stage();
+  const seen = lines(await begun(world, server.items.watch()), 4);
+
+  await world.finish(user.items.put("service", "up", { ephemeral: true }));
+  await world.finish(user.items.put("session", "ada", { expiresMs: 100 }));
+  await world.clock.advance(2000);
+  user.host.kill();
+
+  expect(await world.finish(seen)).toEqual(["service=up", "session=ada", "-session", "-service"]);
+});
+
+test("a view decodes changes, and a watch can go on directly behind one that is no JSON", async () => {
+  const { world, user } = await stage();
+  const view = user.items.as("json");
+  const watcher = view.watch();
+  await world.finish(watcher.ready);
+  await world.finish(user.items.batch(["[1]", "{", "3"].map((value) => ({ key: "k", value }))));
+
+  const pages = watcher.pages()[Symbol.asyncIterator]();
+
+  expect((await world.finish(pages.next())).value).toMatchObject([{ key: "k", value: [1] }]);
+  await expect(pages.next()).rejects.toMatchObject({ code: "ERR_HOLDFAST_DECODING" });
+  expect((await world.finish(view.watch({ from: watcher.position }).next())).value).toMatchObject({
+    value: 3,
+  });
+});

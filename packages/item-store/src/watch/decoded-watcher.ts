@@ -1,0 +1,55 @@
+/* A watcher of an encoded view. A change that cannot be decoded ends the loop, and the position is then directly behind that change. */
+import type { Watcher, WatchEvent } from "./types.ts";
+
+/** Decodes the changes of another watcher. */
+export class DecodedWatcher<Event> implements Watcher<Event> {
+  readonly ready: Promise<string>;
+  readonly #inner: Watcher;
+  readonly #decode: (event: WatchEvent) => Event;
+  /** Replaces the position of the inner watcher, which has passed the whole page. */
+  #stoppedAt: string | undefined;
+
+  constructor(inner: Watcher, decode: (event: WatchEvent) => Event) {
+    this.ready = inner.ready;
+    this.#inner = inner;
+    this.#decode = decode;
+  }
+
+  get position(): string | undefined {
+    return this.#stoppedAt ?? this.#inner.position;
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  async next(): Promise<IteratorResult<Event, void>> {
+    const step = await this.#inner.next();
+    return step.done === true ? step : { done: false, value: this.#decode(step.value) };
+  }
+
+  async return(): Promise<IteratorResult<Event, void>> {
+    await this.#inner.return();
+    return { done: true, value: undefined };
+  }
+
+  async *pages(): AsyncGenerator<readonly Event[], void, void> {
+    for await (const page of this.#inner.pages()) {
+      const events: Event[] = [];
+      try {
+        for (const event of page) events.push(this.#decode(event));
+      } catch (error) {
+        const [last, failed] = [page[events.length - 1], page[events.length]];
+        this.#stoppedAt = last?.position;
+        if (last !== undefined) yield events;
+        this.#stoppedAt = failed?.position;
+        throw error;
+      }
+      yield events;
+    }
+  }
+
+  close(): void {
+    this.#inner.close();
+  }
+}
