@@ -11,3 +11,4 @@ export type {
   TryLockOptions,
 } from "./driver/named-lock-options.ts";
 export { checkLockLease, checkLockName } from "./driver/named-lock-options.ts";
+export { type Relay, RelayedLocks } from "./driver/relayed-locks.ts";

@@ -6,4 +6,5 @@ export * from "./lock-range.ts";
 export * from "./named-errors.ts";
 export * from "./named-messages.ts";
 export * from "./range-index.ts";
+export * from "./relay-messages.ts";
 export * from "./write-seq.ts";

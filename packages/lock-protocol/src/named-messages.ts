@@ -16,6 +16,7 @@ import {
   uint64,
 } from "@holdfast/wire-format";
 import { NameGrant, NamesRelease } from "./hand-over-messages.ts";
+import { RelayedReply, RelayedRequest } from "./relay-messages.ts";
 import { termOfWriteSeq, WRITE_SEQ_COUNTER_BITS } from "./write-seq.ts";
 
 /** Command numbers of named locks on a session. */
@@ -243,4 +244,6 @@ export const NAMED_LOCK_FORMATS: readonly Format[] = [
   WaitCycle,
   NamesQuery,
   LockList,
+  RelayedRequest,
+  RelayedReply,
 ];

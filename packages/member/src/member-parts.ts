@@ -6,6 +6,7 @@
  */
 import { MemberPool } from "@holdfast/alloc-extent";
 import {
+  type Aborter,
   type BlockDevice,
   type Cancel,
   type Clock,
@@ -13,6 +14,7 @@ import {
   hexId,
   invariant,
   type Logger,
+  makeAborter,
   type Transport,
   blockOffset,
   utf8,
@@ -80,6 +82,7 @@ import {
 } from "@holdfast/volume";
 import { createLockClient } from "./locks/lock-client-driver.ts";
 import type { LockClientDriver } from "./locks/locking.ts";
+import { LockRelay } from "./locks/lock-relay.ts";
 import { createNamedLocks } from "./locks/named-locks.ts";
 import { TENURE_MS } from "./locks/tenures.ts";
 import type { OpenMemberOptions } from "./member.ts";
@@ -145,6 +148,9 @@ export class MemberParts {
   readonly space: MemberSpace;
   readonly namedLocks: NamedLockClient;
   readonly itemOwners: ItemOwners;
+  readonly lockRelay: LockRelay;
+  /** Aborts when the member begins to leave, or is lost. */
+  readonly ending: Aborter = makeAborter();
   readonly worker: CompactionWorker;
   readonly directory: ServerDirectory;
   readonly runs: MemberRuns;
@@ -219,6 +225,7 @@ export class MemberParts {
     const { name = hexId(rid), lockLeaseMs: leaseMs } = options;
     this.namedLocks = createNamedLocks(this.link, rid, { clock, log, name, leaseMs });
     this.itemOwners = new ItemOwners(rid, this.link, log);
+    this.lockRelay = new LockRelay(this.link.call, this.superBlock.key, options.cryptography);
     this.#manifest = new ManifestFollower(options, fsid, this.link);
     this.#sizes = sizesFor(layout.dataCount);
     const pool = new MemberPool(this.#sizes.pool);
@@ -532,6 +539,7 @@ export class MemberParts {
         { event: "member.lost", rid: this.rid, err: error },
         "this process is no member of the volume any more",
       );
+    this.ending.abort(error);
     this.sweeper.stop();
     this.#locks.loseAll(error);
     this.namedLocks.fail(error);

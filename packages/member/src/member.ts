@@ -80,6 +80,7 @@ import {
 } from "@holdfast/volume";
 import type { MergeRunner } from "./client/compaction-worker.ts";
 import { leaveInOrder, type LeavingStep } from "./leaving.ts";
+import type { LockRelay } from "./locks/lock-relay.ts";
 import type { NamedLocks } from "./locks/named-locks.ts";
 import { type MemberParts, openParts } from "./member-parts.ts";
 import type { Receiving } from "./receiving/receiving.ts";
@@ -181,6 +182,10 @@ export class Member {
   readonly label: string;
   readonly store: ItemStore;
   readonly namedLocks: NamedLocks;
+  /** For the named locks of clients without the disk. */
+  readonly lockRelay: LockRelay;
+  /** Aborts when this member begins to leave, or is lost, before its calls fail. */
+  readonly ending: AbortSignal;
   /** Takes streams of changes from other volumes. */
   readonly receiving: Receiving;
   readonly #parts: MemberParts;
@@ -199,6 +204,8 @@ export class Member {
     this.label = parts.superBlock.label;
     this.store = store;
     this.namedLocks = parts.namedLocks;
+    this.lockRelay = parts.lockRelay;
+    this.ending = parts.ending.signal;
     this.receiving = parts.runs.receiving;
     this.#catalog = new Catalog(store, parts.log);
   }
@@ -441,6 +448,7 @@ export class Member {
 
   async #close({ signal }: CloseOptions): Promise<void> {
     const { link, space, sweeper, worker, clock, log, timing } = this.#parts;
+    this.#parts.ending.abort(new ClosedError());
     // Holders are told now. The farewell frees their locks, after the writes that are under way.
     this.#parts.namedLocks.fail(new ClosedError());
     // A volume that only short commands open must get rid of its logs too.

@@ -92,6 +92,17 @@ export const NAMED_LOCK_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "relayed-routes",
+    omission: "a server obeys a request that comes late through a client's former member",
+    edits: [
+      {
+        file: "packages/lock-server/src/driver/named-lock-server.ts",
+        text: "(sender.route ?? 0) < (lessee?.route ?? 0)",
+        replacement: "false",
+      },
+    ],
+  },
+  {
     rule: "name-deadlocks",
     omission: "a claim that closes a cycle waits",
     edits: [

@@ -75,8 +75,13 @@ export class LockLease {
   /** Reports to a new server. An idle client does so too, because its last lease may still be recorded. */
   meet(term: bigint): void {
     if (term <= this.#term) return;
-    this.check();
     this.#term = term;
+    this.reportAgain();
+  }
+
+  /** Abandons the unanswered requests, and reports what is held. */
+  reportAgain(): void {
+    this.check();
     if (this.#state === "wanted" || this.#state === "idle") this.#beginRound();
   }
 

@@ -110,6 +110,11 @@ export class NamedLockClient {
     this.#lease.meet(term);
   }
 
+  /** Call it when requests to the present server may have been lost. Up to 500 held locks stay held; waiting calls queue again. */
+  reportAgain(): void {
+    this.#lease.reportAgain();
+  }
+
   /**
    * Waits for a lock. Callers are served in order, and a lock is not reentrant.
    *

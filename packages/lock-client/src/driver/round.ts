@@ -11,7 +11,7 @@ import {
 import type { Done, NamedLockClientOptions } from "./named-lock-options.ts";
 
 /** Numbers from here on are errors of the session: the server has not seen the request. */
-const SESSION_ERRORS_MIN = 0xff00;
+export const SESSION_ERRORS_MIN = 0xff00;
 
 /** Pause before a request is repeated for which the session had no room. */
 const RETRY_MS = 20;

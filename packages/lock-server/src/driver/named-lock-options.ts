@@ -18,6 +18,8 @@ export interface RecordedLease {
   /** Display name. */
   readonly member: string;
   readonly leaseMs: number;
+  /** True if the client has no session with the server. A store need not keep this. */
+  readonly isRelayed?: boolean;
 }
 
 /** Durable memory of the clients that have a lease. Changes take effect in the order of the calls. */

@@ -17,6 +17,9 @@ import {
   NamesQuery,
   NamesRelease,
   NamesReport,
+  RELAYED_CLAIMS_MAX,
+  RelayedReply,
+  RelayedRequest,
   WaitCycle,
   wireDuration,
 } from "@holdfast/lock-protocol";
@@ -41,7 +44,12 @@ interface Lessee extends RecordedLease {
   /** When its lease is over, unless a later server has renewed it. */
   untilMs: number;
   cancelTimer: Cancel;
+  /** The route of its last report, if members relay its requests. */
+  route: number | undefined;
 }
+
+/** The origin of a request. */
+type Sender = Pick<Lessee, "rid" | "route">;
 
 /** Assumed bound on the ratio of two clocks' rates. */
 const CLOCK_RATE_MARGIN = 1.01;
@@ -86,34 +94,18 @@ export class NamedLockServer {
 
   /** Takes a request of `NAMED_LOCK_COMMANDS`. It has the form of `handle` of a server's sessions. */
   readonly handle = (rid: bigint, command: number, body: Uint8Array, respond: Respond): void => {
-    if (this.#isClosed) return;
-    if (this.#early !== undefined) {
-      const copy = copyBytes(body);
-      this.#early.push(() => this.handle(rid, command, copy, respond));
-      return;
-    }
-    if (command === NAMED_LOCK_COMMANDS.reportNames)
-      return decoded(NamesReport, body, respond, (report) => this.#report(rid, report, respond));
-    if (command === NAMED_LOCK_COMMANDS.listNames)
-      return decoded(NamesQuery, body, respond, ({ prefix }) => this.#list(prefix, respond));
-    const lessee = this.#lessees.get(rid);
-    // This also refuses the requests that were meant for an earlier server: they precede the report.
-    if (lessee === undefined || this.#awaited.has(lessee)) return respond(NAMED_LOCK_REFUSALS.noLease, EMPTY);
-    switch (command) {
-      case NAMED_LOCK_COMMANDS.claimName:
-        return decoded(NameClaim, body, respond, (claim) => this.#claim(lessee, claim, respond));
-      case NAMED_LOCK_COMMANDS.releaseNames:
-        return decoded(NamesRelease, body, respond, ({ ids }) => {
-          // The next holder goes first. Otherwise this answer would be written before its grant.
-          if (this.#release(lessee, ids)) this.#after(this.#options.clock.yield(), () => respond(0, EMPTY));
-          else respond(0, EMPTY);
-        });
-      case NAMED_LOCK_COMMANDS.renewNames:
-        return this.#renew(lessee, respond);
-      default:
-        return respond(LOCK_REFUSALS.malformed, EMPTY);
-    }
+    this.#take({ rid, route: undefined }, command, body, respond);
   };
+
+  /** Takes a `RelayedRequest`. The member that sends it vouches for the client and its request. */
+  handleRelayed(relayed: Uint8Array, respond: Respond): void {
+    const { term } = this.#options;
+    decoded(RelayedRequest, relayed, respond, ({ rid, request }) =>
+      this.#take({ rid, route: request.route }, request.command, request.body, (error, body) =>
+        respond(0, RelayedReply.encode({ term, error, body })),
+      ),
+    );
+  }
 
   /** Frees the locks of a client without waiting for its lease. Call it only if the client has closed or its process has exited (K7). */
   remove(rid: bigint): void {
@@ -133,6 +125,38 @@ export class NamedLockServer {
     this.#isClosed = true;
     this.#grace?.cancel();
     for (const { cancelTimer } of this.#lessees.values()) cancelTimer();
+  }
+
+  #take(sender: Sender, command: number, body: Uint8Array, respond: Respond): void {
+    if (this.#isClosed) return;
+    if (this.#early !== undefined) {
+      const copy = copyBytes(body);
+      this.#early.push(() => this.#take(sender, command, copy, respond));
+      return;
+    }
+    const lessee = this.#lessees.get(sender.rid);
+    // K10: a member that stood still may pass on a report that is older than the client's locks.
+    if ((sender.route ?? 0) < (lessee?.route ?? 0)) return respond(NAMED_LOCK_REFUSALS.noLease, EMPTY);
+    if (command === NAMED_LOCK_COMMANDS.reportNames)
+      return decoded(NamesReport, body, respond, (report) => this.#report(sender, report, respond));
+    if (command === NAMED_LOCK_COMMANDS.listNames)
+      return decoded(NamesQuery, body, respond, ({ prefix }) => this.#list(prefix, respond));
+    // This also refuses the requests that were meant for an earlier server: they precede the report.
+    if (lessee === undefined || this.#awaited.has(lessee)) return respond(NAMED_LOCK_REFUSALS.noLease, EMPTY);
+    switch (command) {
+      case NAMED_LOCK_COMMANDS.claimName:
+        return decoded(NameClaim, body, respond, (claim) => this.#claim(lessee, claim, respond));
+      case NAMED_LOCK_COMMANDS.releaseNames:
+        return decoded(NamesRelease, body, respond, ({ ids }) => {
+          // The next holder goes first. Otherwise this answer would be written before its grant.
+          if (this.#release(lessee, ids)) this.#after(this.#options.clock.yield(), () => respond(0, EMPTY));
+          else respond(0, EMPTY);
+        });
+      case NAMED_LOCK_COMMANDS.renewNames:
+        return this.#renew(lessee, respond);
+      default:
+        return respond(LOCK_REFUSALS.malformed, EMPTY);
+    }
   }
 
   #begin(leases: readonly RecordedLease[]): void {
@@ -157,11 +181,18 @@ export class NamedLockServer {
     this.#answer(this.#table.open(this.#options.clock.now()));
   }
 
-  #report(rid: bigint, report: NamesReport, respond: Respond): void {
+  #report({ rid, route }: Sender, report: NamesReport, respond: Respond): void {
     const { term, clock, store } = this.#options;
     const { member, leaseMs, held } = report;
     const known = this.#lessees.get(rid);
-    const isLate = (held.length > 0 && this.#table.isOpen) || (!report.isFirst && known === undefined);
+    // K10: a client that has changed its route names locks that this server knows.
+    const kept = new Set(
+      report.isFirst && report.isLast
+        ? held.filter(({ id, token }) => known?.claims.get(id)?.token === token).map(({ id }) => id)
+        : [],
+    );
+    const restored = held.filter(({ id }) => !kept.has(id));
+    const isLate = (restored.length > 0 && this.#table.isOpen) || (!report.isFirst && known === undefined);
     if (report.term !== term || isLate) return respond(NAMED_LOCK_REFUSALS.noLease, EMPTY);
     if (leaseMs > (known?.leaseMs ?? this.#leaseMaxMs))
       return respond(NAMED_LOCK_REFUSALS.leaseTooLong, EMPTY);
@@ -171,8 +202,13 @@ export class NamedLockServer {
     }
     const lessee = known ?? this.#admit({ rid, member, leaseMs });
     this.#awaited.add(lessee);
-    if (report.isFirst) this.#release(lessee, lessee.claims.keys());
-    for (const { id, name, mode, token, forMs } of held) {
+    lessee.route = route;
+    if (report.isFirst)
+      this.#release(
+        lessee,
+        [...lessee.claims.keys()].filter((id) => !kept.has(id)),
+      );
+    for (const { id, name, mode, token, forMs } of restored) {
       if (lessee.claims.has(id)) return respond(LOCK_REFUSALS.malformed, EMPTY);
       const sinceMs = clock.now() - forMs;
       this.#table.restore(
@@ -193,7 +229,8 @@ export class NamedLockServer {
     this.#awaited.delete(lessee);
     lessee.untilMs = this.#endOf(lessee.leaseMs);
     this.#openIfRecovered();
-    this.#after(store?.put({ rid, member, leaseMs }) ?? Promise.resolve(true), (isRecorded) => {
+    const lease = { rid, member, leaseMs, ...(route !== undefined && { isRelayed: true }) };
+    this.#after(store?.put(lease) ?? Promise.resolve(true), (isRecorded) => {
       if (isRecorded) this.#renew(lessee, respond);
       else respond(NAMED_LOCK_REFUSALS.leaseNotRecorded, EMPTY);
     });
@@ -208,6 +245,7 @@ export class NamedLockServer {
       claims: new Map(),
       untilMs: this.#endOf(leaseMs),
       cancelTimer: () => {},
+      route: undefined,
     };
     this.#lessees.set(rid, lessee);
     this.#expireLater(lessee);
@@ -252,7 +290,8 @@ export class NamedLockServer {
   #claim(lessee: Lessee, { id, name, mode, mayWait, holding }: NameClaim, respond: Respond): void {
     const { clock, claimsMax = DEFAULT_CLAIMS_MAX } = this.#options;
     if (lessee.claims.has(id)) return respond(LOCK_REFUSALS.malformed, EMPTY);
-    if (this.#claimCount >= claimsMax) return respond(LOCK_REFUSALS.tableFull, EMPTY);
+    const hasItsShare = lessee.route !== undefined && lessee.claims.size >= RELAYED_CLAIMS_MAX;
+    if (hasItsShare || this.#claimCount >= claimsMax) return respond(LOCK_REFUSALS.tableFull, EMPTY);
     const sinceMs = clock.now();
     const claim = this.#keep({
       id,

@@ -32,6 +32,10 @@ export class NamedWorld {
     this.elect(options);
   }
 
+  get server(): NamedLockServer | undefined {
+    return this.#server;
+  }
+
   elect(options: Partial<NamedLockServerOptions> = {}): void {
     const { leases } = this;
     const store = {

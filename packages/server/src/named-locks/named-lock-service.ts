@@ -4,9 +4,9 @@
  * K7: only a farewell or the exit of the process ends a lease early. An eviction does not, nor does the word of a fence agent or an
  * operator. They keep a process from writing to the volume, but named locks protect things elsewhere.
  */
-import { LOCK_LEASE_MAX_MS, NAMED_LOCK_COMMANDS } from "@holdfast/lock-protocol";
+import { LOCK_LEASE_MAX_MS, NAMED_LOCK_COMMANDS, RELAY_NAMES_COMMAND } from "@holdfast/lock-protocol";
 import { NamedLockServer, type RecordedLease } from "@holdfast/lock-server";
-import { NoSpaceError, type ProcessRecord } from "@holdfast/volume";
+import { NO_PROCESS, NoSpaceError, type ProcessRecord } from "@holdfast/volume";
 import { ProcessWatch } from "../membership/fencing/process-watch.ts";
 import type { DirectHandler, Handler, Removal, Service, ServiceContext } from "../service.ts";
 
@@ -18,7 +18,7 @@ export class NamedLockService implements Service {
       command,
       (rid, body, respond) => this.#server?.handle(rid, command, body, respond),
     ]),
-  );
+  ).set(RELAY_NAMES_COMMAND, (_rid, body, respond) => this.#server?.handleRelayed(body, respond));
   readonly #context: ServiceContext;
   readonly #watch: ProcessWatch;
   /** The processes whose leases are recorded. */
@@ -76,15 +76,16 @@ export class NamedLockService implements Service {
     const leases = await committer.read((trees) => trees.members.leases());
     for (const [rid, { process }] of leases) {
       this.#lessees.set(rid, process);
-      this.#watch.watch(rid).catch(onFatal);
+      if (process.pid !== NO_PROCESS.pid) this.#watch.watch(rid).catch(onFatal);
     }
     return Array.from(leases, ([rid, { name, leaseMs }]) => ({ rid, member: name, leaseMs }));
   }
 
-  async #put({ rid, leaseMs }: RecordedLease): Promise<boolean> {
+  async #put({ rid, member: client, leaseMs, isRelayed = false }: RecordedLease): Promise<boolean> {
     try {
       return await this.#context.committer.mutate(async ({ members }) => {
-        const member = await members.get(rid);
+        // K9: the end of a member says nothing about the clients that it relayed.
+        const member = isRelayed ? { name: client, process: NO_PROCESS } : await members.get(rid);
         if (member === undefined) return false;
         const { name, process } = member;
         this.#lessees.set(rid, process);

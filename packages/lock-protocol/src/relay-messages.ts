@@ -1,0 +1,59 @@
+/*
+ * Named locks of a client that has no session with the server: a member relays its requests (K9, K10 in docs/protocols/named-locks.md).
+ */
+import { binary, type MessageCodec, message, uint, uint64 } from "@holdfast/wire-format";
+
+/** The number of a {@link RelayedRequest} on a session. */
+export const RELAY_NAMES_COMMAND = 153;
+
+/** Held and wanted locks of such a client. Its report thus has one part. */
+export const RELAYED_CLAIMS_MAX = 256;
+
+/** Its longest lease, in milliseconds: by falling silent it delays all grants of a new server for so long. */
+export const RELAYED_LEASE_MAX_MS = 60_000;
+
+/** Room for a report of all its locks. */
+const body = binary(320 * 1024);
+
+/** A request of named locks, as the client gives it to a member. */
+export interface RoutedRequest {
+  /** Rises whenever the client turns to another member. */
+  readonly route: number;
+  readonly command: number;
+  readonly body: Uint8Array;
+}
+
+/** Codec of {@link RoutedRequest}. */
+export const RoutedRequest: MessageCodec<RoutedRequest> = message("RoutedRequest", {
+  route: uint,
+  command: uint,
+  body,
+});
+
+/** The same, as the member gives it to the server. */
+export interface RelayedRequest {
+  /** The client; the same number through every member. */
+  readonly rid: bigint;
+  readonly request: RoutedRequest;
+}
+
+/** Codec of {@link RelayedRequest}. */
+export const RelayedRequest: MessageCodec<RelayedRequest> = message("RelayedRequest", {
+  rid: uint64,
+  request: RoutedRequest,
+});
+
+/** The answer to a relayed request. */
+export interface RelayedReply {
+  /** The server that answered; 0 if the member did. */
+  readonly term: bigint;
+  readonly error: number;
+  readonly body: Uint8Array;
+}
+
+/** Codec of {@link RelayedReply}. */
+export const RelayedReply: MessageCodec<RelayedReply> = message("RelayedReply", {
+  term: uint64,
+  error: uint,
+  body,
+});

@@ -1,0 +1,57 @@
+/* Passes the requests for named locks of clients without the disk to the server. */
+import { type Cryptography, utf8 } from "@holdfast/environment";
+import {
+  LOCK_REFUSALS,
+  NAMED_LOCK_COMMANDS,
+  RELAY_NAMES_COMMAND,
+  RelayedReply,
+  RelayedRequest,
+} from "@holdfast/lock-protocol";
+import { CALL_OVERLOADED, type ClientSession } from "@holdfast/net-reliable";
+import { EMPTY_BODY } from "@holdfast/volume";
+
+/** Unanswered requests of all clients. With the member's own named locks they leave room in its session. */
+const REQUESTS_MAX = 4096;
+
+/** Beyond so many of them claims are refused, so that renewals and releases still pass. */
+const CLAIMS_MAX = 3072;
+
+/** The relay of one member. */
+export class LockRelay {
+  readonly #call: ClientSession["call"];
+  readonly #key: Uint8Array;
+  readonly #cryptography: Cryptography;
+  #pendingCount = 0;
+
+  /** @param key - The volume's key. */
+  constructor(call: ClientSession["call"], key: Uint8Array, cryptography: Cryptography) {
+    this.#call = call;
+    this.#key = key;
+    this.#cryptography = cryptography;
+  }
+
+  /** The number under which a client holds locks. All members agree on it, and no client can aim at the number of another. */
+  ridOf(identity: string): bigint {
+    const digest = this.#cryptography.hmacSha256(this.#key, utf8.encode(`holdfast lessee ${identity}`));
+    return new DataView(digest.buffer, digest.byteOffset).getBigUint64(0);
+  }
+
+  /** Sends a request before it returns. */
+  send(relayed: RelayedRequest): Promise<RelayedReply> {
+    const isClaim = relayed.request.command === NAMED_LOCK_COMMANDS.claimName;
+    const refusal = {
+      term: 0n,
+      error: isClaim ? LOCK_REFUSALS.tableFull : CALL_OVERLOADED,
+      body: EMPTY_BODY,
+    };
+    if (this.#pendingCount >= (isClaim ? CLAIMS_MAX : REQUESTS_MAX)) return Promise.resolve(refusal);
+    return new Promise((resolve) => {
+      this.#call(RELAY_NAMES_COMMAND, RelayedRequest.encode(relayed), (error, body) => {
+        this.#pendingCount -= 1;
+        // A member that the server refuses is about to end. Its clients keep their leases, and ask again.
+        resolve(error === 0 ? RelayedReply.decode(body) : refusal);
+      });
+      this.#pendingCount += 1;
+    });
+  }
+}
