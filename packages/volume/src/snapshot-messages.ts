@@ -57,6 +57,8 @@ export interface TakeSnapshotRequest extends Operation {
   readonly datasets: readonly bigint[];
   readonly name: string;
   readonly isRecursive: boolean;
+  /** True: it ends with the member that asks. */
+  readonly isEphemeral?: boolean | undefined;
 }
 
 /** Codec of that request. */
@@ -65,6 +67,7 @@ export const TakeSnapshotRequest: MessageCodec<TakeSnapshotRequest> = message("T
   datasets: array(uint64, SNAPSHOT_DATASETS_MAX),
   name: NAME,
   isRecursive: bool,
+  isEphemeral: optional(bool),
 });
 
 /** What the snapshots of one request share. It is stored as the result of the operation. */
@@ -140,6 +143,7 @@ export interface BaseEntry extends SnapshotMoment {
   readonly name: string;
   readonly guid: string;
   readonly holds: readonly string[];
+  readonly isEphemeral?: boolean | undefined;
 }
 
 /** Codec of an entry. */
@@ -149,6 +153,7 @@ export const BaseEntry: MessageCodec<BaseEntry> = message("BaseEntry", {
   name: NAME,
   guid: GUID,
   holds: array(NAME, HOLDS_MAX),
+  isEphemeral: optional(bool),
 });
 
 /** Bases of one dataset, oldest first. */

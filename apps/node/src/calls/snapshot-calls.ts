@@ -26,7 +26,9 @@ const NAME = { dataset: Word, name: Word };
 const MOMENT = { ...NAME, guid: Word, creation: uint53, createdMs: uint53 };
 const Bookmark = message<BookmarkInfo>("BookmarkInfo", MOMENT);
 const Snapshots = message<{ found: readonly SnapshotInfo[] }>("Snapshots", {
-  found: listOf(message<SnapshotInfo>("SnapshotInfo", { ...MOMENT, holds: listOf(Word) })),
+  found: listOf(
+    message<Omit<SnapshotInfo, "isEphemeral">>("SnapshotInfo", { ...MOMENT, holds: listOf(Word) }),
+  ),
 });
 const Bound = optional(binary(USER_KEY_BYTES_MAX));
 

@@ -32,10 +32,14 @@ const checkKeyBytes = (name: string, value: unknown): void => void ownBytes(name
 
 export const PAST_OPTIONS: OptionChecks<PastOptions> = { signal: checkSignal };
 export const IDENTITY_OPTIONS: OptionChecks<IdentityOptions> = { ...PAST_OPTIONS, guid: checkGuid };
-export const SNAPSHOT_OPTIONS: OptionChecks<SnapshotOptions> = { ...PAST_OPTIONS, recursive: checkBoolean };
+export const SNAPSHOT_OPTIONS: OptionChecks<SnapshotOptions> = {
+  ...PAST_OPTIONS,
+  recursive: checkBoolean,
+  ephemeral: checkBoolean,
+};
 export const DESTROY_OPTIONS: OptionChecks<DestroySnapshotOptions> = {
   ...IDENTITY_OPTIONS,
-  ...SNAPSHOT_OPTIONS,
+  recursive: checkBoolean,
 };
 export const CHANGES_OPTIONS: OptionChecks<ChangesOptions> = {
   ...PAST_OPTIONS,

@@ -22,6 +22,8 @@ export interface BookmarkInfo {
 export interface SnapshotInfo extends BookmarkInfo {
   /** Tags of the holds that keep it from being destroyed, in order. */
   readonly holds: readonly string[];
+  /** Present if it ends with the member that took it. */
+  readonly isEphemeral?: true;
 }
 
 /** Options of a call that waits for the server. */
@@ -40,10 +42,12 @@ export interface IdentityOptions extends PastOptions {
 export interface SnapshotOptions extends PastOptions {
   /** Includes all datasets below. */
   readonly recursive?: boolean | undefined;
+  /** The server destroys it when this member has left or is evicted. It is not replicated. */
+  readonly ephemeral?: boolean | undefined;
 }
 
 /** How to destroy a snapshot. */
-export interface DestroySnapshotOptions extends SnapshotOptions, IdentityOptions {}
+export interface DestroySnapshotOptions extends Omit<SnapshotOptions, "ephemeral">, IdentityOptions {}
 
 /** Which changes to list. */
 export interface ChangesOptions extends PastOptions {

@@ -34,10 +34,13 @@ export async function stateOf(
     isReplica: info.isReceiving,
     isVacant: info.name === MAIN_DATASET_NAME && snapshots.length === 0 && (await isEmpty(dataset, signal)),
     versions: [
-      ...snapshots.map((snapshot) => ({
-        ...versionOf("snapshot", snapshot),
-        isHeld: snapshot.holds.length > 0,
-      })),
+      // An ephemeral snapshot may end at any moment, so no replica may build on it.
+      ...snapshots
+        .filter(({ isEphemeral }) => isEphemeral !== true)
+        .map((snapshot) => ({
+          ...versionOf("snapshot", snapshot),
+          isHeld: snapshot.holds.length > 0,
+        })),
       ...bookmarks.map((bookmark) => versionOf("bookmark", bookmark)),
     ],
   };

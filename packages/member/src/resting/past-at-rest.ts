@@ -3,7 +3,7 @@
  */
 import type { PastDataset, PastPorts, SnapshotInfo } from "@holdfast/item-store";
 import type { BaseRecord, BaseTable } from "@holdfast/volume";
-import { baseInfo } from "../snapshots/base-info.ts";
+import { baseInfo, snapshotInfo } from "../snapshots/base-info.ts";
 import { ReadOnlyError } from "./store-at-rest.ts";
 
 /** @param confirmed - Runs a read, then checks that the volume is still at rest. */
@@ -19,7 +19,13 @@ export function pastAtRest(
       confirmed(async () => {
         const infos: SnapshotInfo[] = [];
         for (const base of await list(dataset, "snapshot"))
-          infos.push({ ...baseInfo(dataset.name, base), holds: await bases.holds(base) });
+          infos.push(
+            snapshotInfo(dataset.name, {
+              ...base,
+              holds: await bases.holds(base),
+              isEphemeral: await bases.isEphemeral(base),
+            }),
+          );
         return infos;
       }),
     bookmarks: async (dataset) =>

@@ -1,7 +1,8 @@
 /*
  * What users are told of a stored snapshot or bookmark.
  */
-import type { BookmarkInfo } from "@holdfast/item-store";
+import type { BookmarkInfo, SnapshotInfo } from "@holdfast/item-store";
+import type { BaseEntry } from "@holdfast/volume";
 
 /** The fields that both have. */
 export function baseInfo(
@@ -9,4 +10,10 @@ export function baseInfo(
   { name, guid, creation, createdMs }: Omit<BookmarkInfo, "dataset">,
 ): BookmarkInfo {
   return { dataset, name, guid, creation, createdMs };
+}
+
+/** The fields of a snapshot. */
+export function snapshotInfo(dataset: string, entry: Omit<BaseEntry, "isBookmark">): SnapshotInfo {
+  const { holds, isEphemeral } = entry;
+  return { ...baseInfo(dataset, entry), holds, ...(isEphemeral === true ? { isEphemeral } : {}) };
 }

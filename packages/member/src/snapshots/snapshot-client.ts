@@ -29,7 +29,7 @@ import {
 } from "@holdfast/volume";
 import type { ManifestFollower } from "../client/manifest-follower.ts";
 import type { ServerLink } from "../client/server-link.ts";
-import { baseInfo } from "./base-info.ts";
+import { baseInfo, snapshotInfo } from "./base-info.ts";
 
 /** What a request was about, for its error. */
 interface Subject {
@@ -57,11 +57,16 @@ export class SnapshotClient implements PastPorts {
   async take(
     datasets: readonly PastDataset[],
     name: string,
-    { recursive = false, signal }: SnapshotOptions,
+    { recursive = false, ephemeral, signal }: SnapshotOptions,
   ): Promise<readonly SnapshotInfo[]> {
     const [command, [dataset]] = [SnapshotCommand.take, datasets];
     invariant(dataset !== undefined, "a snapshot has a dataset");
-    const request = { datasets: datasets.map(({ id }) => id), name, isRecursive: recursive };
+    const request = {
+      datasets: datasets.map(({ id }) => id),
+      name,
+      isRecursive: recursive,
+      isEphemeral: ephemeral,
+    };
     const reply = SnapshotReply.decode(
       await this.#link.operation(
         command,
@@ -153,7 +158,7 @@ function addressOf({ dataset, kind, name, guid }: WantedBase): BaseAddress {
 
 function snapshotsIn({ datasets }: SnapshotReply): readonly SnapshotInfo[] {
   return datasets.flatMap(({ name, bases }) =>
-    bases.flatMap((base) => (base.isBookmark ? [] : [{ ...baseInfo(name, base), holds: base.holds }])),
+    bases.flatMap((base) => (base.isBookmark ? [] : [snapshotInfo(name, base)])),
   );
 }
 

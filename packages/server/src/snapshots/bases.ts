@@ -48,7 +48,8 @@ export async function existingBase(datasets: DatasetTree, address: BaseAddress):
 /** A base as answers show it. */
 export async function entryOf({ bases }: DatasetTree, base: BaseRecord): Promise<BaseEntry> {
   const isBookmark = base.kind === "bookmark";
-  return { ...base, isBookmark, holds: isBookmark ? [] : await bases.holds(base) };
+  if (isBookmark) return { ...base, isBookmark, holds: [] };
+  return { ...base, isBookmark, holds: await bases.holds(base), isEphemeral: await bases.isEphemeral(base) };
 }
 
 /** All bases of a dataset. */

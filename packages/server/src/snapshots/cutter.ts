@@ -122,8 +122,10 @@ export class Cutter {
     const step = async (trees: VolumeTrees): Promise<Staged> => {
       const plan = staged ?? (await this.#plan(trees, request, cut));
       const left = await changeSome(trees, plan.left, async (dataset) => {
-        if ((await trees.datasets.get(dataset.id))?.isReceiving === false)
-          await addBase(trees, { dataset, base: cuttingRecord(plan.order, dataset.id, plan.moment) });
+        if ((await trees.datasets.get(dataset.id))?.isReceiving !== false) return;
+        const base = cuttingRecord(plan.order, dataset.id, plan.moment);
+        await addBase(trees, { dataset, base });
+        if (plan.order.isEphemeral === true) await trees.datasets.bases.setOwner(base, plan.order.rid);
       });
       return { ...plan, left };
     };

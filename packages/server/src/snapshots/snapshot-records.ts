@@ -21,7 +21,7 @@ import { ProblemError } from "./problems.ts";
 import { changeSome, STEP_DATASETS_MAX } from "./steps.ts";
 
 /** Bytes of one snapshot in an answer, at most, beside its name and that of its dataset. */
-const ENTRY_BYTES = 72;
+const ENTRY_BYTES = 73;
 
 /** A request for a snapshot, with its sender. */
 export interface SnapshotOrder extends TakeSnapshotRequest {
@@ -102,7 +102,10 @@ export async function takenBy(
   for (const { id, name, isReceiving } of await coveredBy(datasets, order)) {
     const record = cuttingRecord(order, id, moment);
     if ((named.has(id) && !isReceiving) || (await datasets.bases.get(record))?.creation === moment.creation)
-      taken.push({ name, bases: [{ ...record, isBookmark: false, holds: [] }] });
+      taken.push({
+        name,
+        bases: [{ ...record, isBookmark: false, holds: [], isEphemeral: order.isEphemeral }],
+      });
   }
   return taken;
 }

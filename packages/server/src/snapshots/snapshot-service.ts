@@ -30,6 +30,7 @@ import {
 } from "./bases.ts";
 import { Cutter, type CutterContext } from "./cutter.ts";
 import { destroyBases } from "./destroying.ts";
+import { destroyOrphans } from "./orphans.ts";
 import { ProblemError } from "./problems.ts";
 import { takenBy } from "./snapshot-records.ts";
 import { Writers, type WritersContext } from "./writers.ts";
@@ -71,6 +72,7 @@ export class SnapshotService implements Service {
   opened(members: readonly bigint[]): void {
     this.#writers.expect(members);
     this.#cutter.open();
+    this.#destroyOrphans();
   }
 
   memberEntered(rid: bigint): void {
@@ -79,6 +81,7 @@ export class SnapshotService implements Service {
 
   memberRemoved(rid: bigint, how: Removal): void {
     this.#writers.removed(rid, how);
+    this.#destroyOrphans(rid);
   }
 
   isWanted(rid: bigint): boolean {
@@ -87,6 +90,10 @@ export class SnapshotService implements Service {
 
   close(error: unknown): void {
     this.#writers.close(error);
+  }
+
+  #destroyOrphans(removed?: bigint): void {
+    destroyOrphans(this.#context, removed).catch(this.#context.onFatal);
   }
 
   #handler<T>(codec: MessageCodec<T>, answer: (rid: bigint, request: T) => Answer): Handler {
@@ -111,6 +118,7 @@ export class SnapshotService implements Service {
         await change(trees, request);
         return EMPTY_BODY;
       });
+      if (change === releaseHold) this.#destroyOrphans();
       return DONE;
     });
   }

@@ -18,6 +18,7 @@ export class BaseTable {
   readonly #bases: TreeSection;
   readonly #cutting: TreeSection;
   readonly #holds: TreeSection;
+  readonly #owners: TreeSection;
   readonly #changed: Set<bigint> = new Set();
 
   constructor(tree: BTree) {
@@ -25,6 +26,7 @@ export class BaseTable {
     this.#bases = new TreeSection(tree, DatasetSection.base);
     this.#cutting = new TreeSection(tree, DatasetSection.cutting);
     this.#holds = new TreeSection(tree, DatasetSection.hold);
+    this.#owners = new TreeSection(tree, DatasetSection.owner);
   }
 
   async get(name: BaseName): Promise<BaseRecord | undefined> {
@@ -81,7 +83,29 @@ export class BaseTable {
   async remove(name: BaseName): Promise<boolean> {
     this.#changed.add(name.dataset);
     await this.#cutting.delete(keyOf(name));
+    await this.#owners.delete(keyOf(name));
     return await this.#bases.delete(keyOf(name));
+  }
+
+  /** Makes a snapshot ephemeral: it ends with this member. */
+  setOwner(name: BaseName, rid: bigint): Promise<void> {
+    const value = new Uint8Array(8);
+    new DataView(value.buffer).setBigUint64(0, rid);
+    return this.#owners.put(keyOf(name), value);
+  }
+
+  async isEphemeral(name: BaseName): Promise<boolean> {
+    return (await this.#owners.get(keyOf(name))) !== undefined;
+  }
+
+  /** The ephemeral snapshots with their members. It reads no others. */
+  async *ephemeral(): AsyncGenerator<{ readonly base: BaseRecord; readonly owner: bigint }, void, void> {
+    for await (const entry of this.#owners.scan()) {
+      const { buffer, byteOffset, length } = entry.value;
+      const owner = new DataView(buffer, byteOffset, length).getBigUint64(0);
+      const base = await this.get({ dataset: entry.word(0), kind: "snapshot", name: entry.text(2) });
+      if (base !== undefined) yield { base, owner };
+    }
   }
 
   /** The datasets whose bases may have changed since the last call. Only the compactor calls it. */

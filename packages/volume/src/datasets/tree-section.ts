@@ -17,6 +17,7 @@ export const DatasetSection = {
   hold: 7,
   cutting: 8,
   decided: 12,
+  owner: 13,
   receive: 16,
   discarded: 17,
   head: 18,

@@ -1,0 +1,42 @@
+/*
+ * U12: an ephemeral snapshot is destroyed when its member is gone and it has no hold.
+ */
+import { type BaseRecord, NoSpaceError } from "@holdfast/volume";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+import type { ServiceContext } from "../service.ts";
+import { changeSome, STEP_DATASETS_MAX } from "./steps.ts";
+
+/**
+ * Destroys all such snapshots. It commits nothing if there are none.
+ *
+ * @param removed - A member that is gone, although its farewell may not be recorded yet.
+ */
+export async function destroyOrphans(
+  { committer, compactor }: Pick<ServiceContext, "committer" | "compactor">,
+  removed: bigint | undefined,
+): Promise<void> {
+  try {
+    while ((await committer.read((trees) => someOrphans(trees, removed))).length > 0) {
+      await committer.mutate(async (trees) =>
+        changeSome(trees, await someOrphans(trees, removed), (base) => trees.datasets.bases.remove(base)),
+      );
+      compactor.lookForWork();
+    }
+  } catch (error) {
+    // Their records stay, so the next departure or the next server finds them again.
+    if (!(error instanceof NoSpaceError) && !committer.isStopped) throw error;
+  }
+}
+
+async function someOrphans(
+  { datasets: { bases }, members }: VolumeTrees,
+  removed: bigint | undefined,
+): Promise<readonly BaseRecord[]> {
+  const orphans: BaseRecord[] = [];
+  for await (const { base, owner } of bases.ephemeral()) {
+    const isOwned = owner !== removed && (await members.living(owner)) !== undefined;
+    if (isOwned || (await bases.holds(base)).length > 0) continue;
+    if (orphans.push(base) === STEP_DATASETS_MAX) break;
+  }
+  return orphans;
+}
