@@ -74,7 +74,7 @@ import { openFenceAgent } from "./open-fence-agent.ts";
 import { openWithTerms } from "./opening-renewal.ts";
 import { socketsBeside } from "./sockets-beside.ts";
 import { DEFAULT_LISTEN_ADDRESS, checkListenAddress } from "./listen-address.ts";
-import { createNodeTransport, nodePorts, nodeProcesses } from "@holdfast/platform-node";
+import { backgroundClock, createNodeTransport, nodePorts, nodeProcesses } from "@holdfast/platform-node";
 
 /** How to open a volume. */
 export interface OpenVolumeOptions {
@@ -115,6 +115,11 @@ export interface OpenVolumeOptions {
   readonly cacheBytes?: number;
   /** False: a volume in a local file is read past the kernel's page cache, as disks are. Default true. */
   readonly usesPageCache?: boolean;
+  /**
+   * False: the volume's timers and connections do not keep the process alive, not even while a call waits. The caller then does that itself,
+   * as `holdfast/level` does. Default true.
+   */
+  readonly keepsAlive?: boolean;
   /** Gives up opening. */
   readonly signal?: AbortSignal;
   /**
@@ -143,6 +148,7 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions> = {
   fenceAgent: checkText,
   cacheBytes: integerIn(CACHE_BYTES_MIN, Number.MAX_SAFE_INTEGER),
   usesPageCache: checkBoolean,
+  keepsAlive: checkBoolean,
   pollMaxUs: numberIn(0, Infinity),
   signal: checkSignal,
   openTimeoutMs: numberIn(0, TIMER_MS_MAX),
@@ -408,12 +414,14 @@ async function openOnce(url: string, options: OpenVolumeOptions, limit: OpeningL
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
     const transport = createNodeTransport({
       key: superBlock.key,
+      keepsAlive: options.keepsAlive ?? true,
       log,
       ...(pollMaxUs === undefined ? {} : { pollMaxUs }),
     });
     const sockets = await socketsBeside(device, transport, log);
     const member = await openMember({
       ...nodePorts,
+      ...(options.keepsAlive === false ? { clock: backgroundClock } : {}),
       device,
       transport,
       log,

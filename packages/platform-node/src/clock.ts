@@ -19,23 +19,29 @@ export const nodeClock: Clock = {
   now: () => performance.now(),
   elapsed: () => elapsedTime.nowMs(),
   wallMs: () => Date.now(),
-  at: (deadlineMs, action) => {
-    invariant(!Number.isNaN(deadlineMs), "a deadline is a number");
-    return new Alarm(deadlineMs, action).cancel;
-  },
+  at: (deadlineMs, action) => new Alarm(deadlineMs, action, "foreground").cancel,
   yield: () =>
     new Promise((resolve) => {
       setImmediate(resolve);
     }),
 };
 
+/** Like {@link nodeClock}, but its timers do not keep the process alive. */
+export const backgroundClock: Clock = {
+  ...nodeClock,
+  at: (deadlineMs, action) => new Alarm(deadlineMs, action, "background").cancel,
+};
+
 /** One deadline. Timers wake up to a millisecond early and reach 2^31 ms at most; it goes back to sleep then. */
 class Alarm {
   readonly #deadlineMs: number;
   readonly #action: () => void;
+  readonly #keepsAlive: boolean;
   #timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(deadlineMs: number, action: () => void) {
+  constructor(deadlineMs: number, action: () => void, kind: "foreground" | "background") {
+    invariant(!Number.isNaN(deadlineMs), "a deadline is a number");
+    this.#keepsAlive = kind === "foreground";
     this.#deadlineMs = deadlineMs;
     this.#action = action;
     this.#arm();
@@ -50,6 +56,7 @@ class Alarm {
     const leftMs = this.#deadlineMs - performance.now();
     if (leftMs === Number.POSITIVE_INFINITY) return;
     this.#timer = setTimeout(this.#fire, Math.min(Math.max(Math.ceil(leftMs), 0), DELAY_MS_MAX));
+    if (!this.#keepsAlive) this.#timer.unref();
   }
 
   readonly #fire = (): void => {

@@ -1,4 +1,4 @@
-export { nodeClock } from "./clock.ts";
+export { backgroundClock, nodeClock } from "./clock.ts";
 export { nodeCryptography } from "./cryptography.ts";
 export { executableFenceAgent } from "./fence-agent.ts";
 export { nodeProcesses } from "./fence-process.ts";

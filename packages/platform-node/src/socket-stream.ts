@@ -122,6 +122,11 @@ export class SocketStream implements ByteStream {
     this.#flush();
   }
 
+  /** Lets the process end although this stream is open. */
+  unref(): void {
+    this.#socket.unref();
+  }
+
   close(): void {
     if (this.#isEnding || this.#hasEnded) return;
     this.#flush();

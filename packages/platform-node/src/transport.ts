@@ -18,6 +18,7 @@ import {
   type Logger,
   SILENT_LOGGER,
   type Transport,
+  checkBoolean,
   checkBytes,
   checkFunction,
   checkOptions,
@@ -69,6 +70,8 @@ export interface NodeTransportOptions {
    * lately; 200 by default, or 0, never, where there is one processor only.
    */
   readonly pollMaxUs?: number;
+  /** False: listeners and connections do not keep the process alive. Default true. */
+  readonly keepsAlive?: boolean;
 }
 
 const TRANSPORT_OPTIONS: OptionChecks<NodeTransportOptions> = {
@@ -77,6 +80,7 @@ const TRANSPORT_OPTIONS: OptionChecks<NodeTransportOptions> = {
   keyOf: checkFunction,
   log: objectWith("debug", "info", "warn", "error"),
   pollMaxUs: numberIn(0, Infinity),
+  keepsAlive: checkBoolean,
 };
 
 /** Counters of a transport since it was made. */
@@ -116,6 +120,7 @@ class SocketTransport implements NodeTransport {
   readonly #keyOf: ((identity: string) => Uint8Array | undefined) | undefined;
   readonly #log: Logger;
   readonly #polling: Polling;
+  readonly #keepsAlive: boolean;
   #refusedHandshakesCount = 0;
 
   constructor(options: NodeTransportOptions) {
@@ -125,6 +130,7 @@ class SocketTransport implements NodeTransport {
     this.#keyOf = options.keyOf?.bind(options);
     this.#log = log;
     this.#polling = new Polling(pollMaxUs);
+    this.#keepsAlive = options.keepsAlive ?? true;
   }
 
   async dial(address: string, signal?: AbortSignal): Promise<ByteStream> {
@@ -135,15 +141,17 @@ class SocketTransport implements NodeTransport {
       throw transportError("ERR_HOLDFAST_DIAL", address, malformed(address));
     if (target.type === "tcp" && !isLoopback(target.host)) throw insecure(address, target);
     if (signal?.aborted === true) throw cancelledDial(address, signal);
-    return target.type === "tls"
-      ? dialTls(
-          address,
-          target,
-          dialWithPsk(this.#requirePsk(address), this.#identity),
-          this.#polling,
-          signal,
-        )
-      : dialPlain(address, target, this.#polling, signal);
+    const dialling =
+      target.type === "tls"
+        ? dialTls(
+            address,
+            target,
+            dialWithPsk(this.#requirePsk(address), this.#identity),
+            this.#polling,
+            signal,
+          )
+        : dialPlain(address, target, this.#polling, signal);
+    return this.#adopted(await dialling);
   }
 
   async listen(address: string, accept: (stream: ByteStream) => void): Promise<NodeListener> {
@@ -157,13 +165,14 @@ class SocketTransport implements NodeTransport {
       place.type === "tls"
         ? this.#tlsServer(address, accept)
         : createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
-            accept(accepted(socket, address, this.#polling));
+            accept(this.#adopted(accepted(socket, address, this.#polling)));
           });
     await listening(server, place, address);
     if (place.type === "tcp" && !isBoundToLoopback(server)) {
       await stopListening(server);
       throw insecure(address, place);
     }
+    if (!this.#keepsAlive) server.unref();
     return {
       address: boundAddress(server, place, address),
       close: () => stopListening(server),
@@ -173,6 +182,11 @@ class SocketTransport implements NodeTransport {
 
   stats(): NodeTransportStats {
     return { refusedHandshakesCount: this.#refusedHandshakesCount };
+  }
+
+  #adopted(stream: SocketStream): SocketStream {
+    if (!this.#keepsAlive) stream.unref();
+    return stream;
   }
 
   #requirePsk(address: string): Buffer {
@@ -200,7 +214,7 @@ class SocketTransport implements NodeTransport {
     server.on("connection", (socket: Socket) => handshakes.begin(socket));
     server.on("secureConnection", (socket) => {
       handshakes.succeeded(socket);
-      const stream = new SocketStream(socket, peerOf(socket, "tls", address), this.#polling);
+      const stream = this.#adopted(new SocketStream(socket, peerOf(socket, "tls", address), this.#polling));
       const identity = isNamed ? identities.get(socket) : undefined;
       accept(identity === undefined ? stream : Object.assign(stream, { identity }));
     });
@@ -233,7 +247,7 @@ async function dialPlain(
   target: StreamAddress,
   polling: Polling,
   signal: AbortSignal | undefined,
-): Promise<ByteStream> {
+): Promise<SocketStream> {
   const reading = readTarget();
   const short = target.type === "unix" ? await reachable(target.path, address) : undefined;
   const where =
@@ -267,7 +281,7 @@ async function dialTls(
   options: ConnectionOptions,
   polling: Polling,
   signal: AbortSignal | undefined,
-): Promise<ByteStream> {
+): Promise<SocketStream> {
   const socket = connectTls({ ...options, ...hostOf(target) });
   socket.setNoDelay(true);
   // TLS 1.3 shows a key known beforehand as a resumed session; anything else went without it.

@@ -224,6 +224,7 @@ testRefusals({
     argument("fenceAgent", "/bin/true", "text", "undefined"),
     argument("cacheBytes", 1 << 20, "count", "undefined"),
     argument("usesPageCache", true, "boolean", "undefined"),
+    argument("keepsAlive", true, "boolean", "undefined"),
     argument("pollMaxUs", 0, "count", "fraction", "undefined"),
     argument("openTimeoutMs", 60_000, "count", "fraction", "undefined"),
     argument("onLost", () => undefined, "function", "undefined"),

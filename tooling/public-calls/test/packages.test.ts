@@ -120,6 +120,7 @@ describe("platform-node", () => {
     ...optionsOf("createNodeTransport", (given) => platformNode.createNodeTransport(given), [
       argument("key", undefined, "bytes", "undefined"),
       argument("log", undefined, "undefined"),
+      argument("keepsAlive", true, "boolean", "undefined"),
       argument("pollMaxUs", 0, "count", "fraction", "undefined"),
     ]),
   };
