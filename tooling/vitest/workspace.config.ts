@@ -13,7 +13,7 @@ import { LongestFirst } from "./longest-first.ts";
 /** These start processes. They have workers of their own, because a fork takes longer the more memory its parent has. */
 const REAL = [
   "apps/*/test/**/*.test.ts",
-  "packages/{block-device,dataset-endpoints,fuse,origins,platform-node}/test/**/*.test.ts",
+  "packages/{block-device,dataset-endpoints,fuse,level,origins,platform-node}/test/**/*.test.ts",
   "tooling/{examples,file-systems,surface}/test/**/*.test.ts",
 ];
 

@@ -11,13 +11,14 @@ import { writePlainPackage } from "./plain-package.ts";
 import { ROOT, workspacePackages } from "./workspace.ts";
 
 const MAIN_PACKAGE = join("apps", "node");
+const LEVEL_PACKAGE = join("packages", "level");
 const MODULES = join(ROOT, "node_modules");
 
 const isLinkedByPnpm = existsSync(join(ROOT, MAIN_PACKAGE, "node_modules"));
 const links = isLinkedByPnpm ? [] : linkWorkspace();
 try {
   const compiler = join(MODULES, "typescript", "bin", "tsc");
-  const { status, error } = spawnSync(process.execPath, [compiler, "-b", MAIN_PACKAGE], {
+  const { status, error } = spawnSync(process.execPath, [compiler, "-b", MAIN_PACKAGE, LEVEL_PACKAGE], {
     cwd: ROOT,
     stdio: "inherit",
   });
@@ -25,7 +26,7 @@ try {
   if (status !== 0) throw new Error("the compiler refused its sources, see above");
   writePlainPackage({
     mainFolder: MAIN_PACKAGE,
-    entries: ["index.js", "index.d.ts", "main.js"],
+    entries: ["index.js", "index.d.ts", "../level/index.js", "../level/index.d.ts", "main.js"],
     target: join(ROOT, "dist"),
   });
 } catch (error) {
@@ -38,7 +39,7 @@ try {
 
 /** Makes the workspace's packages importable from everywhere below the root. */
 function linkWorkspace(): readonly string[] {
-  return [...workspacePackages()].map(([name, folder]) => {
+  return [...workspacePackages(), ["holdfast", MAIN_PACKAGE] as const].map(([name, folder]) => {
     const link = join(MODULES, name);
     mkdirSync(dirname(link), { recursive: true });
     rmSync(link, { force: true });

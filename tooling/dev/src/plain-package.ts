@@ -12,7 +12,7 @@ import { readManifest, ROOT, workspacePackages } from "./workspace.ts";
 export interface PlainPackage {
   /** Folder of the package that has the entries, from the root. */
   readonly mainFolder: string;
-  /** What is loaded from outside: modules and type declarations, as files of its `dist`. */
+  /** What is loaded from outside: modules and type declarations, as files of its `dist`; `../NAME/FILE` for another package. */
   readonly entries: readonly string[];
   /** Folder to write; what was there is removed. */
   readonly target: string;
@@ -26,13 +26,13 @@ const MAP_REFERENCE = /^\/\/# sourceMappingURL=.*$/m;
 
 /** Writes the package. @throws Error for an import that would not work where it is installed. */
 export function writePlainPackage({ mainFolder, entries, target }: PlainPackage): void {
-  const folders = workspacePackages();
+  const folders = new Map([...workspacePackages(), [readManifest(mainFolder).name, mainFolder]]);
   const installed = Object.keys(readManifest(".").dependencies ?? {});
-  const sources = new Map([mainFolder, ...folders.values()].map((folder) => [basename(folder), folder]));
+  const sources = new Map([...folders.values()].map((folder) => [basename(folder), folder]));
   rmSync(target, { recursive: true, force: true });
 
   // Files are named by their place in the target: `member/index.js`. The set grows while it is gone through.
-  const files = new Set(entries.map((entry) => `${basename(mainFolder)}/${entry}`));
+  const files = new Set(entries.map((entry) => posix.join(basename(mainFolder), entry)));
   for (const file of files) {
     const [name = "", ...path] = file.split("/");
     const text = readFileSync(join(ROOT, sources.get(name) ?? name, "dist", ...path), "utf8");

@@ -13,6 +13,7 @@ import { pathToFileURL } from "node:url";
 import { CommandError, NewMachine } from "./new-machine.ts";
 import { tryReadmes } from "./try-readmes.ts";
 import { useHoldfast } from "./use-holdfast.ts";
+import { useLevel } from "./use-level.ts";
 import { type PackageManifest, readManifest, ROOT, workspacePackages } from "./workspace.ts";
 
 /** More do not help on two cores. */
@@ -64,7 +65,8 @@ const attempts: { readonly name: string; readonly tools?: readonly string[]; rea
         .map(readManifest)
         .filter((one) => one.private !== true);
       const types = `@types/node@${root.devDependencies?.["@types/node"] ?? ""}`;
-      await machine.run("npm", "install", types, ...packages.map(tarballOf));
+      await machine.run("npm", "install", types, ...[root, ...packages].map(tarballOf));
+      await useLevel(machine, "@holdfast/level");
       await tryReadmes(machine);
     },
   },

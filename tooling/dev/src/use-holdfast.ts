@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { NewMachine } from "./new-machine.ts";
+import { useLevel } from "./use-level.ts";
 import { readManifest, ROOT } from "./workspace.ts";
 
 /** Compiler settings of projects that Node.js runs, and of those for bundlers. */
@@ -31,13 +32,15 @@ export async function useHoldfast(machine: NewMachine, manager: "npm" | "pnpm"):
     "ada 1815\nborn/alan 1912\ngrace 1906\n",
   );
 
+  await useLevel(machine, "holdfast/level");
+
   machine.write("first.mts", program);
   const tools = ["typescript", "@types/node"].map((name) => `${name}@${devDependencies[name] ?? ""}`);
   await machine.run(manager, manager === "npm" ? "install" : "add", "--save-dev", ...tools);
   for (const [module, moduleResolution] of RESOLUTIONS) {
     const how = ["--module", module, "--moduleResolution", moduleResolution, "--target", "es2022"];
     const strictly = ["--strict", "--noEmit", "--skipLibCheck", "false", "--types", "node"];
-    await machine.run("npx", "tsc", ...how, ...strictly, "first.mts");
+    await machine.run("npx", "tsc", ...how, ...strictly, "first.mts", "level.mts");
   }
 }
 

@@ -3,6 +3,7 @@
  */
 import { CACHE_MUTATIONS } from "./cache-mutations.ts";
 import { ITEM_MUTATIONS } from "./item-mutations.ts";
+import { LEVEL_MUTATIONS } from "./level-mutations.ts";
 import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import type { Mutation } from "./mutation.ts";
@@ -229,6 +230,7 @@ export const MUTATIONS: readonly Mutation[] = [
     ],
   },
   ...ITEM_MUTATIONS,
+  ...LEVEL_MUTATIONS,
   ...SEGMENT_MUTATIONS,
   {
     rule: "journal-check",

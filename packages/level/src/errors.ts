@@ -1,0 +1,41 @@
+import { HoldfastError } from "holdfast";
+
+/** A database is missing, exists already, or is one of LevelDB. */
+export class LevelLocationError extends HoldfastError<
+  "ERR_HOLDFAST_LEVEL_LOCATION",
+  { readonly location: string }
+> {
+  constructor(location: string, problem: keyof typeof PROBLEMS) {
+    super("ERR_HOLDFAST_LEVEL_LOCATION", "usage", `${JSON.stringify(location)} ${PROBLEMS[problem]}`, {
+      location,
+    });
+  }
+}
+
+const PROBLEMS = {
+  missing: "does not exist, and createIfMissing is false",
+  exists: "exists, and errorIfExists is true",
+  leveldb: "holds a LevelDB database: open another folder, and copy this one there with db.import()",
+} as const;
+
+/** Throws the error that abstract-level prescribes for an aborted signal. */
+export function throwIfAborted(signal: AbortSignal | undefined): void {
+  if (signal?.aborted !== true) return;
+  const error = new Error("the operation was aborted", { cause: signal.reason });
+  throw Object.assign(error, { name: "AbortError", code: "LEVEL_ABORTED" });
+}
+
+/** True if the error has one of these codes. */
+export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
+  return error instanceof Error && "code" in error && codes.includes(String(error.code));
+}
+
+/** True if the membership is over. */
+export function isFenced(error: unknown): boolean {
+  return error instanceof HoldfastError && error.category === "fenced";
+}
+
+/** True if a write found no room, and wrote nothing. */
+export function isFull(error: unknown): boolean {
+  return hasCode(error, "ERR_HOLDFAST_NO_SPACE", "ERR_HOLDFAST_SPACE_FRAGMENTED");
+}

@@ -1,0 +1,43 @@
+/*
+ * Converts between the keys and values of Level and those of a dataset.
+ *
+ * Level has the empty key, and a dataset has not. So a key of zero bytes only, the empty one included, is stored with one more zero.
+ * These keys sort before all others, so the order stays, and every other key is stored as it is.
+ */
+import type { Bytes } from "holdfast";
+
+/** How abstract-level wants a key or a value. */
+export type Format = "utf8" | "buffer" | "view";
+
+/** Bytes in the longest key of a dataset. */
+export const KEY_BYTES_MAX = 1024;
+
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
+/** The dataset's key for a key of Level. Bytes are copied, and half a surrogate pair becomes U+FFFD, as in classic-level. */
+export function storedKey(key: Bytes): Bytes {
+  if (typeof key === "string" && key.charCodeAt(0) > 0) return key.toWellFormed();
+  const bytes = Buffer.from(key);
+  return isZeros(bytes) ? Buffer.alloc(bytes.length + 1) : bytes;
+}
+
+/** The inverse of {@link storedKey}. */
+export function levelKey(key: Uint8Array, format: Format): Bytes {
+  return inFormat(isZeros(key) ? key.subarray(1) : key, format);
+}
+
+/** False for a key that is too long to be stored. */
+export function canExist(key: Bytes): boolean {
+  return key.length * 3 <= KEY_BYTES_MAX || Buffer.byteLength(key) <= KEY_BYTES_MAX;
+}
+
+/** A copy of bytes in a format. */
+export function inFormat(bytes: Uint8Array, format: Format): Bytes {
+  if (format === "utf8") return decoder.decode(bytes);
+  return format === "buffer" ? Buffer.from(bytes) : new Uint8Array(bytes);
+}
+
+function isZeros(bytes: Uint8Array): boolean {
+  for (let index = 0; index < bytes.length; index += 1) if (bytes[index] !== 0) return false;
+  return true;
+}

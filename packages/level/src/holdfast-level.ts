@@ -1,0 +1,206 @@
+/*
+ * The database. Methods with an underscore are those that abstract-level calls, with encoded keys and values, while it is open.
+ */
+import { AbstractLevel } from "abstract-level";
+import { type Bytes, type Change, ClosedError, Dataset, Volume } from "holdfast";
+import { clearRange } from "./clear-range.ts";
+import { borrowed, type Connection } from "./connection.ts";
+import { Cursor, type CursorOptions } from "./cursor.ts";
+import { LevelLocationError } from "./errors.ts";
+import { canExist, type Format, inFormat, storedKey } from "./formats.ts";
+import {
+  importEntries,
+  type ImportOptions,
+  type ImportProgress,
+  type ImportSource,
+} from "./import-entries.ts";
+import { type EntryOptions, LevelIterator } from "./level-iterator.ts";
+import { LevelSnapshot } from "./level-snapshot.ts";
+import { openDataset } from "./open-dataset.ts";
+import type { HoldfastLevelOptions } from "./options.ts";
+import { OwnVolume } from "./own-volume.ts";
+import { readKeys } from "./read-keys.ts";
+import { Rounds } from "./rounds.ts";
+import type { SharedSnapshot } from "./shared-snapshot.ts";
+
+interface ReadOptions {
+  readonly valueEncoding: Format;
+  readonly snapshot?: unknown;
+}
+
+type Operation =
+  | { readonly type: "put"; readonly key: Bytes; readonly value: Bytes }
+  | { readonly type: "del"; readonly key: Bytes };
+
+/** All features but `getSync`: a read may have to wait for another process. */
+const FEATURES = {
+  createIfMissing: true,
+  errorIfExists: true,
+  has: true,
+  implicitSnapshots: true,
+  explicitSnapshots: true,
+  signals: { iterators: true },
+};
+
+/**
+ * An abstract-level database that several processes open at once. Every write is durable when it resolves.
+ *
+ * @example
+ * const db = new HoldfastLevel("./db", { valueEncoding: "json" });
+ * await db.put("ada", { born: 1815 });
+ */
+export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer | Uint8Array | string, K, V> {
+  /** As it was given. */
+  readonly location: string | Volume | Dataset;
+  readonly #clears: Set<Promise<void>> = new Set();
+  readonly #options: HoldfastLevelOptions;
+  readonly #isAtomic: boolean;
+  #opened: Rounds | undefined;
+
+  /** @param location - A folder, which is created; the path or URL of a volume; or an open volume or dataset, which stays the caller's to close. */
+  constructor(location: string | Volume | Dataset, options?: HoldfastLevelOptions<K, V>) {
+    const { dataset, sizeBytes, volume, splitsLargeBatches, ...common } = options ?? {};
+    checkArguments(location, { dataset, sizeBytes });
+    super({ ...FEATURES, encodings: { utf8: true, buffer: true, view: true } }, common);
+    this.#options = { dataset, sizeBytes, volume };
+    this.#isAtomic = splitsLargeBatches !== true;
+    this.location = location;
+  }
+
+  /** One moment for the writes of all processes. Close it after use. */
+  override snapshot(options?: object): LevelSnapshot {
+    // It comes from `_snapshot`.
+    return super.snapshot(options) as LevelSnapshot;
+  }
+
+  /** Copies all entries of another Level database, such as a LevelDB folder opened by classic-level. It runs no hooks and emits no events. */
+  async import(source: ImportSource, options: ImportOptions = {}): Promise<ImportProgress> {
+    await this.open();
+    return await importEntries(
+      source,
+      (changes) => this.#rounds.write(changes, { isAtomic: false }),
+      options,
+    );
+  }
+
+  /** @internal */
+  async _open(options: HoldfastLevelOptions): Promise<void> {
+    this.#opened = new Rounds(await connect(this.location, { ...options, ...this.#options }));
+  }
+
+  /** @internal */
+  async _close(): Promise<void> {
+    const rounds = this.#rounds;
+    this.#opened = undefined;
+    try {
+      await Promise.allSettled(this.#clears);
+      await rounds.close();
+    } catch (error) {
+      // abstract-level counts it as open again.
+      this.#opened = rounds;
+      throw error;
+    }
+  }
+
+  /** @internal */
+  async _get(key: Bytes, options: ReadOptions): Promise<Bytes | undefined> {
+    const [value] = await this.#read([key], options);
+    return value && inFormat(value, options.valueEncoding);
+  }
+
+  /** @internal */
+  async _getMany(keys: readonly Bytes[], options: ReadOptions): Promise<(Bytes | undefined)[]> {
+    return (await this.#read(keys, options)).map((value) => value && inFormat(value, options.valueEncoding));
+  }
+
+  /** @internal */
+  async _has(key: Bytes, options: ReadOptions): Promise<boolean> {
+    return (await this.#read([key], options))[0] !== undefined;
+  }
+
+  /** @internal */
+  async _hasMany(keys: readonly Bytes[], options: ReadOptions): Promise<boolean[]> {
+    return (await this.#read(keys, options)).map((value) => value !== undefined);
+  }
+
+  /** @internal */
+  _put(key: Bytes, value: Bytes): Promise<void> {
+    return this._batch([{ type: "put", key, value }]);
+  }
+
+  /** @internal */
+  _del(key: Bytes): Promise<void> {
+    return this._batch([{ type: "del", key }]);
+  }
+
+  /** @internal */
+  _batch(operations: readonly Operation[]): Promise<void> {
+    const changes: Change[] = [];
+    for (const operation of operations) {
+      const key = storedKey(operation.key);
+      if (operation.type === "put") changes.push({ key, value: Buffer.from(operation.value) });
+      else if (canExist(key)) changes.push({ key });
+    }
+    return this.#rounds.write(changes, { isAtomic: this.#isAtomic });
+  }
+
+  /** @internal */
+  _clear(options: CursorOptions & ReadOptions): Promise<void> {
+    const cleared = clearRange(this.#rounds, options, this.#snapshotOf(options));
+    this.#clears.add(cleared);
+    return cleared.finally(() => this.#clears.delete(cleared));
+  }
+
+  /** @internal */
+  _iterator(options: CursorOptions & EntryOptions & ReadOptions): LevelIterator {
+    return new LevelIterator(this, options, new Cursor(this.#rounds, options, this.#snapshotOf(options)));
+  }
+
+  /** @internal */
+  _snapshot(options: object): LevelSnapshot {
+    return new LevelSnapshot(options, { shared: this.#rounds.snapshot(), database: this });
+  }
+
+  get #rounds(): Rounds {
+    if (this.#opened === undefined) throw new ClosedError();
+    return this.#opened;
+  }
+
+  #read(keys: readonly Bytes[], options: ReadOptions): ReturnType<typeof readKeys> {
+    return readKeys(this.#rounds, keys.map(storedKey), this.#snapshotOf(options));
+  }
+
+  #snapshotOf({ snapshot }: ReadOptions): SharedSnapshot | undefined {
+    if (snapshot === undefined || snapshot === null) return undefined;
+    if (snapshot instanceof LevelSnapshot && snapshot.database === this) return snapshot.shared;
+    throw new TypeError("options.snapshot must be a snapshot of this database");
+  }
+}
+
+async function connect(
+  location: string | Volume | Dataset,
+  options: HoldfastLevelOptions,
+): Promise<Connection> {
+  if (typeof location === "string") return await OwnVolume.open(location, options);
+  if (location instanceof Volume) return borrowed(await openDataset(location, options));
+  if (options.errorIfExists === true) throw new LevelLocationError(location.name, "exists");
+  return borrowed(location);
+}
+
+function checkArguments(
+  location: unknown,
+  { dataset, sizeBytes }: Pick<HoldfastLevelOptions, "dataset" | "sizeBytes">,
+): void {
+  if (
+    !(
+      location instanceof Volume ||
+      location instanceof Dataset ||
+      (typeof location === "string" && location !== "")
+    )
+  )
+    throw new TypeError("location must be a path, a URL, a volume from openVolume or one of its datasets");
+  if (location instanceof Dataset && dataset !== undefined)
+    throw new TypeError("options.dataset needs a volume or a path, but location is a dataset");
+  if (sizeBytes !== undefined && typeof sizeBytes !== "bigint" && !Number.isSafeInteger(sizeBytes))
+    throw new TypeError("options.sizeBytes must be a whole number of bytes");
+}

@@ -1,0 +1,80 @@
+import type { Bytes, ScanOptions } from "holdfast";
+import { KEY_BYTES_MAX, storedKey } from "./formats.ts";
+
+/** A range as abstract-level passes it on. */
+export interface RangeOptions {
+  readonly gt?: Bytes;
+  readonly gte?: Bytes;
+  readonly lt?: Bytes;
+  readonly lte?: Bytes;
+  readonly reverse: boolean;
+}
+
+const ZERO = Buffer.alloc(1);
+const BEYOND_ALL_KEYS = Buffer.alloc(KEY_BYTES_MAX + 1, 0xff);
+
+/** The stored keys from `low` up to but without `high`, and the direction in which they are read. */
+export class Range {
+  readonly low: Buffer;
+  readonly high: Buffer;
+  readonly isReverse: boolean;
+
+  private constructor({ low, high, isReverse }: Pick<Range, "low" | "high" | "isReverse">) {
+    this.low = low;
+    this.high = high;
+    this.isReverse = isReverse;
+  }
+
+  /** `gte` and `lte` take precedence over `gt` and `lt`. */
+  static of({ gt, gte, lt, lte, reverse }: RangeOptions): Range {
+    let [low, high]: [Buffer, Buffer] = [ZERO, BEYOND_ALL_KEYS];
+    if (gt !== undefined) low = successor(boundOf(gt));
+    if (gte !== undefined) low = boundOf(gte);
+    if (lt !== undefined) high = boundOf(lt);
+    if (lte !== undefined) high = successor(boundOf(lte));
+    return new Range({ low, high, isReverse: reverse });
+  }
+
+  has(key: Uint8Array): boolean {
+    return this.low.compare(key) <= 0 && this.high.compare(key) > 0;
+  }
+
+  /** The rest from a key of Level on; undefined if that is outside. */
+  from(target: Bytes): Range | undefined {
+    const key = boundOf(target);
+    if (!this.has(key)) return undefined;
+    return this.isReverse ? this.#below(successor(key)) : this.#above(key);
+  }
+
+  /** The part up to and including one of its keys, and the rest. */
+  splitAfter(key: Uint8Array): readonly [Range, Range] {
+    const border = this.isReverse ? Buffer.from(key) : successor(key);
+    const [below, above] = [this.#below(border), this.#above(border)];
+    return this.isReverse ? [above, below] : [below, above];
+  }
+
+  /** A scan that has all its keys, and at most one more at each end. */
+  get scan(): ScanOptions {
+    const { low, high, isReverse } = this;
+    const from = low.subarray(0, KEY_BYTES_MAX);
+    return high === BEYOND_ALL_KEYS
+      ? { from, isReverse }
+      : { from, to: high.subarray(0, KEY_BYTES_MAX), isReverse };
+  }
+
+  #below(high: Buffer): Range {
+    return new Range({ low: this.low, high, isReverse: this.isReverse });
+  }
+
+  #above(low: Buffer): Range {
+    return new Range({ low, high: this.high, isReverse: this.isReverse });
+  }
+}
+
+function boundOf(key: Bytes): Buffer {
+  return Buffer.from(storedKey(key));
+}
+
+function successor(key: Uint8Array): Buffer {
+  return Buffer.concat([key, ZERO]);
+}

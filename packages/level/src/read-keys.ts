@@ -1,0 +1,74 @@
+/*
+ * Reads stored keys at one moment: from the cache without a wait if all are there, otherwise before any later write of this database.
+ */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { Bytes, Dataset } from "holdfast";
+import { isFenced } from "./errors.ts";
+import { canExist } from "./formats.ts";
+import type { Rounds } from "./rounds.ts";
+import type { SharedSnapshot } from "./shared-snapshot.ts";
+
+/** Cached reads between two turns of the event loop. A loop of reads must let this process answer the others. */
+const READS_PER_TURN = 2048;
+
+/** The most keys that a transaction reads. */
+const TRANSACTION_KEYS_MAX = 65_536;
+
+type Values = readonly (Uint8Array | undefined)[];
+
+let readCount = 0;
+
+/** The values of keys in their order. */
+export function readKeys(
+  rounds: Rounds,
+  keys: readonly Bytes[],
+  snapshot: SharedSnapshot | undefined,
+): Values | Promise<Values> {
+  const { connection } = rounds;
+  if (!keys.every(canExist)) return withoutLongKeys(rounds, keys, snapshot);
+  if (snapshot !== undefined) return connection.read(async () => (await snapshot.items).getMany(keys));
+  const values = cached(connection.dataset, keys);
+  if (values === undefined) return rounds.during(connection.read((dataset) => fetched(dataset, keys)));
+  readCount += keys.length;
+  if (readCount < READS_PER_TURN) return values;
+  return nextTurn(values).finally(() => (readCount = 0));
+}
+
+async function withoutLongKeys(
+  rounds: Rounds,
+  keys: readonly Bytes[],
+  snapshot: SharedSnapshot | undefined,
+): Promise<Values> {
+  const values = (await readKeys(rounds, keys.filter(canExist), snapshot)).values();
+  return keys.map((key) => (canExist(key) ? values.next().value : undefined));
+}
+
+function cached(dataset: Dataset | undefined, keys: readonly Bytes[]): Values | undefined {
+  if (dataset === undefined || keys.length > TRANSACTION_KEYS_MAX) return undefined;
+  const values: (Uint8Array | undefined)[] = [];
+  try {
+    for (const key of keys) {
+      const known = dataset.tryGet(key);
+      if (known === undefined) return undefined;
+      values.push(known.value);
+    }
+    return values;
+  } catch (error) {
+    // The connection decides about a lost membership.
+    if (isFenced(error)) return undefined;
+    throw error;
+  }
+}
+
+async function fetched(dataset: Dataset, keys: readonly Bytes[]): Promise<Values> {
+  const [first] = keys;
+  if (first !== undefined && keys.length === 1) return [await dataset.get(first)];
+  const parts: Values[] = [];
+  for (let from = 0; from < keys.length; from += TRANSACTION_KEYS_MAX)
+    parts.push(
+      await dataset.transaction((transaction) =>
+        transaction.getMany(keys.slice(from, from + TRANSACTION_KEYS_MAX)),
+      ),
+    );
+  return parts.flat();
+}

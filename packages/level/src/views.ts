@@ -1,0 +1,84 @@
+/*
+ * Implicit snapshots. An iterator reads the live dataset, and undoes the later writes of its own database with their before-images.
+ *
+ * An image is kept before its write is sent, and applied after a page is read. So each such write that a page shows has its image.
+ * When the images take too much memory, the views move to a snapshot of the volume, and need no more of them.
+ */
+import type { Change } from "holdfast";
+import { BeforeImages } from "./before-images.ts";
+import type { Connection } from "./connection.ts";
+import { canExist } from "./formats.ts";
+import type { Range } from "./range.ts";
+import { SharedSnapshot } from "./shared-snapshot.ts";
+
+/** Memory for the images of all views of the live dataset. */
+const IMAGES_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Images that are read at a time. Each may have 1 MiB. */
+const IMAGES_PER_READ = 32;
+
+/** What one iterator sees. */
+export interface View {
+  /** The keys that it may still read. */
+  range: Range;
+  /** What it reads instead of the live dataset. */
+  snapshot: SharedSnapshot | undefined;
+  readonly images: BeforeImages;
+  /** Resolves when the writes that it includes have ended. */
+  readonly ready: Promise<void> | undefined;
+}
+
+/** The views of one database. */
+export class Views {
+  readonly #connection: Connection;
+  readonly #live: Set<View> = new Set();
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  /** The open views that read the live dataset. */
+  get live(): readonly View[] {
+    return [...this.#live];
+  }
+
+  open(range: Range, ready: Promise<void> | undefined): View {
+    const view = { range, ready, snapshot: undefined, images: new BeforeImages() };
+    this.#live.add(view);
+    return view;
+  }
+
+  async close(view: View): Promise<void> {
+    this.#live.delete(view);
+    await view.snapshot?.release();
+  }
+
+  /** Hides changes that are about to be written. No write of this database is under way. */
+  async hide(changes: readonly Change[], views: readonly View[]): Promise<void> {
+    const keys = changes
+      .map(({ key }) => Buffer.from(key))
+      .filter((key) => canExist(key) && views.some(({ range }) => range.has(key)));
+    for (let from = 0; from < keys.length; from += IMAGES_PER_READ) {
+      if (isCrowded(views)) return await this.#moveToSnapshot(views);
+      const some = keys.slice(from, from + IMAGES_PER_READ);
+      const values = await this.#connection.read((dataset) => dataset.getMany(some));
+      for (const [index, key] of some.entries())
+        for (const { range, images } of views) if (range.has(key)) images.add({ key, value: values[index] });
+    }
+  }
+
+  async #moveToSnapshot(views: readonly View[]): Promise<void> {
+    const open = views.filter((view) => this.#live.has(view));
+    if (open.length === 0) return;
+    const snapshot = new SharedSnapshot(this.#connection);
+    for (const view of open) {
+      this.#live.delete(view);
+      view.snapshot = snapshot.retain();
+    }
+    await snapshot.take();
+  }
+}
+
+function isCrowded(views: readonly View[]): boolean {
+  return views.reduce((sum, { images }) => sum + images.sizeBytes, 0) > IMAGES_BYTES_MAX;
+}

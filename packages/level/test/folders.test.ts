@@ -1,0 +1,72 @@
+import { readdir, utimes, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { ClassicLevel } from "classic-level";
+import { expect, test } from "vitest";
+import { HoldfastLevel } from "../src/index.ts";
+import { closing, MIB, newFolder, newVolume, puts } from "./rig.ts";
+
+const sizeBytes = 16 * MIB;
+
+function refusal(text: string): object {
+  return { code: "LEVEL_DATABASE_NOT_OPEN", cause: { message: expect.stringContaining(text) } };
+}
+
+test("of several openings with errorIfExists, exactly one creates the database", async () => {
+  const location = join(await newFolder(), "data", "db");
+
+  const outcomes = await Promise.allSettled(
+    [1, 2, 3].map(() => closing(new HoldfastLevel(location, { sizeBytes, errorIfExists: true })).open()),
+  );
+
+  expect(outcomes.filter(({ status }) => status === "rejected")).toMatchObject([
+    { reason: refusal("exists") },
+    { reason: refusal("exists") },
+  ]);
+});
+
+test("the half-made volume of a killed process is removed", async () => {
+  const folder = await newFolder();
+  await writeFile(join(folder, ".holdfast-draft-0"), "half");
+  await utimes(join(folder, ".holdfast-draft-0"), 0, 0);
+
+  const db = new HoldfastLevel(folder, { sizeBytes });
+  await db.put("a", "1");
+  await db.close();
+
+  expect(await readdir(folder)).toEqual(["volume.hf"]);
+  expect(await closing(new HoldfastLevel(join(folder, "volume.hf"))).get("a")).toBe("1");
+});
+
+test("a refused opening leaves no file behind", async () => {
+  const folder = await newFolder();
+
+  await expect(
+    new HoldfastLevel(join(folder, "db"), { createIfMissing: false }).open(),
+  ).rejects.toMatchObject(refusal("does not exist"));
+  await expect(new HoldfastLevel(folder, { sizeBytes: MIB }).open()).rejects.toMatchObject({
+    cause: { code: "ERR_HOLDFAST_VOLUME_TOO_SMALL" },
+  });
+
+  expect(await readdir(folder)).toEqual([]);
+});
+
+test("a LevelDB folder is not taken for an empty database, and is imported byte for byte, also after an interruption", async () => {
+  const folder = await newFolder();
+  const old = closing(new ClassicLevel(folder));
+  const hex = { keyEncoding: "hex", valueEncoding: "hex" };
+  await old.batch(puts(4200, "v"));
+  await old.sublevel("people").put("ada", "1815");
+  for (const key of ["", "00", "fffe"]) await old.put(key, key, hex);
+  const db = closing(new HoldfastLevel((await newVolume()).volume));
+  const stop = new AbortController();
+
+  await expect(new HoldfastLevel(folder).open()).rejects.toMatchObject(refusal("db.import()"));
+  await expect(db.import(old, { signal: stop.signal, onProgress: () => stop.abort() })).rejects.toMatchObject(
+    { code: "LEVEL_ABORTED" },
+  );
+  expect(await db.import(old)).toEqual({ entryCount: 4204, sizeBytes: 33_621 });
+
+  expect((await db.iterator(hex).all()).join()).toBe((await old.iterator(hex).all()).join());
+  await old.put("film", "x".repeat(MIB + 1));
+  await expect(db.import(old)).rejects.toThrow('the key that begins with "film"');
+});

@@ -1,0 +1,55 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { fileURLToPath } from "node:url";
+import { openVolume } from "holdfast";
+import { expect, onTestFinished, test } from "vitest";
+import { HoldfastLevel } from "../src/index.ts";
+import { closing, newFolder } from "./rig.ts";
+
+function start(folder: string) {
+  const program = fileURLToPath(new URL("worker.mjs", import.meta.url));
+  const child = spawn(process.execPath, [program, folder], { stdio: ["pipe", "pipe", "inherit"] });
+  const exited = once(child, "exit");
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  onTestFinished(async () => {
+    child.kill("SIGKILL");
+    await exited;
+  });
+  const ask = async (line: string): Promise<unknown> => {
+    child.stdin.write(`${line}\n`);
+    return (await lines.next()).value;
+  };
+  return { child, exited, ask };
+}
+
+test("processes create one database at once, and outlast a standstill, a kill and an end without close", async () => {
+  const folder = join(await newFolder(), "db");
+  const [first, second] = [start(folder), start(folder)];
+  await Promise.all([first.ask("put k1 a"), second.ask("put k2 b")]);
+  expect(await first.ask("snapshot")).toBe("a,b");
+  const volume = closing(await openVolume(join(folder, "volume.hf")));
+  const main = await volume.dataset();
+
+  first.child.kill("SIGSTOP");
+  // A dataset is closed for writes only when its silent users are evicted.
+  await main.setProperties({ isReadOnly: true });
+  await main.setProperties({ isReadOnly: false });
+  const answer = first.ask("put k3 c");
+  first.child.kill("SIGCONT");
+  expect(await answer).toBe("a,b,c");
+
+  expect(await second.ask("snapshot")).toBe("a,b,c");
+  expect(await main.snapshots()).toHaveLength(1);
+  await second.ask("put k4 d");
+  second.child.kill("SIGKILL");
+  await expect.poll(() => main.snapshots(), { timeout: 20_000 }).toEqual([]);
+
+  first.child.stdin.end();
+  expect(await first.exited).toEqual([0, null]);
+  expect((await volume.status()).members).toHaveLength(1);
+  expect(await closing(new HoldfastLevel(main)).values().all()).toEqual(["a", "b", "c", "d", "not awaited"]);
+  expect((await readdir(folder)).filter((name) => !name.endsWith(".sock"))).toEqual(["volume.hf"]);
+});

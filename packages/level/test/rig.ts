@@ -1,0 +1,37 @@
+import { randomUUID } from "node:crypto";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { makeVolume, openVolume, type Volume } from "holdfast";
+import { onTestFinished } from "vitest";
+
+export const MIB = 1024 * 1024;
+
+/** An empty folder for one test. */
+export async function newFolder(): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), "holdfast-level-"));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  return folder;
+}
+
+/** Closes it when the test ends. */
+export function closing<T extends { close(): Promise<void> }>(resource: T): T {
+  onTestFinished(() => resource.close());
+  return resource;
+}
+
+/** An open volume in memory for one test. */
+export async function newVolume(size = "32M"): Promise<{ url: string; volume: Volume }> {
+  const url = `memory:${randomUUID()}?size=${size}`;
+  await makeVolume(url);
+  return { url, volume: closing(await openVolume(url)) };
+}
+
+/** A batch that gives `count` keys one value. */
+export function puts(count: number, value: string): { type: "put"; key: string; value: string }[] {
+  return Array.from({ length: count }, (_, index) => ({
+    type: "put",
+    key: `k${String(index).padStart(6, "0")}`,
+    value,
+  }));
+}

@@ -1,0 +1,13 @@
+// node worker.mjs FOLDER: does what the lines of its input say, answers each, and never closes its database.
+import { createInterface } from "node:readline";
+import { HoldfastLevel } from "@holdfast/level";
+
+const db = new HoldfastLevel(process.argv[2], { sizeBytes: 32 << 20 });
+await db.open();
+for await (const line of createInterface({ input: process.stdin })) {
+  const [order, key, value] = line.split(" ");
+  if (order === "put") await db.put(key, value);
+  if (order === "snapshot") await db.snapshot().ready();
+  console.log((await db.values({ gt: "k", lt: "l" }).all()).join());
+}
+void db.put("last", "not awaited");
