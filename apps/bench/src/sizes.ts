@@ -3,6 +3,7 @@
  */
 import type { CacheSizes } from "./cache/cache-suite.ts";
 import type { LargeSizes } from "./large/large-suite.ts";
+import type { LevelSizes } from "./level/level-suite.ts";
 import type { ObjectsSizes } from "./objects/objects-suite.ts";
 import type { SnapshotsSizes } from "./snapshots/snapshots-suite.ts";
 
@@ -120,6 +121,7 @@ export interface Sizes {
   readonly streams: StreamsSizes;
   readonly items: ItemsSizes;
   readonly reads: ReadsSizes;
+  readonly level: LevelSizes;
   readonly locks: LocksSizes;
   readonly segments: SegmentsSizes;
   readonly objects: ObjectsSizes;
@@ -141,6 +143,7 @@ export const FULL_SIZES: Sizes = {
   streams: { totalBytes: 512 << 20, rounds: 31 },
   items: { items: 200_000, batchItems: 1000, gets: 200_000, singlePuts: 2000, volumeBytes: 512n * MIB },
   reads: { items: 1_000_000, urls: 2_000_000, cacheBytes: 16 << 20, gets: 100_000, volumeBytes: 1536n * MIB },
+  level: { items: 100_000, singlePuts: 1000, processes: 4, volumeBytes: 256n * MIB },
   locks: { cachedUses: 1_000_000, firstUses: 256, handovers: 200, hasPeers: true, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 200_000 },
   objects: { largeMiB: 4096, randomReads: 30_000, smallObjects: 2000 },
@@ -168,6 +171,7 @@ export const QUICK_SIZES: Sizes = {
   streams: { totalBytes: 256 << 20, rounds: 5 },
   items: { items: 50_000, batchItems: 1000, gets: 50_000, singlePuts: 500, volumeBytes: 256n * MIB },
   reads: { items: 200_000, urls: 200_000, cacheBytes: 4 << 20, gets: 20_000, volumeBytes: 512n * MIB },
+  level: { items: 20_000, singlePuts: 200, processes: 4, volumeBytes: 256n * MIB },
   locks: { cachedUses: 300_000, firstUses: 256, handovers: 50, hasPeers: true, volumeBytes: 256n * MIB },
   segments: { itemsPerSegment: 25_000, gets: 50_000 },
   objects: { largeMiB: 512, randomReads: 8000, smallObjects: 500 },

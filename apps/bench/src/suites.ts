@@ -4,6 +4,7 @@ import type { Row } from "./contest.ts";
 import { measureFailover } from "./failover/failover-suite.ts";
 import { measureItems } from "./items/items-suite.ts";
 import { measureLarge } from "./large/large-suite.ts";
+import { measureLevel } from "./level/level-suite.ts";
 import { measureReads } from "./items/reads-suite.ts";
 import { measureLocks } from "./locks/locks-suite.ts";
 import { measureMessaging } from "./messaging/messaging-suite.ts";
@@ -23,6 +24,7 @@ export type SuiteName =
   | "contention"
   | "items"
   | "reads"
+  | "level"
   | "segments"
   | "objects"
   | "large"
@@ -40,6 +42,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   contention: ({ contention, runs }) => measureContention(contention, runs),
   items: ({ items, runs }) => measureItems(items, runs),
   reads: ({ reads, runs }) => measureReads(reads, runs),
+  level: ({ level, runs }) => measureLevel(level, runs),
   objects: ({ objects, runs }) => measureObjects(objects, runs),
   failover: ({ failover }) => measureFailover(failover),
   large: ({ large }) => measureLarge(large),
@@ -58,6 +61,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "contention",
   "items",
   "reads",
+  "level",
   "segments",
   "objects",
   "large",

@@ -19,7 +19,7 @@ export async function bundlePrograms(): Promise<() => Promise<void>> {
   await build({
     input: Object.fromEntries(programs.map((name) => [name, join(PACKAGE, "dist", `${name}.js`)])),
     // These have native parts, or would take longer to bundle than to load.
-    external: ["classic-level", "pg", /^@aws-sdk\//],
+    external: ["classic-level", "lmdb", "pg", /^@aws-sdk\//],
     platform: "node",
     output: { dir: folder, comments: false },
   });
