@@ -67,8 +67,8 @@ class MergeCursor implements MergedCursor {
   /** Sources with a current item, the one to show first at the front. */
   readonly #sources: Source[] = [];
   #mustStep = false;
-  readonly #shown: HeldKey = new HeldKey();
-  #hasShown = false;
+  /** Made with the first item: most lock ranges of a scan are empty. */
+  #shown: HeldKey | undefined;
   #position: ItemPosition = noPosition();
 
   constructor(cursors: readonly ItemCursor[], options: MergeOptions) {
@@ -171,11 +171,11 @@ class MergeCursor implements MergedCursor {
   }
 
   #isShown(position: ItemPosition): boolean {
-    return this.#hasShown && comparePositions(this.#shown.position, position) === 0;
+    return this.#shown !== undefined && comparePositions(this.#shown.position, position) === 0;
   }
 
   #remember(position: ItemPosition): void {
-    this.#hasShown = true;
+    this.#shown ??= new HeldKey();
     this.#shown.copy(position);
   }
 }
