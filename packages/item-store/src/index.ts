@@ -142,3 +142,5 @@ export type * from "./datasets/dataset-info.ts";
 export * from "./datasets/dataset-names.ts";
 export { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOT_DATASETS_MAX, SNAPSHOTS_MAX } from "./snapshot-limits.ts";
 export type * from "./restoring/types.ts";
+export { CallMeter, type EndedCall } from "./metering/call-meter.ts";
+export * from "./metering/tally.ts";

@@ -32,6 +32,7 @@ import { Reaper } from "./lifetimes/reaper.ts";
 import { type CachedRange, LockRanges } from "./lock-ranges.ts";
 import { ManifestRenewal } from "./manifest-renewal.ts";
 import { MEMTABLE_BYTES_MAX, Memtables } from "./memtables.ts";
+import { CallMeter } from "./metering/call-meter.ts";
 import type { ScanItem } from "./page.ts";
 import { Past } from "./past/past.ts";
 import { PastItems } from "./past/past-items.ts";
@@ -114,6 +115,7 @@ export class ItemStore {
   /** Reads changes for watchers; undefined without their port. */
   readonly logReader: LogReader | undefined;
   readonly #ports: StorePorts;
+  readonly #meter: CallMeter;
   readonly #journal: Journal;
   readonly #budget: CacheBudget;
   readonly #cache: ReadCache;
@@ -147,6 +149,7 @@ export class ItemStore {
     const { device, fsid, rid } = ports;
     const turn = new Mutex();
     this.#ports = ports;
+    this.#meter = ports.meter ?? new CallMeter(ports.clock);
     this.directory = ports.directory;
     this.gates = new DatasetGates({
       locks: ports.locks,
@@ -279,10 +282,11 @@ export class ItemStore {
     checkLive(signal, "the read");
     if (this.#isOver) await this.#refuse();
     this.#warmReadCount += 1;
-    if (this.#warmReadCount % WARM_READS_PER_TURN !== 0) {
-      const known = this.#known(key);
-      if (known !== UNKNOWN) return read(known);
-    }
+    const known = this.#known(key);
+    if (known === UNKNOWN)
+      return read(await this.#meter.time("read", this.#meter.begin(), this.#get(copyBytes(key), signal)));
+    this.#meter.cachedReadsCount += 1;
+    if (this.#warmReadCount % WARM_READS_PER_TURN !== 0) return read(known);
     return read(await this.#get(copyBytes(key), signal));
   }
 
@@ -291,7 +295,9 @@ export class ItemStore {
     checkKey("key", key);
     this.#check();
     const known = this.#known(key);
-    return known === UNKNOWN ? undefined : { value: copyOf(known) };
+    if (known === UNKNOWN) return undefined;
+    this.#meter.cachedReadsCount += 1;
+    return { value: copyOf(known) };
   }
 
   async #get(key: Key, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
@@ -354,9 +360,13 @@ export class ItemStore {
     };
     if (this.#ports.server === undefined) await commit(await acquireAll(this.#ports.locks, wanted, signal));
     else
-      await this.#order.write(
-        { wanted, shipment: { reads: [], writes: operations }, itemsBytes, signal },
-        commit,
+      await this.#meter.time(
+        "write",
+        this.#meter.begin(),
+        this.#order.write(
+          { wanted, shipment: { reads: [], writes: operations }, itemsBytes, signal },
+          commit,
+        ),
       );
   }
 
@@ -374,11 +384,13 @@ export class ItemStore {
     this.#warmReadCount += 1;
     if (this.#warmReadCount % WARM_READS_PER_TURN === 0) await this.#ports.clock.yield();
     const sources = this.#transactionSources(check);
-    return await runTransaction(
+    const beganMs = this.#meter.begin();
+    const running = runTransaction(
       sources,
       (transaction) => run(guardedTransaction(transaction, this.#valueBytesMax)),
       signal,
     );
+    return await this.#meter.time("transaction", beganMs, running);
   }
 
   #transactionSources(check: () => void): TransactionSources {
@@ -415,7 +427,7 @@ export class ItemStore {
     if (this.#isOver) await this.#refuse();
     const [sources, ranges] = [this.#scanSources(options), this.#ranges.within(range)];
     if (this.#ports.server === undefined) yield* scanPages(sources, range, ranges, options);
-    else yield* routedPages({ sources, router: this.#router, range }, ranges, options);
+    else yield* this.#meter.timeScan(routedPages({ sources, router: this.#router, range }, ranges, options));
   }
 
   #scanSources({ signal }: ScanOptions): ScanSources {

@@ -10,6 +10,7 @@ import type { KeyRange } from "@holdfast/wire-format";
 import type { DatasetDirectory } from "./datasets/directory.ts";
 import type { JournalHalf } from "./journal.ts";
 import type { LifetimePorts } from "./lifetimes/types.ts";
+import type { CallMeter } from "./metering/call-meter.ts";
 import type { PastPorts } from "./past/ports.ts";
 import type { OperationExecutor } from "./served/executor.ts";
 import type { OperateReply, OperateRequest } from "./served/messages.ts";
@@ -115,6 +116,8 @@ export interface StorePorts extends RetiredOptions {
   readonly locks: StoreLocks;
   /** Without it every call takes its locks. */
   readonly server?: StoreServer;
+  /** Measures the calls of a store that has a server. */
+  readonly meter?: CallMeter;
   /** Without it the store has no snapshots. */
   readonly past?: PastPorts;
   /** Without it no item gets a lifetime. */

@@ -176,6 +176,12 @@ export {
   willSeeEnd,
 } from "@holdfast/volume";
 export { type CompactorLimits, DEFAULT_COMPACTOR_LIMITS, NOBODY } from "@holdfast/server";
+export {
+  type ClusterActivity,
+  type Inventory,
+  INVENTORY_ROWS_MAX,
+  type MemberActivity,
+} from "@holdfast/volume";
 export { loadObjects } from "./objects/load-objects.ts";
 export type { CloneOptions, RestoreProgress, RollbackOptions } from "@holdfast/item-store";
 export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";

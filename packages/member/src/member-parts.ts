@@ -48,6 +48,7 @@ import { ItemOwners } from "./client/item-owners.ts";
 import { ManifestFollower } from "./client/manifest-follower.ts";
 import { MemberJournal } from "./client/member-journal.ts";
 import { MemberSpace } from "./client/member-space.ts";
+import { Monitoring } from "./client/monitoring.ts";
 import { ServerDirectory } from "./client/server-directory.ts";
 import { ServerLink } from "./client/server-link.ts";
 import { TermStatusReader } from "./client/term-status-reader.ts";
@@ -153,6 +154,7 @@ export class MemberParts {
   readonly ending: Aborter = makeAborter();
   readonly worker: CompactionWorker;
   readonly directory: ServerDirectory;
+  readonly monitoring: Monitoring;
   readonly runs: MemberRuns;
   readonly sweeper: DatasetSweeper;
   readonly reign: Reign | undefined;
@@ -244,6 +246,12 @@ export class MemberParts {
       invariant(this.#store !== undefined, "datasets are used through a store");
       return this.#store;
     });
+    this.monitoring = new Monitoring({
+      clock,
+      link: this.link,
+      directory: this.directory,
+      cachedBytes: () => this.#store?.stats().cachedBytes ?? 0,
+    });
     this.runs = new MemberRuns({
       device,
       fsid,
@@ -292,6 +300,7 @@ export class MemberParts {
         past: new SnapshotClient(link, this.#manifest, (restore) => this.runs.restore(restore)),
         lifetimes: { owners: this.itemOwners, log, reapsSegments: () => this.reapsSegments },
         watch: watchLink(link, this.#manifest, clock),
+        meter: this.monitoring.meter,
         lease: link.lease,
         space,
         term: () => link.term,
@@ -369,6 +378,7 @@ export class MemberParts {
 
   /** Says farewell; see {@link ServerLink.farewell}. */
   async farewell(): Promise<void> {
+    this.monitoring.reportLast();
     const isServing = (await this.reign?.quiet()) ?? false;
     // A server's writes in flight belong to its reign.
     const mayBeWritten = this.#writes.hasFailed || (this.#writes.isWriting && !isServing);
@@ -427,8 +437,11 @@ export class MemberParts {
         },
         handle: (_server, command, body, respond) => this.#handle(command, body, respond),
         serverRelease: () => this.#serverRelease,
-        onServer: (term) => this.namedLocks.meet(term),
         scopeReport: () => this.itemOwners.report(),
+        onServer: (term) => {
+          this.namedLocks.meet(term);
+          this.monitoring.meet({ term, rid: this.#serverAt?.rid ?? 0n });
+        },
         onHeard: (term) => this.reign?.heard(term),
         onLost: (error) => this.#lost(error),
       },
@@ -665,6 +678,7 @@ export class MemberParts {
     else if (command === Command.compact) this.worker.accept(body, respond);
     else if (command === Command.makeRoom) this.#makeRoom(respond);
     else if (command === Command.writeOut) answerWriteOut(this.#store, respond);
+    else if (command === Command.reportActivity) respond(0, this.monitoring.report());
     else if (command === Command.serverLeaves) this.#serverLeaves(body, respond);
     else if (command === ObjectCommand.reportPins) void this.#reportPins(respond);
     else if (isCutCommand(command))

@@ -79,6 +79,7 @@ import {
   type VolumeSpace,
 } from "@holdfast/volume";
 import type { MergeRunner } from "./client/compaction-worker.ts";
+import type { Monitoring } from "./client/monitoring.ts";
 import { leaveInOrder, type LeavingStep } from "./leaving.ts";
 import type { LockRelay } from "./locks/lock-relay.ts";
 import type { NamedLocks } from "./locks/named-locks.ts";
@@ -188,6 +189,8 @@ export class Member {
   readonly ending: AbortSignal;
   /** Takes streams of changes from other volumes. */
   readonly receiving: Receiving;
+  /** The figures behind a status page. */
+  readonly monitoring: Pick<Monitoring, "meter" | "servers" | "hasEnded" | "activity" | "inventory">;
   readonly #parts: MemberParts;
   readonly #catalog: Catalog;
   readonly #space: SpaceReader;
@@ -206,6 +209,7 @@ export class Member {
     this.namedLocks = parts.namedLocks;
     this.lockRelay = parts.lockRelay;
     this.ending = parts.ending.signal;
+    this.monitoring = parts.monitoring;
     this.receiving = parts.runs.receiving;
     this.#catalog = new Catalog(store, parts.log);
   }

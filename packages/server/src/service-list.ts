@@ -6,6 +6,8 @@ import { SweepService } from "./datasets/sweep-service.ts";
 import { DatasetService } from "./datasets/dataset-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
 import { ItemOwnerService } from "./membership/item-owner-service.ts";
+import { ActivityService } from "./monitoring/activity-service.ts";
+import { InventoryService } from "./monitoring/inventory-service.ts";
 import { NamedLockService } from "./named-locks/named-lock-service.ts";
 import { ObjectReaderService } from "./objects/reader-service.ts";
 import { ObjectWriterService } from "./objects/writer-service.ts";
@@ -23,6 +25,8 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   ItemOwnerService,
   SpaceService,
   AccountService,
+  ActivityService,
+  InventoryService,
   CatalogService,
   DatasetService,
   SweepService,

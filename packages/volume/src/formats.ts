@@ -38,6 +38,7 @@ import {
   TakeExtentRequest,
   TuneOperation,
 } from "./protocol.ts";
+import { MONITORING_MESSAGE_FORMATS } from "./monitoring-messages.ts";
 import { RECEIVE_MESSAGE_FORMATS } from "./receives/receive-messages.ts";
 import { ReceiveRecord } from "./receives/receive-table.ts";
 import { LeaseRecord } from "./records/lease-record.ts";
@@ -124,6 +125,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ServerLeaves,
   TuneOperation,
   StatusReply,
+  ...MONITORING_MESSAGE_FORMATS,
   SpaceRequest,
   SpacePart,
   VolumeSpace,

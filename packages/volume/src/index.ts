@@ -28,6 +28,7 @@ export * from "./records/owner-record.ts";
 export * from "./renew-volume.ts";
 export * from "./renewal-ticket.ts";
 export * from "./segment-ids.ts";
+export * from "./monitoring-messages.ts";
 export * from "./served-status.ts";
 export * from "./session-identity.ts";
 export * from "./sizes.ts";

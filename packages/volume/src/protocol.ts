@@ -51,6 +51,10 @@ export const Command = {
   space: 110,
   dropSpace: 111,
   writeOut: 112,
+  activity: 134,
+  reportActivity: 135,
+  lastActivity: 136,
+  inventory: 137,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */

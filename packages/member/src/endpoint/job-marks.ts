@@ -4,6 +4,7 @@
  */
 import type { DatasetVersion, TransferStep } from "@holdfast/environment";
 import type { Dataset } from "@holdfast/item-store";
+import { JOB_MARK_PREFIX } from "@holdfast/volume";
 import { GONE, tolerating } from "./endpoint-parts.ts";
 
 /** A job, and the signal of its call. */
@@ -47,5 +48,5 @@ export async function releaseHolds(dataset: Dataset, { job, signal }: JobCall): 
 }
 
 function tagOf(job: string): string {
-  return `holdfast:${job}`;
+  return JOB_MARK_PREFIX + job;
 }

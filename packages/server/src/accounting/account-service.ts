@@ -100,7 +100,7 @@ export class AccountService implements Service {
 }
 
 /** An error of the device would end the reign, and the repeated request would end each later one at the same bad sector. */
-function failRequestOnly(error: unknown): never {
+export function failRequestOnly(error: unknown): never {
   throw error instanceof DeviceError
     ? new Error("the account of space cannot be read", { cause: error })
     : error;

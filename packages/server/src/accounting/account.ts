@@ -16,7 +16,10 @@ interface Named {
   readonly name: string;
 }
 
-interface Holder extends Named {
+/** A dataset with its bases, oldest first. */
+export interface Holder extends Named {
+  readonly isReceiving?: boolean;
+  readonly bookmarks?: readonly BaseRecord[];
   readonly snapshots: readonly BaseRecord[];
 }
 
@@ -40,7 +43,8 @@ export async function accountFor(
   const segments = new SegmentRows(sources);
   const census = await takeCensus(sources, segments);
   const { view, totals } = census;
-  const holders = unrecorded?.map((dataset) => ({ ...dataset, snapshots: [] })) ?? (await holdersOf(sources));
+  const holders: readonly Holder[] =
+    unrecorded?.map((dataset) => ({ ...dataset, snapshots: [] })) ?? (await holdersOf(sources));
   const totalBytes = sumOf(holders, ({ id, snapshots }) =>
     snapshots.length === 0 ? 0 : bytesOf(id, census),
   );
@@ -74,7 +78,8 @@ export async function accountFor(
   return { ...totals, datasetBytes, freeingBytes, otherBytes, datasets };
 }
 
-async function holdersOf({ read, pause }: AccountSources): Promise<readonly Holder[]> {
+/** All datasets. Commits go on meanwhile. */
+export async function holdersOf({ read, pause }: AccountSources): Promise<readonly Holder[]> {
   const holders: Holder[] = [];
   for (;;) {
     const some = await read(({ datasets }) => holdersAfter(holders.at(-1)?.id, datasets));
@@ -87,9 +92,15 @@ async function holdersOf({ read, pause }: AccountSources): Promise<readonly Hold
 async function holdersAfter(after: bigint | undefined, tree: DatasetTree): Promise<readonly Holder[]> {
   const holders: Holder[] = [];
   let records = 0;
-  for await (const { id, name } of tree.all(after)) {
+  for await (const { id, name, isReceiving } of tree.all(after)) {
     const bases = await tree.bases.decidedOf(id);
-    holders.push({ id, name, snapshots: bases.filter(({ kind }) => kind === "snapshot") });
+    holders.push({
+      id,
+      name,
+      isReceiving,
+      bookmarks: bases.filter(({ kind }) => kind === "bookmark"),
+      snapshots: bases.filter(({ kind }) => kind === "snapshot"),
+    });
     records += 1 + bases.length;
     if (records >= RECORDS_PER_TURN) break;
   }
@@ -104,7 +115,8 @@ function strataOf({ id, snapshots }: Holder, census: Census): readonly Stratum[]
     .map(([group, pieces]) => ({ dataset: id, cuts, group, pieces }));
 }
 
-function bytesOf(dataset: bigint, { pieces }: Census): number {
+/** What the segments of a dataset and of its snapshots take. */
+export function bytesOf(dataset: bigint, { pieces }: Census): number {
   return sumOf([...(pieces.get(dataset)?.values() ?? [])].flat(), ({ bytes }) => bytes);
 }
 

@@ -1,0 +1,97 @@
+/*
+ * Sums up the calls of all members. They are asked only once a member wants the sum. A figure is not worth an eviction or a long wait: a
+ * silent member is left out, and has at most one question waiting.
+ */
+import { deferred } from "@holdfast/environment";
+import { addTallies, callsIn, EMPTY_TALLY, type Tally } from "@holdfast/item-store";
+import {
+  ActivityReport,
+  ClusterActivity,
+  Command,
+  decodeIfValid,
+  EMPTY_BODY,
+  type MemberActivity,
+} from "@holdfast/volume";
+import type { Handler, Service, ServiceContext } from "../service.ts";
+
+/** How long a round waits for reports. A later one counts toward the next round. */
+const PATIENCE_MS = 500;
+
+/** The activity of one reign. */
+export class ActivityService implements Service {
+  readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
+    [Command.activity, () => (this.#round ??= this.#askAll().finally(() => (this.#round = undefined)))],
+    [Command.lastActivity, (rid, body) => this.#takeLast(rid, body)],
+  ]);
+  readonly #context: ServiceContext;
+  readonly #sinceMs: number;
+  readonly #members: Map<bigint, Omit<MemberActivity, "isCurrent">> = new Map();
+  readonly #unanswered: Set<bigint> = new Set();
+  #tally: Tally = EMPTY_TALLY;
+  #round: Promise<Uint8Array> | undefined;
+  #isWanted = false;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+    this.#sinceMs = context.clock.now();
+  }
+
+  /** The first question starts a member's meter, so a member counts even if it leaves before the next round. */
+  memberEntered(rid: bigint): void {
+    if (this.#isWanted) void this.#ask(rid);
+  }
+
+  memberRemoved(rid: bigint): void {
+    this.#members.delete(rid);
+  }
+
+  async #askAll(): Promise<Uint8Array> {
+    const { clock, roster, leadership } = this.#context;
+    this.#isWanted = true;
+    const servedMs = Math.round(clock.now() - this.#sinceMs);
+    const late = deferred<void>();
+    const cancel = clock.at(clock.now() + PATIENCE_MS, () => late.resolve());
+    await Promise.race([Promise.all(roster.workers().map((rid) => this.#ask(rid))), late.promise]);
+    cancel();
+    const members = Array.from(this.#members, ([rid, member]) => ({
+      ...member,
+      isCurrent: roster.isConnected(rid) && !this.#unanswered.has(rid),
+    }));
+    return ClusterActivity.encode({ term: leadership.term, servedMs, tally: this.#tally, members });
+  }
+
+  async #ask(rid: bigint): Promise<void> {
+    if (this.#unanswered.has(rid)) return;
+    const { sessions, roster } = this.#context;
+    this.#unanswered.add(rid);
+    const answered = deferred<void>();
+    sessions.call(rid, Command.reportActivity, EMPTY_BODY, (error, body) => {
+      this.#unanswered.delete(rid);
+      answered.resolve();
+      // Its session has ended.
+      if (error !== 0) return;
+      const report = decodeIfValid(ActivityReport, body);
+      if (report === undefined) roster.expel(rid, "its report of activity is malformed");
+      else this.#add(rid, report);
+    });
+    await answered.promise;
+  }
+
+  #takeLast(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
+    this.#add(rid, ActivityReport.decode(body));
+    return Promise.resolve(EMPTY_BODY);
+  }
+
+  #add(rid: bigint, { tally, cachedBytes }: ActivityReport): void {
+    this.#tally = addTallies(this.#tally, tally);
+    if (!this.#context.roster.isPresent(rid)) return;
+    const { readsCount = 0, writesCount = 0, writesMs = 0 } = this.#members.get(rid) ?? {};
+    this.#members.set(rid, {
+      rid,
+      readsCount: readsCount + tally.cachedReadsCount + callsIn(tally.read) + callsIn(tally.scan),
+      writesCount: writesCount + callsIn(tally.write) + callsIn(tally.transaction),
+      writesMs: writesMs + tally.write.totalMs + tally.transaction.totalMs,
+      cachedBytes,
+    });
+  }
+}

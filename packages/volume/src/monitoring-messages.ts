@@ -1,0 +1,149 @@
+/* The messages behind the status page and the metrics (docs/protocols/members.md#monitoring). */
+import {
+  BUCKET_BOUNDS_MS,
+  byCallKind,
+  DATASET_NAME_LENGTH_MAX,
+  type Durations,
+  type Tally,
+} from "@holdfast/item-store";
+import {
+  array,
+  bool,
+  type Kind,
+  type MessageCodec,
+  message,
+  optional,
+  string,
+  uint,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format";
+import { MEMBERS_MAX } from "./protocol.ts";
+
+/** A sum of durations, with its fraction. */
+const totalMs: Kind<number> = { kind: "float", pack: checkedDuration, unpack: checkedDuration };
+
+const durations = message<Durations>("Durations", {
+  buckets: array(uint53, BUCKET_BOUNDS_MS.length + 1),
+  totalMs,
+  failuresCount: uint53,
+});
+
+const tally = message<Tally>("Tally", { cachedReadsCount: uint53, ...byCallKind(() => durations) });
+
+/** What a member has done since its last report, to whichever server. */
+export interface ActivityReport {
+  readonly tally: Tally;
+  /** Memory in its caches for reading. */
+  readonly cachedBytes: number;
+}
+
+/** Codec of a report. */
+export const ActivityReport: MessageCodec<ActivityReport> = message("ActivityReport", {
+  tally,
+  cachedBytes: uint53,
+});
+
+/** The sum of one member's reports to this server. */
+export interface MemberActivity {
+  readonly rid: bigint;
+  /** False if its newest report has not come in time. */
+  readonly isCurrent: boolean;
+  /** Reads of one key, from memory or not, and scans. */
+  readonly readsCount: number;
+  /** Writes and transactions. */
+  readonly writesCount: number;
+  readonly writesMs: number;
+  readonly cachedBytes: number;
+}
+
+/** The sum of all reports to one server. */
+export interface ClusterActivity {
+  readonly term: bigint;
+  /** How long the server had served when it asked the members. */
+  readonly servedMs: number;
+  /** Includes members that have left, so it never falls within a term. */
+  readonly tally: Tally;
+  readonly members: readonly MemberActivity[];
+}
+
+/** Codec of the sum. */
+export const ClusterActivity: MessageCodec<ClusterActivity> = message("ClusterActivity", {
+  term: uint64,
+  servedMs: uint53,
+  tally,
+  members: array(
+    message<MemberActivity>("MemberActivity", {
+      rid: uint64,
+      isCurrent: bool,
+      readsCount: uint53,
+      writesCount: uint53,
+      writesMs: totalMs,
+      cachedBytes: uint53,
+    }),
+    MEMBERS_MAX,
+  ),
+});
+
+/** Entries of each list of an inventory. It bounds a page, and the series of a metric. */
+export const INVENTORY_ROWS_MAX = 100;
+
+/** Begins the tag of a replication job's holds, `holdfast:JOB`, and the name of its bookmark, `holdfast:JOB:GUID`. */
+export const JOB_MARK_PREFIX = "holdfast:";
+
+/** The segments of a dataset and of its snapshots. */
+export interface DatasetSize {
+  readonly name: string;
+  readonly usedBytes: number;
+}
+
+/** How far one copy of a dataset has come. */
+export interface ReplicationMark {
+  readonly dataset: string;
+  /** The job that sends the dataset; undefined if the dataset is itself a replica. */
+  readonly job: string | undefined;
+  /** When the newest snapshot of the copy was taken, in milliseconds since 1970. */
+  readonly createdMs: number;
+  /** Newer snapshots of the source; undefined at a replica, which cannot know. */
+  readonly pendingCount: number | undefined;
+}
+
+/** The datasets of a volume, as far as a glance needs them. */
+export interface Inventory {
+  /** Largest first. */
+  readonly datasets: readonly DatasetSize[];
+  readonly datasetsCount: number;
+  /** Oldest first. */
+  readonly marks: readonly ReplicationMark[];
+  readonly marksCount: number;
+}
+
+const name = string(DATASET_NAME_LENGTH_MAX);
+
+/** Codec of an inventory. */
+export const Inventory: MessageCodec<Inventory> = message("Inventory", {
+  datasets: array(message<DatasetSize>("DatasetSize", { name, usedBytes: uint53 }), INVENTORY_ROWS_MAX),
+  datasetsCount: uint,
+  marks: array(
+    message<ReplicationMark>("ReplicationMark", {
+      dataset: name,
+      job: optional(name),
+      createdMs: uint53,
+      pendingCount: optional(uint),
+    }),
+    INVENTORY_ROWS_MAX,
+  ),
+  marksCount: uint,
+});
+
+/** The messages of this file. */
+export const MONITORING_MESSAGE_FORMATS: readonly MessageCodec<unknown>[] = [
+  ActivityReport,
+  ClusterActivity,
+  Inventory,
+];
+
+function checkedDuration(value: unknown): number {
+  if (typeof value !== "number" || !(value >= 0 && value < Infinity)) throw new RangeError("not a duration");
+  return value;
+}
