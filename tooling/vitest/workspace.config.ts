@@ -14,7 +14,7 @@ import { LongestFirst } from "./longest-first.ts";
 const REAL = [
   "apps/*/test/**/*.test.ts",
   "packages/{block-device,dataset-endpoints,fuse,level,origins,platform-node}/test/**/*.test.ts",
-  "tooling/{examples,file-systems,surface}/test/**/*.test.ts",
+  "tooling/{examples,file-systems,status-page,surface}/test/**/*.test.ts",
 ];
 
 /** These compute, on simulated ports. */

@@ -70,6 +70,9 @@ import { defaultCacheBytes } from "./cache-size.ts";
 import { processesBeside } from "./device-holders.ts";
 import { openOrigin, storedOrigin } from "./origins/open-origin.ts";
 import { ThreadedMerges } from "./merges/threaded-merges.ts";
+import { findTelemetry } from "./monitoring/find-telemetry.ts";
+import type { Monitor } from "./monitoring/monitor.ts";
+import type { Overview } from "./monitoring/overview.ts";
 import { openFenceAgent } from "./open-fence-agent.ts";
 import { openWithTerms } from "./opening-renewal.ts";
 import { socketsBeside } from "./sockets-beside.ts";
@@ -120,6 +123,8 @@ export interface OpenVolumeOptions {
    * as `holdfast/level` does. Default true.
    */
   readonly keepsAlive?: boolean;
+  /** False: reports nothing to OpenTelemetry, even if the program has set it up. Default true. */
+  readonly usesTelemetry?: boolean;
   /** Gives up opening. */
   readonly signal?: AbortSignal;
   /**
@@ -149,6 +154,7 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions> = {
   cacheBytes: integerIn(CACHE_BYTES_MIN, Number.MAX_SAFE_INTEGER),
   usesPageCache: checkBoolean,
   keepsAlive: checkBoolean,
+  usesTelemetry: checkBoolean,
   pollMaxUs: numberIn(0, Infinity),
   signal: checkSignal,
   openTimeoutMs: numberIn(0, TIMER_MS_MAX),
@@ -159,11 +165,14 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions> = {
 export class Volume implements AsyncDisposable {
   readonly #member: Member;
   readonly #device: OpenedBlockDevice;
+  readonly #stopTelemetry: (() => void) | undefined;
+  #monitor: Promise<Monitor> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(member: Member, device: OpenedBlockDevice) {
+  constructor(member: Member, device: OpenedBlockDevice, stopTelemetry?: () => void) {
     this.#member = member;
     this.#device = device;
+    this.#stopTelemetry = stopTelemetry;
   }
 
   /** Identity of the volume. */
@@ -182,6 +191,11 @@ export class Volume implements AsyncDisposable {
    */
   get mayStillWrite(): boolean {
     return this.#member.mayStillWrite;
+  }
+
+  /** True once {@link close} was called, or the membership was lost. */
+  get hasEnded(): boolean {
+    return this.#member.ending.aborted;
   }
 
   /** A dataset; "main" always exists. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN` */
@@ -266,8 +280,9 @@ export class Volume implements AsyncDisposable {
    * await send(invoice, { token: lock.token, signal: lock.signal });
    * @throws {@link LockTimeoutError}, {@link DeadlockError}, {@link CancelledError}.
    */
-  lock(name: string, options?: LockOptions): Promise<Lock> {
-    return this.#member.namedLocks.lock(name, options);
+  async lock(name: string, options?: LockOptions): Promise<Lock> {
+    const { meter } = this.#member.monitoring;
+    return await meter.time("lock", meter.begin(), this.#member.namedLocks.lock(name, options));
   }
 
   /** Takes a named lock if it is free, and resolves with undefined otherwise. */
@@ -298,6 +313,13 @@ export class Volume implements AsyncDisposable {
   /** What each dataset, snapshot and object store holds; the parts add up to the volume. */
   space(options?: SpaceOptions): Promise<VolumeSpace> {
     return this.#member.space(options);
+  }
+
+  /** The figures of the status page, for the whole cluster; waits until there is a server. See docs/operations/monitoring.md. */
+  async overview(options: DatasetCallOptions = {}): Promise<Overview> {
+    checkOptions<DatasetCallOptions>("options", options, { signal: checkSignal });
+    this.#monitor ??= import("./monitoring/monitor.ts").then(({ Monitor }) => new Monitor(this.#member));
+    return await (await this.#monitor).overview(options.signal);
   }
 
   /** What the server says of the volume. */
@@ -344,6 +366,7 @@ export class Volume implements AsyncDisposable {
     try {
       await this.#member.close(options);
     } finally {
+      this.#stopTelemetry?.();
       await this.#device.close();
     }
   }
@@ -401,6 +424,7 @@ async function openOnce(url: string, options: OpenVolumeOptions, limit: OpeningL
   const log = options.log ?? SILENT_LOGGER;
   if (options.name === "") throw new RangeError("a name has 1 to 128 bytes: leave it away for host/process");
   if (listen !== false) checkListenAddress(listen);
+  const startTelemetry = options.usesTelemetry === false ? undefined : await findTelemetry(log);
   const fenceAgent = options.fenceAgent === undefined ? undefined : await openFenceAgent(options.fenceAgent);
   const device = await openBlockDevice(url, {
     ...(options.log === undefined ? {} : { log: options.log }),
@@ -441,7 +465,7 @@ async function openOnce(url: string, options: OpenVolumeOptions, limit: OpeningL
       openTimeoutMs: Math.max(0, limit.untilMs - nodePorts.clock.now()),
       ...(onLost === undefined ? {} : { onLost }),
     });
-    return new Volume(member, device);
+    return new Volume(member, device, startTelemetry?.(member));
   } catch (error) {
     await device.close();
     throw error;

@@ -190,7 +190,7 @@ export class Member {
   /** Takes streams of changes from other volumes. */
   readonly receiving: Receiving;
   /** The figures behind a status page. */
-  readonly monitoring: Pick<Monitoring, "meter" | "servers" | "hasEnded" | "activity" | "inventory">;
+  readonly monitoring: Pick<Monitoring, "meter" | "servers" | "activity" | "inventory">;
   readonly #parts: MemberParts;
   readonly #catalog: Catalog;
   readonly #space: SpaceReader;

@@ -10,6 +10,17 @@ const RESOLUTIONS = [
   ["esnext", "bundler"],
 ] as const;
 
+/** Prints the status of the page, and whether it has its script. */
+const PAGE_PROGRAM = `import { createServer } from "node:http";
+import { createStatusHandler, openVolume } from "holdfast";
+const volume = await openVolume("volume.hf");
+const server = createServer(createStatusHandler(volume)).listen(0, "127.0.0.1", async () => {
+  const page = await fetch("http://127.0.0.1:" + server.address().port);
+  console.log(page.status, (await page.text()).includes("DOMParser"));
+  server.close();
+  await volume.close();
+});`;
+
 /** Does what the README shows, in a project that has Holdfast: the command, a member, the first program with its types. */
 export async function useHoldfast(machine: NewMachine, manager: "npm" | "pnpm"): Promise<void> {
   const { version, devDependencies = {} } = readManifest(".");
@@ -33,6 +44,8 @@ export async function useHoldfast(machine: NewMachine, manager: "npm" | "pnpm"):
   );
 
   await useLevel(machine, "holdfast/level");
+  machine.write("page.mjs", PAGE_PROGRAM);
+  expect("the status page", await machine.run(process.execPath, "page.mjs"), "200 true\n");
 
   machine.write("first.mts", program);
   const tools = ["typescript", "@types/node"].map((name) => `${name}@${devDependencies[name] ?? ""}`);

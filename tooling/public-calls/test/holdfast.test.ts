@@ -53,6 +53,10 @@ const calls: Readonly<Record<string, PublicCall>> = {
     arguments: [url, argument("store", "store", "text")],
   },
   openOrigin: { call: holdfast.openOrigin, arguments: [argument("address", "files", "text"), options] },
+  createStatusHandler: {
+    call: holdfast.createStatusHandler,
+    arguments: [argument("volume", volume, "function"), options],
+  },
   createObjectHandler: {
     call: holdfast.createObjectHandler,
     arguments: [argument("volume", volume), options],
@@ -93,6 +97,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
   "Volume.batch": { call: volume.batch.bind(volume), arguments: [argument("changes", [], "array"), signal] },
   "Volume.datasets": { call: volume.datasets.bind(volume), arguments: [signal] },
   "Volume.status": { call: volume.status.bind(volume), arguments: [signal] },
+  "Volume.overview": { call: volume.overview.bind(volume), arguments: [options] },
   "Volume.space": { call: volume.space.bind(volume), arguments: [options] },
   "Volume.fence": {
     call: volume.fence.bind(volume),
@@ -225,6 +230,7 @@ testRefusals({
     argument("cacheBytes", 1 << 20, "count", "undefined"),
     argument("usesPageCache", true, "boolean", "undefined"),
     argument("keepsAlive", true, "boolean", "undefined"),
+    argument("usesTelemetry", true, "boolean", "undefined"),
     argument("pollMaxUs", 0, "count", "fraction", "undefined"),
     argument("openTimeoutMs", 60_000, "count", "fraction", "undefined"),
     argument("onLost", () => undefined, "function", "undefined"),

@@ -13,6 +13,7 @@ import { addReplicateCommands } from "./commands/replicate-options.ts";
 import { addRunCommand } from "./commands/run-options.ts";
 import { addWatchCommand } from "./commands/watch-options.ts";
 import { addSnapshotCommands } from "./commands/snapshot-options.ts";
+import { addStatusCommand } from "./commands/status-options.ts";
 import { common, type CommonOptions, reachOf, URL_TEXT, withKeyEncoding } from "./common-options.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
 import { type KeyEncoding, parseKey } from "./key-encoding.ts";
@@ -131,11 +132,7 @@ function addVolumeCommands(program: Command): void {
         });
       },
     );
-  common(program.command("status").description("show the volume, its server and its members"))
-    .option("--space", "also what each dataset and snapshot holds, as df shows it")
-    .action(async (url: string, options: CommonOptions & { space?: boolean }) =>
-      (await volumeCommands()).runStatus({ url, showsSpace: options.space ?? false }, reachOf(options)),
-    );
+  addStatusCommand(program);
 }
 
 function addUpkeepCommands(program: Command): void {

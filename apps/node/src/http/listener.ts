@@ -1,4 +1,4 @@
-/* The HTTP server of `holdfast serve`: its address, its limits on connections, and its end. */
+/* The HTTP server of `holdfast serve` and `run --http`: its address, its limits on connections, and its end. */
 import { once } from "node:events";
 import { createServer, type RequestListener, type ServerResponse } from "node:http";
 import { type AddressInfo, type Socket, Server as TcpServer } from "node:net";

@@ -91,6 +91,7 @@ function anchor({ text, href }: Link): string {
   return href === undefined ? escaped(text) : `<a dir="auto" href="${escaped(href)}">${escaped(text)}</a>`;
 }
 
-function escaped(text: string): string {
+/** Text for an element or a quoted attribute. */
+export function escaped(text: string): string {
   return visible(text).replaceAll(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
 }

@@ -70,7 +70,8 @@ export function checkPublicUrl(name: string, value: unknown): void {
     throw outOfRange(name, "an http or https URL", value);
 }
 
-function listOf(check: Check): Check {
+/** Checks each entry of an array. */
+export function listOf(check: Check): Check {
   return (name, value) => {
     if (!Array.isArray(value)) throw wrongType(name, "an array", value);
     for (const [index, entry] of value.entries()) check(`${name}[${index}]`, entry);

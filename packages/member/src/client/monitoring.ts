@@ -42,11 +42,6 @@ export class Monitoring {
     return this.#servers;
   }
 
-  /** True once the membership is over. */
-  get hasEnded(): boolean {
-    return this.#parts.link.failure !== undefined;
-  }
-
   /** The calls of all members. They are counted from the first time that any member asks. */
   async activity(): Promise<ClusterActivity> {
     return ClusterActivity.decode(await this.#parts.link.request(Command.activity, EMPTY_BODY));
@@ -80,7 +75,7 @@ export class Monitoring {
 
   /** Sends the rest before the farewell. Leaving does not depend on the answer. */
   reportLast(): void {
-    if (this.#reported !== undefined && !this.hasEnded)
+    if (this.#reported !== undefined && this.#parts.link.failure === undefined)
       this.#parts.link.call(Command.lastActivity, this.report(), () => {});
   }
 }

@@ -2,6 +2,7 @@
 import { type Command, Option } from "commander";
 import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
 import { SECONDS, URL_TEXT } from "../common-options.ts";
+import { UsageError } from "../exit-codes.ts";
 import { parseCacheSize, parseCount } from "../size.ts";
 import type { RunCommand } from "./run.ts";
 
@@ -10,6 +11,8 @@ interface RunFlags {
   readonly vote: boolean;
   readonly cache?: string;
   readonly pageCache: boolean;
+  readonly http?: string;
+  readonly allowHost?: readonly string[];
   readonly name?: string;
   readonly fenceAgent?: string;
   readonly wait?: string;
@@ -25,6 +28,12 @@ export function addRunCommand(program: Command, exit: (code: number) => void): v
     .argument("<url>", URL_TEXT)
     .option("--listen <address>", "where to listen when serving", DEFAULT_LISTEN_ADDRESS)
     .option("--no-vote", "never serve and never vote")
+    .option("--http <address>", "serve a status page, metrics and probes at HOST:PORT")
+    .option(
+      "--allow-host <name>",
+      'with --http: answer for this host name too, or for "*"; may be repeated',
+      (name, names: readonly string[] | undefined) => [...(names ?? []), name],
+    )
     .option("--name <name>", "name in the status; default host/process")
     .option(
       "--fence-agent <path>",
@@ -49,9 +58,12 @@ export function addRunCommand(program: Command, exit: (code: number) => void): v
 }
 
 function commandOf(url: string, flags: RunFlags): RunCommand {
+  const { http, allowHost = [] } = flags;
+  if (http === undefined && allowHost.length > 0) throw new UsageError("--allow-host needs --http");
   return {
     url,
     listen: flags.vote && flags.listen,
+    http: http === undefined ? undefined : { address: http, allowedHosts: allowHost },
     name: flags.name,
     fenceAgent: flags.fenceAgent,
     openTimeoutMs: flags.wait === undefined ? undefined : 1000 * parseCount("--wait", flags.wait, SECONDS),

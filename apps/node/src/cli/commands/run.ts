@@ -14,11 +14,13 @@ import { ExitCode } from "../exit-codes.ts";
 import { LogOutput } from "../log-output.ts";
 import { makeLog } from "../make-log.ts";
 import { hex, textOf } from "../output.ts";
+import type { HttpCommand } from "./run-http.ts";
 
 /** How to run. */
 export interface RunCommand {
   readonly url: string;
   readonly listen: string | false;
+  readonly http: HttpCommand | undefined;
   readonly name: string | undefined;
   /** Executable that cuts dead members off, when this member serves. */
   readonly fenceAgent: string | undefined;
@@ -83,6 +85,7 @@ export async function runMember(command: RunCommand): Promise<number> {
       stopped.resolve();
     });
   }
+  const page = command.http && (await (await import("./run-http.ts")).listenForStatus(command.http, log));
   log.info({ event: "run.started", url, fsid }, "opening the volume");
   try {
     const { signal } = stopping;
@@ -106,7 +109,7 @@ export async function runMember(command: RunCommand): Promise<number> {
     );
     try {
       const member = { command, membership, found, addresses, log, signal };
-      await withServices(SERVICES, member, (services) => {
+      await withServices(page === undefined ? SERVICES : [page.show, ...SERVICES], member, (services) => {
         announce(member, services);
         return Promise.race([stopped.promise, membership.ended]);
       });
@@ -122,6 +125,8 @@ export async function runMember(command: RunCommand): Promise<number> {
     // Told to stop before it was a member: there is nothing to leave.
     if (stopping.signal.aborted && error instanceof CancelledError) return ExitCode.ok;
     throw error;
+  } finally {
+    await page?.close();
   }
 }
 

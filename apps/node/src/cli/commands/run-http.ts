@@ -1,0 +1,53 @@
+/* `holdfast run --http`. It listens before the process is a member, so that probes get an answer while it waits for a server. */
+import type { Logger } from "@holdfast/environment";
+import { listenHttp, parseHttpAddress } from "../../http/listener.ts";
+import { checkHostName } from "../../http/object-handler.ts";
+import { StatusSite } from "../../monitoring/status-site.ts";
+import type { Volume } from "../../open-volume.ts";
+import type { RunningMember, RunService } from "./run.ts";
+
+/** Where to serve the status. */
+export interface HttpCommand {
+  readonly address: string;
+  readonly allowedHosts: readonly string[];
+}
+
+/** A listener that waits for its member. */
+export interface StatusListener {
+  readonly show: (member: RunningMember) => Promise<RunService>;
+  close(): Promise<void>;
+}
+
+/** For the answers that are under way when the member has left. */
+const GRACE_MS = 1000;
+
+/** @throws TransportError if the address is malformed or taken. */
+export async function listenForStatus(command: HttpCommand, log: Logger): Promise<StatusListener> {
+  const address = parseHttpAddress(command.address);
+  for (const name of command.allowedHosts) checkHostName("--allow-host", name);
+  let shown: RunningMember | undefined;
+  // After the end of a membership this process opens the volume again, or ends.
+  const volume = (): Volume | undefined =>
+    shown?.membership.volume.hasEnded === false ? shown.membership.volume : undefined;
+  const site = new StatusSite(volume, { allowedHosts: [...command.allowedHosts, address.host], log });
+  const listener = await listenHttp(
+    address,
+    (request, response) => void site.respond(request, response),
+    log,
+  );
+  const { url } = listener;
+  log.info({ event: "http.listening", url }, "the status page is served");
+  if (!listener.isLoopback)
+    log.warn({ event: "http.exposed", url }, "other hosts can read the status without credentials");
+  return {
+    async show(member) {
+      shown = member;
+      await site.beginCounting();
+      const close = async (): Promise<void> => {
+        shown = undefined;
+      };
+      return { facts: { http: url }, line: `its status page is ${url}`, close };
+    },
+    close: () => listener.close(GRACE_MS),
+  };
+}

@@ -1,0 +1,29 @@
+/* What `holdfast status` takes. */
+import { type Command, Option } from "commander";
+import { common, type CommonOptions, reachOf } from "../common-options.ts";
+
+interface StatusFlags extends CommonOptions {
+  readonly space?: boolean;
+  readonly watch?: boolean;
+  readonly every?: string;
+}
+
+/** Declares the command. */
+export function addStatusCommand(program: Command): void {
+  common(program.command("status").description("show the volume, its server and its members"))
+    .option("--space", "also what each dataset and snapshot holds, as df shows it")
+    .addOption(
+      new Option("--watch", "keep showing it, with rates, latencies and locks, until Ctrl-C").conflicts(
+        "space",
+      ),
+    )
+    .addOption(
+      new Option("--every <seconds>", "watch with this interval, 1 to 60; default 1").implies({
+        watch: true,
+      }),
+    )
+    .action(async (url: string, { space = false, watch = false, every = "1", ...flags }: StatusFlags) => {
+      if (watch) return (await import("./status-watch.ts")).watchStatus({ url, every }, reachOf(flags));
+      return (await import("./volume.ts")).runStatus({ url, showsSpace: space }, reachOf(flags));
+    });
+}

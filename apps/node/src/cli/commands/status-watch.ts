@@ -1,0 +1,96 @@
+/* `holdfast status --watch`. Once it has shown the volume it outlasts the end of members and servers, and says when it gets no answer. */
+import { HoldfastError, sleep } from "@holdfast/environment";
+import { nodeClock } from "@holdfast/platform-node";
+import type { CommandAccess } from "../../access.ts";
+import { takeOverview } from "../../calls/monitoring-calls.ts";
+import type { Overview } from "../../monitoring/overview.ts";
+import { withEnding } from "../ending.ts";
+import { toJson, writeOut } from "../output.ts";
+import { overviewLines } from "../overview-text.ts";
+import { type ReachOptions, withReadAccess } from "../reach.ts";
+import { redrawn } from "../screen.ts";
+import { formatSize, parseCount } from "../size.ts";
+import { timeText, visible } from "../text-table.ts";
+
+/** One look: a line of JSON, or a screen. */
+type Frame =
+  | ({ readonly state: "served" } & Overview)
+  | { readonly state: "at rest" | "unanswered"; readonly timeMs: number; readonly message: string };
+
+/** Resolves with false once the reader is gone. */
+type Show = (frame: Frame) => Promise<boolean>;
+
+/** Longer than a fail-over. After it the figures on the screen give way to the news that none come. */
+const ANSWER_WAIT_MS = 3000;
+
+/** Errors after which another attempt may succeed. */
+const PASSING: ReadonlySet<string> = new Set(["retry", "fenced"]);
+
+/** Shows the volume until a signal comes or the reader goes. */
+export function watchStatus(
+  { url, every }: { readonly url: string; readonly every: string },
+  reach: ReachOptions,
+): Promise<void> {
+  const everyMs = 1000 * parseCount("--every", every.replace(/(?<=\d)s$/, ""), { least: 1, most: 60 });
+  let hasAnswered = false;
+  const show: Show = (frame) => {
+    hasAnswered ||= frame.state !== "unanswered";
+    return writeOut(reach.isJson ? `${toJson({ url, ...frame, history: undefined })}\n` : textOf(url, frame));
+  };
+  return withEnding(async (ending) => {
+    const pause = (): Promise<void> => sleep(nodeClock, everyMs, ending).catch(() => ending.throwIfAborted());
+    for (;;) {
+      try {
+        return await withReadAccess(url, reach, async (access) => {
+          while (await showNext(access, show)) await pause();
+        });
+      } catch (error) {
+        ending.throwIfAborted();
+        if (!hasAnswered || !(error instanceof HoldfastError && PASSING.has(error.category))) throw error;
+        if (!(await show(unanswered(`no answer (${error.code}); trying again`)))) return;
+      }
+      await pause();
+    }
+  });
+}
+
+async function showNext(access: CommandAccess, show: Show): Promise<boolean> {
+  const looking = look(access);
+  const waiting = new AbortController();
+  const early = await Promise.race([looking, sleep(nodeClock, ANSWER_WAIT_MS, waiting.signal)]).finally(() =>
+    waiting.abort(),
+  );
+  if (early === undefined && !(await show(unanswered("no server answers; waiting")))) return false;
+  return await show(await looking);
+}
+
+async function look(access: CommandAccess): Promise<Frame> {
+  // An overview would make this command the server.
+  const resting = access.via === "volume at rest" ? await access.status() : undefined;
+  if (resting?.server === 0n) {
+    const [free, total] = [resting.freeBlocks, resting.totalBlocks].map((blocks) =>
+      formatSize(blocks * 4096n),
+    );
+    return {
+      state: "at rest",
+      timeMs: Date.now(),
+      message: `nobody has the volume open; ${free} free of ${total}`,
+    };
+  }
+  const overview: Overview = JSON.parse((await access.call(takeOverview, {})).json);
+  return { state: "served", ...overview };
+}
+
+function unanswered(message: string): Frame {
+  return { state: "unanswered", timeMs: Date.now(), message };
+}
+
+function textOf(url: string, frame: Frame): string {
+  const lines = [
+    `${timeText(frame.timeMs)}  ${url}`,
+    ...(frame.state === "served" ? overviewLines(frame) : [frame.message]),
+  ].map(visible);
+  return process.stdout.isTTY && process.env["TERM"] !== "dumb"
+    ? redrawn(lines, process.stdout.rows)
+    : `${lines.join("\n")}\n\n`;
+}

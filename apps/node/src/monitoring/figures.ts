@@ -1,0 +1,37 @@
+/* Rates and latencies for people, on the page and in the terminal. A dash stands for a figure that was not measured. */
+import type { CallKind } from "@holdfast/item-store";
+
+/** What people call each kind of call. */
+export const CALL_TITLES: Readonly<Record<CallKind, string>> = {
+  read: "Uncached reads",
+  write: "Writes",
+  transaction: "Transactions",
+  scan: "Scans",
+  lock: "Lock requests",
+};
+
+/** `0.4`, `512`, `12.3k`, `1.5M`. */
+export function formatRate(rate: number | undefined): string {
+  if (rate === undefined) return "-";
+  const rounded = Number(rate.toPrecision(rate < 100 ? 2 : 3));
+  if (rounded >= 1e6) return `${rounded / 1e6}M`;
+  return rounded >= 1e3 ? `${rounded / 1e3}k` : String(rounded);
+}
+
+/** `40 µs`, `1.2 ms`, `3 s`. */
+export function formatLatency(ms: number | undefined): string {
+  if (ms === undefined) return "-";
+  const rounded = Number(ms.toPrecision(2));
+  if (rounded >= 1000) return `${rounded / 1000} s`;
+  return rounded >= 1 ? `${rounded} ms` : `${Math.round(rounded * 1000)} µs`;
+}
+
+/** A share from 0 to 1. It says 100 % only of the whole. */
+export function formatShare(share: number | undefined): string {
+  return share === undefined ? "-" : `${Math.floor(1000 * share) / 10} %`;
+}
+
+/** `1 member`, `2 members`. */
+export function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}

@@ -1,0 +1,141 @@
+/* A cluster at one look. It is plain JSON: identities are 16 hexadecimal digits, and times are milliseconds since 1970. */
+import type { CallKind, Tally } from "@holdfast/item-store";
+import type { Inventory } from "@holdfast/member";
+import type { CacheStatus } from "@holdfast/object-store";
+
+/** What the status page, the metrics and `holdfast status --watch` show. */
+export interface Overview {
+  readonly timeMs: number;
+  readonly fsid: string;
+  readonly label: string;
+  /** What needs an operator, in sentences. */
+  readonly warnings: readonly string[];
+  readonly server: ServerOverview;
+  /** The servers that this member has met, newest first. */
+  readonly elections: readonly Election[];
+  /** The server, the members that are not connected, then the others. */
+  readonly members: readonly MemberOverview[];
+  readonly locks: LocksOverview;
+  readonly space: SpaceOverview;
+  /** Segments of each level. */
+  readonly levels: readonly number[];
+  /** The calls of all members. It starts again with each server. */
+  readonly tally: Tally;
+  /** Undefined until one server has been looked at twice. */
+  readonly rates: Rates | undefined;
+  /** The rates of the last five minutes, oldest first. */
+  readonly history: readonly Rates[];
+  /** Undefined until they are counted, and while they cannot be. */
+  readonly holdings: Holdings | undefined;
+}
+
+/** The server of the moment. */
+export interface ServerOverview {
+  readonly name: string;
+  readonly release: string;
+  readonly term: number;
+  readonly servedMs: number;
+  readonly commitsCount: number;
+  /** Voters that must agree before one campaigns. */
+  readonly votes: number;
+  readonly termsUsed: number;
+  readonly termsMax: number;
+}
+
+/** A term and its winner. */
+export interface Election {
+  readonly term: number;
+  /** Its name, or its identity if it was gone before the first look. */
+  readonly server: string;
+  readonly metMs: number;
+}
+
+/** "slow": connected, but its report has not come within half a second. */
+export const MEMBER_STATES = ["connected", "slow", "disconnected", "away", "evicted"] as const;
+
+/** One member. */
+export interface MemberOverview {
+  readonly rid: string;
+  readonly name: string;
+  readonly role: "server" | "voter" | "no voter";
+  readonly state: (typeof MEMBER_STATES)[number];
+  /** Reads and scans in this term. */
+  readonly readsCount: number;
+  /** Writes and transactions in this term. */
+  readonly writesCount: number;
+  /** Memory in its caches for reading. */
+  readonly cachedBytes: number;
+  readonly rates: MemberRates | undefined;
+}
+
+/** One member between two looks. */
+export interface MemberRates {
+  readonly readsPerSecond: number;
+  readonly writesPerSecond: number;
+  readonly meanWriteMs: number | undefined;
+}
+
+/** All members between two looks. */
+export interface Rates extends Readonly<Record<CallKind, CallRates>> {
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly cachedReadsPerSecond: number;
+}
+
+/** One kind of call. The percentiles are estimated from buckets, and undefined without calls. */
+export interface CallRates {
+  readonly perSecond: number;
+  readonly failuresPerSecond: number;
+  readonly medianMs: number | undefined;
+  readonly p99Ms: number | undefined;
+}
+
+/** The named locks. */
+export interface LocksOverview {
+  readonly holdersCount: number;
+  readonly waitersCount: number;
+  readonly longestWaitMs: number;
+  readonly deadlocksCount: number;
+  /** At most 100, those with the longest wait first. */
+  readonly listed: readonly {
+    readonly name: string;
+    readonly holders: readonly Claimant[];
+    readonly waiters: readonly Claimant[];
+  }[];
+}
+
+/** A holder of a lock, or a waiter. */
+export interface Claimant {
+  readonly member: string;
+  readonly mode: string;
+  readonly forMs: number;
+}
+
+/** `freeBytes` and all of `usedBytes` add up to `totalBytes`. */
+export interface SpaceOverview {
+  readonly totalBytes: number;
+  readonly freeBytes: number;
+  /** The part of `freeBytes` that is kept for deletions and compaction. */
+  readonly reservedBytes: number;
+  readonly usedBytes: Readonly<
+    Record<
+      "items" | "snapshots" | "staged" | "objects" | "journals" | "granted" | "metadata" | "quarantine",
+      number
+    >
+  >;
+}
+
+/** What the volume holds. Each list has at most 100 entries. */
+export interface Holdings extends Inventory {
+  /** When they were counted. */
+  readonly timeMs: number;
+  /** Largest first. */
+  readonly stores: readonly { readonly name: string; readonly usedBytes: number }[];
+  readonly storesCount: number;
+  readonly caches: readonly CacheOverview[];
+}
+
+/** A cache of objects. Its origin and its messages are left out, since they may name private addresses. */
+export interface CacheOverview extends Omit<CacheStatus, "origin" | "maxAgeMs" | "troubles"> {
+  readonly name: string;
+}

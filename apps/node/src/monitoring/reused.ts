@@ -1,0 +1,20 @@
+/* Shares one answer among callers, so that the cost for the cluster does not grow with the number of people who look. */
+
+/**
+ * Makes a function that calls `ask` unless a call is under way or has ended lately. Failures are shared too.
+ *
+ * @param restMs - How long an outcome is reused, given how long it took.
+ */
+export function reused<T>(ask: () => Promise<T>, restMs: (tookMs: number) => number): () => Promise<T> {
+  let answer: Promise<T> | undefined;
+  let untilMs = 0;
+  return () => {
+    const beganMs = performance.now();
+    if (answer !== undefined && beganMs < untilMs) return answer;
+    untilMs = Infinity;
+    answer = ask().finally(() => {
+      untilMs = performance.now() + restMs(performance.now() - beganMs);
+    });
+    return answer;
+  };
+}

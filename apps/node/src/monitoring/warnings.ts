@@ -1,0 +1,25 @@
+/* What needs an operator. The sentences have no figure that keeps changing, since a screen reader speaks each change. */
+import { describeCycle, type LockList } from "@holdfast/lock-protocol";
+import type { StatusReply } from "@holdfast/member";
+
+/** The warnings of one look. */
+export function warningsOf(status: StatusReply, { cycles, recoveryMs }: LockList): readonly string[] {
+  const { members, votes, freeBlocks, reservedBlocks, totalBlocks, termsUsed, termsMax } = status;
+  const missing = members.filter(({ isConnected }) => !isConnected).length;
+  const voters = members.filter(({ isVoter, isConnected }) => isVoter && isConnected).length;
+  const rules: readonly (readonly [applies: boolean, text: string])[] = [
+    [missing > 0, `${missing === 1 ? "1 member is" : `${missing} members are`} not connected.`],
+    [voters < votes, "Too few voters are connected to elect the next server: start more members."],
+    [
+      10n * (freeBlocks - reservedBlocks) < totalBlocks,
+      "Less than a tenth of the volume is left for new data.",
+    ],
+    [status.isQuarantineAlarming, 'Much space is in quarantine: see "holdfast fence".'],
+    [100 * termsUsed >= 95 * termsMax, "The terms are nearly used up: fence the servers that died."],
+    [recoveryMs > 0, "The new server grants no named lock until the earlier holders have reported."],
+  ];
+  return [
+    ...rules.filter(([applies]) => applies).map(([, text]) => text),
+    ...cycles.map(({ steps }) => `Possible deadlock: ${describeCycle(steps)}.`),
+  ];
+}

@@ -1,0 +1,95 @@
+import { once } from "node:events";
+import { existsSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { createStatusHandler, type Lock, makeVolume, openVolume, type Volume } from "holdfast";
+import type { Page } from "playwright-core";
+import { beforeAll, describe, expect, test } from "vitest";
+import { CHROMIUM, findingsOf, launchBrowser } from "../src/browser.ts";
+
+const MARKUP = `"><img src=x onerror=alert(1)></title>&amp;`;
+const PATIENT = { timeout: 30_000, interval: 250 };
+
+describe.skipIf(!existsSync(CHROMIUM))("the status page (needs Chromium)", () => {
+  let volume: Volume;
+  let page: Page;
+  let outage: "joining" | "gone" | undefined;
+  const locks: Lock[] = [];
+  const requested = new Set<string>();
+  const complaints: string[] = [];
+  const textOf = (selector: string) => (): Promise<string | undefined> =>
+    page.evaluate((wanted) => document.querySelector(wanted)?.textContent, selector);
+
+  beforeAll(async () => {
+    const url = "memory:status-page?size=32M";
+    await makeVolume(url, { label: MARKUP });
+    volume = await openVolume(url, { name: MARKUP + "w".repeat(80) });
+    for (const name of [MARKUP, "a".repeat(300), "b", "c"]) locks.push(await volume.lock(name));
+    const handler = createStatusHandler(() => (outage === undefined ? volume : undefined), {
+      basePath: "/status",
+    });
+    const server = createServer((request, response) =>
+      outage === "gone" ? response.destroy() : handler(request, response),
+    );
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const browser = await launchBrowser();
+    page = await browser.newPage({ viewport: { width: 380, height: 700 } });
+    page.on("request", (request) => requested.add(request.url()));
+    page.on("console", (message) => complaints.push(message.text()));
+    page.on("pageerror", (error) => complaints.push(error.message));
+    await page.goto(`http://127.0.0.1:${(server.address() as AddressInfo).port}/status`);
+    return async () => {
+      await browser.close();
+      server.close();
+      await volume.close();
+    };
+  }, 60_000);
+
+  test("shows a new waiter by itself, keeps names as text, and loads nothing else", async () => {
+    const waiting = volume.lock(MARKUP);
+
+    await expect.poll(textOf("#locks li"), PATIENT).toMatch(/holds.*waits/s);
+    expect(await textOf("#locks h3")()).toBe(MARKUP);
+    expect(await page.title()).toBe(`${MARKUP} · Holdfast`);
+    expect(await textOf("img")()).toBeUndefined();
+    expect({ requested: [...requested], complaints }).toEqual({ requested: [page.url()], complaints: [] });
+    await locks.shift()?.release();
+    locks.push(await waiting);
+  });
+
+  test("is paused by the keyboard, fits 380 pixels, and has no accessibility findings in light or dark", async () => {
+    for (const key of ["Tab", "Space"]) await page.keyboard.press(key);
+    const paused = await textOf("body")();
+
+    expect(await findingsOf(page)).toEqual([]);
+    await page.emulateMedia({ colorScheme: "dark" });
+    expect(await findingsOf(page, ["color-contrast"])).toEqual([]);
+    await page.waitForTimeout(1100);
+    expect(paused).toContain("Paused");
+    expect(await textOf("body")()).toBe(paused);
+    await page.keyboard.press("Enter");
+    await expect.poll(textOf("[role=status]"), PATIENT).toContain("is served");
+  });
+
+  test("an update keeps the focus and an opened list; when the list goes, its section gets the focus", async () => {
+    for (const key of ["Tab", "Tab", "Tab", "Enter", "Tab", "Enter"]) await page.keyboard.press(key);
+    expect(await textOf("[open] > :focus")()).toBe("More locks (1)");
+
+    locks.push(await volume.lock("d"));
+    await expect.poll(textOf("[open] > :focus"), PATIENT).toBe("More locks (2)");
+
+    for (const lock of locks) await lock.release();
+    await expect.poll(textOf("section:focus"), PATIENT).toContain("No locks.");
+  });
+
+  test("says that its figures are old while the member is away, and recovers", async () => {
+    const state = textOf("[role=status]");
+
+    outage = "gone";
+    await expect.poll(state, PATIENT).toMatch(/^This member does not answer\. The figures below are of \d/);
+    outage = "joining";
+    await expect.poll(state, PATIENT).toMatch(/not a member at the moment.* The figures below are of \d/);
+    outage = undefined;
+    await expect.poll(state, PATIENT).toContain("is served");
+  });
+});
