@@ -3,21 +3,14 @@
  */
 import { isUtf8 } from "node:buffer";
 import {
-  checkBoolean,
-  checkOptions,
   checkText,
-  copyBytes,
   type ErrorCategory,
   HoldfastError,
-  integerIn,
   keepOutcome,
   type Logger,
-  objectWith,
   onAbort,
-  type OptionChecks,
   ownBytes,
   utf8,
-  wrongType,
 } from "@holdfast/environment";
 import { LockList, NamesQuery } from "@holdfast/lock-protocol";
 import {
@@ -28,8 +21,6 @@ import {
   TuneRequest,
   FenceReply,
   FenceRequest,
-  refuseForeignBounds,
-  refuseMisnamedValue,
 } from "@holdfast/member";
 import {
   type ClientSession,
@@ -56,6 +47,8 @@ import {
   AdminValue,
 } from "./admin-protocol.ts";
 import { LongRequests } from "./long-messages.ts";
+import { ownChanges } from "./own-changes.ts";
+import { askPages, firstRange } from "./scan-pages.ts";
 import type { Call } from "../calls/call.ts";
 import { ADMIN_FORMAT_HASH } from "../calls/call-list.ts";
 
@@ -80,19 +73,6 @@ export class MemberGoneError extends HoldfastError<"ERR_HOLDFAST_MEMBER_GONE", R
 }
 
 const NOTHING = new Uint8Array(0);
-
-/** The greatest limit that a request can carry, and more than any volume has. */
-const ITEMS_MAX = 0xffff_fffe;
-
-const checkBound = (name: string, value: unknown): void => void ownBytes(name, value);
-
-const SCAN_OPTIONS: OptionChecks<AccessScan> = {
-  from: checkBound,
-  to: checkBound,
-  prefix: checkBound,
-  limit: integerIn(0, Infinity),
-  isReverse: checkBoolean,
-};
 
 /** How to find a member, and who it must be. */
 export interface AdminClientOptions {
@@ -163,39 +143,17 @@ export class AdminClient implements CommandAccess {
 
   async batch(dataset: string, changes: readonly Change[]): Promise<void> {
     checkDataset(dataset);
-    if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
-    const encoded = Array.from(changes, (change: Change, index) => {
-      const name = `changes[${index}]`;
-      objectWith()(name, change);
-      const { key, value } = change;
-      if (value === undefined) refuseMisnamedValue(name, change);
-      return {
-        key: ownBytes(`${name}.key`, key),
-        value: value === undefined ? undefined : ownBytes(`${name}.value`, value),
-      };
-    });
-    for (const { key, value } of encoded) checkItem(key, value);
-    await this.#ask(AdminCommand.batch, AdminBatch.encode({ dataset, changes: encoded }));
+    await this.#ask(AdminCommand.batch, AdminBatch.encode({ dataset, changes: ownChanges(changes) }));
   }
 
   pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void> {
-    return this.#pages(keepOutcome(() => scanRequest(dataset, scan)));
-  }
-
-  async *#pages(given: () => AdminScan): AsyncGenerator<readonly Entry[], void, void> {
-    const request = given();
-    let left = request.limit;
-    let after: Uint8Array | undefined;
-    while (left > 0) {
-      const body = AdminScan.encode({ ...request, after, limit: left });
-      const { entries, isLast } = AdminPage.decode(await this.#ask(AdminCommand.scan, body));
-      left -= entries.length;
-      const last = entries.at(-1)?.key;
-      // The entries are the consumer's from the yield on.
-      after = last && copyBytes(last);
-      if (entries.length > 0) yield entries;
-      if (isLast || after === undefined) return;
-    }
+    const first = keepOutcome(() => {
+      checkDataset(dataset);
+      return firstRange("scan", scan);
+    });
+    return askPages(first, async (range) =>
+      AdminPage.decode(await this.#ask(AdminCommand.scan, AdminScan.encode({ dataset, range }))),
+    );
   }
 
   async datasets(): Promise<readonly string[]> {
@@ -282,18 +240,4 @@ export class AdminClient implements CommandAccess {
 function checkDataset(name: string): void {
   checkText("dataset", name);
   if (name.length > ADMIN_NAME_LENGTH_MAX) throw new DatasetError("ERR_HOLDFAST_DATASET_UNKNOWN", name);
-}
-
-/** The request for the first page of a scan. */
-function scanRequest(dataset: string, scan: AccessScan): AdminScan {
-  checkDataset(dataset);
-  checkOptions<AccessScan>("scan", scan, SCAN_OPTIONS);
-  refuseForeignBounds(scan);
-  const { limit = ITEMS_MAX, isReverse = false } = scan;
-  const [from, to, prefix] = [scan.from, scan.to, scan.prefix].map((bound, index) =>
-    bound === undefined ? undefined : ownBytes(["from", "to", "prefix"][index] as string, bound),
-  );
-  for (const bound of [from, to]) if (bound !== undefined) checkItem(bound, undefined);
-  if (prefix !== undefined && prefix.length > 0) checkItem(prefix, undefined);
-  return { dataset, from, to, prefix, after: undefined, limit: Math.min(limit, ITEMS_MAX), isReverse };
 }

@@ -20,6 +20,7 @@ import {
   string,
   uint,
 } from "@holdfast/wire-format";
+import { anyNumber, leanMessage } from "./kinds.ts";
 
 /**
  * Of sessions with a local member. The system tells at once when a process on the same host has ended, so silence means that it
@@ -93,17 +94,39 @@ export const AdminValue: MessageCodec<AdminValue> = message("AdminValue", {
   value: optional(binary(VALUE_BYTES_MAX)),
 });
 
+/** How long an item lives. */
+export interface AdminLifetime {
+  readonly expiresMs?: number | undefined;
+  readonly expiresAtMs?: number | undefined;
+  readonly ephemeral?: boolean | undefined;
+}
+
+const LIFETIME = {
+  expiresMs: optional(anyNumber),
+  expiresAtMs: optional(anyNumber),
+  ephemeral: optional(bool),
+};
+const LIFETIME_FIELDS = ["expiresMs", "expiresAtMs", "ephemeral"] as const;
+
+/** Codec of a lifetime. */
+export const AdminLifetime: MessageCodec<AdminLifetime> = leanMessage<AdminLifetime>(
+  "AdminLifetime",
+  LIFETIME,
+  LIFETIME_FIELDS,
+);
+
 /** One change; without a value it deletes. */
-export interface AdminChange {
+export interface AdminChange extends AdminLifetime {
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
 }
 
 /** Codec of a change. */
-export const AdminChange: MessageCodec<AdminChange> = message("AdminChange", {
-  key: binary(KEY_BYTES_MAX),
-  value: optional(binary(VALUE_BYTES_MAX)),
-});
+export const AdminChange: MessageCodec<AdminChange> = leanMessage<AdminChange>(
+  "AdminChange",
+  { key: binary(KEY_BYTES_MAX), value: optional(binary(VALUE_BYTES_MAX)), ...LIFETIME },
+  LIFETIME_FIELDS,
+);
 
 /** Changes to make at once. */
 export interface AdminBatch {
@@ -117,9 +140,8 @@ export const AdminBatch: MessageCodec<AdminBatch> = message("AdminBatch", {
   changes: array(AdminChange, ADMIN_ITEMS_MAX),
 });
 
-/** Asks for one page of items. */
-export interface AdminScan {
-  readonly dataset: string;
+/** The rest of a scan. */
+export interface PageRange {
   readonly from: Uint8Array | undefined;
   readonly to: Uint8Array | undefined;
   readonly prefix: Uint8Array | undefined;
@@ -129,9 +151,8 @@ export interface AdminScan {
   readonly isReverse: boolean;
 }
 
-/** Codec of a scan. */
-export const AdminScan: MessageCodec<AdminScan> = message("AdminScan", {
-  dataset: string(ADMIN_NAME_LENGTH_MAX),
+/** Codec of the rest of a scan. */
+export const PageRange: MessageCodec<PageRange> = message("PageRange", {
   from: optional(binary(KEY_BYTES_MAX)),
   to: optional(binary(KEY_BYTES_MAX)),
   prefix: optional(binary(KEY_BYTES_MAX)),
@@ -140,17 +161,35 @@ export const AdminScan: MessageCodec<AdminScan> = message("AdminScan", {
   isReverse: bool,
 });
 
+/** Asks for one page of items. */
+export interface AdminScan {
+  readonly dataset: string;
+  readonly range: PageRange;
+}
+
+/** Codec of a scan. */
+export const AdminScan: MessageCodec<AdminScan> = message("AdminScan", {
+  dataset: string(ADMIN_NAME_LENGTH_MAX),
+  range: PageRange,
+});
+
 /** One item. */
-export interface AdminEntry {
+export interface AdminEntry extends Omit<AdminLifetime, "expiresMs"> {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
 
 /** Codec of an item. */
-export const AdminEntry: MessageCodec<AdminEntry> = message("AdminEntry", {
-  key: binary(KEY_BYTES_MAX),
-  value: binary(VALUE_BYTES_MAX),
-});
+export const AdminEntry: MessageCodec<AdminEntry> = leanMessage<AdminEntry>(
+  "AdminEntry",
+  {
+    key: binary(KEY_BYTES_MAX),
+    value: binary(VALUE_BYTES_MAX),
+    expiresAtMs: LIFETIME.expiresAtMs,
+    ephemeral: LIFETIME.ephemeral,
+  },
+  ["expiresAtMs", "ephemeral"],
+);
 
 /** One page; the last one says so. */
 export interface AdminPage {

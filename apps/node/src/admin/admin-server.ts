@@ -3,7 +3,7 @@
  */
 import { copyBytes, HoldfastError, type Logger, utf8 } from "@holdfast/environment";
 import { LockList, NamesQuery } from "@holdfast/lock-protocol";
-import { type Entry, StatusReply, TuneRequest, FenceReply, FenceRequest } from "@holdfast/member";
+import { StatusReply, TuneRequest, FenceReply, FenceRequest } from "@holdfast/member";
 import {
   type Respond,
   type ServerSessions,
@@ -29,6 +29,7 @@ import {
   AdminValue,
 } from "./admin-protocol.ts";
 import { LongMessages } from "./long-messages.ts";
+import { readPage } from "./scan-pages.ts";
 import { ADMIN_FORMAT_HASH, CALLS } from "../calls/call-list.ts";
 
 /** What an admin server needs. */
@@ -89,14 +90,14 @@ async function answer(access: CommandAccess, command: number, body: Uint8Array):
     }
     case AdminCommand.batch: {
       const { dataset, changes } = AdminBatch.decode(body);
-      await access.batch(
-        dataset,
-        changes.map(({ key, value }) => (value === undefined ? { key } : { key, value })),
-      );
+      await access.batch(dataset, changes);
       return new Uint8Array(0);
     }
-    case AdminCommand.scan:
-      return AdminPage.encode(await page(access, AdminScan.decode(body)));
+    case AdminCommand.scan: {
+      const { dataset, range } = AdminScan.decode(body);
+      const size = { itemsMax: ADMIN_ITEMS_MAX, bytesMax: ADMIN_PAGE_BYTES };
+      return AdminPage.encode(await readPage((scan) => access.pages(dataset, scan), range, size));
+    }
     case AdminCommand.datasets: {
       const after = utf8.decode(body);
       const names = (await access.datasets()).filter((name) => name > after);
@@ -125,34 +126,6 @@ async function answer(access: CommandAccess, command: number, body: Uint8Array):
     default:
       throw new RangeError(`this member does not know command ${command}: it is of another release`);
   }
-}
-
-/** Gathers entries until the message is full. */
-async function page(access: CommandAccess, scan: AdminScan): Promise<AdminPage> {
-  const { dataset, from, to, prefix, after, limit, isReverse } = scan;
-  const bound = after === undefined ? {} : isReverse ? { to: after } : { from: after };
-  const entries: Entry[] = [];
-  let bytes = 0;
-  const options = {
-    ...(from === undefined ? {} : { from }),
-    ...(to === undefined ? {} : { to }),
-    ...bound,
-    ...(prefix === undefined ? {} : { prefix }),
-    // The entry that the page before ended with comes again and is dropped.
-    limit: limit + (after === undefined ? 0 : 1),
-    isReverse,
-  };
-  for await (const part of access.pages(dataset, options)) {
-    for (const entry of part) {
-      if (entries.length === 0 && after !== undefined && Buffer.compare(entry.key, after) === 0) continue;
-      bytes += entry.key.length + entry.value.length;
-      entries.push(entry);
-      // Without the entry of the page before, deleted meanwhile, there would be one too many.
-      if (entries.length === limit) return { entries, isLast: true };
-      if (entries.length === ADMIN_ITEMS_MAX || bytes >= ADMIN_PAGE_BYTES) return { entries, isLast: false };
-    }
-  }
-  return { entries, isLast: true };
 }
 
 function failureOf(error: unknown): AdminFailure {
