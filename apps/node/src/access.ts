@@ -35,6 +35,7 @@ export interface Access {
 }
 
 /** The same with the calls that only commands make. */
-export interface CommandAccess extends Access {
+export interface CommandAccess extends Omit<Access, "via"> {
+  readonly via: Access["via"] | "remote member";
   call<Request, Reply>(call: Call<Request, Reply>, request: Request): Promise<Reply>;
 }

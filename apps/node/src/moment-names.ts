@@ -73,11 +73,13 @@ export function nameWithin({ sign, name }: Moment): string {
   return sign === "#" ? `#${name}` : name;
 }
 
+type Items = Pick<Dataset, "get" | "pages">;
+
 /** Opens DATASET, DATASET@SNAPSHOT or DATASET@SNAPSHOT@GUID for reading. */
 export function openItems(
   source: string,
-  open: (dataset: string) => Promise<Dataset>,
-): Promise<Pick<Dataset, "get" | "pages">> {
+  open: (dataset: string) => Promise<Items & { at(...args: Parameters<Dataset["at"]>): Items }>,
+): Promise<Items> {
   const [dataset = "", snapshot, guid] = source.split("@");
   // No further step for a dataset: its reads keep their order with its writes.
   return snapshot === undefined ? open(dataset) : open(dataset).then((items) => items.at(snapshot, { guid }));

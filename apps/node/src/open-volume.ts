@@ -75,6 +75,7 @@ import type { Monitor } from "./monitoring/monitor.ts";
 import type { Overview } from "./monitoring/overview.ts";
 import { openFenceAgent } from "./open-fence-agent.ts";
 import { openWithTerms } from "./opening-renewal.ts";
+import type { ClientService, ServeClientsOptions } from "./remote/member/client-options.ts";
 import { socketsBeside } from "./sockets-beside.ts";
 import { DEFAULT_LISTEN_ADDRESS, checkListenAddress } from "./listen-address.ts";
 import { backgroundClock, createNodeTransport, nodePorts, nodeProcesses } from "@holdfast/platform-node";
@@ -298,6 +299,16 @@ export class Volume implements AsyncDisposable {
   /** Lists the holders and waiters of named locks in the whole cluster. */
   locks(options?: ListLocksOptions): Promise<LockList> {
     return this.#member.namedLocks.locks(options);
+  }
+
+  /**
+   * Lets programs without the disk use the volume through this process; they call `connect`.
+   *
+   * @throws {@link TransportError} when this process cannot listen there.
+   */
+  async serveClients(options: ServeClientsOptions): Promise<ClientService> {
+    const { ClientListener } = await import("./remote/member/client-listener.ts");
+    return await ClientListener.start({ volume: this, member: this.#member }, options);
   }
 
   /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */

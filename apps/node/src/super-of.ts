@@ -1,5 +1,7 @@
 import { openBlockDevice } from "@holdfast/block-device";
 import { readSuperToRenew, type SuperReading, VOLUME_FORMAT_HASH } from "@holdfast/member";
+import { isMemberAddress } from "./remote/address.ts";
+import { needsDisk } from "./remote/errors.ts";
 
 /** A volume's super block, and where it was read. */
 export interface LocalSuper extends SuperReading {
@@ -9,6 +11,7 @@ export interface LocalSuper extends SuperReading {
 
 /** What the volume says of itself, read without becoming a member; a renewal may be under way, which whoever opens it ends. */
 export async function superOf(url: string): Promise<LocalSuper> {
+  if (isMemberAddress(url)) throw needsDisk("this");
   const device = await openBlockDevice(url, { isReadOnly: true });
   try {
     return { ...(await readSuperToRenew(device, VOLUME_FORMAT_HASH)), device: device.identity };

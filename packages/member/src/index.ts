@@ -182,7 +182,7 @@ export {
   INVENTORY_ROWS_MAX,
   type MemberActivity,
 } from "@holdfast/volume";
-export { loadObjects } from "./objects/load-objects.ts";
+export { loadObjects, loadStoreParts } from "./objects/load-objects.ts";
 export type { CloneOptions, RestoreProgress, RollbackOptions } from "@holdfast/item-store";
 export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
 export type { Receiving } from "./receiving/receiving.ts";

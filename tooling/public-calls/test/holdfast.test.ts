@@ -61,6 +61,18 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: holdfast.createObjectHandler,
     arguments: [argument("volume", volume), options],
   },
+  connect: {
+    call: holdfast.connect,
+    arguments: [
+      argument("address", "tls://127.0.0.1:0", "text"),
+      argument("options", { key: holdfast.makeClientKey("a") }),
+    ],
+  },
+  makeClientKey: { call: holdfast.makeClientKey, arguments: [argument("name", "a", "text")] },
+  "Volume.serveClients": {
+    call: volume.serveClients.bind(volume),
+    arguments: [argument("options", { listen: "tls://127.0.0.1:0", clients: [] })],
+  },
   connectToMember: {
     call: holdfast.connectToMember,
     arguments: [url, argument("socket", "unix:/nowhere", "text")],

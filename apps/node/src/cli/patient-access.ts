@@ -96,7 +96,8 @@ export class PatientAccess implements CommandAccess {
     const watch = async (): Promise<never> => {
       for (;;) {
         await sleep(nodeClock, PROBE_EVERY_MS, over.signal);
-        await this.status();
+        // Every key may list datasets, but few may see the status.
+        await (this.via === "remote member" ? this.datasets() : this.status());
       }
     };
     try {

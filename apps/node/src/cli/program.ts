@@ -4,6 +4,7 @@
 import { RELEASE } from "@holdfast/environment";
 import { Command, CommanderError } from "commander";
 import { sourceOf } from "../moment-names.ts";
+import { addClientCommands } from "./commands/client-options.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
 import { addImportCommand } from "./commands/import-options.ts";
 import type { ItemsTarget } from "./commands/items.ts";
@@ -15,6 +16,7 @@ import { addWatchCommand } from "./commands/watch-options.ts";
 import { addSnapshotCommands } from "./commands/snapshot-options.ts";
 import { addStatusCommand } from "./commands/status-options.ts";
 import { common, type CommonOptions, reachOf, URL_TEXT, withKeyEncoding } from "./common-options.ts";
+import { addConnectOption, withConnect } from "./connect-option.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
 import { type KeyEncoding, parseKey } from "./key-encoding.ts";
 import { refuseMistakes } from "./mistakes.ts";
@@ -31,7 +33,7 @@ export async function runCommandLine(argv: readonly string[]): Promise<number> {
     code = result;
   });
   try {
-    await program.parseAsync([...typedWords(argv)], { from: "user" });
+    await program.parseAsync(withConnect(program, typedWords(argv)), { from: "user" });
     return code;
   } catch (error) {
     // Help and version end by an error with code 0.
@@ -99,6 +101,8 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
     .action(async (url: string, { prefix = "", ...options }: CommonOptions & { prefix?: string }) =>
       (await import("./commands/locks.ts")).runLocks({ url, prefix }, reachOf(options)),
     );
+  addClientCommands(program);
+  addConnectOption(program);
   addReplicateCommands(program, exit);
   addRunCommand(program, exit);
   refuseMistakes(program);

@@ -12,8 +12,10 @@ import { AdminClient } from "../admin/admin-client.ts";
 import { isAbandoned, removeSocket, socketAddresses } from "../admin/admin-socket.ts";
 import { openVolume, type OpenVolumeOptions, type Volume } from "../open-volume.ts";
 import { RestingAccess } from "../resting-access.ts";
+import { isMemberAddress } from "../remote/address.ts";
 import { type LocalSuper, superOf } from "../super-of.ts";
 import { VolumeAccess } from "../volume-access.ts";
+import type { RemoteAccess } from "./clients/remote-access.ts";
 import { withEnding } from "./ending.ts";
 import { ReadingNeedsMemberError, UnavailableError } from "./exit-codes.ts";
 import { printWarning } from "./output.ts";
@@ -32,6 +34,9 @@ export interface ReachOptions {
   /** Uses no member of this host, so that long work ends with the command. */
   readonly worksAlone?: boolean;
 }
+
+/** What a command is told of its volume, however it reaches it. */
+export type VolumeFacts = Pick<SuperBlock, "fsid" | "label">;
 
 /** What a command needs of a volume. */
 export type Purpose = "reading" | "any";
@@ -58,17 +63,13 @@ const FINISHING_MS = 5000;
 export function withAccess<T>(
   url: string,
   options: ReachOptions,
-  use: (access: CommandAccess, signal: AbortSignal, superBlock: SuperBlock) => Promise<T>,
+  use: (access: CommandAccess, signal: AbortSignal, volume: VolumeFacts) => Promise<T>,
   purpose: Purpose = "any",
 ): Promise<T> {
   return withEnding(async (ending) => {
-    const found = await superOf(url);
-    const { superBlock, damagedCopies } = found;
-    for (const block of damagedCopies)
-      printWarning(options.isJson, `super block ${block} of ${url} is damaged, its copy serves`);
-    const inner = await reach(url, found, { ...options, purpose }, ending);
+    const [inner, volume] = await findVolume(url, { ...options, purpose }, ending);
     const access = new PatientAccess(inner, options.waitMs, ending);
-    const finish = (): Promise<T> => use(access, ending, superBlock);
+    const finish = (): Promise<T> => use(access, ending, volume);
     return await useAndLeave(access, options.isJson, () => unlessStuck(finish(), ending));
   });
 }
@@ -112,9 +113,34 @@ export async function useAndLeave<T>(
 export function withReadAccess<T>(
   url: string,
   options: ReachOptions,
-  use: (access: CommandAccess, signal: AbortSignal, superBlock: SuperBlock) => Promise<T>,
+  use: (access: CommandAccess, signal: AbortSignal, volume: VolumeFacts) => Promise<T>,
 ): Promise<T> {
   return withAccess(url, options, use, "reading");
+}
+
+/** Connects to the members at `address`, as a client without the disk. */
+export async function reachRemote(
+  address: string,
+  { waitMs, own }: Pick<JoinOptions, "waitMs" | "own">,
+  ending: AbortSignal,
+): Promise<RemoteAccess> {
+  const remote = await import("./clients/remote-access.ts");
+  return await remote.RemoteAccess.connect(address, { ...own, connectTimeoutMs: waitMs }, ending);
+}
+
+async function findVolume(
+  url: string,
+  options: JoinOptions,
+  ending: AbortSignal,
+): Promise<[CommandAccess, VolumeFacts]> {
+  if (isMemberAddress(url)) {
+    const remote = await reachRemote(url, options, ending);
+    return [remote, remote.welcome];
+  }
+  const found = await superOf(url);
+  for (const block of found.damagedCopies)
+    printWarning(options.isJson, `super block ${block} of ${url} is damaged, its copy serves`);
+  return [await reach(url, found, options, ending), found.superBlock];
 }
 
 async function reach(

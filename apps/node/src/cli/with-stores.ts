@@ -1,5 +1,5 @@
 /*
- * How a one-shot command reaches objects. It always becomes a member, also beside a running one: the bytes then pass straight between
+ * How a one-shot command reaches objects. With the disk it always becomes a member, also beside a running one: the bytes then pass straight between
  * this process and the device, and what it leaves unfinished ends with it.
  */
 import { signalWithin, sleep, unlessAborted } from "@holdfast/environment";
@@ -7,11 +7,15 @@ import type { CacheWait, FetchOptions, ObjectStore } from "@holdfast/object-stor
 import { nodePorts } from "@holdfast/platform-node";
 import { type LastingObjects, openLastingObjects } from "../objects/lasting-objects.ts";
 import { isNotableWait } from "../objects/notable-wait.ts";
+import { isMemberAddress } from "../remote/address.ts";
 import { superOf } from "../super-of.ts";
 import { withEnding } from "./ending.ts";
 import { UnavailableError } from "./exit-codes.ts";
 import { printWarning } from "./output.ts";
-import { joinWith, type ReachOptions, unlessStuck, useAndLeave } from "./reach.ts";
+import { joinWith, type ReachOptions, reachRemote, unlessStuck, useAndLeave } from "./reach.ts";
+
+/** The stores of a volume, through a membership or with `--connect`. */
+export type StoresVolume = Omit<LastingObjects, "ended">;
 
 /** What every command on objects is given. */
 export interface StoresCommand extends ReachOptions {
@@ -39,15 +43,13 @@ const REMIND_EVERY_MS = 30_000;
 /** Runs `use` as a member, and leaves in order. The signal aborts on SIGINT, on SIGTERM, and when a wait takes too long. */
 export function withStores<T>(
   command: StoresCommand,
-  use: (volume: LastingObjects, options: CallOptions) => Promise<T>,
+  use: (volume: StoresVolume, options: CallOptions) => Promise<T>,
 ): Promise<T> {
   const { url, waitMs, isJson } = command;
   return withEnding(async (ending) => {
-    const volume = await joinWith(
-      openLastingObjects,
-      { ...command, found: await superOf(url), purpose: "any" },
-      ending,
-    );
+    const volume: StoresVolume = isMemberAddress(url)
+      ? await reachRemote(url, command, ending)
+      : await joinWith(openLastingObjects, { ...command, found: await superOf(url), purpose: "any" }, ending);
     const stopping = new AbortController();
     const stop = (reason: unknown): void => stopping.abort(reason);
     const signal = AbortSignal.any([ending, stopping.signal]);
@@ -77,7 +79,7 @@ export function withStore<T>(
 }
 
 /** A transfer may take any time, so a small request beside it finds out whether a server still answers. */
-async function watchServer(volume: LastingObjects, waitMs: number, ending: AbortSignal): Promise<never> {
+async function watchServer(volume: StoresVolume, waitMs: number, ending: AbortSignal): Promise<never> {
   for (;;) {
     await sleep(nodePorts.clock, PROBE_EVERY_MS, ending);
     const signal = signalWithin(waitMs, ending);

@@ -10,9 +10,10 @@ const KEY_BYTES_MAX = 4096;
 /**
  * Reads the key that a client and a host share: all of the file but white space at its end, which editors and `echo` add.
  *
+ * @param maker - The command that makes such a key, for the message.
  * @throws FileError, or UsageError if that can't be a key.
  */
-export async function readKeyFile(path: string): Promise<Uint8Array> {
+export async function readKeyFile(path: string, maker: string = "openssl rand -hex 32"): Promise<Uint8Array> {
   let bytes: Buffer;
   try {
     bytes = await readFile(path);
@@ -23,7 +24,7 @@ export async function readKeyFile(path: string): Promise<Uint8Array> {
   while (length > 0 && (bytes[length - 1] ?? 0) <= 0x20) length -= 1;
   if (length < KEY_BYTES_MIN || length > KEY_BYTES_MAX)
     throw new UsageError(
-      `${path} has ${length} bytes, and a key has ${KEY_BYTES_MIN} to ${KEY_BYTES_MAX}: make one with "openssl rand -hex 32"`,
+      `${path} has ${length} bytes, and a key has ${KEY_BYTES_MIN} to ${KEY_BYTES_MAX}: make one with "${maker}"`,
     );
   return bytes.subarray(0, length);
 }

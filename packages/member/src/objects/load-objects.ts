@@ -8,3 +8,10 @@ export function loadObjects(): Promise<typeof MemberObjects> {
   loading ??= import("./member-objects.ts").then((module) => module.MemberObjects);
   return loading;
 }
+
+/** Loads what any implementation of a store needs: the checks of arguments, and reads by name. */
+export async function loadStoreParts(): Promise<
+  typeof import("./checked-store.ts") & typeof import("./whole-reads.ts")
+> {
+  return { ...(await import("./checked-store.ts")), ...(await import("./whole-reads.ts")) };
+}

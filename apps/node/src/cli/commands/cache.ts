@@ -5,14 +5,13 @@ import {
   type ObjectStore,
   type ObjectStoreOptions,
 } from "@holdfast/object-store";
-import type { LastingObjects } from "../../objects/lasting-objects.ts";
 import { formatDuration, parseDuration } from "../../replication/duration.ts";
 import { UsageError } from "../exit-codes.ts";
 import { withOrigin } from "../origin-flags.ts";
 import { print } from "../output.ts";
 import { formatSize, parseSize } from "../size.ts";
 import { tableLines, visible } from "../text-table.ts";
-import { type StoreCommand, type StoresCommand, withStores } from "../with-stores.ts";
+import { type StoreCommand, type StoresCommand, type StoresVolume, withStores } from "../with-stores.ts";
 import { deleteObjects } from "./object-names.ts";
 
 /** The options of `create`. */
@@ -79,7 +78,7 @@ export function runCacheDrop(command: StoreCommand, names: readonly string[]): P
 
 /** Opens a store that must exist and be a cache. */
 export async function openCache(
-  volume: LastingObjects,
+  volume: StoresVolume,
   store: string,
   options: ObjectStoreOptions,
 ): Promise<ObjectStore> {

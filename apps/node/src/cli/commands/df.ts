@@ -2,6 +2,7 @@
 import { BLOCK_BYTES } from "@holdfast/environment";
 import type { DatasetSpace, VolumeSpace } from "@holdfast/member";
 import { describeDatasets, measureSpace } from "../../calls/dataset-calls.ts";
+import { superOf } from "../../super-of.ts";
 import { print } from "../output.ts";
 import { withReadAccess } from "../reach.ts";
 import { formatSize } from "../size.ts";
@@ -15,7 +16,8 @@ export function runDf(
   { url, isJson, reach }: DatasetCommand,
   { under, isExact }: { readonly under: string | undefined; readonly isExact: boolean },
 ): Promise<void> {
-  return withReadAccess(url, { ...reach, worksAlone: isExact }, async (access, _signal, { blockCount }) => {
+  return withReadAccess(url, { ...reach, worksAlone: isExact }, async (access) => {
+    const { blockCount } = (await superOf(url)).superBlock;
     // A mistyped name is refused before the long part.
     if (under !== undefined) await access.call(describeDatasets, { name: under, recursive: false });
     const whole = await access.call(measureSpace, { isExact });

@@ -1,6 +1,6 @@
 /* `holdfast import`. */
 import { HoldfastError } from "@holdfast/environment";
-import type { Access } from "../../access.ts";
+import type { CommandAccess } from "../../access.ts";
 import { withByteProgress } from "../byte-progress.ts";
 import { UsageError } from "../exit-codes.ts";
 import { openFileInput } from "../file-input.ts";
@@ -86,7 +86,7 @@ class ImportRun {
     );
   }
 
-  async store(text: AsyncIterable<string>, access: Access, signal: AbortSignal): Promise<void> {
+  async store(text: AsyncIterable<string>, access: CommandAccess, signal: AbortSignal): Promise<void> {
     const importer = new Importer(access, this.#command.dataset, this.#command.batchCount);
     try {
       for await (const record of recordsOf(text, this.#command, this.#notes)) {
@@ -104,7 +104,7 @@ class ImportRun {
     }
   }
 
-  async rehearse(text: AsyncIterable<string>, access: Access): Promise<void> {
+  async rehearse(text: AsyncIterable<string>, access: CommandAccess): Promise<void> {
     // Fails if there is no such dataset.
     await access.get(this.#command.dataset, Uint8Array.of(0));
     for await (const record of recordsOf(text, this.#command, this.#notes)) {
@@ -120,7 +120,7 @@ class ImportRun {
     if (this.#skipped.count > 0) printWarning(this.#command.isJson, this.#skipped.text);
   }
 
-  async report({ via }: Access, seconds: number): Promise<void> {
+  async report({ via }: CommandAccess, seconds: number): Promise<void> {
     const { dataset, isJson, isDryRun } = this.#command;
     const [records, skipped, { readAs }] = [this.#count, this.#skipped, this.#notes];
     if (records === 0 && skipped.count > 0) throw new UsageError("the source has no valid record");

@@ -1,14 +1,15 @@
 /*
- * `holdfast lock`: runs a command under a named lock. The process is always a member itself, so that the lock ends with it.
+ * `holdfast lock`: runs a command under a named lock. The process is a member or a client itself, so that the lock ends with it.
  */
 import { checkLockName, type Lock } from "@holdfast/lock-client";
 import { LockTimeoutError, type NamedLockMode } from "@holdfast/lock-protocol";
 import type { Volume } from "../../open-volume.ts";
+import { isMemberAddress } from "../../remote/address.ts";
 import { superOf } from "../../super-of.ts";
 import { withEnding } from "../ending.ts";
 import { CommandStartError, runGuarded } from "../guarded-command.ts";
 import { hex, printError, printWarning } from "../output.ts";
-import { joinVolume, type ReachOptions } from "../reach.ts";
+import { joinVolume, type ReachOptions, reachRemote } from "../reach.ts";
 
 /** What to run under which lock. */
 export interface LockCommand {
@@ -37,7 +38,9 @@ export function runLock(command: LockCommand, reach: ReachOptions): Promise<numb
   checkLockName(name);
   return withEnding(async (ending) => {
     const own = { lockLeaseMs: leaseMs, ...(member === undefined ? {} : { name: member }) };
-    const volume = await joinVolume(url, await superOf(url), { ...reach, purpose: "any", own }, ending);
+    const volume = isMemberAddress(url)
+      ? (await reachRemote(url, { ...reach, own }, ending)).volume
+      : await joinVolume(url, await superOf(url), { ...reach, purpose: "any", own }, ending);
     try {
       const lock = await volume
         .lock(name, { mode, timeoutMs, signal: ending, holding: enclosingTokens(volume) })
@@ -70,14 +73,14 @@ export function runLock(command: LockCommand, reach: ReachOptions): Promise<numb
   });
 }
 
-function enclosingTokens({ fsid }: Volume): readonly bigint[] {
+function enclosingTokens({ fsid }: Pick<Volume, "fsid">): readonly bigint[] {
   const words = (process.env[HELD_VARIABLE] ?? "").matchAll(
     new RegExp(String.raw`${hex(fsid)}:(\d{1,20})\b`, "g"),
   );
   return Array.from(words, ([, token = ""]) => BigInt(token));
 }
 
-function environmentOf({ fsid }: Volume, { name, token }: Lock): NodeJS.ProcessEnv {
+function environmentOf({ fsid }: Pick<Volume, "fsid">, { name, token }: Lock): NodeJS.ProcessEnv {
   return {
     ...process.env,
     HOLDFAST_LOCK_NAME: name,

@@ -1,6 +1,7 @@
 /* What `holdfast run` takes. */
 import { type Command, Option } from "commander";
 import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
+import { checkClientAddress } from "../../remote/address.ts";
 import { SECONDS, URL_TEXT } from "../common-options.ts";
 import { UsageError } from "../exit-codes.ts";
 import { parseCacheSize, parseCount } from "../size.ts";
@@ -15,10 +16,15 @@ interface RunFlags {
   readonly allowHost?: readonly string[];
   readonly name?: string;
   readonly fenceAgent?: string;
+  readonly clients?: string;
+  readonly clientsListen?: string;
   readonly wait?: string;
   readonly logLevel: string;
   readonly json?: boolean;
 }
+
+/** This host only, until the operator says otherwise. */
+const CLIENTS_ADDRESS = "tls://127.0.0.1:7720";
 
 /** Declares the command. */
 export function addRunCommand(program: Command, exit: (code: number) => void): void {
@@ -44,6 +50,8 @@ export function addRunCommand(program: Command, exit: (code: number) => void): v
       "memory for reading, such as 256M; default a sixteenth of the machine, 1G at most",
     )
     .option("--no-page-cache", "read a volume in a file past the kernel's page cache")
+    .option("--clients <file>", 'serve the clients without the disk that it lists; see "holdfast client"')
+    .option("--clients-listen <address>", `where they connect; default ${CLIENTS_ADDRESS}`)
     .option("--wait <seconds>", "end with an error when it is no member after so long; default never")
     .addOption(
       new Option("--log-level <level>", "least level of log lines")
@@ -65,6 +73,7 @@ function commandOf(url: string, flags: RunFlags): RunCommand {
     listen: flags.vote && flags.listen,
     http: http === undefined ? undefined : { address: http, allowedHosts: allowHost },
     name: flags.name,
+    clients: clientsOf(flags),
     fenceAgent: flags.fenceAgent,
     openTimeoutMs: flags.wait === undefined ? undefined : 1000 * parseCount("--wait", flags.wait, SECONDS),
     cacheBytes: flags.cache === undefined ? undefined : parseCacheSize(flags.cache),
@@ -72,4 +81,12 @@ function commandOf(url: string, flags: RunFlags): RunCommand {
     logLevel: flags.logLevel,
     isJson: flags.json ?? false,
   };
+}
+
+function clientsOf({ clients, clientsListen }: RunFlags): RunCommand["clients"] {
+  if (clients === undefined && clientsListen !== undefined)
+    throw new UsageError("--clients-listen needs --clients");
+  const listen = clientsListen ?? CLIENTS_ADDRESS;
+  checkClientAddress("--clients-listen", listen);
+  return clients === undefined ? undefined : { path: clients, listen };
 }

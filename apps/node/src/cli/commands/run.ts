@@ -22,6 +22,8 @@ export interface RunCommand {
   readonly listen: string | false;
   readonly http: HttpCommand | undefined;
   readonly name: string | undefined;
+  /** The file of clients without the disk, and where they connect. */
+  readonly clients: { readonly path: string; readonly listen: string } | undefined;
   /** Executable that cuts dead members off, when this member serves. */
   readonly fenceAgent: string | undefined;
   /** Ends with an error when it is no member after so long; undefined: it waits until it is. */
@@ -58,7 +60,7 @@ export interface RunService {
 type StartService = (member: RunningMember) => Promise<RunService | undefined>;
 
 /** They start in this order once the process is a member, and end in reverse before it leaves. */
-const SERVICES: readonly StartService[] = [serveCommands];
+const SERVICES: readonly StartService[] = [serveCommands, serveClients];
 
 /** How long it may take to become a member before the log says what is waited for; then so often. */
 const WAITING_MS = 15_000;
@@ -164,6 +166,11 @@ function announce({ command, membership, found }: RunningMember, services: reado
       ...services.flatMap(({ line }) => line ?? []),
     ]),
   );
+}
+
+async function serveClients(member: RunningMember): Promise<RunService | undefined> {
+  const { clients } = member.command;
+  return clients && (await (await import("../clients/run-service.ts")).serveListedClients(clients, member));
 }
 
 async function serveCommands({ membership, addresses, found, log }: RunningMember): Promise<RunService> {

@@ -2,7 +2,7 @@
  * Puts a stream of items into a dataset: in batches, several at a time, and so that of two items with one key the
  * later one stays. Batches under way are not ordered among each other, hence a key that is under way waits.
  */
-import type { Access } from "../../access.ts";
+import type { CommandAccess } from "../../access.ts";
 import type { ImportedChange } from "./to-change.ts";
 
 /** Batches under way at a time: the journal writes of several go together. */
@@ -16,7 +16,7 @@ const ITEM_OVERHEAD_BYTES = 64;
 
 /** Imports into one dataset. */
 export class Importer {
-  readonly #access: Access;
+  readonly #access: CommandAccess;
   readonly #dataset: string;
   readonly #batchCount: number;
   readonly #flying: Set<Promise<void>> = new Set();
@@ -27,7 +27,7 @@ export class Importer {
   readonly #failures: unknown[] = [];
 
   /** @param batchCount - Items in one transaction, at most. */
-  constructor(access: Access, dataset: string, batchCount: number) {
+  constructor(access: CommandAccess, dataset: string, batchCount: number) {
     this.#access = access;
     this.#dataset = dataset;
     this.#batchCount = batchCount;

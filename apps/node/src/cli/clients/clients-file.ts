@@ -1,0 +1,79 @@
+/*
+ * Who may connect to `holdfast run --clients`, in a file of YAML:
+ *
+ *   clients:
+ *     shop:
+ *       key-file: shop.key
+ *       read: [prices]
+ *       write: [main, "store:images", "lock:shop/*"]
+ *
+ * It holds no secret. A relative path begins where the file is.
+ */
+import { readFile } from "node:fs/promises";
+import { dirname, resolve } from "node:path";
+import { checkText } from "@holdfast/environment";
+import { parseClientKey } from "../../remote/key.ts";
+import { CLIENTS_PER_KEY } from "../../remote/limits.ts";
+import { type AllowedClient, CLIENT_CHECKS } from "../../remote/member/client-options.ts";
+import { readKeyFile } from "../../replication/key-file.ts";
+import { type FieldPair, SettingsFile, settingsText, startOf } from "../../replication/settings-file.ts";
+import { FileError, UsageError } from "../exit-codes.ts";
+
+/** One entry of the file. */
+export interface ListedClient extends Required<Omit<AllowedClient, "key">> {
+  readonly name: string;
+  readonly keyFile: string;
+}
+
+/** The text of the file. @throws FileError */
+export async function readClientsText(path: string): Promise<string> {
+  const bytes = await readFile(path).catch((cause: unknown) => {
+    throw new FileError("read", path, cause);
+  });
+  return await settingsText(path, bytes);
+}
+
+/** @throws UsageError with the line of a mistake. An empty file is one, since an editor may be writing it. */
+export function parseClients(path: string, text: string): readonly ListedClient[] {
+  const file = new SettingsFile(path, text);
+  const clients = file.fieldsOf(file.contents, "the file", ["clients"]).get("clients");
+  if (clients === undefined || file.valueOf(clients) === undefined) return [];
+  return Array.from(file.fieldsOf(clients.value, "clients", undefined), ([name, pair]) => {
+    const { keyFile, ...rights } = readEntry(file, name, pair);
+    return { name, keyFile: resolve(dirname(path), keyFile), ...rights };
+  });
+}
+
+/** An entry with its key. @throws FileError, UsageError or RangeError. */
+export async function withKey({ name, keyFile, ...rights }: ListedClient): Promise<AllowedClient> {
+  const key = await readKeyFile(keyFile, "holdfast client add");
+  const owner = parseClientKey(keyFile, key).name;
+  if (owner !== name) throw new UsageError(`${keyFile} has the key of "${owner}", not that of "${name}"`);
+  return { key, ...rights };
+}
+
+function readEntry(file: SettingsFile, name: string, pair: FieldPair): Omit<ListedClient, "name"> {
+  const fields = file.fieldsOf(pair.value ?? pair.key, `the client "${name}"`, [
+    "key-file",
+    "read",
+    "write",
+    "connections",
+  ]);
+  const take = <T>(field: string, check: (name: string, value: unknown) => void, otherwise: T): T => {
+    const given = fields.get(field);
+    const value = (given && file.valueOf(given)) ?? otherwise;
+    try {
+      check(field, value);
+    } catch (error) {
+      throw file.failure(startOf(given?.value), (error as Error).message, error);
+    }
+    // The check has accepted it.
+    return value as T;
+  };
+  return {
+    keyFile: take("key-file", checkText, `${name}.key`),
+    read: take<string[]>("read", CLIENT_CHECKS.read, []),
+    write: take<string[]>("write", CLIENT_CHECKS.write, []),
+    connections: take("connections", CLIENT_CHECKS.connections, CLIENTS_PER_KEY),
+  };
+}

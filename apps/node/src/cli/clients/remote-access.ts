@@ -1,0 +1,110 @@
+/* How a command reaches a volume with `--connect`. The key comes from the environment, since other users can read a command line. */
+import type { LockList } from "@holdfast/lock-protocol";
+import type { Change, Entry, StatusReply } from "@holdfast/member";
+import type { AccessScan, CommandAccess } from "../../access.ts";
+import type { Call } from "../../calls/call.ts";
+import { openItems, refuseMoment } from "../../moment-names.ts";
+import { lent } from "../../remote/calls/lent-calls.ts";
+import type { Welcome } from "../../remote/calls/volume-calls.ts";
+import { type ConnectOptions, settingsOf } from "../../remote/client/connect-options.ts";
+import { Connection } from "../../remote/client/connection.ts";
+import type { RemoteDataset } from "../../remote/client/remote-dataset.ts";
+import { RemoteVolume } from "../../remote/client/remote-volume.ts";
+import { needsDisk } from "../../remote/errors.ts";
+import { parseClientKey } from "../../remote/key.ts";
+import { readKeyFile } from "../../replication/key-file.ts";
+import { UsageError } from "../exit-codes.ts";
+import type { StoresVolume } from "../with-stores.ts";
+
+/** Reads and writes through a member of any host. */
+export class RemoteAccess implements CommandAccess, StoresVolume {
+  readonly via = "remote member" as const;
+  readonly volume: RemoteVolume;
+  readonly welcome: Welcome;
+  readonly #connection: Connection;
+  readonly #datasets: Map<string, Promise<RemoteDataset>> = new Map();
+
+  private constructor(connection: Connection, welcome: Welcome) {
+    this.#connection = connection;
+    this.volume = new RemoteVolume(connection, welcome.fsid);
+    this.welcome = welcome;
+  }
+
+  /** @param ending - Its reason is thrown. */
+  static async connect(
+    address: string,
+    options: Omit<ConnectOptions, "key">,
+    ending: AbortSignal,
+  ): Promise<RemoteAccess> {
+    const connection = new Connection(
+      settingsOf(address, { ...options, key: await environmentKey(), signal: ending }),
+    );
+    const welcome = await connection.open().catch((error: unknown) => {
+      throw ending.aborted ? ending.reason : error;
+    });
+    return new RemoteAccess(connection, welcome);
+  }
+
+  async get(dataset: string, key: Uint8Array | string): Promise<Uint8Array | undefined> {
+    return await (await openItems(dataset, (name) => this.#open(name))).get(key);
+  }
+
+  async batch(dataset: string, changes: readonly Change[]): Promise<void> {
+    refuseMoment(dataset);
+    await (await this.#open(dataset)).batch(changes);
+  }
+
+  async *pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void> {
+    yield* (await openItems(dataset, (name) => this.#open(name))).pages(scan);
+  }
+
+  datasets(): Promise<readonly string[]> {
+    return this.volume.datasets();
+  }
+
+  async createDataset(name: string): Promise<void> {
+    await this.volume.createDataset(name);
+  }
+
+  async call<Request, Reply>(call: Call<Request, Reply>, request: Request): Promise<Reply> {
+    return await this.#connection.calls.ask(lent(call), request);
+  }
+
+  status(signal?: AbortSignal): Promise<StatusReply> {
+    return this.volume.status(signal);
+  }
+
+  locks(prefix: string): Promise<LockList> {
+    return this.volume.locks({ prefix });
+  }
+
+  readonly objects: StoresVolume["objects"] = (name, options) => this.volume.objects(name, options);
+  readonly objectStores: StoresVolume["objectStores"] = (options) => this.volume.objectStores(options);
+  readonly dropObjectStore = (): Promise<never> => Promise.reject(needsDisk("dropping a store"));
+  readonly renameDataset = (): Promise<never> => Promise.reject(needsDisk("renaming a dataset"));
+  readonly destroyDataset = (): Promise<never> => Promise.reject(needsDisk("destroying a dataset"));
+  readonly tune = (): Promise<never> => Promise.reject(needsDisk("tuning"));
+  readonly fence = (): Promise<never> => Promise.reject(needsDisk("fencing"));
+
+  close(): Promise<void> {
+    return this.volume.close();
+  }
+
+  #open(name: string): Promise<RemoteDataset> {
+    const opening = this.#datasets.get(name) ?? this.volume.dataset(name);
+    this.#datasets.set(name, opening);
+    opening.catch(() => this.#datasets.delete(name));
+    return opening;
+  }
+}
+
+async function environmentKey(): Promise<string | Uint8Array> {
+  const { HOLDFAST_KEY: text = "", HOLDFAST_KEY_FILE: path = "" } = process.env;
+  if ((text === "") === (path === ""))
+    throw new UsageError(
+      "a client needs its key in exactly one of the variables HOLDFAST_KEY_FILE (a path) and HOLDFAST_KEY (the text)",
+    );
+  const key = path === "" ? text : await readKeyFile(path, "holdfast client add");
+  parseClientKey(path === "" ? "HOLDFAST_KEY" : path, key);
+  return key;
+}

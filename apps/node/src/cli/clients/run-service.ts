@@ -1,0 +1,103 @@
+/*
+ * The clients of `holdfast run`. The service follows the file of clients and their key files, and begins again with each membership.
+ */
+import { stat } from "node:fs/promises";
+import { CancelledError, sleep } from "@holdfast/environment";
+import { nodeClock } from "@holdfast/platform-node";
+import type { AllowedClient } from "../../remote/member/client-options.ts";
+import type { RunningMember, RunService } from "../commands/run.ts";
+import { parseClients, readClientsText, withKey } from "./clients-file.ts";
+
+/** Polling also sees files on shared file systems, and links that are turned to other files. */
+const LOOK_EVERY_MS = 1000;
+
+/** The file and the key files, at one time. */
+interface Reading {
+  readonly paths: readonly string[];
+  /** Of each path, taken before it was read. */
+  readonly stamps: readonly string[];
+  readonly clients: readonly AllowedClient[];
+  /** Of key files. One that cannot be read must not keep another key from being revoked. */
+  readonly errors: readonly unknown[];
+}
+
+/** Serves the clients of a file until it is closed. */
+export async function serveListedClients(
+  { path, listen }: { readonly path: string; readonly listen: string },
+  { membership, log }: RunningMember,
+): Promise<RunService> {
+  let reading = await read(path);
+  if (reading.errors.length > 0) throw reading.errors[0];
+  let { volume } = membership;
+  let service = await volume.serveClients({ listen, clients: reading.clients, log });
+  const { address } = service;
+  const stopping = new AbortController();
+  const following = Promise.all([repeat(followFiles), repeat(followMembership)]);
+  return {
+    facts: { clientsAddress: address },
+    line: `clients connect to ${address}`,
+    async close() {
+      stopping.abort();
+      await following;
+      await service.close();
+    },
+  };
+
+  async function followFiles(): Promise<void> {
+    const stamps = await Promise.all(reading.paths.map(stampOf));
+    if (stamps.join() === reading.stamps.join()) return;
+    reading = await read(path);
+    await service.setClients(reading.clients);
+    log.info(
+      { event: "clients.reloaded", path, count: reading.clients.length },
+      "the keys of clients have changed",
+    );
+    for (const err of reading.errors)
+      log.error({ event: "clients.key-unreadable", err }, "a client is refused until its key file is mended");
+  }
+
+  async function followMembership(): Promise<void> {
+    const next = membership.volume;
+    if (next === volume) return;
+    await service.close();
+    service = await next.serveClients({ listen: address, clients: reading.clients, log });
+    volume = next;
+    await service.setClients(reading.clients);
+  }
+
+  /** A step that fails is tried again, and each new reason is logged once. */
+  async function repeat(step: () => Promise<void>): Promise<void> {
+    for (let reason = ""; ;) {
+      try {
+        await sleep(nodeClock, LOOK_EVERY_MS, stopping.signal);
+        await step();
+        reason = "";
+      } catch (error) {
+        if (error instanceof CancelledError) return;
+        if (String(error) !== reason)
+          log.error({ event: "clients.not-updated", err: error }, "the service for clients stays as it was");
+        reason = String(error);
+      }
+    }
+  }
+}
+
+async function read(path: string): Promise<Reading> {
+  const stamps = [await stampOf(path)];
+  const listed = parseClients(path, await readClientsText(path));
+  const clients: AllowedClient[] = [];
+  const errors: unknown[] = [];
+  for (const client of listed) {
+    stamps.push(await stampOf(client.keyFile));
+    await withKey(client).then(
+      (allowed) => clients.push(allowed),
+      (error: unknown) => errors.push(error),
+    );
+  }
+  return { paths: [path, ...listed.map(({ keyFile }) => keyFile)], stamps, clients, errors };
+}
+
+/** Changes when the file does. */
+function stampOf(path: string): Promise<string> {
+  return stat(path).then(({ ino, size, ctimeMs }) => `${ino} ${size} ${ctimeMs}`, String);
+}

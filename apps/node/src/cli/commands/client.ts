@@ -1,0 +1,150 @@
+/* `holdfast client`: edits a file of clients. Its comments stay, and members see it whole or not at all. */
+import { existsSync } from "node:fs";
+import { open, realpath, rename, rm, stat, writeFile } from "node:fs/promises";
+import { dirname, resolve } from "node:path";
+import { type Document, isMap, parseDocument, YAMLMap } from "yaml";
+import { makeClientKey } from "../../remote/key.ts";
+import { CLIENTS_MAX } from "../../remote/limits.ts";
+import { checkRights, type Grants } from "../../remote/rights.ts";
+import { type ListedClient, parseClients, readClientsText, withKey } from "../clients/clients-file.ts";
+import { FileError, NotFoundError, UsageError } from "../exit-codes.ts";
+import { print } from "../output.ts";
+import { parseCount } from "../size.ts";
+import { tableLines, visible } from "../text-table.ts";
+
+/** The options of each command. */
+export interface ClientFlags {
+  readonly json?: boolean;
+}
+
+/** The options of `add`. */
+export interface AddFlags extends ClientFlags, Grants {
+  readonly connections?: string;
+}
+
+interface Named {
+  readonly path: string;
+  readonly name: string;
+}
+
+/** A file that is being changed. `entries` has the clients in the order of `listed`. */
+interface Draft {
+  readonly document: Document;
+  readonly entries: YAMLMap;
+  readonly listed: readonly ListedClient[];
+}
+
+/** Makes a key and enters it. */
+export async function runClientAdd({ path, name }: Named, flags: AddFlags): Promise<void> {
+  const { read, write, json = false } = flags;
+  const key = makeClientKey(name);
+  checkRights("--read", read);
+  checkRights("--write", write);
+  if (read.length + write.length === 0)
+    throw new UsageError(
+      'a key without rights can do nothing: add "--read main" or "--write main", for example',
+    );
+  const connections =
+    flags.connections === undefined
+      ? undefined
+      : parseCount("--connections", flags.connections, { least: 1, most: CLIENTS_MAX });
+  const keyFile = keyFileOf({ path, name });
+  await edit(path, async ({ document, entries, listed }) => {
+    if (listed.some((client) => client.name === name))
+      throw new UsageError(
+        `${path} has a client "${name}" already: edit its rights there, or revoke it first`,
+      );
+    await writeFile(keyFile, `${key}\n`, { flag: "wx", mode: 0o600, flush: true }).catch((cause: unknown) => {
+      throw new FileError("write", keyFile, cause);
+    });
+    const list = (rights: readonly string[]): unknown =>
+      rights.length === 0 ? undefined : document.createNode(rights, { flow: true });
+    entries.add(
+      document.createPair(name, {
+        "key-file": `${name}.key`,
+        read: list(read),
+        write: list(write),
+        connections,
+      }),
+    );
+  });
+  await print(json, { name, keyFile, read, write }, [
+    `added "${name}"; give its program the key in ${visible(keyFile)}`,
+  ]);
+}
+
+/** Removes a client, and the key file that `add` has made for it. */
+export async function runClientRevoke({ path, name }: Named, { json = false }: ClientFlags): Promise<void> {
+  const { keyFile } = await edit(path, async ({ entries, listed }) => {
+    const client = listed.find((each) => each.name === name);
+    if (client === undefined) throw new NotFoundError(`${path} has no client ${JSON.stringify(name)}`);
+    entries.items.splice(listed.indexOf(client), 1);
+    return client;
+  });
+  if (keyFile === keyFileOf({ path, name })) await rm(keyFile, { force: true });
+  await print(json, { name, revoked: true }, [
+    `revoked "${name}" for the members that read ${visible(path)}`,
+  ]);
+}
+
+/** Shows the clients. It fails where a member would. */
+export async function runClientList(path: string, { json = false }: ClientFlags): Promise<void> {
+  const clients = parseClients(path, await readClientsText(path));
+  for (const client of clients) await withKey(client);
+  const rows = clients.map(({ name, read, write, connections }) => [
+    name,
+    read.join(" ") || "-",
+    write.join(" ") || "-",
+    String(connections),
+  ]);
+  await print(
+    json,
+    { clients },
+    rows.length === 0 ? ["no clients"] : tableLines([["CLIENT", "READ", "WRITE", "CONNECTIONS"], ...rows]),
+  );
+}
+
+function keyFileOf({ path, name }: Named): string {
+  return resolve(dirname(path), `${name}.key`);
+}
+
+/** The new file is also the lock: a concurrent `add` must not bring a revoked client back. */
+async function edit<T>(path: string, change: (draft: Draft) => Promise<T>): Promise<T> {
+  const target = existsSync(path) ? await realpath(path) : path;
+  const next = `${target}.lock`;
+  const file = await open(next, "wx").catch((cause: unknown) => {
+    throw new FileError(
+      "write",
+      path,
+      existsSync(next) ? `another command is changing it; if none runs, remove ${next}` : cause,
+    );
+  });
+  try {
+    const former = existsSync(target) ? await stat(target) : undefined;
+    const draft = draftOf(path, former === undefined ? "" : await readClientsText(path));
+    if (former !== undefined) {
+      await file.chmod(former.mode & 0o777);
+      // A member that cannot read the new file would keep the revoked key.
+      await file.chown(former.uid, former.gid);
+    }
+    const result = await change(draft);
+    await file.writeFile(draft.document.toString({ flowCollectionPadding: false }));
+    await file.sync();
+    await rename(next, target);
+    return result;
+  } catch (error) {
+    await rm(next, { force: true });
+    throw error;
+  } finally {
+    await file.close();
+  }
+}
+
+function draftOf(path: string, text: string): Draft {
+  const document: Document = parseDocument(text);
+  const listed = document.contents === null ? [] : parseClients(path, text);
+  const found = document.get("clients");
+  const entries = isMap(found) && listed.length > 0 ? found : new YAMLMap();
+  document.set("clients", entries);
+  return { document, entries, listed };
+}

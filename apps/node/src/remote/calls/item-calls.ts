@@ -1,0 +1,111 @@
+/* The calls on single items, and batches. */
+import { bool, message, optional } from "@holdfast/wire-format";
+import { AdminChange, AdminLifetime } from "../../admin/admin-protocol.ts";
+import { anyNumber } from "../../admin/kinds.ts";
+import { Nothing } from "../../calls/call.ts";
+import { changesOf, ownedBy, readValues } from "../member/item-work.ts";
+import { toRead, toWrite } from "../rights.ts";
+import type { ClientCall } from "./client-call.ts";
+import {
+  DatasetName,
+  ItemKey,
+  ItemKeys,
+  ItemValue,
+  Source,
+  Values,
+  type Write,
+  Writes,
+} from "./item-messages.ts";
+
+/** Reads one value. */
+export const getValue: ClientCall<{ source: Source; key: Uint8Array }, { value: Uint8Array | undefined }> = {
+  command: 205,
+  kind: "read",
+  request: message("GetValue", { source: Source, key: ItemKey }),
+  reply: message("Value", { value: ItemValue }),
+  needs: ({ source }) => [toRead("dataset", source.dataset.name)],
+  run: async ({ source, key }, { client, signal }) => ({
+    value: await (await client.openings.items(source)).get(key, signal),
+  }),
+};
+
+/** Reads several values. */
+export const getValues: ClientCall<{ source: Source; keys: readonly Uint8Array[] }, Values> = {
+  command: 206,
+  kind: "read",
+  isBulk: true,
+  request: message("GetValues", { source: Source, keys: ItemKeys }),
+  reply: Values,
+  needs: ({ source }) => [toRead("dataset", source.dataset.name)],
+  async run({ source, keys }, { client, signal }) {
+    const items = await client.openings.items(source);
+    return await readValues(keys, (group) => items.getMany(group, signal));
+  },
+};
+
+/** Tells how long an item will live. */
+export const getLifetime: ClientCall<
+  { dataset: DatasetName; key: Uint8Array },
+  { lifetime: AdminLifetime | undefined }
+> = {
+  command: 207,
+  kind: "read",
+  request: message("GetLifetime", { dataset: DatasetName, key: ItemKey }),
+  reply: message("Lifetime", { lifetime: optional(AdminLifetime) }),
+  needs: ({ dataset }) => [toRead("dataset", dataset.name)],
+  run: async ({ dataset, key }, { client, signal }) => ({
+    lifetime: await (await client.openings.dataset(dataset)).lifetime(key, signal),
+  }),
+};
+
+/** Makes all changes, or none. */
+export const writeItems: ClientCall<{ writes: readonly Write[] }, object> = {
+  command: 208,
+  kind: "write",
+  request: message("WriteItems", { writes: Writes }),
+  reply: Nothing,
+  needs: ({ writes }) => writes.map(({ dataset }) => toWrite("dataset", dataset.name)),
+  async run({ writes }, { client, signal }) {
+    await client.volume.batch(await changesOf(writes, client), signal);
+    return {};
+  },
+};
+
+/** Makes a change if the key has the expected value. */
+export const compareAndSet: ClientCall<
+  { dataset: DatasetName; expected: Uint8Array | undefined; change: AdminChange },
+  { isSet: boolean }
+> = {
+  command: 209,
+  kind: "write",
+  request: message("CompareAndSet", { dataset: DatasetName, expected: ItemValue, change: AdminChange }),
+  reply: message("Compared", { isSet: bool }),
+  needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
+  async run({ dataset, expected, change: { key, value, ...lifetime } }, { client, signal }) {
+    const items = await client.openings.dataset(dataset);
+    return {
+      isSet: await items.compareAndSet(key, expected, value, { ...ownedBy(client, lifetime), signal }),
+    };
+  },
+};
+
+/** Adds to a counter. */
+export const increment: ClientCall<
+  { dataset: DatasetName; key: Uint8Array; by: number; lifetime: AdminLifetime },
+  { sum: number }
+> = {
+  command: 210,
+  kind: "write",
+  request: message("Increment", {
+    dataset: DatasetName,
+    key: ItemKey,
+    by: anyNumber,
+    lifetime: AdminLifetime,
+  }),
+  reply: message("Sum", { sum: anyNumber }),
+  needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
+  async run({ dataset, key, by, lifetime }, { client, signal }) {
+    const items = await client.openings.dataset(dataset);
+    return { sum: await items.increment(key, by, { ...ownedBy(client, lifetime), signal }) };
+  },
+};

@@ -1,0 +1,193 @@
+/*
+ * The calls of a client. They leave in their order, as far as the member's limits allow.
+ *
+ * When a session ends, its unanswered reads go to the next one. Its unanswered writes never do: they fail with an unknown outcome.
+ */
+import {
+  type Cancel,
+  CancelledError,
+  checkLive,
+  type Deferred,
+  deferred,
+  onAbort,
+} from "@holdfast/environment";
+import { TransactionTooLargeError } from "@holdfast/item-store";
+import type { CallKind, ClientCall } from "../calls/client-call.ts";
+import { outcomeUnknown, overLimit, SessionEndedError } from "../errors.ts";
+import { CLIENT_BYTES_MAX, QUEUED_CALLS_MAX, REQUESTS_MAX } from "../limits.ts";
+import { Line } from "./line.ts";
+import type { Link } from "./link.ts";
+
+/** How to make a call. */
+export interface AskOptions {
+  readonly signal?: AbortSignal | undefined;
+  /** The session of the handle that the request names. If it ends, the call fails with {@link SessionEndedError}. */
+  readonly link?: Link | undefined;
+}
+
+/** A reply, and the handle under which a session keeps what the call has opened. */
+export interface Answered<Reply> {
+  readonly reply: Reply;
+  readonly link: Link;
+  readonly handle: number;
+}
+
+interface Waiting extends AskOptions {
+  readonly command: number;
+  readonly kind: CallKind;
+  readonly body: Uint8Array;
+  readonly sinceMs: number;
+  readonly outcome: Deferred<Answered<Uint8Array>>;
+  drop: Cancel | undefined;
+}
+
+/** The queue of one client. */
+export class CallQueue {
+  /** Calls of an ended session go before all others. */
+  readonly #repeated: Line<Waiting> = new Line();
+  readonly #waiting: Line<Waiting> = new Line();
+  readonly #sentCounts: Record<CallKind, number> = { read: 0, write: 0, watch: 0, lock: 0 };
+  readonly #writes: Set<Promise<unknown>> = new Set();
+  #sentBytes = 0;
+  #link: Link | undefined;
+  /** Why no further call is taken. */
+  #refusal: Error | undefined;
+  #isOver = false;
+
+  /** The request is encoded before this returns. */
+  async ask<Request, Reply>(
+    call: ClientCall<Request, Reply>,
+    request: Request,
+    options?: AskOptions,
+  ): Promise<Reply> {
+    return (await this.open(call, request, options)).reply;
+  }
+
+  /** Like {@link ask}, for a call that leaves a handle. */
+  async open<Request, Reply>(
+    call: ClientCall<Request, Reply>,
+    request: Request,
+    { signal, link }: AskOptions = {},
+  ): Promise<Answered<Reply>> {
+    const { command, kind } = call;
+    checkLive(signal, "the call");
+    if (this.#refusal !== undefined) throw this.#refusal;
+    if (this.#waiting.size >= QUEUED_CALLS_MAX) throw overLimit(QUEUED_CALLS_MAX, "waiting calls");
+    const body = call.request.encode(request);
+    if (body.length > CLIENT_BYTES_MAX) throw new TransactionTooLargeError(body.length, CLIENT_BYTES_MAX);
+    const outcome = deferred<Answered<Uint8Array>>();
+    const waiting: Waiting = {
+      command,
+      kind,
+      body,
+      signal,
+      link,
+      outcome,
+      sinceMs: performance.now(),
+      drop: undefined,
+    };
+    const unwatch = onAbort(signal, () => {
+      waiting.drop?.();
+      outcome.reject(new CancelledError("the call", { cause: signal?.reason }));
+    });
+    if (kind === "write") this.#writes.add(outcome.promise);
+    this.#waiting.push(waiting);
+    this.advance();
+    try {
+      const answered = await outcome.promise;
+      return { ...answered, reply: call.reply.decode(answered.reply) };
+    } finally {
+      unwatch();
+      this.#writes.delete(outcome.promise);
+    }
+  }
+
+  /** Counts a stream among the writes that are finished before the client leaves a member. */
+  async asWrite<T>(stream: Promise<T>): Promise<T> {
+    this.#writes.add(stream);
+    this.#sentCounts.write += 1;
+    try {
+      return await stream;
+    } finally {
+      this.#writes.delete(stream);
+      this.#sentCounts.write -= 1;
+      this.advance();
+    }
+  }
+
+  /** Calls go through this session from now on. */
+  use(link: Link): void {
+    this.#link = link;
+    this.advance();
+  }
+
+  /** Sends what the session has room for. */
+  advance(): void {
+    const link = this.#link;
+    if (link === undefined) return;
+    if (link.state === "dismissed" && this.#sentCounts.write === 0) void link.leave();
+    while (link.state === "ready") {
+      const line = this.#repeated.size > 0 ? this.#repeated : this.#waiting;
+      const next = line.first;
+      if (next === undefined || !this.#hasRoom(next)) return;
+      line.shift();
+      if (next.link !== undefined && next.link !== link)
+        next.outcome.reject(new SessionEndedError(next.link.address));
+      else if (next.signal?.aborted !== true) void this.#send(next, link);
+    }
+  }
+
+  /** Fails the calls that have waited since `sinceMs`. Watches wait on. */
+  expire(sinceMs: number, error: Error): void {
+    this.#failWaiting(error, (waiting) => waiting.kind !== "watch" && waiting.sinceMs <= sinceMs);
+  }
+
+  /** Refuses further calls, and resolves when the writes so far have ended. */
+  async finish(error: Error): Promise<void> {
+    this.#refusal ??= error;
+    await Promise.allSettled(this.#writes);
+  }
+
+  /** Fails all calls that have not been sent, now and later. */
+  fail(error: Error): void {
+    this.#refusal ??= error;
+    this.#isOver = true;
+    this.#failWaiting(error, () => true);
+  }
+
+  #failWaiting(error: Error, isDue: (waiting: Waiting) => boolean): void {
+    for (const line of [this.#repeated, this.#waiting])
+      for (const waiting of line.takeAll()) {
+        if (isDue(waiting)) waiting.outcome.reject(error);
+        else if (waiting.signal?.aborted !== true) line.push(waiting);
+      }
+  }
+
+  #hasRoom({ kind, body }: Waiting): boolean {
+    const { read, write } = this.#sentCounts;
+    return (
+      kind === "watch" || (read + write < REQUESTS_MAX && this.#sentBytes + body.length <= CLIENT_BYTES_MAX)
+    );
+  }
+
+  async #send(waiting: Waiting, link: Link): Promise<void> {
+    const { command, kind, body, outcome } = waiting;
+    const bytes = kind === "watch" ? 0 : body.length;
+    const { handle, reply } = link.send(command, body);
+    waiting.drop = () => link.drop(handle);
+    this.#sentCounts[kind] += 1;
+    this.#sentBytes += bytes;
+    try {
+      outcome.resolve({ reply: await reply, link, handle });
+    } catch (error) {
+      if (!(error instanceof SessionEndedError)) outcome.reject(error);
+      else if (kind === "write") outcome.reject(outcomeUnknown(link.address));
+      else if (this.#isOver) outcome.reject(this.#refusal);
+      else this.#repeated.push(waiting);
+    }
+    waiting.drop = undefined;
+    this.#sentCounts[kind] -= 1;
+    this.#sentBytes -= bytes;
+    this.advance();
+  }
+}

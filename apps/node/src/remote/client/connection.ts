@@ -1,0 +1,195 @@
+/*
+ * A client's way to a volume: one session after another, with whichever member gives one.
+ */
+import {
+  CancelledError,
+  checkLive,
+  type Deferred,
+  deferred,
+  doublingPause,
+  onAbort,
+  signalWithin,
+  sleep,
+  unlessAborted,
+} from "@holdfast/environment";
+import { RelayedLocks } from "@holdfast/lock-client";
+import { ClosedError } from "@holdfast/member";
+import { nodeClock, nodeRandom } from "@holdfast/platform-node";
+import { introduce, type Welcome } from "../calls/volume-calls.ts";
+import { ClientError, SessionEndedError } from "../errors.ts";
+import { LEAVING_MS, OPEN_OBJECTS_MAX, TRANSACTIONS_MAX, UPLOADS_MAX } from "../limits.ts";
+import { Rights } from "../rights.ts";
+import { CallQueue } from "./call-queue.ts";
+import type { ConnectSettings } from "./connect-options.ts";
+import { Link } from "./link.ts";
+import { relayThrough } from "./lock-relay.ts";
+import { Places } from "./places.ts";
+import { refused } from "./refusals.ts";
+
+/** Bounds of the pause after all addresses have failed. It is random, so that the clients of a member do not all come back at once. */
+const PAUSE_MIN_MS = 50;
+const PAUSE_MAX_MS = 1000;
+
+/** How often waiting calls are looked at while there is no session. */
+const EXPIRY_EVERY_MS = 100;
+
+/** One client. */
+export class Connection {
+  readonly calls: CallQueue = new CallQueue();
+  readonly locks: RelayedLocks;
+  readonly transactions: Places = new Places(TRANSACTIONS_MAX);
+  readonly uploads: Places = new Places(UPLOADS_MAX);
+  /** Whole reads of objects leave handles to the objects that the program keeps open. */
+  readonly objectReads: Places = new Places(OPEN_OBJECTS_MAX / 4);
+  /** As the last member has told them. They only serve for better errors: members decide. */
+  rights: Rights;
+  readonly #settings: ConnectSettings;
+  readonly #id: bigint = nodeRandom.u64();
+  readonly #ending: AbortController = new AbortController();
+  readonly #first: Deferred<Welcome> = deferred();
+  /** Why each address has failed since the last session. */
+  readonly #failures: Map<string, Error> = new Map();
+  #fsid: bigint | undefined;
+  #link: Link | undefined;
+  #expiry: NodeJS.Timeout | undefined;
+  #closing: Promise<void> | undefined;
+
+  constructor(settings: ConnectSettings) {
+    const { key, name, lockLeaseMs, log } = settings;
+    this.#settings = settings;
+    this.rights = new Rights(key.name, { read: [], write: [] });
+    this.locks = new RelayedLocks({ clock: nodeClock, name, leaseMs: lockLeaseMs, log });
+  }
+
+  /** The member of the present session, if that has a connection. */
+  get address(): string | undefined {
+    return this.#link?.state === "ready" ? this.#link.address : undefined;
+  }
+
+  /** Resolves when the first session stands. */
+  async open(): Promise<Welcome> {
+    const { connectTimeoutMs, signal } = this.#settings;
+    checkLive(signal, "connecting");
+    this.#keepSessions().catch((error: Error) => this.#fail(error));
+    try {
+      return await unlessAborted(this.#first.promise, signalWithin(connectTimeoutMs, signal), () =>
+        signal?.aborted === true
+          ? new CancelledError("connecting", { cause: signal.reason })
+          : this.#timedOut(),
+      );
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
+  }
+
+  /** Finishes the writes, frees the locks and ends the session, as far as a member answers in time. Idempotent. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    const error = new ClosedError();
+    const written = this.calls.finish(error);
+    if (this.#fsid !== undefined) {
+      const limit = signalWithin(this.#settings.connectTimeoutMs, this.#ending.signal);
+      await Promise.race([written, aborted(limit)]);
+    }
+    // The locks go last, since they may protect these writes. Without a member they end with their lease.
+    if (this.address !== undefined)
+      await Promise.race([this.locks.client.close(), aborted(signalWithin(LEAVING_MS))]);
+    this.#fail(error);
+    await this.#link?.leave();
+  }
+
+  #fail(error: Error): void {
+    this.#ending.abort(error);
+    clearInterval(this.#expiry);
+    this.#first.reject(error);
+    this.calls.fail(error);
+    this.locks.client.fail(error);
+  }
+
+  async #keepSessions(): Promise<never> {
+    const { signal } = this.#ending;
+    for (let failedRounds = 0; ; failedRounds += 1) {
+      for (const address of this.#settings.addresses) {
+        signal.throwIfAborted();
+        if (await this.#useSession(address)) failedRounds = 0;
+      }
+      this.#checkRefusals();
+      const boundMs = doublingPause(failedRounds + 1, PAUSE_MIN_MS, PAUSE_MAX_MS);
+      await sleep(nodeClock, Math.random() * boundMs, signal);
+    }
+  }
+
+  /** Resolves when the session has ended, or with false if none began. */
+  async #useSession(address: string): Promise<boolean> {
+    const { key, log } = this.#settings;
+    const link = new Link({ address, key, log, onChange: () => this.calls.advance() });
+    this.#link = link;
+    try {
+      const { reply } = link.send(introduce.command, introduce.request.encode({ id: this.#id }));
+      this.#begin(link, introduce.reply.decode(await reply));
+    } catch (error) {
+      await link.leave();
+      const isOwn = error instanceof Error && !(error instanceof SessionEndedError);
+      this.#failures.set(address, isOwn ? error : await link.ended);
+      return false;
+    }
+    const reason = await link.ended;
+    this.#ending.signal.throwIfAborted();
+    log.warn({ event: "client.session-ended", address, err: reason }, "the session with a member has ended");
+    this.#expireCalls();
+    return true;
+  }
+
+  #begin(link: Link, welcome: Welcome): void {
+    const { key, onNewSession } = this.#settings;
+    const isFirst = this.#fsid === undefined;
+    this.#fsid ??= welcome.fsid;
+    if (welcome.fsid !== this.#fsid)
+      throw refused(link.address, "serves another volume than the first member did");
+    clearInterval(this.#expiry);
+    this.#failures.clear();
+    this.rights = new Rights(key.name, welcome);
+    this.locks.turnTo(relayThrough(link));
+    this.calls.use(link);
+    if (isFirst) this.#first.resolve(welcome);
+    else if (this.#closing === undefined) queueMicrotask(() => onNewSession(link.address));
+  }
+
+  /** The client ends if all members refuse it. One that has had a session waits for room at a full member. */
+  #checkRefusals(): void {
+    const final = new Set(["ERR_HOLDFAST_CLIENT_REFUSED"]);
+    if (this.#fsid === undefined) final.add("ERR_HOLDFAST_CLIENT_LIMIT");
+    const refusals = [...this.#failures.values()].filter(
+      (error) => error instanceof ClientError && final.has(error.code),
+    );
+    if (refusals.length === this.#settings.addresses.length) throw refusals[0];
+  }
+
+  #expireCalls(): void {
+    const lostMs = performance.now();
+    this.#expiry = setInterval(() => {
+      const dueMs = performance.now() - this.#settings.connectTimeoutMs;
+      if (dueMs >= lostMs) this.calls.expire(dueMs, this.#timedOut());
+    }, EXPIRY_EVERY_MS);
+  }
+
+  #timedOut(): ClientError {
+    const { addresses, connectTimeoutMs } = this.#settings;
+    const reasons = addresses.map(
+      (address) => this.#failures.get(address)?.message ?? `${address} has not answered`,
+    );
+    const message = `no member gave a session within ${connectTimeoutMs / 1000} s: ${reasons.join("; ")}`;
+    return new ClientError("ERR_HOLDFAST_CLIENT_UNREACHABLE", message, { connectTimeoutMs });
+  }
+}
+
+function aborted(signal: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    onAbort(signal, resolve);
+  });
+}

@@ -1,0 +1,226 @@
+/* A volume through its members. */
+import {
+  checkBoolean,
+  checkFunction,
+  checkOptions,
+  checkSignal,
+  checkText,
+  objectWith,
+  textUpTo,
+  wrongType,
+} from "@holdfast/environment";
+import {
+  type Change,
+  checkDatasetName,
+  type CreateDatasetOptions,
+  DatasetError,
+  type DatasetInfo,
+  type DatasetInfosOptions,
+  isDatasetName,
+  type TransactionPart,
+} from "@holdfast/item-store";
+import {
+  checkLockName,
+  type LeaderOptions,
+  type ListLocksOptions,
+  type Lock,
+  type LockOptions,
+  type RelayedLocks,
+  type TryLockOptions,
+} from "@holdfast/lock-client";
+import { type LockList, NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol";
+import type { StatusReply } from "@holdfast/member";
+import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
+import { ADMIN_NAME_LENGTH_MAX } from "../../admin/admin-protocol.ts";
+import { ownChange } from "../../admin/own-changes.ts";
+import { createDataset, describeDatasets } from "../../calls/dataset-calls.ts";
+import { writeItems } from "../calls/item-calls.ts";
+import { checkWrites } from "../calls/item-messages.ts";
+import { lent } from "../calls/lent-calls.ts";
+import { listLocks } from "../calls/lock-calls.ts";
+import { listStores, openStore } from "../calls/store-calls.ts";
+import { readStatus } from "../calls/volume-calls.ts";
+import { forMembers } from "../errors.ts";
+import { type Grants, toWrite } from "../rights.ts";
+import { type ConnectOptions, settingsOf } from "./connect-options.ts";
+import { Connection } from "./connection.ts";
+import { RemoteDataset } from "./remote-dataset.ts";
+import { remoteStore } from "./remote-store.ts";
+import { transact } from "./remote-transaction.ts";
+
+/** One change in a batch over several datasets. */
+export interface RemoteChange extends Change {
+  readonly dataset: RemoteDataset;
+}
+
+/** A transaction over any datasets of one client. */
+export interface RemoteTransaction {
+  in(dataset: RemoteDataset): TransactionPart;
+}
+
+/** The calls of a `Volume` that a client without the disk has, with the same arguments and results. Lists have what its key may read. */
+export class RemoteVolume implements AsyncDisposable {
+  /** Identity of the volume. */
+  readonly fsid: bigint;
+  readonly #connection: Connection;
+
+  constructor(connection: Connection, fsid: bigint) {
+    this.#connection = connection;
+    this.fsid = fsid;
+  }
+
+  /** See `connect`. */
+  static async connect(address: string | readonly string[], options: ConnectOptions): Promise<RemoteVolume> {
+    const connection = new Connection(settingsOf(address, options));
+    return new RemoteVolume(connection, (await connection.open()).fsid);
+  }
+
+  /** The member that it is connected to; undefined while there is none. */
+  get address(): string | undefined {
+    return this.#connection.address;
+  }
+
+  /** What its key may do. */
+  get rights(): Grants {
+    return this.#connection.rights.grants;
+  }
+
+  async dataset(name: string = "main", signal?: AbortSignal): Promise<RemoteDataset> {
+    const [info] = isDatasetName(name) ? await this.#describe({ name, recursive: false }, signal) : [];
+    if (info === undefined) throw new DatasetError("ERR_HOLDFAST_DATASET_UNKNOWN", name);
+    return new RemoteDataset(this.#connection, { name, id: info.id });
+  }
+
+  async createDataset(
+    name: string,
+    options: (WaitOptions & { readonly parents?: boolean | undefined }) | AbortSignal = {},
+  ): Promise<RemoteDataset> {
+    checkDatasetName("name", name);
+    const given: unknown = options instanceof AbortSignal ? { signal: options } : options;
+    checkOptions<CreateDatasetOptions>("options", given, {
+      parents: checkBoolean,
+      signal: checkSignal,
+      properties: forMembers,
+    });
+    const { parents = false, signal } = given;
+    const changes = { isReadOnly: undefined, isPlaceholder: undefined, user: {} };
+    await this.#connection.calls.ask(lent(createDataset), { name, parents, changes }, { signal });
+    return await this.dataset(name, signal);
+  }
+
+  async datasets(signal?: AbortSignal): Promise<readonly string[]> {
+    return (await this.datasetInfos({ signal })).map(({ name }) => name).toSorted();
+  }
+
+  async datasetInfos(options: DatasetInfosOptions = {}): Promise<readonly DatasetInfo[]> {
+    checkOptions<DatasetInfosOptions>("options", options, { under: checkText, signal: checkSignal });
+    return await this.#describe({ name: options.under, recursive: true }, options.signal);
+  }
+
+  async transaction<T>(
+    run: (transaction: RemoteTransaction) => Promise<T>,
+    signal?: AbortSignal,
+  ): Promise<T> {
+    checkFunction("run", run);
+    const connection = this.#connection;
+    return await transact(
+      connection,
+      (partOf) => run({ in: (dataset) => partOf(RemoteDataset.nameIn(connection, "dataset", dataset)) }),
+      signal,
+    );
+  }
+
+  async batch(changes: readonly RemoteChange[], signal?: AbortSignal): Promise<void> {
+    if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
+    const writes = Array.from(changes, (given: RemoteChange, index) => {
+      const name = `changes[${index}]`;
+      objectWith()(name, given);
+      // Getters of a class are no own fields, and a value that got lost would delete its key.
+      const { dataset, key, value, expiresMs, expiresAtMs, ephemeral, ...others } = given;
+      const change = ownChange(name, { ...others, key, value, expiresMs, expiresAtMs, ephemeral });
+      return {
+        dataset: RemoteDataset.nameIn(this.#connection, `${name}.dataset`, dataset),
+        changes: [change],
+      };
+    });
+    checkWrites(writes);
+    await this.#connection.calls.ask(writeItems, { writes }, { signal });
+  }
+
+  /** Opens a store. By default a missing one is created if the key may write to it. */
+  async objects(
+    name: string,
+    options: Pick<ObjectStoreOptions, "create" | "signal"> = {},
+  ): Promise<ObjectStore> {
+    textUpTo(ADMIN_NAME_LENGTH_MAX)("name", name);
+    checkOptions<ObjectStoreOptions>("options", options, {
+      create: checkBoolean,
+      signal: checkSignal,
+      origin: forMembers,
+      limitBytes: forMembers,
+      maxAgeMs: forMembers,
+      verify: forMembers,
+      fetch: forMembers,
+    });
+    const { calls, rights } = this.#connection;
+    const { create = rights.allows(toWrite("store", name)), signal } = options;
+    await calls.ask(openStore, { store: name, create }, { signal });
+    return await remoteStore(this.#connection, name);
+  }
+
+  async objectStores(options: WaitOptions = {}): Promise<readonly ObjectStoreInfo[]> {
+    checkOptions<WaitOptions>("options", options, { signal: checkSignal });
+    return (await this.#connection.calls.ask(listStores, {}, { signal: options.signal })).stores;
+  }
+
+  /** The lock stays held when the client turns to another member within its lease. */
+  async lock(name: string, options?: LockOptions): Promise<Lock> {
+    return await this.#locksFor(name).lock(name, options);
+  }
+
+  async tryLock(name: string, options?: TryLockOptions): Promise<Lock | undefined> {
+    return await this.#locksFor(name).tryLock(name, options);
+  }
+
+  async leader(name: string, options?: LeaderOptions): Promise<Lock> {
+    return await this.#locksFor(name).leader(name, options);
+  }
+
+  async locks(options: ListLocksOptions = {}): Promise<LockList> {
+    checkOptions<ListLocksOptions>("options", options, {
+      prefix: textUpTo(NAMED_LOCK_LIMITS.nameBytes),
+      signal: checkSignal,
+    });
+    const { prefix = "", signal } = options;
+    return await this.#connection.calls.ask(listLocks, { prefix }, { signal });
+  }
+
+  /** It needs the right to read "*". */
+  status(signal?: AbortSignal): Promise<StatusReply> {
+    return this.#connection.calls.ask(readStatus, {}, { signal });
+  }
+
+  /** Finishes the writes that were begun, then frees the locks and ends the ephemeral items. It is idempotent and never rejects. */
+  close(): Promise<void> {
+    return this.#connection.close();
+  }
+
+  /** For `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #describe(
+    request: { name: string | undefined; recursive: boolean },
+    signal: AbortSignal | undefined,
+  ): Promise<readonly DatasetInfo[]> {
+    return (await this.#connection.calls.ask(lent(describeDatasets), request, { signal })).infos;
+  }
+
+  /** The member would refuse too, but the protocol of locks carries only a number. */
+  #locksFor(name: string): RelayedLocks["client"] {
+    checkLockName(name);
+    this.#connection.rights.check([toWrite("lock", name)]);
+    return this.#connection.locks.client;
+  }
+}

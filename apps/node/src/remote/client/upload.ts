@@ -1,0 +1,83 @@
+/* Sends an object to a member: a short one in its request, any other as a stream whose window holds the source back. */
+import { checkBytes, ownBytes } from "@holdfast/environment";
+import { StreamError } from "@holdfast/net-reliable";
+import type { ObjectInfo, ObjectSource, PutOptions } from "@holdfast/object-store";
+import { type Place, putObject, type PutRequest } from "../calls/object-calls.ts";
+import { openStore } from "../calls/store-calls.ts";
+import { outcomeUnknown } from "../errors.ts";
+import { PAGE_BYTES } from "../limits.ts";
+import { NO_BYTES, partsOf } from "../protocol.ts";
+import type { Connection } from "./connection.ts";
+
+/** What to write where. */
+export interface Upload extends Place, PutOptions {
+  readonly isAppend: boolean;
+  readonly source: ObjectSource;
+}
+
+/** Stores an object, or appends to it. */
+export async function upload(connection: Connection, given: Upload): Promise<ObjectInfo> {
+  const { source, signal, onProgress } = given;
+  if (!(source instanceof Uint8Array) || source.length > PAGE_BYTES)
+    return await connection.uploads.run(() => stream(connection, given), signal);
+  const info = await connection.calls.ask(putObject, requestOf(given, source), { signal });
+  onProgress?.({ doneBytes: source.length, totalBytes: source.length });
+  return info;
+}
+
+async function stream({ calls }: Connection, given: Upload): Promise<ObjectInfo> {
+  const { store, signal, onProgress } = given;
+  const request = requestOf(given, NO_BYTES);
+  // A source cannot be read twice, so a session must have answered just now.
+  const { link } = await calls.open(openStore, { store, create: false }, { signal });
+  const state: { isSent: boolean; failure?: unknown } = { isSent: false };
+  async function* source(): AsyncGenerator<Uint8Array, void, void> {
+    let doneBytes = 0;
+    try {
+      for await (const piece of piecesOf(given.source)) {
+        yield piece;
+        doneBytes += piece.length;
+        onProgress?.({ doneBytes, totalBytes: request.size });
+      }
+    } catch (error) {
+      state.failure = error;
+      throw error;
+    }
+    state.isSent = true;
+  }
+  try {
+    const options = { source: source(), ...(signal && { signal }) };
+    return putObject.reply.decode(
+      await calls.asWrite(link.stream(putObject.command, putObject.request.encode(request), options)),
+    );
+  } catch (error) {
+    if (state.isSent && error instanceof StreamError) throw outcomeUnknown(link.address, { cause: error });
+    throw state.failure ?? error;
+  }
+}
+
+function requestOf(
+  { store, name, isAppend, size, contentType, ifVersion, ifAbsent, sha256 }: Upload,
+  bytes: Uint8Array,
+): PutRequest {
+  return {
+    store,
+    name,
+    isAppend,
+    bytes,
+    contentType,
+    ifVersion,
+    ifAbsent,
+    size: size === undefined ? undefined : Number(size),
+    sha256: typeof sha256 === "string" ? sha256 : undefined,
+    wantsDigest: sha256 === true,
+  };
+}
+
+async function* piecesOf(source: ObjectSource): AsyncGenerator<Uint8Array, void, void> {
+  for await (const chunk of typeof source === "string" || source instanceof Uint8Array ? [source] : source) {
+    const bytes = typeof chunk === "string" ? ownBytes("each chunk of source", chunk) : chunk;
+    checkBytes("each chunk of source", bytes, "a string or a Uint8Array");
+    yield* partsOf(bytes);
+  }
+}

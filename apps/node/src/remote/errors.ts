@@ -1,0 +1,62 @@
+/* The errors of clients without the disk. */
+import { type ErrorCategory, type Facts, HoldfastError } from "@holdfast/environment";
+
+/** Codes of {@link ClientError}. */
+export type ClientErrorCode =
+  | "ERR_HOLDFAST_CLIENT_REFUSED"
+  | "ERR_HOLDFAST_CLIENT_DENIED"
+  | "ERR_HOLDFAST_CLIENT_LIMIT"
+  | "ERR_HOLDFAST_CLIENT_UNREACHABLE"
+  | "ERR_HOLDFAST_OUTCOME_UNKNOWN";
+
+const CATEGORIES: Readonly<Record<ClientErrorCode, ErrorCategory>> = {
+  ERR_HOLDFAST_CLIENT_REFUSED: "usage",
+  ERR_HOLDFAST_CLIENT_DENIED: "usage",
+  ERR_HOLDFAST_CLIENT_LIMIT: "retry",
+  ERR_HOLDFAST_CLIENT_UNREACHABLE: "retry",
+  // Not "retry": a repeated increment might count twice.
+  ERR_HOLDFAST_OUTCOME_UNKNOWN: "io",
+};
+
+/** A call of a client without the disk failed on its way. It had no effect, unless the code is `ERR_HOLDFAST_OUTCOME_UNKNOWN`. */
+export class ClientError extends HoldfastError<ClientErrorCode> {
+  constructor(code: ClientErrorCode, message: string, facts: Facts = {}, options?: ErrorOptions) {
+    super(code, CATEGORIES[code], message, facts, options);
+  }
+}
+
+/** True for the codes of {@link ClientError}. */
+export function isClientErrorCode(code: string): code is ClientErrorCode {
+  return Object.hasOwn(CATEGORIES, code);
+}
+
+/** A call needed a session that is over. It had no effect, and its caller begins again in the next session. */
+export class SessionEndedError extends ClientError {
+  constructor(address: string) {
+    super("ERR_HOLDFAST_CLIENT_UNREACHABLE", `the session with ${address} has ended`, { address });
+  }
+}
+
+/** The refusal of one more than `limit` of `what`. */
+export function overLimit(limit: number, what: string): ClientError {
+  return new ClientError("ERR_HOLDFAST_CLIENT_LIMIT", `the limit of ${limit} ${what} is reached`, { limit });
+}
+
+/** A write was sent, and no answer will come. */
+export function outcomeUnknown(address: string, options?: ErrorOptions): ClientError {
+  const message = `the session with ${address} ended before a write was answered: it may or may not take effect`;
+  return new ClientError("ERR_HOLDFAST_OUTCOME_UNKNOWN", message, { address }, options);
+}
+
+/** The refusal of what only members may do. */
+export function needsDisk(what: string): ClientError {
+  return new ClientError(
+    "ERR_HOLDFAST_CLIENT_DENIED",
+    `no key allows ${what}: do it on a host that reaches the volume itself`,
+  );
+}
+
+/** The check of an option that only members take. */
+export function forMembers(option: string): never {
+  throw needsDisk(`the option ${option}`);
+}

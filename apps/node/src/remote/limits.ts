@@ -1,0 +1,81 @@
+/* The limits and times of clients without the disk (docs/operations/clients.md). */
+import type { SessionTiming } from "@holdfast/net-reliable";
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+
+/** Clients of one member. Each has a socket, and costs a heartbeat a second. */
+export const CLIENTS_MAX = 4096;
+
+/** Of these, clients with one key unless its entry says otherwise: one program must not take all places. */
+export const CLIENTS_PER_KEY = 1024;
+
+/** Unanswered reads and writes of one client: enough to fill a commit. Further calls wait in the client. */
+export const REQUESTS_MAX = 64;
+
+/** Calls that wait so. */
+export const QUEUED_CALLS_MAX = 100_000;
+
+/** Watches of one client. Each may be answered with a value of 1 MiB at any time. */
+export const WATCHES_MAX = 32;
+
+/** Unanswered requests for named locks of one client: all its claims, its releases and a renewal. */
+export const LOCK_REQUESTS_MAX = 640;
+
+/** Open transactions of one client. Their commits may wait for each other, so they must leave room for other requests. */
+export const TRANSACTIONS_MAX = 32;
+
+/** Open objects of one client. */
+export const OPEN_OBJECTS_MAX = 256;
+
+/** Streamed uploads of one client. Each has a connection, a window and the buffers of a writer. */
+export const UPLOADS_MAX = 4;
+
+/** The same for all clients of a member. */
+export const MEMBER_UPLOADS_MAX = 64;
+
+/** Bytes of an upload that travel ahead of the device. */
+export const UPLOAD_WINDOW_BYTES: number = 2 * MIB;
+
+/** What a member keeps for one client: in requests, in answers and in the reads of transactions, each. */
+export const CLIENT_BYTES_MAX: number = 16 * MIB;
+
+/** The same for all clients, beside what each has without asking. */
+export const MEMBER_BYTES_MAX: number = 128 * MIB;
+
+/** What each client has without asking, so that small calls pass whatever the others take. */
+export const SMALL_BYTES: number = 16 * KIB;
+
+/** Counted for the answer of a read until its size is known. */
+export const ANSWER_RESERVE_BYTES: number = MIB;
+
+/** Bytes after which an answer ends, and the size of a piece of an object: about a millisecond of the member's time. */
+export const PAGE_BYTES: number = 256 * KIB;
+
+/** Items or names in one answer, for the same reason. */
+export const PAGE_ITEMS_MAX = 512;
+
+/** Changes in one batch or transaction. */
+export const CHANGES_MAX = 8192;
+
+/** Times of the sessions. */
+export const CLIENT_TIMING: SessionTiming = {
+  heartbeatMs: 1000,
+  peerTimeoutMs: 3000,
+  greetingTimeoutMs: 3000,
+  reconnectMinMs: 20,
+  reconnectMaxMs: 200,
+  forgetMs: 10_000,
+};
+
+/** How long a client tries to resume its session before it turns to the next member. */
+export const RESUME_MS = 1500;
+
+/** How long a member keeps the session of a client that has no connection. It may notice the loss a heartbeat earlier. */
+export const ABSENCE_MS = 3000;
+
+/** How long a side that leaves in order waits for the other. */
+export const LEAVING_MS = 3000;
+
+/** The default lease on named locks. Its trusted part outlasts noticing a silent member and turning to another. */
+export const CLIENT_LOCK_LEASE_MS = 10_000;

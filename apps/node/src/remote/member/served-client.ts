@@ -1,0 +1,90 @@
+/*
+ * What a member keeps for the session of one client. Every call passes `execute`, the one place where rights are checked.
+ */
+import { onAbort } from "@holdfast/environment";
+import type { ItemOwner } from "@holdfast/item-store";
+import type { Member } from "@holdfast/member";
+import type { OpenObject } from "@holdfast/object-store";
+import type { Volume } from "../../open-volume.ts";
+import type { ClientCall, Execution } from "../calls/client-call.ts";
+import { overLimit } from "../errors.ts";
+import { OPEN_OBJECTS_MAX, TRANSACTIONS_MAX } from "../limits.ts";
+import type { Rights } from "../rights.ts";
+import type { Allowance } from "./allowance.ts";
+import { Openings } from "./openings.ts";
+import type { ServedTransaction } from "./served-transaction.ts";
+
+/** The membership that serves clients. */
+export interface Host {
+  readonly volume: Volume;
+  readonly member: Pick<Member, "label" | "lockRelay" | "ending">;
+}
+
+/** Things that calls have opened, by the numbers of these calls. */
+class Handles<T> {
+  readonly #open: Map<number, T> = new Map();
+  readonly #countMax: number;
+  readonly #what: string;
+
+  constructor(countMax: number, what: string) {
+    this.#countMax = countMax;
+    this.#what = what;
+  }
+
+  /** Keeps the result of `make` until the call is dropped. */
+  keep({ handle, signal }: Execution, make: () => T): void {
+    if (this.#open.size >= this.#countMax) throw overLimit(this.#countMax, `${this.#what} of one client`);
+    this.#open.set(handle, make());
+    onAbort(signal, () => this.#open.delete(handle));
+  }
+
+  has(handle: number): boolean {
+    return this.#open.has(handle);
+  }
+
+  get(handle: number): T {
+    const thing = this.#open.get(handle);
+    if (thing === undefined) throw new RangeError(`none of the ${this.#what} has the handle ${handle}`);
+    return thing;
+  }
+}
+
+/** One client at a member. */
+export class ServedClient implements Host {
+  readonly volume: Volume;
+  readonly member: Host["member"];
+  readonly rights: Rights;
+  readonly openings: Openings;
+  /** Owns its ephemeral items. */
+  readonly owner: ItemOwner;
+  readonly transactions: Handles<ServedTransaction> = new Handles(TRANSACTIONS_MAX, "open transactions");
+  readonly transactionBytes: Allowance;
+  readonly objects: Handles<OpenObject> = new Handles(OPEN_OBJECTS_MAX, "open objects");
+  /** Its number for named locks; undefined before it has introduced itself. */
+  lessee: bigint | undefined;
+
+  constructor({ volume, member }: Host, rights: Rights, transactionBytes: Allowance) {
+    this.volume = volume;
+    this.member = member;
+    this.rights = rights;
+    this.openings = new Openings(volume);
+    this.owner = volume.itemOwner();
+    this.transactionBytes = transactionBytes;
+  }
+
+  /** Runs a call if the key allows it, and resolves with the bytes of its reply. */
+  async execute(
+    call: ClientCall<unknown, unknown>,
+    body: Uint8Array,
+    execution: Omit<Execution, "client">,
+  ): Promise<Uint8Array> {
+    const request = call.request.decode(body);
+    this.rights.check(call.needs(request));
+    return call.reply.encode(await call.run(request, { ...execution, client: this }));
+  }
+
+  /** True if the call with this number has left something open. */
+  keeps(handle: number): boolean {
+    return this.transactions.has(handle) || this.objects.has(handle);
+  }
+}

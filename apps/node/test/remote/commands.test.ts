@@ -1,0 +1,70 @@
+import { readFile, stat, writeFile } from "node:fs/promises";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { connect, openVolume } from "../../src/index.ts";
+import { errorOf, useWorkplace } from "../holdfast-process.ts";
+import { runHere } from "../run-here.ts";
+
+const place = useWorkplace();
+
+test("commands work with --connect within the rights of their key, until it is revoked; a killed member frees no lock", async () => {
+  const [url, file] = [await place.volume("v.hf"), place.path("clients.yaml")];
+  await runHere(["client", "add", file, "shop", "--write", "main", "--write", "store:*"]);
+  await runHere(["client", "add", file, "jobs", "--write", "lock:*"]);
+  const server = await openVolume(url);
+  onTestFinished(() => server.close());
+  const member = await place.member(url, ["--clients", file, "--clients-listen", "tls://127.0.0.1:0"]);
+  const address = String(Reflect.get(await member.started, "clientsAddress"));
+  const remote = (...words: string[]) => runHere(["--connect", address, ...words]);
+  vi.stubEnv("HOLDFAST_KEY_FILE", place.path("shop.key"));
+  onTestFinished(() => void vi.unstubAllEnvs());
+
+  await remote("put", "ada", "1815");
+  await remote("object", "put", "files", "a", file);
+
+  expect((await runHere(["scan", `--connect=${address}`])).stdout).toBe("ada\t1815\n");
+  expect((await remote("object", "get", "files", "a")).stdout).toBe(await readFile(file, "utf8"));
+  expect((await remote("get", "nobody")).code).toBe(3);
+  for (const words of [["status"], ["tune", "--votes", "1"], ["get", "a", "--dataset", "other"]])
+    expect(errorOf(await remote(...words, "--json")).code).toBe("ERR_HOLDFAST_CLIENT_DENIED");
+
+  vi.stubEnv("HOLDFAST_KEY_FILE", undefined).stubEnv(
+    "HOLDFAST_KEY",
+    await readFile(place.path("shop.key"), "utf8"),
+  );
+  await runHere(["client", "revoke", file, "shop"]);
+  await member.logged("clients.reloaded");
+  expect(errorOf(await remote("get", "ada", "--json")).code).toBe("ERR_HOLDFAST_CLIENT_REFUSED");
+
+  const client = await connect(address, { key: await readFile(place.path("jobs.key")), lockLeaseMs: 1000 });
+  onTestFinished(() => client.close());
+  const { signal } = await client.lock("job");
+  await member.end("SIGKILL");
+  expect(await server.lock("job").then(() => signal.aborted)).toBe(true);
+}, 30_000);
+
+test("a new key is private, and the file of clients keeps its comments", async () => {
+  const file = place.path("edited.yaml");
+  await writeFile(file, "# ask operations first\n");
+
+  await runHere(["client", "add", file, "007", "--read", "*"]);
+
+  expect((await stat(place.path("007.key"))).mode & 0o777).toBe(0o600);
+  expect(await readFile(file, "utf8")).toContain("# ask operations first");
+  expect(JSON.parse((await runHere(["client", "list", file, "--json"])).stdout).clients).toMatchObject([
+    { name: "007", read: ["*"], write: [] },
+  ]);
+  expect((await runHere(["client", "add", file, "007", "--read", "a"])).code).toBe(2);
+  expect((await runHere(["client", "revoke", file, "008"])).code).toBe(3);
+});
+
+test.each(["wirte: [main]", "read: main", 'read: ["a*b"]', 'write: ["stores:x"]', "connections: 0"])(
+  "the mistake %s in the file of clients is told with its line",
+  async (line) => {
+    await writeFile(place.path("wrong.yaml"), `clients:\n  a:\n    ${line}\n`);
+
+    expect(await runHere(["client", "list", place.path("wrong.yaml")])).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining("wrong.yaml:3:"),
+    });
+  },
+);

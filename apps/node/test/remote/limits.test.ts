@@ -1,0 +1,100 @@
+import { expect, test } from "vitest";
+import { getValue } from "../../src/remote/calls/item-calls.ts";
+import { beginTransaction } from "../../src/remote/calls/transaction-calls.ts";
+import {
+  CLIENT_BYTES_MAX,
+  MEMBER_BYTES_MAX,
+  OPEN_OBJECTS_MAX,
+  REQUESTS_MAX,
+  SMALL_BYTES,
+  TRANSACTIONS_MAX,
+  WATCHES_MAX,
+} from "../../src/remote/limits.ts";
+import { Allowance } from "../../src/remote/member/allowance.ts";
+import { TURN_COST, Turns } from "../../src/remote/member/turns.ts";
+import { all, clientOf, codeOf, EVERYTHING, linkTo, serve, volumeOfFile } from "./stage.ts";
+
+const { volume } = await volumeOfFile("remote-limits");
+const GET = getValue.request.encode({
+  source: { dataset: { name: "main", id: 1n }, snapshot: undefined },
+  key: Uint8Array.of(1),
+});
+
+async function refusalsOf(count: number, call: () => Promise<unknown>): Promise<readonly string[]> {
+  return (await Promise.all(Array.from({ length: count }, () => codeOf(call())))).filter(
+    (code) => code !== "done",
+  );
+}
+
+test("one client more than its key allows is refused, or goes to the next member", async () => {
+  const [full, next] = [await serve(volume, [{ ...EVERYTHING, connections: 1 }]), await serve(volume)];
+  await clientOf([full]);
+
+  expect(await codeOf(clientOf([full]))).toBe("CLIENT_LIMIT");
+  expect((await clientOf([full, next])).address).toBe(next.address);
+});
+
+test("a client that ignores the limits is refused, and its session goes on", async () => {
+  const link = await linkTo(await serve(volume));
+  const begin = beginTransaction.request.encode({});
+
+  expect(await refusalsOf(REQUESTS_MAX + 1, () => link.send(getValue.command, GET).reply)).toEqual([
+    "CLIENT_LIMIT",
+  ]);
+  expect(
+    await refusalsOf(TRANSACTIONS_MAX + 1, () => link.send(beginTransaction.command, begin).reply),
+  ).toEqual(["CLIENT_LIMIT"]);
+  expect(await codeOf(link.send(getValue.command, new Uint8Array(CLIENT_BYTES_MAX + (2 << 20))).reply)).toBe(
+    "CLIENT_LIMIT",
+  );
+  expect(await codeOf(link.send(getValue.command, GET).reply)).toBe("done");
+});
+
+test("watches are limited, hold no read back, and give their places back when they are closed", async () => {
+  const main = await (await clientOf([await serve(volume)])).dataset();
+  const watchers = Array.from({ length: WATCHES_MAX }, () => main.watch());
+  const loops = Promise.all(watchers.map(all));
+  await Promise.all(watchers.map(({ ready }) => ready));
+  await main.get("k");
+
+  const refusal = await codeOf(main.watch().ready);
+  for (const watcher of watchers) watcher.close();
+  await loops;
+  await main.get("k");
+
+  expect([refusal, await codeOf(main.watch().ready)]).toEqual(["CLIENT_LIMIT", "done"]);
+});
+
+test("open objects are limited, and whole reads wait for their turn", async () => {
+  const store = await (await clientOf([await serve(volume)])).objects("files");
+  await store.put("a", "");
+
+  expect(await refusalsOf(OPEN_OBJECTS_MAX + 1, () => store.read("a"))).toEqual([]);
+  expect(await refusalsOf(OPEN_OBJECTS_MAX + 1, () => store.open("a"))).toEqual(["CLIENT_LIMIT"]);
+});
+
+test("when other clients have taken the member's memory, small calls still pass", () => {
+  const allowance = new Allowance({ what: "requests", bytes: MEMBER_BYTES_MAX });
+
+  allowance.take(SMALL_BYTES);
+
+  expect(allowance.hasRoom).toBe(true);
+  expect(() => allowance.take(1)).toThrow("requests of all clients");
+});
+
+test("a call waits for one turn of a client with a long queue", async () => {
+  const turns = new Turns();
+  let begunCount = 0;
+  turns.want({ beginNext: () => ((begunCount += 1) < 1000 ? 1 : 0) });
+
+  const ahead = await new Promise((resolve) => {
+    turns.want({
+      beginNext() {
+        resolve(begunCount);
+        return 0;
+      },
+    });
+  });
+
+  expect(ahead).toBe(TURN_COST);
+});
