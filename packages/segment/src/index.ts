@@ -33,6 +33,7 @@ export {
   LIFETIME_BYTES,
   LIFETIME_FORMAT,
   lifetimeAt,
+  OWNED_END_MS,
   readLifetime,
   withLifetime,
 } from "./lifetime-header.ts";

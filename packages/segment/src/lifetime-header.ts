@@ -16,6 +16,9 @@ export interface Lifetime {
 /** Bytes that a lifetime adds to a value. */
 export const LIFETIME_BYTES = 32;
 
+/** The earliest end of an item with an owner, which may end at any time. */
+export const OWNED_END_MS = 1;
+
 /** The header, for the format hash. */
 export const LIFETIME_FORMAT: Format = { signature: "Lifetime{mark 12,end u64,rid u64,scope u32}" };
 
@@ -73,9 +76,9 @@ export function withLifetime(value: Uint8Array, { endMs, owner }: Lifetime): Uin
   return stored;
 }
 
-/** The earliest time at which an item may end. An owner may end at any time. */
+/** The earliest time at which an item may end. */
 export function earliestEndMs({ endMs, owner }: Lifetime): number {
-  return owner === undefined ? endMs : 1;
+  return owner === undefined ? endMs : OWNED_END_MS;
 }
 
 /** A DataView for each read would cost more than the rest of a warm read. */

@@ -17,9 +17,12 @@ const MIB = 2 ** 20;
 const LEFT_SHARE = 0.1;
 const REPORT_MS = 3000;
 
-const { values } = parseArgs({ options: { count: { type: "string", default: "1000000" }, seconds: { type: "string", default: "20" } } });
+const { values } = parseArgs({
+  options: { count: { type: "string", default: "1000000" }, seconds: { type: "string", default: "20" } },
+});
 const [count, spanMs] = [Number(values.count), 1000 * Number(values.seconds)];
-if (!(count >= BATCH && spanMs > 0)) throw new Error(`--count takes at least ${BATCH} sessions, and --seconds a positive number`);
+if (!(count >= BATCH && spanMs > 0))
+  throw new Error(`--count takes at least ${BATCH} sessions, and --seconds a positive number`);
 
 const directory = await mkdtemp(join(tmpdir(), "holdfast-expiry-"));
 try {
@@ -40,12 +43,16 @@ async function run(volume: Volume, sessions: Dataset): Promise<void> {
   const kept: string[] = [];
   while (kept.length * BATCH < count) {
     const keys = Array.from({ length: BATCH }, () => `session/${randomUUID()}`);
-    await sessions.batch(keys.map((key) => ({ key, value: VALUE, expiresAtMs: firstEndMs + Math.random() * spanMs })));
+    await sessions.batch(
+      keys.map((key) => ({ key, value: VALUE, expiresAtMs: firstEndMs + Math.random() * spanMs })),
+    );
     kept.push(...keys.slice(0, 1));
   }
   await sessions.batch(kept.map((key) => ({ key, value: VALUE })));
   const fullBytes = await report(volume);
-  console.log(`${kept.length * BATCH} sessions are written; they end between ${spanMs / 1000} and ${spanMs / 500} s`);
+  console.log(
+    `${kept.length * BATCH} sessions are written; they end between ${spanMs / 1000} and ${spanMs / 500} s`,
+  );
   let usedBytes = fullBytes;
   const isDone = (): boolean => Date.now() > firstEndMs + spanMs && usedBytes <= LEFT_SHARE * fullBytes;
   while (!isDone() && Date.now() < firstEndMs + 4 * spanMs) {
@@ -53,7 +60,9 @@ async function run(volume: Volume, sessions: Dataset): Promise<void> {
     usedBytes = await report(volume);
   }
   const leftCount = await sessions.count();
-  console.log(`${leftCount} items are left, ${kept.length} were made permanent; the space has ${isDone() ? "" : "not "}returned`);
+  console.log(
+    `${leftCount} items are left, ${kept.length} were made permanent; the space has ${isDone() ? "" : "not "}returned`,
+  );
   if (leftCount !== kept.length || !isDone()) process.exitCode = 1;
 }
 

@@ -56,7 +56,11 @@ export function operationOf(
   if (named !== undefined && (named.id !== id || named.store !== store))
     throw new TypeError(`${name}.dataset is another dataset: volume.batch() writes to several`);
   const own = keys.key(key, `${name}.key`);
-  if (!isPermanent(change)) checkLifetime(name, change);
+  // Only these fields: the search for misspellings in the others would cost more than the write.
+  if (!isPermanent(change)) {
+    const { expiresMs, expiresAtMs, ephemeral } = change;
+    checkLifetime(name, { expiresMs, expiresAtMs, ephemeral });
+  }
   if (value !== undefined)
     return { key: own, value: lifetimes.wrap(bytesOf(`${name}.value`, value), change) };
   const others = named === undefined ? change : { ...change, dataset: undefined };

@@ -7,7 +7,7 @@ import type { DatasetKeys } from "../user-key.ts";
 import type { Bytes } from "./dataset.ts";
 
 /** Reads of one call that are under way: enough to keep a disk busy, few enough that other calls do not queue behind thousands. */
-const READS_AT_ONCE_MAX = 32;
+export const READS_AT_ONCE_MAX = 32;
 
 /** The values of `userKeys` in their order. All keys are checked and copied before the first read; no read starts after one has failed. */
 export async function getMany(

@@ -1,5 +1,5 @@
 /*
- * Tells which rows of a memtable or a segment have ended. Each row is reported once.
+ * Tells which rows of a memtable or a segment have ended. A row that was reported is forgotten.
  *
  * There is no index of ends on the volume: the rows are the index, so no write, merge, clone or replay has to keep one up to date.
  */
@@ -9,6 +9,7 @@ import {
   keyAt,
   type Lifetime,
   lifetimeAt,
+  OWNED_END_MS,
   type PositionedCursor,
   readLifetime,
   type SegmentRef,
@@ -83,20 +84,27 @@ export class SegmentAgenda {
     this.#readAtMs = ref.firstEndMs ?? Infinity;
   }
 
-  /** True if rows may have ended that only {@link read} finds. */
+  /** True if rows may have ended that {@link take} has not given. */
   needsReading(ends: Ends): boolean {
-    return this.#readAtMs <= ends.nowMs || this.hasLostOwner(ends);
+    return this.#nextEndMs <= ends.nowMs || this.mayHaveLostOwner(ends);
   }
 
-  hasLostOwner(ends: Ends): boolean {
+  /** True if one of its owners has ended, or they are still unknown. */
+  mayHaveLostOwner(ends: Ends): boolean {
+    if (this.#readAtMs === OWNED_END_MS) return true;
     return ends.owners.size > 0 && [...this.owners].some((owner) => ends.owners.has(owner));
   }
 
-  /** Removes the remembered rows that have ended, and returns their keys. */
-  take({ nowMs }: Ends): readonly Key[] {
-    const count = this.#next.findIndex(({ endMs }) => endMs > nowMs);
-    this.#reported = { nowMs: Math.min(nowMs, this.#readAtMs - 1), owners: this.#reported.owners };
-    return this.#next.splice(0, count < 0 ? Infinity : count).map(({ key }) => key);
+  /** Removes remembered rows that have ended, and returns their keys. */
+  take({ nowMs }: Ends, countMax: number): readonly Key[] {
+    const count = this.#next.findIndex(({ endMs }, index) => endMs > nowMs || index >= countMax);
+    const taken = this.#next.splice(0, count < 0 ? Infinity : count);
+    this.#reported = { nowMs: Math.min(nowMs, this.#nextEndMs - 1), owners: this.#reported.owners };
+    return taken.map(({ key }) => key);
+  }
+
+  get #nextEndMs(): number {
+    return this.#next[0]?.endMs ?? this.#readAtMs;
   }
 
   /** Walks the whole segment, and returns the keys of the rows that have ended. A failure changes nothing. */

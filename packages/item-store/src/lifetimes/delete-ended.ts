@@ -7,6 +7,7 @@
 import { hasLifetime, readLifetime } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
 import type { DatasetStore } from "../datasets/dataset.ts";
+import { READS_AT_ONCE_MAX } from "../datasets/get-many.ts";
 import type { Life } from "../datasets/life.ts";
 import { BATCH_KEY_BYTES } from "../datasets/remains.ts";
 import { SHIPPED_BYTES_MAX } from "../served/messages.ts";
@@ -50,8 +51,12 @@ async function* batchesOf(
 ): AsyncGenerator<readonly Key[]> {
   let batch: Key[] = [];
   let [keyBytes, valueBytes] = [0, 0];
-  for (const key of keys) {
-    const sizeBytes = await store.view(key, (stored) => endedBytes(stored, ends), signal);
+  const sizeOf = (key: Key): Promise<number> => store.view(key, (stored) => endedBytes(stored, ends), signal);
+  let sizes: number[] = [];
+  for (const [index, key] of keys.entries()) {
+    if (sizes.length === 0)
+      sizes = await Promise.all(keys.slice(index, index + READS_AT_ONCE_MAX).map(sizeOf));
+    const sizeBytes = sizes.shift() ?? 0;
     if (sizeBytes === 0) continue;
     batch.push(key);
     keyBytes += key.length;

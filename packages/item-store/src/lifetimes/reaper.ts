@@ -39,6 +39,9 @@ const FINISH_MS = 200;
 /** Keys that all agendas of segments remember together, and the bounds for one. Fewer keys mean more reading. */
 const KEPT_KEYS = { total: 131_072, min: 16, max: 4096 };
 
+/** Remembered keys that one round takes. Beyond it the segments are read, one in each round. */
+const ROUND_KEYS = 8192;
+
 const ALL_KEYS: KeyRange = { start: FIRST_KEY, end: LAST_KEY };
 
 /** What a reaper works with. */
@@ -55,22 +58,20 @@ export interface ReaperSources {
 export class Reaper {
   readonly #sources: ReaperSources;
   readonly #stop: Aborter = makeAborter();
-  #tables: Map<ItemTable, TableAgenda> = new Map();
+  #tables: WeakMap<ItemTable, TableAgenda> = new WeakMap();
   #segments: Map<bigint, SegmentAgenda> = new Map();
   #manifestVersion: bigint | undefined;
   /** Datasets whose ended rows were passed over, and when to ask about them again. */
   readonly #postponed: Map<bigint, number> = new Map();
   #cancelTimer: Cancel | undefined;
   #running: Promise<void> | undefined;
-  #isWoken = false;
 
   constructor(sources: ReaperSources) {
     this.#sources = sources;
   }
 
-  /** A row with a lifetime has appeared. */
+  /** A row with a lifetime has appeared. A run that is under way looks for such rows when it ends. */
   wake(): void {
-    this.#isWoken = true;
     if (this.#running === undefined) this.#runAfter(ROUND_MS);
   }
 
@@ -100,13 +101,10 @@ export class Reaper {
   }
 
   async #run(): Promise<void> {
-    this.#isWoken = false;
     try {
       while (await this.#round()) await this.#pause();
-      const isWaiting =
-        this.#postponed.size > 0 || [...this.#tables.values()].some(({ isEmpty }) => !isEmpty);
-      if (this.#isWoken || isWaiting || this.#sources.member.reapsSegments()) this.#runAfter(ROUND_MS);
-      else this.#startOver();
+      const isWaiting = this.#postponed.size > 0 || this.#followTables().some(({ isEmpty }) => !isEmpty);
+      if (isWaiting || this.#sources.member.reapsSegments()) this.#runAfter(ROUND_MS);
     } catch (error) {
       this.#warn(error);
       this.#startOver();
@@ -119,12 +117,12 @@ export class Reaper {
   async #round(): Promise<boolean> {
     await this.#resumePostponed();
     await this.#followManifest();
-    this.#followTables();
-    const agendas = [...this.#tables.values(), ...this.#segments.values()];
+    const agendas = [...this.#followTables(), ...this.#segments.values()];
     const owners = new Set(agendas.flatMap((agenda) => [...agenda.owners]));
     const ends = await this.#sources.lifetimes.ends(owners, this.#stop.signal);
+    const share = Math.max(KEPT_KEYS.min, ROUND_KEYS / agendas.length);
     await this.#delete(
-      agendas.flatMap((agenda) => agenda.take(ends)),
+      agendas.flatMap((agenda) => agenda.take(ends, share)),
       ends,
     );
     const segment = this.#chooseSegment(ends);
@@ -132,12 +130,13 @@ export class Reaper {
     return segment !== undefined;
   }
 
-  #followTables(): void {
-    const known = this.#tables;
-    this.#tables = new Map(
-      this.#sources.tables().map((table) => [table, known.get(table) ?? new TableAgenda(table)]),
-    );
-    for (const agenda of this.#tables.values()) agenda.catchUp();
+  #followTables(): readonly TableAgenda[] {
+    return this.#sources.tables().map((table) => {
+      const agenda = this.#tables.get(table) ?? new TableAgenda(table);
+      this.#tables.set(table, agenda);
+      agenda.catchUp();
+      return agenda;
+    });
   }
 
   async #followManifest(): Promise<void> {
@@ -160,7 +159,7 @@ export class Reaper {
       (agenda) => agenda.restsUntilMs <= now && agenda.needsReading(ends),
     );
     if (due.length === 0) return undefined;
-    return due.find((agenda) => agenda.hasLostOwner(ends)) ?? due[random.u32() % due.length];
+    return due.find((agenda) => agenda.mayHaveLostOwner(ends)) ?? due[random.u32() % due.length];
   }
 
   async #read(agenda: SegmentAgenda, ends: Ends): Promise<readonly Key[]> {
@@ -215,7 +214,7 @@ export class Reaper {
 
   /** New agendas report all ended rows again. */
   #startOver(): void {
-    this.#tables.clear();
+    this.#tables = new WeakMap();
     this.#forgetSegments();
   }
 
