@@ -67,7 +67,7 @@ async function run(volume: Volume, sessions: Dataset): Promise<void> {
 }
 
 async function report(volume: Volume): Promise<number> {
-  const usedBytes = Number((await volume.space()).datasetBytes);
+  const usedBytes = (await volume.space()).datasetBytes;
   const { user, system } = process.cpuUsage();
   const costs = `${((user + system) / 1e6).toFixed(1)} s of processor time, ${Math.round(process.memoryUsage.rss() / MIB)} MiB of memory`;
   console.log(`${Math.round(process.uptime())} s: ${Math.round(usedBytes / MIB)} MiB of items, ${costs}`);

@@ -192,3 +192,46 @@ test("a mistaken lifetime is refused, and the limit of a value counts the user's
     /1048544 bytes, this one has 1048576$/,
   );
 });
+
+test("a watcher sees each kind of end as one deletion, promptly, also when the server dies", () =>
+  withPast(async ({ world, server, here, there }) => {
+    const [watcher, owner] = [there.as("text").watch(), server.member.itemOwner()];
+    await watcher.ready;
+    const next = async (withinMs: number): Promise<unknown> =>
+      await Promise.race([
+        watcher.next().then(({ value }) => [value?.key, value?.value]),
+        sleep(world, withinMs),
+      ]);
+
+    await here.batch([
+      { key: "a", value: "1", expiresMs: 100 },
+      { key: "b", value: "1", ephemeral: owner },
+      { key: "c", value: "1", ephemeral: true },
+    ]);
+
+    for (const key of ["a", "b", "c"]) expect(await next(PROMPT_MS)).toEqual([key, "1"]);
+    expect(await next(PROMPT_MS)).toEqual(["a", undefined]);
+    await owner.close();
+    expect(await next(PROMPT_MS)).toEqual(["b", undefined]);
+    server.host.kill();
+    expect(await next(1000 + PROMPT_MS)).toEqual(["c", undefined]);
+    expect(await next(PROMPT_MS)).toBeUndefined();
+  }));
+
+test("a volume that is full of expiring items takes as many again after their end", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 16 * MIB });
+  const items = await (await world.open()).member.dataset();
+  const fill = async (prefix: string): Promise<number> => {
+    for (let count = 0; ; count += 1) {
+      const put = items.put(`${prefix}${count}`, new Uint8Array(60_000), { expiresMs: 5000 });
+      if ((await Promise.allSettled([put]))[0].status === "fulfilled") continue;
+      await expect(put).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
+      return count;
+    }
+  };
+  const firstCount = await world.finish(fill("a"));
+
+  await world.clock.advance(5000 + PROMPT_MS);
+
+  expect(await world.finish(fill("b"))).toBeGreaterThan(0.8 * firstCount);
+});
