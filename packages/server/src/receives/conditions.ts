@@ -3,6 +3,7 @@
  */
 import { checkDatasetName, isDatasetName, SNAPSHOTS_MAX, writeBanOf } from "@holdfast/item-store";
 import {
+  type BaseRecord,
   type DatasetPlace,
   type DatasetTree,
   type NamedDataset,
@@ -78,8 +79,17 @@ async function checkStream(
 ): Promise<void> {
   if (!(await existing(datasets, dataset)).isReceiving) throw refused("notReceiving");
   const snapshots = (await datasets.bases.of(dataset)).filter(({ kind }) => kind === "snapshot");
-  if (snapshots.at(-1)?.guid !== fromGuid) throw refused(fromGuid === undefined ? "occupied" : "otherBase");
+  if ((await newestLasting(datasets, snapshots))?.guid !== fromGuid)
+    throw refused(fromGuid === undefined ? "occupied" : "otherBase");
   if ((await new ReceiveTable(datasets).head(dataset)) !== fromGuid) throw refused("otherBase");
   if (snapshots.some((base) => base.name === snapshot || base.guid === guid)) throw refused("snapshotExists");
   if (snapshots.length >= SNAPSHOTS_MAX) throw refused("tooManySnapshots");
+}
+
+async function newestLasting(
+  { bases }: DatasetTree,
+  snapshots: readonly BaseRecord[],
+): Promise<BaseRecord | undefined> {
+  for (const snapshot of snapshots.toReversed()) if (!(await bases.isEphemeral(snapshot))) return snapshot;
+  return undefined;
 }

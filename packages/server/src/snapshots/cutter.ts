@@ -19,6 +19,7 @@ import {
   cuttingRecord,
   decide,
   hasUnconcluded,
+  isTarget,
   type SnapshotOrder,
   targetsOf,
 } from "./snapshot-records.ts";
@@ -122,7 +123,8 @@ export class Cutter {
     const step = async (trees: VolumeTrees): Promise<Staged> => {
       const plan = staged ?? (await this.#plan(trees, request, cut));
       const left = await changeSome(trees, plan.left, async (dataset) => {
-        if ((await trees.datasets.get(dataset.id))?.isReceiving !== false) return;
+        const present = await trees.datasets.get(dataset.id);
+        if (present === undefined || !isTarget(present, plan.order)) return;
         const base = cuttingRecord(plan.order, dataset.id, plan.moment);
         await addBase(trees, { dataset, base });
         if (plan.order.isEphemeral === true) await trees.datasets.bases.setOwner(base, plan.order.rid);

@@ -29,8 +29,13 @@ export interface SnapshotOrder extends TakeSnapshotRequest {
   readonly rid: bigint;
 }
 
+/** A receiving dataset gets only ephemeral snapshots. Its next stream passes over those, and must find the sender's snapshot newest. */
+export function isTarget({ isReceiving }: NamedDataset, { isEphemeral }: SnapshotOrder): boolean {
+  return !isReceiving || isEphemeral === true;
+}
+
 /**
- * The datasets that get the snapshot. A receiving dataset gets none, because its next stream must find the sender's snapshot newest.
+ * The datasets that get the snapshot.
  *
  * @throws {@link ProblemError}
  */
@@ -39,7 +44,7 @@ export async function targetsOf(
   order: SnapshotOrder,
 ): Promise<readonly NamedDataset[]> {
   const covered = await coveredBy(datasets, order);
-  const targets = covered.filter(({ isReceiving }) => !isReceiving);
+  const targets = covered.filter((dataset) => isTarget(dataset, order));
   if (targets.length === 0 || (!order.isRecursive && targets.length < covered.length))
     throw new ProblemError(
       "receiving",
@@ -99,9 +104,13 @@ export async function takenBy(
 ): Promise<readonly DatasetBases[]> {
   const named = new Set(order.datasets);
   const taken: DatasetBases[] = [];
-  for (const { id, name, isReceiving } of await coveredBy(datasets, order)) {
+  for (const dataset of await coveredBy(datasets, order)) {
+    const { id, name } = dataset;
     const record = cuttingRecord(order, id, moment);
-    if ((named.has(id) && !isReceiving) || (await datasets.bases.get(record))?.creation === moment.creation)
+    if (
+      (named.has(id) && isTarget(dataset, order)) ||
+      (await datasets.bases.get(record))?.creation === moment.creation
+    )
       taken.push({
         name,
         bases: [{ ...record, isBookmark: false, holds: [], isEphemeral: order.isEphemeral }],
