@@ -1,4 +1,5 @@
 export * from "./protocol/commands.ts";
+export * from "./protocol/keep-messages.ts";
 export * from "./protocol/limits.ts";
 export * from "./protocol/read-messages.ts";
 export * from "./protocol/records.ts";

@@ -40,6 +40,7 @@ import { BlockPool } from "./block-pool.ts";
 import { checkedStore } from "./checked-store.ts";
 import { ObjectClient, refusalError } from "./object-client.ts";
 import { storeInfo } from "./object-info.ts";
+import { ObjectKeep } from "./object-keep.ts";
 import { ownOptions, STORE, WAIT } from "./object-options.ts";
 import { Pins } from "./pins.ts";
 import { PlainStore, type StoreParts } from "./plain-store.ts";
@@ -70,6 +71,7 @@ export class MemberObjects {
   readonly #memoryIdle: IdleTimer;
   readonly #buffers: BufferPool = new BufferPool();
   readonly #ending: Aborter = makeAborter();
+  #keepsCount = 0;
 
   constructor(options: MemberObjectsOptions) {
     const { device, clock, log, link } = options;
@@ -110,6 +112,21 @@ export class MemberObjects {
   async plainStores(options: WaitOptions): Promise<ReadonlyMap<string, PlainStore>> {
     const { stores } = await this.#parts.client.stores({}, options);
     return new Map(stores.map((state) => [state.name, new PlainStore(state, this.#parts)]));
+  }
+
+  /** A keep that has not begun. */
+  keep(): ObjectKeep {
+    this.#keepsCount += 1;
+    return new ObjectKeep(this.#parts, this.#keepsCount);
+  }
+
+  /** Makes a store have the settings that a backup has saved. It opens no origin. */
+  async putStore(name: string, settings: StoreSettings, { signal }: WaitOptions): Promise<void> {
+    checkStoreName("name", name);
+    await this.#parts.client.putStore(
+      { name, settings, mayCreate: true, mayChange: true },
+      { place: { store: name }, signal },
+    );
   }
 
   async list(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]> {

@@ -10,6 +10,8 @@ import {
   cancellable,
   DeleteObjectRequest,
   DropStoreRequest,
+  KeepPage,
+  KeepRequest,
   ListObjectsReply,
   ListObjectsRequest,
   LocatedExtents,
@@ -118,6 +120,14 @@ export class ObjectClient {
   /** Overtakes waiting requests, which may need these pins. */
   async unpin(pins: readonly number[]): Promise<void> {
     await this.#link.request(ObjectCommand.unpin, UnpinRequest.encode({ pins }));
+  }
+
+  async changeKeep(command: number, request: KeepRequest): Promise<void> {
+    await this.#request(command, KeepRequest.encode(request), {});
+  }
+
+  async readKeep(request: KeepRequest, asking: Asking): Promise<KeepPage> {
+    return KeepPage.decode(await this.#request(ObjectCommand.readKeep, KeepRequest.encode(request), asking));
   }
 
   async putStore(request: Unnumbered<PutStoreRequest>, asking: Asking): Promise<StoreOutcome> {

@@ -1,4 +1,5 @@
 import type { Format } from "@holdfast/wire-format";
+import { KeepPage, KeepRequest } from "./keep-messages.ts";
 import {
   ListObjectsReply,
   ListObjectsRequest,
@@ -57,6 +58,12 @@ export const ObjectCommand = {
   list: 53,
   /** From the server to a member: nothing → PinReport */
   reportPins: 54,
+  /** KeepRequest → nothing */
+  beginKeep: 131,
+  /** KeepRequest → KeepPage */
+  readKeep: 132,
+  /** KeepRequest → nothing */
+  narrowKeep: 133,
 } as const;
 
 /** Why a request about objects was refused. */
@@ -100,4 +107,6 @@ export const OBJECT_MESSAGE_FORMATS: readonly Format[] = [
   AbandonDraftRequest,
   DeleteObjectRequest,
   RemovalReply,
+  KeepRequest,
+  KeepPage,
 ];

@@ -109,6 +109,7 @@ async function finishDraft(change: ObjectChange, request: Publication): Promise<
 }
 
 async function append(change: ObjectChange, old: ObjectHead, request: Publication): Promise<ObjectHead> {
+  change.keeps.note({ name: request.name, head: old });
   const { size, contentType = old.attributes.contentType } = request.attributes;
   const attributes = {
     ...request.attributes,

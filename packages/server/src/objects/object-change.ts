@@ -1,6 +1,7 @@
 /* One change of the objects tree, with what has to follow its commit. If the change is undone, this is discarded with it. */
 import type { ObjectExtent, ObjectHead } from "@holdfast/object-store";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
+import type { Keeps } from "./keeps.ts";
 import type { ObjectTree } from "./tree/object-tree.ts";
 
 /** What other services hear about objects, each time after the commit. */
@@ -26,6 +27,7 @@ const STEPS_PER_CHANGE = 512;
 export class ObjectChange {
   readonly trees: VolumeTrees;
   readonly tree: ObjectTree;
+  readonly keeps: Keeps;
   /** Milliseconds since 1970. */
   readonly nowMs: number;
   readonly news: ((listener: ObjectListener) => void)[] = [];
@@ -34,7 +36,8 @@ export class ObjectChange {
   #hasFreed = false;
   #stepCount = 0;
 
-  constructor(trees: VolumeTrees, nowMs: number) {
+  constructor(trees: VolumeTrees, nowMs: number, keeps: Keeps) {
+    this.keeps = keeps;
     this.trees = trees;
     this.tree = trees.objects;
     this.nowMs = nowMs;
@@ -53,6 +56,7 @@ export class ObjectChange {
 
   /** Drops a named object. */
   async unname(head: ObjectHead, name: string): Promise<void> {
+    this.keeps.note({ name, head });
     await this.tree.unname(head, name);
     this.dropped.add(head.id);
     this.news.push((listener) => listener.onUnnamed?.(head));

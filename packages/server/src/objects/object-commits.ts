@@ -9,6 +9,7 @@
 import type { Operation } from "@holdfast/volume";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import type { ServiceContext } from "../service.ts";
+import { Keeps } from "./keeps.ts";
 import { ObjectChange, type ObjectListener } from "./object-change.ts";
 import type { Pins } from "./pins.ts";
 
@@ -37,6 +38,7 @@ const POSTPONED = new Error("the change waits for a sweep of retained nodes");
 /** The way of all changes into the objects tree. */
 export class ObjectCommits {
   readonly listeners: ObjectListener[] = [];
+  readonly keeps: Keeps = new Keeps();
   readonly #context: CommitsContext;
   readonly #pins: Pins;
 
@@ -57,6 +59,7 @@ export class ObjectCommits {
 
   /** True if no member can be reading an object. */
   mayFree(object: number): boolean {
+    if (this.keeps.has(object)) return false;
     return this.#pins.isComplete && !this.#pins.has(object);
   }
 
@@ -87,7 +90,7 @@ export class ObjectCommits {
       value = await commit(async (trees) => {
         // Even a deletion copies nodes. On a full volume, deletions that outran the freeing of the originals would use up the reserves.
         if (nodeSweep() !== undefined && (await trees.roomFor("data")) === 0) throw POSTPONED;
-        change = new ObjectChange(trees, Math.max(0, Math.floor(clock.wallMs())));
+        change = new ObjectChange(trees, Math.max(0, Math.floor(clock.wallMs())), this.keeps);
         const made = await apply(change);
         await this.freeDropped(change);
         await trees.checkRoomForCopies();

@@ -1,6 +1,8 @@
 /* The requests of readers of objects, and the life of their pins across changes of members and servers (docs/protocols/objects.md). */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import {
+  KeepPage,
+  KeepRequest,
   ListObjectsReply,
   ListObjectsRequest,
   LocatedExtents,
@@ -38,6 +40,9 @@ export class ObjectReaderService implements Service {
     [ObjectCommand.open, (rid, body) => this.#open(rid, OpenObjectRequest.decode(body))],
     [ObjectCommand.locate, (_rid, body) => this.#locate(LocateRequest.decode(body))],
     [ObjectCommand.unpin, (rid, body) => this.#unpin(rid, UnpinRequest.decode(body))],
+    [ObjectCommand.beginKeep, (rid, body) => this.#beginKeep(rid, KeepRequest.decode(body))],
+    [ObjectCommand.readKeep, (rid, body) => this.#readKeep(rid, KeepRequest.decode(body))],
+    [ObjectCommand.narrowKeep, (rid, body) => this.#narrowKeep(rid, KeepRequest.decode(body))],
   ]);
   readonly #context: ServiceContext;
   readonly #objects: Objects;
@@ -62,6 +67,7 @@ export class ObjectReaderService implements Service {
   /** Pins go before the replay of the member's journal, which may need the space that they hold. */
   memberGone(rid: bigint): void {
     this.#objects.pins.removeMember(rid);
+    this.#objects.commits.keeps.removeMember(rid);
     this.#objects.reaper.sweep();
   }
 
@@ -115,6 +121,25 @@ export class ObjectReaderService implements Service {
 
   async #unpin(rid: bigint, { pins }: UnpinRequest): Promise<Uint8Array> {
     await this.#objects.reaper.released(this.#objects.pins.remove(rid, pins));
+    return EMPTY_BODY;
+  }
+
+  /** No change is half made while a keep begins. */
+  #beginKeep(rid: bigint, request: KeepRequest): Promise<Uint8Array> {
+    return this.#objects.read(async () => {
+      this.#objects.checkPresent(rid);
+      this.#objects.commits.keeps.begin(rid, request);
+      return EMPTY_BODY;
+    });
+  }
+
+  #readKeep(rid: bigint, request: KeepRequest): Promise<Uint8Array> {
+    return this.#objects.read(async () => KeepPage.encode(this.#objects.commits.keeps.read(rid, request)));
+  }
+
+  async #narrowKeep(rid: bigint, request: KeepRequest): Promise<Uint8Array> {
+    this.#objects.commits.keeps.narrow(rid, request);
+    this.#objects.reaper.sweep();
     return EMPTY_BODY;
   }
 

@@ -1,0 +1,93 @@
+/*
+ * The objects of one moment (O12 in docs/protocols/objects.md): the listing, corrected by the server's log of what changed meanwhile.
+ * The moment lies between `begin` and `list`. An object that is created during the listing may be included.
+ */
+import {
+  ExtentMap,
+  type KeptObject,
+  ObjectCommand,
+  ObjectReader,
+  type RangeOptions,
+  type StoreState,
+} from "@holdfast/object-store";
+import { storeInfo } from "./object-info.ts";
+import { PlainStore, type StoreParts } from "./plain-store.ts";
+
+/** A store with its objects. A cache has none: its origin keeps them. */
+export interface KeptStore {
+  readonly state: StoreState;
+  readonly objects: readonly KeptObject[];
+}
+
+/** One keep of this member. */
+export class ObjectKeep {
+  readonly number: number;
+  readonly #parts: StoreParts;
+  #before: readonly StoreState[] = [];
+
+  constructor(parts: StoreParts, number: number) {
+    this.#parts = parts;
+    this.number = number;
+  }
+
+  async begin(): Promise<void> {
+    const { client } = this.#parts;
+    await client.changeKeep(ObjectCommand.beginKeep, { keep: this.number, bound: 0 });
+    this.#before = (await client.stores({}, {})).stores;
+  }
+
+  /** Undefined if a store was dropped meanwhile, or the server has lost the log. */
+  async list(signal: AbortSignal | undefined): Promise<readonly KeptStore[] | undefined> {
+    const [{ client }, keep] = [this.#parts, this.number];
+    const { count: earlyCount } = await client.readKeep({ keep, bound: Number.MAX_SAFE_INTEGER }, { signal });
+    const { stores } = await client.stores({}, { signal });
+    const found = new Map<number, Map<string, KeptObject>>();
+    for (const state of stores) found.set(state.id, await this.#listed(state, signal));
+    const log = await this.#log(signal);
+    if (log === undefined || this.#before.some(({ id }) => !found.has(id))) return undefined;
+    // The first change behind the moment tells what the name had. An earlier one counts only if the name is gone.
+    for (const [index, former] of [...log.entries()].reverse()) {
+      const objects = found.get(former.head.store);
+      if (index >= earlyCount || objects?.has(former.name) === false) objects?.set(former.name, former);
+    }
+    const kept = stores.map((state) => ({ state, objects: [...(found.get(state.id)?.values() ?? [])] }));
+    const bound = kept
+      .flatMap(({ objects }) => objects)
+      .reduce((last, { head }) => Math.max(last, head.id), 0);
+    await client.changeKeep(ObjectCommand.narrowKeep, { keep, bound });
+    return kept;
+  }
+
+  /** The bytes of a listed version. An append leaves them as they are. */
+  stream(store: string, { name, head }: KeptObject, options: RangeOptions): AsyncIterable<Uint8Array> {
+    const { client, extents, ended, onRead } = this.#parts;
+    const place = { store, name };
+    const map = new ExtentMap((start, end) => client.locate({ object: head.id, start, end }, { place }));
+    const { size } = head.attributes;
+    return new ObjectReader({ place, size, map, extents, gaps: undefined, ended, onRead }).stream(options);
+  }
+
+  /** Idempotent. */
+  end(): Promise<void> {
+    return this.#parts.client.changeKeep(ObjectCommand.narrowKeep, { keep: this.number, bound: 0 });
+  }
+
+  async #listed(state: StoreState, signal: AbortSignal | undefined): Promise<Map<string, KeptObject>> {
+    const objects = new Map<string, KeptObject>();
+    if (storeInfo(state, 0).isCache) return objects;
+    for await (const page of new PlainStore(state, this.#parts).pages({ isFolded: false, signal }))
+      for (const { name, head } of page) if (head !== undefined) objects.set(name, { name, head });
+    return objects;
+  }
+
+  async #log(signal: AbortSignal | undefined): Promise<readonly KeptObject[] | undefined> {
+    const log: KeptObject[] = [];
+    for (let count = Infinity; log.length < count;) {
+      const page = await this.#parts.client.readKeep({ keep: this.number, bound: log.length }, { signal });
+      if (!page.isWhole) return undefined;
+      count = Math.min(count, page.count);
+      log.push(...page.entries);
+    }
+    return log;
+  }
+}

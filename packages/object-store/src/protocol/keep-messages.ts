@@ -1,0 +1,44 @@
+/* The messages by which a backup finds the objects of one moment, and keeps them readable (O12 in docs/protocols/objects.md). */
+import { array, bool, type MessageCodec, message, uint53 } from "@holdfast/wire-format";
+import { LISTED_OBJECTS_MAX, OBJECT_NAME_BYTES_MAX } from "./limits.ts";
+import { ObjectHead } from "./records.ts";
+import { utf8Text } from "./utf8-text.ts";
+
+/** Names a keep of the sender. */
+export interface KeepRequest {
+  /** A number that the sender never uses twice. */
+  readonly keep: number;
+  /** For `readKeep`, the first entry wanted. For `narrowKeep`, the last object that is still needed; 0 ends the keep. */
+  readonly bound: number;
+}
+
+/** Codec of {@link KeepRequest}. */
+export const KeepRequest: MessageCodec<KeepRequest> = message<KeepRequest>("KeepRequest", {
+  keep: uint53,
+  bound: uint53,
+});
+
+/** A version with the name that it has or had. */
+export interface KeptObject {
+  readonly name: string;
+  readonly head: ObjectHead;
+}
+
+/** A page of the versions that were deleted, replaced or lengthened since a keep began, in that order. */
+export interface KeepPage {
+  /** False if this server does not know them all. */
+  readonly isWhole: boolean;
+  /** Entries of all pages. */
+  readonly count: number;
+  readonly entries: readonly KeptObject[];
+}
+
+/** Codec of {@link KeepPage}. */
+export const KeepPage: MessageCodec<KeepPage> = message<KeepPage>("KeepPage", {
+  isWhole: bool,
+  count: uint53,
+  entries: array(
+    message<KeptObject>("KeptObject", { name: utf8Text(OBJECT_NAME_BYTES_MAX), head: ObjectHead }),
+    LISTED_OBJECTS_MAX,
+  ),
+});
