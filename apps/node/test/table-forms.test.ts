@@ -94,3 +94,16 @@ test("a stray quote takes no other row with it", async () => {
     skipped: [2, 5],
   });
 });
+
+test("a row of units is pointed out", async () => {
+  expect((await read(`id;price\n;EUR\n${ROWS}`, NUMBERED)).warnings).toEqual([
+    expect.stringContaining("looks like units"),
+  ]);
+});
+
+test("a row that is too long is not taken for the header", async () => {
+  expect(await read("id,text\nde,a\nid,b,c\nit,d\n", BY_ID, { skips: true })).toEqual({
+    items: ['de={"id":"de","text":"a"}', 'it={"id":"it","text":"d"}'],
+    skipped: [3],
+  });
+});

@@ -15,7 +15,7 @@ import {
 import { recordsOf } from "../import/source-records.ts";
 import { Repeats, Shortened } from "../import/tallies.ts";
 import { type ImportedChange, toChange } from "../import/to-change.ts";
-import { print, printWarning } from "../output.ts";
+import { print, printWarning, standardError } from "../output.ts";
 import { type ReachOptions, withAccess, withReadAccess } from "../reach.ts";
 import { type ExportedRecord, toExported } from "../record-format.ts";
 import { textOf } from "../source-text.ts";
@@ -59,9 +59,11 @@ export class ImportEndedError extends HoldfastError<string, { readonly records: 
  */
 export async function runImport(command: ImportCommand, reach: ReachOptions): Promise<void> {
   const input = await openFileInput(command.path, CHUNK_BYTES);
+  // A program that feeds a pipe knows its own progress, and may parse standard error.
+  const isQuiet = command.isQuiet || !(input.isRepeatable || standardError().isTTY);
   const run = new ImportRun(command);
   await (command.isDryRun ? withReadAccess : withAccess)(command.url, reach, async (access, signal) => {
-    const [, { seconds }] = await withByteProgress("import", command, (report) => {
+    const [, { seconds }] = await withByteProgress("import", { ...command, isQuiet }, (report) => {
       const text = textOf(input.chunks(signal, report), command.encoding);
       return command.isDryRun ? run.rehearse(text, access) : run.store(text, access, signal);
     }).finally(() => run.end());
@@ -124,6 +126,7 @@ class ImportRun {
     const { dataset, isJson, isDryRun } = this.#command;
     const [records, skipped, { readAs }] = [this.#count, this.#skipped, this.#notes];
     if (records === 0 && skipped.count > 0) throw new UsageError("the source has no valid record");
+    if (records === 0) printWarning(isJson, "the source has no records");
     if (this.#repeats.count > 0) printWarning(isJson, this.#repeats.text);
     if (this.#shortened.records > 0) printWarning(isJson, this.#shortened.text);
     const rate = Math.round(records / Math.max(seconds, 0.001));

@@ -21,6 +21,8 @@ export interface TableLayout {
   readonly width: number;
   /** The share of the rows that fit. */
   readonly fit: number;
+  /** The rows below the header that are not blank. */
+  readonly data: readonly Row[];
 }
 
 /** The first lines of a table. */
@@ -28,6 +30,9 @@ export interface TableSample {
   readonly text: string;
   readonly line: number;
 }
+
+/** A number, a date or a time. */
+export const NUMBER: RegExp = /^[-+]?\d[\d.,:/-]*$/;
 
 const SEPARATORS = [",", ";", "\t", "|"];
 
@@ -97,7 +102,7 @@ function readAs(dialect: Dialect, sample: TableSample, options: SourceOptions): 
   const width = names.length + Number(hasSpare);
   const fit = data.length === 0 ? 1 : data.filter(({ cells }) => cells.length === width).length / data.length;
   const line = title.reduce((sum, { text }) => sum + newlinesIn(text), sample.line);
-  return { dialect, title, header, line, names, width, fit };
+  return { dialect, title, header, line, names, width, fit, data };
 }
 
 /** A header has more names than each row above it has values. It has the wanted columns, or stands below something that looks like a title. */
@@ -106,15 +111,17 @@ function headerIndex(rows: readonly Row[], options: SourceOptions): number {
   const candidates = rows
     .map((row, index) => ({ row, index, count: counts[index] ?? 0 }))
     .filter(({ index, count }) => count > Math.max(0, ...counts.slice(0, index)));
-  const named = candidates.findLast(({ row }) => missingColumn(namesOf(row), options) === undefined);
-  if (named !== undefined && wantedColumns(options).length > 0) return named.index;
-  const titled = candidates.findLast(({ row, index }) => {
-    const [above, below] = [rows.slice(0, index), rows.slice(index + 1).filter((other) => !isBlank(other))];
-    const isTitle = ({ cells, text, problem }: Row): boolean =>
-      problem === undefined && (text.startsWith("# ") || cells.slice(1).every((cell) => cell.trim() === ""));
+  const fits = ({ row, index }: { readonly row: Row; readonly index: number }): boolean => {
+    const below = rows.slice(index + 1).filter((other) => !isBlank(other));
+    return 2 * below.filter(({ cells }) => cells.length === row.cells.length).length > below.length;
+  };
+  const named = candidates.filter(({ row }) => missingColumn(namesOf(row), options) === undefined);
+  const header = named.findLast(fits) ?? named[0];
+  if (header !== undefined && wantedColumns(options).length > 0) return header.index;
+  const titled = candidates.filter(fits).findLast(({ index }) => {
+    const above = rows.slice(0, index);
     const isSetOff = counts[index - 1] === 0 && above.every(({ cells }) => cells.slice(2).join("") === "");
-    const fitting = below.filter(({ cells }) => cells.length === row.cells.length);
-    return (above.every(isTitle) || isSetOff) && 2 * fitting.length > below.length;
+    return above.every(isTitle) || isSetOff;
   });
   return (
     titled?.index ??
@@ -122,6 +129,12 @@ function headerIndex(rows: readonly Row[], options: SourceOptions): number {
       0,
       rows.findIndex((row) => !isBlank(row)),
     )
+  );
+}
+
+function isTitle({ cells, text, problem }: Row): boolean {
+  return (
+    problem === undefined && (text.startsWith("# ") || cells.slice(1).every((cell) => cell.trim() === ""))
   );
 }
 
@@ -153,7 +166,7 @@ function checkHeader({ header, names, line }: TableLayout, options: SourceOption
     throw new UsageError(
       `${subject} has the column ${nameList([twice])} twice: --header-line ${line} with --columns gives other names`,
     );
-  const number = names.find((name) => /^[-+]?\d[\d.,:/-]*$/.test(name));
+  const number = names.find((name) => NUMBER.test(name));
   if (!isConfirmed && number !== undefined)
     throw new UsageError(
       `line ${line} has ${nameList([number])}, so it may be data and no header: ${HEADER_HINT}`,

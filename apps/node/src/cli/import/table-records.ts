@@ -8,7 +8,7 @@ import {
   type SourceRecord,
   tooLong,
 } from "./source-record.ts";
-import { columnOf, layoutOf, type TableLayout, wantedColumns } from "./table-layout.ts";
+import { columnOf, layoutOf, NUMBER, type TableLayout, wantedColumns } from "./table-layout.ts";
 import { isBlank, LINE, type Row, rowsOf } from "./table-rows.ts";
 import { endOfLine, type Reading, type TextCursor } from "./text-cursor.ts";
 
@@ -60,8 +60,20 @@ function* readHead(cursor: TextCursor, options: SourceOptions, notes: SourceNote
     notes.warnings.push(
       `line ${line} is taken as the header, and the text above it is left out: ${nameList(leftOut)}; --header-line confirms or corrects that`,
     );
+  if (beginsWithUnits(layout))
+    notes.warnings.push(
+      `the row below line ${line} looks like units or a second header, and is taken as a record`,
+    );
   notes.readAs = `a table with ${JSON.stringify(dialect.separator)} between the columns ${nameList(names.filter((name) => name !== ""))}`;
   return layout;
+}
+
+/** True if the first row has no number, and a word above a column of numbers. */
+function beginsWithUnits({ data: [first, ...others] }: TableLayout): boolean {
+  if (first === undefined || others.length < 2 || first.cells.some((cell) => NUMBER.test(cell))) return false;
+  return first.cells.some(
+    (cell, index) => cell !== "" && others.every(({ cells }) => NUMBER.test(cells[index] ?? "")),
+  );
 }
 
 function* behindLine(cursor: TextCursor, offset: number): Reading<number> {

@@ -38,7 +38,7 @@ export function* rowsOf(
     rest = rest.slice(length);
     return taken;
   };
-  while (rest !== "") {
+  while (bytes.length > 0) {
     const start = rest;
     const { rows, error } = parsed(bytes, options);
     for (const cells of rows)
