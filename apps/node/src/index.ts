@@ -135,6 +135,8 @@ export type { Overview } from "./monitoring/overview.ts";
 export { createStatusHandler } from "./monitoring/status-handler.ts";
 export type { StatusHandlerOptions } from "./monitoring/status-site.ts";
 export { type MakeVolumeOptions, makeVolume } from "./make-volume.ts";
+export { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "./restore-volume.ts";
+export { BackupError, type BackupInfo, type BackupOptions } from "@holdfast/member";
 export { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 export { renewTerms, type RenewTermsOptions } from "./renew-terms.ts";
 export { openVolume, type OpenVolumeOptions, Volume } from "./open-volume.ts";

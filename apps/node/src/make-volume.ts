@@ -56,7 +56,8 @@ export interface MakeVolumeOptions {
   readonly signal?: AbortSignal;
 }
 
-const MAKE_OPTIONS: OptionChecks<MakeVolumeOptions> = {
+/** The checks of these options. */
+export const MAKE_OPTIONS: OptionChecks<MakeVolumeOptions> = {
   sizeBytes: bigintIn(0n, U64_MAX),
   label: checkText,
   votes: (_name, value) => checkVotes(value as number),
@@ -90,7 +91,16 @@ const DEVICE_BYTES_MIN = 4096n;
  * @throws {@link CancelledError} when `signal` aborts.
  * @throws RangeError when an option is out of range. After each of these errors but a cancelled one everything is as it was.
  */
-export async function makeVolume(url: string, options: MakeVolumeOptions = {}): Promise<SuperBlock> {
+export function makeVolume(url: string, options: MakeVolumeOptions = {}): Promise<SuperBlock> {
+  return makeVolumeBy(url, options, formatVolume);
+}
+
+/** The same with another way to write the device. */
+export async function makeVolumeBy(
+  url: string,
+  options: MakeVolumeOptions,
+  format: typeof formatVolume,
+): Promise<SuperBlock> {
   checkText("url", url);
   checkOptions<MakeVolumeOptions>("options", options, MAKE_OPTIONS);
   const { sizeBytes, isForced = false, label = "", votes = 1, onProgress, signal } = options;
@@ -116,7 +126,7 @@ export async function makeVolume(url: string, options: MakeVolumeOptions = {}): 
     try {
       // Disks are claimed by being opened, and exports not at all.
       if (!isForced) await refuseContent(url, device);
-      return await formatVolume(device, { label, votes, onProgress: report }, nodeRandom);
+      return await format(device, { label, votes, onProgress: report }, nodeRandom);
     } finally {
       await device.close();
     }

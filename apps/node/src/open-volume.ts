@@ -32,6 +32,7 @@ import {
 } from "@holdfast/lock-client";
 import type { LockList } from "@holdfast/lock-protocol";
 import {
+  type BackupOptions,
   checkTiming,
   checkVotes,
   type CloseOptions,
@@ -314,6 +315,11 @@ export class Volume implements AsyncDisposable {
   /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
   endpoint(options?: EndpointOptions): Promise<VolumeEndpoint> {
     return this.#member.endpoint(options);
+  }
+
+  /** One moment of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers go on. @throws {@link BackupError} */
+  backup(options?: BackupOptions): AsyncGenerator<Uint8Array, void, void> {
+    return this.#member.backup(options);
   }
 
   /** What this process knows of itself. */

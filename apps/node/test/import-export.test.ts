@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { readFile, writeFile } from "node:fs/promises";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Access, connectToMember } from "../src/index.ts";
+import { type Access, connectToMember, openVolume } from "../src/index.ts";
 import { errorOf, useWorkplace } from "./holdfast-process.ts";
 
 const place = useWorkplace();
@@ -207,10 +207,21 @@ test("--skip-invalid hides neither a cut file nor a source without a valid recor
   expect(await run("none.jsonl", "--dataset", "nothing")).toMatchObject({ code: 3 });
 });
 
+test("a small file that inflates to gigabytes is refused at its first record", async () => {
+  const member = gzipSync(Buffer.alloc(1 << 20, "x "));
+  await writeFile(place.path("bomb.json.gz"), Buffer.concat(Array.from({ length: 4096 }, () => member)));
+
+  expect(await place.run(["import", url, "bomb.json.gz"])).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining("line 1 has more than"),
+  });
+});
+
 test("an empty source holds no records", async () => {
   const result = await importInto("empty", "");
 
   expect(JSON.parse(result.stdout)).toMatchObject({ records: 0 });
+  expect(result.stderr).toContain("the source has no records");
 });
 
 test.each([
@@ -227,6 +238,7 @@ test("what is exported and imported again is the same, binary keys and values to
   const records = [
     { key: "separators", value: "one\u2028two\u2029three\nfour\r\n" },
     { key: "empty", value: "" },
+    { key: "expiring", value: "1", expiresAtMs: Date.now() + 3_600_000 },
     { key: "\uFEFFmark", value: "\uFEFF\uFFFD\u0000\\ud800 \u00a0" },
     { key: " spaces ", value: " 1.10 " },
     { key: "json", value: '{ "a": 9007199254740993, "a": 1e400, "b": "\\ud800" }' },
@@ -254,6 +266,24 @@ test("what is exported and imported again is the same, binary keys and values to
     .map((line) => JSON.parse(line));
   expect(parsed.sort(byKey)).toEqual(records.sort(byKey));
   expect(await place.succeed(["export", url, "-", "--dataset", "copy"])).toBe(exported);
+});
+
+test("an export leaves ephemeral items out", async () => {
+  const volume = await openVolume(url);
+  try {
+    await (
+      await volume.createDataset("living")
+    ).batch([
+      { key: "a", value: "1", ephemeral: true },
+      { key: "b", value: "2" },
+    ]);
+
+    expect(await place.succeed(["export", url, "-", "--dataset", "living"])).toBe(
+      '{"key":"b","value":"2"}\n',
+    );
+  } finally {
+    await volume.close();
+  }
 });
 
 test("an export writes over nothing, and leaves nothing behind when it fails", async () => {

@@ -50,6 +50,9 @@ import type {
   WaitOptions,
 } from "@holdfast/object-store";
 import { AwaitedServer } from "./awaited-server.ts";
+import type { BackupParts } from "./backup/backup-parts.ts";
+import type { BackupOptions } from "./backup/backup-types.ts";
+import { loadBackup } from "./backup/load-backup.ts";
 import type { EndpointOptions, VolumeEndpoint } from "./endpoint/endpoint-options.ts";
 import type { EndpointParts } from "./endpoint/endpoint-parts.ts";
 import { loadEndpoint } from "./endpoint/load-endpoint.ts";
@@ -354,6 +357,16 @@ export class Member {
       (await this.#parts.objects()).plainStores({ signal });
     const sizeBytes = Number(blockOffset(superBlock.blockCount));
     return (await loadEndpoint()).volumeEndpoint({ member: this, clock, sizeBytes, stores }, options);
+  }
+
+  /** One moment of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers go on. @throws {@link BackupError} */
+  async *backup(options: BackupOptions = {}): AsyncGenerator<Uint8Array, void, void> {
+    yield* (await loadBackup()).writeBackup(await this.backupParts(), options);
+  }
+
+  /** For the code of {@link loadBackup}. */
+  async backupParts(): Promise<BackupParts> {
+    return { member: this, objects: await this.#parts.objects(), log: this.#parts.log };
   }
 
   /** Returns the local state, without a request to the server. */

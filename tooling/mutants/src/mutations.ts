@@ -1,6 +1,7 @@
 /*
  * The safety rules that tests break, and the change of the source that breaks each.
  */
+import { BACKUP_MUTATIONS } from "./backup-mutations.ts";
 import { CACHE_MUTATIONS } from "./cache-mutations.ts";
 import { ITEM_MUTATIONS } from "./item-mutations.ts";
 import { LEVEL_MUTATIONS } from "./level-mutations.ts";
@@ -394,6 +395,7 @@ export const MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  ...BACKUP_MUTATIONS,
   ...DATASET_MUTATIONS,
   ...OBJECT_MUTATIONS,
   ...CACHE_MUTATIONS,

@@ -38,6 +38,15 @@ const NOT_CALLED = { Volume: "openVolume makes it", Dataset: "Volume.dataset mak
 const calls: Readonly<Record<string, PublicCall>> = {
   openVolume: { call: holdfast.openVolume, arguments: [url, options] },
   makeVolume: { call: holdfast.makeVolume, arguments: [url, options] },
+  restoreVolume: {
+    call: holdfast.restoreVolume,
+    arguments: [argument("source", volume.backup()), url, options],
+  },
+  verifyBackup: { call: holdfast.verifyBackup, arguments: [argument("source", volume.backup()), options] },
+  "Volume.backup": {
+    call: (given?: holdfast.BackupOptions) => volume.backup(given).next(),
+    arguments: [options],
+  },
   renewTerms: { call: holdfast.renewTerms, arguments: [url, options] },
   httpOrigin: {
     call: holdfast.httpOrigin,

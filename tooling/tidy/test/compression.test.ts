@@ -10,6 +10,8 @@ const SAID = "nothing else decompresses";
 
 /** Inflate no more than was announced or configured, and have tests that say so. */
 const BOUNDED: ReadonlySet<string> = new Set([
+  // It inflates one chunk at a time, and its readers limit records and frames.
+  "apps/node/src/cli/file-input.ts",
   "packages/dataset-endpoints/src/zfs/resume-token.ts",
   "packages/origins/src/http/decoding.ts",
 ]);

@@ -5,6 +5,7 @@ import { RELEASE } from "@holdfast/environment";
 import { Command, CommanderError } from "commander";
 import { sourceOf } from "../moment-names.ts";
 import { addClientCommands } from "./commands/client-options.ts";
+import { addBackupCommands } from "./commands/backup-options.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
 import { addImportCommand } from "./commands/import-options.ts";
 import type { ItemsTarget } from "./commands/items.ts";
@@ -103,6 +104,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
     );
   addClientCommands(program);
   addConnectOption(program);
+  addBackupCommands(program);
   addReplicateCommands(program, exit);
   addRunCommand(program, exit);
   refuseMistakes(program);
@@ -282,7 +284,7 @@ function addBulkCommands(program: Command): void {
     ),
     "<file>",
   ).action(async (url: string, path: string, options: ItemOptions) =>
-    (await itemCommands()).runExport(target(url, options), path, reachOf(options)),
+    (await import("./commands/export.ts")).runExport(target(url, options), path, reachOf(options)),
   );
 }
 

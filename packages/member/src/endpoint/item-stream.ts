@@ -7,6 +7,7 @@ import {
   type ChangedEntry,
   type ChangesOptions,
   type Dataset,
+  type DatasetInfo,
   USER_KEY_BYTES_MAX,
 } from "@holdfast/item-store";
 import {
@@ -76,13 +77,21 @@ export function changesOf(
   };
 }
 
+/** How a stream of items is written. */
+export interface SendOptions {
+  readonly frameBytes: number;
+  /** The properties to send; the present ones by default. */
+  readonly info?: DatasetInfo;
+  readonly signal: AbortSignal | undefined;
+}
+
 /** Writes the stream of a step. A piece is valid until the next one is requested. */
 export async function* sendItems(
   dataset: Dataset,
   step: TransferStep,
-  { frameBytes, signal }: { readonly frameBytes: number; readonly signal: AbortSignal | undefined },
+  { frameBytes, info, signal }: SendOptions,
 ): AsyncGenerator<Uint8Array> {
-  const { nextId, user } = await dataset.info({ signal });
+  const { nextId, user } = info ?? (await dataset.info({ signal }));
   const properties = Object.entries(user).map(([name, value]) => ({ name, value }));
   const begin = {
     fromGuid: step.from?.guid,

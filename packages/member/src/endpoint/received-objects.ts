@@ -6,7 +6,7 @@
  * version is its length, which makes each append conditional on its offset.
  */
 import type { LackingObjects, ObjectsPage, ObjectVersion, WantedObject } from "@holdfast/environment";
-import { checkObjectName, type ReceivedMark } from "@holdfast/object-store";
+import { checkObjectName, type KeptObject, type ReceivedMark } from "@holdfast/object-store";
 import type { PlainStore } from "../objects/plain-store.ts";
 import { VolumeEndpointError } from "./endpoint-error.ts";
 import type { EndpointParts } from "./endpoint-parts.ts";
@@ -16,6 +16,11 @@ import type { NextBytes, SentObject } from "./object-stream.ts";
 
 /** With the version, which is random, this is the temporary name. */
 const PARTS_FOLDER = ".receiving/";
+
+/** True for the parts of an object that is still arriving. */
+export function isUnfinished({ name, head }: KeptObject): boolean {
+  return name.startsWith(PARTS_FOLDER) && head.attributes.received !== undefined;
+}
 
 /** The numbers of the datasets that replication may change, from `under` on. */
 export async function replicaIds(

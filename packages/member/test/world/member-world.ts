@@ -31,7 +31,7 @@ export type TestOptions = Partial<Omit<OpenMemberOptions, "listenAddress">> & {
   readonly loop?: EventLoop;
 };
 
-const cryptography: Cryptography = {
+export const cryptography: Cryptography = {
   sha256: () => createHash("sha256"),
   hmacSha256: (key, message) => createHmac("sha256", key).update(message).digest(),
 };

@@ -1,4 +1,5 @@
 import type { FuzzTarget } from "../target.ts";
+import { backupTargets } from "./backups.ts";
 import { blockTargets } from "./blocks.ts";
 import { datasetTargets } from "./datasets.ts";
 import { journalTargets } from "./journals.ts";
@@ -23,6 +24,7 @@ export async function makeTargets(): Promise<readonly FuzzTarget[]> {
     ...(await segmentTargets()),
     ...datasetTargets(),
     ...(await replicaStreamTargets()),
+    ...(await backupTargets()),
     ...objectTargets(),
     ...(await extentTargets()),
   ];

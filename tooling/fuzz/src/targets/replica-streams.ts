@@ -117,6 +117,7 @@ async function lyingObjectTarget(): Promise<FuzzTarget> {
   };
 }
 
-async function* piecesOf(input: Uint8Array, entropy: number): AsyncGenerator<Uint8Array> {
+/** The input as a stream. */
+export async function* piecesOf(input: Uint8Array, entropy: number): AsyncGenerator<Uint8Array> {
   yield* chunksOf(input, entropy);
 }

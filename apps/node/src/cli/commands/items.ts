@@ -2,7 +2,6 @@
  * Commands on single items and on ranges of them.
  */
 import { isUtf8 } from "node:buffer";
-import { type FileHandle, open, unlink } from "node:fs/promises";
 import type { Entry } from "@holdfast/member";
 import type { AccessScan } from "../../access.ts";
 import { checkItem } from "../../check-item.ts";
@@ -102,52 +101,6 @@ function withKeyIn(encoding: KeyEncoding, { key, value }: Entry): Pick<ExportedR
     key: Buffer.from(key).toString(encoding),
     value: Buffer.from(value).toString(isUtf8(value) ? "utf8" : "base64"),
   };
-}
-
-/** Writes a whole dataset as JSON lines to a new file, or to standard output for `-`. */
-export async function runExport(
-  { url, dataset, isJson }: ItemsTarget,
-  path: string,
-  reach: ReachOptions,
-): Promise<void> {
-  if (path === "-") return runScan({ url, dataset, isJson: true }, { keyEncoding: "utf8" }, reach);
-  const file = await createFile(path);
-  try {
-    const records = await withReadAccess(url, reach, async (access) => {
-      let count = 0;
-      for await (const page of access.pages(await pinnedSource(access, dataset), {})) {
-        await writeTo(file, path, page.map((entry) => `${toJson(toExported(entry))}\n`).join(""));
-        count += page.length;
-      }
-      return count;
-    });
-    await file.sync();
-    await print(isJson, { records, dataset, path }, [
-      `exported ${records} records of "${dataset}" to ${path}`,
-    ]);
-  } catch (error) {
-    // Half an export looks like a whole one.
-    await unlink(bytesOf(path)).catch(() => {});
-    throw error;
-  } finally {
-    await file.close();
-  }
-}
-
-async function createFile(path: string): Promise<FileHandle> {
-  try {
-    return await open(bytesOf(path), "wx");
-  } catch (error) {
-    throw new FileError("write", path, error);
-  }
-}
-
-async function writeTo(file: FileHandle, path: string, text: string): Promise<void> {
-  try {
-    await file.writeFile(text);
-  } catch (error) {
-    throw new FileError("write", path, error);
-  }
 }
 
 /** Standard input, to its end or to more than a value can have. */

@@ -1,85 +1,125 @@
-/*
- * `holdfast rollback` and `clone`. They become members also beside a running one, so that what they leave unfinished ends with them.
- */
-import type { CloneOptions, Dataset } from "@holdfast/item-store";
-import { type Moment, parseMoment } from "../../moment-names.ts";
+/* `holdfast restore`. */
+import { statSync } from "node:fs";
+import { devicePath } from "@holdfast/block-device";
+import { DeviceError, HoldfastError, MIB } from "@holdfast/environment";
+import { type BackupInfo, VolumeError } from "@holdfast/member";
+import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
+import type { Volume } from "../../open-volume.ts";
+import { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "../../restore-volume.ts";
 import { superOf } from "../../super-of.ts";
-import { VolumeAccess } from "../../volume-access.ts";
-import { type Transfer, transferText, withByteProgress } from "../byte-progress.ts";
+import { type ProgressStyle, type Transfer, withByteProgress } from "../byte-progress.ts";
 import { withEnding } from "../ending.ts";
-import { UsageError } from "../exit-codes.ts";
+import { FileError, UsageError } from "../exit-codes.ts";
+import { type FileInput, openFileInput } from "../file-input.ts";
 import { print } from "../output.ts";
-import { PatientAccess } from "../patient-access.ts";
 import { joinVolume, useAndLeave } from "../reach.ts";
-import type { DatasetCommand } from "./dataset.ts";
+import { visible } from "../text-table.ts";
+import { backupText, checkDistinct } from "./backup.ts";
 
-/** What both commands are given. */
-export interface RestoreCommand extends DatasetCommand {
-  readonly snapshot: string;
-  readonly isQuiet: boolean;
+/** The backup to read. */
+export interface RestoreSource extends ProgressStyle {
+  readonly path: string;
 }
 
-interface Copied extends Transfer {
-  readonly items: number;
+/** As long as other commands wait for a server by default. */
+const WAIT_MS = 15_000;
+
+/** Reads a backup to its end. */
+export async function runVerify(source: RestoreSource): Promise<void> {
+  const { path, isJson } = source;
+  const input = await openFileInput(path, MIB);
+  const [info, transfer] = await interruptible((signal) => verify(input, source, signal));
+  await print(isJson, { path, ...info, ...transfer, isDryRun: true }, [
+    `the backup is whole: ${backupText(info, transfer)}`,
+  ]);
 }
 
-/** Gives a dataset the content of one of its snapshots, if the operator has confirmed it. */
-export async function runRollback(
-  command: RestoreCommand,
-  { demote }: { readonly demote: boolean },
+/** Makes the volume. */
+export async function runRestore(
+  source: RestoreSource,
+  url: string,
+  given: RestoreVolumeOptions,
 ): Promise<void> {
-  const { url, isJson, isConfirmed } = command;
-  const moment = parseMoment(command.snapshot);
-  const { dataset, name } = moment;
-  if (!isConfirmed)
+  const { path, isJson } = source;
+  const input = await openFileInput(path, MIB);
+  checkDistinct({ path, url });
+  if (given.isForced === true && !input.isRepeatable)
     throw new UsageError(
-      `this would undo all writes to "${dataset}" of ${url} since the snapshot "${name}"; those that no later snapshot has are lost. Nothing was done; add --yes to roll back`,
+      `a pipe cannot be verified before --force destroys ${url}: save the backup to a file, or empty the volume with "holdfast mkfs --force"`,
     );
-  const copied = await copy(command, moment, (items, options) =>
-    items.rollback(name, { ...options, demote }),
-  );
-  await print(isJson, { dataset, name, ...copied }, [
-    `rolled "${dataset}" back to "${name}": ${copiedText(copied)}`,
-  ]);
-}
-
-/** Copies a snapshot into a new dataset. */
-export async function runClone(command: RestoreCommand, clone: string): Promise<void> {
-  const moment = parseMoment(command.snapshot);
-  const { dataset, name } = moment;
-  const copied = await copy(command, moment, (items, options) => items.clone(name, clone, options));
-  await print(command.isJson, { dataset, name, clone, ...copied }, [
-    `cloned "${command.snapshot}" to "${clone}": ${copiedText(copied)}`,
-  ]);
-}
-
-function copy(
-  command: RestoreCommand,
-  { dataset }: Moment,
-  work: (items: Dataset, options: CloneOptions) => Promise<unknown>,
-): Promise<Copied> {
-  const { url, reach, snapshot } = command;
-  return withEnding(async (ending) => {
-    const volume = await joinVolume(url, await superOf(url), { ...reach, purpose: "any" }, ending);
-    const access = new PatientAccess(new VolumeAccess(volume), reach.waitMs, ending);
-    let items = 0;
-    const [, transfer] = await useAndLeave(access, reach.isJson, () =>
-      withByteProgress(snapshot, command, (report) =>
-        access.whileServed(async (signal) =>
-          work(await volume.dataset(dataset, signal), {
-            signal,
-            onProgress({ itemCount, sizeBytes }) {
-              items = itemCount;
-              report({ doneBytes: sizeBytes, totalBytes: undefined });
-            },
-          }),
-        ),
-      ),
+  const [info, transfer] = await interruptible(async (signal) => {
+    const empty = given.isForced === true ? undefined : await emptyVolumeAt(url, source, signal);
+    if (given.isForced === true) await verify(input, source, signal);
+    const options = { ...empty, ...given, ...(empty && { isForced: true }), signal };
+    return await withByteProgress("restore", source, (report) =>
+      restoreVolume(input.chunks(signal, report), url, options),
     );
-    return { items, ...transfer };
+  }).catch((error: unknown) => {
+    const isFull = error instanceof HoldfastError && error.code === "ERR_HOLDFAST_NO_SPACE";
+    throw isFull
+      ? new FileError(
+          "write",
+          url,
+          "it is too small for this backup: give a larger --size, or a larger device",
+        )
+      : error;
   });
+  await print(isJson, { url, path, ...info, ...transfer }, [
+    visible(`restored ${url}: ${backupText(info, transfer)}`),
+  ]);
 }
 
-function copiedText(copied: Copied): string {
-  return `${copied.items} ${copied.items === 1 ? "item" : "items"}, ${transferText(copied)}`;
+function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  return withEnding((signal) =>
+    work(signal).catch((error: unknown) => {
+      throw signal.aborted ? signal.reason : error;
+    }),
+  );
+}
+
+function verify(
+  input: FileInput,
+  style: ProgressStyle,
+  signal: AbortSignal,
+): Promise<readonly [BackupInfo, Transfer]> {
+  return withByteProgress("verify", style, (report) =>
+    verifyBackup(input.chunks(signal, report), { signal }),
+  );
+}
+
+/** The settings of a volume that was made for this restore. Undefined if there is no volume. @throws {@link VolumeError} if it has data. */
+async function emptyVolumeAt(
+  url: string,
+  { isJson }: ProgressStyle,
+  signal: AbortSignal,
+): Promise<RestoreVolumeOptions | undefined> {
+  const found = await superOf(url).catch((error: unknown) => {
+    // Making the volume refuses whatever else is there.
+    if (error instanceof VolumeError || error instanceof DeviceError) return undefined;
+    throw error;
+  });
+  if (found === undefined) return undefined;
+  const reach = { waitMs: WAIT_MS, listen: DEFAULT_LISTEN_ADDRESS, isJson };
+  const volume = await joinVolume(url, found, { ...reach, purpose: "any" }, signal);
+  const use = await useAndLeave(volume, isJson, () => useOf(volume, signal));
+  if (use !== undefined)
+    throw new VolumeError(
+      "ERR_HOLDFAST_VOLUME_EXISTS",
+      `${url} ${use}: restore to a new file, or stop its members and add --force to destroy it`,
+      url,
+    );
+  const { label, votes } = found.superBlock;
+  const file = statSync(devicePath(url) ?? "", { bigint: true, throwIfNoEntry: false });
+  return { votes, ...(label !== "" && { label }), ...(file?.isFile() === true && { sizeBytes: file.size }) };
+}
+
+async function useOf(volume: Volume, signal: AbortSignal): Promise<string | undefined> {
+  const main = await volume.dataset(undefined, signal);
+  for await (const _ of main.scan({ limit: 1, signal })) return "has items";
+  if ((await volume.datasets(signal)).length > 1) return "has datasets";
+  if ((await volume.objectStores({ signal })).length > 0) return "has object stores";
+  if ((await main.snapshots({ signal })).length > 0) return "has snapshots";
+  const { nextId, user } = await main.info({ signal });
+  if (nextId > 1n || Object.keys(user).length > 0) return "has given ids or has properties";
+  return (await volume.status(signal)).members.length > 1 ? "has members" : undefined;
 }

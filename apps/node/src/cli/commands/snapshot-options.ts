@@ -5,7 +5,7 @@ import { common, withKeyEncoding } from "../common-options.ts";
 import { UsageError } from "../exit-codes.ts";
 import { commandOf, type DatasetFlags } from "./dataset-options.ts";
 import type { DiffFlags } from "./diff.ts";
-import type { RestoreCommand } from "./restore.ts";
+import type { RestoreCommand } from "./rollback.ts";
 
 interface RestoreFlags extends DatasetFlags {
   readonly quiet?: boolean;
@@ -57,7 +57,7 @@ export function addSnapshotCommands(program: Command): void {
     .option("--demote", "also make it a replica, which receives from that snapshot on")
     .option("--quiet", "show no progress")
     .action(async (url: string, snapshot: string, flags: RestoreFlags) =>
-      (await import("./restore.ts")).runRollback(restoreOf({ url, snapshot }, flags), {
+      (await import("./rollback.ts")).runRollback(restoreOf({ url, snapshot }, flags), {
         demote: flags.demote ?? false,
       }),
     );
@@ -68,7 +68,7 @@ export function addSnapshotCommands(program: Command): void {
   )
     .option("--quiet", "show no progress")
     .action(async (url: string, snapshot: string, name: string, flags: RestoreFlags) =>
-      (await import("./restore.ts")).runClone(restoreOf({ url, snapshot }, flags), name),
+      (await import("./rollback.ts")).runClone(restoreOf({ url, snapshot }, flags), name),
     );
 }
 

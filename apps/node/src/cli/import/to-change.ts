@@ -6,7 +6,7 @@ import { isEncoded } from "../key-encoding.ts";
 import { fieldsOf, type JsonField, textOfString, withoutSpace } from "./json-text.ts";
 import type { KeyRule, SourceRecord } from "./source-record.ts";
 
-const EXPORTED_FIELDS: ReadonlySet<string> = new Set(["key", "value", "encoding"]);
+const EXPORTED_FIELDS: ReadonlySet<string> = new Set(["key", "value", "encoding", "expiresAtMs"]);
 
 const NUMBER_DIGITS = 8;
 
@@ -17,6 +17,7 @@ const LONE_SURROGATE = /\p{Surrogate}/u;
 export interface ImportedChange {
   readonly key: Buffer;
   readonly value: Buffer;
+  readonly expiresAtMs?: number;
   /** The first field of the record that is not in them, if there is one. */
   readonly leftOut?: string;
 }
@@ -75,18 +76,29 @@ function fieldsIn({ fields, text }: SourceRecord): readonly JsonField[] {
 function exportedChange(record: SourceRecord): ImportedChange {
   const { where } = record;
   const fields = fieldsIn(record);
-  const [key, value, encoding] = [...EXPORTED_FIELDS].map((name) => textOfField(fields, name, where));
+  const [key, value, encoding, end] = [...EXPORTED_FIELDS].map((name) => textOfField(fields, name, where));
   if (key?.startsWith('"') !== true || value === undefined)
     throw new UsageError(
       `${where} has no "key" and "value": name the field that is the key with --key, or number the records with --number PREFIX; "--format object" reads an object of keys and values`,
     );
   const other = fields.find(({ name }) => !EXPORTED_FIELDS.has(name));
-  const leftOut = other === undefined ? {} : { leftOut: other.name };
-  if (encoding === undefined) return { key: encoded(key, where), value: bytesOf(value, where), ...leftOut };
+  const rest = { ...(other && { leftOut: other.name }), ...lifetimeOf(end, where) };
+  if (encoding === undefined) return { key: encoded(key, where), value: bytesOf(value, where), ...rest };
   const [keyText, valueText] = [textOfString(key), value.startsWith('"') ? textOfString(value) : "?"];
   if (encoding !== '"base64"' || !isEncoded(keyText, "base64") || !isEncoded(valueText, "base64"))
     throw new UsageError(`${where}: its "encoding" is not "base64", or key and value are not`);
-  return { key: Buffer.from(keyText, "base64"), value: Buffer.from(valueText, "base64"), ...leftOut };
+  return { key: Buffer.from(keyText, "base64"), value: Buffer.from(valueText, "base64"), ...rest };
+}
+
+/** A table has the number as text, and an empty cell for an item without an end. */
+function lifetimeOf(
+  json: string | undefined,
+  where: string,
+): Pick<ImportedChange, "expiresAtMs"> | undefined {
+  if (json === undefined || json === "null" || json === '""') return undefined;
+  const expiresAtMs = Number(/^"?(\d+)"?$/.exec(json)?.[1]);
+  if (!Number.isNaN(new Date(expiresAtMs).getTime())) return { expiresAtMs };
+  throw new UsageError(`${where}: its "expiresAtMs" is no whole number of milliseconds since 1970`);
 }
 
 /** A number is a key as it is written: 1.10 is not 1.1, and none is too long. */

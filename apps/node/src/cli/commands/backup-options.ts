@@ -1,0 +1,72 @@
+/* What `holdfast backup` and `holdfast restore` take. */
+import type { Command } from "commander";
+import { common, type CommonOptions, reachOf, URL_TEXT } from "../common-options.ts";
+import { UsageError } from "../exit-codes.ts";
+import { parseCount, parseSize } from "../size.ts";
+
+interface BackupFlags {
+  readonly force?: boolean;
+  readonly quiet?: boolean;
+  readonly json?: boolean;
+}
+
+interface RestoreFlags extends BackupFlags {
+  readonly size?: string;
+  readonly votes?: string;
+  readonly dryRun?: boolean;
+}
+
+const AFTER_HELP = `
+Examples:
+  holdfast backup ./volume.hf monday.backup
+  holdfast backup ./volume.hf - | gzip > monday.backup.gz
+  holdfast restore monday.backup.gz ./restored.hf
+
+A backup has all datasets, objects and settings of caches. It has no snapshots; "holdfast replicate" copies those.`;
+
+/** Adds both commands to the program. */
+export function addBackupCommands(program: Command): void {
+  common(
+    program
+      .command("backup")
+      .description("write one moment of the whole volume to a file, while it is in use"),
+  )
+    .argument("<file>", 'a new file, a pipe, or "-" for standard output')
+    .option("--force", "replace an existing file, once the new backup is whole")
+    .option("--quiet", "show no progress")
+    .addHelpText("after", AFTER_HELP)
+    .action(async (url: string, path: string, flags: BackupFlags & CommonOptions) => {
+      const { force = false, quiet = false } = flags;
+      await (
+        await import("./backup.ts")
+      ).runBackup({ ...reachOf(flags), url, path, isForced: force, isQuiet: quiet });
+    });
+  program
+    .command("restore")
+    .description("make a volume from a backup")
+    .argument("<file>", 'the backup, also gzipped; "-" reads standard input')
+    .argument("[url]", `${URL_TEXT}; it must be missing, blank or an empty volume`)
+    .option("--size <size>", "size of a new file, e.g. 4G; default that of the original")
+    .option(
+      "--votes <count>",
+      "voters that must agree before one of them runs for server; default as in the original",
+    )
+    .option("--force", "destroy what is there, after the backup has been verified")
+    .option("--dry-run", "only verify the backup; needs no url")
+    .option("--quiet", "show no progress")
+    .option("--json", "print JSON")
+    .addHelpText("after", AFTER_HELP)
+    .action(async (path: string, url: string | undefined, flags: RestoreFlags) => {
+      const { size, votes, force = false, dryRun = false, quiet = false, json = false } = flags;
+      const source = { path, isQuiet: quiet, isJson: json };
+      const { runRestore, runVerify } = await import("./restore.ts");
+      if (dryRun) return await runVerify(source);
+      if (url === undefined)
+        throw new UsageError("name the volume to make, or add --dry-run to verify the backup");
+      await runRestore(source, url, {
+        isForced: force,
+        ...(size !== undefined && { sizeBytes: parseSize(size) }),
+        ...(votes !== undefined && { votes: parseCount("--votes", votes, { least: 1, most: 64 }) }),
+      });
+    });
+}

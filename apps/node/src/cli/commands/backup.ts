@@ -1,0 +1,108 @@
+/* `holdfast backup`. It becomes a member also beside a running one, so that its snapshots end with it. */
+import { statSync } from "node:fs";
+import { devicePath } from "@holdfast/block-device";
+import { invariant } from "@holdfast/environment";
+import type { BackupInfo } from "@holdfast/member";
+import { superOf } from "../../super-of.ts";
+import { VolumeAccess } from "../../volume-access.ts";
+import { type Transfer, transferText, withByteProgress } from "../byte-progress.ts";
+import { withEnding } from "../ending.ts";
+import { FileError, UsageError } from "../exit-codes.ts";
+import { isStandardOutput, type ObjectOutput, openOutput } from "../object-output.ts";
+import { print } from "../output.ts";
+import { PatientAccess } from "../patient-access.ts";
+import { joinVolume, type ReachOptions, useAndLeave } from "../reach.ts";
+import { timeText, visible } from "../text-table.ts";
+import { bytesOf } from "../typed-words.ts";
+import { writeWholeFile } from "../whole-file.ts";
+
+/** What to back up, and where to. */
+export interface BackupCommand extends ReachOptions {
+  readonly url: string;
+  readonly path: string;
+  readonly isForced: boolean;
+  readonly isQuiet: boolean;
+}
+
+/** A backup has all data of its volume, so only its owner may read it. */
+const FILE_MODE = 0o600;
+
+/** Writes the backup. */
+export async function runBackup(command: BackupCommand): Promise<void> {
+  const { url, path, isJson } = command;
+  if (isStandardOutput(path) && process.stdout.isTTY)
+    throw new UsageError("a backup is no text for a terminal: name a file, or redirect the output");
+  const output = await outputFor(command);
+  const [info, transfer] = await withEnding((ending) => save(command, output, ending));
+  if (isStandardOutput(path)) return;
+  await print(isJson, { url, path, ...info, ...transfer }, [
+    visible(`backed up ${url} to ${path}: ${backupText(info, transfer)}`),
+  ]);
+}
+
+/** `3 datasets and 1 object as of …, 1.5 GiB in 3.0 s, 512 MiB/s`. */
+export function backupText(
+  { datasetsCount, objectsCount, createdMs }: BackupInfo,
+  transfer: Transfer,
+): string {
+  return `${counted(datasetsCount, "dataset")} and ${counted(objectsCount, "object")} as of ${timeText(createdMs)}, ${transferText(transfer)}`;
+}
+
+/** @throws {@link UsageError} if writing one of the two would destroy the other. */
+export function checkDistinct({ path, url }: { readonly path: string; readonly url: string }): void {
+  const [file, volume] = [bytesOf(path), devicePath(url) ?? ""].map((name) =>
+    statSync(name, { bigint: true, throwIfNoEntry: false }),
+  );
+  if (file !== undefined && file.dev === volume?.dev && file.ino === volume.ino)
+    throw new UsageError(`${path} cannot be both the backup and the volume`);
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+async function outputFor({ url, path, isForced }: BackupCommand): Promise<ObjectOutput> {
+  if (isStandardOutput(path)) return await openOutput(path, url);
+  checkDistinct({ path, url });
+  const found = statSync(bytesOf(path), { throwIfNoEntry: false });
+  if (found?.isBlockDevice() === true) throw new FileError("write", path, "it is a disk: name a file");
+  if (found?.isFile() === false) return await openOutput(path, url);
+  if (found !== undefined && !isForced)
+    throw new FileError(
+      "write",
+      path,
+      "it is there already: give the name of a new file, or add --force to replace it",
+    );
+  return (chunks) =>
+    writeWholeFile({ path, mode: FILE_MODE, replaces: isForced }, async (write) => {
+      for await (const chunk of chunks) await write(chunk);
+    });
+}
+
+async function save(
+  command: BackupCommand,
+  output: ObjectOutput,
+  ending: AbortSignal,
+): Promise<readonly [BackupInfo, Transfer]> {
+  const { url, path, waitMs, isJson } = command;
+  const volume = await joinVolume(url, await superOf(url), { ...command, purpose: "any" }, ending);
+  const access = new PatientAccess(new VolumeAccess(volume), waitMs, ending);
+  const seen: { info?: BackupInfo; isWhole?: true } = {};
+  const [, transfer] = await useAndLeave(access, isJson, () =>
+    withByteProgress("backup", command, (onProgress) => {
+      async function* chunks(signal: AbortSignal): AsyncGenerator<Uint8Array> {
+        yield* volume.backup({ signal, onProgress, onBegin: (info) => (seen.info = info) });
+        seen.isWhole = true;
+      }
+      return access.whileServed((signal) => output(chunks(signal), signal));
+    }),
+  );
+  if (seen.isWhole !== true)
+    throw new FileError(
+      "write",
+      path === "-" ? "standard output" : path,
+      "its reader has left before the end of the backup",
+    );
+  invariant(seen.info !== undefined, "a whole backup has begun");
+  return [seen.info, transfer];
+}

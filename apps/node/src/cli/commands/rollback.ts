@@ -1,0 +1,85 @@
+/*
+ * `holdfast rollback` and `clone`. They become members also beside a running one, so that what they leave unfinished ends with them.
+ */
+import type { CloneOptions, Dataset } from "@holdfast/item-store";
+import { type Moment, parseMoment } from "../../moment-names.ts";
+import { superOf } from "../../super-of.ts";
+import { VolumeAccess } from "../../volume-access.ts";
+import { type Transfer, transferText, withByteProgress } from "../byte-progress.ts";
+import { withEnding } from "../ending.ts";
+import { UsageError } from "../exit-codes.ts";
+import { print } from "../output.ts";
+import { PatientAccess } from "../patient-access.ts";
+import { joinVolume, useAndLeave } from "../reach.ts";
+import type { DatasetCommand } from "./dataset.ts";
+
+/** What both commands are given. */
+export interface RestoreCommand extends DatasetCommand {
+  readonly snapshot: string;
+  readonly isQuiet: boolean;
+}
+
+interface Copied extends Transfer {
+  readonly items: number;
+}
+
+/** Gives a dataset the content of one of its snapshots, if the operator has confirmed it. */
+export async function runRollback(
+  command: RestoreCommand,
+  { demote }: { readonly demote: boolean },
+): Promise<void> {
+  const { url, isJson, isConfirmed } = command;
+  const moment = parseMoment(command.snapshot);
+  const { dataset, name } = moment;
+  if (!isConfirmed)
+    throw new UsageError(
+      `this would undo all writes to "${dataset}" of ${url} since the snapshot "${name}"; those that no later snapshot has are lost. Nothing was done; add --yes to roll back`,
+    );
+  const copied = await copy(command, moment, (items, options) =>
+    items.rollback(name, { ...options, demote }),
+  );
+  await print(isJson, { dataset, name, ...copied }, [
+    `rolled "${dataset}" back to "${name}": ${copiedText(copied)}`,
+  ]);
+}
+
+/** Copies a snapshot into a new dataset. */
+export async function runClone(command: RestoreCommand, clone: string): Promise<void> {
+  const moment = parseMoment(command.snapshot);
+  const { dataset, name } = moment;
+  const copied = await copy(command, moment, (items, options) => items.clone(name, clone, options));
+  await print(command.isJson, { dataset, name, clone, ...copied }, [
+    `cloned "${command.snapshot}" to "${clone}": ${copiedText(copied)}`,
+  ]);
+}
+
+function copy(
+  command: RestoreCommand,
+  { dataset }: Moment,
+  work: (items: Dataset, options: CloneOptions) => Promise<unknown>,
+): Promise<Copied> {
+  const { url, reach, snapshot } = command;
+  return withEnding(async (ending) => {
+    const volume = await joinVolume(url, await superOf(url), { ...reach, purpose: "any" }, ending);
+    const access = new PatientAccess(new VolumeAccess(volume), reach.waitMs, ending);
+    let items = 0;
+    const [, transfer] = await useAndLeave(access, reach.isJson, () =>
+      withByteProgress(snapshot, command, (report) =>
+        access.whileServed(async (signal) =>
+          work(await volume.dataset(dataset, signal), {
+            signal,
+            onProgress({ itemCount, sizeBytes }) {
+              items = itemCount;
+              report({ doneBytes: sizeBytes, totalBytes: undefined });
+            },
+          }),
+        ),
+      ),
+    );
+    return { items, ...transfer };
+  });
+}
+
+function copiedText(copied: Copied): string {
+  return `${copied.items} ${copied.items === 1 ? "item" : "items"}, ${transferText(copied)}`;
+}

@@ -1,0 +1,77 @@
+/* Makes a volume from a backup, with all the care of `makeVolume` for what is there. */
+import { stat } from "node:fs/promises";
+import { Readable } from "node:stream";
+import { devicePath } from "@holdfast/block-device";
+import { checkOptions, checkSignal, checkText, SILENT_LOGGER, wrongType } from "@holdfast/environment";
+import { type BackupInfo, loadBackup } from "@holdfast/member";
+import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
+import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
+import { MAKE_OPTIONS, type MakeVolumeOptions, makeVolumeBy } from "./make-volume.ts";
+
+/** As for `makeVolume`. Size, label and votes are by default those of the volume that the backup was taken of. */
+export type RestoreVolumeOptions = Omit<MakeVolumeOptions, "onProgress">;
+
+/**
+ * Makes a volume from the bytes of `volume.backup()`. `url` holds no volume until all of them are verified and stored.
+ *
+ * @example
+ * await restoreVolume(createReadStream("monday.backup"), "./restored.hf");
+ * @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_DAMAGED`, and the errors of `makeVolume`. A file that this call made is gone then.
+ */
+export async function restoreVolume(
+  source: AsyncIterable<Uint8Array>,
+  url: string,
+  options: RestoreVolumeOptions = {},
+): Promise<BackupInfo> {
+  checkSource(source);
+  checkText("url", url);
+  checkOptions<RestoreVolumeOptions>("options", options, MAKE_OPTIONS);
+  const bytes = guarded(source);
+  const { readBackup, restoreBackup } = await loadBackup();
+  return await readBackup(bytes, options.signal, async (backup) => {
+    const { label = backup.info.label, votes = backup.info.votes } = options;
+    const sizeBytes = options.sizeBytes ?? (await sizeFor(url, BigInt(backup.info.sizeBytes)));
+    const ports = {
+      ...nodePorts,
+      transport: createNodeTransport(),
+      log: SILENT_LOGGER,
+      listenAddress: DEFAULT_LISTEN_ADDRESS,
+    };
+    await makeVolumeBy(
+      url,
+      { ...options, label, votes, ...(sizeBytes !== undefined && { sizeBytes }) },
+      (device, format) => restoreBackup(backup, format, { ...ports, device }),
+    );
+  });
+}
+
+/** Reads a backup to its end. @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_DAMAGED` */
+export async function verifyBackup(
+  source: AsyncIterable<Uint8Array>,
+  options: Pick<RestoreVolumeOptions, "signal"> = {},
+): Promise<BackupInfo> {
+  checkSource(source);
+  checkOptions<typeof options>("options", options, { signal: checkSignal });
+  const bytes = guarded(source);
+  return await (await loadBackup()).readBackup(bytes, options.signal, (backup) => backup.read());
+}
+
+function checkSource(source: unknown): void {
+  if (!(Symbol.asyncIterator in Object(source))) throw wrongType("source", "a stream of bytes", source);
+}
+
+/** A stream whose file is missing would end the process while the code is loaded. Its reader gets that error later. */
+function guarded(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
+  return source instanceof Readable ? source.on("error", () => {}) : source;
+}
+
+/** Devices and larger files keep their size. A disk that is not plugged in is no place for a new file. */
+async function sizeFor(url: string, originalBytes: bigint): Promise<bigint | undefined> {
+  const path = devicePath(url);
+  if (path === undefined || /^\/dev\/(?!shm\/)/.test(path)) return undefined;
+  // Making the volume explains what is wrong with a path.
+  return await stat(path, { bigint: true }).then(
+    (found) => (found.isFile() && found.size < originalBytes ? originalBytes : undefined),
+    () => originalBytes,
+  );
+}

@@ -1,0 +1,5 @@
+/* What `loadBackup` loads. */
+export { BackupBegin, BackupFrame, SavedDataset, SavedStore } from "./backup-format.ts";
+export { readBackup } from "./backup-reader.ts";
+export { restoreBackup } from "./restore-backup.ts";
+export { writeBackup } from "./write-backup.ts";

@@ -1,0 +1,92 @@
+/*
+ * One moment of a whole volume: an ephemeral snapshot of all datasets, taken within a keep of all objects. Both end with this member, so
+ * a killed backup leaves nothing behind.
+ */
+import { checkLive, hexId } from "@holdfast/environment";
+import type { Dataset, DatasetInfo, SnapshotInfo } from "@holdfast/item-store";
+import { GONE, tolerating } from "../endpoint/endpoint-parts.ts";
+import type { KeptStore, ObjectKeep } from "../objects/object-keep.ts";
+import type { BackupParts } from "./backup-parts.ts";
+import { BackupError } from "./backup-types.ts";
+
+/** A dataset at the moment. */
+export interface FixedDataset {
+  readonly dataset: Dataset;
+  readonly info: DatasetInfo;
+  readonly snapshot: SnapshotInfo;
+}
+
+/** What the volume held at the moment. */
+export interface VolumeContent {
+  /** Parents first. */
+  readonly datasets: readonly FixedDataset[];
+  readonly stores: readonly KeptStore[];
+  readonly keep: ObjectKeep;
+}
+
+/** An attempt is void if a dataset or a store comes or goes during it, or the server changes. */
+const ATTEMPTS_MAX = 20;
+
+/** Snapshots that are destroyed side by side, so that they share commits. */
+const DESTROYED_AT_ONCE = 32;
+
+/** Takes a moment, and gives it up. */
+export class VolumeMoment {
+  readonly #parts: BackupParts;
+  #keep: ObjectKeep | undefined;
+  #name = "";
+  readonly #datasets: Dataset[] = [];
+
+  constructor(parts: BackupParts) {
+    this.#parts = parts;
+  }
+
+  /** The signal cancels no change, so {@link release} finds all that this call has made. */
+  async take(signal: AbortSignal | undefined): Promise<VolumeContent> {
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
+      checkLive(signal, "the backup");
+      const content = await tolerating([...GONE, "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN"], this.#attempt(signal));
+      if (content !== undefined) return content;
+      await this.release();
+    }
+    throw new BackupError(
+      "ERR_HOLDFAST_BACKUP_DISTURBED",
+      `datasets, stores or servers came and went during each of ${ATTEMPTS_MAX} attempts to begin the backup: run it again`,
+    );
+  }
+
+  async release(): Promise<void> {
+    await this.#keep?.end();
+    // A user's hold takes precedence.
+    const codes = [...GONE, "ERR_HOLDFAST_SNAPSHOT_HELD"];
+    while (this.#datasets.length > 0)
+      await Promise.all(
+        this.#datasets
+          .splice(0, DESTROYED_AT_ONCE)
+          .map((dataset) => tolerating(codes, dataset.destroySnapshot(this.#name))),
+      );
+  }
+
+  async #attempt(signal: AbortSignal | undefined): Promise<VolumeContent | undefined> {
+    const { member, objects } = this.#parts;
+    const keep = objects.keep();
+    this.#keep = keep;
+    this.#name = `backup-${hexId(member.rid)}-${keep.number}`;
+    const before = await member.datasetInfos({ signal });
+    const names = before.map(({ name }) => name);
+    for (const name of names) this.#datasets.push(await member.dataset(name, signal));
+    await keep.begin();
+    const snapshots = await member.snapshot(names, this.#name, { ephemeral: true });
+    const [stores, infos] = await Promise.all([keep.list(signal), member.datasetInfos({ signal })]);
+    // A transaction may have moved items into a dataset that the first list lacks.
+    if (stores === undefined || infos.length !== before.length) return undefined;
+    const datasets: FixedDataset[] = [];
+    for (const [index, info] of infos.entries()) {
+      const [dataset, snapshot] = [this.#datasets[index], snapshots[index]];
+      if (dataset === undefined || snapshot?.dataset !== info.name || before[index]?.id !== info.id)
+        return undefined;
+      datasets.push({ dataset, info, snapshot });
+    }
+    return { datasets, stores, keep };
+  }
+}

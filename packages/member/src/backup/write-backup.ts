@@ -1,0 +1,160 @@
+/* Writes a whole volume as one stream (docs/formats/backup.md). The last frame is written only if everything before it was read whole. */
+import {
+  checkFunction,
+  checkOptions,
+  checkSignal,
+  copyBytes,
+  hexId,
+  HoldfastError,
+} from "@holdfast/environment";
+import { cancellable } from "@holdfast/object-store";
+import { GONE } from "../endpoint/endpoint-parts.ts";
+import { changesOf, ITEM_HEADER_BYTES, sendItems } from "../endpoint/item-stream.ts";
+import { ObjectDescription, ObjectsBegin } from "../endpoint/object-stream.ts";
+import { isUnfinished } from "../endpoint/received-objects.ts";
+import { FrameType, FrameWriter, streamPreamble } from "../endpoint/stream-frames.ts";
+import { BackupBegin, BackupFrame, SavedDataset, SavedStore, wholeStep } from "./backup-format.ts";
+import type { BackupParts } from "./backup-parts.ts";
+import { BackupError, type BackupInfo, type BackupOptions } from "./backup-types.ts";
+import { type VolumeContent, VolumeMoment } from "./volume-moment.ts";
+
+const FRAME_BYTES = 256 * 1024;
+
+/** About what the frames of an object take beside its name and its data. */
+const OBJECT_OVERHEAD_BYTES = 96;
+
+/** See `Member.backup`. */
+export async function* writeBackup(
+  parts: BackupParts,
+  options: BackupOptions,
+): AsyncGenerator<Uint8Array, void, void> {
+  checkOptions<BackupOptions>("options", options, {
+    onBegin: checkFunction,
+    onProgress: checkFunction,
+    signal: checkSignal,
+  });
+  const { onBegin, onProgress, signal } = options;
+  const moment = new VolumeMoment(parts);
+  const taking = moment.take(signal);
+  try {
+    const content = withoutUnfinished(await cancellable(taking, signal, "the backup"));
+    const info = await infoOf(parts, content, signal);
+    onBegin?.(info);
+    const totalBytes = onProgress === undefined ? 0 : await estimatedBytes(content, signal);
+    let doneBytes = 0;
+    for await (const piece of framesOf(info, content, signal)) {
+      doneBytes += piece.length;
+      onProgress?.({ doneBytes, totalBytes: Math.max(totalBytes, doneBytes) });
+      yield copyBytes(piece);
+    }
+  } catch (cause) {
+    if (!(cause instanceof HoldfastError) || ![...GONE, "ERR_HOLDFAST_OBJECT_GONE"].includes(cause.code))
+      throw cause;
+    throw new BackupError(
+      "ERR_HOLDFAST_BACKUP_DISTURBED",
+      `the backup cannot be completed; run it again: ${cause.message}`,
+      { cause },
+    );
+  } finally {
+    // The outcome of the backup stands, and the server tidies when this member leaves.
+    const releasing = Promise.allSettled([taking])
+      .then(() => moment.release())
+      .catch((error: unknown) => {
+        parts.log.warn(
+          { event: "backup.not-tidied", err: error },
+          "the snapshots of a backup stay until this member leaves",
+        );
+      });
+    await Promise.allSettled([cancellable(releasing, signal, "the backup")]);
+  }
+}
+
+function withoutUnfinished(content: VolumeContent): VolumeContent {
+  const stores = content.stores.map(({ state, objects }) => ({
+    state,
+    objects: objects.filter((object) => !isUnfinished(object)),
+  }));
+  return { ...content, stores };
+}
+
+async function infoOf(
+  { member }: BackupParts,
+  { datasets, stores }: VolumeContent,
+  signal: AbortSignal | undefined,
+): Promise<BackupInfo> {
+  return {
+    createdMs: datasets[0]?.snapshot.createdMs ?? 0,
+    fsid: member.fsid,
+    label: member.label,
+    sizeBytes: (await (await member.endpoint()).volume.describe()).sizeBytes,
+    votes: (await member.status(signal)).votes,
+    datasetsCount: datasets.length,
+    storesCount: stores.length,
+    objectsCount: stores.reduce((sum, { objects }) => sum + objects.length, 0),
+  };
+}
+
+async function estimatedBytes(
+  { datasets, stores }: VolumeContent,
+  signal: AbortSignal | undefined,
+): Promise<number> {
+  let bytes = 0;
+  for (const { objects } of stores)
+    for (const { name, head } of objects) bytes += name.length + head.attributes.size + OBJECT_OVERHEAD_BYTES;
+  for (const { dataset, snapshot } of datasets) {
+    const { itemCount, sizeBytes } = await dataset.estimateChanges(changesOf(wholeStep(snapshot), signal));
+    bytes += sizeBytes + itemCount * ITEM_HEADER_BYTES;
+  }
+  return bytes;
+}
+
+/** Objects come first, because their keep does not outlast a change of the server. */
+async function* framesOf(
+  info: BackupInfo,
+  content: VolumeContent,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Uint8Array> {
+  const frames = new FrameWriter();
+  yield streamPreamble();
+  yield frames.add(BackupBegin.encode(info)).seal(BackupFrame.begin);
+  for (const { state } of content.stores) yield frames.add(SavedStore.encode(state)).seal(BackupFrame.store);
+  yield* nested(frames, objectStream(info, content, signal));
+  await cancellable(content.keep.end(), signal, "the backup");
+  for (const { dataset, info: properties, snapshot } of content.datasets) {
+    yield frames.add(SavedDataset.encode({ ...properties, guid: snapshot.guid })).seal(BackupFrame.dataset);
+    yield* nested(
+      frames,
+      sendItems(dataset, wholeStep(snapshot), { frameBytes: FRAME_BYTES, info: properties, signal }),
+    );
+  }
+  yield frames.seal(FrameType.end);
+}
+
+async function* objectStream(
+  { fsid }: BackupInfo,
+  { stores, keep }: VolumeContent,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<Uint8Array> {
+  const frames = new FrameWriter();
+  let chunk = new Uint8Array(0);
+  const allocate = (length: number): Uint8Array =>
+    (chunk = chunk.length < length ? new Uint8Array(length) : chunk);
+  yield streamPreamble();
+  yield frames.add(ObjectsBegin.encode({ sender: hexId(fsid) })).seal(FrameType.objectsBegin);
+  for (const { state, objects } of stores)
+    for (const object of objects) {
+      const description = { ...object.head.attributes, store: state.name, name: object.name, offset: 0 };
+      yield frames.add(ObjectDescription.encode(description)).seal(FrameType.object);
+      for await (const bytes of keep.stream(state.name, object, { allocate, signal }))
+        yield frames.add(bytes).seal(FrameType.data);
+    }
+  yield frames.seal(FrameType.end);
+}
+
+/** Packs a stream into data frames. An empty one ends it. */
+async function* nested(frames: FrameWriter, pieces: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  for await (const piece of pieces)
+    if (frames.add(piece).bodyBytes >= FRAME_BYTES) yield frames.seal(FrameType.data);
+  if (frames.bodyBytes > 0) yield frames.seal(FrameType.data);
+  yield frames.seal(FrameType.data);
+}
