@@ -40,6 +40,7 @@ export {
   type FenceOptions,
   FenceRefusedError,
   type FenceReply,
+  GrowRefusedError,
   type MemberReport,
   type MemberTiming,
   NoSpaceError,
@@ -134,6 +135,7 @@ export type { ObjectHandlerOptions } from "./http/responder.ts";
 export type { Overview } from "./monitoring/overview.ts";
 export { createStatusHandler } from "./monitoring/status-handler.ts";
 export type { StatusHandlerOptions } from "./monitoring/status-site.ts";
+export type { GrowOptions, GrowReport } from "./growing/grow-options.ts";
 export { type MakeVolumeOptions, makeVolume } from "./make-volume.ts";
 export { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "./restore-volume.ts";
 export { BackupError, type BackupInfo, type BackupOptions } from "@holdfast/member";

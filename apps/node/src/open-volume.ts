@@ -35,6 +35,7 @@ import {
   type BackupOptions,
   checkTiming,
   checkVotes,
+  ClosedError,
   type CloseOptions,
   type Dataset,
   type CreateDatasetOptions,
@@ -69,6 +70,7 @@ import {
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
 import { defaultCacheBytes } from "./cache-size.ts";
 import { processesBeside } from "./device-holders.ts";
+import type { GrowOptions, GrowReport } from "./growing/grow-options.ts";
 import { openOrigin, storedOrigin } from "./origins/open-origin.ts";
 import { ThreadedMerges } from "./merges/threaded-merges.ts";
 import { findTelemetry } from "./monitoring/find-telemetry.ts";
@@ -353,6 +355,22 @@ export class Volume implements AsyncDisposable {
     return this.#member.fence(rid, options);
   }
 
+  /**
+   * Gives the volume more space while all members go on; see docs/operations/growing.md.
+   *
+   * @example await volume.grow({ sizeBytes: 4 * 1024 ** 3 });
+   * @throws {@link GrowRefusedError}; RangeError for a gain below 16 MiB, or a size that a disk or an export does not have.
+   */
+  async grow(options: GrowOptions = {}): Promise<GrowReport> {
+    if (this.#closing !== undefined) throw new ClosedError();
+    const { growDevice } = await import("./growing/grow-device.ts");
+    const { url, identity } = this.#device;
+    return await growDevice(
+      { url, identity, commit: (blockCount) => this.#member.grow(blockCount, options.signal) },
+      options,
+    );
+  }
+
   /** Changes how many voters must agree before one campaigns. @throws {@link TooFewVotersError} */
   tune(change: TuneRequest, signal?: AbortSignal): Promise<void> {
     return this.#member.tune(change, signal);
@@ -412,6 +430,19 @@ export function defaultName(): string {
 export async function openVolume(url: string, options: OpenVolumeOptions = {}): Promise<Volume> {
   checkText("url", url);
   checkOptions<OpenVolumeOptions>("options", options, OPEN_OPTIONS);
+  return await join(url, options);
+}
+
+/** Like {@link openVolume}, but the volume grows to `blockCount` blocks before this process needs any. */
+export function openGrown(url: string, options: OpenVolumeOptions, blockCount: bigint): Promise<Volume> {
+  return join(url, { ...options, growsToBlocks: blockCount });
+}
+
+interface JoinOptions extends OpenVolumeOptions {
+  readonly growsToBlocks?: bigint;
+}
+
+async function join(url: string, options: JoinOptions): Promise<Volume> {
   const { listen, log = SILENT_LOGGER, signal, openTimeoutMs = Infinity } = options;
   const limit = {
     untilMs: nodePorts.clock.now() + openTimeoutMs,
@@ -435,7 +466,7 @@ interface OpeningLimit {
   readonly signal: AbortSignal;
 }
 
-async function openOnce(url: string, options: OpenVolumeOptions, limit: OpeningLimit): Promise<Volume> {
+async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit): Promise<Volume> {
   const { listen = DEFAULT_LISTEN_ADDRESS, fsid, timing, votes, pollMaxUs, signal, onLost } = options;
   checkLive(signal, "opening the volume");
   const log = options.log ?? SILENT_LOGGER;
@@ -474,6 +505,7 @@ async function openOnce(url: string, options: OpenVolumeOptions, limit: OpeningL
       storeLimits: { cacheBytes: options.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },
       name: options.name ?? defaultName(),
       lockLeaseMs: options.lockLeaseMs,
+      growsToBlocks: options.growsToBlocks,
       ...(listen === false ? {} : { listenAddress: listen }),
       ...(fsid === undefined ? {} : { expectedFsid: fsid }),
       ...(timing === undefined ? {} : { timing }),

@@ -78,7 +78,7 @@ const checkKeptRun = integerIn(0, Number.MAX_SAFE_INTEGER);
 /** The server's allocator. */
 export class FreeSpace {
   readonly #tree: BTree;
-  readonly #bounds: Extent;
+  #bounds: Extent;
   readonly #unsettled: UnsettledBlocks = new UnsettledBlocks();
   readonly #chunkBlocks: number;
   #counters: FreeSpaceCounters;
@@ -103,6 +103,12 @@ export class FreeSpace {
   /** What the record of the commit being prepared keeps beside the tree's root. */
   get counters(): FreeSpaceCounters {
     return this.#counters;
+  }
+
+  /** Changes which blocks are managed here. New ones are not free before they are added; {@link restore} does not undo this. */
+  manage(bounds: Extent): void {
+    checkExtent(bounds);
+    this.#bounds = bounds;
   }
 
   /** Free blocks, the unsettled included. */

@@ -38,12 +38,17 @@ const POOL_MARKS: OptionChecks<PoolMarks> = { lowBlocks: mark, highBlocks: mark,
 
 /** A member's own free blocks, in memory. */
 export class MemberPool {
-  readonly #marks: PoolMarks;
+  #marks: PoolMarks = DEFAULT_POOL_MARKS;
   readonly #free: ExtentSet = new ExtentSet();
   #isAsking = false;
 
   /** @throws RangeError when a refill from below the low mark could exceed the high mark. */
   constructor(marks: PoolMarks = DEFAULT_POOL_MARKS) {
+    this.setMarks(marks);
+  }
+
+  /** Changes the marks. @throws RangeError as the constructor. */
+  setMarks(marks: PoolMarks): void {
     checkFields<PoolMarks>("marks", marks, POOL_MARKS);
     if (
       marks.lowBlocks < 0 ||

@@ -83,6 +83,22 @@ export function checkRequest(
   }
 }
 
+/** True if a request ends behind the known size. A malformed offset is left to {@link checkRequest}. */
+export function endsBeyond(target: RequestTarget, offsetBytes: bigint, lengthBytes: number): boolean {
+  return typeof offsetBytes === "bigint" && Number(offsetBytes) + lengthBytes > Number(target.sizeBytes);
+}
+
+/** The error of a device whose size cannot be found out. */
+export function measureError(url: string, cause: unknown): DeviceError {
+  const facts = { device: url, offsetBytes: 0n, lengthBytes: 0 };
+  return new DeviceError(
+    "ERR_HOLDFAST_DEVICE_READ",
+    `the size of device ${url} cannot be read: ${reasonOf(cause)}`,
+    facts,
+    { cause },
+  );
+}
+
 /** Of two errors of one request's pieces the one to tell: the first, but one that leaves open what becomes of its piece before it. */
 export function graver<E extends Error>(first: E | undefined, second: E | undefined): E | undefined {
   if (first === undefined || second === undefined) return first ?? second;

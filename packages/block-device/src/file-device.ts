@@ -10,7 +10,15 @@ import { type PageCache, type WriteOptions, checkBytes } from "@holdfast/environ
 import { invariant } from "@holdfast/environment";
 import { isPageAligned } from "@holdfast/wire-format";
 import type { AlignedPool } from "./aligned-pool.ts";
-import { checkRequest, checkWriteOptions, graver, reasonOf, requestError } from "./device-request.ts";
+import {
+  checkRequest,
+  checkWriteOptions,
+  endsBeyond,
+  graver,
+  measureError,
+  reasonOf,
+  requestError,
+} from "./device-request.ts";
 import { closeDescriptor, readWhole, syncDescriptor, writeWhole } from "./file-handle.ts";
 import { FilePageCache } from "./file-page-cache.ts";
 import type { NamedFile } from "./named-file.ts";
@@ -32,12 +40,14 @@ export interface FileDeviceFacts {
   readonly cachedDescriptor?: number | undefined;
   /** Undefined for a disk. */
   readonly name: NamedFile | undefined;
+  /** Asks the system for the present size, in bytes. */
+  readonly measure?: () => Promise<bigint>;
 }
 
 /** The port over open descriptors, which it owns. */
 export class FileDevice implements OpenedBlockDevice {
   readonly url: string;
-  readonly sizeBytes: bigint;
+  sizeBytes: bigint;
   readonly sectorBytes: number;
   readonly isLocal: boolean;
   readonly isDirect: boolean;
@@ -49,6 +59,7 @@ export class FileDevice implements OpenedBlockDevice {
   readonly #durableDescriptor: number | undefined;
   readonly #pool: AlignedPool;
   readonly #name: NamedFile | undefined;
+  readonly #measure: FileDeviceFacts["measure"];
   readonly #inFlight = new Set<Promise<unknown>>();
   #closing: Promise<void> | undefined;
 
@@ -64,6 +75,7 @@ export class FileDevice implements OpenedBlockDevice {
     this.#durableDescriptor = facts.durableDescriptor;
     this.#pool = pool;
     this.#name = facts.name;
+    this.#measure = facts.measure;
     const descriptor = facts.cachedDescriptor;
     this.#cachedDescriptor = descriptor;
     if (descriptor !== undefined)
@@ -80,6 +92,7 @@ export class FileDevice implements OpenedBlockDevice {
 
   async #read(offsetBytes: bigint, into: Uint8Array, descriptor: number): Promise<void> {
     checkBytes("into", into);
+    if (endsBeyond(this, offsetBytes, into.length)) await this.remeasure();
     checkRequest(this, this.#closing !== undefined, "read", offsetBytes, into.length);
     await this.#track(this.#inPieces(offsetBytes, into, "read", descriptor));
   }
@@ -87,6 +100,7 @@ export class FileDevice implements OpenedBlockDevice {
   async write(offsetBytes: bigint, bytes: Uint8Array, options: WriteOptions): Promise<void> {
     checkBytes("bytes", bytes);
     checkWriteOptions(options);
+    if (endsBeyond(this, offsetBytes, bytes.length)) await this.remeasure();
     checkRequest(this, this.#closing !== undefined, "write", offsetBytes, bytes.length);
     const descriptor = options.isDurable ? this.#durableDescriptor : this.#descriptor;
     if (this.isReadOnly || descriptor === undefined) {
@@ -111,6 +125,11 @@ export class FileDevice implements OpenedBlockDevice {
     if (this.#name !== undefined) await this.#track(this.#name.check());
   }
 
+  async remeasure(): Promise<void> {
+    checkRequest(this, this.#closing !== undefined, "measuring", 0n, 0);
+    await this.#track(this.#raiseSize());
+  }
+
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
@@ -131,6 +150,15 @@ export class FileDevice implements OpenedBlockDevice {
       visible();
     } finally {
       await synced;
+    }
+  }
+
+  async #raiseSize(): Promise<void> {
+    try {
+      const found = (await this.#measure?.()) ?? 0n;
+      if (found > this.sizeBytes) this.sizeBytes = found - (found % BigInt(this.sectorBytes));
+    } catch (cause) {
+      throw measureError(this.url, cause);
     }
   }
 

@@ -35,6 +35,7 @@ export class NamedFile {
   /** The program may change its working directory. */
   readonly #path: string;
   readonly #opened: BigIntStats;
+  #sizeBytes: bigint;
   #isRenameTold = false;
   /** When the path was followed last, and led to the file. */
   #followedMs: number = Number.NEGATIVE_INFINITY;
@@ -43,6 +44,7 @@ export class NamedFile {
     this.#options = options;
     this.#path = resolve(options.path);
     this.#opened = opened;
+    this.#sizeBytes = opened.size;
   }
 
   /** Takes note of an open file. */
@@ -70,11 +72,18 @@ export class NamedFile {
     this.#tellOfRename();
   }
 
+  /** The greatest size that the file was measured with. From now on a shorter one counts as cut off. */
+  async measure(): Promise<bigint> {
+    const { size } = await factsOf(this.#options.descriptor);
+    if (size > this.#sizeBytes) this.#sizeBytes = size;
+    return this.#sizeBytes;
+  }
+
   /** Writes behind the end would make the file longer again, and the hole in it would be found much later. */
   #checkSize({ size }: BigIntStats): void {
-    if (size >= this.#opened.size) return;
+    if (size >= this.#sizeBytes) return;
     throw this.#error(
-      `was cut off while it was open: it has ${size} bytes, and had ${this.#opened.size}; stop every process on it and restore the file from a copy`,
+      `was cut off while it was open: it has ${size} bytes, and had ${this.#sizeBytes}; stop every process on it and restore the file from a copy`,
     );
   }
 

@@ -109,8 +109,9 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
       : undefined;
     const isCached = options.usesPageCache === true && facts.isFile() && (await allowsCachedReads(path));
     const cachedDescriptor = isCached ? await openDescriptor(path, constants.O_RDONLY) : undefined;
+    const measure = async (): Promise<bigint> => name?.measure() ?? (await diskFacts(facts.rdev)).sizeBytes;
     return new FileDevice(
-      { url, identity, name, ...found, ...descriptors, cachedDescriptor, sizeBytes },
+      { url, identity, name, ...found, ...descriptors, cachedDescriptor, sizeBytes, measure },
       sharedPool(),
     );
   } catch (error) {

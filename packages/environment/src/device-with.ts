@@ -8,7 +8,9 @@ export type DeviceCalls = Pick<BlockDevice, "read" | "write" | "flush" | "checkN
 export function deviceWith(device: BlockDevice, calls: Partial<DeviceCalls>): BlockDevice {
   return {
     url: device.url,
-    sizeBytes: device.sizeBytes,
+    get sizeBytes() {
+      return device.sizeBytes;
+    },
     sectorBytes: device.sectorBytes,
     isLocal: device.isLocal,
     get outagesCount() {
@@ -20,6 +22,7 @@ export function deviceWith(device: BlockDevice, calls: Partial<DeviceCalls>): Bl
     write: (offsetBytes, bytes, options) => device.write(offsetBytes, bytes, options),
     flush: () => device.flush(),
     checkName: () => device.checkName?.() ?? Promise.resolve(),
+    remeasure: () => device.remeasure?.() ?? Promise.resolve(),
     close: () => device.close(),
     ...calls,
   };

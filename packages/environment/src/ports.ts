@@ -61,7 +61,7 @@ export interface WriteOptions {
 export interface BlockDevice {
   /** The URL it was opened by, for messages. */
   readonly url: string;
-  /** Size in bytes. */
+  /** Size in bytes. It never falls. */
   readonly sizeBytes: bigint;
   /** Granularity of reads and writes in bytes: offsets and lengths are multiples of it. 512 or 4096. */
   readonly sectorBytes: number;
@@ -91,6 +91,12 @@ export interface BlockDevice {
    * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_REPLACED`
    */
   checkName?(): Promise<void>;
+  /**
+   * Raises {@link sizeBytes} if the device has been enlarged. A request beyond the known end does this first. Absent on devices that cannot grow.
+   *
+   * @throws {@link DeviceError}
+   */
+  remeasure?(): Promise<void>;
   /** Releases the device; further calls fail. Idempotent. */
   close(): Promise<void>;
 }

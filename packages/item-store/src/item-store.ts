@@ -133,10 +133,11 @@ export class ItemStore {
   readonly #router: Router;
   readonly #order: WriteOrder;
   readonly #executor: Executor;
-  readonly #itemsBytesMax: number;
+  readonly #journalSize: JournalSize;
+  #itemsBytesMax: number;
   /** The last epoch in which a shipped write arrived. */
   #servingEpoch: bigint | undefined;
-  readonly #valueBytesMax: number;
+  #valueBytesMax: number;
   #failure: unknown;
   #closing: Promise<void> | undefined;
   #isClosed = false;
@@ -172,6 +173,7 @@ export class ItemStore {
       halfBlocksMax: options.journalHalfBlocksMax ?? 0,
       transactionBlocksMax: options.transactionBlocksMax ?? 0,
     });
+    this.#journalSize = size;
     this.#itemsBytesMax = size.itemsBytesMax;
     this.#valueBytesMax = options.valueBytesMax ?? Infinity;
     this.#budget = new CacheBudget(options);
@@ -393,6 +395,16 @@ export class ItemStore {
     return await this.#meter.time("transaction", beganMs, running);
   }
 
+  /** Takes the higher limits of a volume that has grown. */
+  raiseLimits(
+    limits: Pick<ItemStoreOptions, "journalHalfBlocksMax" | "transactionBlocksMax" | "valueBytesMax">,
+  ): void {
+    const { journalHalfBlocksMax = 0, transactionBlocksMax = 0, valueBytesMax = Infinity } = limits;
+    this.#journalSize.raise({ halfBlocksMax: journalHalfBlocksMax, transactionBlocksMax });
+    this.#itemsBytesMax = this.#journalSize.itemsBytesMax;
+    this.#valueBytesMax = valueBytesMax;
+  }
+
   #transactionSources(check: () => void): TransactionSources {
     return {
       router: this.#router,
@@ -403,7 +415,7 @@ export class ItemStore {
       watches: this.#watches,
       logs: this.#logs,
       turns: this.#turns,
-      itemsBytesMax: this.#itemsBytesMax,
+      itemsBytesMax: () => this.#itemsBytesMax,
       check,
     };
   }

@@ -34,11 +34,11 @@ export interface JournalSizeOptions {
 
 /** Decides how long the halves of one journal are. */
 export class JournalSize {
-  readonly #options: JournalSizeOptions;
+  #options: JournalSizeOptions;
   /** The initial length of a half, to which it shrinks again. */
   readonly #restingBlocks: number;
   /** The greatest length of a half that is not oversized. */
-  readonly #usualBlocksMax: number;
+  #usualBlocksMax: number;
   /** The epoch that was written to last, and when that began. */
   #epoch = 0n;
   #beganMs = 0;
@@ -49,12 +49,22 @@ export class JournalSize {
     this.#options = options;
     const { journal } = options;
     this.#restingBlocks = Math.min(journal.half(1n).lengthBlocks, journal.half(2n).lengthBlocks);
+    this.#usualBlocksMax = Math.max(journal.half(1n).lengthBlocks, journal.half(2n).lengthBlocks);
+    this.raise(options);
+  }
+
+  /** Takes the limits of a volume, also when that has grown. */
+  raise({
+    halfBlocksMax,
+    transactionBlocksMax,
+  }: Pick<JournalSizeOptions, "halfBlocksMax" | "transactionBlocksMax">): void {
+    this.#options = { ...this.#options, halfBlocksMax, transactionBlocksMax };
+    // Blocks come in whole chunks.
     this.#usualBlocksMax = Math.max(
-      journal.half(1n).lengthBlocks,
-      journal.half(2n).lengthBlocks,
-      // Blocks come in whole chunks.
-      Math.ceil(options.halfBlocksMax / CHUNK_BLOCKS) * CHUNK_BLOCKS,
+      this.#usualBlocksMax,
+      Math.ceil(halfBlocksMax / CHUNK_BLOCKS) * CHUNK_BLOCKS,
     );
+    this.#growNotBeforeMs = Number.NEGATIVE_INFINITY;
   }
 
   /** Bytes of items that one entry can have, once a half has grown for it. */

@@ -72,7 +72,7 @@ export interface TransactionSources {
   readonly turns: Turns;
   readonly router: Router;
   /** Bytes of items that one entry of the journal takes. */
-  readonly itemsBytesMax: number;
+  readonly itemsBytesMax: () => number;
   /** Throws if the store has ended. */
   check(): void;
 }
@@ -232,7 +232,7 @@ class Attempt implements Transaction, Watcher {
       return await this.#confirmReads(failureCount === 0 ? undefined : failureCount);
     const call = this.#callFor(operations, failureCount);
     if (this.isOvertaken && !router.needsServer(call)) return false;
-    const itemsBytes = checkedSizeBytes(operations, itemsBytesMax);
+    const itemsBytes = checkedSizeBytes(operations, itemsBytesMax());
     const { held, result } = await router.route(call);
     if (result?.outcome === OperateOutcome.done && this.#given.turn !== undefined)
       router.lastWrites.remember(this.#byName(operations));

@@ -16,6 +16,13 @@ export {
   type StoreSpace,
   VolumeSpace,
 } from "@holdfast/volume";
+export {
+  blockCountOf,
+  GrowRefusedError,
+  GROWTH_BLOCKS_MIN,
+  readCurrentCommit,
+  truncationOf,
+} from "@holdfast/volume";
 export { CloseTimeoutError } from "./leaving.ts";
 export * from "./member.ts";
 export * from "./resting/volume-at-rest.ts";

@@ -46,6 +46,7 @@ import { CompactionWorker } from "./client/compaction-worker.ts";
 import { DatasetSweeper } from "./client/dataset-sweeper.ts";
 import { ItemOwners } from "./client/item-owners.ts";
 import { ManifestFollower } from "./client/manifest-follower.ts";
+import { MemberGrowth } from "./client/member-growth.ts";
 import { MemberJournal } from "./client/member-journal.ts";
 import { MemberSpace } from "./client/member-space.ts";
 import { Monitoring } from "./client/monitoring.ts";
@@ -75,7 +76,9 @@ import {
   ownProcess,
   quorumRegionOf,
   type VolumeSizes,
-  sizesFor,
+  VolumeGeometry,
+  grownLayout,
+  truncationOf,
   type SuperBlock,
   newerFormatError,
   readSuper,
@@ -145,6 +148,8 @@ interface Prepared {
 export class MemberParts {
   readonly rid: bigint;
   readonly superBlock: SuperBlock;
+  readonly geometry: VolumeGeometry;
+  readonly growth: MemberGrowth;
   readonly link: ServerLink;
   readonly space: MemberSpace;
   readonly namedLocks: NamedLockClient;
@@ -201,6 +206,7 @@ export class MemberParts {
     this.#writes = new WriteWatch(given.device, {
       startBytes: blockOffset(layout.dataBlock),
       endBytes: blockOffset(layout.dataBlock + layout.dataCount),
+      grownFromBytes: blockOffset(layout.blockCount),
     });
     const options = { ...given, device: this.#writes.device };
     const { device, clock, log, processes } = options;
@@ -220,6 +226,7 @@ export class MemberParts {
     this.#votes = superBlock.votes;
     this.#listener = listener;
     this.superBlock = superBlock;
+    this.geometry = new VolumeGeometry(layout);
     this.#region = quorumRegionOf(superBlock, layout);
     this.#termStatus = new TermStatusReader(this.#region, { device, clock });
     this.rid = rid;
@@ -229,8 +236,13 @@ export class MemberParts {
     this.itemOwners = new ItemOwners(rid, this.link, log);
     this.lockRelay = new LockRelay(this.link.call, this.superBlock.key, options.cryptography);
     this.#manifest = new ManifestFollower(options, fsid, this.link);
-    this.#sizes = sizesFor(layout.dataCount);
+    this.#sizes = this.geometry.sizes;
     const pool = new MemberPool(this.#sizes.pool);
+    const onGrown = (): void => {
+      pool.setMarks(this.#sizes.pool);
+      this.#store?.raiseLimits(this.#storeLimits());
+    };
+    this.growth = new MemberGrowth({ device, geometry: this.geometry, log, onGrown });
     this.space = new MemberSpace(pool, this.link, log, this.#writes.doubtful);
     this.worker = new CompactionWorker({
       device,
@@ -282,7 +294,8 @@ export class MemberParts {
 
   /** Creates the store after the member has joined. */
   makeStore(reply: JoinReply): ItemStore {
-    const { device, clock, random, storeLimits } = this.#options;
+    const { device, clock, random } = this.#options;
+    this.growth.follow(reply.addedBlocks ?? 0n);
     const { link, rid, space, log } = this;
     const journal = new MemberJournal(journalOf(reply), { space, link, log });
     this.#journal = journal;
@@ -314,10 +327,7 @@ export class MemberParts {
         nextSegmentId: () => this.#nextSegmentId(),
       },
       {
-        journalHalfBlocksMax: this.#sizes.journalHalfBlocks,
-        transactionBlocksMax: this.#sizes.transactionBlocks,
-        valueBytesMax: this.#sizes.valueBytesMax,
-        ...storeLimits,
+        ...this.#storeLimits(),
         journal: journal.region,
         // A member that cannot write must leave: it would check healthy and keep its locks. A lost journal keeps its own error, because
         // `FlushFailedError` promises a replay.
@@ -396,6 +406,15 @@ export class MemberParts {
     await (this.link.hasJoined ? this.#listener?.abandon() : this.#listener?.close());
   }
 
+  #storeLimits(): NonNullable<OpenMemberOptions["storeLimits"]> {
+    return {
+      journalHalfBlocksMax: this.#sizes.journalHalfBlocks,
+      transactionBlocksMax: this.#sizes.transactionBlocks,
+      valueBytesMax: this.#sizes.valueBytesMax,
+      ...this.#options.storeLimits,
+    };
+  }
+
   async #end(): Promise<void> {
     this.#serverWatch.close();
     this.#cancelCheck();
@@ -415,7 +434,7 @@ export class MemberParts {
   }
 
   #makeLink(timing: MemberTiming): ServerLink {
-    const { name = "", clock, device } = this.#options;
+    const { name = "", clock, device, growsToBlocks } = this.#options;
     return new ServerLink(
       {
         superBlock: this.superBlock,
@@ -427,6 +446,8 @@ export class MemberParts {
           process: ownProcess(this.#options.processes, device),
         },
         timing,
+        beforeJoin:
+          growsToBlocks === undefined ? undefined : (ask) => this.growth.request(growsToBlocks, ask),
         findServer: (term) => this.#findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region: this.#region, rid: this.rid }, term),
         findBeacon: (id) => findBeacon(this.#region, device, id),
@@ -481,8 +502,12 @@ export class MemberParts {
       return undefined;
     }
     const state = VolumeState.decode(record.payload);
-    if (state.formatVersion > FORMAT_VERSION) {
-      this.link.close(newerFormatError(state, device.url));
+    const unusable =
+      state.formatVersion > FORMAT_VERSION
+        ? newerFormatError(state, device.url)
+        : await truncationOf(device, grownLayout(this.geometry.layout, state.addedBlocks));
+    if (unusable !== undefined) {
+      this.link.close(unusable);
       return undefined;
     }
     const { votes, server, release } = state;
@@ -679,6 +704,8 @@ export class MemberParts {
     else if (command === Command.makeRoom) this.#makeRoom(respond);
     else if (command === Command.writeOut) answerWriteOut(this.#store, respond);
     else if (command === Command.reportActivity) respond(0, this.monitoring.report());
+    else if (command === Command.measureDevice || command === Command.grown)
+      this.growth.answer(command, body, respond);
     else if (command === Command.serverLeaves) this.#serverLeaves(body, respond);
     else if (command === ObjectCommand.reportPins) void this.#reportPins(respond);
     else if (isCutCommand(command))

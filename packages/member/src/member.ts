@@ -123,6 +123,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly lockLeaseMs?: number | undefined;
   /** Overrides the volume's number of votes for this member's campaigns; for tools that replace the only voter. */
   readonly votes?: number;
+  /** Grows the volume to so many blocks before joining it, which a full volume may have no room for. */
+  readonly growsToBlocks?: bigint | undefined;
   readonly storeLimits?: Omit<ItemStoreOptions, "journal">;
   readonly objectLimits?: Partial<ObjectLimits>;
   readonly receiveLimits?: Partial<ReceiveLimits>;
@@ -352,10 +354,10 @@ export class Member {
 
   /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
   async endpoint(options: EndpointOptions = {}): Promise<VolumeEndpoint> {
-    const { clock, superBlock } = this.#parts;
+    const { clock, geometry } = this.#parts;
     const stores: EndpointParts["stores"] = async (signal) =>
       (await this.#parts.objects()).plainStores({ signal });
-    const sizeBytes = Number(blockOffset(superBlock.blockCount));
+    const sizeBytes = Number(blockOffset(geometry.layout.blockCount));
     return (await loadEndpoint()).volumeEndpoint({ member: this, clock, sizeBytes, stores }, options);
   }
 
@@ -417,6 +419,18 @@ export class Member {
         error instanceof OperationRefusedError && error.facts.refusal === Refusal.tooFewVoters;
       throw isRefused ? new TooFewVotersError(change.votes, { cause: error }) : error;
     }
+  }
+
+  /**
+   * Grows the volume to `blockCount` blocks, which the device must have already. A volume that has as many stays as it is.
+   *
+   * @throws {@link GrowRefusedError} when a member sees a shorter device; {@link OperationRefusedError} for a gain below 16 MiB.
+   */
+  async grow(blockCount: bigint, signal?: AbortSignal): Promise<void> {
+    bigintIn(0n, U64_MAX)("blockCount", blockCount);
+    checkSignal("signal", signal);
+    const { growth, link } = this.#parts;
+    await growth.request(blockCount, (command, body) => link.request(command, body, signal));
   }
 
   /**

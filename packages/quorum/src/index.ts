@@ -14,7 +14,7 @@ export * from "./driver/beacons.ts";
 export * from "./driver/election-device.ts";
 export * from "./driver/lead.ts";
 export { startLeadership } from "./driver/leadership.ts";
-export { areTermsUsedUp, readNewestRecord } from "./driver/newest-record.ts";
+export { areTermsUsedUp, findCurrentRecord, readNewestRecord } from "./driver/newest-record.ts";
 export * from "./driver/renew-quorum.ts";
 export * from "./driver/resting-record.ts";
 export * from "./driver/term-keeper.ts";

@@ -15,6 +15,7 @@ import { OperationService } from "./operations/operation-service.ts";
 import { ReceiveService } from "./receives/receive-service.ts";
 import { type Service, type ServiceContext, Services } from "./service.ts";
 import { SnapshotService } from "./snapshots/snapshot-service.ts";
+import { GrowthService } from "./space/growth-service.ts";
 import { SpaceService } from "./space/space-service.ts";
 import { WatchService } from "./watches/watch-service.ts";
 
@@ -24,6 +25,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   NamedLockService,
   ItemOwnerService,
   SpaceService,
+  GrowthService,
   AccountService,
   ActivityService,
   InventoryService,

@@ -9,6 +9,8 @@ import {
   type ProcessRecord,
   Refusal,
   type Respond,
+  type SuperBlock,
+  type VolumeGeometry,
   type VolumeSizes,
 } from "@holdfast/volume";
 import type { Committer } from "./commits/committer.ts";
@@ -26,6 +28,9 @@ export interface ServiceContext {
   /** The device, watched for stalled writes. */
   readonly device: BlockDevice;
   readonly fsid: bigint;
+  readonly superBlock: SuperBlock;
+  readonly geometry: VolumeGeometry;
+  /** They rise when the volume grows. */
   readonly sizes: VolumeSizes;
   readonly leadership: Leadership;
   readonly committer: Committer;

@@ -71,6 +71,7 @@ export async function volumeStatusOf(
   }: Pick<StatusSources, "term" | "terms" | "layout" | "region" | "problemOf">,
 ): Promise<Omit<StatusReply, "server" | "commits" | "served" | "members">> {
   const used = await spaceUse(trees, view, layout.dataBlock);
+  const totalBlocks = BigInt(trees.dataBlocks);
   const usage = termUsage(region, term, terms);
   return {
     term,
@@ -79,7 +80,7 @@ export async function volumeStatusOf(
     snapshotSegments: view.groups.segments().length,
     termsUsed: usage.used,
     freeBlocks: BigInt(trees.free.freeBlocks),
-    reservedBlocks: BigInt(Math.min(trees.free.freeBlocks, sizesFor(layout.dataCount).kept.data)),
+    reservedBlocks: BigInt(Math.min(trees.free.freeBlocks, sizesFor(totalBlocks).kept.data)),
     itemBlocks: BigInt(used.items),
     snapshotBlocks: BigInt(view.groups.blocks),
     stagedBlocks: BigInt(view.stagedBlocks),
@@ -88,9 +89,9 @@ export async function volumeStatusOf(
     grantedBlocks: BigInt(used.granted),
     metadataBlocks: BigInt(used.metadata),
     quarantinedBlocks: BigInt(used.quarantine),
-    isQuarantineAlarming: isQuarantineAlarming(trees.state.quarantine, Number(layout.dataCount)),
+    isQuarantineAlarming: isQuarantineAlarming(trees.state.quarantine, trees.dataBlocks),
     quarantine: await quarantineStatus(trees, problemOf),
-    totalBlocks: layout.dataCount,
+    totalBlocks,
     manifestVersion,
     votes,
     formatVersion,

@@ -170,8 +170,8 @@ export class NoSpaceError extends HoldfastError<NoSpaceErrorCode, { readonly blo
   constructor(blocks: number, what: string, code: NoSpaceErrorCode = "ERR_HOLDFAST_NO_SPACE") {
     const remedy =
       code === "ERR_HOLDFAST_NO_SPACE"
-        ? "the rest is kept for deletions, upkeep and new members; delete data, destroy snapshots, release quarantined space, or make a larger volume"
-        : 'dead members may still write to much of it: confirm their end with "holdfast fence"';
+        ? 'the rest is kept for deletions, upkeep and new members; delete data, destroy snapshots, release quarantined space, or make a larger volume of it with "holdfast grow"'
+        : 'dead members may still write to much of it: confirm their end with "holdfast fence", or add space with "holdfast grow"';
     const missing = blocks > 1 ? `${blocks} free blocks` : "free blocks";
     super(code, "retry", `the volume has no ${missing} for ${what}: ${remedy}`, { blocks });
   }

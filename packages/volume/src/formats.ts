@@ -48,6 +48,7 @@ import { ConfirmReignRequest, DropSegmentsReply, DropSegmentsRequest } from "./d
 import { ITEM_OWNER_FORMATS } from "./item-owner-messages.ts";
 import { DATASET_MESSAGE_FORMATS } from "./datasets/dataset-messages.ts";
 import { DATASET_TREE_FORMATS } from "./datasets/dataset-records.ts";
+import { GrowReply, Growth } from "./growth-messages.ts";
 import { TicketMark } from "./renewal-ticket.ts";
 import { SNAPSHOT_MESSAGE_FORMATS } from "./snapshot-messages.ts";
 import { SuperBlock } from "./super-block.ts";
@@ -123,6 +124,8 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   CompactedRequest,
   FarewellRequest,
   ServerLeaves,
+  Growth,
+  GrowReply,
   TuneOperation,
   StatusReply,
   ...MONITORING_MESSAGE_FORMATS,

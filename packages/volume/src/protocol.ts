@@ -55,6 +55,9 @@ export const Command = {
   reportActivity: 135,
   lastActivity: 136,
   inventory: 137,
+  grow: 142,
+  measureDevice: 143,
+  grown: 144,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */
@@ -75,6 +78,7 @@ export const Refusal = {
   unknownMember: 0x10e,
   serves: 0x10f,
   otherReign: 0x150,
+  deviceTooShort: 0x1c0,
 } as const;
 
 /** Longest name of a member in bytes of UTF-8. */
@@ -124,6 +128,8 @@ export interface JoinReply {
   readonly number: number;
   /** The two halves of its journal. */
   readonly journal: readonly ExtentMessage[];
+  /** Blocks that the volume has gained since mkfs. */
+  readonly addedBlocks?: bigint | undefined;
   /** Evictions so far. */
   readonly evictGeneration: bigint;
   /** Voters that must agree before one campaigns. */
@@ -131,9 +137,10 @@ export interface JoinReply {
 }
 
 /** Codec of the answer to a join. */
-export const JoinReply: MessageCodec<JoinReply> = message("JoinReply", {
+export const JoinReply: MessageCodec<JoinReply> = message<JoinReply>("JoinReply", {
   number: uint,
   journal: array(ExtentMessage, 2),
+  addedBlocks: optional(uint64),
   evictGeneration: uint64,
   votes: uint,
 });

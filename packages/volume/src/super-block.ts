@@ -138,11 +138,16 @@ export function sealSuper(
 ): readonly { readonly address: bigint; readonly block: Uint8Array }[] {
   return [SUPER_BLOCK, superBlock.blockCount - 1n].map((address) => ({
     address,
-    block: sealBlock(
-      { fsid: superBlock.fsid, address, term: 0n, writer: 0n, seq: 1n, type: BlockType.super },
-      encodeSuper(superBlock),
-    ),
+    block: sealSuperAt(superBlock, address),
   }));
+}
+
+/** One copy. In the last block of a grown volume it is a signpost: only its `blockCount` is used, so it is never out of date. */
+export function sealSuperAt(superBlock: SuperBlock, address: bigint): Uint8Array {
+  return sealBlock(
+    { fsid: superBlock.fsid, address, term: 0n, writer: 0n, seq: 1n, type: BlockType.super },
+    encodeSuper(superBlock),
+  );
 }
 
 /**
@@ -176,9 +181,10 @@ export async function readSuperToRenew(
   expectedFsid?: bigint,
 ): Promise<SuperReading> {
   const first = await readCopy(device, SUPER_BLOCK);
-  // Only the first copy knows where the second one stands on a device that has grown since mkfs.
-  const blockCount = first instanceof Error ? device.sizeBytes / BigInt(BLOCK_BYTES) : first.blockCount;
-  const copyBlock = blockCount - 1n;
+  const lastBlock = device.sizeBytes / BigInt(BLOCK_BYTES) - 1n;
+  // The last block holds the second copy, or a signpost to it if the volume has grown.
+  const guide = first instanceof Error ? await readCopy(device, lastBlock) : first;
+  const copyBlock = guide instanceof Error ? lastBlock : guide.blockCount - 1n;
   const second = await readCopy(device, copyBlock);
   const superBlock = first instanceof Error ? second : first;
   if (superBlock instanceof Error) throw unusable(device, [first, second]);
@@ -316,14 +322,18 @@ function check(superBlock: SuperBlock, device: BlockDevice, formatHash: bigint, 
       device.url,
     );
   }
-  if (blockOffset(superBlock.blockCount) > device.sizeBytes) {
-    throw new VolumeError(
-      "ERR_HOLDFAST_VOLUME_TRUNCATED",
-      `${device.url} has ${device.sizeBytes} bytes, the volume on it ${blockOffset(superBlock.blockCount)}: it was cut off; restore the rest`,
-      device.url,
-    );
-  }
+  if (blockOffset(superBlock.blockCount) > device.sizeBytes)
+    throw truncatedError(device, superBlock.blockCount);
   checkGeometry(superBlock, device);
+}
+
+/** The error for a device that is shorter than its volume. */
+export function truncatedError(device: BlockDevice, blockCount: bigint): VolumeError {
+  return new VolumeError(
+    "ERR_HOLDFAST_VOLUME_TRUNCATED",
+    `${device.url} has ${device.sizeBytes} bytes, the volume on it ${blockOffset(blockCount)}: it was cut off; restore the rest`,
+    device.url,
+  );
 }
 
 /** A valid checksum does not prove that the writer was correct. @throws {@link VolumeError} */

@@ -82,6 +82,8 @@ export interface VolumeState extends FirstVolumeState {
   readonly objectsRoot: BlockRef;
   /** True until the catalog of format 1 is carried over to the datasets tree. */
   readonly hasItemCatalog: boolean;
+  /** Blocks that the volume has gained since mkfs. */
+  readonly addedBlocks: bigint;
 }
 
 /** The fields that the state has in every format version. */
@@ -153,6 +155,7 @@ const newest: StructCodec<VolumeState> = struct("VolumeState", {
   datasetsRoot: BlockRef,
   objectsRoot: BlockRef,
   hasItemCatalog: flag,
+  addedBlocks: u64,
 });
 
 /** Layout of the state. Writes each state in the layout of its format version, and reads older and later ones. */
@@ -172,6 +175,7 @@ function decodeState(payload: Uint8Array): VolumeState {
       datasetsRoot: NO_BLOCK,
       objectsRoot: NO_BLOCK,
       hasItemCatalog: true,
+      addedBlocks: 0n,
     };
   return newest.decode(payload.subarray(0, newest.sizeBytes));
 }
@@ -201,6 +205,7 @@ export const EMPTY_STATE: VolumeState = {
   datasetsRoot: NO_BLOCK,
   objectsRoot: NO_BLOCK,
   hasItemCatalog: false,
+  addedBlocks: 0n,
 };
 
 const CUT_OFFSET = FirstVolumeState.sizeBytes + u32.sizeBytes + text(RELEASE_BYTES_MAX).sizeBytes;

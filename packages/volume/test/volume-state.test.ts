@@ -20,6 +20,7 @@ const FULL: VolumeState = {
   cut: 7,
   datasetsRoot: { address: 9n, seq: 2n, hash: new Uint8Array(16).fill(3) },
   objectsRoot: REF,
+  addedBlocks: 1n << 40n,
   hasItemCatalog: true,
   formatVersion: FORMAT_VERSION,
   release: "r".repeat(RELEASE_BYTES_MAX),
@@ -51,7 +52,7 @@ test("the fullest state there can be fits a commit record", () => {
   const bytes = VolumeState.encode(FULL);
 
   expect(bytes.length).toBe(VolumeState.sizeBytes);
-  expect(VolumeState.sizeBytes).toBe(3075);
+  expect(VolumeState.sizeBytes).toBe(3083);
   expect(VolumeState.sizeBytes).toBeLessThanOrEqual(RECORD_PAYLOAD_BYTES_MAX);
   expect(VolumeState.decode(bytes)).toEqual(FULL);
 });

@@ -9,6 +9,7 @@ import { addBackupCommands } from "./commands/backup-options.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
 import { addImportCommand } from "./commands/import-options.ts";
 import type { ItemsTarget } from "./commands/items.ts";
+import { addGrowCommand } from "./commands/grow-options.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
 import { addObjectCommands } from "./commands/object-options.ts";
 import { addReplicateCommands } from "./commands/replicate-options.ts";
@@ -93,6 +94,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addSnapshotCommands(program);
   addUpkeepCommands(program);
   addWatchCommand(program);
+  addGrowCommand(program);
   addItemCommands(program);
   addBulkCommands(program);
   addObjectCommands(program, URL_TEXT);

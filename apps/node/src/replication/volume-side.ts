@@ -5,9 +5,10 @@
 import { stat } from "node:fs/promises";
 import { hostname } from "node:os";
 import { devicePath } from "@holdfast/block-device";
-import { blockOffset, hexId, quoteForShell, type VolumeFacts } from "@holdfast/environment";
+import { hexId, quoteForShell, type VolumeFacts } from "@holdfast/environment";
 import { VOLUME_TRAITS, type VolumeEndpoint } from "@holdfast/member";
 import { NotFoundError } from "../cli/exit-codes.ts";
+import { volumeSizeOf } from "../growing/volume-size.ts";
 import { makeVolume } from "../make-volume.ts";
 import { superOf } from "../super-of.ts";
 import { sideText, type VolumeSide } from "./side-address.ts";
@@ -66,7 +67,7 @@ async function describe(url: string): Promise<VolumeFacts> {
   return {
     url,
     identity: `${hexId(superBlock.fsid)} ${hostname()} ${device}`,
-    sizeBytes: Number(blockOffset(superBlock.blockCount)),
+    sizeBytes: Number(await volumeSizeOf(url, superBlock)),
   };
 }
 

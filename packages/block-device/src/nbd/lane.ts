@@ -43,6 +43,8 @@ export class Lane {
   readonly #ports: LanePorts;
   readonly #ending: AbortController = new AbortController();
   readonly #retired: Set<Connection> = new Set();
+  /** Retired connections that have not failed. */
+  readonly #replaced: WeakSet<Connection> = new WeakSet();
   #active: Connection | undefined;
   #isDialling = false;
   #failuresCount = 0;
@@ -86,6 +88,17 @@ export class Lane {
       void this.#redial();
     }, waitMs);
     this.#timer.unref();
+  }
+
+  /** Dials a new connection. The present one answers what is in flight, so no write is sent twice. */
+  replace(): void {
+    const connection = this.#active;
+    if (connection === undefined) return;
+    this.#active = undefined;
+    this.#retired.add(connection);
+    this.#replaced.add(connection);
+    this.#leaveIfDone(connection);
+    this.start();
   }
 
   /** Retires a connection that has not answered for `limitMs`, and gives up pieces whose deadline is over. */
@@ -168,7 +181,8 @@ export class Lane {
     const pieces = connection.pieces();
     const retired = new NbdProtocolError("the connection was retired");
     if (pieces.length === 0) connection.leave(retired);
-    else if (pieces.every((piece) => isRepeatable(piece))) connection.cut(retired);
+    else if (!this.#replaced.has(connection) && pieces.every((piece) => isRepeatable(piece)))
+      connection.cut(retired);
   }
 
   #giveUp(connection: Connection, nowMs: number): void {

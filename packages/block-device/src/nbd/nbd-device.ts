@@ -7,7 +7,14 @@
  * in line while there is none, and fails at its deadline.
  */
 import { type DeviceError, type Logger, type WriteOptions, checkBytes } from "@holdfast/environment";
-import { checkRequest, checkWriteOptions, graver, requestError } from "../device-request.ts";
+import {
+  checkRequest,
+  checkWriteOptions,
+  endsBeyond,
+  graver,
+  measureError,
+  requestError,
+} from "../device-request.ts";
 import type { OpenedBlockDevice } from "../opened-block-device.ts";
 import type { Connection } from "./connection.ts";
 import { Lane } from "./lane.ts";
@@ -49,6 +56,8 @@ export interface NbdDeviceFacts {
   readonly log: Logger;
   /** Connects once more. */
   dial(signal: AbortSignal): Promise<Connection>;
+  /** The size that the server tells a new connection. {@link dial} expects that size from then on. */
+  measure?(): Promise<bigint>;
 }
 
 /** Pieces that may wait for a connection; more are refused. */
@@ -77,7 +86,7 @@ const CODES = {
 /** An export of an NBD server. */
 export class NbdDevice implements OpenedBlockDevice {
   readonly url: string;
-  readonly sizeBytes: bigint;
+  sizeBytes: bigint;
   readonly sectorBytes: number;
   /** Never: a process that died may have requests at the server. */
   readonly isLocal = false;
@@ -94,6 +103,7 @@ export class NbdDevice implements OpenedBlockDevice {
   #lastAnswerMs = Number.NEGATIVE_INFINITY;
   #sweepTimer: NodeJS.Timeout | undefined;
   #closing: Promise<void> | undefined;
+  #measuring: Promise<void> | undefined;
   #isQuiet: (() => void) | undefined;
   /** Longest ranges that the server has not called too long. */
   readonly #rangeBytesMax: Record<"trim" | "zeroing", number>;
@@ -119,12 +129,14 @@ export class NbdDevice implements OpenedBlockDevice {
 
   async read(offsetBytes: bigint, into: Uint8Array): Promise<void> {
     checkBytes("into", into);
+    if (endsBeyond(this, offsetBytes, into.length)) await this.remeasure();
     await this.#request("read", offsetBytes, into.length, into);
   }
 
   async write(offsetBytes: bigint, bytes: Uint8Array, options: WriteOptions): Promise<void> {
     checkBytes("bytes", bytes);
     checkWriteOptions(options);
+    if (endsBeyond(this, offsetBytes, bytes.length)) await this.remeasure();
     const { repeated } = options;
     await this.#request("write", offsetBytes, bytes.length, bytes, repeated);
   }
@@ -156,9 +168,27 @@ export class NbdDevice implements OpenedBlockDevice {
     }
   }
 
+  async remeasure(): Promise<void> {
+    checkRequest(this, this.#closing !== undefined, "measuring", 0n, 0);
+    this.#measuring ??= this.#raiseSize().finally(() => {
+      this.#measuring = undefined;
+    });
+    await this.#measuring;
+  }
+
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
+  }
+
+  /** A connection keeps the size of its handshake, so a larger export needs new ones. */
+  async #raiseSize(): Promise<void> {
+    const found = await this.#facts.measure?.().catch((cause: unknown) => {
+      throw measureError(this.url, cause);
+    });
+    if (found === undefined || found <= this.sizeBytes) return;
+    this.sizeBytes = found;
+    for (const lane of this.#lanes) lane.replace();
   }
 
   /** One range after the other, in halves of what the server calls too long: not every server tells its limit. */

@@ -76,10 +76,23 @@ export async function openNbdDevice(url: string, options: NbdOptions = {}): Prom
     const first = await connect(options.signal, (facts) => checkExport(facts, isReadOnly));
     const facts = deviceFacts(first.export, options);
     const { connectionsCount } = address;
+    let known = first.export;
     const again = (signal: AbortSignal): Promise<Connection> =>
-      connect(signal, (found) => checkSame(found, first.export));
+      connect(signal, (found) => checkSame(found, known));
+    const measure = async (): Promise<bigint> => {
+      const probe = await connect(undefined, (found) =>
+        checkSame(
+          found,
+          found.sizeBytes > known.sizeBytes ? { ...known, sizeBytes: found.sizeBytes } : known,
+        ),
+      );
+      probe.leave(new NbdProtocolError("the export is measured"));
+      checkExport(probe.export, isReadOnly);
+      known = { ...known, sizeBytes: probe.export.sizeBytes };
+      return deviceFacts(known, options).sizeBytes;
+    };
     const identity = identityOfExport(address);
-    return new NbdDevice({ url, identity, connectionsCount, ...facts, dial: again }, first);
+    return new NbdDevice({ url, identity, connectionsCount, ...facts, dial: again, measure }, first);
   } catch (cause) {
     throw openError(url, whyNot(address, cause), cause);
   }

@@ -2,7 +2,7 @@
  * The client against the three servers of Debian: the port's suite on each, and what only a real server shows.
  */
 import { once } from "node:events";
-import { readFile, rm, writeFile } from "node:fs/promises";
+import { readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { setTimeout } from "node:timers/promises";
 import {
@@ -304,5 +304,26 @@ describe("a place without a server", () => {
         `no NBD server listens at ${place.path("nobody")} (ENOENT)`,
       ) as unknown,
     });
+  });
+});
+
+describeWith(["nbdkit"], "an export that is enlarged", () => {
+  test("takes requests beyond its former end, and no write in flight is sent twice", async () => {
+    const image = place.path("growing.img");
+    await writeFile(image, new Uint8Array(8192));
+    await place.nbdkit("growing", ["--filter=delay", "file", image, "delay-write=100ms"]);
+    const device = await openNbdDevice(unixUrl("growing"));
+    let repeatedCount = 0;
+    await truncate(image, 16_384);
+
+    const inFlight = device.write(0n, new Uint8Array(4096), {
+      isDurable: true,
+      repeated: () => (repeatedCount += 1),
+    });
+    await Promise.all([inFlight, device.write(12_288n, new Uint8Array(4096).fill(7), { isDurable: true })]);
+
+    expect([device.sizeBytes, device.outagesCount, repeatedCount]).toEqual([16_384n, 0, 0]);
+    expect((await readFile(image)).at(-1)).toBe(7);
+    await device.close();
   });
 });

@@ -216,7 +216,7 @@ export class Executor implements OperationExecutor {
 
   async #lock({ caller, reads, writes }: Work): Promise<LockedWrite> {
     const { ports, ranges, logs, itemsBytesMax } = this.#sources;
-    const itemsBytes = checkedSizeBytes(writes, itemsBytesMax);
+    const itemsBytes = checkedSizeBytes(writes, itemsBytesMax());
     const wanted = new Map<CachedRange, LockMode>();
     const written = writes.map(({ key }) => ranges.of(key));
     for (const { key } of reads) want(wanted, ranges.of(key), "read");

@@ -106,7 +106,7 @@ export class Rounds {
     const round: Entry[] = [];
     const rest: Entry[] = [];
     const shares = new Map<bigint, number>();
-    let leftBytes = Math.min(GROUP_BYTES_MAX, this.#sources.itemsBytesMax);
+    let leftBytes = Math.min(GROUP_BYTES_MAX, this.#sources.itemsBytesMax());
     for (const entry of this.#waiting) {
       const { rid, itemsBytes, isLogged } = entry.write;
       const entryBytes = isLogged ? LOGGED_GROWTH * itemsBytes : itemsBytes;

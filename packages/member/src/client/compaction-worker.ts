@@ -126,7 +126,11 @@ export class CompactionWorker {
   ): Promise<{ readonly result: Uint8Array; readonly doubtful: DoubtfulBlocks }> {
     const { device, fsid, rid, clock, link, log, merges = IN_EVENT_LOOP } = this.#options;
     const { signal } = this.#aborter;
-    const writes = new WriteWatch(device, { startBytes: 0n, endBytes: device.sizeBytes });
+    const writes = new WriteWatch(device, {
+      startBytes: 0n,
+      endBytes: device.sizeBytes,
+      grownFromBytes: device.sizeBytes,
+    });
     try {
       const result = await merges.run(job, {
         device: writes.device,

@@ -67,6 +67,10 @@ export interface ServerLinkOptions {
   readonly onServer?: (term: bigint) => void;
   /** What a new server must know of the owners of ephemeral items before it counts this member in. */
   readonly scopeReport?: () => Uint8Array | undefined;
+  /** Runs before each attempt to join. Its error ends the opening. */
+  readonly beforeJoin?:
+    | ((ask: (command: number, body: Uint8Array) => Promise<Uint8Array>) => Promise<void>)
+    | undefined;
   /** Handles requests from the server. */
   readonly handle: RequestHandler;
   /** A frame came from the server of this term. */
@@ -312,6 +316,7 @@ export class ServerLink {
   async #join(ask: (command: number, body: Uint8Array) => Promise<Uint8Array>): Promise<number> {
     const askedMs = this.lease.time();
     try {
+      if (this.#options.beforeJoin !== undefined) await this.#options.beforeJoin(ask);
       const reply = JoinReply.decode(await ask(Command.join, JoinRequest.encode(this.#options.join)));
       this.#evictGeneration = reply.evictGeneration;
       this.#options.onVotes(reply.votes);

@@ -12,6 +12,8 @@ import { DoubtfulBlocks } from "./doubtful-blocks.ts";
 export interface WatchedBytes {
   readonly startBytes: bigint;
   readonly endBytes: bigint;
+  /** A4: everything from here on is watched too, because the volume may grow at any time. */
+  readonly grownFromBytes?: bigint;
 }
 
 /** Wraps a device and tracks the outcome of its writes. */
@@ -28,9 +30,11 @@ export class WriteWatch {
 
   /** @param watched - The area of granted blocks. Blocks outside it never change their purpose. */
   constructor(device: BlockDevice, watched: WatchedBytes) {
+    const { startBytes, endBytes, grownFromBytes = Infinity } = watched;
     this.device = deviceWith(device, {
       write: (offsetBytes, bytes, options) => {
-        const isWatched = offsetBytes >= watched.startBytes && offsetBytes < watched.endBytes;
+        const isWatched =
+          (offsetBytes >= startBytes && offsetBytes < endBytes) || offsetBytes >= grownFromBytes;
         if (!isWatched) return device.write(offsetBytes, bytes, options);
         const blocks = new DoubtfulBlocks();
         blocks.add(offsetBytes, bytes.length);

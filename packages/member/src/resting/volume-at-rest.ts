@@ -21,6 +21,8 @@ import {
   DatasetTree,
   MemberRecords,
   FORMAT_VERSION,
+  grownLayout,
+  truncationOf,
   layoutFor,
   type VolumeLayout,
   NodeStore,
@@ -87,7 +89,10 @@ export class VolumeAtRest {
     if (record === undefined) return undefined;
     const state = VolumeState.decode(record.payload);
     if (state.formatVersion > FORMAT_VERSION) throw newerFormatError(state, device.url);
-    const rest = new VolumeAtRest(ports, { layout, region }, record, state);
+    const grown = grownLayout(layout, state.addedBlocks);
+    const truncation = await truncationOf(device, grown);
+    if (truncation !== undefined) throw truncation;
+    const rest = new VolumeAtRest(ports, { layout: grown, region }, record, state);
     return state.isResigned && (await rest.#hasNoMembers()) ? rest : undefined;
   }
 

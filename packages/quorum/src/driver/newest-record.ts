@@ -87,6 +87,15 @@ export async function findNewest(start: SurveyStart, ports: IoPorts): Promise<Ne
   return finding;
 }
 
+/** The newest record, or why there is none. Unlike {@link readNewestRecord}, it never falls back on an older one. */
+export async function findCurrentRecord(
+  region: QuorumRegion,
+  ports: IoPorts,
+  from: bigint = firstTerm(region),
+): Promise<RecordFinding> {
+  return (await findNewest({ region, nextId: countIds(), from }, ports)) ?? { type: "blind", term: from };
+}
+
 /** True if no term is left to run for. */
 export async function areTermsUsedUp(region: QuorumRegion, ports: IoPorts): Promise<boolean> {
   const survey = await surveyTerms({ region, nextId: countIds(), from: firstTerm(region) }, ports);

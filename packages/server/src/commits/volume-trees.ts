@@ -7,6 +7,8 @@
  */
 import {
   type Extent,
+  extentBetween,
+  extentEnd,
   FreeSpace,
   type FreeSpaceSnapshot,
   isQuarantineAlarming,
@@ -30,6 +32,7 @@ import {
   NodeBatch,
   NodeStore,
   type BlockUse,
+  type VolumeLayout,
   type VolumeSizes,
   type OrphanedGrant,
   METADATA_GRANTS_MAX,
@@ -74,6 +77,7 @@ export interface VolumeTreesSnapshot {
   readonly manifest: PendingChanges | undefined;
   readonly state: VolumeState;
   readonly newSlots: Extent | undefined;
+  readonly data: Extent;
 }
 
 /**
@@ -120,6 +124,7 @@ export class VolumeTrees {
   };
   readonly #metadata: MetadataGrant;
   #state: VolumeState;
+  #data: Extent;
   /** Blocks that this server is turning into term slots. Records list them among its grants, but no node goes there. */
   #newSlots: Extent | undefined;
   #isStateDirty = false;
@@ -134,6 +139,7 @@ export class VolumeTrees {
     const { device, fsid, data } = options;
     this.#options = options;
     this.#state = opened;
+    this.#data = data;
     const reader = new NodeStore(device, fsid);
     const cache = new NodeCache(NODE_CACHE_COUNT);
     const open = (root: BlockRef): BTree => new BTree(root, reader, { cache });
@@ -158,7 +164,7 @@ export class VolumeTrees {
 
   /** The size of the data area. */
   get dataBlocks(): number {
-    return this.#options.data.lengthBlocks;
+    return this.#data.lengthBlocks;
   }
 
   /** The member that serves. */
@@ -168,7 +174,7 @@ export class VolumeTrees {
 
   /** The data area. */
   get data(): Extent {
-    return this.#options.data;
+    return this.#data;
   }
 
   /** The state that the next commit will record, except for the roots of changed trees. */
@@ -212,6 +218,7 @@ export class VolumeTrees {
       manifest: this.manifest.snapshot(),
       state: this.#state,
       newSlots: this.#newSlots,
+      data: this.#data,
     };
   }
 
@@ -226,6 +233,16 @@ export class VolumeTrees {
     this.manifest.restore(snapshot.manifest);
     this.#state = snapshot.state;
     this.#newSlots = snapshot.newSlots;
+    this.#manage(snapshot.data);
+  }
+
+  /** A1: frees the blocks that `grown` has beyond `former`. What stands at the former end becomes a grant of {@link NOBODY}. */
+  async grow({ former, grown }: Readonly<Record<"former" | "grown", VolumeLayout>>): Promise<void> {
+    const formerEnd = extentBetween(extentEnd(this.#data), former.blockCount);
+    await this.members.grant(NOBODY, formerEnd);
+    this.#manage({ start: grown.dataBlock, lengthBlocks: Number(grown.dataCount) });
+    await this.free.add(extentBetween(former.blockCount, extentEnd(this.#data)));
+    this.amend({ addedBlocks: this.#state.addedBlocks + grown.blockCount - former.blockCount });
   }
 
   /**
@@ -319,7 +336,7 @@ export class VolumeTrees {
   async roomFor(use: BlockUse): Promise<number> {
     const { freeBlocks } = this.free;
     const keptBlocks = this.#options.sizes.kept[use];
-    const plenty = this.#options.data.lengthBlocks / PLENTY_SHARE;
+    const plenty = this.#data.lengthBlocks / PLENTY_SHARE;
     // Small objects can leave any share of a volume in splinters. A free extent has at most two.
     const hasFewSplinters =
       !hasObjects(this.#state) || 2 * CHUNK_BLOCKS * this.free.counters.extentCount < plenty;
@@ -342,7 +359,7 @@ export class VolumeTrees {
 
   /** The error for a lack of blocks. Its code says whether fencing would help. */
   noSpace(blocks: number, what: string): NoSpaceError {
-    const isMuch = isQuarantineAlarming(this.#state.quarantine, this.#options.data.lengthBlocks);
+    const isMuch = isQuarantineAlarming(this.#state.quarantine, this.#data.lengthBlocks);
     return new NoSpaceError(
       blocks,
       what,
@@ -564,6 +581,11 @@ export class VolumeTrees {
     if (isShort && (await this.roomFor("rewrite")) >= CHUNK_BLOCKS + leftBlocks)
       return await this.takeFor("rewrite", Math.min(blocks, CHUNK_BLOCKS), what);
     return await this.takeFor("accepted", blocks, what);
+  }
+
+  #manage(data: Extent): void {
+    this.#data = data;
+    this.free.manage(data);
   }
 
   get #grants(): readonly Extent[] {

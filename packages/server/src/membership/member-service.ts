@@ -87,7 +87,8 @@ export class MemberService implements Service {
     const { number, journal, name } = record;
     if (isNew) log.info({ event: "member.joined", rid, number, name }, "a member joined");
     const membership = await this.#membership(rid);
-    return JoinReply.encode({ number, journal: [journal.first, journal.second], ...membership });
+    const { addedBlocks } = this.#options.committer.committed;
+    return JoinReply.encode({ number, addedBlocks, journal: [journal.first, journal.second], ...membership });
   }
 
   /** Confirms that `rid` is a member. */

@@ -82,6 +82,9 @@ export class RequestRouter {
         );
       case Command.status:
         return this.#answer(respond, status());
+      // A full volume may have no room for the journal of the process that comes to enlarge it.
+      case Command.grow:
+        return this.#answer(respond, this.#handlers.handle(rid, command, body));
       default:
         return this.#toService(rid, command, body, respond);
     }

@@ -7,15 +7,7 @@
 import type { ServerSessions } from "@holdfast/net-reliable";
 import { Beacons, isLastTerm, type Leadership, type QuorumRegion } from "@holdfast/quorum";
 import { type LockServerDriver, createLockServer } from "../locks/lock-server-driver.ts";
-import {
-  Command,
-  FORMAT_VERSION,
-  quorumRegionOf,
-  type VolumeSizes,
-  sizesFor,
-  newerFormatError,
-  VolumeState,
-} from "@holdfast/volume";
+import { Command, quorumRegionOf, VolumeGeometry, VolumeState } from "@holdfast/volume";
 import { Membership } from "../membership/membership.ts";
 import { Roster } from "../membership/roster.ts";
 import { Committer } from "../commits/committer.ts";
@@ -45,6 +37,7 @@ export interface ServerPartsOptions extends Omit<ServerRoleOptions, "onEnded"> {
 
 /** The parts of one server. */
 export class ServerParts {
+  readonly geometry: VolumeGeometry;
   readonly roster: Roster;
   readonly committer: Committer;
   readonly compactor: Compactor;
@@ -61,13 +54,12 @@ export class ServerParts {
   /** Proves to connecting members that they share the device. */
   readonly beacons: Beacons;
   readonly #options: ServerPartsOptions;
-  readonly #sizes: VolumeSizes;
   readonly #call: ServerSessions["call"];
 
   constructor(options: ServerPartsOptions) {
     const { sessions, layout, clock, timing, leadership, log, onFatal } = options;
     this.#options = options;
-    this.#sizes = sizesFor(layout.dataCount);
+    this.geometry = new VolumeGeometry(layout);
     this.roster = new Roster({ clock, own: options.rid, timing, log });
     this.#call = (member, ...request) => {
       // A member that is away would never answer.
@@ -99,7 +91,9 @@ export class ServerParts {
       fsid: options.superBlock.fsid,
       process: options.process,
       processes: options.processes,
-      sizes: this.#sizes,
+      superBlock: options.superBlock,
+      geometry: this.geometry,
+      sizes: this.geometry.sizes,
       leadership,
       committer: this.committer,
       operations: new Operations({ committer: this.committer, leadership, log }),
@@ -132,11 +126,10 @@ export class ServerParts {
     const { superBlock, layout, rid, log, leadership, sessions, process, onFatal } = this.#options;
     const { term, adopted } = leadership;
     const former = VolumeState.decode(adopted.payload);
-    if (former.formatVersion > FORMAT_VERSION) throw newerFormatError(former, device.url);
     const opening = openingState(former, adopted, { term, process });
     const { fsid } = superBlock;
     const data = { start: layout.dataBlock, lengthBlocks: Number(layout.dataCount) };
-    const sizes = this.#sizes;
+    const { sizes } = this.geometry;
     const trees = new VolumeTrees({ device, fsid, rid, term, data, sizes }, opening);
     trees.manifest.onLifetimes = () => this.#options.operationHost?.onLifetimes?.(term);
     const onRecorded = (written: VolumeTrees): void => this.membership.fencing.recorded(written);
@@ -145,10 +138,13 @@ export class ServerParts {
   }
 
   #makeCompactor(): Compactor {
-    const { clock, compactorLimits, layout, onFatal, log } = this.#options;
+    const { clock, compactorLimits, onFatal, log } = this.#options;
+    const { geometry } = this;
     return new Compactor({
-      sizes: this.#sizes,
-      dataBlocks: Number(layout.dataCount),
+      sizes: geometry.sizes,
+      get dataBlocks() {
+        return Number(geometry.layout.dataCount);
+      },
       committer: this.committer,
       clock,
       call: this.#call,
@@ -179,7 +175,7 @@ export class ServerParts {
   }
 
   #makeMembership(context: ServiceContext): Membership {
-    const { rid, leadership, fenceAgent, layout } = this.#options;
+    const { rid, leadership, fenceAgent } = this.#options;
     return new Membership({
       ...this.#options,
       ...context,
@@ -187,7 +183,6 @@ export class ServerParts {
       former: leadership.adopted.writer,
       isLastTerm: () => isLastTerm(this.region, leadership),
       agent: fenceAgent,
-      volumeBlocks: Number(layout.dataCount),
       services: this.services,
     });
   }

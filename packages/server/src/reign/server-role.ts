@@ -22,6 +22,10 @@ import { REFUSAL, type ServerSessions, type SessionPorts, startServerSessions } 
 import { type DeviceBeacon, DeposedError, type Leadership } from "@holdfast/quorum";
 import {
   Command,
+  FORMAT_VERSION,
+  grownLayout,
+  newerFormatError,
+  truncationOf,
   readNewestHints,
   ServerLeaves,
   StatusReply,
@@ -117,6 +121,7 @@ export class ServerRole {
    */
   static async start(options: ServerRoleOptions, leadership: Leadership): Promise<ServerRole> {
     const { superBlock, listenAddress, timing } = options;
+    const layout = await adoptedLayout(options, leadership);
     let role: ServerRole | undefined;
     const waiting: (() => void)[] = [];
     const whenBuilt = (action: (built: ServerRole) => void): void => {
@@ -146,7 +151,7 @@ export class ServerRole {
       options,
     );
     try {
-      const built = new ServerRole(options, leadership, sessions);
+      const built = new ServerRole({ ...options, layout }, leadership, sessions);
       role = built;
       for (const action of waiting.splice(0)) action();
       await built.#open();
@@ -271,12 +276,12 @@ export class ServerRole {
   }
 
   async #status(): Promise<Uint8Array> {
-    const { layout, rid: server } = this.#options;
+    const { rid: server } = this.#options;
     const status = await statusOf({
       term: this.term,
       terms: this.#leadership.terms,
       server,
-      layout,
+      layout: this.#parts.geometry.layout,
       region: this.#parts.region,
       committer: this.#parts.committer,
       compactor: this.#parts.compactor,
@@ -328,4 +333,17 @@ export class ServerRole {
     for (const rid of this.#parts.roster.connectedMembers())
       this.#sessions.call(rid, Command.serverLeaves, body, () => {});
   }
+}
+
+/** The layout as of the adopted record. @throws {@link VolumeError} when this release or this device cannot serve it. */
+async function adoptedLayout(
+  { device, layout }: ServerRoleOptions,
+  { adopted }: Leadership,
+): Promise<VolumeLayout> {
+  const state = VolumeState.decode(adopted.payload);
+  if (state.formatVersion > FORMAT_VERSION) throw newerFormatError(state, device.url);
+  const grown = grownLayout(layout, state.addedBlocks);
+  const truncation = await truncationOf(device, grown);
+  if (truncation !== undefined) throw truncation;
+  return grown;
 }

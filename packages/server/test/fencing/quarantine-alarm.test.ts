@@ -8,10 +8,10 @@ test("B8: more than a tenth of the volume in quarantine is told once, and once w
     lines.push([facts.event, facts.blocks]);
   };
   const log: Logger = { debug: keep, info: keep, warn: keep, error: keep };
-  const alarm = new QuarantineAlarm(1000, log);
+  const alarm = new QuarantineAlarm(log);
 
   for (const blocks of [0, 100, 101, 500, 101, 100, 0, 200])
-    alarm.recorded({ blocks, extentCount: blocks === 0 ? 0 : 1 });
+    alarm.recorded({ blocks, extentCount: blocks === 0 ? 0 : 1 }, 1000);
 
   expect(lines).toEqual([
     ["quarantine.alarm", 101],

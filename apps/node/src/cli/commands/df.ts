@@ -1,6 +1,6 @@
 /* `holdfast df`: shows what takes the space of a volume. */
 import { BLOCK_BYTES } from "@holdfast/environment";
-import type { DatasetSpace, VolumeSpace } from "@holdfast/member";
+import { blockCountOf, type DatasetSpace, type VolumeSpace } from "@holdfast/member";
 import { describeDatasets, measureSpace } from "../../calls/dataset-calls.ts";
 import { superOf } from "../../super-of.ts";
 import { print } from "../output.ts";
@@ -17,13 +17,14 @@ export function runDf(
   { under, isExact }: { readonly under: string | undefined; readonly isExact: boolean },
 ): Promise<void> {
   return withReadAccess(url, { ...reach, worksAlone: isExact }, async (access) => {
-    const { blockCount } = (await superOf(url)).superBlock;
+    const { superBlock } = await superOf(url);
     // A mistyped name is refused before the long part.
     if (under !== undefined) await access.call(describeDatasets, { name: under, recursive: false });
     const whole = await access.call(measureSpace, { isExact });
     const datasets = whole.datasets.filter(
       ({ name }) => under === undefined || `${name}/`.startsWith(`${under}/`),
     );
+    const blockCount = blockCountOf(superBlock, BigInt(whole.totalBytes / BLOCK_BYTES));
     const space = { sizeBytes: Number(blockCount) * BLOCK_BYTES, ...whole, datasets };
     await print(isJson, { url, ...space, via: access.via }, [
       ...holderLines(space),

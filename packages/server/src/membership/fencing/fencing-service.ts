@@ -17,8 +17,6 @@ export interface FencingServiceOptions {
   readonly processes: Processes | undefined;
   readonly agent: FenceAgent | undefined;
   readonly sockets: MemberSockets | undefined;
-  /** Blocks of the volume that belong to extents. */
-  readonly volumeBlocks: number;
   readonly clock: Clock;
   readonly committer: Committer;
   readonly roster: Pick<Roster, "isConnected" | "condemn">;
@@ -41,7 +39,7 @@ export class FencingService {
     const { own, committer, roster, log } = options;
     this.#fencing = new Fencing(options);
     this.#operator = new OperatorFencing({ own, committer, fencing: this.#fencing, roster });
-    this.#alarm = new QuarantineAlarm(options.volumeBlocks, log);
+    this.#alarm = new QuarantineAlarm(log);
   }
 
   /** Resumes the work of former servers. @throws the error of a failed commit. */
@@ -94,7 +92,7 @@ export class FencingService {
 
   /** A commit is recorded. */
   recorded(trees: VolumeTrees): void {
-    this.#alarm.recorded(trees.state.quarantine);
+    this.#alarm.recorded(trees.state.quarantine, trees.dataBlocks);
     this.#fencing.recorded(trees.droppedElsewhere);
   }
 

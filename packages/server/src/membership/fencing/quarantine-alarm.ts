@@ -4,22 +4,20 @@ import type { Logger } from "@holdfast/environment";
 
 /** The alarm of one server. */
 export class QuarantineAlarm {
-  readonly #volumeBlocks: number;
   readonly #log: Logger;
   #isRaised = false;
 
-  constructor(volumeBlocks: number, log: Logger) {
-    this.#volumeBlocks = volumeBlocks;
+  constructor(log: Logger) {
     this.#log = log;
   }
 
   /** Takes the quarantine's totals after a commit. */
-  recorded(totals: QuarantineTotals): void {
-    const isAlarming = isQuarantineAlarming(totals, this.#volumeBlocks);
+  recorded(totals: QuarantineTotals, volumeBlocks: number): void {
+    const isAlarming = isQuarantineAlarming(totals, volumeBlocks);
     if (isAlarming === this.#isRaised) return;
     this.#isRaised = isAlarming;
     const { blocks } = totals;
-    const facts = { blocks, volumeBlocks: this.#volumeBlocks };
+    const facts = { blocks, volumeBlocks };
     if (isAlarming)
       this.#log.warn({ event: "quarantine.alarm", ...facts }, "much of the volume is in quarantine");
     else

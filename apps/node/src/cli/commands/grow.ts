@@ -1,0 +1,50 @@
+/* `holdfast grow`: gives a volume more space. It always becomes a member, after the growth: a full volume may admit none. */
+import { growDevice, type GrowTarget } from "../../growing/grow-device.ts";
+import { openGrown } from "../../open-volume.ts";
+import { superOf } from "../../super-of.ts";
+import { withByteProgress } from "../byte-progress.ts";
+import { withEnding } from "../ending.ts";
+import { UsageError } from "../exit-codes.ts";
+import { print } from "../output.ts";
+import { joinWith, type ReachOptions } from "../reach.ts";
+import { formatSize, parseSize } from "../size.ts";
+
+/** What `grow` is given. */
+export interface GrowCommand {
+  readonly url: string;
+  /** As it was typed. */
+  readonly size: string | undefined;
+  readonly isQuiet: boolean;
+}
+
+/** Grows the volume, and prints both sizes. */
+export async function runGrow({ url, size, isQuiet }: GrowCommand, reach: ReachOptions): Promise<void> {
+  const { isJson } = reach;
+  const sizeBytes = size === undefined ? undefined : parseSize(size);
+  const found = await superOf(url);
+  const [report] = await withEnding((signal) => {
+    const commit: GrowTarget["commit"] = async (blockCount, lacksVoters) => {
+      const votes = (await lacksVoters()) ? { campaignVotes: 1 } : {};
+      const volume = await joinWith(
+        (_url, options) => openGrown(url, options, blockCount),
+        { ...reach, ...votes, url, found, purpose: "any" },
+        signal,
+      );
+      await volume.close();
+    };
+    return withByteProgress("grow", { isQuiet, isJson }, (onProgress) =>
+      growDevice({ url, identity: found.device, commit }, { sizeBytes, signal, onProgress }),
+    ).catch((error: unknown) => {
+      throw signal.aborted ? signal.reason : error;
+    });
+  });
+  if (sizeBytes !== undefined && sizeBytes < report.formerSizeBytes)
+    throw new UsageError(
+      `a volume never shrinks, and ${url} has ${formatSize(report.sizeBytes)}: --size is the whole new size`,
+    );
+  await print(isJson, { url, ...report }, [
+    report.sizeBytes === report.formerSizeBytes
+      ? `${url} has ${formatSize(report.sizeBytes)} already; for more, give a file a larger --size, or enlarge the device first`
+      : `${url} has grown from ${formatSize(report.formerSizeBytes)} to ${formatSize(report.sizeBytes)}`,
+  ]);
+}

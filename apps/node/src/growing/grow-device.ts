@@ -1,0 +1,111 @@
+/* The steps of a growth on this host: checks the wish, extends a file, and has the server commit the new size. */
+import { stat } from "node:fs/promises";
+import { devicePath, openBlockDevice, type OpenedBlockDevice } from "@holdfast/block-device";
+import { BLOCK_BYTES, blockOffset, checkLive, checkOptions, sleep } from "@holdfast/environment";
+import {
+  GrowRefusedError,
+  GROWTH_BLOCKS_MIN,
+  livingVoters,
+  readCurrentCommit,
+  readSuper,
+  truncationOf,
+  VOLUME_FORMAT_HASH,
+} from "@holdfast/member";
+import { nodeClock } from "@holdfast/platform-node";
+import { formatSize } from "../cli/size.ts";
+import { claimFile, type FileClaim } from "../file-claim.ts";
+import { extendFile } from "./extend-file.ts";
+import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./grow-options.ts";
+
+/** The volume to grow. */
+export interface GrowTarget {
+  readonly url: string;
+  /** Of the device that `url` must still lead to. */
+  readonly identity: string;
+  /** Has the server commit the size. `lacksVoters` is true if several votes are needed and no voter runs. */
+  readonly commit: (blockCount: bigint, lacksVoters: () => Promise<boolean>) => Promise<void>;
+}
+
+const CLAIM_AGAIN_MS = 200;
+
+/** Grows a volume. Every wish that cannot be met is refused before the file changes. */
+export async function growDevice(target: GrowTarget, options: GrowOptions): Promise<GrowReport> {
+  checkOptions<GrowOptions>("options", options, GROW_OPTIONS);
+  checkLive(options.signal, "growing the volume");
+  const { url, identity } = target;
+  const device = await openBlockDevice(url);
+  try {
+    if (device.identity !== identity) throw new GrowRefusedError(`${url} is another file or disk by now`);
+    const path = devicePath(url);
+    const file = path !== undefined && (await stat(path)).isFile() ? path : undefined;
+    const claim = file === undefined ? undefined : await claimInTurn(file, options.signal);
+    try {
+      return await growClaimed({ ...target, device, file }, options);
+    } finally {
+      await claim?.release();
+    }
+  } finally {
+    await device.close();
+  }
+}
+
+/** Processes that grow one file take turns, or each would append its own zeros. */
+async function claimInTurn(file: string, signal: AbortSignal | undefined): Promise<FileClaim | undefined> {
+  for (;;) {
+    const claim = await claimFile(file, { isAbsent: false });
+    if (claim !== "taken") return claim;
+    await sleep(nodeClock, CLAIM_AGAIN_MS, signal);
+  }
+}
+
+interface ClaimedTarget extends GrowTarget {
+  readonly device: OpenedBlockDevice;
+  /** Its path, if the device is a file. */
+  readonly file: string | undefined;
+}
+
+async function growClaimed(target: ClaimedTarget, options: GrowOptions): Promise<GrowReport> {
+  const { device, file, commit } = target;
+  const ports = { device, clock: nodeClock };
+  await device.remeasure?.();
+  const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
+  const { layout, region, state } = await readCurrentCommit(superBlock, ports);
+  // Zeros in place of a lost end would hide the loss.
+  const truncation = await truncationOf(device, layout);
+  if (truncation !== undefined) throw truncation;
+  const formerSizeBytes = Number(blockOffset(layout.blockCount));
+  const sizeBytes = sizeFor(target, {
+    formerSizeBytes,
+    wantedBytes: wholeBlocks(options.sizeBytes ?? device.sizeBytes),
+  });
+  if (file !== undefined) await extendFile(file, sizeBytes, options);
+  const blockCount = BigInt(sizeBytes / BLOCK_BYTES);
+  // Also without a gain, which completes a growth that was interrupted behind its commit.
+  if (blockCount > superBlock.blockCount)
+    await commit(blockCount, async () => state.votes > 1 && (await livingVoters(region, ports)).length === 0);
+  return { formerSizeBytes, sizeBytes };
+}
+
+/** A volume that grows takes the whole device, because its second super block is searched from the end. */
+function sizeFor(
+  { url, device, file }: ClaimedTarget,
+  { formerSizeBytes, wantedBytes }: Readonly<Record<"formerSizeBytes" | "wantedBytes", number>>,
+): number {
+  if (wantedBytes <= formerSizeBytes) return formerSizeBytes;
+  const deviceBytes = wholeBlocks(device.sizeBytes);
+  if (wantedBytes > deviceBytes && file === undefined)
+    throw new RangeError(
+      `${url} has ${formatSize(deviceBytes)} and is no file: enlarge it with its own tools first`,
+    );
+  const sizeBytes = Math.max(wantedBytes, deviceBytes);
+  const leastBytes = blockOffset(GROWTH_BLOCKS_MIN);
+  if (sizeBytes - formerSizeBytes < leastBytes)
+    throw new RangeError(
+      `a volume grows by at least ${formatSize(leastBytes)}, not by ${formatSize(sizeBytes - formerSizeBytes)}`,
+    );
+  return sizeBytes;
+}
+
+function wholeBlocks(bytes: bigint | number): number {
+  return Number(bytes) - (Number(bytes) % BLOCK_BYTES);
+}

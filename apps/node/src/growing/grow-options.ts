@@ -1,0 +1,29 @@
+/* What a growth takes and gives. */
+import { bigintIn, checkFunction, checkSignal, integerIn, type OptionChecks } from "@holdfast/environment";
+import type { ObjectProgress } from "@holdfast/object-store";
+
+/** How to grow a volume. */
+export interface GrowOptions {
+  /** The least size; a file is extended to it, and a larger volume stays as it is. Default: the size of the file, disk or export. */
+  readonly sizeBytes?: bigint | number | undefined;
+  /** Called while a file is extended. */
+  readonly onProgress?: ((progress: ObjectProgress) => void) | undefined;
+  /** Gives up. The volume then has its former or its new size, and the same call completes the work. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The sizes before and after; equal if there was nothing to gain. */
+export interface GrowReport {
+  readonly formerSizeBytes: number;
+  readonly sizeBytes: number;
+}
+
+/** The checks of {@link GrowOptions}. */
+export const GROW_OPTIONS: OptionChecks<GrowOptions> = {
+  sizeBytes: (name, value) =>
+    (typeof value === "bigint"
+      ? bigintIn(0n, BigInt(Number.MAX_SAFE_INTEGER))
+      : integerIn(0, Number.MAX_SAFE_INTEGER))(name, value),
+  onProgress: checkFunction,
+  signal: checkSignal,
+};

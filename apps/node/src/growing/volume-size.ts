@@ -1,0 +1,16 @@
+import { openBlockDevice } from "@holdfast/block-device";
+import { blockOffset } from "@holdfast/environment";
+import { readCurrentCommit, type SuperBlock } from "@holdfast/member";
+import { nodeClock } from "@holdfast/platform-node";
+
+/** The size of a volume in bytes. The super block has the size at mkfs, and the newest commit what was added since. */
+export async function volumeSizeOf(url: string, superBlock: SuperBlock): Promise<bigint> {
+  const device = await openBlockDevice(url, { isReadOnly: true });
+  try {
+    if (superBlock.isRenewing || device.sizeBytes === blockOffset(superBlock.blockCount))
+      return device.sizeBytes;
+    return blockOffset((await readCurrentCommit(superBlock, { device, clock: nodeClock })).layout.blockCount);
+  } finally {
+    await device.close();
+  }
+}

@@ -1,0 +1,112 @@
+/*
+ * Grows the volume (docs/protocols/growing.md).
+ *
+ * One commit frees the new blocks and records the new size, so a crash leaves either size. A request names the size and not the gain, so it
+ * may be repeated.
+ */
+import { blockOffset, hexId, Mutex } from "@holdfast/environment";
+import {
+  Command,
+  grownLayout,
+  GrowReply,
+  Growth,
+  GROWTH_BLOCKS_MIN,
+  Refusal,
+  sealSuperAt,
+  truncationOf,
+} from "@holdfast/volume";
+import type { Handler, Service, ServiceContext } from "../service.ts";
+
+/** A silent member does not hold a growth up. It measures its device when it meets a new block. */
+const PATIENCE_MS = 2000;
+
+/** The growth of a volume at one server. */
+export class GrowthService implements Service {
+  readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
+    [Command.grow, (_rid, body) => this.#answer(Growth.decode(body))],
+  ]);
+  readonly #context: ServiceContext;
+  readonly #turn: Mutex = new Mutex();
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  /** The member may have missed a growth under an earlier server. */
+  memberEntered(rid: bigint): void {
+    const { addedBlocks } = this.#context.committer.committed;
+    if (addedBlocks > 0n) void this.#ask(rid, Command.grown, { addedBlocks });
+  }
+
+  #answer(wanted: Growth): Promise<Uint8Array> {
+    return this.#turn.run(async () => GrowReply.encode(await this.#grow(wanted)));
+  }
+
+  async #grow(wanted: Growth): Promise<GrowReply> {
+    const { committer } = this.#context;
+    const { addedBlocks } = await committer.readCommitted(async ({ state }) => state);
+    if (wanted.addedBlocks > addedBlocks) {
+      if (wanted.addedBlocks - addedBlocks < GROWTH_BLOCKS_MIN)
+        throw new RangeError(`a volume grows by at least ${GROWTH_BLOCKS_MIN} blocks`);
+      const shortMember = await this.#findShortMember(wanted);
+      if (shortMember !== undefined) return { addedBlocks, shortMember };
+      await this.#commit(wanted);
+    }
+    // Also without a gain: the server that committed it may have died before this.
+    if (committer.committed.addedBlocks > 0n) await this.#writeSignpost();
+    return { addedBlocks: committer.committed.addedBlocks };
+  }
+
+  /** A2: on a shared disk, each host learns of the new size by itself. */
+  async #findShortMember(wanted: Growth): Promise<string | undefined> {
+    const { device, geometry, committer } = this.#context;
+    const isShortHere =
+      (await truncationOf(device, grownLayout(geometry.layout, wanted.addedBlocks))) !== undefined;
+    const [short] = isShortHere
+      ? [await committer.read(async ({ server }) => server)]
+      : await this.#askAll(Command.measureDevice, wanted);
+    if (short === undefined) return undefined;
+    return (await committer.read(({ members }) => members.get(short)))?.name || hexId(short);
+  }
+
+  async #commit(wanted: Growth): Promise<void> {
+    const { committer, compactor, geometry, log } = this.#context;
+    const former = geometry.layout;
+    const grown = grownLayout(former, wanted.addedBlocks);
+    await committer.mutate((trees) => trees.grow({ former, grown }));
+    geometry.follow(wanted.addedBlocks);
+    log.info(
+      { event: "volume.grown", from: Number(former.blockCount), to: Number(grown.blockCount) },
+      "the volume has more blocks",
+    );
+    compactor.freed();
+    await this.#askAll(Command.grown, wanted);
+  }
+
+  /** A3: only the commit reserves the last block for good, so that this write may land at any time. */
+  async #writeSignpost(): Promise<void> {
+    const { device, geometry, superBlock } = this.#context;
+    const last = geometry.layout.blockCount - 1n;
+    await device.write(blockOffset(last), sealSuperAt(superBlock, last), { isDurable: true });
+  }
+
+  /** The members that call their device too short. */
+  async #askAll(command: number, growth: Growth): Promise<readonly bigint[]> {
+    const { committer, roster } = this.#context;
+    const recorded = await committer.read(({ members }) => members.list());
+    const present = [...recorded.keys()].filter((rid) => roster.isPresent(rid));
+    const refusals = await Promise.all(present.map((rid) => this.#ask(rid, command, growth)));
+    return present.filter((_rid, index) => refusals[index] === Refusal.deviceTooShort);
+  }
+
+  #ask(rid: bigint, command: number, growth: Growth): Promise<number | undefined> {
+    const { clock, sessions } = this.#context;
+    return new Promise((resolve) => {
+      const cancel = clock.at(clock.now() + PATIENCE_MS, () => resolve(undefined));
+      sessions.call(rid, command, Growth.encode(growth), (refusal) => {
+        cancel();
+        resolve(refusal);
+      });
+    });
+  }
+}

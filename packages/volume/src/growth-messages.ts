@@ -1,0 +1,32 @@
+/* The messages with which a volume grows (docs/protocols/growing.md). */
+import { HoldfastError } from "@holdfast/environment";
+import { type MessageCodec, message, optional, string, uint64 } from "@holdfast/wire-format";
+import { NAME_BYTES_MAX } from "./protocol.ts";
+
+/** A size of the volume: wanted by `grow`, proposed by `measureDevice`, committed by `grown`. */
+export interface Growth {
+  /** Blocks beyond the size at mkfs. */
+  readonly addedBlocks: bigint;
+}
+
+/** Codec of {@link Growth}. */
+export const Growth: MessageCodec<Growth> = message("Growth", { addedBlocks: uint64 });
+
+/** The answer to `grow`, with the size that the volume has now. */
+export interface GrowReply extends Growth {
+  /** The name of a member whose device is too short. Nothing has changed then. */
+  readonly shortMember?: string | undefined;
+}
+
+/** Codec of {@link GrowReply}. */
+export const GrowReply: MessageCodec<GrowReply> = message<GrowReply>("GrowReply", {
+  addedBlocks: uint64,
+  shortMember: optional(string(NAME_BYTES_MAX)),
+});
+
+/** The volume cannot grow now, and has its former size. */
+export class GrowRefusedError extends HoldfastError<"ERR_HOLDFAST_GROW_REFUSED", Record<string, never>> {
+  constructor(reason: string, options?: ErrorOptions) {
+    super("ERR_HOLDFAST_GROW_REFUSED", "usage", `the volume cannot grow: ${reason}`, {}, options);
+  }
+}
