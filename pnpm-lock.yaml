@@ -265,6 +265,9 @@ importers:
       '@holdfast/block-device':
         specifier: workspace:^
         version: link:../../packages/block-device
+      '@holdfast/check':
+        specifier: workspace:^
+        version: link:../../packages/check
       '@holdfast/compaction':
         specifier: workspace:^
         version: link:../../packages/compaction
@@ -452,6 +455,52 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/check:
+    dependencies:
+      '@holdfast/alloc-extent':
+        specifier: workspace:^
+        version: link:../alloc-extent
+      '@holdfast/btree':
+        specifier: workspace:^
+        version: link:../btree
+      '@holdfast/compaction':
+        specifier: workspace:^
+        version: link:../compaction
+      '@holdfast/environment':
+        specifier: workspace:^
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:^
+        version: link:../item-store
+      '@holdfast/object-store':
+        specifier: workspace:^
+        version: link:../object-store
+      '@holdfast/quorum':
+        specifier: workspace:^
+        version: link:../quorum
+      '@holdfast/segment':
+        specifier: workspace:^
+        version: link:../segment
+      '@holdfast/volume':
+        specifier: workspace:^
+        version: link:../volume
+      '@holdfast/wire-format':
+        specifier: workspace:^
+        version: link:../wire-format
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 20.19.43
+      typescript:
+        specifier: 'catalog:'
+        version: 7.0.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
   packages/compaction:
     dependencies:
@@ -752,6 +801,9 @@ importers:
         specifier: workspace:^
         version: link:../wire-format
     devDependencies:
+      '@holdfast/check':
+        specifier: workspace:^
+        version: link:../check
       '@holdfast/lock-server':
         specifier: workspace:^
         version: link:../lock-server
@@ -1552,6 +1604,9 @@ importers:
       '@holdfast/btree':
         specifier: workspace:^
         version: link:../../packages/btree
+      '@holdfast/check':
+        specifier: workspace:^
+        version: link:../../packages/check
       '@holdfast/compaction':
         specifier: workspace:^
         version: link:../../packages/compaction

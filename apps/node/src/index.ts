@@ -135,6 +135,16 @@ export type { ObjectHandlerOptions } from "./http/responder.ts";
 export type { Overview } from "./monitoring/overview.ts";
 export { createStatusHandler } from "./monitoring/status-handler.ts";
 export type { StatusHandlerOptions } from "./monitoring/status-site.ts";
+export type {
+  CheckCounts,
+  CheckOptions,
+  CheckProgress,
+  CheckReport,
+  DamagedItems,
+  DamagedObject,
+  Finding,
+} from "@holdfast/check";
+export { checkVolume } from "./checking/check-volume.ts";
 export type { GrowOptions, GrowReport } from "./growing/grow-options.ts";
 export { type MakeVolumeOptions, makeVolume } from "./make-volume.ts";
 export { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "./restore-volume.ts";

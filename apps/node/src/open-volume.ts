@@ -3,6 +3,7 @@
  */
 import { hostname } from "node:os";
 import { type OpenedBlockDevice, openBlockDevice, usableMemoryBytes } from "@holdfast/block-device";
+import type { CheckOptions, CheckReport } from "@holdfast/check";
 import {
   bigintIn,
   CancelledError,
@@ -69,6 +70,7 @@ import {
 } from "@holdfast/member";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
 import { defaultCacheBytes } from "./cache-size.ts";
+import { checkOpenDevice } from "./checking/check-volume.ts";
 import { processesBeside } from "./device-holders.ts";
 import type { GrowOptions, GrowReport } from "./growing/grow-options.ts";
 import { openOrigin, storedOrigin } from "./origins/open-origin.ts";
@@ -353,6 +355,12 @@ export class Volume implements AsyncDisposable {
    */
   fence(rid: bigint, options: FenceOptions): Promise<FenceReply> {
     return this.#member.fence(rid, options);
+  }
+
+  /** Verifies every reference, checksum and block while all members go on; see {@link checkVolume}. */
+  async check(options: CheckOptions = {}): Promise<CheckReport> {
+    if (this.#closing !== undefined) throw new ClosedError();
+    return await checkOpenDevice(this.#device, options);
   }
 
   /**

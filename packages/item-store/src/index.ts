@@ -69,7 +69,7 @@ export {
   ReadCache,
   UNKNOWN,
 } from "./read-cache.ts";
-export { type JournalReplay, type ReplayedJournal, replayJournal } from "./replay.ts";
+export { type JournalReplay, type ReplayedJournal, replayJournal, verifyJournal } from "./replay.ts";
 export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, SCAN_PREFETCH_MAX, type ScanOptions } from "./scan.ts";
 export type { OperationCaller, OperationExecutor } from "./served/executor.ts";
 export {

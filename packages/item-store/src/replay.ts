@@ -40,6 +40,16 @@ export interface ReplayedJournal {
  * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_READ` when the device cannot be read.
  */
 export async function replayJournal(replay: JournalReplay): Promise<ReplayedJournal> {
+  const unrecorded = await unrecordedHalves(replay);
+  return { lastEpoch: unrecorded.at(-1)?.parsed.epoch ?? replay.sinceEpoch, table: tableOf(unrecorded) };
+}
+
+/** Reads a journal, and builds no table. @throws as {@link replayJournal}. */
+export async function verifyJournal(replay: JournalReplay): Promise<void> {
+  await unrecordedHalves(replay);
+}
+
+async function unrecordedHalves(replay: JournalReplay): Promise<readonly OpenedHalf[]> {
   const { region, sinceEpoch } = replay;
   const halves = await Promise.all([openHalf(replay, region.first), openHalf(replay, region.second)]);
   const unrecorded = halves
@@ -51,7 +61,7 @@ export async function replayJournal(replay: JournalReplay): Promise<ReplayedJour
       throw new JournalDamagedError(`epoch ${lastEpoch + 1n} is missing`, parsed.epoch, half.start);
     lastEpoch = parsed.epoch;
   }
-  return { lastEpoch, table: tableOf(unrecorded) };
+  return unrecorded;
 }
 
 function tableOf(halves: readonly OpenedHalf[]): ItemTable {

@@ -18,6 +18,7 @@ export { ExtentReader } from "./data/extent-reader.ts";
 export * from "./data/idle-timer.ts";
 export * from "./data/object-reader.ts";
 export * from "./data/object-writer.ts";
+export { PieceReader } from "./data/piece-reader.ts";
 export * from "./data/slots.ts";
 export * from "./data/source-reader.ts";
 export * from "./errors.ts";

@@ -8,6 +8,7 @@ export const ExitCode = {
   notFound: 3,
   unavailable: 4,
   fenced: 5,
+  damaged: 7,
   interrupted: 130,
   terminated: 143,
 } as const;

@@ -6,6 +6,7 @@ import { Command, CommanderError } from "commander";
 import { sourceOf } from "../moment-names.ts";
 import { addClientCommands } from "./commands/client-options.ts";
 import { addBackupCommands } from "./commands/backup-options.ts";
+import { addCheckCommand } from "./commands/check-options.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
 import { addImportCommand } from "./commands/import-options.ts";
 import type { ItemsTarget } from "./commands/items.ts";
@@ -94,6 +95,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addSnapshotCommands(program);
   addUpkeepCommands(program);
   addWatchCommand(program);
+  addCheckCommand(program, exit);
   addGrowCommand(program);
   addItemCommands(program);
   addBulkCommands(program);

@@ -63,6 +63,23 @@ export class PieceReader {
     return { buffer, verifiedBytes: length };
   }
 
+  /** The first block of each copy of an extent's table; none if the seal holds it. */
+  tablesOf({ start, bytes }: ObjectExtent): readonly bigint[] {
+    const length = tableBlocks(bytes) === 0 ? 0 : TABLE_COPIES;
+    return Array.from(
+      { length },
+      (_, copy) => start + BigInt(wholeBlocks(bytes) + copy * tableBlocks(bytes)),
+    );
+  }
+
+  /** Reads one of these copies. Undefined if it is damaged. */
+  async readTable({ bytes, seal }: ObjectExtent, start: bigint): Promise<DataView | undefined> {
+    const blocks = new Uint8Array(tableBlocks(bytes) * BLOCK_BYTES);
+    await this.#device.read(blockOffset(start), blocks);
+    const hash = hash128(blocks.subarray(0, tableBytes(bytes)));
+    return hash.every((byte, index) => byte === seal[index]) ? new DataView(blocks.buffer) : undefined;
+  }
+
   clear(): void {
     this.#tables.clear();
   }
@@ -82,17 +99,12 @@ export class PieceReader {
     return loading;
   }
 
-  async #load({ start, bytes, seal }: ObjectExtent): Promise<DataView | undefined> {
-    const blocks = new Uint8Array(tableBlocks(bytes) * BLOCK_BYTES);
+  async #load(extent: ObjectExtent): Promise<DataView | undefined> {
     let failure: DeviceError | undefined;
-    for (let copy = 0; copy < TABLE_COPIES; copy += 1) {
+    for (const start of this.tablesOf(extent)) {
       try {
-        await this.#device.read(
-          blockOffset(start + BigInt(wholeBlocks(bytes) + copy * tableBlocks(bytes))),
-          blocks,
-        );
-        const hash = hash128(blocks.subarray(0, tableBytes(bytes)));
-        if (hash.every((byte, index) => byte === seal[index])) return new DataView(blocks.buffer);
+        const table = await this.readTable(extent, start);
+        if (table !== undefined) return table;
       } catch (error) {
         if (!(error instanceof DeviceError)) throw error;
         failure = error;

@@ -1,26 +1,11 @@
 /*
  * Datasets, snapshots and receives of a committed state, held against the segments that stand for them.
  */
+import type { DatasetItem } from "@holdfast/check";
 import { ASIDE_LEVEL, datasetOf, groupCutOf, type RunRecord } from "@holdfast/compaction";
 import { DATASET_ZONE, MAIN_DATASET } from "@holdfast/item-store";
-import { ObjectKey } from "@holdfast/object-store";
 import type { SegmentRef } from "@holdfast/segment";
-import {
-  type BaseRecord,
-  type DatasetRecord,
-  DatasetSection,
-  datasetTreeEntry,
-  ReceiveRecord,
-} from "@holdfast/volume";
 import { NAMELESS_DATASET } from "../scenario/contention-load.ts";
-
-/** An entry of the datasets tree that the audit needs. */
-export type DatasetItem =
-  | ({ readonly type: "dataset" } & DatasetRecord)
-  | ({ readonly type: "base" } & BaseRecord)
-  | ({ readonly type: "receive" } & ReceiveRecord)
-  /** The mark of a run or a dataset whose space has not returned. */
-  | { readonly type: "discarded" | "destroyed"; readonly id: bigint };
 
 /** What this audit looks at. */
 export interface DatasetsImage {
@@ -28,28 +13,6 @@ export interface DatasetsImage {
   readonly segments: readonly SegmentRef[];
   readonly runs: readonly RunRecord[];
   readonly datasets: readonly DatasetItem[];
-}
-
-export function datasetItem(key: Uint8Array, value: Uint8Array): DatasetItem | undefined {
-  const entry = datasetTreeEntry(key, value);
-  if (entry.type === "dataset") return { type: "dataset", ...entry.record };
-  if (entry.type === "base") return { type: "base", ...entry.record };
-  if (entry.type === "destroyed") return { type: "destroyed", id: entry.dataset };
-  if (key[0] === DatasetSection.receive) return { type: "receive", ...ReceiveRecord.decode(value) };
-  return key[0] === DatasetSection.discarded ? { type: "discarded", id: ObjectKey.word(key, 0) } : undefined;
-}
-
-/** Each run is being received, accepted or discarded, and only one of these. */
-export function auditRuns({ runs, datasets }: DatasetsImage): readonly string[] {
-  const owners = [
-    ...runs.filter((record) => !("ref" in record)).map(({ run }) => run),
-    ...datasets.flatMap((item) => (item.type === "receive" ? [item.run] : [])),
-    ...datasets.flatMap((item) => (item.type === "discarded" ? [item.id] : [])),
-  ];
-  return [...new Set(runs.map(({ run }) => run))].flatMap((run) => {
-    const { length } = owners.filter((owner) => owner === run);
-    return length === 1 ? [] : [`run ${run} has ${length} owners`];
-  });
 }
 
 /** What must end by itself once no call is open. A broken stream stays, so that it can be resumed. */

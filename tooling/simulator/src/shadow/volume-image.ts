@@ -3,16 +3,24 @@
  */
 import { type QuarantineEntry, quarantineEntry } from "@holdfast/alloc-extent";
 import {
+  type DatasetItem,
+  datasetItem,
+  type FreeItem,
+  freeItem,
+  type MemberItem,
+  memberItem,
+} from "@holdfast/check";
+import {
   type ManifestEntry,
   decodeManifestEntries,
   decodeRunEntries,
   isRunEntry,
 } from "@holdfast/compaction";
-import { MemberRecord, VolumeState } from "@holdfast/member";
+import { type MemberRecord, VolumeState } from "@holdfast/member";
 import { type ObjectTreeEntry, objectTreeEntry } from "@holdfast/object-store";
 import type { Medium } from "../world/medium.ts";
 import type { BlockRun } from "./block-runs.ts";
-import { type DatasetItem, datasetItem, type DatasetsImage } from "./dataset-audit.ts";
+import type { DatasetsImage } from "./dataset-audit.ts";
 import { MediumTree } from "./medium-tree.ts";
 
 /** What a member may write to, as of one commit. */
@@ -30,15 +38,6 @@ export interface VolumeImage extends DatasetsImage {
   readonly members: ReadonlyMap<bigint, MemberImage>;
   /** What is in quarantine, by its last owner. */
   readonly quarantine: ReadonlyMap<bigint, readonly BlockRun[]>;
-}
-
-type MemberItem =
-  | { readonly rid: bigint; readonly record: MemberRecord }
-  | { readonly rid: bigint; readonly grant: BlockRun };
-
-/** An entry of the free-space tree, which has each extent twice. */
-export interface FreeItem extends BlockRun {
-  readonly order: "start" | "length";
 }
 
 /** Reads what records say, from the medium. */
@@ -102,19 +101,6 @@ export class VolumeReader {
   }
 }
 
-/** Kinds of entries in the members tree; results of operations, kind 2, say nothing about blocks. */
-const RECORD = 0;
-const GRANT = 1;
-
-function memberItem(key: Uint8Array, value: Uint8Array): MemberItem | undefined {
-  const view = new DataView(key.buffer, key.byteOffset, key.byteLength);
-  const rid = view.getBigUint64(0);
-  if (key[8] === RECORD) return { rid, record: MemberRecord.decode(value) };
-  if (key[8] !== GRANT) return undefined;
-  const lengthBlocks = new DataView(value.buffer, value.byteOffset).getUint32(0, true);
-  return { rid, grant: { start: view.getBigUint64(9), lengthBlocks } };
-}
-
 function membersOf(items: readonly MemberItem[]): Map<bigint, MemberImage> {
   const members = new Map<bigint, MemberImage>();
   for (const item of items) {
@@ -124,13 +110,4 @@ function membersOf(items: readonly MemberItem[]): Map<bigint, MemberImage> {
     else member.grants.push(item.grant);
   }
   return members;
-}
-
-function freeItem(key: Uint8Array, value: Uint8Array): FreeItem {
-  const view = new DataView(key.buffer, key.byteOffset, key.byteLength);
-  if (key[0] !== 1) {
-    return { order: "length", lengthBlocks: Number(view.getBigUint64(1)), start: view.getBigUint64(9) };
-  }
-  const lengthBlocks = Number(new DataView(value.buffer, value.byteOffset).getBigUint64(0, true));
-  return { order: "start", start: view.getBigUint64(1), lengthBlocks };
 }

@@ -1,0 +1,34 @@
+/* Checks a volume with the drivers of Node.js. The check itself is loaded on demand. */
+import { openBlockDevice } from "@holdfast/block-device";
+import type { CheckOptions, CheckReport } from "@holdfast/check";
+import type { BlockDevice } from "@holdfast/environment";
+import { nodeClock } from "@holdfast/platform-node";
+
+/**
+ * Verifies every reference, checksum and block of a volume, in use or not; see docs/operations/checking.md. It needs only the right to read,
+ * and also works on a volume that is too damaged to be opened.
+ *
+ * @throws {@link VolumeError} when it is no volume; {@link DeviceError}; {@link CancelledError}. Damage is in the report.
+ */
+export async function checkVolume(url: string, options: CheckOptions = {}): Promise<CheckReport> {
+  const device = await openBlockDevice(url, { isReadOnly: true });
+  try {
+    return await checkOpenDevice(device, options);
+  } finally {
+    await device.close();
+  }
+}
+
+/** The same on a device that the caller closes. */
+export async function checkOpenDevice(device: BlockDevice, options: CheckOptions): Promise<CheckReport> {
+  const [{ checkDevice }, { FileShelf }] = await Promise.all([
+    import("@holdfast/check"),
+    import("./file-shelf.ts"),
+  ]);
+  const shelf = new FileShelf();
+  try {
+    return await checkDevice({ device, clock: nodeClock, shelf }, options);
+  } finally {
+    shelf.close();
+  }
+}

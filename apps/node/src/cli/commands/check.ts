@@ -1,0 +1,87 @@
+/* `holdfast check`: prints what is damaged, and what to do. */
+import { isUtf8 } from "node:buffer";
+import type { CheckReport, DamagedItems, DamagedObject, Finding } from "@holdfast/check";
+import { checkVolume } from "../../checking/check-volume.ts";
+import { type ProgressStyle, transferText, withByteProgress } from "../byte-progress.ts";
+import { withEnding } from "../ending.ts";
+import { ExitCode } from "../exit-codes.ts";
+import { print } from "../output.ts";
+import { visible } from "../text-table.ts";
+
+/** Checks a volume, and returns the exit code. */
+export async function runCheck(url: string, style: ProgressStyle): Promise<number> {
+  const [report, transfer] = await withEnding((signal) =>
+    withByteProgress("check", style, (onProgress) => checkVolume(url, { signal, onProgress })).catch(
+      (error: unknown) => {
+        throw signal.aborted ? signal.reason : error;
+      },
+    ),
+  );
+  const { treeNodes, segments, journals, objectExtents, replaced } = report.checked;
+  const omittedCount = report.damageCount + report.warningCount - report.findings.length;
+  const lines = [
+    ...report.findings.flatMap(findingLines),
+    ...(omittedCount > 0 ? [`and ${omittedCount} more`, ""] : []),
+    `checked   ${[counted(treeNodes, "tree node"), counted(segments, "segment"), counted(journals, "journal"), counted(objectExtents, "object extent")].join(", ")}; ${transferText(transfer)}`,
+    ...(replaced > 0 ? [`skipped   ${replaced} of these, which members replaced meanwhile`] : []),
+    `result    ${url} ${verdict(report)}`,
+  ];
+  await print(
+    style.isJson,
+    { url, ...report, findings: report.findings.map(findingDocument), seconds: transfer.seconds },
+    lines.map((line) => visible(line)),
+  );
+  return report.isSound ? ExitCode.ok : ExitCode.damaged;
+}
+
+function verdict({ isSound, isComplete, damageCount, warningCount }: CheckReport): string {
+  const warnings = warningCount === 0 ? "" : `, with ${counted(warningCount, "warning")}`;
+  if (isSound) return `is sound${warnings}`;
+  return `is damaged in ${counted(damageCount, "place")}${warnings}${isComplete ? "" : "; the damage hides parts that could not be checked"}`;
+}
+
+function findingLines({ severity, message, remedy, block, items = [], object }: Finding): readonly string[] {
+  return [
+    `${severity.padEnd(9)} ${message}`,
+    ...(block === undefined ? [] : [`  block   ${block}`]),
+    ...items.map((item) => `  items   ${itemsText(item)}`),
+    ...(object === undefined ? [] : [`  object  ${objectText(object)}`]),
+    `  to do   ${remedy}`,
+    "",
+  ];
+}
+
+function itemsText({ dataset, from, to, isLive, snapshots }: DamagedItems): string {
+  const names = [...(isLive ? [dataset] : []), ...snapshots.map((name) => `${dataset}@${name}`)];
+  return `${names.join(", ") || `for ${dataset}`}: keys from ${keyText(from) ?? "the first"} to ${keyText(to) ?? "the last"}`;
+}
+
+function keyText(key: Uint8Array | undefined): string | undefined {
+  return (
+    key &&
+    (isUtf8(key) ? JSON.stringify(Buffer.from(key).toString()) : `hex ${Buffer.from(key).toString("hex")}`)
+  );
+}
+
+function objectText({ store, name, start, end }: DamagedObject): string {
+  return `${JSON.stringify(name)} in store ${store}${end === undefined ? "" : `, bytes ${start} to ${end - 1}`}`;
+}
+
+function findingDocument(finding: Finding): object {
+  return { ...finding, items: finding.items?.map(itemsDocument) };
+}
+
+/** Keys are text, or base64 with a mark, as in an export. */
+function itemsDocument({ from, to, ...rest }: DamagedItems): object {
+  const encoding = [from, to].every((key) => key === undefined || isUtf8(key)) ? undefined : "base64";
+  return {
+    ...rest,
+    from: from && Buffer.from(from).toString(encoding),
+    to: to && Buffer.from(to).toString(encoding),
+    encoding,
+  };
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? "" : "s"}`;
+}

@@ -1,0 +1,46 @@
+/* Numbers at eight bytes each, outside the heap: an audit keeps a few for each object of a volume. */
+
+/** A list that only grows. */
+export class NumberList {
+  #numbers: Float64Array = new Float64Array(8);
+  #length = 0;
+
+  get numbers(): Float64Array {
+    return this.#numbers.subarray(0, this.#length);
+  }
+
+  push(number: number): void {
+    if (this.#length === this.#numbers.length) {
+      const longer = new Float64Array(Math.ceil(1.5 * this.#length));
+      longer.set(this.#numbers);
+      this.#numbers = longer;
+    }
+    this.#numbers[this.#length] = number;
+    this.#length += 1;
+  }
+
+  /** Infinity behind the end. */
+  at(index: number): number {
+    return index < this.#length ? (this.#numbers[index] ?? Infinity) : Infinity;
+  }
+
+  sort(): void {
+    this.numbers.sort();
+  }
+
+  /** In a sorted list, how many are below `number`. */
+  countBelow(number: number): number {
+    let [low, high] = [0, this.#length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (this.at(middle) < number) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** For a sorted list. */
+  has(number: number): boolean {
+    return this.at(this.countBelow(number)) === number;
+  }
+}

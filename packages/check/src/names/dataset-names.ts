@@ -1,0 +1,87 @@
+/* Turns keys of segments into datasets, users' keys and snapshots. */
+import { ASIDE_LEVEL, datasetOf, groupCutOf, Manifest } from "@holdfast/compaction";
+import { utf8 } from "@holdfast/environment";
+import {
+  CatalogEntry,
+  datasetRange,
+  hasUserKey,
+  ItemsAtRest,
+  MAIN_DATASET,
+  userKeyBytes,
+} from "@holdfast/item-store";
+import { type BaseRecord, DatasetTree } from "@holdfast/volume";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import { datasetItem } from "../audit/tree-items.ts";
+import type { CheckRun } from "../check-run.ts";
+import type { CommitCopy } from "../commit-copy.ts";
+import type { ListedSegment } from "../parts/listed-segments.ts";
+import type { DamagedItems } from "../report.ts";
+
+/** The dataset whose items are the catalog of format 1. */
+const CATALOG = 0n;
+
+/** The names of one commit. */
+export class DatasetNames {
+  readonly #names: Map<bigint, string> = new Map([[MAIN_DATASET, "main"]]);
+  readonly #snapshots: Map<bigint, BaseRecord[]> = new Map();
+  /** False if a dataset without a name may exist all the same. */
+  #isWhole = true;
+
+  static async read(run: CheckRun, copy: CommitCopy): Promise<DatasetNames> {
+    const names = new DatasetNames();
+    const { hasItemCatalog } = copy.commit.state;
+    const error = await run.attempt(() =>
+      hasItemCatalog ? names.#readCatalog(run, copy) : names.#readTree(copy),
+    );
+    // The newest entries of a catalog may be in a journal.
+    names.#isWhole = !hasItemCatalog && !(error instanceof Error);
+    for (const item of copy.items("datasets", datasetItem))
+      if (item.type === "base" && item.kind === "snapshot")
+        names.#snapshots.set(item.dataset, [...(names.#snapshots.get(item.dataset) ?? []), item]);
+    return names;
+  }
+
+  /** The datasets in a range of a segment. */
+  itemsIn({ ref, leastCut }: ListedSegment, { start, end }: KeyRange): readonly DamagedItems[] {
+    const [first, last] = [datasetOf(start), datasetOf(end)];
+    const known = [...this.#names.keys()].filter((id) => first <= id && id <= last);
+    const isAside = ref.level === ASIDE_LEVEL;
+    const sees = ({ cut }: BaseRecord): boolean => leastCut < cut && (!isAside || cut <= groupCutOf(ref));
+    return [...new Set(this.#isWhole ? known : [first, ...known, last])].map((id) => ({
+      dataset: this.#names.get(id) ?? `#${id}`,
+      from: userKeyIn(id, start),
+      to: userKeyIn(id, end),
+      isLive: !isAside && leastCut !== Infinity,
+      snapshots: (this.#snapshots.get(id) ?? []).filter(sees).map(({ name }) => name),
+    }));
+  }
+
+  async #readTree(copy: CommitCopy): Promise<void> {
+    for await (const { id, name } of new DatasetTree(copy.open("datasets")).all()) this.#names.set(id, name);
+  }
+
+  async #readCatalog({ device, clock }: CheckRun, copy: CommitCopy): Promise<void> {
+    const { state, region } = copy.commit;
+    const manifest = {
+      version: state.manifestVersion,
+      view: await new Manifest(copy.open("manifest")).view(),
+    };
+    const items = new ItemsAtRest({
+      device,
+      clock,
+      fsid: region.fsid,
+      manifest,
+      confirm: () => Promise.resolve(),
+    });
+    for await (const page of items.scan(datasetRange(CATALOG)))
+      for (const { key, value } of page) {
+        const name = utf8.decode(userKeyBytes(key));
+        // This key holds the next number.
+        if (name !== "\0") this.#names.set(CatalogEntry.decode(value).id, name);
+      }
+  }
+}
+
+function userKeyIn(dataset: bigint, key: Key): Uint8Array | undefined {
+  return datasetOf(key) === dataset && hasUserKey(key) ? userKeyBytes(key) : undefined;
+}

@@ -1,0 +1,70 @@
+/*
+ * Checks that each journal could be replayed.
+ *
+ * A read that races the writer may miss an entry and see a later one. But the missed entry was complete before the later one began. So A5 has
+ * one more condition here: a second read must fail at the same place.
+ */
+import { hexId, HoldfastError } from "@holdfast/environment";
+import { verifyJournal } from "@holdfast/item-store";
+import { MemberRecord } from "@holdfast/volume";
+import { equalBytes } from "@holdfast/wire-format";
+import { memberItem } from "../audit/tree-items.ts";
+import { type CheckRun, RESTORE } from "../check-run.ts";
+import type { CommitCopy } from "../commit-copy.ts";
+import type { CommitFollower } from "../commit-follower.ts";
+
+/** The blocks that {@link checkJournals} reads. */
+export function journalBlocksOf(copy: CommitCopy): number {
+  return [...membersOf(copy).values()].reduce((sum, record) => sum + blocksOf(record), 0);
+}
+
+/** Reads one journal after the other. */
+export async function checkJournals(
+  run: CheckRun,
+  copy: CommitCopy,
+  follower: CommitFollower,
+): Promise<void> {
+  for (const [rid, record] of membersOf(copy)) {
+    const journal = {
+      device: run.device,
+      fsid: copy.commit.region.fsid,
+      rid,
+      region: record.journal,
+      sinceEpoch: record.journalEpoch,
+    };
+    const first = await run.attempt(() => verifyJournal(journal));
+    run.counts.journals += 1;
+    run.advance(blocksOf(record));
+    if (!(first instanceof Error)) continue;
+    const second = await run.attempt(() => verifyJournal(journal));
+    if (!(second instanceof Error) || second.message !== first.message || blockOf(second) !== blockOf(first))
+      continue;
+    const later = membersOf(await follower.newest()).get(rid);
+    if (later === undefined || !equalBytes(MemberRecord.encode(later), MemberRecord.encode(record))) {
+      run.counts.replaced += 1;
+      continue;
+    }
+    run.find({
+      severity: "damage",
+      part: "journal",
+      block: blockOf(first),
+      message: `the latest writes of member ${hexId(rid)} (${record.name}) cannot be replayed: ${first.message}`,
+      remedy: `if that member still runs, close it in order, which saves them from its memory; otherwise ${RESTORE}`,
+    });
+  }
+}
+
+function membersOf(copy: CommitCopy): ReadonlyMap<bigint, MemberRecord> {
+  const members = new Map<bigint, MemberRecord>();
+  for (const item of copy.items("members", memberItem))
+    if ("record" in item) members.set(item.rid, item.record);
+  return members;
+}
+
+function blocksOf({ journal: { first, second } }: MemberRecord): number {
+  return first.lengthBlocks + second.lengthBlocks;
+}
+
+function blockOf(error: Error): number | undefined {
+  return error instanceof HoldfastError && "block" in error.facts ? Number(error.facts["block"]) : undefined;
+}
