@@ -46,7 +46,10 @@ import {
   type DestroyDatasetOptions,
   type RenameDatasetOptions,
   type VolumeStatfs,
-  type Member,
+  Member,
+  type MemberCalls,
+  openReadOnly,
+  ReadOnlyError,
   type MemberReport,
   type MemberTiming,
   openMember,
@@ -93,6 +96,11 @@ export interface OpenVolumeOptions {
    * `false`: never serve, never vote.
    */
   readonly listen?: string | false;
+  /**
+   * True: writes nothing, and needs only the right to read. The process is no member, and reads a volume whose members have left or were
+   * killed; see docs/operations/read-only.md. Default false.
+   */
+  readonly isReadOnly?: boolean;
   /** A pino logger, or anything shaped like one; silent by default. */
   readonly log?: Logger;
   /** Refuse any other volume than the one with this identity. */
@@ -149,6 +157,7 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions> = {
   listen: (name, value) => {
     if (value !== false) checkText(name, value);
   },
+  isReadOnly: checkBoolean,
   log: objectWith("debug", "info", "warn", "error"),
   fsid: bigintIn(0n, U64_MAX),
   device: checkText,
@@ -169,13 +178,13 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions> = {
 
 /** An open volume. */
 export class Volume implements AsyncDisposable {
-  readonly #member: Member;
+  readonly #member: MemberCalls;
   readonly #device: OpenedBlockDevice;
   readonly #stopTelemetry: (() => void) | undefined;
   #monitor: Promise<Monitor> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(member: Member, device: OpenedBlockDevice, stopTelemetry?: () => void) {
+  constructor(member: MemberCalls, device: OpenedBlockDevice, stopTelemetry?: () => void) {
     this.#member = member;
     this.#device = device;
     this.#stopTelemetry = stopTelemetry;
@@ -186,7 +195,12 @@ export class Volume implements AsyncDisposable {
     return this.#member.fsid;
   }
 
-  /** Identity of this opening. */
+  /** True if it was opened with `isReadOnly`. */
+  get isReadOnly(): boolean {
+    return !(this.#member instanceof Member);
+  }
+
+  /** Identity of this opening; 0 if it is read-only. */
   get rid(): bigint {
     return this.#member.rid;
   }
@@ -226,7 +240,7 @@ export class Volume implements AsyncDisposable {
 
   /** An owner for `{ ephemeral: owner }`: its items end when it closes, or with this member. It costs nothing until its first write. */
   itemOwner(): ItemOwner {
-    return this.#member.itemOwner();
+    return this.#joined().itemOwner();
   }
 
   /** Gives a dataset another name; its handles keep working. @throws {@link DatasetError} when `name` is unknown or `newName` is taken. */
@@ -287,7 +301,7 @@ export class Volume implements AsyncDisposable {
    * @throws {@link LockTimeoutError}, {@link DeadlockError}, {@link CancelledError}.
    */
   async lock(name: string, options?: LockOptions): Promise<Lock> {
-    const { meter } = this.#member.monitoring;
+    const { meter } = this.#joined().monitoring;
     return await meter.time("lock", meter.begin(), this.#member.namedLocks.lock(name, options));
   }
 
@@ -313,7 +327,7 @@ export class Volume implements AsyncDisposable {
    */
   async serveClients(options: ServeClientsOptions): Promise<ClientService> {
     const { ClientListener } = await import("./remote/member/client-listener.ts");
-    return await ClientListener.start({ volume: this, member: this.#member }, options);
+    return await ClientListener.start({ volume: this, member: this.#joined() }, options);
   }
 
   /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
@@ -323,7 +337,7 @@ export class Volume implements AsyncDisposable {
 
   /** One moment of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers go on. @throws {@link BackupError} */
   backup(options?: BackupOptions): AsyncGenerator<Uint8Array, void, void> {
-    return this.#member.backup(options);
+    return this.#joined().backup(options);
   }
 
   /** What this process knows of itself. */
@@ -339,7 +353,7 @@ export class Volume implements AsyncDisposable {
   /** The figures of the status page, for the whole cluster; waits until there is a server. See docs/operations/monitoring.md. */
   async overview(options: DatasetCallOptions = {}): Promise<Overview> {
     checkOptions<DatasetCallOptions>("options", options, { signal: checkSignal });
-    this.#monitor ??= import("./monitoring/monitor.ts").then(({ Monitor }) => new Monitor(this.#member));
+    this.#monitor ??= import("./monitoring/monitor.ts").then(({ Monitor }) => new Monitor(this.#joined()));
     return await (await this.#monitor).overview(options.signal);
   }
 
@@ -371,10 +385,11 @@ export class Volume implements AsyncDisposable {
    */
   async grow(options: GrowOptions = {}): Promise<GrowReport> {
     if (this.#closing !== undefined) throw new ClosedError();
+    const member = this.#joined();
     const { growDevice } = await import("./growing/grow-device.ts");
     const { url, identity } = this.#device;
     return await growDevice(
-      { url, identity, commit: (blockCount) => this.#member.grow(blockCount, options.signal) },
+      { url, identity, commit: (blockCount) => member.grow(blockCount, options.signal) },
       options,
     );
   }
@@ -403,6 +418,12 @@ export class Volume implements AsyncDisposable {
   /** For `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  /** For calls that need a membership. @throws {@link ReadOnlyError} */
+  #joined(): Member {
+    if (this.#member instanceof Member) return this.#member;
+    throw new ReadOnlyError();
   }
 
   async #close(options: CloseOptions): Promise<void> {
@@ -458,7 +479,7 @@ async function join(url: string, options: JoinOptions): Promise<Volume> {
   };
   const open = (): Promise<Volume> => openOnce(url, options, limit);
   // Who never serves has no use for terms.
-  if (listen === false) return await open();
+  if (listen === false || options.isReadOnly === true) return await open();
   const givenUp = (awaited: string, cause: Error | undefined): Error =>
     signal?.aborted === true
       ? new CancelledError(`opening the volume, which waited for ${awaited},`, { cause: signal.reason })
@@ -484,6 +505,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
   const fenceAgent = options.fenceAgent === undefined ? undefined : await openFenceAgent(options.fenceAgent);
   const device = await openBlockDevice(url, {
     ...(options.log === undefined ? {} : { log: options.log }),
+    isReadOnly: options.isReadOnly ?? false,
     usesPageCache: options.usesPageCache ?? true,
     signal: limit.signal,
   });
@@ -492,6 +514,8 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       throw new VolumeError("ERR_HOLDFAST_VOLUME_FSID", `${url} is another file or disk by now`, url);
     // Whoever reads the volume may join it, through TLS too: its key is the key of the connections.
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
+    if (options.isReadOnly === true)
+      return new Volume(await openReadOnly(superBlock, { device, clock: nodePorts.clock }), device);
     const transport = createNodeTransport({
       key: superBlock.key,
       keepsAlive: options.keepsAlive ?? true,

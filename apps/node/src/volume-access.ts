@@ -15,12 +15,13 @@ import { openItems } from "./moment-names.ts";
 
 /** Access to a volume that this process is a member of. */
 export class VolumeAccess implements CommandAccess {
-  readonly via = "own membership" as const;
+  readonly via: CommandAccess["via"];
   readonly #volume: Volume;
   readonly #datasets: Map<string, Promise<Dataset>> = new Map();
 
   constructor(volume: Volume) {
     this.#volume = volume;
+    this.via = volume.isReadOnly ? "volume at rest" : "own membership";
   }
 
   async get(dataset: string, key: Uint8Array | string): Promise<Uint8Array | undefined> {

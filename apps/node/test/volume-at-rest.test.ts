@@ -56,22 +56,35 @@ test("a volume that may only be read is read, and who writes is told why that fa
   expect(errorOf(refused).code).toBe("ERR_HOLDFAST_DEVICE_OPEN");
 });
 
-test("a read whose volume was left by a crash says that it recovers it, and who may not is told what to do", async () => {
+test("a read whose volume was left by a crash says that it recovers it, and who may not write reads it in memory", async () => {
   const url = await place.volume("crashed.hf");
   const member = await place.member(url);
   await place.succeed(["put", url, "a", "1"]);
   await member.end("SIGKILL");
   const user = await reader(url);
 
-  const refused = await place.run(["get", url, "a", "--json"], user);
+  const alone = await place.run(["get", url, "a"], user);
   await chmod(url, 0o644);
   const read = await place.run(["get", url, "a"]);
 
-  expect(refused.code).toBe(1);
-  expect(errorOf(refused)).toMatchObject({ code: "ERR_HOLDFAST_READING_NEEDS_MEMBER" });
+  expect(alone).toMatchObject({ code: 0, stdout: "1", stderr: "" });
   expect(read).toMatchObject({ code: 0, stdout: "1" });
   expect(read.stderr).toContain("did not leave in order: this command serves it for a moment, to recover");
   expect(await place.run(["get", url, "a"])).toMatchObject({ code: 0, stdout: "1", stderr: "" });
+});
+
+test("who may only read is told what to do while a member runs, and reads objects when it has left", async () => {
+  const url = await place.volume("in-use.hf");
+  const volume = await openVolume(url);
+  await (await volume.objects("files")).put("a", "text");
+  const user = await reader(url);
+
+  const refused = await place.run(["get", url, "a", "--json"], user);
+  await volume.close();
+
+  expect(refused.code).toBe(1);
+  expect(errorOf(refused)).toMatchObject({ code: "ERR_HOLDFAST_READING_NEEDS_MEMBER" });
+  expect(await place.succeed(["object", "get", url, "files", "a", "-"], user)).toBe("text");
 });
 
 test("a read does not speak of members that did not leave in order where nobody has left anything behind", async () => {

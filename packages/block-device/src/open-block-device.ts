@@ -2,7 +2,7 @@
  * Opens a device by its URL and finds out what it can do.
  */
 import { constants } from "node:fs";
-import { stat } from "node:fs/promises";
+import { access as checkAccess, stat } from "node:fs/promises";
 import {
   DeviceError,
   SILENT_LOGGER,
@@ -24,7 +24,7 @@ import { NamedFile } from "./named-file.ts";
 import { isNbdUrl } from "./nbd/nbd-url.ts";
 import { openNbdDevice } from "./nbd/open-nbd-device.ts";
 import type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";
-import { allowsCachedReads, diskFacts, isLocalFile } from "./system-facts.ts";
+import { allowsCachedReads, diskFacts, isLocalFile, isReadOnlyDisk } from "./system-facts.ts";
 
 const SECTOR_BYTES_MIN = 512;
 const SECTOR_BYTES_MAX = 4096;
@@ -37,6 +37,11 @@ const REASONS: ReadonlyMap<string | undefined, string> = new Map([
   ["ENOENT", "there is no such file: check the path, or make it first"],
   ["EACCES", "this process may not: check its rights, and those of the folders above (EACCES)"],
 ]);
+
+/** What the system says when only the right to write is missing. */
+const NO_WRITE_CODES: ReadonlySet<string | undefined> = new Set(["EACCES", "EPERM", "EROFS"]);
+
+const READ_ONLY = "read-only; only commands that read, and programs that pass isReadOnly, can use it";
 
 const NOTHING_ATTACHED =
   "it has no size: nothing is attached to it; a loop device needs a file (losetup), a drive its disk";
@@ -79,8 +84,21 @@ export async function openBlockDevice(url: string, options: OpenOptions = {}): P
     return await openPath(url, path, options);
   } catch (cause) {
     if (cause instanceof DeviceError) throw cause;
+    if (options.isReadOnly !== true && NO_WRITE_CODES.has(systemCode(cause)) && (await isReadable(path)))
+      throw openError(
+        url,
+        `this process may not write to it (${systemCode(cause)}), so it is ${READ_ONLY}`,
+        cause,
+      );
     throw openError(url, REASONS.get(systemCode(cause)) ?? reasonOf(cause), cause);
   }
+}
+
+function isReadable(path: string): Promise<boolean> {
+  return checkAccess(path, constants.R_OK).then(
+    () => true,
+    () => false,
+  );
 }
 
 async function openPath(url: string, path: string, options: OpenOptions): Promise<FileDevice> {
@@ -88,6 +106,8 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
   if (!facts.isFile() && !facts.isBlockDevice())
     throw openError(url, "it is neither a file nor a block device");
   if (facts.isFile() && facts.size < SECTOR_BYTES_MAX) throw openError(url, "it has less than 4096 bytes");
+  if (options.isReadOnly !== true && facts.isBlockDevice() && (await isReadOnlyDisk(facts.rdev)))
+    throw openError(url, `the disk is ${READ_ONLY}`);
   const descriptors = await openDescriptors(path, options, facts.isBlockDevice());
   try {
     const found = facts.isBlockDevice()

@@ -70,6 +70,11 @@ export async function diskFacts(deviceNumber: bigint): Promise<DiskFacts> {
   return { sizeBytes: BigInt(sectors) * 512n, sectorBytes, isLocal: await isLocalDisk(directory, 0) };
 }
 
+/** True for a disk that refuses writes. Linux may let it be opened for writing all the same. */
+export async function isReadOnlyDisk(deviceNumber: bigint): Promise<boolean> {
+  return (await readNumber(`/sys/dev/block/${majorMinor(deviceNumber)}/ro`)) === 1;
+}
+
 /** `MAJOR:MINOR` of a device number, as the C library splits it. */
 export function majorMinor(device: bigint): string {
   const major = ((device >> 8n) & 0xfffn) | ((device >> 32n) & ~0xfffn);

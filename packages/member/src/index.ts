@@ -25,6 +25,7 @@ export {
 } from "@holdfast/volume";
 export { CloseTimeoutError } from "./leaving.ts";
 export * from "./member.ts";
+export * from "./resting/read-only-member.ts";
 export * from "./resting/volume-at-rest.ts";
 export {
   type Bytes,

@@ -21,6 +21,7 @@ export * from "./membership/former-server.ts";
 export * from "./membership/roster.ts";
 export * from "./membership/unconfirmed.ts";
 export type * from "./operations/operation-host.ts";
+export { listObjects } from "./objects/listing.ts";
 export * from "./refusals.ts";
 export * from "./reign/device-watch.ts";
 export * from "./reign/former-servers.ts";

@@ -10,6 +10,7 @@ import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { OBJECT_MUTATIONS } from "./object-mutations.ts";
 import { SEGMENT_MUTATIONS } from "./segment-mutations.ts";
+import { UPKEEP_MUTATIONS } from "./upkeep-mutations.ts";
 import { SERVED_MUTATIONS } from "./served-mutations.ts";
 import { SNAPSHOT_MUTATIONS } from "./snapshot-mutations.ts";
 import { LIFETIME_MUTATIONS } from "./lifetime-mutations.ts";
@@ -233,6 +234,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...ITEM_MUTATIONS,
   ...LEVEL_MUTATIONS,
   ...SEGMENT_MUTATIONS,
+  ...UPKEEP_MUTATIONS,
   {
     rule: "journal-check",
     omission: "a member acknowledges without looking whether it was evicted",

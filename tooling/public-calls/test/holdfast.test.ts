@@ -47,6 +47,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: (given?: holdfast.BackupOptions) => volume.backup(given).next(),
     arguments: [options],
   },
+  checkVolume: { call: holdfast.checkVolume, arguments: [url, options] },
   renewTerms: { call: holdfast.renewTerms, arguments: [url, options] },
   httpOrigin: {
     call: holdfast.httpOrigin,
@@ -120,6 +121,8 @@ const calls: Readonly<Record<string, PublicCall>> = {
   "Volume.status": { call: volume.status.bind(volume), arguments: [signal] },
   "Volume.overview": { call: volume.overview.bind(volume), arguments: [options] },
   "Volume.space": { call: volume.space.bind(volume), arguments: [options] },
+  "Volume.check": { call: volume.check.bind(volume), arguments: [options] },
+  "Volume.grow": { call: volume.grow.bind(volume), arguments: [options] },
   "Volume.fence": {
     call: volume.fence.bind(volume),
     arguments: [argument("rid", 1n, "bigint"), argument("options", { operator: "test" }, "object")],
@@ -252,6 +255,7 @@ testRefusals({
     argument("usesPageCache", true, "boolean", "undefined"),
     argument("keepsAlive", true, "boolean", "undefined"),
     argument("usesTelemetry", true, "boolean", "undefined"),
+    argument("isReadOnly", false, "boolean", "undefined"),
     argument("pollMaxUs", 0, "count", "fraction", "undefined"),
     argument("openTimeoutMs", 60_000, "count", "fraction", "undefined"),
     argument("onLost", () => undefined, "function", "undefined"),
@@ -305,6 +309,10 @@ testRefusals({
     argument("after", "b", "text", "bytes", "undefined"),
     argument("prefix", "c", "text", "bytes", "undefined"),
     argument("limit", 1, "count", "undefined"),
+    signal,
+  ]),
+  ...optionsOf("Volume.grow", (given) => volume.grow(given), [
+    argument("sizeBytes", 1, "count", "bigint", "undefined"),
     signal,
   ]),
   ...optionsOf("Volume.space", (given) => volume.space(given), [

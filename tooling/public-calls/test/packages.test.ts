@@ -208,7 +208,7 @@ describe("quorum", async () => {
     driveToOutcome electionRegion findBeacon firstRecordHalf firstRecords firstTerm
     formatHintsAndSlots formatQuorum formatRecordsBehind halfOf lastTerm
     newElectionHeader newestWithin nextGeneration placeOf readBeacon
-    readElectionHeader readHint readNewestRecord readRecord readRecordToRenew readSlot
+    readElectionHeader readHint findCurrentRecord readNewestRecord readRecord readRecordToRenew readSlot
     readTermStatus recordBlock renewQuorum renewalBlocks sealBeacon
     sealElectionHeader sealHint sealMark sealPristine sealRecord splitterBlock startLeadership
     startVoter termUsage termsFor
@@ -417,7 +417,7 @@ describe("item-store", async () => {
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
     EncodedDataset checkDeletedRange checkItemRange checkLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
-    parseJournalHalf replayJournal visitItems writeSegments PastItems unknownBase
+    parseJournalHalf replayJournal verifyJournal visitItems writeSegments PastItems unknownBase
   `,
   );
 });

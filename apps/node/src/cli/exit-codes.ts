@@ -8,7 +8,7 @@ export const ExitCode = {
   notFound: 3,
   unavailable: 4,
   fenced: 5,
-  damaged: 7,
+  damaged: 6,
   interrupted: 130,
   terminated: 143,
 } as const;
@@ -54,7 +54,7 @@ export class UnavailableError extends HoldfastError<"ERR_HOLDFAST_UNAVAILABLE", 
   }
 }
 
-/** This process may only read a volume that somebody has to recover, or serves elsewhere. */
+/** This process may only read a volume that is served elsewhere. */
 export class ReadingNeedsMemberError extends HoldfastError<
   "ERR_HOLDFAST_READING_NEEDS_MEMBER",
   { readonly url: string }
@@ -63,8 +63,7 @@ export class ReadingNeedsMemberError extends HoldfastError<
     super(
       "ERR_HOLDFAST_READING_NEEDS_MEMBER",
       "usage",
-      `${url} may only be read, and cannot be read alone now: its last members did not leave in order, or one of them runs where ` +
-        "this process does not reach it; run the command as somebody who may write to the volume",
+      `${url} may only be read, and a member runs that this process does not reach; run the command as somebody who may write to the volume`,
       { url },
       options,
     );

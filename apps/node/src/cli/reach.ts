@@ -17,10 +17,11 @@ import { type LocalSuper, superOf } from "../super-of.ts";
 import { VolumeAccess } from "../volume-access.ts";
 import type { RemoteAccess } from "./clients/remote-access.ts";
 import { withEnding } from "./ending.ts";
-import { ReadingNeedsMemberError, UnavailableError } from "./exit-codes.ts";
+import { UnavailableError } from "./exit-codes.ts";
 import { printWarning } from "./output.ts";
 import { Obstacles } from "./obstacles.ts";
 import { PatientAccess } from "./patient-access.ts";
+import { readAlone } from "./read-alone.ts";
 
 /** How to reach a volume. */
 export interface ReachOptions {
@@ -38,8 +39,8 @@ export interface ReachOptions {
 /** What a command is told of its volume, however it reaches it. */
 export type VolumeFacts = Pick<SuperBlock, "fsid" | "label">;
 
-/** What a command needs of a volume. */
-export type Purpose = "reading" | "any";
+/** What a command needs of a volume. "objects": a membership if it may write, and otherwise what reading allows. */
+export type Purpose = "reading" | "objects" | "any";
 
 /** How a command becomes a member. */
 export interface JoinOptions extends ReachOptions {
@@ -235,8 +236,8 @@ export async function joinWith<T>(
     return await open(url, { ...own, listen, log, fsid: superBlock.fsid, device, signal, ...votes });
   } catch (error) {
     ending.throwIfAborted();
-    if (purpose === "reading" && error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_OPEN")
-      throw new ReadingNeedsMemberError(url, { cause: error });
+    if (purpose !== "any" && error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_OPEN")
+      return await readAlone(url, open(url, { isReadOnly: true, fsid: superBlock.fsid, device, signal }));
     throw signal.aborted ? new UnavailableError(waitMs, log.latest) : error;
   }
 }

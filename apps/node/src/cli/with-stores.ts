@@ -1,5 +1,5 @@
 /*
- * How a one-shot command reaches objects. With the disk it always becomes a member, also beside a running one: the bytes then pass straight between
+ * How a one-shot command reaches objects. If it may write the disk, it becomes a member, also beside a running one: the bytes then pass straight between
  * this process and the device, and what it leaves unfinished ends with it.
  */
 import { signalWithin, sleep, unlessAborted } from "@holdfast/environment";
@@ -49,7 +49,7 @@ export function withStores<T>(
   return withEnding(async (ending) => {
     const volume: StoresVolume = isMemberAddress(url)
       ? await reachRemote(url, command, ending)
-      : await joinWith(openLastingObjects, { ...command, found: await superOf(url), purpose: "any" }, ending);
+      : await joinWith(openLastingObjects, { ...command, found: await superOf(url), purpose: "objects" }, ending);
     const stopping = new AbortController();
     const stop = (reason: unknown): void => stopping.abort(reason);
     const signal = AbortSignal.any([ending, stopping.signal]);

@@ -65,7 +65,7 @@ export interface MemberObjectsOptions extends FillingOptions {
 
 /** The objects of one member. */
 export class MemberObjects {
-  readonly #parts: StoreParts;
+  readonly #parts: StoreParts & { readonly uploads: Uploads };
   readonly #blocks: BlockPool;
   readonly #filling: Filling;
   readonly #memoryIdle: IdleTimer;

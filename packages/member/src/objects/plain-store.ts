@@ -39,7 +39,7 @@ import { readByName, streamByName } from "./whole-reads.ts";
 export interface StoreParts {
   readonly client: ObjectClient;
   readonly pins: Pins;
-  readonly uploads: Uploads;
+  readonly uploads: Pick<Uploads, "put" | "writeRange">;
   readonly extents: ExtentReader;
   /** Aborts when the member leaves. */
   readonly ended: AbortSignal;

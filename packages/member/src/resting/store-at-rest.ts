@@ -18,7 +18,7 @@ export class ReadOnlyError extends HoldfastError<"ERR_HOLDFAST_READ_ONLY", Recor
     super(
       "ERR_HOLDFAST_READ_ONLY",
       "usage",
-      "the volume was opened for reading alone: open it as a member to write",
+      "the volume is open for reading only: writes, locks and snapshots need a member, which must have the right to write to it",
       {},
     );
   }
@@ -62,4 +62,9 @@ export class StoreAtRest implements DatasetStore {
   transaction<T>(): Promise<T> {
     return Promise.reject(new ReadOnlyError());
   }
+}
+
+/** The answer to any call that needs a member. */
+export function refuseWrite(): Promise<never> {
+  return Promise.reject(new ReadOnlyError());
 }

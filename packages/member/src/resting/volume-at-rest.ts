@@ -4,6 +4,9 @@
  * The last server has resigned and no member is recorded. So the newest record reaches all data, and no journal holds more. A new
  * server announces its term before it changes anything. Each answer is therefore returned only after a check that finds no
  * announcement.
+ *
+ * A process that may not write also reads a volume whose members were killed. It replays their journals in memory. A new server commits
+ * before it changes anything, so there the check looks for a newer record.
  */
 import { BTree } from "@holdfast/btree";
 import { ManifestMirror } from "@holdfast/compaction";
@@ -15,10 +18,21 @@ import {
   type DatasetInfo,
   type DatasetInfosOptions,
 } from "@holdfast/item-store";
-import { type CommitRecord, isStillResting, type QuorumRegion, readRestingRecord } from "@holdfast/quorum";
+import {
+  type CommitRecord,
+  findCurrentRecord,
+  isStillResting,
+  type QuorumRegion,
+  readRestingRecord,
+} from "@holdfast/quorum";
 import {
   type StatusReply,
   DatasetTree,
+  ClosedError,
+  livingVoters,
+  readCurrentCommit,
+  type MemberRecord,
+  type VolumeCommit,
   MemberRecords,
   FORMAT_VERSION,
   grownLayout,
@@ -36,6 +50,7 @@ import {
 import { accountFor, volumeStatusOf, VolumeTrees } from "@holdfast/server";
 import { checkSpaceOptions, type SpaceOptions } from "../client/space-reader.ts";
 import { directoryAtRest } from "./directory-at-rest.ts";
+import { replayInMemory } from "./memory-replay.ts";
 import { pastAtRest } from "./past-at-rest.ts";
 import { StoreAtRest } from "./store-at-rest.ts";
 
@@ -44,7 +59,12 @@ export { ReadOnlyError } from "./store-at-rest.ts";
 /** A process has opened the volume that was at rest. Repeat the read through a server. */
 export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<string, never>> {
   constructor() {
-    super("ERR_HOLDFAST_NO_REST", "retry", "somebody has begun to serve the volume: read it as a member", {});
+    super(
+      "ERR_HOLDFAST_NO_REST",
+      "retry",
+      "a member has opened the volume: read it as a member, or open it again when all have left",
+      {},
+    );
   }
 }
 
@@ -61,17 +81,17 @@ export class VolumeAtRest {
   readonly #region: QuorumRegion;
   readonly #record: CommitRecord;
   readonly #state: VolumeState;
+  #members: ReadonlyMap<bigint, MemberRecord> = new Map();
+  /** True if a candidate that has committed nothing is no reason to stop. */
+  #isAlone = false;
+  #isClosed = false;
+  #openTrees: VolumeTrees | undefined;
   #catalog: Promise<Catalog> | undefined;
 
-  private constructor(
-    ports: RestingPorts,
-    place: { readonly layout: VolumeLayout; readonly region: QuorumRegion },
-    record: CommitRecord,
-    state: VolumeState,
-  ) {
+  private constructor(ports: RestingPorts, { layout, region, record, state }: VolumeCommit) {
     this.#ports = ports;
-    this.#layout = place.layout;
-    this.#region = place.region;
+    this.#layout = layout;
+    this.#region = region;
     this.#record = record;
     this.#state = state;
   }
@@ -92,8 +112,40 @@ export class VolumeAtRest {
     const grown = grownLayout(layout, state.addedBlocks);
     const truncation = await truncationOf(device, grown);
     if (truncation !== undefined) throw truncation;
-    const rest = new VolumeAtRest(ports, { layout: grown, region }, record, state);
+    const rest = new VolumeAtRest(ports, { layout: grown, region, record, state });
     return state.isResigned && (await rest.#hasNoMembers()) ? rest : undefined;
+  }
+
+  /**
+   * Reads a volume whose members have left or were killed. Telling dead members from living ones takes a second.
+   *
+   * @throws {@link NoRestError} when a voter runs; {@link VolumeError}; {@link CorruptionError}; {@link DeviceError}.
+   */
+  static async recover(superBlock: SuperBlock, ports: RestingPorts): Promise<VolumeAtRest> {
+    const commit = await readCurrentCommit(superBlock, ports);
+    const truncation = await truncationOf(ports.device, commit.layout);
+    if (truncation !== undefined) throw truncation;
+    const rest = new VolumeAtRest(ports, commit);
+    rest.#isAlone = true;
+    rest.#members = await rest.#read(() => rest.#trees().members.list());
+    if (rest.#members.size > 0 && (await livingVoters(commit.region, ports)).length > 0)
+      throw new NoRestError();
+    return rest;
+  }
+
+  /** The term of the commit that is read. */
+  get term(): bigint {
+    return this.#record.term;
+  }
+
+  /** Runs `look` on the trees, which it must not change. */
+  readTrees<T>(look: (trees: VolumeTrees) => Promise<T>): Promise<T> {
+    return this.#read(() => look(this.#trees()));
+  }
+
+  /** Later reads reject with {@link ClosedError}. */
+  close(): void {
+    this.#isClosed = true;
   }
 
   /** Opens an existing dataset for reading. @throws {@link DatasetError} */
@@ -122,7 +174,16 @@ export class VolumeAtRest {
       server: 0n,
       commits: 0,
       served: [],
-      members: [],
+      members: [...this.#members].map(([rid, { number, isVoter, isEvicted, address, name }]) => ({
+        rid,
+        number,
+        isVoter,
+        isConnected: false,
+        isAway: false,
+        isEvicted,
+        address,
+        name,
+      })),
     };
   }
 
@@ -140,7 +201,7 @@ export class VolumeAtRest {
     return await this.#read(() =>
       accountFor(
         { device, fsid: this.#region.fsid, pause, read: (look) => look(trees) },
-        { isExact, unrecorded },
+        { isExact, unrecorded, isBehind: () => this.#members.size > 0 },
       ),
     );
   }
@@ -149,7 +210,7 @@ export class VolumeAtRest {
     const { device } = this.#ports;
     const { dataBlock, dataCount } = this.#layout;
     const { term } = this.#record;
-    return new VolumeTrees(
+    this.#openTrees ??= new VolumeTrees(
       {
         device,
         fsid: this.#region.fsid,
@@ -160,6 +221,7 @@ export class VolumeAtRest {
       },
       this.#state,
     );
+    return this.#openTrees;
   }
 
   #openCatalog(): Promise<Catalog> {
@@ -174,11 +236,18 @@ export class VolumeAtRest {
   }
 
   async #makeCatalog(): Promise<Catalog> {
-    const { device, clock } = this.#ports;
+    const { clock } = this.#ports;
     const { fsid } = this.#region;
     const { manifestRoot, manifestVersion } = this.#state;
-    const manifest = new ManifestMirror(new NodeStore(device, fsid), clock);
-    const view = await this.#read(() => manifest.follow(manifestRoot));
+    const manifest = new ManifestMirror(new NodeStore(this.#ports.device, fsid), clock);
+    const { device, view } = await this.#read(async () =>
+      replayInMemory({
+        ...this.#ports,
+        fsid,
+        members: this.#members,
+        view: await manifest.follow(manifestRoot),
+      }),
+    );
     const { datasetsRoot, hasItemCatalog } = this.#state;
     const tree = new DatasetTree(new BTree(datasetsRoot, new NodeStore(device, fsid)));
     const items = new ItemsAtRest({
@@ -222,6 +291,11 @@ export class VolumeAtRest {
   }
 
   async #confirm(): Promise<void> {
-    if (!(await isStillResting(this.#region, this.#ports, this.#record))) throw new NoRestError();
+    if (this.#isClosed) throw new ClosedError();
+    if (await isStillResting(this.#region, this.#ports, this.#record)) return;
+    const { term, seq } = this.#record;
+    const newest = this.#isAlone ? await findCurrentRecord(this.#region, this.#ports, term) : undefined;
+    if (newest?.type !== "found" || newest.record.term !== term || newest.record.seq !== seq)
+      throw new NoRestError();
   }
 }

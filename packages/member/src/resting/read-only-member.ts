@@ -1,0 +1,71 @@
+/* The calls of a member, for a process that may only read the device. It is no member: nobody sees it, and it holds nothing. */
+import { BLOCK_BYTES, checkLive, checkSignal, makeAborter } from "@holdfast/environment";
+import { ClosedError, type SuperBlock } from "@holdfast/volume";
+import type { Member } from "../member.ts";
+import type { ObjectsAtRest } from "./objects-at-rest.ts";
+import { refuseWrite } from "./store-at-rest.ts";
+import { type RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
+
+/** What programs use of a member. */
+export type MemberCalls = Omit<Member, "store" | "receiving" | "abandon">;
+
+const WRITES = {
+  createDataset: refuseWrite,
+  renameDataset: refuseWrite,
+  destroyDataset: refuseWrite,
+  transaction: refuseWrite,
+  batch: refuseWrite,
+  snapshot: refuseWrite,
+  dropObjectStore: refuseWrite,
+  endpoint: refuseWrite,
+  tune: refuseWrite,
+  grow: refuseWrite,
+  fence: refuseWrite,
+};
+
+/** Opens a volume for reading; every write rejects with {@link ReadOnlyError}. @throws as {@link VolumeAtRest.recover}. */
+export async function openReadOnly(superBlock: SuperBlock, ports: RestingPorts): Promise<MemberCalls> {
+  const volume = await VolumeAtRest.recover(superBlock, ports);
+  const ending = makeAborter();
+  const identity = { rid: 0n, fsid: superBlock.fsid, label: superBlock.label };
+  let loading: Promise<ObjectsAtRest> | undefined;
+  const objects = (): Promise<ObjectsAtRest> =>
+    (loading ??= import("./objects-at-rest.ts").then(
+      (module) => new module.ObjectsAtRest(volume, ports, ending.signal),
+    ));
+  const unlessAborted = (signal: AbortSignal | undefined): VolumeAtRest => {
+    checkSignal("signal", signal);
+    checkLive(signal, "the read");
+    return volume;
+  };
+  return {
+    ...identity,
+    ...WRITES,
+    mayStillWrite: false,
+    namedLocks: {
+      lock: refuseWrite,
+      tryLock: refuseWrite,
+      leader: refuseWrite,
+      locks: () => volume.readTrees(async () => ({ locks: [], omittedCount: 0, cycles: [], recoveryMs: 0 })),
+    },
+    dataset: async (name, signal) => unlessAborted(signal).dataset(name),
+    datasets: async (signal) => unlessAborted(signal).datasets(),
+    datasetInfos: (options) => volume.datasetInfos(options),
+    objects: async (name, options) => (await objects()).open(name, options),
+    objectStores: async (options) => (await objects()).list(options),
+    space: (options) => volume.space(options),
+    status: async (signal) => unlessAborted(signal).status(),
+    statfs: async (options) =>
+      unlessAborted(options?.signal).readTrees(async ({ dataBlocks, free }) => ({
+        blockBytes: BLOCK_BYTES,
+        totalBlocks: BigInt(dataBlocks),
+        freeBlocks: BigInt(free.freeBlocks),
+        availableBlocks: 0n,
+      })),
+    report: () => ({ ...identity, term: volume.term, isConnected: false, isServing: false }),
+    async close() {
+      volume.close();
+      ending.abort(new ClosedError());
+    },
+  };
+}
