@@ -190,7 +190,7 @@ export class ItemStore {
     const lifetimes = new Lifetimes({
       clock: ports.clock,
       owners: ports.lifetimes?.owners,
-      valueBytesMax: options.valueBytesMax,
+      valueBytesMax: () => this.#valueBytesMax,
     });
     this.lifetimes = lifetimes;
     this.reaper =
@@ -245,7 +245,7 @@ export class ItemStore {
       check: () => this.#check(),
       checkFailure: () => this.#checkFailure(),
     });
-    this.#logs = new LogWriter(ports, this.#ranges, this.#itemsBytesMax);
+    this.#logs = new LogWriter(ports, this.#ranges, () => this.#itemsBytesMax);
     this.logReader = ports.watch && new LogReader(ports.watch, () => this.#check());
     this.#router = new Router(ports, this.#shipping, this.#logs);
     this.#order = new WriteOrder(this.#router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX);

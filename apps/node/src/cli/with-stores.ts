@@ -49,7 +49,11 @@ export function withStores<T>(
   return withEnding(async (ending) => {
     const volume: StoresVolume = isMemberAddress(url)
       ? await reachRemote(url, command, ending)
-      : await joinWith(openLastingObjects, { ...command, found: await superOf(url), purpose: "objects" }, ending);
+      : await joinWith(
+          openLastingObjects,
+          { ...command, found: await superOf(url), purpose: "objects" },
+          ending,
+        );
     const stopping = new AbortController();
     const stop = (reason: unknown): void => stopping.abort(reason);
     const signal = AbortSignal.any([ending, stopping.signal]);

@@ -1,6 +1,6 @@
 /* Turns keys of segments into datasets, users' keys and snapshots. */
 import { ASIDE_LEVEL, datasetOf, groupCutOf, Manifest } from "@holdfast/compaction";
-import { utf8 } from "@holdfast/environment";
+import { U64_MAX, utf8 } from "@holdfast/environment";
 import {
   CatalogEntry,
   datasetRange,
@@ -47,7 +47,7 @@ export class DatasetNames {
     const known = [...this.#names.keys()].filter((id) => first <= id && id <= last);
     const isAside = ref.level === ASIDE_LEVEL;
     const sees = ({ cut }: BaseRecord): boolean => leastCut < cut && (!isAside || cut <= groupCutOf(ref));
-    return [...new Set(this.#isWhole ? known : [first, ...known, last])].map((id) => ({
+    return [...new Set(this.#isWhole ? known : [first, ...known, last].filter(isDataset))].map((id) => ({
       dataset: this.#names.get(id) ?? `#${id}`,
       from: userKeyIn(id, start),
       to: userKeyIn(id, end),
@@ -80,6 +80,11 @@ export class DatasetNames {
         if (name !== "\0") this.#names.set(CatalogEntry.decode(value).id, name);
       }
   }
+}
+
+/** False for the numbers of keys outside datasets, such as the logs of watches. */
+function isDataset(id: bigint): boolean {
+  return id >= 0n && id < U64_MAX;
 }
 
 function userKeyIn(dataset: bigint, key: Key): Uint8Array | undefined {

@@ -61,5 +61,5 @@ function remedyFor({ leastCut }: ListedSegment, items: readonly DamagedItems[]):
     return "restore the volume from a backup, or export the keys outside this range and import them into a new volume";
   if (items.some(({ snapshots }) => snapshots.length > 0))
     return "only these snapshots need it: destroy them";
-  return "no dataset or snapshot needs these items; if the finding stays while a member runs, copy the data to a new volume";
+  return "it holds only logs of watches, or remains of what was destroyed; if the finding stays while a member runs, copy the data to a new volume";
 }

@@ -23,7 +23,7 @@ export interface LifetimesOptions {
   readonly clock: Pick<Clock, "wallMs">;
   /** Without it every owner has ended, as on a volume at rest, and no lifetime can be written. */
   readonly owners?: Owners | undefined;
-  readonly valueBytesMax?: number | undefined;
+  readonly valueBytesMax?: () => number;
 }
 
 type Signal = AbortSignal | undefined;
@@ -70,7 +70,8 @@ export class Lifetimes {
   /** The value to store. @throws {@link ValueTooLongError} if it leaves no room for its lifetime. */
   wrap(value: Uint8Array, options: LifetimeOptions): Uint8Array {
     if (isPermanent(options) && !hasLifetime(value)) return value;
-    const bytesMax = (this.#options.valueBytesMax ?? ITEM_VALUE_BYTES_MAX) - LIFETIME_BYTES;
+    const bytesMax =
+      Math.min(this.#options.valueBytesMax?.() ?? Infinity, ITEM_VALUE_BYTES_MAX) - LIFETIME_BYTES;
     if (value.length > bytesMax) throw new ValueTooLongError(value.length, bytesMax);
     return storedValueOf(value, this.begin(options));
   }

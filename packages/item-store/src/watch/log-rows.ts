@@ -67,7 +67,7 @@ export class LogRows {
   async #delete(dataset: bigint, places: readonly bigint[]): Promise<void> {
     const { ports, ranges, commits, itemsBytesMax } = this.#sources;
     const operations = places.map((place) => ({ key: logKey(dataset, place) }));
-    const itemsBytes = checkedSizeBytes(operations, itemsBytesMax);
+    const itemsBytes = checkedSizeBytes(operations, itemsBytesMax());
     const log = ranges.of(logKey(dataset, 0n));
     const held = await acquireAll(ports.locks, new Map([[log, "write"]]), undefined);
     const seqs = operations.map(() => held.get(log)?.writeSeq ?? 0n);

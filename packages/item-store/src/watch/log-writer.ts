@@ -29,10 +29,10 @@ export class LogWriter {
   onChange: (dataset: bigint) => void = () => {};
   readonly #ports: Pick<StorePorts, "locks" | "watch">;
   readonly #ranges: LockRanges;
-  readonly #itemsBytesMax: number;
+  readonly #itemsBytesMax: () => number;
   #count = 0n;
 
-  constructor(ports: Pick<StorePorts, "locks" | "watch">, ranges: LockRanges, itemsBytesMax: number) {
+  constructor(ports: Pick<StorePorts, "locks" | "watch">, ranges: LockRanges, itemsBytesMax: () => number) {
     this.#ports = ports;
     this.#ranges = ranges;
     this.#itemsBytesMax = itemsBytesMax;
@@ -102,11 +102,11 @@ export class LogWriter {
     if (tokens.size === 0) return transaction;
     const changes = changesByDataset(transaction.operations);
     const whole = this.#extend(transaction, tokens, (dataset) => rowsOf(changes.get(dataset) ?? []));
-    if (whole.itemsBytes <= this.#itemsBytesMax) return whole;
+    if (whole.itemsBytes <= this.#itemsBytesMax()) return whole;
     const marked = this.#extend(transaction, tokens, () => [GAP]);
-    if (marked.itemsBytes <= this.#itemsBytesMax) return marked;
+    if (marked.itemsBytes <= this.#itemsBytesMax()) return marked;
     releaseAll(transaction.held);
-    throw new TransactionTooLargeError(marked.itemsBytes, this.#itemsBytesMax);
+    throw new TransactionTooLargeError(marked.itemsBytes, this.#itemsBytesMax());
   }
 
   #extend(

@@ -3,7 +3,7 @@
  */
 import { type DatasetDirectory, type DatasetStore, ItemCatalog } from "@holdfast/item-store";
 import { type DatasetTree, findPage, findRequestOf, joinPages, listPage } from "@holdfast/volume";
-import { ReadOnlyError } from "./store-at-rest.ts";
+import { refuseAtOnce } from "./store-at-rest.ts";
 
 /** Where the datasets are recorded. */
 export interface RestingDatasets {
@@ -26,11 +26,7 @@ export function directoryAtRest({ hasItemCatalog, store, tree, read }: RestingDa
   return {
     find: (which, signal) => reader.find(which, signal),
     list: (options) => reader.list(options),
-    create: refuse,
-    editor: refuse,
+    create: refuseAtOnce,
+    editor: refuseAtOnce,
   };
-}
-
-function refuse(): never {
-  throw new ReadOnlyError();
 }

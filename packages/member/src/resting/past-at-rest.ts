@@ -1,10 +1,10 @@
 /*
- * The snapshots of a volume at rest, read from its datasets tree. No member is recorded, so each snapshot that was taken is whole.
+ * The snapshots of a volume at rest, read from its datasets tree. No journal has more than the manifest, so each snapshot that was taken is whole.
  */
 import type { PastDataset, PastPorts, SnapshotInfo } from "@holdfast/item-store";
 import type { BaseRecord, BaseTable } from "@holdfast/volume";
 import { baseInfo, snapshotInfo } from "../snapshots/base-info.ts";
-import { ReadOnlyError } from "./store-at-rest.ts";
+import { refuseWrite } from "./store-at-rest.ts";
 
 /** @param confirmed - Runs a read, then checks that the volume is still at rest. */
 export function pastAtRest(
@@ -35,15 +35,11 @@ export function pastAtRest(
       return base && { guid: base.guid, cut: base.cut, manifestVersion: manifest.version };
     },
     manifest: () => Promise.resolve(manifest),
-    take: refuse,
-    bookmark: refuse,
-    destroy: refuse,
-    hold: refuse,
-    release: refuse,
-    restore: refuse,
+    take: refuseWrite,
+    bookmark: refuseWrite,
+    destroy: refuseWrite,
+    hold: refuseWrite,
+    release: refuseWrite,
+    restore: refuseWrite,
   };
-}
-
-function refuse(): Promise<never> {
-  return Promise.reject(new ReadOnlyError());
 }

@@ -6,10 +6,41 @@ import type { ObjectsAtRest } from "./objects-at-rest.ts";
 import { refuseWrite } from "./store-at-rest.ts";
 import { type RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
 
-/** What programs use of a member. */
-export type MemberCalls = Omit<Member, "store" | "receiving" | "abandon">;
+/** The calls of a member that a reader answers, or refuses with a rejected promise. */
+export type MemberCalls = Pick<
+  Member,
+  | Write
+  | "rid"
+  | "fsid"
+  | "label"
+  | "ending"
+  | "mayStillWrite"
+  | "namedLocks"
+  | "dataset"
+  | "datasets"
+  | "datasetInfos"
+  | "objects"
+  | "objectStores"
+  | "space"
+  | "status"
+  | "statfs"
+  | "report"
+  | "close"
+>;
 
-const WRITES = {
+type Write =
+  | "createDataset"
+  | "renameDataset"
+  | "destroyDataset"
+  | "transaction"
+  | "batch"
+  | "snapshot"
+  | "dropObjectStore"
+  | "endpoint"
+  | "tune"
+  | "fence";
+
+const WRITES: Pick<Member, Write> = {
   createDataset: refuseWrite,
   renameDataset: refuseWrite,
   destroyDataset: refuseWrite,
@@ -19,7 +50,6 @@ const WRITES = {
   dropObjectStore: refuseWrite,
   endpoint: refuseWrite,
   tune: refuseWrite,
-  grow: refuseWrite,
   fence: refuseWrite,
 };
 
@@ -41,6 +71,7 @@ export async function openReadOnly(superBlock: SuperBlock, ports: RestingPorts):
   return {
     ...identity,
     ...WRITES,
+    ending: ending.signal,
     mayStillWrite: false,
     namedLocks: {
       lock: refuseWrite,

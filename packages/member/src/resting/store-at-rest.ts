@@ -68,3 +68,8 @@ export class StoreAtRest implements DatasetStore {
 export function refuseWrite(): Promise<never> {
   return Promise.reject(new ReadOnlyError());
 }
+
+/** The same for a call that returns no promise. */
+export function refuseAtOnce(): never {
+  throw new ReadOnlyError();
+}

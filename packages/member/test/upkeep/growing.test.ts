@@ -17,6 +17,7 @@ test("running members get the limits of the larger volume, and keep them under t
   await world.finish(server.member.grow(enlarge(world, 256)));
 
   await world.finish(main.batch(large));
+  await world.finish(main.put("expiring", new Uint8Array(MIB / 2), { expiresMs: 1000 }));
   server.host.kill();
   const late = await world.finish((await world.open()).member.dataset());
   await world.finish(late.put("c", new Uint8Array(MIB)));
