@@ -1,7 +1,9 @@
+import { RelayedReply, RelayedRequest } from "@holdfast/lock-protocol";
 import type { FuzzTarget } from "../target.ts";
 import { backupTargets } from "./backups.ts";
 import { blockTargets } from "./blocks.ts";
 import { datasetTargets } from "./datasets.ts";
+import { family } from "./family.ts";
 import { journalTargets } from "./journals.ts";
 import { nbdTargets } from "./nbd.ts";
 import { extentTargets } from "./object-extents.ts";
@@ -18,6 +20,7 @@ export async function makeTargets(): Promise<readonly FuzzTarget[]> {
     ...(await blockTargets()),
     ...structTargets(),
     ...sessionTargets(),
+    family("relayed named locks", [RelayedRequest, RelayedReply]),
     ...(await streamTargets()),
     ...nbdTargets(),
     ...journalTargets(),
