@@ -1,3 +1,4 @@
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { getValue } from "../../src/remote/calls/item-calls.ts";
 import { beginTransaction } from "../../src/remote/calls/transaction-calls.ts";
@@ -97,4 +98,14 @@ test("a call waits for one turn of a client with a long queue", async () => {
   });
 
   expect(ahead).toBe(TURN_COST);
+});
+
+test("clients of one process that connect at once are not cut off as a flood", async () => {
+  const warnings: object[] = [];
+  const log = { ...SILENT_LOGGER, warn: (facts: object) => void warnings.push(facts) };
+  const service = await volume.serveClients({ listen: "tls://127.0.0.1:0", clients: [EVERYTHING], log });
+
+  await Promise.all(Array.from({ length: 80 }, () => clientOf([service])));
+
+  expect([service.clientsCount, warnings]).toEqual([80, []]);
 });

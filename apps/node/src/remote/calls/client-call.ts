@@ -19,7 +19,7 @@ export interface Execution {
   /** The number of the call. If the client's state has something under it when the call ends, `signal` stays in force. */
   readonly handle: number;
   /** The bytes that follow a streamed request. */
-  readonly stream?: AsyncIterable<Uint8Array>;
+  readonly stream?: AsyncIterable<Uint8Array> | undefined;
 }
 
 /** A call. */

@@ -21,6 +21,7 @@ import { LEAVING_MS, OPEN_OBJECTS_MAX, TRANSACTIONS_MAX, UPLOADS_MAX } from "../
 import { Rights } from "../rights.ts";
 import { CallQueue } from "./call-queue.ts";
 import type { ConnectSettings } from "./connect-options.ts";
+import { takeDialTurn } from "./dial-turns.ts";
 import { Link } from "./link.ts";
 import { relayThrough } from "./lock-relay.ts";
 import { Places } from "./places.ts";
@@ -28,7 +29,7 @@ import { refused } from "./refusals.ts";
 
 /** Bounds of the pause after all addresses have failed. It is random, so that the clients of a member do not all come back at once. */
 const PAUSE_MIN_MS = 50;
-const PAUSE_MAX_MS = 1000;
+const PAUSE_MAX_MS = 2000;
 
 /** How often waiting calls are looked at while there is no session. */
 const EXPIRY_EVERY_MS = 100;
@@ -115,7 +116,6 @@ export class Connection {
     const { signal } = this.#ending;
     for (let failedRounds = 0; ; failedRounds += 1) {
       for (const address of this.#settings.addresses) {
-        signal.throwIfAborted();
         if (await this.#useSession(address)) failedRounds = 0;
       }
       this.#checkRefusals();
@@ -127,11 +127,13 @@ export class Connection {
   /** Resolves when the session has ended, or with false if none began. */
   async #useSession(address: string): Promise<boolean> {
     const { key, log } = this.#settings;
+    const endTurn = await takeDialTurn(this.#ending.signal);
+    this.#ending.signal.throwIfAborted();
     const link = new Link({ address, key, log, onChange: () => this.calls.advance() });
     this.#link = link;
     try {
       const { reply } = link.send(introduce.command, introduce.request.encode({ id: this.#id }));
-      this.#begin(link, introduce.reply.decode(await reply));
+      this.#begin(link, introduce.reply.decode(await reply.finally(endTurn)));
     } catch (error) {
       await link.leave();
       const isOwn = error instanceof Error && !(error instanceof SessionEndedError);

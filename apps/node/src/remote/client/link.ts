@@ -87,7 +87,7 @@ export class Link {
     for (const part of parts) this.#tell(Control.part, part);
     this.#session.call(command, last, (error, bytes) => {
       if (error === Answer.done) return reply.resolve(copyBytes(bytes));
-      if (error === Answer.long) return reply.resolve(Buffer.concat(this.#parts.splice(0)));
+      if (error === Answer.long) return reply.resolve(joined(this.#parts.splice(0)));
       if (error === Answer.failed) return reply.reject(decodeFailure(bytes));
       reply.reject(new SessionEndedError(this.address));
       this.#failed(command, error);
@@ -187,4 +187,9 @@ export class Link {
         }),
     };
   }
+}
+
+function joined(parts: readonly Uint8Array[]): Uint8Array {
+  const [first = NO_BYTES] = parts;
+  return parts.length > 1 ? Buffer.concat(parts) : first;
 }

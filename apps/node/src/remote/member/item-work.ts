@@ -35,7 +35,8 @@ export async function changesOf(
   const all: VolumeChange[] = [];
   for (const write of writes) {
     const dataset = await client.openings.dataset(write.dataset);
-    for (const change of write.changes) all.push({ ...change, ...ownedBy(client, change), dataset });
+    for (const change of write.changes)
+      all.push({ dataset, key: change.key, value: change.value, ...ownedBy(client, change) });
   }
   return all;
 }

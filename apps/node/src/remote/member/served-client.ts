@@ -76,11 +76,11 @@ export class ServedClient implements Host {
   async execute(
     call: ClientCall<unknown, unknown>,
     body: Uint8Array,
-    execution: Omit<Execution, "client">,
+    { signal, handle, stream }: Omit<Execution, "client">,
   ): Promise<Uint8Array> {
     const request = call.request.decode(body);
     this.rights.check(call.needs(request));
-    return call.reply.encode(await call.run(request, { ...execution, client: this }));
+    return call.reply.encode(await call.run(request, { client: this, signal, handle, stream }));
   }
 
   /** True if the call with this number has left something open. */

@@ -50,7 +50,7 @@ const KIND_LIMITS: Readonly<Record<CallKind, readonly [number, string]>> = {
   lock: [LOCK_REQUESTS_MAX, "requests for locks of one client"],
 };
 
-/** Bytes of a request that cost about as much as a small call. */
+/** Bytes of a request or an answer that cost about as much as a small call. */
 const BYTES_PER_COST = 1024;
 
 /** One session at a member. */
@@ -67,6 +67,8 @@ export class ServedSession implements TurnTaker {
   /** The first parts of the next call, or why they were refused. */
   #parts: Uint8Array[] | ClientError = [];
   #callCount = 0;
+  /** The size of its recent answers. A read shows its cost only afterwards, and 16 values of 1 MiB would be a long turn. */
+  #expectedBytes = 0;
   #closing: Promise<void> | undefined;
 
   constructor(commons: Commons, rights: Rights, peer: { rid: bigint; sessions: ServerSessions }) {
@@ -108,7 +110,9 @@ export class ServedSession implements TurnTaker {
     if (next === undefined || (next.call.kind !== "write" && !this.#answerBytes.hasRoom)) return 0;
     this.#queue.shift();
     void this.#run(next);
-    return next.call.isBulk === true ? TURN_COST : 1 + next.body.length / BYTES_PER_COST;
+    return next.call.isBulk === true
+      ? TURN_COST
+      : 1 + (next.body.length + this.#expectedBytes) / BYTES_PER_COST;
   }
 
   /** Cancels the calls, closes the handles, and resolves when the ephemeral items have ended. Idempotent. */
@@ -144,12 +148,7 @@ export class ServedSession implements TurnTaker {
     this.#callCount += 1;
     let admitted: Admitted;
     try {
-      admitted = {
-        ...this.#admit(command, last),
-        handle: this.#callCount,
-        aborter: new AbortController(),
-        respond,
-      };
+      admitted = this.#admit(command, last, respond);
     } catch (error) {
       return respond(Answer.failed, encodeFailure(error));
     }
@@ -159,7 +158,7 @@ export class ServedSession implements TurnTaker {
     this.#commons.turns.want(this);
   }
 
-  #admit(command: number, last: Uint8Array): Pick<Admitted, "call" | "body"> {
+  #admit(command: number, last: Uint8Array, respond: Respond): Admitted {
     const parts = this.#endParts();
     if (parts instanceof ClientError) throw parts;
     const call = CLIENT_CALLS.get(command);
@@ -170,7 +169,7 @@ export class ServedSession implements TurnTaker {
     const body = Buffer.concat([...parts, last]);
     this.#requestBytes.take(countedBytes({ call, body }));
     this.#counts[call.kind] += 1;
-    return { call, body };
+    return { call, body, handle: this.#callCount, aborter: new AbortController(), respond };
   }
 
   async #run(admitted: Admitted): Promise<void> {
@@ -194,6 +193,7 @@ export class ServedSession implements TurnTaker {
   }
 
   #answer(reply: Uint8Array, respond: Respond): void {
+    this.#expectedBytes = (this.#expectedBytes + reply.length) / 2;
     if (reply.length <= SMALL_BYTES) return respond(Answer.done, reply);
     const { rid, sessions } = this.#peer;
     for (const part of partsOf(reply)) {
