@@ -28,14 +28,24 @@ export function keyOf(index: number): Buffer {
   return key;
 }
 
+/** What decides the items of each round. */
+export interface ModelOptions {
+  readonly itemCount: number;
+  readonly seed: number;
+  /** The changes of a round fall within so many percent of the keys, from a random key on: 2 to 100. */
+  readonly spreadPercent: number;
+}
+
 /** The items after some rounds of changes. */
 export class ItemModel {
   round = 0;
   /** The round that wrote each item last. */
   readonly #rounds: Int32Array;
   readonly #random: SeededRandom;
+  readonly #spreadCount: number;
 
-  constructor({ itemCount, seed }: { readonly itemCount: number; readonly seed: number }) {
+  constructor({ itemCount, seed, spreadPercent }: ModelOptions) {
+    this.#spreadCount = Math.ceil((itemCount * spreadPercent) / 100);
     this.#rounds = new Int32Array(itemCount);
     this.#random = new SeededRandom(seed);
   }
@@ -44,7 +54,9 @@ export class ItemModel {
   advance(): Uint32Array {
     this.round += 1;
     const changed = new Set<number>();
-    while (changed.size < this.#rounds.length / 100) changed.add(this.#random.u32() % this.#rounds.length);
+    const { length } = this.#rounds;
+    const first = this.#random.u32() % (length - this.#spreadCount + 1);
+    while (changed.size < length / 100) changed.add(first + (this.#random.u32() % this.#spreadCount));
     for (const index of changed)
       this.#rounds[index] =
         this.#rounds[index] !== DELETED && this.#random.u32() % 10 === 0 ? DELETED : this.round;

@@ -27,6 +27,7 @@ const { values } = parseArgs({
     minutes: { type: "string", default: "10" },
     "every-seconds": { type: "string", default: "3" },
     "kill-seconds": { type: "string", default: "8" },
+    spread: { type: "string", default: "100" },
     seed: { type: "string", default: String(randomInt(1, 1 << 30)) },
     full: { type: "boolean", default: false },
     directory: { type: "string", default: tmpdir() },
@@ -43,10 +44,13 @@ const { signal } = ending;
 const options = {
   itemCount: Math.ceil((mib * MIB) / VALUE_BYTES),
   seed,
+  spreadPercent: numberOf("spread"),
   everyMs: numberOf("every-seconds") * 1000,
   isFull: values.full,
   signal,
 };
+if (options.spreadPercent < 2 || options.spreadPercent > 100)
+  throw new RangeError("--spread must be 2 to 100");
 const directory = await mkdtemp(join(values.directory, "holdfast-replicas-"));
 const place = { directory, fail: (error: Error): void => ending.abort(error) };
 const victims: Victim[] = [];

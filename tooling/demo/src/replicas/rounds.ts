@@ -6,13 +6,11 @@
  */
 import { setTimeout as wait } from "node:timers/promises";
 import type { Dataset } from "holdfast";
-import { type Item, ItemModel, keyOf, VALUE_BYTES } from "./item-model.ts";
+import { type Item, ItemModel, keyOf, type ModelOptions, VALUE_BYTES } from "./item-model.ts";
 import type { Side } from "./side.ts";
 
 /** The size and pace of a run. */
-export interface RoundsOptions {
-  readonly itemCount: number;
-  readonly seed: number;
+export interface RoundsOptions extends ModelOptions {
   readonly everyMs: number;
   /** Reads every snapshot whole. */
   readonly isFull: boolean;
