@@ -372,6 +372,12 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.9.1)(@types/node@20.19.43)(@vitest/coverage-v8@4.1.12)(vite@8.3.8(@types/node@20.19.43)(jiti@2.7.0)(yaml@2.9.1))
 
+  examples:
+    dependencies:
+      holdfast:
+        specifier: workspace:*
+        version: link:../apps/node
+
   packages/alloc-extent:
     dependencies:
       '@holdfast/btree':

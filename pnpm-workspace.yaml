@@ -1,4 +1,4 @@
-packages: [packages/*, apps/*, tooling/*]
+packages: [packages/*, apps/*, tooling/*, examples]
 engineStrict: true
 # Its script checks a version only.
 ignoredBuiltDependencies: [protobufjs]

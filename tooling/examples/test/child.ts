@@ -12,9 +12,15 @@ export class Child {
   #hasClosed = false;
   #wake: () => void = () => {};
 
-  constructor(example: string, args: readonly string[]) {
+  /** @param launcher - The words before the path. */
+  constructor(
+    example: string,
+    args: readonly string[],
+    launcher: readonly [string, ...string[]] = [process.execPath],
+  ) {
+    const [program, ...words] = launcher;
     const path = resolve(EXAMPLES, example);
-    this.process = spawn(process.execPath, [path, ...args], { stdio: ["pipe", "pipe", "inherit"] });
+    this.process = spawn(program, [...words, path, ...args], { stdio: ["pipe", "pipe", "inherit"] });
     this.process.stdout?.on("data", (bytes: Buffer) => {
       this.#output += bytes.toString();
       this.#wake();
@@ -43,10 +49,9 @@ export class Child {
     }
   }
 
-  /** Resolves with its exit code. */
+  /** Resolves with its exit code, once its output is complete. */
   async ended(): Promise<number | null> {
-    if (this.process.exitCode === null && this.process.signalCode === null)
-      await new Promise((resolve) => this.process.once("exit", resolve));
+    if (!this.#hasClosed) await new Promise((resolve) => this.process.once("close", resolve));
     return this.process.exitCode;
   }
 }

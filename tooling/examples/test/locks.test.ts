@@ -27,20 +27,6 @@ async function volume(name: string): Promise<string> {
 }
 
 describe.concurrent("programs with named locks", () => {
-  test("a cron goes on when its leader is killed, and runs no tick twice", async () => {
-    const url = await volume("cron.hf");
-    const first = start("cron.mjs", url, "200");
-    await first.printed(/tick/);
-    const second = start("cron.mjs", url, "200");
-    await second.printed(/standing by/);
-
-    first.process.kill("SIGKILL");
-    await second.printed(/tick/);
-
-    const ticks = `${first.output}${second.output}`.match(/tick \d+/g);
-    expect(ticks).toEqual([...new Set(ticks)].toSorted());
-  });
-
   test("the late write of a paused worker is refused by its token, and no update is lost", async () => {
     const pool = start("worker-pool.mjs", await volume("pool.hf"), join(folder, "count.json"));
 

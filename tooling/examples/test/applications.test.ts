@@ -1,0 +1,181 @@
+/*
+ * The programs of `examples/`, copied into a folder of their own. `npm run manual` runs them against an installed package.
+ */
+import { spawnSync } from "node:child_process";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { basename, join } from "node:path";
+import { makeVolume, openVolume } from "holdfast";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { Child, EXAMPLES } from "./child.ts";
+
+const SOURCE = join(EXAMPLES, "../../examples");
+const CONTAINER = ["--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"];
+const folder = mkdtempSync(join(tmpdir(), "holdfast-examples-"));
+const children: Child[] = [];
+
+beforeAll(() => {
+  cpSync(SOURCE, folder, { recursive: true, filter: (path) => basename(path) !== "node_modules" });
+  symlinkSync(
+    process.env["INSTALLED_PACKAGES"] ?? join(SOURCE, "node_modules"),
+    join(folder, "node_modules"),
+  );
+});
+
+afterAll(async () => {
+  for (const child of children) child.process.kill("SIGKILL");
+  await Promise.all(children.map((child) => child.ended()));
+  rmSync(folder, { recursive: true, maxRetries: 5 });
+});
+
+function start(file: string, args: readonly string[], launcher?: readonly [string, ...string[]]): Child {
+  const child = new Child(join(folder, file), args, launcher);
+  children.push(child);
+  return child;
+}
+
+async function volume(name: string): Promise<string> {
+  await makeVolume(join(folder, name), { sizeBytes: 32n << 20n });
+  return join(folder, name);
+}
+
+async function itemsOf(url: string, prefix: string) {
+  const member = await openVolume(url);
+  try {
+    const items: Record<string, string> = {};
+    for await (const { key, value } of (await member.dataset()).as("text").scan({ prefix }))
+      items[key] = value;
+    return items;
+  } finally {
+    await member.close();
+  }
+}
+
+describe.concurrent("the examples", () => {
+  test("a shop keeps a cart that two workers fill at once, also when one is killed", async () => {
+    const shop = start("shop-sessions/shop.mjs", [await volume("shop.hf"), "0"]);
+    const [, pid, cart = ""] = await shop.printed(/worker (\d+) listens on (\S+)\nworker/);
+    const first = await fetch(`${cart}?add=milk`, { method: "POST", headers: { connection: "close" } });
+    const headers = { cookie: first.headers.get("set-cookie") ?? "", connection: "close" };
+
+    await Promise.all(
+      Array.from({ length: 10 }, () => fetch(`${cart}?add=tea`, { method: "POST", headers })),
+    );
+    process.kill(Number(pid), "SIGKILL");
+    await shop.printed(/(worker .*\n){3}/);
+
+    expect(await (await fetch(cart, { headers })).json()).toEqual({ milk: 1, tea: 10 });
+    expect(await (await fetch(cart)).json()).toEqual({});
+  });
+
+  test("a queue gives the job of a killed worker to another one, and not before", async () => {
+    const url = await volume("queue.hf");
+    const first = start("job-queue/worker.mjs", [url]);
+    start("job-queue/add.mjs", [url, "long", "600000"]);
+    await first.printed(/started long/);
+    const second = start("job-queue/worker.mjs", [url]);
+    await second.printed(/waiting/);
+    start("job-queue/add.mjs", [url, "short", "0"]);
+    await second.printed(/finished short\nwaiting/);
+
+    first.process.kill("SIGKILL");
+    await second.printed(/started long/);
+
+    expect(second.output.match(/started \w+/g)).toEqual(["started short", "started long"]);
+  });
+
+  test("a cron goes on when its leader is killed, and runs no tick twice", async () => {
+    const url = await volume("cron.hf");
+    const first = start("cron/cron.mjs", [url, "200"]);
+    await first.printed(/tick/);
+    const second = start("cron/cron.mjs", [url, "200"]);
+    await second.printed(/standing by/);
+
+    first.process.kill("SIGKILL");
+    await second.printed(/tick/);
+
+    const ticks = `${first.output}${second.output}`.match(/tick \d+/g);
+    expect(ticks).toEqual([...new Set(ticks)].toSorted());
+  });
+
+  test("a build that three processes need runs until it has succeeded once", async () => {
+    const [input, runs] = [join(folder, "input"), join(folder, "runs")];
+    writeFileSync(input, "source");
+    const failsFirst = 'echo run >> "$0"; tr a-z A-Z; [ $(wc -l < "$0") -gt 1 ]';
+    const args = [await volume("builds.hf"), input, "sh", "-c", failsFirst, runs];
+    const quietly = ["sh", "-c", 'exec "$0" "$@" 2>/dev/null', process.execPath] as const;
+
+    const builders = [1, 2, 3].map(() => start("build-cache/cached.mjs", args, quietly));
+    const results = await Promise.all(builders.map(async (one) => `${await one.ended()} ${one.output}`));
+
+    expect(results.toSorted()).toEqual(["0 SOURCE", "0 SOURCE", "1 "]);
+    expect(readFileSync(runs, "utf8")).toBe("run\nrun\n");
+  });
+
+  test("among containers without a common network, the second leads when the first is killed", async (context) => {
+    context.skip(
+      spawnSync("unshare", [...CONTAINER, "ip", "link"]).status !== 0,
+      "needs unshare, ip and namespaces",
+    );
+    const url = await volume("service.hf");
+    const boot = ["sh", "-c", 'ip link set lo up && exec "$0" "$@"', process.execPath];
+    const container = (name: string) =>
+      start("container-leader/service.mjs", [url, name], ["unshare", ...CONTAINER, ...boot]);
+    const first = container("a");
+    const [, before = ""] = await first.printed(/token (\d+)\n/);
+    const second = container("b");
+    await second.printed(/stands by/);
+    expect(await itemsOf(url, "instances/")).toEqual({
+      "instances/a": "leading",
+      "instances/b": "standing by",
+    });
+
+    first.process.kill("SIGKILL");
+    const [, after = ""] = await second.printed(/token (\d+)\n/);
+
+    expect(BigInt(after)).toBeGreaterThan(BigInt(before));
+    await vi.waitFor(
+      async () => expect(await itemsOf(url, "instances/")).toEqual({ "instances/b": "leading" }),
+      {
+        timeout: 20_000,
+        interval: 500,
+      },
+    );
+  });
+
+  test("a nightly backup of a volume in use replaces the oldest one, and can be restored", async () => {
+    const [url, backups, bin] = [await volume("live.hf"), join(folder, "my backups"), join(folder, "bin")];
+    const manifest = JSON.parse(readFileSync(join(folder, "node_modules/holdfast/package.json"), "utf8"));
+    const command = join("node_modules/holdfast", manifest.bin.holdfast);
+    for (const path of [backups, bin]) mkdirSync(path);
+    writeFileSync(
+      join(bin, "holdfast"),
+      `#!/bin/sh\nexec "${process.execPath}" "${join(folder, command)}" "$@"\n`,
+      { mode: 0o755 },
+    );
+    for (const year of [2001, 2002]) writeFileSync(join(backups, `nightly-${year}.backup`), "");
+    const member = await openVolume(url);
+    await (await member.dataset()).put("ada", "1815");
+
+    const night = start(
+      "nightly-backup/nightly.sh",
+      [url, backups, "2"],
+      ["env", `PATH=${bin}:${process.env["PATH"]}`, "sh"],
+    );
+    expect(await night.ended().finally(() => member.close())).toBe(0);
+
+    const [older, newest = ""] = readdirSync(backups).toSorted();
+    expect(older).toBe("nightly-2002.backup");
+    expect(await start(command, ["restore", join(backups, newest), join(folder, "new.hf")]).ended()).toBe(0);
+    expect(await itemsOf(join(folder, "new.hf"), "a")).toEqual({ ada: "1815" });
+  });
+}, 60_000);
