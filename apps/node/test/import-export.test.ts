@@ -217,6 +217,15 @@ test("a small file that inflates to gigabytes is refused at its first record", a
   });
 });
 
+test("a value that only a larger volume takes is named by its line, and skipped alone", async () => {
+  const source = `key,value\na,1\nb,${"v".repeat(900_000)}\nc,3\n`;
+
+  const result = await importInto("limited", source, "--skip-invalid");
+
+  expect(result).toMatchObject({ code: 0, stderr: expect.stringMatching(/line 3: .* on this volume/) });
+  expect(await scan("limited")).toBe("a\t1\nc\t3\n");
+});
+
 test("an empty source holds no records", async () => {
   const result = await importInto("empty", "");
 

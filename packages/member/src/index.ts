@@ -182,6 +182,7 @@ export {
   readSuperToRenew,
   renewVolume,
   sealSuper,
+  sizesFor,
   wallTime,
   willSeeEnd,
 } from "@holdfast/volume";

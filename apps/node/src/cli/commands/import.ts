@@ -1,5 +1,7 @@
 /* `holdfast import`. */
 import { HoldfastError } from "@holdfast/environment";
+import { ValueTooLongError } from "@holdfast/item-store";
+import { sizesFor } from "@holdfast/member";
 import type { CommandAccess } from "../../access.ts";
 import { withByteProgress } from "../byte-progress.ts";
 import { UsageError } from "../exit-codes.ts";
@@ -40,6 +42,9 @@ export interface ImportCommand extends SourceOptions {
 /** Small enough for the member of this process to answer between two chunks. */
 const CHUNK_BYTES = 64 * 1024;
 
+/** A record of so many characters fits the smallest volume. */
+const SHORT_LENGTH = 16 * 1024;
+
 /** Items that a dry run shows. */
 const SAMPLE_COUNT = 3;
 
@@ -79,6 +84,7 @@ class ImportRun {
   readonly #shortened = new Shortened();
   readonly #sample: ExportedRecord[] = [];
   #count = 0;
+  #valueBytesMax: number | undefined;
 
   constructor(command: ImportCommand) {
     const { path, skippedPath, skipsInvalid, isDryRun } = command;
@@ -92,6 +98,7 @@ class ImportRun {
     const importer = new Importer(access, this.#command.dataset, this.#command.batchCount);
     try {
       for await (const record of recordsOf(text, this.#command, this.#notes)) {
+        if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
         const change = this.#changeOf(record);
         const adding = change && importer.add(change);
         if (adding !== undefined) await adding;
@@ -110,6 +117,7 @@ class ImportRun {
     // Fails if there is no such dataset.
     await access.get(this.#command.dataset, Uint8Array.of(0));
     for await (const record of recordsOf(text, this.#command, this.#notes)) {
+      if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
       const change = this.#changeOf(record);
       if (change !== undefined && this.#sample.length < SAMPLE_COUNT) this.#sample.push(toExported(change));
     }
@@ -163,6 +171,11 @@ class ImportRun {
     let change: ImportedChange;
     try {
       change = toChange(record, this.#count + this.#skipped.count, rule);
+      const bytesMax = this.#valueBytesMax ?? Infinity;
+      if (change.value.length > bytesMax)
+        throw new UsageError(
+          `${record.where}: ${new ValueTooLongError(change.value.length, bytesMax).message}`,
+        );
     } catch (error) {
       if (!skipsInvalid || !(error instanceof UsageError)) throw error;
       this.#skipped.add(record, error.message);
@@ -174,4 +187,11 @@ class ImportRun {
     this.#count += 1;
     return change;
   }
+}
+
+/** Small volumes take shorter values. Their own refusal would name no line, and fail a whole batch. */
+async function valueLimitOf(access: CommandAccess): Promise<number> {
+  // A client's key may have no right to the status.
+  if (access.via === "remote member") return Infinity;
+  return sizesFor((await access.status()).totalBlocks).valueBytesMax;
 }

@@ -67,7 +67,8 @@ class JsonReader {
     const record = yield* takeValue(this.#cursor, member);
     this.#hasOnlyObjects &&= record.text.startsWith("{");
     this.#warnOfArray(record);
-    yield record.problem === undefined ? { ...record, text: withoutSpace(record.text) } : record;
+    const { text, name, line, where, problem } = record;
+    yield problem === undefined ? { text: withoutSpace(text), name, line, where, problem } : record;
   }
 
   #warnOfArray({ name, text, where }: SourceRecord): void {
