@@ -8,7 +8,7 @@ import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import { MAKE_OPTIONS, type MakeVolumeOptions, makeVolumeBy } from "./make-volume.ts";
 
-/** As for `makeVolume`. Size, label and votes are by default those of the volume that the backup was taken of. */
+/** As for `makeVolume`. The backup has the defaults of size, label and votes. */
 export type RestoreVolumeOptions = Omit<MakeVolumeOptions, "onProgress">;
 
 /**
@@ -30,7 +30,7 @@ export async function restoreVolume(
   const { readBackup, restoreBackup } = await loadBackup();
   return await readBackup(bytes, options.signal, async (backup) => {
     const { label = backup.info.label, votes = backup.info.votes } = options;
-    const sizeBytes = options.sizeBytes ?? (await sizeFor(url, BigInt(backup.info.sizeBytes)));
+    const sizeBytes = options.sizeBytes ?? (await sizeFor(url, BigInt(backup.info.restoreBytes)));
     const ports = {
       ...nodePorts,
       transport: createNodeTransport(),
@@ -66,12 +66,12 @@ function guarded(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
 }
 
 /** Devices and larger files keep their size. A disk that is not plugged in is no place for a new file. */
-async function sizeFor(url: string, originalBytes: bigint): Promise<bigint | undefined> {
+async function sizeFor(url: string, wantedBytes: bigint): Promise<bigint | undefined> {
   const path = devicePath(url);
   if (path === undefined || /^\/dev\/(?!shm\/)/.test(path)) return undefined;
   // Making the volume explains what is wrong with a path.
   return await stat(path, { bigint: true }).then(
-    (found) => (found.isFile() && found.size < originalBytes ? originalBytes : undefined),
-    () => originalBytes,
+    (found) => (found.isFile() && found.size < wantedBytes ? wantedBytes : undefined),
+    () => wantedBytes,
   );
 }

@@ -4,7 +4,7 @@ import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { gzipSync } from "node:zlib";
 import { beforeAll, expect, test, vi } from "vitest";
 import { writeWholeFile } from "../src/cli/whole-file.ts";
-import { verifyBackup } from "../src/index.ts";
+import { makeVolume, openVolume, restoreVolume, verifyBackup } from "../src/index.ts";
 import { useWorkplace } from "./holdfast-process.ts";
 
 const place = useWorkplace();
@@ -46,6 +46,23 @@ test("an empty volume takes a restore, and keeps its size", async () => {
 
   expect(await place.succeed(["get", "c.hf", "ada"])).toBe("1815");
   expect((await stat(place.path("c.hf"))).size).toBe(17 << 20);
+});
+
+test("the backup of a full volume fits the file that its restore makes", async () => {
+  await makeVolume(place.path("full.hf"), { sizeBytes: 16n << 20n });
+  const volume = await openVolume(place.path("full.hf"));
+  try {
+    const main = await volume.dataset();
+    await expect(async () => {
+      for (let key = 1000; ; key += 1) await main.put(String(key), new Uint8Array(60_000));
+    }).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
+
+    await restoreVolume(volume.backup(), place.path("roomy.hf"));
+
+    expect((await stat(place.path("roomy.hf"))).size).toBeGreaterThan(16 << 20);
+  } finally {
+    await volume.close();
+  }
 });
 
 test("a cut backup leaves no file", async () => {

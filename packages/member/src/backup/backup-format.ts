@@ -15,6 +15,7 @@ export const BackupBegin: MessageCodec<BackupInfo> = message<BackupInfo>("Backup
   label: string(64),
   sizeBytes: uint53,
   votes: uint,
+  restoreBytes: uint53,
   datasetsCount: uint,
   storesCount: uint,
   objectsCount: uint53,

@@ -11,6 +11,8 @@ export interface BackupInfo {
   readonly label: string;
   readonly sizeBytes: number;
   readonly votes: number;
+  /** The size for a restored volume: that of the original, or more if that was nearly full. */
+  readonly restoreBytes: number;
   readonly datasetsCount: number;
   readonly storesCount: number;
   readonly objectsCount: number;

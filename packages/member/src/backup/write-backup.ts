@@ -6,6 +6,7 @@ import {
   copyBytes,
   hexId,
   HoldfastError,
+  MIB,
 } from "@holdfast/environment";
 import { cancellable } from "@holdfast/object-store";
 import { GONE } from "../endpoint/endpoint-parts.ts";
@@ -19,6 +20,9 @@ import { BackupError, type BackupInfo, type BackupOptions } from "./backup-types
 import { type VolumeContent, VolumeMoment } from "./volume-moment.ts";
 
 const FRAME_BYTES = 256 * 1024;
+
+/** A restore packs the data differently, so that of a full volume need not fit the same size. */
+const HEADROOM = 1.25;
 
 /** About what the frames of an object take beside its name and its data. */
 const OBJECT_OVERHEAD_BYTES = 96;
@@ -82,11 +86,19 @@ async function infoOf(
   { datasets, stores }: VolumeContent,
   signal: AbortSignal | undefined,
 ): Promise<BackupInfo> {
+  const { sizeBytes } = await (await member.endpoint()).volume.describe();
+  const { availableBlocks, blockBytes } = await member.statfs({ signal });
+  const caches = (await member.objectStores({ signal })).filter(({ isCache }) => isCache);
+  const spareBytes = caches.reduce(
+    (sum, { usedBytes }) => sum + usedBytes,
+    Number(availableBlocks) * blockBytes,
+  );
   return {
     createdMs: datasets[0]?.snapshot.createdMs ?? 0,
     fsid: member.fsid,
     label: member.label,
-    sizeBytes: (await (await member.endpoint()).volume.describe()).sizeBytes,
+    sizeBytes,
+    restoreBytes: Math.max(sizeBytes, Math.ceil((HEADROOM * (sizeBytes - spareBytes)) / MIB) * MIB),
     votes: (await member.status(signal)).votes,
     datasetsCount: datasets.length,
     storesCount: stores.length,

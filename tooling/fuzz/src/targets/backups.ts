@@ -8,7 +8,7 @@ import { piecesOf } from "./replica-streams.ts";
 type Frame = readonly [type: number, body: Uint8Array];
 
 const NOTHING = new Uint8Array(0);
-const VOLUME = { createdMs: 1, fsid: 1n, label: "a", sizeBytes: 1 << 24, votes: 1 };
+const VOLUME = { createdMs: 1, fsid: 1n, label: "a", sizeBytes: 1 << 24, votes: 1, restoreBytes: 1 << 24 };
 const DATASET = {
   name: "main",
   guid: "1".repeat(32),

@@ -46,7 +46,10 @@ export function addBackupCommands(program: Command): void {
     .description("make a volume from a backup")
     .argument("<file>", 'the backup, also gzipped; "-" reads standard input')
     .argument("[url]", `${URL_TEXT}; it must be missing, blank or an empty volume`)
-    .option("--size <size>", "size of a new file, e.g. 4G; default that of the original")
+    .option(
+      "--size <size>",
+      "size of a new file, e.g. 4G; default that of the original, or more if it was nearly full",
+    )
     .option(
       "--votes <count>",
       "voters that must agree before one of them runs for server; default as in the original",

@@ -2,7 +2,7 @@
 import { statSync } from "node:fs";
 import { devicePath } from "@holdfast/block-device";
 import { DeviceError, HoldfastError, MIB } from "@holdfast/environment";
-import { type BackupInfo, VolumeError } from "@holdfast/member";
+import { type BackupInfo, FORMAT_VERSION, VolumeError } from "@holdfast/member";
 import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
 import type { Volume } from "../../open-volume.ts";
 import { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "../../restore-volume.ts";
@@ -98,7 +98,8 @@ async function emptyVolumeAt(
     if (error instanceof VolumeError || error instanceof DeviceError) return undefined;
     throw error;
   });
-  if (found === undefined) return undefined;
+  // Joining would upgrade the volume of an earlier release, only to refuse it.
+  if (found?.superBlock.formatVersion !== FORMAT_VERSION) return undefined;
   const reach = { waitMs: WAIT_MS, listen: DEFAULT_LISTEN_ADDRESS, isJson };
   const volume = await joinVolume(url, found, { ...reach, purpose: "any" }, signal);
   const use = await useAndLeave(volume, isJson, () => useOf(volume, signal));
