@@ -4,13 +4,16 @@
  * Level has the empty key, and a dataset has not. So a key of zero bytes only, the empty one included, is stored with one more zero.
  * These keys sort before all others, so the order stays, and every other key is stored as it is.
  */
-import type { Bytes } from "holdfast";
+import type { Bytes, Change } from "holdfast";
 
 /** How abstract-level wants a key or a value. */
 export type Format = "utf8" | "buffer" | "view";
 
 /** Bytes in the longest key of a dataset. */
 export const KEY_BYTES_MAX = 1024;
+
+/** About what an item takes beside its key and value. */
+const ITEM_OVERHEAD_BYTES = 48;
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
@@ -35,6 +38,14 @@ export function canExist(key: Bytes): boolean {
 export function inFormat(bytes: Uint8Array, format: Format): Bytes {
   if (format === "utf8") return decoder.decode(bytes);
   return format === "buffer" ? Buffer.from(bytes) : new Uint8Array(bytes);
+}
+
+/** About how many bytes changes take on the volume. */
+export function sizeOf(changes: readonly Change[]): number {
+  return changes.reduce(
+    (sum, { key, value }) => sum + ITEM_OVERHEAD_BYTES + key.length + (value?.length ?? 0),
+    0,
+  );
 }
 
 function isZeros(bytes: Uint8Array): boolean {

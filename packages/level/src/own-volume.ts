@@ -9,6 +9,7 @@ import { type Change, type Dataset, openVolume, type Volume } from "holdfast";
 import type { Connection } from "./connection.ts";
 import { isFenced, LevelLocationError } from "./errors.ts";
 import { findVolume, type FoundVolume } from "./find-volume.ts";
+import { Growth } from "./growth.ts";
 import { MAIN, openDataset } from "./open-dataset.ts";
 import type { HoldfastLevelOptions } from "./options.ts";
 
@@ -20,6 +21,8 @@ const TIMER_MS_MAX = 0x7fff_ffff;
 interface Membership {
   readonly volume: Volume;
   readonly dataset: Dataset;
+  /** Undefined for a volume whose size its owner has chosen. */
+  readonly growth: Growth | undefined;
 }
 
 /** They share one listener: Node.js warns of more than ten. */
@@ -66,7 +69,7 @@ export class OwnVolume implements Connection {
 
   async write(changes: readonly Change[]): Promise<void> {
     if (performance.now() - this.#wroteMs > SUSPECT_PAUSE_MS) await this.read((dataset) => dataset.info());
-    await this.#use(({ dataset }) => dataset.batch(changes));
+    await this.#use(({ dataset, growth }) => growth?.write(dataset, changes) ?? dataset.batch(changes));
     this.#wroteMs = performance.now();
   }
 
@@ -119,7 +122,8 @@ export class OwnVolume implements Connection {
     };
     volume = await openVolume(this.#found.url, { ...this.#options.volume, keepsAlive: false, onLost });
     try {
-      this.#membership = { volume, dataset: await openDataset(volume, this.#options) };
+      const growth = this.#found.isInFolder ? new Growth(volume) : undefined;
+      this.#membership = { volume, growth, dataset: await openDataset(volume, this.#options) };
     } catch (error) {
       await volume.close();
       throw error;

@@ -9,15 +9,13 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Change } from "holdfast";
 import type { Connection } from "./connection.ts";
 import { hasCode, isFull } from "./errors.ts";
+import { sizeOf } from "./formats.ts";
 import type { Range } from "./range.ts";
 import { SharedSnapshot } from "./shared-snapshot.ts";
 import { type View, Views } from "./views.ts";
 
 /** Calls share a transaction up to about this size, which the smallest volume takes. */
 const ROUND_BYTES_MAX = 512 * 1024;
-
-/** About what a journal needs for an item beside its key and value. */
-const ITEM_OVERHEAD_BYTES = 48;
 
 const TOO_LARGE = "ERR_HOLDFAST_TRANSACTION_TOO_LARGE";
 
@@ -50,9 +48,7 @@ export class Rounds {
   }
 
   write(changes: readonly Change[], { isAtomic }: Pick<Write, "isAtomic">): Promise<void> {
-    let sizeBytes = 0;
-    for (const { key, value } of changes)
-      sizeBytes += ITEM_OVERHEAD_BYTES + key.length + (value?.length ?? 0);
+    const sizeBytes = sizeOf(changes);
     return new Promise((resolve, reject) => {
       let round = this.#waiting.at(-1);
       if (round === undefined || round.sizeBytes + sizeBytes > ROUND_BYTES_MAX) {

@@ -1,4 +1,4 @@
-import { readdir, utimes, writeFile } from "node:fs/promises";
+import { readdir, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ClassicLevel } from "classic-level";
 import { expect, test } from "vitest";
@@ -36,6 +36,26 @@ test("the half-made volume of a killed process is removed", async () => {
   expect(await readdir(folder)).toEqual(["volume.hf"]);
   expect(await closing(new HoldfastLevel(join(folder, "volume.hf"))).get("a")).toBe("1");
 });
+
+test.each([
+  ["many writes", 10, 100],
+  ["one large batch", 1, 200],
+])(
+  "the volume of a folder grows for %s, but not for a value that no volume takes",
+  async (_, batchCount, count) => {
+    const folder = await newFolder();
+    const db = closing(new HoldfastLevel(folder, { sizeBytes }));
+
+    for (let batch = 0; batch < batchCount; batch += 1)
+      await db.sublevel(`s${batch}`).batch(puts(count, "x".repeat(8000)));
+    await expect(db.put("film", "x".repeat(MIB + 1))).rejects.toMatchObject({
+      code: "ERR_HOLDFAST_VALUE_TOO_LONG",
+    });
+
+    expect(await db.keys({ gt: "!", lt: "#" }).all()).toHaveLength(batchCount * count);
+    expect((await stat(join(folder, "volume.hf"))).size).toBe(64 * MIB);
+  },
+);
 
 test("a refused opening leaves no file behind", async () => {
   const folder = await newFolder();
