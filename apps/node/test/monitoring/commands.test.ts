@@ -2,6 +2,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { expect, test } from "vitest";
 import { redrawn } from "../../src/cli/screen.ts";
+import { openVolume } from "../../src/index.ts";
 import { MemberProcess, useWorkplace } from "../holdfast-process.ts";
 import { runHere } from "../run-here.ts";
 
@@ -37,14 +38,21 @@ test("run --http answers probes while it waits for a server, and status --watch 
   expect(lines.join("")).not.toContain("\u001B");
 });
 
-test("status --watch --json ends with its reader", async () => {
-  await workplace.volume("resting.hf");
+test("status --watch --json does not keep a volume open that its program has closed, and ends with its reader", async () => {
+  const url = await workplace.volume("program.hf");
+  const volume = await openVolume(url, { name: "program" });
+  const watch = workplace.spawn(["status", url, "--watch", "--json"]);
+  const frames: object[] = [];
+  if (watch.stdout !== null)
+    createInterface({ input: watch.stdout }).on("line", (line) => frames.push(JSON.parse(line)));
+  const shown = (frame: object): Promise<void> =>
+    expect.poll(() => frames.at(-1), { timeout: 30_000 }).toMatchObject(frame);
 
-  const { stdout, code } = await workplace.shell(
-    "set -o pipefail; holdfast status resting.hf --watch --json | head -n 1",
-  );
+  await shown({ state: "served", server: { name: "program" } }).finally(() => volume.close());
 
-  expect([code, JSON.parse(stdout).state]).toEqual([0, "at rest"]);
+  await shown({ state: "at rest" });
+  watch.stdout?.destroy();
+  expect(await once(watch, "exit")).toEqual([0, null]);
 });
 
 test.each([

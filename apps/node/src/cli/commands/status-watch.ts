@@ -17,9 +17,6 @@ type Frame =
   | ({ readonly state: "served" } & Overview)
   | { readonly state: "at rest" | "unanswered"; readonly timeMs: number; readonly message: string };
 
-/** Resolves with false once the reader is gone. */
-type Show = (frame: Frame) => Promise<boolean>;
-
 /** Longer than a fail-over. After it the figures on the screen give way to the news that none come. */
 const ANSWER_WAIT_MS = 3000;
 
@@ -32,36 +29,77 @@ export function watchStatus(
   reach: ReachOptions,
 ): Promise<void> {
   const everyMs = 1000 * parseCount("--every", every.replace(/(?<=\d)s$/, ""), { least: 1, most: 60 });
-  let hasAnswered = false;
-  const show: Show = (frame) => {
-    hasAnswered ||= frame.state !== "unanswered";
-    return writeOut(reach.isJson ? `${toJson({ url, ...frame, history: undefined })}\n` : textOf(url, frame));
-  };
-  return withEnding(async (ending) => {
-    const pause = (): Promise<void> => sleep(nodeClock, everyMs, ending).catch(() => ending.throwIfAborted());
-    for (;;) {
-      try {
-        return await withReadAccess(url, reach, async (access) => {
-          while (await showNext(access, show)) await pause();
-        });
-      } catch (error) {
-        ending.throwIfAborted();
-        if (!hasAnswered || !(error instanceof HoldfastError && PASSING.has(error.category))) throw error;
-        if (!(await show(unanswered(`no answer (${error.code}); trying again`)))) return;
-      }
-      await pause();
-    }
-  });
+  return withEnding((ending) => new StatusWatch({ url, everyMs, reach, ending }).run());
 }
 
-async function showNext(access: CommandAccess, show: Show): Promise<boolean> {
-  const looking = look(access);
-  const waiting = new AbortController();
-  const early = await Promise.race([looking, sleep(nodeClock, ANSWER_WAIT_MS, waiting.signal)]).finally(() =>
-    waiting.abort(),
-  );
-  if (early === undefined && !(await show(unanswered("no server answers; waiting")))) return false;
-  return await show(await looking);
+interface WatchSettings {
+  readonly url: string;
+  readonly everyMs: number;
+  readonly reach: ReachOptions;
+  readonly ending: AbortSignal;
+}
+
+class StatusWatch {
+  readonly #settings: WatchSettings;
+  #hasReader = true;
+  #hasAnswered = false;
+  #wasAlone = false;
+
+  constructor(settings: WatchSettings) {
+    this.#settings = settings;
+  }
+
+  async run(): Promise<void> {
+    const { url, reach, ending } = this.#settings;
+    do {
+      try {
+        await withReadAccess(url, reach, (access) => this.#follow(access));
+      } catch (error) {
+        ending.throwIfAborted();
+        if (!this.#hasAnswered || !(error instanceof HoldfastError && PASSING.has(error.category)))
+          throw error;
+        await this.#show(unanswered(`no answer (${error.code}); trying again`));
+      }
+    } while (await this.#pause());
+  }
+
+  /** Also ends when this command has become the only member: looking must not keep a volume open. */
+  async #follow(access: CommandAccess): Promise<void> {
+    do {
+      const frame = await this.#next(access);
+      this.#hasAnswered = true;
+      await this.#show(frame);
+      const isAlone =
+        access.via === "own membership" && frame.state === "served" && frame.members.length === 1;
+      // Only once: on a volume that cannot be read at rest, each return would use up a term.
+      const leaves = isAlone && !this.#wasAlone;
+      this.#wasAlone = isAlone;
+      if (leaves) return;
+    } while (await this.#pause());
+  }
+
+  async #next(access: CommandAccess): Promise<Frame> {
+    const looking = look(access);
+    const waiting = new AbortController();
+    const late = sleep(nodeClock, ANSWER_WAIT_MS, waiting.signal);
+    const early = await Promise.race([looking, late]).finally(() => waiting.abort());
+    if (early === undefined) await this.#show(unanswered("no server answers; waiting"));
+    return await looking;
+  }
+
+  async #show(frame: Frame): Promise<void> {
+    const { url, reach } = this.#settings;
+    this.#hasReader &&= await writeOut(
+      reach.isJson ? `${toJson({ url, ...frame, history: undefined })}\n` : textOf(url, frame),
+    );
+  }
+
+  /** False if the reader is gone. */
+  async #pause(): Promise<boolean> {
+    const { everyMs, ending } = this.#settings;
+    if (this.#hasReader) await sleep(nodeClock, everyMs, ending).catch(() => ending.throwIfAborted());
+    return this.#hasReader;
+  }
 }
 
 async function look(access: CommandAccess): Promise<Frame> {
