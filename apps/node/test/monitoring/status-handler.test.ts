@@ -14,6 +14,7 @@ import {
   openVolume,
   type Volume,
 } from "../../src/index.ts";
+import { warningsOf } from "../../src/monitoring/warnings.ts";
 import { useWorkplace } from "../holdfast-process.ts";
 import { volumePair } from "../replication/volume-pair.ts";
 
@@ -199,4 +200,27 @@ test("of many datasets and locks an overview lists a hundred, and a lock with a 
     waiters: [{ member: "other" }],
   });
   await Promise.all([last.release(), waiting]);
+});
+
+test("what needs an operator stands at the top of the page, and is counted in a metric", async () => {
+  const { server } = await twoMembers();
+  const [status, locks] = [await server.status(), await server.locks()];
+  const troubled = {
+    ...status,
+    members: status.members.map((member) => ({ ...member, isConnected: member.isVoter })),
+    freeBlocks: status.reservedBlocks,
+    isQuarantineAlarming: true,
+    termsUsed: status.termsMax,
+  };
+  expect(warningsOf(status, locks)).toEqual([]);
+  expect(warningsOf(troubled, { ...locks, recoveryMs: 1 }).join(" ")).toMatch(
+    /^1 member is not.*a tenth.*quarantine.*terms.*no named lock/,
+  );
+
+  await server.tune({ votes: 2, isForced: true });
+  const ask = await serve(server);
+
+  expect((await ask("/"))[1]).toContain('role="status" class="warning">Too few voters');
+  expect((await ask("/metrics"))[1]).toMatch(/^holdfast_warnings\S+ 1$/m);
+  await server.tune({ votes: 1, isForced: false });
 });

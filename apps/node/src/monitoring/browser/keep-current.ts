@@ -17,8 +17,8 @@ export async function keepCurrent(patch: (shown: ChildNode, fresh: ChildNode) =>
     },
 
     async load(): Promise<Document> {
-      // `location.href` has no credentials, which `fetch` would refuse.
-      const response = await fetch(location.href, { signal: AbortSignal.timeout(WAIT_MS) });
+      const url = location.origin + location.pathname + location.search;
+      const response = await fetch(url, { signal: AbortSignal.timeout(WAIT_MS) });
       return new DOMParser().parseFromString(await response.text(), "text/html");
     },
 
