@@ -242,6 +242,7 @@ function argumentsFor(seed: bigint, parsed: SimulateArguments): string {
     ...(faults === undefined ? [] : [`--faults ${faults.join(",")}`]),
     ...(objects === undefined ? [] : [`--objects ${objects}`]),
     ...(parsed.snapshots === undefined ? [] : [`--snapshots ${parsed.snapshots}`]),
+    ...(parsed.isForWatchers ? ["--watchers"] : []),
     ...(chaosMs === undefined ? [] : [`--chaos ${chaosMs}`]),
     ...(eventsMax === undefined ? [] : [`--events ${eventsMax}`]),
   ].join(" ");

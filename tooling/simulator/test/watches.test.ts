@@ -23,13 +23,10 @@ test("watchers miss nothing while servers crash", { timeout: 60_000 }, async () 
     membersMax: 3,
     faults: ["crash-server"],
     chaosMs: 2500,
-    objects: "none",
-    snapshots: "none",
+    isForWatchers: true,
   });
-  const load = { ...plan.config.load, clientCount: 1, scanShare: 0 };
-  const config = { ...plan.config, load, contenderCount: 0, isWatched: true };
 
-  const { violations, counters } = await runPlan({ ...plan, config }, { cluster: new MemberCluster() });
+  const { violations, counters } = await runPlan(plan, { cluster: new MemberCluster() });
 
   expect(violations).toEqual([]);
   expect(new Map(counters).get("watch change seen")).toBeGreaterThan(10);

@@ -174,7 +174,9 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
 /** False if no client writes items. */
 export function hasItems(config: RunConfig): boolean {
   const { load, contenderCount } = config;
-  return load.clientCount + load.visitorCount + contenderCount > 0 || hasSnapshots(config);
+  return (
+    load.clientCount + load.visitorCount + contenderCount > 0 || config.isWatched || hasSnapshots(config)
+  );
 }
 
 /** False if no client takes snapshots. */

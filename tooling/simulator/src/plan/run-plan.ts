@@ -29,6 +29,8 @@ export interface PlanWishes extends ConfigWishes {
   readonly objects?: ObjectLoadKind | undefined;
   /** The load of snapshots. With "copies" or "mainly" the other loads are kept small; without a wish the seed draws. */
   readonly snapshots?: SnapshotLoadKind | undefined;
+  /** True: the run has watchers, and little else. */
+  readonly isForWatchers?: boolean | undefined;
 }
 
 /** Of so many seeds one has a process that stands still for longer than every time-out; more would cost more than they show. */
@@ -48,6 +50,7 @@ const BEHIND_LONG_PAUSE_MS = 1500;
 export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const random = new RandomStream(seed, "plan");
   const drawn = drawConfig(random.fork("config"), wishes);
+  if (wishes.isForWatchers === true) return { seed, ...aroundWatchers(drawn, random, wishes) };
   if (wishes.snapshots === "mainly") return { seed, ...aroundSnapshots(drawn, random, wishes) };
   const objects = drawObjects(random.fork("objects"), wishes.objects);
   const isForObjects = (wishes.objects ?? "none") !== "none";
@@ -78,6 +81,17 @@ export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
     },
     faults: [...faults, long].sort((a, b) => a.atMs - b.atMs),
   };
+}
+
+function aroundWatchers(drawn: RunConfig, random: RandomStream, wishes: PlanWishes): Omit<RunPlan, "seed"> {
+  const config: RunConfig = {
+    ...withFewItems(drawn, random.fork("items")),
+    volume: { ...drawn.volume, sizeMiB: USUAL_MIB },
+    isWatched: true,
+    damage: "none",
+  };
+  const { chaosMs, damage } = config;
+  return { config, faults: drawFaults(random.fork("faults"), { chaosMs, damage, kinds: wishes.faults }) };
 }
 
 /** Half of such runs have no items at all, which shows whether members return their blocks. */

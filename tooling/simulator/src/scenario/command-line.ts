@@ -30,6 +30,7 @@ export interface SimulateArguments {
   readonly faults: readonly FaultKind[] | undefined;
   readonly objects: ObjectLoadKind | undefined;
   readonly snapshots: SnapshotLoadKind | undefined;
+  readonly isForWatchers: boolean;
   /** Runs this instead of what seeds draw; the caller read it from {@link planPath}. */
   readonly plan?: RunPlan | undefined;
   readonly planPath: string | undefined;
@@ -68,6 +69,7 @@ export const USAGE: string = `simulate [options]
   --faults KINDS    use these kinds of fault instead of what the seed draws, e.g. crash-server,pause
   --objects LOAD    none, or mainly objects: store, cache, both (drawn by the seed; none with --break)
   --snapshots LOAD  none, cuts, copies, both, or mainly: both and little else (drawn by the seed; none with --break)
+  --watchers        watchers in every run, and little else
   --chaos MS        length of the chaos in virtual milliseconds (drawn by the seed)
   --plan FILE       run the plan in FILE instead of what seeds draw
   --kept-plans DIR  run the plans in DIR before many seeds (the simulator's own)
@@ -114,6 +116,7 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     isHelpWanted: values.help === true,
     historyPath: values.history,
     isJson: values.json === true,
+    isForWatchers: values.watchers === true,
     isVerbose: values.verbose === true,
     eventsMax: values.events === undefined ? undefined : parseCount("--events", values.events, 1),
     planPath: values.plan,
@@ -156,6 +159,7 @@ interface OptionValues {
   readonly shrink?: boolean | undefined;
   readonly "require-coverage"?: boolean | undefined;
   readonly json?: boolean | undefined;
+  readonly watchers?: boolean | undefined;
   readonly verbose?: boolean | undefined;
   readonly help?: boolean | undefined;
 }
@@ -185,6 +189,7 @@ function readOptions(args: readonly string[]): OptionValues {
         shrink: { type: "boolean" },
         "require-coverage": { type: "boolean" },
         json: { type: "boolean" },
+        watchers: { type: "boolean" },
         verbose: { type: "boolean" },
         help: { type: "boolean", short: "h" },
       },

@@ -62,7 +62,18 @@ function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
     options.arguments;
   const run = { cluster: options.makeCluster(), onLog: options.onLog, eventsMax, traceLinesMax };
   if (plan !== undefined) return runPlan(plan, run);
-  return runScenario({ ...run, seed, membersMin, membersMax, faults, objects, snapshots, chaosMs });
+  const { isForWatchers } = options.arguments;
+  return runScenario({
+    ...run,
+    seed,
+    isForWatchers,
+    membersMin,
+    membersMax,
+    faults,
+    objects,
+    snapshots,
+    chaosMs,
+  });
 }
 
 /** Adds up runs in the order of their seeds. */

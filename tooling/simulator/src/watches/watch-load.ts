@@ -98,6 +98,7 @@ export class WatchLoad {
     } catch (error) {
       if (!(error instanceof HoldfastError)) throw error;
       counters.add(`watch ${error.code}`);
+      if (error.code === "ERR_HOLDFAST_LOCK_REFUSED") throw error;
       const hasLeapt = counters.count("fault wall-jump") + counters.count("fault wall-strobe") > 0;
       if (error instanceof WatchExpiredError && !this.#isRolledBack && !hasLeapt)
         this.#world.complain(`a watch expired without a cause: ${error.message}`);
