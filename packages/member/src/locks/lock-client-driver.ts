@@ -23,7 +23,7 @@ import {
 import { CALL_OVERLOADED, RequestError } from "@holdfast/net-reliable";
 import { equalBytes, type KeyRange } from "@holdfast/wire-format";
 import type { LockClientDriver, LockClientOptions, LockClientStats, LockHold } from "./locking.ts";
-import { type Respond, SESSION_ERRORS_MIN, decodeIfValid } from "@holdfast/volume";
+import { Refusal, type Respond, SESSION_ERRORS_MIN, decodeIfValid } from "@holdfast/volume";
 import { Tenures } from "./tenures.ts";
 import { TurnBudget } from "./turn-budget.ts";
 
@@ -330,7 +330,8 @@ class Driver implements LockClientDriver {
 
   #errorOf({ cause, error }: LockClientEffect & { type: "fail" }): unknown {
     if (cause === CALL_OVERLOADED) return new RequestError(this.#options.commandLock, cause, NOTHING);
-    if (cause === LOCK_REFUSALS.memberGone) return this.#options.goneError?.() ?? lockErrorOf(cause);
+    if (cause === LOCK_REFUSALS.memberGone || cause === Refusal.evicted)
+      return this.#options.goneError?.() ?? lockErrorOf(cause);
     if (typeof cause === "number") return cause >= SESSION_ERRORS_MIN ? closedError() : lockErrorOf(cause);
     switch (cause) {
       case "closed":
