@@ -1,4 +1,5 @@
-import { MIB } from "@holdfast/environment";
+import { DeviceError, MIB } from "@holdfast/environment";
+import { OperationRefusedError } from "@holdfast/volume";
 import { expect, test } from "vitest";
 import type { MemberWorld } from "../world/member-world.ts";
 import { begun, expired, join, lines, logBytes, stage, take } from "./stage.ts";
@@ -84,4 +85,47 @@ test("J8: a full volume is emptied under the eyes of a watcher, and takes values
 
   expect(await world.finish(seen)).toEqual(keys.map((key) => `-${key}`));
   for (const key of keys.slice(0, keys.length / 2)) await world.finish(user.items.put(key, VALUE));
+});
+
+test("the 257th watched dataset is refused, until one of the others is gone", async () => {
+  const { world, server } = await stage();
+  const names = Array.from({ length: 256 }, (_, index) => `d${index}`);
+  await world.finish(
+    Promise.all(names.map(async (name) => (await server.member.createDataset(name)).watch().ready)),
+  );
+
+  await expect(world.finish(server.items.watch().ready)).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_DATASET_LIMIT",
+  });
+
+  await world.finish(server.member.destroyDataset("d0"));
+  await world.until(() => server.host.events.includes("watch.log-removed"));
+  await expect(world.finish(server.items.watch().ready)).resolves.toBeTypeOf("string");
+});
+
+test("a log that the server cannot read fails its watchers in the end, and costs no fail-over", async () => {
+  const { world, server, user } = await stage();
+  const from = await world.finish(user.items.watch().ready);
+  await world.finish(user.items.put("k", "unreadable"));
+  await world.finish(server.member.store.flush());
+  const { device } = server.host;
+  const read = device.read.bind(device);
+  Object.assign(device, {
+    read: async (offsetBytes: bigint, into: Uint8Array) => {
+      await read(offsetBytes, into);
+      if (Buffer.from(into).includes("unreadable"))
+        throw new DeviceError("ERR_HOLDFAST_DEVICE_READ", "bad sector", {
+          device: "memory",
+          offsetBytes,
+          lengthBytes: into.length,
+        });
+    },
+  });
+
+  await expect(world.finish(take(user.items.watch({ from }), 1))).rejects.toBeInstanceOf(
+    OperationRefusedError,
+  );
+
+  expect(server.host.events).toContain("watch.log-failed");
+  expect((await world.finish(user.member.status())).server).toBe(server.member.rid);
 });
