@@ -22,7 +22,7 @@ export const STRETCHES_MAX = 24;
 const halves = message<{ token: bigint; count: bigint }>("Place", { token: uint64, count: uint64 });
 
 const place: Kind<bigint> = {
-  kind: halves.kind,
+  kind: "uint128",
   pack: (value) => halves.pack({ token: value >> 64n, count: BigInt.asUintN(64, value) }),
   unpack(data) {
     const { token, count } = halves.unpack(data);

@@ -7,6 +7,7 @@ const SCALARS: Readonly<Record<string, unknown>> = {
   uint: 300,
   uint53: 2 ** 40,
   uint64: 1n << 60n,
+  uint128: 1n << 100n,
   float: 0.25,
   bool: true,
   string: "a/ü",
