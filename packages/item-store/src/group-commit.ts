@@ -22,6 +22,9 @@ export const GROUP_BYTES_MAX = 1_048_576;
 /** Default limit of what may queue for the journal, 64 MiB. */
 export const COMMIT_QUEUE_BYTES_MAX: number = 64 * 1024 * 1024;
 
+/** J8: bytes of rows of logs that may use the reserve for deletions in one epoch. More could fill it, and only a flush can free them. */
+const RESERVED_ROWS_BYTES_MAX = 32_768;
+
 /** One write: a value, or without one the deletion of the key. */
 export interface Operation {
   readonly key: Key;
@@ -38,9 +41,13 @@ export interface Submission {
   readonly itemsBytes: number;
   /** True if all operations are deletions, which may use the reserve for deletions. */
   readonly isDeletesOnly: boolean;
+  /** For deletions in watched datasets: the same with gaps in place of their rows. That may always use the reserve. */
+  readonly lean?: Items | undefined;
   /** Called once: without an error when the transaction is durable, checked and applied. */
   done(error?: unknown): void;
 }
+
+type Items = Pick<Submission, "operations" | "seqs" | "itemsBytes">;
 
 /** What the commit works with. */
 export interface GroupCommitOptions {
@@ -60,6 +67,8 @@ export interface GroupCommitOptions {
 
 interface Queued extends EntrySize {
   readonly submission: Submission;
+  /** What is written: the submission, or its lean form. */
+  readonly items: Items;
   /** Its place in the order of effect, from 1. */
   readonly position: number;
 }
@@ -72,6 +81,10 @@ export class GroupCommit {
   #queuedBytes = 0;
   #position = 0;
   readonly #waiters: { readonly position: number; readonly resolve: () => void }[] = [];
+  /** Rows that have used the reserve in an epoch. */
+  #reservedRows = { epoch: 0n, sizeBytes: 0 };
+  /** The last epoch in which rows found no room. Its further deletions do not wait for some. */
+  #leanEpoch: bigint | undefined;
   #isPumping = false;
   #failure: unknown;
   #closed: Error | undefined;
@@ -94,13 +107,21 @@ export class GroupCommit {
   submit(submission: Submission): void {
     if (this.#closed !== undefined) throw this.#closed;
     const { queueBytesMax } = this.#options;
-    const { operations, itemsBytes, isDeletesOnly } = submission;
+    const { operations, itemsBytes } = submission;
     const longestValueBytes = operations.reduce((most, { value }) => Math.max(most, value?.length ?? 0), 0);
     if (this.#queuedBytes > 0 && this.#queuedBytes + submission.itemsBytes > queueBytesMax)
       throw new CommitQueueFullError(this.#queuedBytes, queueBytesMax);
     this.#position += 1;
     this.#queuedBytes += submission.itemsBytes;
-    this.#queue.push({ submission, position: this.#position, itemsBytes, longestValueBytes, isDeletesOnly });
+    const isDeletesOnly = submission.isDeletesOnly || this.#reserveRows(submission);
+    this.#queue.push({
+      submission,
+      items: submission,
+      position: this.#position,
+      itemsBytes,
+      longestValueBytes,
+      isDeletesOnly,
+    });
     if (this.#failure !== undefined) this.fail(this.#failure);
     else if (!this.#isPumping) {
       this.#isPumping = true;
@@ -196,9 +217,9 @@ export class GroupCommit {
     const cut = this.#options.cut();
     journal.renumber(cut);
     memtables.active.enterCut(cut);
-    for (const { submission } of group)
-      submission.operations.forEach(({ key, value }, index) => {
-        memtables.active.put(key, submission.seqs[index] ?? 0n, value);
+    for (const { items } of group)
+      items.operations.forEach(({ key, value }, index) => {
+        memtables.active.put(key, items.seqs[index] ?? 0n, value);
         if (hasLifetime(value)) this.#options.onLifetime();
       });
     this.#group = [];
@@ -233,14 +254,23 @@ export class GroupCommit {
     const first = this.#queue[0];
     if (first === undefined) return;
     const { submission } = first;
+    const { journal, memtables } = this.#options;
+    const hasRows = submission.lean !== undefined && !first.isDeletesOnly;
+    if (hasRows && this.#leanEpoch === journal.epoch && !memtables.hasRoom(first, submission.operations))
+      return this.#shedRows();
     try {
       await this.#options.memtables.makeRoom(first, submission.operations);
     } catch (error) {
       if (!isShortOfSpace(error)) throw error;
+      if (hasRows) {
+        this.#shedRows();
+        return await memtables.giveUpRoom();
+      }
       const { keptDeletions } = this.#options.memtables;
-      const kept = submission.isDeletesOnly ? keptDeletions.suspects(submission.operations).join() : "";
-      const isAlike = ({ isDeletesOnly, operations }: Submission): boolean =>
-        !isDeletesOnly || (kept !== "" && keptDeletions.suspects(operations).join() === kept);
+      const kept = first.isDeletesOnly ? keptDeletions.suspects(submission.operations).join() : "";
+      const isAlike = ({ isDeletesOnly, lean, operations }: Submission): boolean =>
+        (!isDeletesOnly && lean === undefined) ||
+        (kept !== "" && keptDeletions.suspects(operations).join() === kept);
       // Also refuse queued transactions that need as much space. They have waited as long, and would fail one by one.
       const refused = this.#queue
         .map((queued) => queued.submission)
@@ -251,6 +281,27 @@ export class GroupCommit {
       for (const other of refused) if (this.withdraw(other)) other.done(error);
     }
     if (this.#queue[0] !== first) await this.#options.memtables.giveUpRoom();
+  }
+
+  /** True if the rows of logged deletions are few enough for the reserve. */
+  #reserveRows({ itemsBytes, lean }: Submission): boolean {
+    if (lean === undefined) return false;
+    const { epoch } = this.#options.journal;
+    const usedBytes = this.#reservedRows.epoch === epoch ? this.#reservedRows.sizeBytes : 0;
+    const sizeBytes = usedBytes + itemsBytes - lean.itemsBytes;
+    if (sizeBytes > RESERVED_ROWS_BYTES_MAX) return false;
+    this.#reservedRows = { epoch, sizeBytes };
+    return true;
+  }
+
+  /** J8: the queued deletions whose rows need room go on without them. */
+  #shedRows(): void {
+    this.#leanEpoch = this.#options.journal.epoch;
+    this.#queue = this.#queue.map((queued) => {
+      const { lean } = queued.submission;
+      if (lean === undefined || queued.isDeletesOnly) return queued;
+      return { ...queued, items: lean, itemsBytes: lean.itemsBytes, isDeletesOnly: true };
+    });
   }
 
   /** Moves the first transactions of the queue that fit one entry into the group and builds the entry. */
@@ -274,9 +325,9 @@ export class GroupCommit {
     }
     this.#group = this.#queue.splice(0, count);
     journal.entry.begin(size.itemsBytes);
-    for (const { submission } of this.#group)
-      submission.operations.forEach(({ key, value }, index) =>
-        journal.entry.add(key, submission.seqs[index] ?? 0n, value),
+    for (const { items } of this.#group)
+      items.operations.forEach(({ key, value }, index) =>
+        journal.entry.add(key, items.seqs[index] ?? 0n, value),
       );
     return this.#group;
   }

@@ -11,13 +11,12 @@ import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 import { itemSizeBytes } from "./journal-format.ts";
 import type { CachedRange } from "./lock-ranges.ts";
 import type { StoreLockHold, StoreLocks } from "./ports.ts";
-import { LOG_ZONE } from "./watch/log-format.ts";
 
 /** The locks that a transaction holds. */
 export type HeldLocks = ReadonlyMap<CachedRange, StoreLockHold>;
 
 /** Operations with their locks. */
-export interface LockedTransaction extends Pick<Submission, "operations" | "seqs" | "itemsBytes"> {
+export interface LockedTransaction extends Pick<Submission, "operations" | "seqs" | "itemsBytes" | "lean"> {
   readonly held: HeldLocks;
 }
 
@@ -101,10 +100,8 @@ export function submit(
       operations: transaction.operations,
       seqs: transaction.seqs,
       itemsBytes: transaction.itemsBytes,
-      // J8: deletions take their rows along into the reserve.
-      isDeletesOnly: transaction.operations.every(
-        ({ key, value }) => value === undefined || key[0] === LOG_ZONE,
-      ),
+      isDeletesOnly: transaction.operations.every((write) => write.value === undefined),
+      lean: transaction.lean,
       done(error?: HoldfastError) {
         isDone = true;
         unwatch?.();

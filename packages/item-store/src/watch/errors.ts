@@ -7,7 +7,7 @@ const REASONS: Readonly<Record<WatchExpiry, string>> = {
   trimmed: "the changes behind its position are no longer kept",
   ended:
     "its position is from before a rollback, a receive or a long time without watchers, or from another dataset",
-  "too-large": "a transaction was too large to be kept for watchers",
+  "too-large": "changes were too large to be kept, for the journal or for a full volume",
 };
 
 /** A watch would have a gap. */

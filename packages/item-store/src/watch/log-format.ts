@@ -40,7 +40,7 @@ export interface LoggedChange {
 
 /** The value of a row. */
 export interface LogRow {
-  /** They have consecutive places. None: a transaction was too large for the log. */
+  /** They have consecutive places. None: the log had no room for a transaction. */
   readonly changes: readonly LoggedChange[];
   /** The value of its only change goes on in the next row. */
   readonly isContinued: boolean;

@@ -12,6 +12,7 @@ import type { Operation } from "../group-commit.ts";
 import { itemSizeBytes } from "../journal-format.ts";
 import type { CachedRange, LockRanges } from "../lock-ranges.ts";
 import type { StoreLockHold, StorePorts } from "../ports.ts";
+import { SERVED_ZONE } from "../served/slots.ts";
 import { acquireAll, type HeldLocks, type LockedTransaction, releaseAll } from "../submit.ts";
 import { datasetOf, hasUserKey, userKeyBytes } from "../user-key.ts";
 import { LOG_ZONE, type LoggedChange, logKey, LogRow, rowsOf } from "./log-format.ts";
@@ -102,9 +103,13 @@ export class LogWriter {
     if (tokens.size === 0) return transaction;
     const changes = changesByDataset(transaction.operations);
     const whole = this.#extend(transaction, tokens, (dataset) => rowsOf(changes.get(dataset) ?? []));
-    if (whole.itemsBytes <= this.#itemsBytesMax()) return whole;
+    const isDeleting = transaction.operations.every(
+      ({ key, value }) => value === undefined || key[0] === SERVED_ZONE,
+    );
+    if (whole.itemsBytes <= this.#itemsBytesMax() && !isDeleting) return whole;
     const marked = this.#extend(transaction, tokens, () => [GAP]);
-    if (marked.itemsBytes <= this.#itemsBytesMax()) return marked;
+    const fitting = [whole, marked].find(({ itemsBytes }) => itemsBytes <= this.#itemsBytesMax());
+    if (fitting !== undefined) return isDeleting ? { ...fitting, lean: marked } : fitting;
     releaseAll(transaction.held);
     throw new TransactionTooLargeError(marked.itemsBytes, this.#itemsBytesMax());
   }

@@ -87,6 +87,28 @@ test("J8: a full volume is emptied under the eyes of a watcher, and takes values
   for (const key of keys.slice(0, keys.length / 2)) await world.finish(user.items.put(key, VALUE));
 });
 
+test("J8: deleting many long keys on a full volume does not hang, and its watcher begins anew", async () => {
+  const { world, user } = await stage(16 * MIB);
+  let count = 0;
+  const fill = async (): Promise<never> => {
+    for (; ; count += 200)
+      await world.finish(
+        user.items.batch(
+          Array.from({ length: 200 }, (_, index) => ({
+            key: `k${count + index}`.padEnd(1000, "x"),
+            value: "",
+          })),
+        ),
+      );
+  };
+  await expect(fill()).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
+  const seen = Promise.allSettled([take(await begun(world, user.items.watch()), count)]);
+
+  expect(await world.finish(user.items.deleteRange({ prefix: "" }))).toBe(count);
+
+  expect(await world.finish(seen)).toMatchObject([{ reason: expired("too-large") }]);
+});
+
 test("the 257th watched dataset is refused, until one of the others is gone", async () => {
   const { world, server } = await stage();
   const names = Array.from({ length: 256 }, (_, index) => `d${index}`);
