@@ -49,10 +49,10 @@ export class LogReader {
     const feed = this.#feedAt(dataset, after);
     if (after.place < feed.head)
       return (
-        this.#find(after) ?? (await feed.turn.run(async () => this.#find(after) ?? this.#fetch(feed, after)))
+        this.#find(after) ?? (await feed.turn.run(async () => this.#find(after) ?? this.#load(feed, after)))
       );
     if (feed.waiting === undefined) {
-      feed.waiting = this.#fetch(feed, after).finally(() => {
+      feed.waiting = this.#load(feed, after).finally(() => {
         feed.waiting = undefined;
       });
       return await feed.waiting;
@@ -62,7 +62,7 @@ export class LogReader {
     return typeof page !== "string" && page.continues(after) ? page : new LogPage(after);
   }
 
-  async #fetch(feed: Feed, after: LogPosition): Promise<LogPage | LogProblem> {
+  async #load(feed: Feed, after: LogPosition): Promise<LogPage | LogProblem> {
     const page = new LogPage(after);
     let { place } = after;
     do {
