@@ -64,7 +64,7 @@ export class Growth {
   async #grow(): Promise<boolean> {
     const sizeBytes = this.#sizeBytes + Math.min(this.#sizeBytes, STEP_BYTES_MAX);
     try {
-      this.#sizeBytes = Number((await this.#volume.grow({ sizeBytes })).sizeBytes);
+      this.#sizeBytes = (await this.#volume.grow({ sizeBytes })).sizeBytes;
       return true;
     } catch (error) {
       if (!(error instanceof HoldfastError) || error.category === "fenced") throw error;

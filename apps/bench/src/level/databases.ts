@@ -32,7 +32,7 @@ export async function openDatabase(name: string, folder: string, sizeBytes?: big
   return {
     put: (key, value) => db.put(key, value, durable),
     batch(puts) {
-      // An array with options is far slower in abstract-level, which copies them into each operation.
+      // With an array, abstract-level would copy the option `sync` into each operation.
       const batch = db.batch();
       for (const { key, value } of puts) batch.put(key, value);
       return batch.write(durable);

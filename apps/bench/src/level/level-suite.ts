@@ -45,8 +45,7 @@ export function measureLevel(sizes: LevelSizes, runs: number): Promise<readonly 
 
 function worksOf({ items: count, singlePuts }: LevelSizes): readonly Work<Database>[] {
   const next = seededNumbers(count);
-  const text = (length: number): string =>
-    seededBytes(next, length).toString("base64url", 0, length).slice(0, length);
+  const text = (length: number): string => seededBytes(next, length).toString("base64url").slice(0, length);
   const puts = Array.from({ length: count }, (): Put => ({
     type: "put",
     key: `item/${text(11)}`,
@@ -54,8 +53,6 @@ function worksOf({ items: count, singlePuts }: LevelSizes): readonly Work<Databa
   }));
   const keys = puts.map(({ key }) => key);
   const [starts, crowd] = [keys.slice(0, count / 20), puts.slice(0, 16 * singlePuts)];
-  const putEach = (db: Database, some: Iterable<Put>): Promise<number> =>
-    sumOf(some, ({ key, value }) => db.put(key, value).then(() => 1));
   return [
     {
       row: "put, batches of 1000",
@@ -132,6 +129,10 @@ function rowOf<Side>(work: Work<Side>, sides: ReadonlyMap<string, Side>, runs: n
   );
   if (ours === undefined) throw new Error("a row needs our side");
   return measureRow({ row, unit, isLowerBetter: false, runs, ours, peers });
+}
+
+function putEach(db: Database, puts: Iterable<Put>): Promise<number> {
+  return sumOf(puts, ({ key, value }) => db.put(key, value).then(() => 1));
 }
 
 async function sumOf<T>(items: Iterable<T>, count: (item: T) => Promise<number>): Promise<number> {
