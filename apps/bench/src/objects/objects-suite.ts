@@ -31,6 +31,7 @@ interface Setting extends ObjectsSizes {
 }
 
 const DD = "dd, direct";
+const DURABLE_DD = "dd, direct and durable";
 const BARE = "direct reads of a file";
 
 /** As much as a member has in flight. */
@@ -73,14 +74,14 @@ async function sequentialRows({ store, path, largeMiB, runs }: Setting): Promise
     Array.from({ length: Math.min(largeMiB, SOURCE_MIB) }, () => chunk),
     { flush: true },
   );
-  const writeAll = async (): Promise<void> => {
+  const writeAll = async (flags: string): Promise<void> => {
     for (let at = 0; at < largeMiB; at += SOURCE_MIB)
       await dd(
         Math.min(SOURCE_MIB, largeMiB - at),
         `if=${source}`,
         `of=${path}`,
         `seek=${at / DD_MIB}`,
-        "oflag=direct",
+        `oflag=${flags}`,
         at + SOURCE_MIB < largeMiB ? "conv=notrunc" : "conv=notrunc,fdatasync",
       );
   };
@@ -96,7 +97,7 @@ async function sequentialRows({ store, path, largeMiB, runs }: Setting): Promise
           { size },
         ),
       ),
-      peers: { [DD]: rate(writeAll) },
+      peers: { [DD]: rate(() => writeAll("direct")), [DURABLE_DD]: rate(() => writeAll("direct,dsync")) },
     }),
     await measureRow({
       ...shared,
