@@ -156,6 +156,9 @@ importers:
       '@types/node':
         specifier: 20.19.43
         version: 20.19.43
+      rolldown:
+        specifier: 1.2.19
+        version: 1.2.19
       typescript:
         specifier: 7.0.2
         version: 7.0.2
@@ -174,6 +177,9 @@ importers:
       '@holdfast/dataset-endpoints':
         specifier: workspace:*
         version: link:../../packages/dataset-endpoints
+      '@holdfast/dev':
+        specifier: workspace:*
+        version: link:../../tooling/dev
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../../packages/environment
@@ -332,6 +338,9 @@ importers:
       '@holdfast/conformance':
         specifier: workspace:*
         version: link:../../tooling/conformance
+      '@holdfast/dev':
+        specifier: workspace:*
+        version: link:../../tooling/dev
       '@holdfast/file-systems':
         specifier: workspace:*
         version: link:../../tooling/file-systems
@@ -362,9 +371,6 @@ importers:
       '@types/node':
         specifier: 'catalog:'
         version: 20.19.43
-      rolldown:
-        specifier: 'catalog:'
-        version: 1.2.19
       typescript:
         specifier: 'catalog:'
         version: 7.0.2
@@ -1282,6 +1288,9 @@ importers:
       publint:
         specifier: 0.3.25
         version: 0.3.25
+      rolldown:
+        specifier: 'catalog:'
+        version: 1.2.19
       turbo:
         specifier: 2.11.11
         version: 2.11.11

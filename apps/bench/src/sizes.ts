@@ -6,6 +6,7 @@ import type { LargeSizes } from "./large/large-suite.ts";
 import type { LevelSizes } from "./level/level-suite.ts";
 import type { ObjectsSizes } from "./objects/objects-suite.ts";
 import type { SnapshotsSizes } from "./snapshots/snapshots-suite.ts";
+import type { StartSizes } from "./start/start-suite.ts";
 
 /** Work of the messaging suite. */
 export interface MessagingSizes {
@@ -131,6 +132,7 @@ export interface Sizes {
   readonly large: LargeSizes;
   readonly snapshots: SnapshotsSizes;
   readonly sessions: SessionsSizes;
+  readonly start: StartSizes;
   readonly replication: ReplicationSizes;
 }
 
@@ -162,6 +164,7 @@ export const FULL_SIZES: Sizes = {
   snapshots: { count: 10_000_000, writers: 4, windowMs: 3000, spareMiB: 2048 },
   sessions: { counts: [100, 1000], windows: 5, windowMs: 4000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 5, largeBytes: 512 << 20 },
+  start: { rounds: 41 },
 };
 
 /** Enough to see a row move by half. */
@@ -190,4 +193,5 @@ export const QUICK_SIZES: Sizes = {
   snapshots: { count: 1_000_000, writers: 4, windowMs: 1000, spareMiB: 1024 },
   sessions: { counts: [100, 1000], windows: 1, windowMs: 2000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 3, largeBytes: 128 << 20 },
+  start: { rounds: 11 },
 };

@@ -14,6 +14,7 @@ import { measureSessions } from "./sessions/sessions-suite.ts";
 import { measureSegments } from "./segments/segments-suite.ts";
 import type { Sizes } from "./sizes.ts";
 import { measureSnapshots } from "./snapshots/snapshots-suite.ts";
+import { measureStart } from "./start/start-suite.ts";
 import { measureStreams } from "./streams/streams-suite.ts";
 
 /** Names of the suites. */
@@ -31,6 +32,7 @@ export type SuiteName =
   | "snapshots"
   | "failover"
   | "sessions"
+  | "start"
   | "cache"
   | "replication";
 
@@ -48,6 +50,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   large: ({ large }) => measureLarge(large),
   snapshots: ({ snapshots, runs }) => measureSnapshots(snapshots, runs),
   sessions: ({ sessions }) => measureSessions(sessions),
+  start: ({ start }) => measureStart(start),
   cache: ({ cache }) => measureCache(cache),
   segments: ({ segments, runs }) => measureSegments(segments, runs),
   replication: ({ replication }) => measureReplication(replication),
@@ -68,6 +71,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "snapshots",
   "failover",
   "sessions",
+  "start",
   "cache",
   "replication",
 ];

@@ -1,11 +1,18 @@
 import { obstacleToBtrfs } from "@holdfast/file-systems";
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, inject, test } from "vitest";
 import { hasEtcd } from "../src/failover/etcd.ts";
 import { hasNginx } from "../src/peers/nginx.ts";
 import { hasRedis } from "../src/peers/redis.ts";
 import { isInstalled } from "../src/replication/arena.ts";
 import { type Row, type Sizes, SUITE_NAMES, SUITES, type SuiteName } from "../src/index.ts";
 import { bundlePrograms } from "./bundle-programs.ts";
+
+declare module "vitest" {
+  interface ProvidedContext {
+    /** The bundled command, if these tests run together with its own. */
+    readonly command?: string;
+  }
+}
 
 beforeAll(bundlePrograms);
 
@@ -36,6 +43,7 @@ const TINY: Sizes = {
   },
   snapshots: { count: 300, writers: 1, windowMs: 15, spareMiB: 160 },
   sessions: { counts: [20], windows: 1, windowMs: 50, settleMs: 10, volumeBytes: 64n * MIB },
+  start: { rounds: 1, command: inject("command") },
   // ZFS takes its time here, and its rows come about in the same way.
   replication: { fileSystems: ["btrfs"], datasets: 2, rounds: 1, largeBytes: 4 << 20 },
 };
@@ -58,6 +66,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   large: ["at rest", "at rest, two processors busy"],
   snapshots: ["live scan", "full scan", "no snapshots"],
   sessions: ["bare echo"],
+  start: ["node -e 0"],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
   cache: hasNginx() ? ["nginx"] : [],
   failover: hasEtcd() ? ["etcd, leader killed"] : [],

@@ -68,6 +68,14 @@ export function refuseMoment(word: string | undefined): void {
   );
 }
 
+/** The name of a dataset that is to be written. @throws RangeError if it names a snapshot. */
+export function writableName(dataset: string): string {
+  if (!dataset.includes("@")) return dataset;
+  throw new RangeError(
+    `"${dataset}" names a snapshot, which cannot be written: clone it, or roll back to it`,
+  );
+}
+
 /** A moment as the calls of its dataset take it. */
 export function nameWithin({ sign, name }: Moment): string {
   return sign === "#" ? `#${name}` : name;

@@ -11,7 +11,7 @@ import type {
 import type { CommandAccess, AccessScan } from "./access.ts";
 import type { Volume } from "./open-volume.ts";
 import type { Call } from "./calls/call.ts";
-import { openItems } from "./moment-names.ts";
+import { openItems, writableName } from "./moment-names.ts";
 
 /** Access to a volume that this process is a member of. */
 export class VolumeAccess implements CommandAccess {
@@ -29,11 +29,7 @@ export class VolumeAccess implements CommandAccess {
   }
 
   async batch(dataset: string, changes: readonly Change[]): Promise<void> {
-    if (dataset.includes("@"))
-      throw new RangeError(
-        `"${dataset}" names a snapshot, which cannot be written: clone it, or roll back to it`,
-      );
-    return (await this.#open(dataset)).batch(changes);
+    return (await this.#open(writableName(dataset))).batch(changes);
   }
 
   async *pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void> {

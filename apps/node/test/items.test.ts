@@ -121,7 +121,7 @@ describe("one item", () => {
     await place.succeed(["import", url, "-"], { input: '{"key":"x","value":1}\n{"key":"y","value":2}\n' });
 
     expect(JSON.parse(await place.succeed(["del", url, "x", "y", "z", "--json"]))).toEqual({
-      deleted: 3,
+      deleted: 2,
       dataset: "main",
     });
     expect(await place.run(["get", url, "x"])).toMatchObject({ code: 3 });
@@ -138,16 +138,16 @@ describe("what no item can be is refused:", () => {
   });
 
   test.each([
-    { what: "too long a key", key: "k".repeat(1025), lengthBytes: 1025 },
-    { what: "an empty key", key: "", lengthBytes: 0 },
-    { what: "a key of few letters and many bytes", key: "ü".repeat(513), lengthBytes: 1026 },
-  ])("$what", async ({ key, lengthBytes }) => {
+    { what: "too long a key", key: "k".repeat(1025), told: "has 1025" },
+    { what: "an empty key", key: "", told: "is empty" },
+    { what: "a key of few letters and many bytes", key: "ü".repeat(513), told: "has 1026" },
+  ])("$what", async ({ key, told }) => {
     const result = await place.run(["put", url, key, "value", "--json"]);
 
     expect(result).toMatchObject({ code: 2, stdout: "" });
     expect(errorOf(result)).toEqual({
       code: "ERR_HOLDFAST_KEY_TOO_LONG",
-      message: `a user key has 1 to 1024 bytes, this one has ${lengthBytes}`,
+      message: `a user key has 1 to 1024 bytes, this one ${told}`,
     });
   });
 

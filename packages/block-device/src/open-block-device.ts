@@ -22,7 +22,6 @@ import { closeDescriptor, openDescriptor, readWhole } from "./file-handle.ts";
 import { openMemoryDevice } from "./memory-device.ts";
 import { NamedFile } from "./named-file.ts";
 import { isNbdUrl } from "./nbd/nbd-url.ts";
-import { openNbdDevice } from "./nbd/open-nbd-device.ts";
 import type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";
 import { allowsCachedReads, diskFacts, isLocalFile, isReadOnlyDisk } from "./system-facts.ts";
 
@@ -76,7 +75,10 @@ export async function openBlockDevice(url: string, options: OpenOptions = {}): P
   checkText("url", url);
   checkOptions<OpenOptions>("options", options, OPEN_OPTIONS);
   if (url.startsWith("memory:")) return openMemoryDevice(url);
-  if (isNbdUrl(url)) return openNbdDevice(url, { ...options.nbd, ...options });
+  if (isNbdUrl(url)) {
+    const settings = { ...options.nbd, ...options };
+    return (await import("./nbd/open-nbd-device.ts")).openNbdDevice(url, settings);
+  }
   const path = devicePath(url);
   if (path === undefined)
     throw openError(url, `there is no driver for this kind of URL; if it is a file, write ./${url}`);

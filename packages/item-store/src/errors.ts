@@ -15,7 +15,7 @@ export class KeyTooLongError extends HoldfastError<
     super(
       "ERR_HOLDFAST_KEY_TOO_LONG",
       "usage",
-      `a user key has 1 to ${maxBytes} bytes, this one has ${lengthBytes}`,
+      `a user key has 1 to ${maxBytes} bytes, this one ${lengthBytes === 0 ? "is empty" : `has ${lengthBytes}`}`,
       { lengthBytes, maxBytes },
     );
   }

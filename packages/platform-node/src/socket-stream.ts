@@ -8,7 +8,6 @@
  * are being taken need not wait there: they leave before another stream has its turn.
  */
 import type { Socket } from "node:net";
-import { TLSSocket } from "node:tls";
 import { type ByteStream, type ByteStreamHandlers, invariant } from "@holdfast/environment";
 import type { Polling } from "./polling.ts";
 import type { ReadTarget } from "./reading.ts";
@@ -48,7 +47,8 @@ export class SocketStream implements ByteStream {
   /** @param readTarget - Of a socket that does not emit its bytes as data. */
   constructor(socket: Socket, peer: string, polling: Polling, readTarget?: ReadTarget) {
     this.peer = peer;
-    this.isAuthenticated = socket instanceof TLSSocket;
+    // Only a TLSSocket has this property; its class takes milliseconds to load.
+    this.isAuthenticated = "encrypted" in socket;
     this.#socket = socket;
     this.#polling = polling;
     this.#readTarget = readTarget;

@@ -4,9 +4,10 @@
  * npm and pnpm run it as the root's `prepare` script. npm has then installed what the root package.json names and knows nothing of the workspace, so the
  * workspace's packages are linked for as long as the compiler runs.
  */
-import { spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { bundleCommand } from "./command/bundle.ts";
 import { writePlainPackage } from "./plain-package.ts";
 import { ROOT, workspacePackages } from "./workspace.ts";
 
@@ -29,6 +30,12 @@ try {
     entries: ["index.js", "index.d.ts", "../level/index.js", "../level/index.d.ts", "main.js"],
     target: join(ROOT, "dist"),
   });
+  const command = await bundleCommand({
+    target: join(ROOT, "dist", "command"),
+    // From packages/member/dist/index.js to ../member/index.js.
+    placeOf: (module) => relative(ROOT, module).replace(/^[^/]+\/([^/]+)\/dist\//, "../$1/"),
+  });
+  execFileSync(process.execPath, [command, "man", join(ROOT, "dist", "man", "man1")]);
 } catch (error) {
   console.error(`holdfast could not be built: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;

@@ -28,6 +28,8 @@ export async function useHoldfast(machine: NewMachine, manager: "npm" | "pnpm"):
     throw new Error("what only the build needs was installed, too");
   const holdfast = join(machine.project, "node_modules/.bin/holdfast");
   expect("the version", (await machine.run("npx", "holdfast", "--version")).trim(), version);
+  if (!existsSync(join(machine.project, "node_modules/holdfast/dist/man/man1/holdfast-get.1")))
+    throw new Error("the manual pages were not installed");
 
   await machine.run(holdfast, "mkfs", "volume.hf", "--size", "64M");
   await machine.during([holdfast, "run", "volume.hf", "--log-level", "silent"], async () => {

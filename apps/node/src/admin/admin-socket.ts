@@ -7,14 +7,22 @@
  *
  * A socket is named after the file or disk that its member has open, not after the volume, whose number a copy has too.
  */
-import { createHash } from "node:crypto";
-import type { Stats } from "node:fs";
 import { lstat, mkdir, readdir, realpath, rmdir, stat, unlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { devicePath } from "@holdfast/block-device";
 import { HoldfastError } from "@holdfast/environment";
 import { nodeRandom, nodeTransport } from "@holdfast/platform-node";
+import {
+  directoryBeside,
+  hiddenName,
+  isPrivate,
+  ownDirectories,
+  prefixOf,
+  searchedDirectories,
+  shortcutBeside,
+  userId,
+} from "./socket-places.ts";
 
 /** No directory for sockets can be used. */
 export class SocketDirectoryError extends HoldfastError<
@@ -47,9 +55,10 @@ export interface LocalVolume {
  * @throws {@link SocketDirectoryError} `ERR_HOLDFAST_SOCKET_DIRECTORY` when there is none that this user alone can enter.
  */
 export async function newSocketAddresses(volume: LocalVolume): Promise<readonly string[]> {
-  const name = `${prefixOf(volume)}${nodeRandom.u64().toString(16).padStart(16, "0")}.sock`;
+  const name = `${prefixOf(volume.device)}${nodeRandom.u64().toString(16).padStart(16, "0")}.sock`;
   const own = await usableDirectory();
-  const beside = await directoryBeside(volume);
+  const file = await fileOf(volume);
+  const beside = file === undefined ? undefined : directoryBeside(file);
   const usable = own instanceof SocketDirectoryError ? [] : [own];
   if (beside !== undefined && (await make(beside)) === undefined) usable.push(beside);
   if (usable.length === 0 && own instanceof SocketDirectoryError) throw own;
@@ -62,18 +71,11 @@ export async function newSocketAddresses(volume: LocalVolume): Promise<readonly 
  * name are of one member.
  */
 export async function socketAddresses(volume: LocalVolume): Promise<readonly string[]> {
-  const beside = await directoryBeside(volume);
-  const directories = new Set([
-    ...ownDirectories(),
-    join(`/run/user/${userId()}`, "holdfast"),
-    join("/run/holdfast", privateName()),
-    join("/tmp", privateName()),
-    ...(beside === undefined ? [] : [beside]),
-  ]);
+  const directories = searchedDirectories(await fileOf(volume));
   const found: string[] = [];
   for (const directory of directories) {
     const names = await namesIn(directory);
-    const ours = names.filter((name) => name.startsWith(prefixOf(volume)) && name.endsWith(".sock"));
+    const ours = names.filter((name) => name.startsWith(prefixOf(volume.device)) && name.endsWith(".sock"));
     found.push(...ours.map((name) => `unix:${join(directory, name)}`));
   }
   return found;
@@ -93,7 +95,7 @@ export async function isAbandoned(address: string): Promise<boolean> {
 /** Removes the socket of a member that is gone, and its directory if it stands beside a volume and is empty. */
 export async function removeSocket(address: string): Promise<void> {
   const path = address.slice("unix:".length);
-  await unlinkOnce(path);
+  await unlinkPair(path);
   const directory = dirname(path);
   if (basename(directory) !== hiddenName()) return;
   try {
@@ -130,7 +132,7 @@ async function removeLeftOvers(directory: string): Promise<void> {
   for (const name of await namesIn(directory)) {
     const path = join(directory, name);
     const address = `unix:${path}`;
-    if (name.endsWith(".sock") && (await isOld(path)) && (await isAbandoned(address))) await unlinkOnce(path);
+    if (name.endsWith(".sock") && (await isOld(path)) && (await isAbandoned(address))) await unlinkPair(path);
   }
 }
 
@@ -141,6 +143,12 @@ async function isOld(path: string): Promise<boolean> {
   return facts !== undefined && Date.now() - facts.mtimeMs > LEFT_OVER_AGE_MS;
 }
 
+/** The shortcut goes first: only its admin socket leads to it. */
+async function unlinkPair(path: string): Promise<void> {
+  await unlinkOnce(shortcutBeside(path));
+  await unlinkOnce(path);
+}
+
 async function unlinkOnce(path: string): Promise<void> {
   try {
     await unlink(path);
@@ -149,23 +157,12 @@ async function unlinkOnce(path: string): Promise<void> {
   }
 }
 
-/** Directories by the surroundings of this process, the best one first. */
-function ownDirectories(): readonly string[] {
-  const { XDG_RUNTIME_DIR: session = "", RUNTIME_DIRECTORY: service = "" } = process.env;
-  return [
-    ...(session === "" ? [] : [join(session, "holdfast")]),
-    // Of a systemd unit with RuntimeDirectory=; there may be several.
-    ...(service === "" ? [] : service.split(":").map((directory) => join(directory, privateName()))),
-    join(tmpdir(), privateName()),
-  ];
-}
-
 /** Undefined for a volume that is no file. */
-async function directoryBeside({ url }: LocalVolume): Promise<string | undefined> {
+async function fileOf({ url }: LocalVolume): Promise<string | undefined> {
   const path = devicePath(url);
   if (path === undefined) return undefined;
   const file = await realpath(path);
-  return (await stat(file)).isFile() ? join(dirname(file), hiddenName()) : undefined;
+  return (await stat(file)).isFile() ? file : undefined;
 }
 
 /** Makes a directory that nobody else can enter; returns why it cannot be used. */
@@ -193,29 +190,6 @@ async function namesIn(directory: string): Promise<readonly string[]> {
     if (["ENOENT", "ENOTDIR", "EACCES"].includes(codeOf(error) ?? "")) return [];
     throw error;
   }
-}
-
-function isPrivate(facts: Stats): boolean {
-  return facts.isDirectory() && facts.uid === userId() && (facts.mode & 0o077) === 0;
-}
-
-/** In a place that others use too. */
-function privateName(): string {
-  return `holdfast-${userId()}`;
-}
-
-/** Beside a volume. */
-function hiddenName(): string {
-  return `.${privateName()}`;
-}
-
-/** Not `userInfo`, which throws where the user has no name: containers run as such. */
-function userId(): number {
-  return process.getuid?.() ?? 0;
-}
-
-function prefixOf({ device }: LocalVolume): string {
-  return `${createHash("sha256").update(device).digest("hex").slice(0, 16)}-`;
 }
 
 function codeOf(error: unknown): string | undefined {

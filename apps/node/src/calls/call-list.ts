@@ -3,6 +3,7 @@ import { formatHash } from "@holdfast/wire-format";
 import { ADMIN_FORMATS } from "../admin/admin-protocol.ts";
 import type { Call } from "./call.ts";
 import * as datasetCalls from "./dataset-calls.ts";
+import * as itemCalls from "./item-calls.ts";
 import * as monitoringCalls from "./monitoring-calls.ts";
 import * as snapshotCalls from "./snapshot-calls.ts";
 import { readWatched } from "./watch-calls.ts";
@@ -10,6 +11,7 @@ import { readWatched } from "./watch-calls.ts";
 /** In the order of their numbers, since a bundler may order the exports of a module otherwise. */
 export const CALLS: readonly Call<unknown, unknown>[] = [
   ...Object.values(datasetCalls),
+  ...Object.values(itemCalls),
   ...Object.values(monitoringCalls),
   ...Object.values(snapshotCalls),
   readWatched,

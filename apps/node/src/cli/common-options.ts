@@ -21,7 +21,6 @@ export const SECONDS = { least: 1, most: 86_400 };
 /** What the arguments behind the volume are. */
 const ARGUMENTS: Readonly<Record<string, string>> = {
   "<key>": "1 to 1024 bytes",
-  "<keys...>": "each 1 to 1024 bytes; they need not exist",
   "<value>": "at most 1 MiB",
   "<file>": "path",
   "<name>": 'letters, digits, dots, dashes and underscores; "a/b" is below "a"',

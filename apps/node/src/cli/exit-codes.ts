@@ -9,6 +9,7 @@ export const ExitCode = {
   unavailable: 4,
   fenced: 5,
   damaged: 6,
+  conditionUnmet: 7,
   interrupted: 130,
   terminated: 143,
 } as const;
@@ -24,6 +25,13 @@ export class UsageError extends HoldfastError<"ERR_HOLDFAST_USAGE", Record<strin
 export class NotFoundError extends HoldfastError<"ERR_HOLDFAST_NOT_FOUND", Record<string, never>> {
   constructor(message: string) {
     super("ERR_HOLDFAST_NOT_FOUND", "usage", message, {});
+  }
+}
+
+/** A write did not happen, because the item is not as `--if-absent` or `--if-equals` demands. */
+export class ConditionError extends HoldfastError<"ERR_HOLDFAST_CONDITION_UNMET", Record<string, never>> {
+  constructor(message: string) {
+    super("ERR_HOLDFAST_CONDITION_UNMET", "conflict", message, {});
   }
 }
 
@@ -111,6 +119,7 @@ export function exitCodeFor(error: unknown): number {
   // Misuse of the library throws these: the command handed on what its user gave it.
   if (error instanceof RangeError) return ExitCode.usage;
   if (!(error instanceof HoldfastError)) return ExitCode.failure;
+  if (error.code === "ERR_HOLDFAST_CONDITION_UNMET") return ExitCode.conditionUnmet;
   if (MISSING.has(error.code)) return ExitCode.notFound;
   if (error.code === "ERR_HOLDFAST_INTERRUPTED")
     return error.facts["signal"] === "SIGTERM" ? ExitCode.terminated : ExitCode.interrupted;

@@ -6,7 +6,7 @@ import { UsageError } from "./exit-codes.ts";
 import { rawByteIn } from "./typed-words.ts";
 
 /** Options that mean something when they are empty. */
-const MAY_BE_EMPTY: ReadonlySet<string> = new Set(["label", "prefix", "number"]);
+const MAY_BE_EMPTY: ReadonlySet<string> = new Set(["label", "prefix", "number", "if-equals"]);
 
 /** Arguments that name a place: empty they are mostly a variable that is not set. */
 const PLACES: ReadonlySet<string> = new Set(["url", "file"]);
@@ -21,7 +21,22 @@ const BYTES: ReadonlySet<string> = new Set([
   "--to",
   "--prefix",
   "--number",
+  "--if-equals",
 ]);
+
+/** Words that other programs have for one thing. The parser only knows which commands are spelled alike: "get" for "set". */
+const SYNONYMS: readonly (readonly string[])[] = [
+  ["put", "set", "write", "insert", "upload", "cas", "setnx", "expire"],
+  ["get", "read", "cat", "mget", "download"],
+  ["del", "rm", "destroy", "drop", "release", "delete", "remove", "unset"],
+  ["scan", "list", "ls", "keys", "range"],
+  ["incr", "increment", "inc", "incrby", "decr"],
+  ["create", "mkfs", "init", "format", "new"],
+  ["status", "info", "stat", "stats", "show"],
+  ["rename", "mv", "move"],
+  ["check", "fsck", "verify"],
+  ["run", "start"],
+];
 
 /** Has a command, and those under it, refuse such mistakes by {@link UsageError}. */
 export function refuseMistakes(command: Command): void {
@@ -86,13 +101,20 @@ function refuseRawBytes(name: string, value: unknown): void {
 }
 
 function mistakeOf(error: CommanderError, command: Command): UsageError {
-  const message = error.message
+  const [word = ""] = command.args;
+  const meant = error.code === "commander.unknownCommand" ? synonymOf(word, command) : undefined;
+  const message = (meant === undefined ? error.message : `unknown command '${word}' (Did you mean ${meant}?)`)
     .replace(/^error: /, "")
     .replaceAll("\n", " ")
     .replace(/\.$/, "");
   const isGroup = command.commands.length > 0 && command.registeredArguments.length === 0;
   const hint = isGroup ? "lists the commands" : "shows what it takes";
   return new UsageError(`${message}; "${pathOf(command)} --help" ${hint}`, { cause: error });
+}
+
+function synonymOf(word: string, { commands }: Command): string | undefined {
+  const names = SYNONYMS.find((words) => words.includes(word.toLowerCase()));
+  return names?.find((name) => commands.some((command) => command.name() === name));
 }
 
 /** `holdfast dataset create` and the like. */

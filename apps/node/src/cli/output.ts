@@ -26,10 +26,15 @@ export function hex(value: bigint): string {
 
 /** Tells an error: one line for people, or a JSON document. A bug of this program shows where it happened. */
 export function printError(isJson: boolean, error: unknown): void {
+  standardError().write(errorText(isJson, error));
+}
+
+/** What {@link printError} writes. */
+export function errorText(isJson: boolean, error: unknown): string {
   const { code, message } = describe(error);
-  standardError().write(
-    isJson ? `${toJson({ error: { code, message } })}\n` : `holdfast: ${visibleLines(message)} (${code})\n`,
-  );
+  return isJson
+    ? `${toJson({ error: { code, message } })}\n`
+    : `holdfast: ${visibleLines(message)} (${code})\n`;
 }
 
 /** Tells what went well, but should not stay as it is. */

@@ -3,25 +3,25 @@
  */
 import { RELEASE } from "@holdfast/environment";
 import { Command, CommanderError } from "commander";
-import { sourceOf } from "../moment-names.ts";
 import { addClientCommands } from "./commands/client-options.ts";
 import { addBackupCommands } from "./commands/backup-options.ts";
 import { addCheckCommand } from "./commands/check-options.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
 import { addImportCommand } from "./commands/import-options.ts";
-import type { ItemsTarget } from "./commands/items.ts";
 import { addGrowCommand } from "./commands/grow-options.ts";
+import { addItemCommands } from "./commands/item-options.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
 import { addObjectCommands } from "./commands/object-options.ts";
 import { addReplicateCommands } from "./commands/replicate-options.ts";
 import { addRunCommand } from "./commands/run-options.ts";
 import { addWatchCommand } from "./commands/watch-options.ts";
+import { addSetupCommands } from "./commands/setup-options.ts";
 import { addSnapshotCommands } from "./commands/snapshot-options.ts";
 import { addStatusCommand } from "./commands/status-options.ts";
-import { common, type CommonOptions, reachOf, URL_TEXT, withKeyEncoding } from "./common-options.ts";
+import { common, type CommonOptions, reachOf, URL_TEXT } from "./common-options.ts";
 import { addConnectOption, withConnect } from "./connect-option.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
-import { type KeyEncoding, parseKey } from "./key-encoding.ts";
+import { atSnapshot, type ItemOptions, onItems, target } from "./item-flags.ts";
 import { refuseMistakes } from "./mistakes.ts";
 import { printError } from "./output.ts";
 import { parseCount, parseIdentity, parseSize } from "./size.ts";
@@ -59,26 +59,14 @@ First steps:
   holdfast scan ./volume.hf
 
 Data goes to standard output, everything else to standard error. Exit codes: 0 done, 1 failure, 2 mistake in the call,
-3 no such key, dataset, snapshot, object or member, 4 no server in time, 5 evicted, 130 SIGINT, 143 SIGTERM.`;
+3 no such key, dataset, snapshot, object or member, 4 no server in time, 5 evicted,
+6 damage found, 7 condition not met, 130 SIGINT, 143 SIGTERM.`;
 
 // Loaded on demand: help and mistakes need none of them.
 const volumeCommands = (): Promise<typeof import("./commands/volume.ts")> => import("./commands/volume.ts");
-const itemCommands = (): Promise<typeof import("./commands/items.ts")> => import("./commands/items.ts");
 const tuneCommands = (): Promise<typeof import("./commands/tune.ts")> => import("./commands/tune.ts");
 const renewCommands = (): Promise<typeof import("./commands/renew.ts")> => import("./commands/renew.ts");
 const fenceCommands = (): Promise<typeof import("./commands/fence.ts")> => import("./commands/fence.ts");
-
-interface ItemOptions extends CommonOptions {
-  readonly dataset: string;
-  readonly at?: string;
-}
-
-interface KeyOptions extends ItemOptions {
-  readonly keyEncoding: KeyEncoding;
-}
-
-/** Changes in one transaction. */
-const KEYS_MAX = 8192;
 
 function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   const program = new Command("holdfast")
@@ -111,6 +99,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addBackupCommands(program);
   addReplicateCommands(program, exit);
   addRunCommand(program, exit);
+  addSetupCommands(program);
   refuseMistakes(program);
   return program;
 }
@@ -216,71 +205,7 @@ function addUpkeepCommands(program: Command): void {
     );
 }
 
-function addItemCommands(program: Command): void {
-  onKeys(
-    program.command("put").description('put one value; "-" reads it from standard input'),
-    "<key>",
-    "<value>",
-  ).action(async (url: string, key: string, value: string, options: KeyOptions) => {
-    const item = { key: parseKey(key, options.keyEncoding), value };
-    return (await itemCommands()).runPut(target(url, options), item, reachOf(options));
-  });
-  onKeys(atSnapshot(program.command("get").description("print the value of a key")), "<key>").action(
-    async (url: string, key: string, options: KeyOptions) =>
-      (await itemCommands()).runGet(
-        target(url, options),
-        parseKey(key, options.keyEncoding),
-        reachOf(options),
-      ),
-  );
-  onKeys(program.command("del").description("delete keys, all at once"), "<keys...>").action(
-    async (url: string, words: string[], options: KeyOptions) => {
-      if (words.length > KEYS_MAX) throw new UsageError(`one call deletes at most ${KEYS_MAX} keys`);
-      const keys = words.map((word) => parseKey(word, options.keyEncoding));
-      return (await itemCommands()).runDelete(target(url, options), keys, reachOf(options));
-    },
-  );
-}
-
 function addBulkCommands(program: Command): void {
-  onKeys(atSnapshot(program.command("scan").description("print items in key order")))
-    .option("--from <key>", "first key, included")
-    .option("--to <key>", "last key, included")
-    .option("--prefix <text>", "only keys that begin with it")
-    .option("--limit <count>", "at most so many")
-    .option("--reverse", "from the greatest key down")
-    .action(
-      async (
-        url: string,
-        options: KeyOptions & {
-          from?: string;
-          to?: string;
-          prefix?: string;
-          limit?: string;
-          reverse?: boolean;
-        },
-      ) => {
-        const { keyEncoding, limit, reverse = false } = options;
-        const [from, to, prefix] = [options.from, options.to, options.prefix].map((word) =>
-          word === undefined ? undefined : parseKey(word, keyEncoding),
-        );
-        if (from !== undefined && to !== undefined && Buffer.compare(from, to) > 0)
-          throw new UsageError(
-            `--from ${options.from} is behind --to ${options.to}: --from is the smaller key, also with --reverse`,
-          );
-        const scan = {
-          ...(from === undefined ? {} : { from }),
-          ...(to === undefined ? {} : { to }),
-          ...(prefix === undefined ? {} : { prefix }),
-          ...(limit === undefined
-            ? {}
-            : { limit: parseCount("--limit", limit, { least: 1, most: 4_000_000_000 }) }),
-          isReverse: reverse,
-          keyEncoding,
-        };
-        return (await itemCommands()).runScan(target(url, options), scan, reachOf(options));
-      },
-    );
   addImportCommand(program);
   onItems(
     atSnapshot(
@@ -290,23 +215,4 @@ function addBulkCommands(program: Command): void {
   ).action(async (url: string, path: string, options: ItemOptions) =>
     (await import("./commands/export.ts")).runExport(target(url, options), path, reachOf(options)),
   );
-}
-
-/** What every command on items takes. */
-function onItems(command: Command, ...args: readonly string[]): Command {
-  return common(command, ...args).option("--dataset <name>", "which dataset", "main");
-}
-
-/** What every command takes that is given keys. */
-function onKeys(command: Command, ...args: readonly string[]): Command {
-  return withKeyEncoding(onItems(command, ...args));
-}
-
-/** What every command takes that only reads items. */
-function atSnapshot(command: Command): Command {
-  return command.option("--at <snapshot>", "read this snapshot; the same as --dataset DATASET@SNAPSHOT");
-}
-
-function target(url: string, { dataset, at, json = false }: ItemOptions): ItemsTarget {
-  return { url, dataset: sourceOf(dataset, at), isJson: json };
 }

@@ -3,15 +3,12 @@
  */
 import { basename } from "node:path";
 import { deferred, DeviceError, onAbort, signalWithin, SILENT_LOGGER } from "@holdfast/environment";
-import { openBlockDevice } from "@holdfast/block-device";
-import { type SuperBlock, VolumeAtRest } from "@holdfast/member";
-import { nodePorts } from "@holdfast/platform-node";
+import type { SuperBlock } from "@holdfast/member";
 import type { CommandAccess } from "../access.ts";
 import { adminIdentity } from "../admin/admin-identity.ts";
 import { AdminClient } from "../admin/admin-client.ts";
 import { isAbandoned, removeSocket, socketAddresses } from "../admin/admin-socket.ts";
-import { openVolume, type OpenVolumeOptions, type Volume } from "../open-volume.ts";
-import { RestingAccess } from "../resting-access.ts";
+import type { OpenVolumeOptions, Volume } from "../open-volume.ts";
 import { isMemberAddress } from "../remote/address.ts";
 import { type LocalSuper, superOf } from "../super-of.ts";
 import { VolumeAccess } from "../volume-access.ts";
@@ -157,8 +154,9 @@ async function reach(
   if (local !== undefined) return local;
   const join = async (): Promise<CommandAccess> =>
     new VolumeAccess(await joinVolume(url, found, options, ending));
-  const resting = options.purpose === "reading" ? await openAtRest(url, found, join) : undefined;
-  return resting ?? (await join());
+  if (options.purpose !== "reading") return await join();
+  const { openAtRest } = await import("./open-at-rest.ts");
+  return (await openAtRest(url, found, join)) ?? (await join());
 }
 
 /** A member that runs on this host. */
@@ -187,31 +185,16 @@ async function reachLocalMember(
   return undefined;
 }
 
-/** The volume as it stands there, if nobody has it open. */
-async function openAtRest(
-  url: string,
-  { superBlock, device: identity }: LocalSuper,
-  join: () => Promise<CommandAccess>,
-): Promise<CommandAccess | undefined> {
-  const device = await openBlockDevice(url, { isReadOnly: true });
-  let volume: VolumeAtRest | undefined;
-  try {
-    if (device.identity === identity)
-      volume = await VolumeAtRest.find(superBlock, { device, clock: nodePorts.clock });
-  } finally {
-    if (volume === undefined) await device.close();
-  }
-  return volume && new RestingAccess({ volume, join, close: () => device.close() });
-}
-
 /** Becomes a member: where nobody serves, this process does, and first recovers what members that were killed had written. */
-export function joinVolume(
+export async function joinVolume(
   url: string,
   found: LocalSuper,
   options: JoinOptions,
   ending: AbortSignal,
 ): Promise<Volume> {
-  return joinWith(openVolume, { ...options, url, found }, ending);
+  // A command that goes through a running member never loads the engine.
+  const { openVolume } = await import("../open-volume.ts");
+  return await joinWith(openVolume, { ...options, url, found }, ending);
 }
 
 /** The same with another way to open the volume. */

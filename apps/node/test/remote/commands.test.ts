@@ -8,7 +8,7 @@ const place = useWorkplace();
 
 test("commands work with --connect within the rights of their key, until it is revoked; a killed member frees no lock", async () => {
   const [url, file] = [await place.volume("v.hf"), place.path("clients.yaml")];
-  await runHere(["client", "add", file, "shop", "--write", "main", "--write", "store:*"]);
+  await runHere(["client", "add", file, "shop", "--write", "main", "--write", "store:*", "--read", "prices"]);
   await runHere(["client", "add", file, "jobs", "--write", "lock:*"]);
   const server = await openVolume(url);
   onTestFinished(() => server.close());
@@ -26,6 +26,20 @@ test("commands work with --connect within the rights of their key, until it is r
   expect((await remote("get", "nobody")).code).toBe(3);
   for (const words of [["status"], ["tune", "--votes", "1"], ["get", "a", "--dataset", "other"]])
     expect(errorOf(await remote(...words, "--json")).code).toBe("ERR_HOLDFAST_CLIENT_DENIED");
+
+  await server.createDataset("prices");
+  for (const [line, output, deniedIn] of [
+    ["incr n 2", "2\n", "prices"],
+    ["put n 3 --if-equals 2", "", "prices"],
+    ["ttl n", "permanent\n", "other"],
+    ["count", "2\n", "other"],
+    ["del --prefix n", "deleted 1 item\n", "prices"],
+    ["del n", "", "prices"],
+  ] as const) {
+    expect(await remote(...line.split(" "))).toMatchObject({ code: 0, stdout: output });
+    const denied = await remote(...line.split(" "), "--dataset", deniedIn, "--json");
+    expect(errorOf(denied).code).toBe("ERR_HOLDFAST_CLIENT_DENIED");
+  }
 
   vi.stubEnv("HOLDFAST_KEY_FILE", undefined).stubEnv(
     "HOLDFAST_KEY",

@@ -1,17 +1,16 @@
 /* `holdfast diff`: prints the keys that were written between two moments. */
-import { isUtf8 } from "node:buffer";
 import type { ChangedEntry } from "@holdfast/item-store";
 import { readChanges } from "../../calls/snapshot-calls.ts";
 import { checkItem } from "../../check-item.ts";
 import { nameWithin, parseMoment, parseSecondMoment } from "../../moment-names.ts";
 import { guidOf } from "../find-moments.ts";
+import { itemText, keyText } from "../item-text.ts";
 import { type KeyEncoding, parseKey } from "../key-encoding.ts";
 import { toJson, writeOut } from "../output.ts";
 import { withReadAccess } from "../reach.ts";
 import { toExported, toExportedKey } from "../record-format.ts";
 import { parseCount } from "../size.ts";
 import type { DatasetCommand } from "./dataset.ts";
-import { itemText } from "./items.ts";
 
 /** The options, as they were typed. */
 export interface DiffFlags {
@@ -74,6 +73,5 @@ export function changeText(
   { keysOnly = false, keyEncoding }: DiffFlags,
 ): string {
   if (value !== undefined && !keysOnly) return `+\t${itemText({ key, value }, keyEncoding)}`;
-  const encoding = keyEncoding === "utf8" && !isUtf8(key) ? "base64" : keyEncoding;
-  return `${value === undefined ? "-" : "+"}\t${Buffer.from(key).toString(encoding)}`;
+  return `${value === undefined ? "-" : "+"}\t${keyText(key, keyEncoding)}`;
 }

@@ -8,6 +8,7 @@ import { startAdminServers } from "../../admin/admin-servers.ts";
 import { newSocketAddresses } from "../../admin/admin-socket.ts";
 import { LastingMembership } from "../../lasting-membership.ts";
 import { openVolume, type Volume } from "../../open-volume.ts";
+import { startShortcut } from "../../shortcut/shortcut-server.ts";
 import { type LocalSuper, superOf } from "../../super-of.ts";
 import { END_SIGNALS } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
@@ -60,7 +61,7 @@ export interface RunService {
 type StartService = (member: RunningMember) => Promise<RunService | undefined>;
 
 /** They start in this order once the process is a member, and end in reverse before it leaves. */
-const SERVICES: readonly StartService[] = [serveCommands, serveClients];
+const SERVICES: readonly StartService[] = [serveCommands, serveShortcut, serveClients, notifySystemd];
 
 /** How long it may take to become a member before the log says what is waited for; then so often. */
 const WAITING_MS = 15_000;
@@ -177,4 +178,16 @@ async function serveCommands({ membership, addresses, found, log }: RunningMembe
   const identity = adminIdentity(found.superBlock, found.device);
   const admin = await startAdminServers({ access: membership.access, identity, addresses, log });
   return { facts: { socket: admin.address }, close: () => admin.close() };
+}
+
+function serveShortcut({ command, membership, addresses, found, log }: RunningMember): Promise<RunService> {
+  return startShortcut({ url: command.url, access: membership.access, addresses, found, log });
+}
+
+/** It is the last service: "ready" means that all others answer. */
+async function notifySystemd({ membership, log }: RunningMember): Promise<RunService | undefined> {
+  if (!process.env["NOTIFY_SOCKET"]) return undefined;
+  const { startNotifier } = await import("../../systemd/notifier.ts");
+  const { supervise } = await import("../../systemd/supervision.ts");
+  return supervise({ membership, notifier: startNotifier(log), environment: process.env, log });
 }

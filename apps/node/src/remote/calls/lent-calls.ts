@@ -4,6 +4,14 @@
  */
 import type { Call } from "../../calls/call.ts";
 import { createDataset, describeDatasets, measureSpace } from "../../calls/dataset-calls.ts";
+import {
+  countRange,
+  deleteKeys,
+  deleteRange,
+  increment,
+  putItem,
+  readLifetime,
+} from "../../calls/item-calls.ts";
 import { takeOverview } from "../../calls/monitoring-calls.ts";
 import { listBookmarks, listSnapshots, readChanges, takeSnapshots } from "../../calls/snapshot-calls.ts";
 import { readWatched } from "../../calls/watch-calls.ts";
@@ -42,6 +50,12 @@ export const LENT_CALLS: readonly ClientCall<unknown, unknown>[] = [
     return [toRead("dataset", "*"), toRead("store", "*")];
   }),
   lend(takeOverview, "read", () => [toRead("dataset", "*"), toRead("store", "*"), toRead("lock", "*")]),
+  lend(readLifetime, "read", reading),
+  lend(countRange, "read", reading),
+  lend(putItem, "write", writing),
+  lend(increment, "write", writing),
+  lend(deleteKeys, "write", writing),
+  lend(deleteRange, "write", writing),
   lend(listSnapshots, "read", reading),
   lend(listBookmarks, "read", reading),
   lend(readChanges, "read", reading),
@@ -71,6 +85,10 @@ function lend<Request, Reply>(
     needs,
     run: (given, { client }) => call.run(client.volume, given),
   };
+}
+
+function writing({ dataset }: { readonly dataset: string }): readonly Need[] {
+  return [toWrite("dataset", dataset)];
 }
 
 /** A snapshot, DATASET@NAME, has the rights of its dataset. */

@@ -1,0 +1,68 @@
+/*
+ * Start: whole commands through a running member, beside a Node.js that does nothing.
+ */
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+import { makeVolume } from "holdfast";
+import { type Measure, measureRow, type Row } from "../contest.ts";
+import { withDirectory } from "../scratch.ts";
+
+/** Work of the start suite. */
+export interface StartSizes {
+  readonly rounds: number;
+  /** The command as it is installed; by default it is bundled first. */
+  readonly command?: string | undefined;
+}
+
+const BARE = "node -e 0";
+
+/** Measures the start rows. */
+export function measureStart({ rounds, command }: StartSizes): Promise<readonly Row[]> {
+  return withDirectory(async (directory) => {
+    const installed = command ?? (await (await import("@holdfast/dev")).bundleCommand({ target: directory }));
+    const modules = join(dirname(createRequire(import.meta.url).resolve("holdfast")), "main.js");
+    const url = join(directory, "volume");
+    await makeVolume(url, { sizeBytes: 16n << 20n });
+    const member = spawn(process.execPath, [installed, "run", url, "--log-level", "error"], {
+      stdio: ["ignore", "pipe", "inherit"],
+    });
+    try {
+      await once(member.stdout, "readable");
+      const shared = { unit: "ms", isLowerBetter: true, runs: rounds, peers: { [BARE]: timeOf("-e", "0") } };
+      const goals = { [BARE]: 0.5 };
+      return [
+        await measureRow({
+          ...shared,
+          row: "holdfast put, installed",
+          ours: timeOf(installed, "put", url, "ada", "1815"),
+        }),
+        await measureRow({
+          ...shared,
+          goals,
+          row: "holdfast get, installed",
+          ours: timeOf(installed, "get", url, "ada"),
+        }),
+        await measureRow({
+          ...shared,
+          goals,
+          row: "holdfast get, in the repository",
+          ours: timeOf(modules, "get", url, "ada"),
+        }),
+      ];
+    } finally {
+      if (member.kill("SIGTERM")) await once(member, "exit");
+    }
+  });
+}
+
+function timeOf(...args: readonly string[]): Measure {
+  // Parsing certificates would slow both sides, and flatter the ratio.
+  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+  return () => {
+    const startMs = performance.now();
+    execFileSync(process.execPath, args, { env });
+    return Promise.resolve(performance.now() - startMs);
+  };
+}

@@ -1,0 +1,70 @@
+/* `holdfast get`. */
+import type { Entry } from "@holdfast/member";
+import type { CommandAccess } from "../../access.ts";
+import { checkItem } from "../../check-item.ts";
+import { NotFoundError } from "../exit-codes.ts";
+import { pinnedSource } from "../find-moments.ts";
+import { itemText, valueOnTerminal } from "../item-text.ts";
+import { type KeyEncoding, nameOfKey } from "../key-encoding.ts";
+import { toJson, writeOut } from "../output.ts";
+import { type ReachOptions, withReadAccess } from "../reach.ts";
+import { toExported } from "../record-format.ts";
+import type { ItemsTarget } from "./items.ts";
+
+/** What to get. */
+export interface GetCommand extends ItemsTarget {
+  readonly keys: readonly Buffer[];
+  readonly keyEncoding: KeyEncoding;
+}
+
+/** Where values go. */
+export interface ValueOutput {
+  /** Resolves false once the reader is gone. */
+  readonly write: (data: string | Uint8Array) => Promise<boolean>;
+  readonly isTerminal: boolean;
+}
+
+/** Reads under way at a time. */
+const WIDTH = 32;
+
+/** Prints the values to standard output. */
+export function runGet(command: GetCommand, reach: ReachOptions): Promise<void> {
+  for (const key of command.keys) checkItem(key, undefined);
+  return withReadAccess(command.url, reach, (access) =>
+    printValues(access, command, { write: writeOut, isTerminal: process.stdout.isTTY }),
+  );
+}
+
+/** Prints the items that exist, in the order of the call. @throws {@link NotFoundError} afterwards, if others do not. */
+export async function printValues(
+  access: CommandAccess,
+  command: GetCommand,
+  output: ValueOutput,
+): Promise<void> {
+  const { dataset, keys } = command;
+  const source = keys.length > 1 ? await pinnedSource(access, dataset) : dataset;
+  const missing: Buffer[] = [];
+  for (let start = 0; start < keys.length; start += WIDTH) {
+    const reads = keys
+      .slice(start, start + WIDTH)
+      .map(async (key) => ({ key, value: await access.get(source, key) }));
+    for (const { key, value } of await Promise.all(reads)) {
+      if (value === undefined) missing.push(key);
+      else if (!(await output.write(shown({ key, value }, command, output)))) return;
+    }
+  }
+  const [first] = missing;
+  if (first === undefined) return;
+  const others = missing.length > 1 ? `; ${missing.length} of ${keys.length} keys are missing` : "";
+  throw new NotFoundError(`there is no key ${nameOfKey(first)} in dataset "${dataset}"${others}`);
+}
+
+function shown(
+  entry: Entry,
+  { isJson, keys, keyEncoding }: GetCommand,
+  { isTerminal }: ValueOutput,
+): string | Uint8Array {
+  if (isJson) return `${toJson(toExported(entry))}\n`;
+  if (keys.length > 1) return `${itemText(entry, keyEncoding, isTerminal)}\n`;
+  return isTerminal ? valueOnTerminal(entry.value) : entry.value;
+}

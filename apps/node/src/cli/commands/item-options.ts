@@ -1,0 +1,156 @@
+/* What the commands on items take. What they do is loaded on demand. */
+import { type Command, Option } from "commander";
+import { parseDuration } from "../../replication/duration.ts";
+import { reachOf } from "../common-options.ts";
+import { UsageError } from "../exit-codes.ts";
+import {
+  atSnapshot,
+  boundsOf,
+  inRange,
+  keyOf,
+  type KeyOptions,
+  onKeys,
+  type RangeOptions,
+  target,
+} from "../item-flags.ts";
+import type { ReachOptions } from "../reach.ts";
+import { parseCount } from "../size.ts";
+import { bytesOf } from "../typed-words.ts";
+import type { GetCommand } from "./get.ts";
+
+interface WriteFlags extends RangeOptions {
+  readonly ifAbsent?: boolean;
+  readonly ifEquals?: string;
+  readonly expires?: string;
+  readonly yes?: boolean;
+  readonly quiet?: boolean;
+}
+
+/** Changes in one transaction. */
+const KEYS_MAX = 8192;
+
+const PUT_HELP = `
+Examples:
+  holdfast put ./volume.hf owner ada --if-absent --expires 30s
+  holdfast put ./volume.hf owner grace --if-equals ada
+
+The exit code is 7 if the condition does not hold.`;
+
+const writes = (): Promise<typeof import("./item-writes.ts")> => import("./item-writes.ts");
+const ranges = (): Promise<typeof import("./item-ranges.ts")> => import("./item-ranges.ts");
+
+/** Adds `put`, `get`, `del`, `incr`, `ttl`, `count` and `scan` to the program. */
+export function addItemCommands(program: Command): void {
+  onKeys(
+    program.command("put").description('put one value; "-" reads it from standard input'),
+    "<key>",
+    "<value>",
+  )
+    .addOption(new Option("--if-absent", "only if the key does not exist").conflicts("ifEquals"))
+    .option("--if-equals <value>", "only if the key has this value")
+    .option("--expires <time>", "the item ends after so long, such as 90s, 10m or 1d")
+    .addHelpText("after", PUT_HELP)
+    .action(async (url: string, key: string, value: string, flags: WriteFlags) => {
+      const item = {
+        key: keyOf(key, flags),
+        value,
+        expiresMs: lifetimeOf(flags),
+        condition: conditionOf(flags),
+      };
+      return (await writes()).runPut(target(url, flags), item, reachOf(flags));
+    });
+  declareGet(program.command("get"), async (command, reach) =>
+    (await import("./get.ts")).runGet(command, reach),
+  );
+  inRange(onKeys(program.command("del").description("delete keys, all at once, or a range of keys")))
+    .argument("[keys...]", "each 1 to 1024 bytes; they need not exist")
+    .option("--if-equals <value>", "only if the one key has this value")
+    .option("--yes", 'confirm that --prefix "" means every key')
+    .option("--quiet", "show no progress")
+    .action(deleteItems);
+  onKeys(program.command("incr").description("add to a counter, and print the sum"), "<key>")
+    .argument("[by]", "a whole number, also a negative one", "1")
+    .option("--expires <time>", "if this call creates the counter, it ends after so long")
+    .action(async (url: string, key: string, by: string, flags: WriteFlags) => {
+      const step = { key: keyOf(key, flags), by: parseStep(by), expiresMs: lifetimeOf(flags) };
+      return (await writes()).runIncrement(target(url, flags), step, reachOf(flags));
+    });
+  onKeys(program.command("ttl").description("print the seconds until an item expires"), "<key>").action(
+    async (url: string, key: string, flags: KeyOptions) =>
+      (await import("./ttl.ts")).runTtl(target(url, flags), keyOf(key, flags), reachOf(flags)),
+  );
+  inRange(onKeys(atSnapshot(program.command("count").description("print the number of items"))))
+    .option("--quiet", "show no progress")
+    .action(async (url: string, flags: RangeOptions & { quiet?: boolean }) =>
+      (await ranges()).runCount(
+        { ...target(url, flags), isQuiet: flags.quiet === true },
+        boundsOf(flags),
+        reachOf(flags),
+      ),
+    );
+  inRange(onKeys(atSnapshot(program.command("scan").description("print items in key order"))))
+    .option("--limit <count>", "at most so many")
+    .option("--reverse", "from the greatest key down")
+    .action(async (url: string, flags: RangeOptions & { limit?: string; reverse?: boolean }) => {
+      const { keyEncoding, limit, reverse = false } = flags;
+      const scan = {
+        ...boundsOf(flags),
+        ...(limit !== undefined && {
+          limit: parseCount("--limit", limit, { least: 1, most: 4_000_000_000 }),
+        }),
+        isReverse: reverse,
+        keyEncoding,
+      };
+      return (await import("./items.ts")).runScan(target(url, flags), scan, reachOf(flags));
+    });
+}
+
+/** Declares `get`, for the program and for a member that answers in its place. */
+export function declareGet(
+  get: Command,
+  run: (command: GetCommand, reach: ReachOptions) => Promise<void> | void,
+): void {
+  onKeys(atSnapshot(get.description("print the value of a key, or the items of several")), "<key>")
+    .argument("[keys...]", "with further keys, each item is a line as scan prints it")
+    .action((url: string, first: string, others: string[], flags: KeyOptions) => {
+      const keys = [first, ...others].map((word) => keyOf(word, flags));
+      return run({ ...target(url, flags), keys, keyEncoding: flags.keyEncoding }, reachOf(flags));
+    });
+}
+
+async function deleteItems(url: string, words: string[], flags: WriteFlags): Promise<void> {
+  const [where, bounds, condition] = [target(url, flags), boundsOf(flags), conditionOf(flags)];
+  const keys = words.map((word) => keyOf(word, flags));
+  const isRange = Object.keys(bounds).length > 0;
+  if (isRange === keys.length > 0)
+    throw new UsageError("give either keys, or a range by --prefix, --from or --to");
+  if (keys.length > KEYS_MAX) throw new UsageError(`one call deletes at most ${KEYS_MAX} keys`);
+  if (condition !== undefined) {
+    const [key] = keys;
+    if (key === undefined || keys.length > 1) throw new UsageError("--if-equals takes exactly one key");
+    return (await writes()).runDeleteIf(where, { key, condition }, reachOf(flags));
+  }
+  if (!isRange) return (await writes()).runDelete(where, keys, reachOf(flags));
+  if (flags.prefix === "" && flags.yes !== true)
+    throw new UsageError(
+      "--prefix is empty and matches every key: confirm that with --yes; is a variable not set?",
+    );
+  return (await ranges()).runDeleteRange({ ...where, isQuiet: flags.quiet === true }, bounds, reachOf(flags));
+}
+
+function conditionOf({ ifAbsent, ifEquals }: WriteFlags): { expected: Buffer | undefined } | undefined {
+  if (ifEquals !== undefined) return { expected: bytesOf(ifEquals) };
+  return ifAbsent === true ? { expected: undefined } : undefined;
+}
+
+function lifetimeOf({ expires }: WriteFlags): number | undefined {
+  return expires === undefined ? undefined : Math.round(parseDuration(expires));
+}
+
+function parseStep(text: string): number {
+  if (!/^[+-]?\d+$/.test(text) || !Number.isSafeInteger(Number(text)))
+    throw new UsageError(
+      `a counter changes by a whole number within ±${Number.MAX_SAFE_INTEGER}, not "${text}"`,
+    );
+  return Number(text);
+}

@@ -1,0 +1,121 @@
+/* `holdfast put`, `incr`, and `del` of named keys. */
+import { HoldfastError } from "@holdfast/environment";
+import type { CommandAccess } from "../../access.ts";
+import { deleteKeys, increment, type ItemCondition, putItem } from "../../calls/item-calls.ts";
+import { checkItem } from "../../check-item.ts";
+import { ConditionError, ExitCode, exitCodeFor } from "../exit-codes.ts";
+import { nameOfKey } from "../key-encoding.ts";
+import { print, printWarning } from "../output.ts";
+import { type ReachOptions, withAccess } from "../reach.ts";
+import { toExportedKey } from "../record-format.ts";
+import { readValue } from "../value-input.ts";
+import type { ItemsTarget } from "./items.ts";
+
+interface Write {
+  readonly key: Buffer;
+  readonly expiresMs: number | undefined;
+}
+
+/** Refusals that come before anything is written. */
+const NOTHING_DONE: ReadonlySet<string> = new Set([
+  "ERR_HOLDFAST_REOPENING",
+  "ERR_HOLDFAST_NO_SPACE",
+  "ERR_HOLDFAST_SPACE_QUARANTINED",
+  "ERR_HOLDFAST_COMMIT_QUEUE_FULL",
+]);
+
+class UnansweredError extends HoldfastError<"ERR_HOLDFAST_OUTCOME_UNKNOWN", Record<string, never>> {
+  constructor(cause: { readonly code: string }) {
+    const message = `the write was sent and ended with ${cause.code}, so it may have happened: read the key before you repeat it`;
+    super("ERR_HOLDFAST_OUTCOME_UNKNOWN", "io", message, {}, { cause });
+  }
+}
+
+/** Puts one value; `-` reads it from standard input. */
+export async function runPut(
+  { url, dataset, isJson }: ItemsTarget,
+  item: Write & { readonly value: string; readonly condition: ItemCondition | undefined },
+  reach: ReachOptions,
+): Promise<void> {
+  const { key, condition } = item;
+  const value = await readValue(item.value);
+  checkItem(key, value);
+  const put = (access: CommandAccess): Promise<{ isDone: boolean }> =>
+    access.call(putItem, { ...item, value, dataset });
+  const { isDone } = await (condition === undefined
+    ? withAccess(url, reach, put)
+    : writeOnce(url, reach, put));
+  if (!isDone) throw unmet(key, condition?.expected);
+  await print(isJson, { ...toExportedKey(key), bytes: value.length, dataset }, []);
+}
+
+/** Adds to a counter and prints the sum. */
+export async function runIncrement(
+  { url, dataset, isJson }: ItemsTarget,
+  step: Write & { readonly by: number },
+  reach: ReachOptions,
+): Promise<void> {
+  checkItem(step.key, undefined);
+  const { value } = await writeOnce(url, reach, (access) => access.call(increment, { ...step, dataset }));
+  await print(isJson, { ...toExportedKey(step.key), value, dataset }, [String(value)]);
+}
+
+/** Deletes keys, all at once. */
+export function runDelete(
+  { url, dataset, isJson }: ItemsTarget,
+  keys: readonly Buffer[],
+  reach: ReachOptions,
+): Promise<void> {
+  for (const key of keys) checkItem(key, undefined);
+  return withAccess(url, reach, async (access) => {
+    // Only JSON has a count, which costs a read of each key.
+    if (isJson) await print(true, { ...(await access.call(deleteKeys, { dataset, keys })), dataset }, []);
+    else
+      await access.batch(
+        dataset,
+        keys.map((key) => ({ key })),
+      );
+  });
+}
+
+/** Deletes a key if it has the expected value. */
+export async function runDeleteIf(
+  { url, dataset, isJson }: ItemsTarget,
+  { key, condition }: { readonly key: Buffer; readonly condition: ItemCondition },
+  reach: ReachOptions,
+): Promise<void> {
+  checkItem(key, undefined);
+  const request = { dataset, key, condition, value: undefined, expiresMs: undefined };
+  const { isDone } = await writeOnce(url, reach, (access) => access.call(putItem, request));
+  if (!isDone) throw unmet(key, condition.expected);
+  await print(isJson, { deleted: 1, dataset }, []);
+}
+
+/** Makes a write that must not be repeated. Exit codes 4 and 5 invite another try, so it ends with them only if nothing was written. */
+async function writeOnce<Reply extends object>(
+  url: string,
+  reach: ReachOptions,
+  write: (access: CommandAccess) => Promise<Reply>,
+): Promise<Reply> {
+  const state: { isSent: boolean; reply?: Reply } = { isSent: false };
+  try {
+    return await withAccess(url, reach, async (access) => {
+      state.isSent = true;
+      state.reply = await write(access);
+      return state.reply;
+    });
+  } catch (error) {
+    if (state.reply !== undefined) {
+      printWarning(reach.isJson, `cannot leave in order: ${String(error)}`);
+      return state.reply;
+    }
+    if (!state.isSent || !(error instanceof HoldfastError) || NOTHING_DONE.has(error.code)) throw error;
+    const code = exitCodeFor(error);
+    throw code === ExitCode.unavailable || code === ExitCode.fenced ? new UnansweredError(error) : error;
+  }
+}
+
+function unmet(key: Buffer, expected: Uint8Array | undefined): ConditionError {
+  const reason = expected === undefined ? "exists already" : "does not have the expected value";
+  return new ConditionError(`the key ${nameOfKey(key)} ${reason}: nothing was changed`);
+}

@@ -1,0 +1,28 @@
+/* `holdfast ttl`. */
+import { readLifetime } from "../../calls/item-calls.ts";
+import { checkItem } from "../../check-item.ts";
+import { refuseMoment } from "../../moment-names.ts";
+import { NotFoundError } from "../exit-codes.ts";
+import { nameOfKey } from "../key-encoding.ts";
+import { print } from "../output.ts";
+import { type ReachOptions, withReadAccess } from "../reach.ts";
+import { toExportedKey } from "../record-format.ts";
+import type { ItemsTarget } from "./items.ts";
+
+/** Prints the seconds that an item has left, or else "ephemeral" or "permanent". */
+export function runTtl(
+  { url, dataset, isJson }: ItemsTarget,
+  key: Buffer,
+  reach: ReachOptions,
+): Promise<void> {
+  checkItem(key, undefined);
+  refuseMoment(dataset);
+  return withReadAccess(url, reach, async (access) => {
+    const { lifetime } = await access.call(readLifetime, { dataset, key });
+    if (lifetime === undefined)
+      throw new NotFoundError(`there is no key ${nameOfKey(key)} in dataset "${dataset}"`);
+    const kind = lifetime.ephemeral ? "ephemeral" : "permanent";
+    const line = lifetime.expiresMs === undefined ? kind : String(Math.ceil(lifetime.expiresMs / 1000));
+    await print(isJson, { ...toExportedKey(key), ...lifetime, dataset }, [line]);
+  });
+}

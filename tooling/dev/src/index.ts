@@ -1,0 +1,1 @@
+export { bundleCommand } from "./command/bundle.ts";
