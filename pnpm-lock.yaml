@@ -501,6 +501,9 @@ importers:
         specifier: workspace:^
         version: link:../wire-format
     devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig

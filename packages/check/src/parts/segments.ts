@@ -58,7 +58,7 @@ function remedyFor({ leastCut }: ListedSegment, items: readonly DamagedItems[]):
   if (leastCut === Infinity)
     return "it belongs to an unfinished receive, rollback or clone: discard that, and begin it again";
   if (items.some(({ isLive }) => isLive))
-    return "restore the volume from a backup, or export the keys outside this range and import them into a new volume";
+    return "restore the volume from a backup, or copy the other keys to a new volume: scan --json with --to and with --from, then import";
   if (items.some(({ snapshots }) => snapshots.length > 0))
     return "only these snapshots need it: destroy them";
   return "it holds only logs of watches, or remains of what was destroyed; if the finding stays while a member runs, copy the data to a new volume";
