@@ -24,6 +24,13 @@ export default async function provideCommand(project: TestProject): Promise<() =
   const folder = await mkdtemp(join(tmpdir(), "holdfast-command-"));
   // Some tests run it as another user.
   await chmod(folder, 0o755);
-  project.provide("command", await bundleCommand({ target: folder, programs: PROGRAMS }));
+  // `npm run manual` brings an installation.
+  const installed = process.env["INSTALLED_PACKAGES"];
+  project.provide(
+    "command",
+    installed === undefined
+      ? await bundleCommand({ target: folder, programs: PROGRAMS })
+      : join(installed, ".bin/holdfast"),
+  );
   return () => rm(folder, { recursive: true });
 }

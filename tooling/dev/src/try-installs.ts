@@ -14,7 +14,7 @@ import { CommandError, NewMachine } from "./new-machine.ts";
 import { tryReadmes } from "./try-readmes.ts";
 import { useHoldfast } from "./use-holdfast.ts";
 import { useLevel } from "./use-level.ts";
-import { type PackageManifest, readManifest, ROOT, workspacePackages } from "./workspace.ts";
+import { readManifest, ROOT, tarballOf, workspacePackages } from "./workspace.ts";
 
 /** More do not help on two cores. */
 const AT_A_TIME = 2;
@@ -110,11 +110,6 @@ async function runQueue(): Promise<void> {
     if (failure === undefined) console.log(`passed in ${seconds} s: ${next.name}`);
     else console.error(`FAILED after ${seconds} s: ${next.name}\n${failure}`);
   }
-}
-
-/** Where `npm run tarballs` has put a package. */
-function tarballOf({ name, version }: PackageManifest): string {
-  return join(ROOT, "tarballs", `${name.replace("@", "").replace("/", "-")}-${version}.tgz`);
 }
 
 /** Makes a repository of the files as they are here, with a change if one is given. */

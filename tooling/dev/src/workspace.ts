@@ -31,6 +31,11 @@ export function workspacePackages(): ReadonlyMap<string, string> {
   );
 }
 
+/** Where `npm run tarballs` has put a package. */
+export function tarballOf({ name, version }: PackageManifest): string {
+  return join(ROOT, "tarballs", `${name.replace("@", "").replace("/", "-")}-${version}.tgz`);
+}
+
 function hasManifest(folder: string): boolean {
   return readdirSync(join(ROOT, folder)).includes("package.json");
 }

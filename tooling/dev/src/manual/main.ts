@@ -1,0 +1,102 @@
+/*
+ * Installs the tarball in an empty folder, types each page of docs/operations there, and runs the examples.
+ *
+ *     npm run manual [-- PAGE…]
+ *
+ * Each page has a network and processes of its own, so its ports are free, it reaches no other host, and nothing outlives it.
+ */
+import { spawnSync } from "node:child_process";
+import { mkdirSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { NewMachine } from "../new-machine.ts";
+import { readManifest, ROOT, tarballOf } from "../workspace.ts";
+import { pageScript } from "./page-script.ts";
+import { SCENES } from "./scenes.ts";
+
+const PAGES = join(ROOT, "docs/operations");
+const EXAMPLES = "examples";
+const PAGE_SECONDS = "120";
+const NAMESPACES = [
+  ...(process.getuid?.() === 0 ? [] : ["--map-root-user"]),
+  "--net",
+  "--pid",
+  "--mount-proc",
+  "--kill-child",
+];
+
+if (spawnSync("unshare", [...NAMESPACES, "ip", "link"]).status !== 0) {
+  console.log(
+    "skipped: this needs unshare, ip, and the right to make namespaces\n0 passed, 0 failed, 1 skipped",
+  );
+  process.exit(0);
+}
+
+const waiting =
+  process.argv.length > 2
+    ? process.argv.slice(2)
+    : [EXAMPLES, ...readdirSync(PAGES).filter((name) => name.endsWith(".md"))];
+const machine = new NewMachine([dirname(process.execPath)]);
+const modules = join(machine.project, "node_modules");
+const count = { passed: 0, failed: 0 };
+try {
+  const level = readManifest("apps/bench/node_modules/classic-level");
+  await machine.run("npm", "install", tarballOf(readManifest(".")), `${level.name}@${level.version}`);
+  await Promise.all([tryWaiting(), tryWaiting()]);
+} finally {
+  machine.remove();
+}
+console.log(`on Node.js ${process.versions.node}\n${count.passed} passed, ${count.failed} failed`);
+process.exitCode = count.failed === 0 ? 0 : 1;
+
+async function tryWaiting(): Promise<void> {
+  for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) {
+    const test = name === EXAMPLES ? "tooling/examples/test/applications.test.ts" : SCENES[name]?.test;
+    try {
+      const outcome = await (test === undefined ? typePage(name) : runTest(test));
+      if (outcome === undefined) continue;
+      count.passed += 1;
+      console.log(`passed: ${name}: ${outcome}`);
+    } catch (error) {
+      count.failed += 1;
+      console.error(`FAIL ${name}\n${String(error).slice(-3000)}`);
+    }
+  }
+}
+
+/** Undefined for a page with nothing to type. */
+async function typePage(name: string): Promise<string | undefined> {
+  const { text, typedCount, leftOut } = pageScript(
+    readFileSync(join(PAGES, name), "utf8"),
+    SCENES[name] ?? {},
+  );
+  for (const reason of leftOut) console.log(`left out: a block of ${name}: ${reason}`);
+  if (typedCount === 0) return undefined;
+  mkdirSync(join(machine.project, name));
+  machine.write(
+    `${name}.sh`,
+    `PATH=$PWD/node_modules/.bin:$PATH; cd ${name}; export XDG_RUNTIME_DIR=$PWD XDG_STATE_HOME=$PWD\n${text}\n`,
+  );
+  await machine.run("timeout", "--signal=KILL", PAGE_SECONDS, "unshare", ...NAMESPACES, "bash", `${name}.sh`);
+  return `${typedCount} typed`;
+}
+
+async function runTest(file: string): Promise<string> {
+  const vitest = [
+    join(ROOT, "node_modules/vitest/vitest.mjs"),
+    "run",
+    "--root",
+    ".",
+    "--config",
+    "tooling/vitest/workspace.config.ts",
+  ];
+  const output = await machine.run(
+    "env",
+    "--chdir",
+    ROOT,
+    `INSTALLED_PACKAGES=${modules}`,
+    process.execPath,
+    ...vitest,
+    file,
+  );
+  return output.trim().split("\n").at(-1) ?? "";
+}

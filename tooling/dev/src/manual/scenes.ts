@@ -1,0 +1,95 @@
+/*
+ * What pages of the manual take for granted. A page that is not listed runs in an empty folder.
+ */
+
+/** The surroundings of one page. */
+export interface Scene {
+  /** Commands that run before the page. */
+  readonly given?: string;
+  /** What follows `node FILE` for its programs. */
+  readonly args?: string;
+  /** The code before each of its fragments, after `volume` is open. */
+  readonly before?: string;
+  /** Hosts, disks and programs that only a reader has, and what takes their place. */
+  readonly standIns?: Readonly<Record<string, string>>;
+  /** Blocks with one of these texts are not typed, for the reason beside it. */
+  readonly leftOut?: Readonly<Record<string, string>>;
+  /** The test that types the page instead, on file systems of its own. */
+  readonly test?: string;
+}
+
+const VOLUME = "holdfast mkfs volume.hf --size 64M";
+const ORIGIN = `${VOLUME}
+holdfast mkfs origin.hf --size 32M
+seq 200000 > numbers
+holdfast object put origin.hf models llama.gguf numbers
+holdfast object put origin.hf models llama.json numbers
+holdfast serve origin.hf --http 127.0.0.1:8000 &`;
+const WEB = { "https://example.org/": "http://127.0.0.1:8000/" };
+const DISK = { "/dev/vdb": "volume.hf" };
+const HAS_USING = Number.parseInt(process.versions.node, 10) >= 24;
+const REGISTRIES = "it needs public registries; npm run faults has the same clients with local ones";
+
+/** By the name of the page in docs/operations. */
+export const SCENES: Readonly<Record<string, Scene>> = {
+  "backup.md": {
+    given:
+      "holdfast mkfs data.hf --size 64M\nholdfast dataset create data.hf users\nholdfast put data.hf ada 1815",
+    // The volume is lost before it is restored.
+    standIns: { "holdfast replicate backup.hf data.hf": "rm data.hf; $&" },
+  },
+  "caches.md": {
+    given: ORIGIN,
+    standIns: WEB,
+    before: 'const models = await volume.objects("models", { origin: "http://127.0.0.1:8000/models/" });',
+  },
+  "datasets.md": {
+    given: `${VOLUME}\nfor name in orders waiting done; do holdfast dataset create volume.hf $name; done`,
+    before: 'const orders = await volume.dataset("orders");',
+  },
+  "fencing.md": {
+    given: VOLUME,
+    standIns: { "nbds://storage/volume": "volume.hf", "/usr/local/sbin/fence-holdfast": "/bin/true &" },
+    leftOut: { ipmitool: "it powers a host off" },
+  },
+  "first-five-minutes.md": { test: "apps/node/test/first-five-minutes.test.ts" },
+  "installing.md": { given: "ln -s ../node_modules .", leftOut: { "npm ": "npm run installs does that" } },
+  "level.md": { standIns: { "npm install classic-level": "npm ls classic-level" } },
+  "lifetimes.md": { given: "holdfast mkfs lifetimes.hf --size 256M" },
+  "locks.md": {
+    given: `${VOLUME}\nln -s /bin/true report.sh`,
+    before: "const [invoice, send] = [42, console.log];",
+    standIns: { "rsync -a /srv/ /mnt/backup/": "true" },
+    leftOut: HAS_USING ? {} : { "await using from": "it needs Node.js 24" },
+  },
+  "memory.md": { given: VOLUME, standIns: DISK },
+  "mount.md": {
+    given: `${VOLUME}\nseq 200000 > numbers\nholdfast object put volume.hf models llama/weights.gguf numbers`,
+  },
+  "nbd.md": { given: "nbdkit --ipaddr 127.0.0.1 memory 64M", standIns: { "disks.example": "127.0.0.1" } },
+  "objects.md": { given: `${VOLUME}\nseq 200000 > numbers`, args: "volume.hf numbers | cmp - numbers" },
+  "origins.md": {
+    given: ORIGIN,
+    // The filler runs until it is stopped.
+    standIns: { ...WEB, ...DISK, "holdfast fill": "timeout --preserve-status 4 $&" },
+    leftOut: { "npm install @aws-sdk": "it installs a package of others" },
+  },
+  "replication.md": { test: "apps/node/test/replication/replication-page.test.ts" },
+  "restoring.md": { test: "apps/node/test/replication/restoring.test.ts" },
+  "scripts.md": { given: VOLUME },
+  "serving.md": {
+    given: ORIGIN,
+    standIns: {
+      ...WEB,
+      "curl -O http://127.0.0.1:8080/models/llama.gguf": "$&\ncmp llama.gguf numbers\nkill %1",
+    },
+    args: "& curl -fs --retry 20 --retry-delay 1 --retry-connrefused http://127.0.0.1:8080/models/llama.json | cmp - numbers",
+    leftOut: { "pypi.org": REGISTRIES, "registry-1": REGISTRIES },
+  },
+  "snapshots.md": {
+    given: VOLUME,
+    args: "volume.hf",
+    before: 'const [prices, index] = [await volume.dataset("prices"), await volume.createDataset("index")];',
+  },
+  "values.md": { given: "holdfast mkfs values.hf --size 256M" },
+};
