@@ -412,7 +412,7 @@ describe("item-store", async () => {
     itemStore,
     calls,
     `
-    PagedWatcher logKey parsePosition
+    PagedWatcher logKey parsePosition CallMeter addTallies byCallKind callsIn tallyBetween
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
     EncodedDataset checkDeletedRange checkItemRange checkLifetime storedValueOf userValueOf writeOptionsOf

@@ -6,6 +6,7 @@ import type { BackupInfo } from "@holdfast/member";
 import { superOf } from "../../super-of.ts";
 import { VolumeAccess } from "../../volume-access.ts";
 import { type Transfer, transferText, withByteProgress } from "../byte-progress.ts";
+import { counted } from "../../monitoring/figures.ts";
 import { withEnding } from "../ending.ts";
 import { FileError, UsageError } from "../exit-codes.ts";
 import { isStandardOutput, type ObjectOutput, openOutput } from "../object-output.ts";
@@ -55,10 +56,6 @@ export function checkDistinct({ path, url }: { readonly path: string; readonly u
   );
   if (file !== undefined && file.dev === volume?.dev && file.ino === volume.ino)
     throw new UsageError(`${path} cannot be both the backup and the volume`);
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 async function outputFor({ url, path, isForced }: BackupCommand): Promise<ObjectOutput> {

@@ -3,6 +3,7 @@ import { isUtf8 } from "node:buffer";
 import type { CheckReport, DamagedItems, DamagedObject, Finding } from "@holdfast/check";
 import { checkVolume } from "../../checking/check-volume.ts";
 import { type ProgressStyle, transferText, withByteProgress } from "../byte-progress.ts";
+import { counted } from "../../monitoring/figures.ts";
 import { withEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { print } from "../output.ts";
@@ -80,8 +81,4 @@ function itemsDocument({ from, to, ...rest }: DamagedItems): object {
     to: to && Buffer.from(to).toString(encoding),
     encoding,
   };
-}
-
-function counted(count: number, noun: string): string {
-  return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
