@@ -209,7 +209,7 @@ test("a volume that may only be read is refused and stays as it is", async () =>
   const result = await place.run(["put", url, "key", "value"], uid === undefined ? {} : { uid });
 
   expect(result).toMatchObject({ code: 1, stdout: "" });
-  expect(result.stderr).toContain(`device ${url} cannot be opened: this process may not: check its rights`);
+  expect(result.stderr).toContain(`device ${url} cannot be opened: this process may not write to it`);
   expect(result.stderr).toContain("(ERR_HOLDFAST_DEVICE_OPEN)");
   expect(await digestOf(url)).toBe(before);
 });

@@ -118,7 +118,7 @@ const SCENARIOS: readonly Scenario[] = [
       "Scenario 6: a member that stands still with dirty data and a lock is evicted, and acknowledges nothing of it",
     faults: often("hold-member", [400, 1400, 2600], 3000, 1),
     happened: ["evicted-refused"],
-    seed: 8n,
+    seed: 23n,
   },
   {
     title:

@@ -111,8 +111,7 @@ function parseHelp(path: Path, output: string): { readonly lines: string[]; read
   const name = ["holdfast", ...path].join(" ");
   const usage = /^Usage: (.*)$/m.exec(output)?.[1] ?? "";
   const parameters = [...usage.matchAll(/<([\w.]+)>|\[(?!options\]|command\])([\w.]+)\]/g)].map(
-    ([, needed, optional = ""]) =>
-      needed === undefined ? `${optional}?` : needed.replace(/^(.*)\.\.\.$/, "...$1"),
+    ([, needed, optional = ""]) => (needed ?? `${optional}?`).replace(/^(.*)\.\.\.\??$/, "...$1"),
   );
   const options = [
     ...section(output, "Options").matchAll(/^ {2}(?:-\w, )?(--[\w-]+)(?: ([<[][^\s]+))?/gm),

@@ -1,4 +1,5 @@
 /* One lock in each system. All three queue their waiters at the server, and none writes to a disk. */
+import { openVolume } from "holdfast";
 
 /** A connection that takes and releases the lock. */
 export interface Locker {
@@ -12,7 +13,7 @@ export const LOCKERS: Readonly<
   Record<"holdfast" | "postgres" | "redis", (address: string) => Promise<Locker>>
 > = {
   async holdfast(url) {
-    const volume = await (await import("holdfast")).openVolume(url);
+    const volume = await openVolume(url);
     return {
       lock: () => volume.lock("bench").then((lock) => () => lock.release()),
       close: () => volume.close(),
