@@ -59,6 +59,19 @@ test("the longest values travel, beside short ones and in their order", async ()
   expect(await codeOf(items.put("c", new Uint8Array(value.length + 1)))).toBe("VALUE_TOO_LONG");
 });
 
+test("a batch over datasets does not overwrite the writes that were made after it", async () => {
+  const { client, items, text } = await fresh("ordered");
+  await text.put("a", "before");
+
+  await Promise.all([
+    client.batch(["a", "b", "c"].map((key) => ({ dataset: items, key, value: "first" }))),
+    text.put("a", "second"),
+    text.delete("b"),
+  ]);
+
+  expect(await text.getMany(["a", "b", "c"])).toEqual(["second", undefined, "first"]);
+});
+
 test("more contending transactions than a member takes at a time all commit once", async () => {
   const { text } = await fresh("contended");
 

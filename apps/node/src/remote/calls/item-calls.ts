@@ -66,7 +66,7 @@ export const writeItems: ClientCall<{ writes: readonly Write[] }, object> = {
   reply: Nothing,
   needs: ({ writes }) => writes.map(({ dataset }) => toWrite("dataset", dataset.name)),
   async run({ writes }, { client, signal }) {
-    await client.volume.batch(await changesOf(writes, client), signal);
+    await client.volume.batch(await client.inOrder(changesOf(writes, client)), signal);
     return {};
   },
 };
@@ -82,7 +82,7 @@ export const compareAndSet: ClientCall<
   reply: message("Compared", { isSet: bool }),
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run({ dataset, expected, change: { key, value, ...lifetime } }, { client, signal }) {
-    const items = await client.openings.dataset(dataset);
+    const items = await client.inOrder(client.openings.dataset(dataset));
     return {
       isSet: await items.compareAndSet(key, expected, value, { ...ownedBy(client, lifetime), signal }),
     };
@@ -105,7 +105,7 @@ export const increment: ClientCall<
   reply: message("Sum", { sum: anyNumber }),
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run({ dataset, key, by, lifetime }, { client, signal }) {
-    const items = await client.openings.dataset(dataset);
+    const items = await client.inOrder(client.openings.dataset(dataset));
     return { sum: await items.increment(key, by, { ...ownedBy(client, lifetime), signal }) };
   },
 };

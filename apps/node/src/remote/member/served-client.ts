@@ -62,6 +62,7 @@ export class ServedClient implements Host {
   readonly objects: Handles<OpenObject> = new Handles(OPEN_OBJECTS_MAX, "open objects");
   /** Its number for named locks; undefined before it has introduced itself. */
   lessee: bigint | undefined;
+  #lastPrepared: Promise<unknown> = Promise.resolve();
 
   constructor({ volume, member }: Host, rights: Rights, transactionBytes: Allowance) {
     this.volume = volume;
@@ -81,6 +82,14 @@ export class ServedClient implements Host {
     const request = call.request.decode(body);
     this.rights.check(call.needs(request));
     return call.reply.encode(await call.run(request, { client: this, signal, handle, stream }));
+  }
+
+  /** Resolves after the preparations of earlier writes. A long one would otherwise let a later write reach the store first. */
+  inOrder<T>(preparing: Promise<T>): Promise<T> {
+    const prepared = Promise.allSettled([this.#lastPrepared, preparing]).then(() => preparing);
+    // Without the result, which may have megabytes.
+    this.#lastPrepared = Promise.allSettled([prepared]).then(() => {});
+    return prepared;
   }
 
   /** True if the call with this number has left something open. */
