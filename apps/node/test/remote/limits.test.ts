@@ -74,6 +74,18 @@ test("open objects are limited, and whole reads wait for their turn", async () =
   expect(await refusalsOf(OPEN_OBJECTS_MAX + 1, () => store.open("a"))).toEqual(["CLIENT_LIMIT"]);
 });
 
+test("calls that wait for the origin of a cache hold back no call on items", async () => {
+  const origin = { describe: () => new Promise<never>(() => {}), async *read() {} };
+  await volume.objects("stalled", { origin });
+  const client = await clientOf([await serve(volume)]);
+  const [main, cache] = [await client.dataset(), await client.objects("stalled")];
+  const waits = Array.from({ length: REQUESTS_MAX - 1 }, (_, index) => codeOf(cache.stat(`a${index}`)));
+
+  const put = codeOf(main.put("k", "v"));
+
+  expect(await Promise.race([put, ...waits])).toBe("done");
+});
+
 test("when other clients have taken the member's memory, small calls still pass", () => {
   const allowance = new Allowance({ what: "requests", bytes: MEMBER_BYTES_MAX });
 

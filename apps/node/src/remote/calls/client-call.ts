@@ -29,6 +29,8 @@ export interface ClientCall<Request, Reply> {
   readonly kind: CallKind;
   /** It works on many items, and takes a client's whole turn. */
   readonly isBulk?: boolean;
+  /** Counted for the answer while a read runs; 1 MiB by default. A read that may wait for an origin must not crowd out other calls. */
+  readonly reserveBytes?: number;
   readonly request: MessageCodec<Request>;
   readonly reply: MessageCodec<Reply>;
   needs(request: Request): readonly Need[];

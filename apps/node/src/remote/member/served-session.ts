@@ -175,7 +175,7 @@ export class ServedSession implements TurnTaker {
   async #run(admitted: Admitted): Promise<void> {
     const { call, body, handle, aborter, respond } = admitted;
     const { signal } = aborter;
-    const reserveBytes = call.kind === "read" ? ANSWER_RESERVE_BYTES : 0;
+    const reserveBytes = call.reserveBytes ?? (call.kind === "read" ? ANSWER_RESERVE_BYTES : 0);
     this.#answerBytes.add(reserveBytes);
     try {
       checkLive(signal, "the call");
