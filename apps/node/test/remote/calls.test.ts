@@ -130,6 +130,17 @@ test("closing finishes the writes, and ends the ephemeral items and locks of thi
   expect((await volume.tryLock("closing"))?.token).toBeGreaterThan(lock.token);
 });
 
+test("closing finishes the uploads, also those that wait for a place", async () => {
+  const client = await clientOf([await serve(volume)]);
+  const store = await client.objects("closing");
+  const stored = Promise.all(Array.from({ length: 6 }, (_, index) => store.put(`a${index}`, ["streamed"])));
+  const outcome = codeOf(stored);
+
+  await client.close();
+
+  expect([await outcome, await codeOf(store.put("b", ["late"]))]).toEqual(["done", "CLOSED"]);
+});
+
 test("a handle does not write into a new dataset of the same name", async () => {
   const { items } = await fresh("replaced");
 

@@ -23,6 +23,8 @@ export interface AskOptions {
   readonly signal?: AbortSignal | undefined;
   /** The session of the handle that the request names. If it ends, the call fails with {@link SessionEndedError}. */
   readonly link?: Link | undefined;
+  /** It is part of a write that {@link CallQueue.inSteps} has taken. */
+  readonly isStep?: boolean;
 }
 
 /** A reply, and the handle under which a session keeps what the call has opened. */
@@ -67,11 +69,11 @@ export class CallQueue {
   async open<Request, Reply>(
     call: ClientCall<Request, Reply>,
     request: Request,
-    { signal, link }: AskOptions = {},
+    { signal, link, isStep = false }: AskOptions = {},
   ): Promise<Answered<Reply>> {
     const { command, kind } = call;
     checkLive(signal, "the call");
-    if (this.#refusal !== undefined) throw this.#refusal;
+    if (this.#refusal !== undefined && (!isStep || this.#isOver)) throw this.#refusal;
     if (this.#waiting.size >= QUEUED_CALLS_MAX) throw overLimit(QUEUED_CALLS_MAX, "waiting calls");
     const body = call.request.encode(request);
     if (body.length > CLIENT_BYTES_MAX) throw new TransactionTooLargeError(body.length, CLIENT_BYTES_MAX);
@@ -102,14 +104,24 @@ export class CallQueue {
     }
   }
 
+  /** Runs a write of several steps. {@link finish} waits for it from its first step on. */
+  async inSteps<T>(write: () => Promise<T>): Promise<T> {
+    if (this.#refusal !== undefined) throw this.#refusal;
+    const writing = write();
+    this.#writes.add(writing);
+    try {
+      return await writing;
+    } finally {
+      this.#writes.delete(writing);
+    }
+  }
+
   /** Counts a stream among the writes that are finished before the client leaves a member. */
   async asWrite<T>(stream: Promise<T>): Promise<T> {
-    this.#writes.add(stream);
     this.#sentCounts.write += 1;
     try {
       return await stream;
     } finally {
-      this.#writes.delete(stream);
       this.#sentCounts.write -= 1;
       this.advance();
     }

@@ -18,9 +18,10 @@ export interface Upload extends Place, PutOptions {
 /** Stores an object, or appends to it. */
 export async function upload(connection: Connection, given: Upload): Promise<ObjectInfo> {
   const { source, signal, onProgress } = given;
+  const { calls, uploads } = connection;
   if (!(source instanceof Uint8Array) || source.length > PAGE_BYTES)
-    return await connection.uploads.run(() => stream(connection, given), signal);
-  const info = await connection.calls.ask(putObject, requestOf(given, source), { signal });
+    return await calls.inSteps(() => uploads.run(() => stream(connection, given), signal));
+  const info = await calls.ask(putObject, requestOf(given, source), { signal });
   onProgress?.({ doneBytes: source.length, totalBytes: source.length });
   return info;
 }
@@ -29,7 +30,7 @@ async function stream({ calls }: Connection, given: Upload): Promise<ObjectInfo>
   const { store, signal, onProgress } = given;
   const request = requestOf(given, NO_BYTES);
   // A source cannot be read twice, so a session must have answered just now.
-  const { link } = await calls.open(openStore, { store, create: false }, { signal });
+  const { link } = await calls.open(openStore, { store, create: false }, { signal, isStep: true });
   const state: { isSent: boolean; failure?: unknown } = { isSent: false };
   async function* source(): AsyncGenerator<Uint8Array, void, void> {
     let doneBytes = 0;
