@@ -1,4 +1,4 @@
-import { readFile, stat, writeFile } from "node:fs/promises";
+import { chown, readFile, stat, writeFile } from "node:fs/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { connect, openVolume } from "../../src/index.ts";
 import { errorOf, useWorkplace } from "../holdfast-process.ts";
@@ -69,6 +69,16 @@ test("a new key is private, and the file of clients keeps its comments", async (
   ]);
   expect((await runHere(["client", "add", file, "007", "--read", "a"])).code).toBe(2);
   expect((await runHere(["client", "revoke", file, "008"])).code).toBe(3);
+});
+
+test.skipIf(process.getuid?.() !== 0)("a key that root adds belongs to the owner of the file", async () => {
+  const file = place.path("owned.yaml");
+  await writeFile(file, "");
+  await chown(file, 65_534, 65_534);
+
+  await runHere(["client", "add", file, "owned", "--read", "*"]);
+
+  expect((await stat(place.path("owned.key"))).uid).toBe(65_534);
 });
 
 test.each(["wirte: [main]", "read: main", 'read: ["a*b"]', 'write: ["stores:x"]', "connections: 0"])(

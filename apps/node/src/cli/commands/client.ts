@@ -1,6 +1,6 @@
 /* `holdfast client`: edits a file of clients. Its comments stay, and members see it whole or not at all. */
 import { existsSync } from "node:fs";
-import { open, realpath, rename, rm, stat, writeFile } from "node:fs/promises";
+import { chown, open, realpath, rename, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { type Document, isMap, parseDocument, YAMLMap } from "yaml";
 import { makeClientKey } from "../../remote/key.ts";
@@ -57,6 +57,11 @@ export async function runClientAdd({ path, name }: Named, flags: AddFlags): Prom
     await writeFile(keyFile, `${key}\n`, { flag: "wx", mode: 0o600, flush: true }).catch((cause: unknown) => {
       throw new FileError("write", keyFile, cause);
     });
+    // After "sudo holdfast client add", a member that runs as the file's owner must be able to read the key.
+    if (process.getuid?.() === 0 && existsSync(path)) {
+      const { uid, gid } = await stat(path);
+      await chown(keyFile, uid, gid);
+    }
     const list = (rights: readonly string[]): unknown =>
       rights.length === 0 ? undefined : document.createNode(rights, { flow: true });
     entries.add(
