@@ -41,6 +41,11 @@ test("commands work with --connect within the rights of their key, until it is r
     expect(errorOf(denied).code).toBe("ERR_HOLDFAST_CLIENT_DENIED");
   }
 
+  await writeFile(place.path("people.csv"), "id,born\ngrace,1906\n");
+  expect((await remote("import", place.path("people.csv"), "--key", "id")).stdout).toContain(
+    "through a remote member",
+  );
+
   vi.stubEnv("HOLDFAST_KEY_FILE", undefined).stubEnv(
     "HOLDFAST_KEY",
     await readFile(place.path("shop.key"), "utf8"),

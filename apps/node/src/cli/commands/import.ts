@@ -138,7 +138,7 @@ class ImportRun {
     if (this.#repeats.count > 0) printWarning(isJson, this.#repeats.text);
     if (this.#shortened.records > 0) printWarning(isJson, this.#shortened.text);
     const rate = Math.round(records / Math.max(seconds, 0.001));
-    const way = via === "local member" ? "a local member" : "an own membership";
+    const way = via === "local member" || via === "remote member" ? `a ${via}` : "an own membership";
     const outcome = isDryRun
       ? `would import ${records} records into "${dataset}"`
       : `imported ${records} records into "${dataset}" in ${seconds.toFixed(1)} s (${rate}/s) through ${way}`;
