@@ -35,7 +35,7 @@ export {
   LockRanges,
   lockRangeOf,
 } from "./lock-ranges.ts";
-export { checkLifetime, writeOptionsOf } from "./lifetimes/lifetime-arguments.ts";
+export { checkLifetime, refuseMisnamedLifetime, writeOptionsOf } from "./lifetimes/lifetime-arguments.ts";
 export { storedValueOf, userValueOf } from "./lifetimes/stored-value.ts";
 export type * from "./lifetimes/types.ts";
 export { type Codec, DecodingError, type Encoding } from "./values/codecs.ts";

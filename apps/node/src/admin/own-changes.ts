@@ -1,6 +1,12 @@
 /* Checks and copies the changes that a caller gives, before they travel. */
 import { checkBoolean, objectWith, ownBytes, wrongType } from "@holdfast/environment";
-import { type Change, checkLifetime, type LifetimeOptions, refuseMisnamedValue } from "@holdfast/item-store";
+import {
+  type Change,
+  checkLifetime,
+  type LifetimeOptions,
+  refuseMisnamedLifetime,
+  refuseMisnamedValue,
+} from "@holdfast/item-store";
 import { checkItem } from "../check-item.ts";
 import type { AdminChange, AdminLifetime } from "./admin-protocol.ts";
 
@@ -14,6 +20,7 @@ export function ownChanges(changes: readonly Change[]): readonly AdminChange[] {
 export function ownChange(name: string, change: Change): AdminChange {
   objectWith()(name, change);
   if (change.value === undefined) refuseMisnamedValue(name, change);
+  else refuseMisnamedLifetime(name, change);
   const key = ownBytes(`${name}.key`, change.key);
   const value = change.value === undefined ? undefined : ownBytes(`${name}.value`, change.value);
   checkItem(key, value);

@@ -4,7 +4,7 @@
 import { checkBytes, checkLive, objectWith, ownBytes, wrongType } from "@holdfast/environment";
 import { ownOperations } from "../arguments.ts";
 import type { Operation } from "../group-commit.ts";
-import { checkLifetime, isPermanent } from "../lifetimes/lifetime-arguments.ts";
+import { checkLifetime, isPermanent, refuseMisnamedLifetime } from "../lifetimes/lifetime-arguments.ts";
 import { type Binding, bindingIn, findBinding } from "./binding.ts";
 import type { Bytes, Change, Dataset, DatasetStore } from "./dataset.ts";
 import { duringAll, type Life } from "./life.ts";
@@ -61,8 +61,10 @@ export function operationOf(
     const { expiresMs, expiresAtMs, ephemeral } = change;
     checkLifetime(name, { expiresMs, expiresAtMs, ephemeral });
   }
-  if (value !== undefined)
+  if (value !== undefined) {
+    refuseMisnamedLifetime(name, change);
     return { key: own, value: lifetimes.wrap(bytesOf(`${name}.value`, value), change) };
+  }
   const others = named === undefined ? change : { ...change, dataset: undefined };
   refuseMisnamedValue(name, others);
   return { key: own };

@@ -17,9 +17,15 @@ const WRITE_OPTIONS: OptionChecks<WriteOptions> = {
   signal: checkSignal,
 };
 
-/** Other stores' names. Ignoring one would keep an item for ever. */
-const FOREIGN_OPTION =
-  /^(ttl|ttlMs|ex|px|maxAge|maxAgeMs|expire|expiry|expiresIn|expiration|expirationTtl)$/i;
+/** Misspellings and other stores' names, with what they mean. Ignoring one would keep an item for ever. */
+const MISNAMED: readonly (readonly [RegExp, keyof LifetimeOptions])[] = [
+  [/^expires?_?at/i, "expiresAtMs"],
+  [/^(expir.*|ttl|ttlMs|ex|px|maxAge|maxAgeMs)$/i, "expiresMs"],
+  [/^(is)?ephem/i, "ephemeral"],
+];
+
+/** They need no search, which keeps a batch fast. */
+const KNOWN_FIELDS: ReadonlySet<string> = new Set(["key", "value", "dataset", ...Object.keys(WRITE_OPTIONS)]);
 
 const NO_OPTIONS: WriteOptions = {};
 
@@ -29,10 +35,18 @@ export function writeOptionsOf(given: WriteOptions | AbortSignal | undefined): W
   const options =
     typeof given === "object" && given !== null && "aborted" in given ? { signal: given } : given;
   checkLifetime("options", options);
-  for (const name in options)
-    if (FOREIGN_OPTION.test(name) && Reflect.get(options, name) !== undefined)
-      throw new TypeError(`options has no "${name}": "expiresMs" is meant, it seems`);
+  refuseMisnamedLifetime("options", options);
   return options;
+}
+
+/** @throws TypeError when the argument `name` asks for a lifetime by a name that would be ignored. */
+export function refuseMisnamedLifetime(name: string, given: object): void {
+  for (const field in given) {
+    if (KNOWN_FIELDS.has(field)) continue;
+    const meant = MISNAMED.find(([pattern]) => pattern.test(field))?.[1];
+    if (meant !== undefined && Reflect.get(given, field) !== undefined)
+      throw new TypeError(`${name} has no "${field}": "${meant}" is meant, it seems`);
+  }
 }
 
 /** Checks the fields of a lifetime in the argument `name`. */

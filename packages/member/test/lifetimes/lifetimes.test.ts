@@ -193,6 +193,18 @@ test("a mistaken lifetime is refused, and the limit of a value counts the user's
   );
 });
 
+test("a batch does not keep an item for ever because its lifetime is misnamed", () =>
+  withPast(async ({ here }) => {
+    const meanings = { ttl: "expiresMs", expiresAt: "expiresAtMs", isEphemeral: "ephemeral" };
+
+    for (const [field, meant] of Object.entries(meanings))
+      await expect(here.batch([{ key: "k", value: "1", [field]: 5 }])).rejects.toThrow(
+        `changes[0] has no "${field}": "${meant}" is meant`,
+      );
+
+    expect(await here.get("k")).toBeUndefined();
+  }));
+
 test("a watcher sees each kind of end as one deletion, promptly, also when the server dies", () =>
   withPast(async ({ world, server, here, there }) => {
     const [watcher, owner] = [there.as("text").watch(), server.member.itemOwner()];
