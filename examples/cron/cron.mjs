@@ -13,17 +13,18 @@ for (;;) {
   const leader = await volume.leader("cron");
   while (leader.isHeld) {
     const tick = Math.floor(Date.now() / intervalMs);
-    if (await claim(tick)) console.log(`tick ${tick} runs with token ${leader.token}`);
+    if (await claim(tick * intervalMs)) console.log(`tick ${tick} runs with token ${leader.token}`);
     await sleep(intervalMs - (Date.now() % intervalMs));
   }
 }
 
 // The leadership keeps jobs from overlapping. This record keeps a new leader from repeating a tick.
 // It is written before the job, so a crash loses a run rather than doubling it.
-function claim(tick) {
+// It holds the time of the tick, because its number would depend on the interval.
+function claim(tickMs) {
   return state.transaction(async (transaction) => {
     const last = Number(new TextDecoder().decode(await transaction.get("cron:last")));
-    if (tick > last) transaction.put("cron:last", String(tick));
-    return tick > last;
+    if (tickMs > last) transaction.put("cron:last", String(tickMs));
+    return tickMs > last;
   });
 }

@@ -107,6 +107,19 @@ describe.concurrent("the examples", () => {
     expect(ticks).toEqual([...new Set(ticks)].toSorted());
   });
 
+  test("a cron does not stop for good when its interval is made longer", async () => {
+    const url = await volume("slower.hf");
+    const first = start("cron/cron.mjs", [url, "100"]);
+    await first.printed(/tick/);
+    first.process.kill("SIGKILL");
+    await first.ended();
+
+    const second = start("cron/cron.mjs", [url, "200"]);
+    await second.printed(/tick/);
+
+    expect(second.output).toContain("runs with token");
+  });
+
   test("a build that three processes need runs until it has succeeded once", async () => {
     const [input, runs] = [join(folder, "input"), join(folder, "runs")];
     writeFileSync(input, "source");
