@@ -1,9 +1,11 @@
 #!/bin/sh
 # sh nightly.sh VOLUME FOLDER [KEEP]: backs up a volume that is in use, and keeps the newest KEEP backups (7).
 #
-# In a crontab:  15 3 * * *  sh /srv/nightly.sh /srv/volume.hf /mnt/backups
+# In a crontab:  15 3 * * *  sh /srv/app/nightly-backup/nightly.sh /srv/volume.hf /mnt/backups
 # To restore:    holdfast restore /mnt/backups/nightly-TIME.backup new.hf
 set -eu
+# Neither a shell nor cron knows the commands of the project around this folder. "node" must be on the PATH.
+PATH=$(dirname "$0")/../node_modules/.bin:$PATH
 volume=$1 folder=$2 keep=${3:-7}
 [ "$keep" -ge 1 ] || { echo "KEEP must be 1 or more" >&2; exit 2; }
 

@@ -165,11 +165,13 @@ describe.concurrent("the examples", () => {
     );
   });
 
-  test("a nightly backup of a volume in use replaces the oldest one, and can be restored", async () => {
-    const [url, backups, bin] = [await volume("live.hf"), join(folder, "my backups"), join(folder, "bin")];
+  test("a nightly backup needs no holdfast on the PATH, replaces the oldest one, and can be restored", async () => {
+    const [url, backups] = [await volume("live.hf"), join(folder, "my backups")];
+    const bin = join(folder, "project/node_modules/.bin");
     const manifest = JSON.parse(readFileSync(join(folder, "node_modules/holdfast/package.json"), "utf8"));
     const command = join("node_modules/holdfast", manifest.bin.holdfast);
-    for (const path of [backups, bin]) mkdirSync(path);
+    for (const path of [backups, bin]) mkdirSync(path, { recursive: true });
+    cpSync(join(folder, "nightly-backup"), join(folder, "project/nightly-backup"), { recursive: true });
     writeFileSync(
       join(bin, "holdfast"),
       `#!/bin/sh\nexec "${process.execPath}" "${join(folder, command)}" "$@"\n`,
@@ -179,11 +181,7 @@ describe.concurrent("the examples", () => {
     const member = await openVolume(url);
     await (await member.dataset()).put("ada", "1815");
 
-    const night = start(
-      "nightly-backup/nightly.sh",
-      [url, backups, "2"],
-      ["env", `PATH=${bin}:${process.env["PATH"]}`, "sh"],
-    );
+    const night = start("project/nightly-backup/nightly.sh", [url, backups, "2"], ["sh"]);
     expect(await night.ended().finally(() => member.close())).toBe(0);
 
     const [older, newest = ""] = readdirSync(backups).toSorted();
