@@ -3,7 +3,7 @@
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Bytes, Dataset } from "holdfast";
-import { isFenced } from "./errors.ts";
+import { hasCode, isFenced } from "./errors.ts";
 import { canExist } from "./formats.ts";
 import type { Rounds } from "./rounds.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
@@ -65,10 +65,16 @@ async function fetched(dataset: Dataset, keys: readonly Bytes[]): Promise<Values
   if (first !== undefined && keys.length === 1) return [await dataset.get(first)];
   const parts: Values[] = [];
   for (let from = 0; from < keys.length; from += TRANSACTION_KEYS_MAX)
-    parts.push(
-      await dataset.transaction((transaction) =>
-        transaction.getMany(keys.slice(from, from + TRANSACTION_KEYS_MAX)),
-      ),
-    );
+    parts.push(await atOneMoment(dataset, keys.slice(from, from + TRANSACTION_KEYS_MAX)));
   return parts.flat();
+}
+
+async function atOneMoment(dataset: Dataset, keys: readonly Bytes[]): Promise<Values> {
+  try {
+    return await dataset.transaction((transaction) => transaction.getMany(keys));
+  } catch (error) {
+    if (!hasCode(error, "ERR_HOLDFAST_READ_ONLY")) throw error;
+    // A volume that is open for reading only has no transactions, and shows one moment anyway.
+    return await dataset.getMany(keys);
+  }
 }

@@ -57,6 +57,18 @@ test.each([
   },
 );
 
+test("getMany and hasMany are not refused as writes on a volume that is open for reading only", async () => {
+  const folder = await newFolder();
+  const writer = new HoldfastLevel(folder, { sizeBytes });
+  await writer.put("a", "1");
+  await writer.close();
+
+  const db = closing(new HoldfastLevel(folder, { volume: { isReadOnly: true } }));
+
+  expect(await db.getMany(["a", "b"])).toEqual(["1", undefined]);
+  expect(await db.hasMany(["a", "b"])).toEqual([true, false]);
+});
+
 test("a refused opening leaves no file behind", async () => {
   const folder = await newFolder();
 
