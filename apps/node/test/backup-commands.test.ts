@@ -82,6 +82,16 @@ test("swapped and repeated arguments destroy nothing", async () => {
   expect(await readFile(place.path("a.backup"))).toEqual(backup);
 });
 
+test("a forced backup replaces an older backup, but no volume", async () => {
+  await place.succeed(["mkfs", "other.hf", "--size", "16M"]);
+  await writeFile(place.path("older.backup"), backup);
+
+  await expectRefusal(["backup", "a.hf", "other.hf", "--force"], "it is a volume");
+  await place.succeed(["backup", "a.hf", "older.backup", "--force"]);
+
+  expect(await place.succeed(["check", "other.hf"])).toContain("is sound");
+});
+
 test("a backup whose reader has left is a failure", async () => {
   const child = place.spawn(["backup", "a.hf", "-"]);
   child.stdout?.destroy();

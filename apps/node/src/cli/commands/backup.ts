@@ -1,8 +1,9 @@
 /* `holdfast backup`. It becomes a member also beside a running one, so that its snapshots end with it. */
 import { statSync } from "node:fs";
+import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device";
-import { invariant } from "@holdfast/environment";
-import type { BackupInfo } from "@holdfast/member";
+import { DeviceError, invariant } from "@holdfast/environment";
+import { type BackupInfo, VolumeError } from "@holdfast/member";
 import { superOf } from "../../super-of.ts";
 import { VolumeAccess } from "../../volume-access.ts";
 import { type Transfer, transferText, withByteProgress } from "../byte-progress.ts";
@@ -64,6 +65,12 @@ async function outputFor({ url, path, isForced }: BackupCommand): Promise<Object
   const found = statSync(bytesOf(path), { throwIfNoEntry: false });
   if (found?.isBlockDevice() === true) throw new FileError("write", path, "it is a disk: name a file");
   if (found?.isFile() === false) return await openOutput(path, url);
+  if (found !== undefined && (await isVolume(path)))
+    throw new FileError(
+      "write",
+      path,
+      'it is a volume: give the name of a new file; "holdfast replicate" copies into a volume',
+    );
   if (found !== undefined && !isForced)
     throw new FileError(
       "write",
@@ -74,6 +81,18 @@ async function outputFor({ url, path, isForced }: BackupCommand): Promise<Object
     writeWholeFile({ path, mode: FILE_MODE, replaces: isForced }, async (write) => {
       for await (const chunk of chunks) await write(chunk);
     });
+}
+
+/** Its members would go on writing to a file without a name. */
+function isVolume(path: string): Promise<boolean> {
+  return superOf(resolve(path)).then(
+    () => true,
+    (error: unknown) => {
+      if (error instanceof VolumeError) return error.code !== "ERR_HOLDFAST_NOT_A_VOLUME";
+      if (error instanceof DeviceError) return false;
+      throw error;
+    },
+  );
 }
 
 async function save(
