@@ -302,6 +302,16 @@ describe("JSON in other forms:", () => {
     );
   });
 
+  test.each([
+    '  {"id":1}\n  {"id":2,x}\n  {"id":3}\n  {"id":4}\n',
+    '{ "id": 1 }\n{ "id": 2,\n{ "id": 3 }\n{ "id": 4 }\n',
+  ])("a broken record does not swallow indented or spaced records behind it: %j", async (source) => {
+    expect(await read(source, { type: "field", field: "id", value: "id" }, { skips: true })).toEqual({
+      items: ["1=1", "3=3", "4=4"],
+      skipped: [2],
+    });
+  });
+
   test("lines that are arrays are not poured together", async () => {
     expect((await read("[1]\n[2]", NUMBERED)).error).toContain("--format jsonl");
     expect(await read("[1]\n[2]", NUMBERED, { format: "jsonl" })).toEqual({

@@ -7,14 +7,14 @@
 import { jsonProblem } from "./json-problem.ts";
 import { withoutSpace } from "./json-text.ts";
 import { RECORD_LENGTH_MAX, type SourceRecord, tooLong } from "./source-record.ts";
-import { before, endOfLine, type Reading, type TextCursor } from "./text-cursor.ts";
+import { before, type EndFinder, endOfLine, type Reading, type TextCursor } from "./text-cursor.ts";
 
 const endOfGap = before(/[\S\r\n]/g);
 const endOfPlainText = before(/["\\\r\n]/g);
 
 /** A line end before a line that begins a record: an object within one line, or an unindented line that continues nothing. */
 // oxlint-disable-next-line no-control-regex
-const endOfBroken = before(/[\r\n](?:(?=[\uFEFF\u001E]|\{")|(?=[^\s"}\]])(?<![[,:]\r?\n?))/g);
+const BEFORE_RECORD = /[\r\n](?:(?=[\uFEFF\u001E]|\{ *")|(?=[^\s"}\]])(?<![[,:]\r?\n?))/;
 
 /** Reads to the end of the source. */
 export function* readSequence(cursor: TextCursor): Reading {
@@ -71,11 +71,17 @@ function* searchedRecord(cursor: TextCursor): Reading<SourceRecord> {
       return cursor.line === record.line ? record : { ...record, text: withoutSpace(record.text) };
     }
   }
-  const length = yield* cursor.reach(isNested ? endOfBroken : endOfLine);
+  const length = yield* cursor.reach(isNested ? endOfBroken(cursor.indent) : endOfLine);
   if (length === Infinity) throw tooLong(`line ${cursor.line}`);
   const record = recordAt(cursor, length);
   cursor.take(record.text.length);
   return { ...record, problem: jsonProblem(record) };
+}
+
+/** The objects within an indented record are indented further, so one at its own depth is the next record. */
+function endOfBroken(indent: number): EndFinder {
+  const sibling = indent === 0 ? "" : String.raw`|[\r\n](?=[ \t]{1,${indent}}\{)`;
+  return before(new RegExp(BEFORE_RECORD.source + sibling, "g"));
 }
 
 function recordAt(cursor: TextCursor, length: number): SourceRecord {

@@ -20,10 +20,16 @@ export class TextCursor {
   #text = "";
   #at = 0;
   #line = 1;
+  #indent = 0;
   #isEnded = false;
 
   get line(): number {
     return this.#line;
+  }
+
+  /** The white space that {@link peek} has just passed over in this line. */
+  get indent(): number {
+    return this.#indent;
   }
 
   /** True once all pieces have arrived. */
@@ -54,6 +60,7 @@ export class TextCursor {
     const text = this.look(length);
     this.#at += text.length;
     this.#line += newlinesIn(text);
+    this.#indent = 0;
     return text;
   }
 
@@ -84,10 +91,17 @@ export class TextCursor {
   *peek(): Reading<string> {
     for (;;) {
       const space = this.measure(endOfBlank);
-      if (space !== 0) this.take(space ?? this.length);
+      if (space !== 0) this.#takeSpace(space ?? this.length);
       if (space !== undefined || this.#isEnded) return this.look(1);
       yield;
     }
+  }
+
+  #takeSpace(length: number): void {
+    const indent = this.#indent;
+    const space = this.take(length);
+    const start = Math.max(space.lastIndexOf("\n"), space.lastIndexOf("\r")) + 1;
+    this.#indent = (start === 0 ? indent : 0) + space.length - start;
   }
 }
 
