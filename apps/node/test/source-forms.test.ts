@@ -263,6 +263,15 @@ describe("JSON in other forms:", () => {
     expect(await read(source, BY_ID, options)).toEqual({ items: ITEMS });
   });
 
+  test("stray quotes in an array do not skip the sound elements between them", async () => {
+    const source = '[{"id":1,"t":"5" disk"},\n{"id":2},\n{"id":3,"t":"7" disk"},\n{"id":4}]';
+
+    expect(await read(source, BY_ID, { skips: true })).toEqual({
+      items: [],
+      error: expect.stringContaining("its quotes do not pair"),
+    });
+  });
+
   test("one object holds keys and values", async () => {
     const object = '{\n "a": "text",\n "\\u00e4": [1.10, 2],\n "value": null\n}';
     const items = ["a=text", "ä=[1.10,2]", "value=null"];

@@ -45,7 +45,10 @@ export function* takeValue(cursor: TextCursor, member: JsonMember): Reading<Sour
     throw tooLong(where, name === undefined ? "" : "; if it holds the records, name it with --at");
   if (length === cursor.length && cursor.measure(endOfValue) === undefined) throw cutOff(member);
   const text = cursor.take(length);
-  return { text, name, line, where, problem: jsonProblem({ text, line, where }) };
+  const problem = jsonProblem({ text, line, where });
+  if (problem !== undefined && hasNeighbours(text))
+    throw new UsageError(`${problem}; its quotes do not pair, so its end is unknown`);
+  return { text, name, line, where, problem };
 }
 
 /** Passes over a value of any size. It must be JSON too, or its end would be a guess. */
@@ -71,6 +74,12 @@ function* named(cursor: TextCursor, member: JsonMember): Reading<JsonMember> {
   cursor.take(1);
   yield* cursor.peek();
   return { ...member, name, where };
+}
+
+/** Behind a stray quote, what stands between two members looks like a string. */
+function hasNeighbours(text: string): boolean {
+  const parts = text.replaceAll(/\\./gs, "").split('"');
+  return parts.some((part, index) => index % 2 === 1 && /\}\s*,\s*(?:\{\s*)?$/.test(part));
 }
 
 function cutOff({ container, where }: JsonMember): UsageError {
