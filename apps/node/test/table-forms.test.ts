@@ -51,6 +51,12 @@ test("quotes may be text, or be escaped with a backslash", async () => {
   expect(await read('id,text\n1,"\\"a\\" b"', TEXTS, { escape: "\\" })).toEqual({ items: ['1="a" b'] });
 });
 
+test("--escape does not drop the backslashes of a path", async () => {
+  const source = ["id,text", String.raw`1,"C:\dir \"a\" \\"`, String.raw`2,C:\dir`].join("\n");
+
+  expect(await read(source, TEXTS, { escape: "\\" })).toEqual({ items: ['1=C:\\dir "a" \\', "2=C:\\dir"] });
+});
+
 test("columns are found in any case, and may have any name", async () => {
   expect(await read("Value ,KEY\n1,a", EXPORTED)).toEqual({ items: ["a=1"] });
   expect(await read(",ID,__proto__\n0,a,b", BY_ID)).toEqual({

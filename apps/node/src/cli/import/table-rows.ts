@@ -41,8 +41,10 @@ export function* rowsOf(
   while (bytes.length > 0) {
     const start = rest;
     const { rows, error } = parsed(bytes, options);
-    for (const cells of rows)
-      yield { cells, text: take(cells.reduce((sum, cell) => sum + newlinesIn(cell), 1)) };
+    for (const cells of rows) {
+      const row = { cells, text: take(cells.reduce((sum, cell) => sum + newlinesIn(cell), 1)) };
+      yield withLoneEscapes(row, dialect);
+    }
     if (error === undefined) {
       // The parser gives no row for spaces at the very end.
       if (rest !== "") yield { cells: [], text: rest };
@@ -57,6 +59,25 @@ export function* rowsOf(
 /** True if a row has nothing but separators and spaces. */
 export function isBlank({ cells, problem }: Row): boolean {
   return problem === undefined && cells.every((cell) => cell.trim() === "");
+}
+
+/** Within quotes the parser drops every escape. One that precedes neither a quote nor an escape is text, as in a path of Windows. */
+function withLoneEscapes(row: Row, dialect: Dialect): Row {
+  const { quote, escape = quote } = dialect;
+  if (quote === false || escape === false || escape === quote || !row.text.includes(escape)) return row;
+  const doubled = row.text
+    .split(escape + escape)
+    .map((part) =>
+      part.replaceAll(escape, (_, at: number) =>
+        part.startsWith(quote, at + escape.length) ? escape : escape + escape,
+      ),
+    )
+    .join(escape + escape);
+  const [quoted = []] = parsed(Buffer.from(doubled), {
+    ...optionsOf(dialect),
+    cast: (cell, { quoting }) => (quoting ? cell : ""),
+  }).rows;
+  return { ...row, cells: row.cells.map((cell, index) => (quoted[index] ?? "") || cell) };
 }
 
 function optionsOf({ separator, quote, escape, isSpaced }: Dialect): Options {
