@@ -101,6 +101,13 @@ test("a stray quote takes no other row with it", async () => {
   });
 });
 
+test("rows that two stray quotes join into one are pointed out", async () => {
+  expect((await read('id\ttext\n1\t"Heroes\n2\tb\n3\tsingle 12"\n4\td\n', TEXTS)).warnings).toEqual([
+    expect.stringContaining("quotes join line 2"),
+  ]);
+  expect((await read('id\ttext\n1\t"a\nb"\n', TEXTS)).warnings).toBeUndefined();
+});
+
 test("a row of units is pointed out", async () => {
   expect((await read(`id;price\n;EUR\n${ROWS}`, NUMBERED)).warnings).toEqual([
     expect.stringContaining("looks like units"),

@@ -21,6 +21,7 @@ export function* readTable(cursor: TextCursor, options: SourceOptions, notes: So
   const layout = yield* readHead(cursor, options, notes);
   const toRecord = recordMaker(layout, options);
   let last = { line: 0, label: "" };
+  let hasWarned = false;
   for (;;) {
     const [text, isLast] = [cursor.look(Infinity), cursor.isEnded];
     const lines = isLast ? text : text.slice(0, Math.max(text.lastIndexOf("\n"), text.lastIndexOf("\r")) + 1);
@@ -28,6 +29,12 @@ export function* readTable(cursor: TextCursor, options: SourceOptions, notes: So
       const { line } = cursor;
       cursor.take(row.text.length);
       if (isBlank(row)) continue;
+      if (!hasWarned && cursor.line > line + 1 && joinsRows(row, layout)) {
+        hasWarned = true;
+        notes.warnings.push(
+          `quotes join line ${line} and the lines below it into one record, though each looks like a row: "--quote none" reads quotes as text`,
+        );
+      }
       last = { line, label: row.cells[0] ?? "" };
       yield toRecord(row, line);
     }
@@ -74,6 +81,12 @@ function beginsWithUnits({ data: [first, ...others] }: TableLayout): boolean {
   return first.cells.some(
     (cell, index) => cell !== "" && others.every(({ cells }) => NUMBER.test(cells[index] ?? "")),
   );
+}
+
+/** True if each line of a row has the cells of a whole row, as between two stray quotes. */
+function joinsRows({ text }: Row, { dialect, width }: TableLayout): boolean {
+  const lines = text.split(/[\r\n]+/).filter((line) => line !== "");
+  return width > 1 && lines.every((line) => line.split(dialect.separator).length === width);
 }
 
 function* behindLine(cursor: TextCursor, offset: number): Reading<number> {
