@@ -65,6 +65,13 @@ test("columns are found in any case, and may have any name", async () => {
   expect(await read("id\na;b", BY_ID)).toEqual({ items: ['a;b={"id":"a;b"}'] });
 });
 
+test("a header is no record beside --columns, or behind the mark of a joined file", async () => {
+  const file = '\uFEFF"id","text"\r\n"1","a"\r\n';
+
+  expect((await read(TABLE, BY_ID, { columns: ["id", "price"] })).error).toContain("so it is a header");
+  expect((await read(file + file, BY_ID)).error).toContain("line 3 repeats the header");
+});
+
 test("a row of totals is pointed out", async () => {
   expect((await read(`${TABLE}Total;3,6\n`, BY_ID)).warnings).toEqual([
     expect.stringContaining("line 4 looks like a row of totals"),

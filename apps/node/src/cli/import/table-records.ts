@@ -115,7 +115,8 @@ function recordMaker(layout: TableLayout, options: SourceOptions): (row: Row, li
   };
 }
 
-function problemOf({ cells }: Row, { names, width, header, line, dialect }: TableLayout): string | undefined {
+function problemOf(row: Row, { names, width, header, line, dialect }: TableLayout): string | undefined {
+  const { cells, text } = row;
   if (cells.length > width || cells.length <= names.findLastIndex((name) => name !== "")) {
     const hint =
       cells.length > width ? `: a cell with ${JSON.stringify(dialect.separator)} in it needs quotes` : "";
@@ -124,7 +125,12 @@ function problemOf({ cells }: Row, { names, width, header, line, dialect }: Tabl
   const nameless = cells.findIndex((cell, index) => (names[index] ?? "") === "" && cell.trim() !== "");
   if (nameless >= 0)
     return `has a value in column ${nameless + 1}, which has no name in line ${line}: see --header-line and --columns`;
-  if (cells.length > 1 && cells.every((cell, index) => cell.trim() === header.cells[index]?.trim()))
+  if (cells.length < 2) return undefined;
+  // Behind the byte order mark of a joined file, the quotes of the first cell are text.
+  const isMarked = text.startsWith("\uFEFF") && text.trim() === header.text.trim();
+  if (isMarked || cells.every((cell, index) => cell.trim() === header.cells[index]?.trim()))
     return "repeats the header: import joined files one by one, or add --skip-invalid";
+  if (header.text === "" && cells.every((cell, index) => cell.trim() === names[index]))
+    return "has the names of --columns, so it is a header: leave that option out, or add --header-line";
   return undefined;
 }
