@@ -226,6 +226,12 @@ test("a value that only a larger volume takes is named by its line, and skipped 
   expect(await scan("limited")).toBe("a\t1\nc\t3\n");
 });
 
+test("records that have expired do not vanish without a word", async () => {
+  const result = await importInto("expired", '{"key":"a","value":1,"expiresAtMs":1900000000}');
+
+  expect(result).toMatchObject({ code: 0, stderr: expect.stringContaining("1 record has expired already") });
+});
+
 test("an empty source holds no records", async () => {
   const result = await importInto("empty", "");
 

@@ -15,7 +15,7 @@ import {
   type SourceRecord,
 } from "../import/source-record.ts";
 import { recordsOf } from "../import/source-records.ts";
-import { Repeats, Shortened } from "../import/tallies.ts";
+import { Expired, Repeats, Shortened } from "../import/tallies.ts";
 import { type ImportedChange, toChange } from "../import/to-change.ts";
 import { print, printWarning, standardError } from "../output.ts";
 import { type ReachOptions, withAccess, withReadAccess } from "../reach.ts";
@@ -82,6 +82,7 @@ class ImportRun {
   readonly #notes: SourceNotes = { warnings: [] };
   readonly #repeats = new Repeats();
   readonly #shortened = new Shortened();
+  readonly #expired = new Expired();
   readonly #sample: ExportedRecord[] = [];
   #count = 0;
   #valueBytesMax: number | undefined;
@@ -137,6 +138,7 @@ class ImportRun {
     if (records === 0) printWarning(isJson, "the source has no records");
     if (this.#repeats.count > 0) printWarning(isJson, this.#repeats.text);
     if (this.#shortened.records > 0) printWarning(isJson, this.#shortened.text);
+    if (this.#expired.count > 0) printWarning(isJson, this.#expired.text);
     const rate = Math.round(records / Math.max(seconds, 0.001));
     const way = via === "local member" || via === "remote member" ? `a ${via}` : "an own membership";
     const outcome = isDryRun
@@ -184,6 +186,7 @@ class ImportRun {
     // Numbers never repeat.
     if (rule.type !== "number") this.#repeats.look(change.key, record.where);
     if (change.leftOut !== undefined) this.#shortened.count(change.leftOut, record.where);
+    this.#expired.look(change.expiresAtMs, record.where);
     this.#count += 1;
     return change;
   }

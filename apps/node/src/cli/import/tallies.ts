@@ -24,6 +24,28 @@ export class Repeats {
   }
 }
 
+/** Records whose end has passed, as all have whose time is in seconds. No reader sees their items. */
+export class Expired {
+  #count = 0;
+  #first = "";
+
+  get count(): number {
+    return this.#count;
+  }
+
+  /** For people. */
+  get text(): string {
+    const those = this.#count === 1 ? "1 record has" : `${this.#count} records have`;
+    return `${those} expired already and cannot be read, first ${this.#first}: "expiresAtMs" counts milliseconds since 1970`;
+  }
+
+  look(expiresAtMs: number | undefined, where: string): void {
+    if (expiresAtMs === undefined || expiresAtMs > Date.now()) return;
+    if (this.#count === 0) this.#first = where;
+    this.#count += 1;
+  }
+}
+
 /** Records of `{"key", "value"}` with more in them: that is not stored, and whoever has such records does not expect it. */
 export class Shortened {
   #records = 0;
