@@ -73,6 +73,13 @@ test("of two records with one key the later one stays, whatever is under way", a
   expect(await scan("twice")).toBe(last.map((value, key) => `k${key}\t${value}\n`).join(""));
 });
 
+test("a repeated key does not cost a transaction, and its last value stays within a batch too", async () => {
+  const lines = Array.from({ length: 40_000 }, (_, index) => `{"key":"k","value":"${index}"}`);
+
+  expect(await importInto("repeated", lines.join("\n"))).toMatchObject({ code: 0 });
+  expect(await scan("repeated")).toBe("k\t39999\n");
+});
+
 test("fields beside key and value are not lost without a word", async () => {
   const source = '{"key":"a","value":1}\n{"key":"b","value":2,"ttl":60}\n{"unit":"s","key":"c","value":3}\n';
 

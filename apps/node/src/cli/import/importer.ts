@@ -1,6 +1,7 @@
 /*
  * Puts a stream of items into a dataset: in batches, several at a time, and so that of two items with one key the
- * later one stays. Batches under way are not ordered among each other, hence a key that is under way waits.
+ * later one stays. A batch applies its changes in order. Batches under way are not ordered among each other, hence a
+ * key that is under way waits.
  */
 import type { CommandAccess } from "../../access.ts";
 import type { ImportedChange } from "./to-change.ts";
@@ -43,7 +44,7 @@ export class Importer {
     const bytes = change.key.length + change.value.length + ITEM_OVERHEAD_BYTES;
     const isFull = this.#batch.length >= this.#batchCount || this.#batchBytes + bytes > BATCH_BYTES_MAX;
     const key = change.key.toString("latin1");
-    if (!isFull && !this.#keysUnderWay.has(key)) return this.#take(change, key, bytes);
+    if (!isFull && !this.#keysUnderWay.has(key)) return this.#take(change, bytes);
     return this.#addSlowly(change, key, bytes);
   }
 
@@ -60,15 +61,14 @@ export class Importer {
   }
 
   async #addSlowly(change: ImportedChange, key: string, bytes: number): Promise<void> {
-    if (this.#keysUnderWay.has(key)) await this.finish();
-    else this.#send();
+    this.#send();
+    if (this.#keysUnderWay.has(key)) await this.settle();
     if (this.#flying.size >= BATCHES_IN_FLIGHT) await Promise.race(this.#flying);
     if (this.#failures.length > 0) throw this.#failures[0];
-    this.#take(change, key, bytes);
+    this.#take(change, bytes);
   }
 
-  #take(change: ImportedChange, key: string, bytes: number): undefined {
-    this.#keysUnderWay.add(key);
+  #take(change: ImportedChange, bytes: number): undefined {
     this.#batch.push(change);
     this.#batchBytes += bytes;
     return undefined;
@@ -78,6 +78,7 @@ export class Importer {
     const batch = this.#batch;
     if (batch.length === 0) return;
     [this.#batch, this.#batchBytes] = [[], 0];
+    for (const { key } of batch) this.#keysUnderWay.add(key.toString("latin1"));
     const flight = this.#access
       .batch(this.#dataset, batch)
       .then(
