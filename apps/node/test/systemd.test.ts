@@ -32,6 +32,12 @@ test("systemd accepts the unit, also for a path that needs quoting", async ({ sk
   expect(verdict).toMatchObject({ status: 0, stderr: expect.not.stringContaining("holdfast") });
 });
 
+test("no unit is printed for a value that the member would refuse", async () => {
+  await writeFile(place.path("u.hf"), "");
+
+  expect(await place.run(["unit", "u.hf", "--", "--cache", "much"])).toMatchObject({ code: 2, stdout: "" });
+});
+
 test("a member says that it is ready, alive and stopping", async ({ skip }) => {
   needPrograms(skip, "systemd-notify", "python3");
   const manager = spawn("python3", ["-uc", NOTIFY_SOCKET, place.path("notify")]);

@@ -3,7 +3,7 @@ import { stat } from "node:fs/promises";
 import { isAbsolute, resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device";
 import { Command } from "commander";
-import { addRunCommand } from "../cli/commands/run-options.ts";
+import { addRunCommand, commandOf } from "../cli/commands/run-options.ts";
 import { ExitCode, FileError, UsageError } from "../cli/exit-codes.ts";
 import { refuseMistakes } from "../cli/mistakes.ts";
 import { userId } from "../admin/socket-places.ts";
@@ -57,7 +57,11 @@ function checkCall(words: readonly string[]): void {
   const program = new Command("holdfast").configureOutput({ outputError: () => {} });
   addRunCommand(program, () => {});
   refuseMistakes(program);
-  for (const run of program.commands) run.action(() => refuseRelativePaths(run));
+  for (const run of program.commands)
+    run.action((url: string) => {
+      commandOf(url, run.opts());
+      refuseRelativePaths(run);
+    });
   program.parse([...words], { from: "user" });
 }
 

@@ -65,7 +65,8 @@ export function addRunCommand(program: Command, exit: (code: number) => void): v
     });
 }
 
-function commandOf(url: string, flags: RunFlags): RunCommand {
+/** @throws {@link UsageError} for a value that its option does not take. */
+export function commandOf(url: string, flags: RunFlags): RunCommand {
   const { http, allowHost = [] } = flags;
   if (http === undefined && allowHost.length > 0) throw new UsageError("--allow-host needs --http");
   return {
