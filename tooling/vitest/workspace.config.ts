@@ -10,16 +10,21 @@ import { ClosingLine } from "./closing-line.ts";
 import { COMPILED, compiledSources } from "./compiled-sources.ts";
 import { LongestFirst } from "./longest-first.ts";
 
+/** These stand among the tests of real processes, but only compute, on volumes in memory. */
+const IN_MEMORY = ["packages/level/test/{abstract-suite,model}.test.ts"];
+
+const ON_NODE = "block-device|dataset-endpoints|fuse|level|origins|platform-node";
+
 /** These start processes. They have workers of their own, because a fork takes longer the more memory its parent has. */
 const REAL = [
   "apps/*/test/**/*.test.ts",
-  "packages/{block-device,dataset-endpoints,fuse,level,origins,platform-node}/test/**/*.test.ts",
+  `packages/@(${ON_NODE})/test/**/*.test.ts`,
   "tooling/{examples,file-systems,status-page,surface}/test/**/*.test.ts",
 ];
 
 /** These compute, on simulated ports. */
 const SIMULATED = [
-  "packages/*/test/**/*.test.ts",
+  `packages/!(${ON_NODE})/test/**/*.test.ts`,
   "tooling/{conformance,memory-ports,mutants,public-calls,server-world,simulator,tidy}/test/**/*.test.ts",
   "tooling/fuzz/test/versions.test.ts",
 ];
@@ -30,10 +35,7 @@ const ISOLATED = ["packages/net-reliable/test/memory.test.ts"];
 /** The compiler's flags below are tuned for this version. Newer ones have another tier, and lack some of the flags. */
 const IS_NODE_20 = process.versions.node.startsWith("20.");
 
-/** Most test code runs too briefly to repay the optimising compiler, so it starts later. */
-const OPTIMISE_LATE = IS_NODE_20 ? ["--interrupt-budget=1000000"] : [];
-
-/** A simulation spreads its time over thousands of functions. Many cheap compilations serve it better than a few thorough ones. */
+/** Tests spread their time over thousands of functions. Many cheap compilations serve them better than a few thorough ones. */
 const OPTIMISE_CHEAPLY = IS_NODE_20
   ? [
       "--interrupt-budget=300000",
@@ -45,7 +47,7 @@ const OPTIMISE_CHEAPLY = IS_NODE_20
     ]
   : [];
 
-/** A simulation runs through much of V8's own code, whose addresses the processor finds faster in large pages. */
+/** Tests run through much of V8's own code, whose addresses the processor finds faster in large pages. */
 const LARGE_PAGES = IS_NODE_20 ? ["--use-largepages=silent"] : [];
 
 /** Each 64 MiB of new buffers would start a marking of the whole heap, and no processor is free for the collector's threads. */
@@ -65,16 +67,17 @@ export default defineConfig({
       project({
         name: "real",
         include: REAL,
-        globalSetup: "apps/node/test/bundle-command.ts",
-        execArgv: [...COLLECT_SELDOM, ...OPTIMISE_LATE],
+        exclude: IN_MEMORY,
+        globalSetup: "apps/node/test/install-package.ts",
+        execArgv: [...COLLECT_SELDOM, ...OPTIMISE_CHEAPLY, ...LARGE_PAGES],
         // Tests of real processes wait half of the time.
         maxWorkers: 2 * availableParallelism() + 1,
         sequence: { groupOrder: 1 },
       }),
       project({
         name: "simulated",
-        include: SIMULATED,
-        exclude: [...REAL, ...ISOLATED],
+        include: [...SIMULATED, ...IN_MEMORY],
+        exclude: ISOLATED,
         // Most objects of a simulation die young.
         execArgv: [
           "--min-semi-space-size=64",
@@ -88,7 +91,7 @@ export default defineConfig({
         name: "isolated",
         include: ISOLATED,
         isolate: true,
-        execArgv: [...COLLECT_SELDOM, ...OPTIMISE_LATE],
+        execArgv: [...COLLECT_SELDOM, ...OPTIMISE_CHEAPLY],
       }),
     ],
     sequence: { sequencer: LongestFirst },

@@ -1,8 +1,7 @@
 import { chmod, readFile } from "node:fs/promises";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { fileURLToPath } from "node:url";
-import { expect, test } from "vitest";
+import { expect, inject, test } from "vitest";
 import { digestOf, errorOf, useWorkplace } from "./holdfast-process.ts";
 
 const place = useWorkplace();
@@ -145,7 +144,7 @@ test("scan and export end in peace when their reader does", async () => {
 
 test("output that cannot be written is a failure", async () => {
   const url = await place.volume("full.hf");
-  const main = fileURLToPath(new URL("../dist/main.js", import.meta.url));
+  const main = inject("command");
   const child = spawn(
     "sh",
     ["-c", `exec "${process.execPath}" "${main}" dataset list "${url}" > /dev/full`],

@@ -6,9 +6,8 @@ test("the whole test suite of abstract-level passes", { timeout: 180_000 }, asyn
   const program = fileURLToPath(new URL("abstract-suite.mjs", import.meta.url));
 
   const { error, output } = await new Promise<{ error: unknown; output: string }>((resolve) => {
-    // Most of its objects die young.
-    const flags = ["--min-semi-space-size=64", "--max-semi-space-size=64", "--single-threaded-gc"];
-    execFile(process.execPath, [...flags, program], { signal }, (error, output) =>
+    // With the flags of the tests that only compute.
+    execFile(process.execPath, [...process.execArgv, program], { signal }, (error, output) =>
       resolve({ error, output }),
     );
   });

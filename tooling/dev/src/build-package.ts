@@ -1,5 +1,5 @@
 /*
- * Builds the package that people install from a git URL or from `npm run pack`: the whole of Holdfast in `dist` at the root.
+ * Builds the package that people install from a git URL or from `npm run tarballs`: the whole of Holdfast in `dist` at the root.
  *
  * npm and pnpm run it as the root's `prepare` script. npm has then installed what the root package.json names and knows nothing of the workspace, so the
  * workspace's packages are linked for as long as the compiler runs.
@@ -7,12 +7,13 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { bundleCommand } from "./command/bundle.ts";
-import { writePlainPackage } from "./plain-package.ts";
-import { ROOT, workspacePackages } from "./workspace.ts";
+import { copyTypes } from "./copy-types.ts";
+import { installedFolders, ROOT } from "./workspace.ts";
+import { writePackageCode } from "./write-package.ts";
 
 const MAIN_PACKAGE = join("apps", "node");
 const LEVEL_PACKAGE = join("packages", "level");
+const DIST = join(ROOT, "dist");
 const MODULES = join(ROOT, "node_modules");
 
 const isLinkedByPnpm = existsSync(join(ROOT, MAIN_PACKAGE, "node_modules"));
@@ -25,17 +26,10 @@ try {
   });
   if (error !== undefined) throw error;
   if (status !== 0) throw new Error("the compiler refused its sources, see above");
-  writePlainPackage({
-    mainFolder: MAIN_PACKAGE,
-    entries: ["index.js", "index.d.ts", "../level/index.js", "../level/index.d.ts", "main.js"],
-    target: join(ROOT, "dist"),
-  });
-  const command = await bundleCommand({
-    target: join(ROOT, "dist", "command"),
-    // From packages/member/dist/index.js to ../member/index.js.
-    placeOf: (module) => relative(ROOT, module).replace(/^[^/]+\/([^/]+)\/dist\//, "../$1/"),
-  });
-  execFileSync(process.execPath, [command, "man", join(ROOT, "dist", "man", "man1")]);
+  rmSync(DIST, { recursive: true, force: true });
+  copyTypes(["node", "level"], join(DIST, "types"));
+  const command = await writePackageCode(DIST);
+  execFileSync(process.execPath, [command, "man", join(DIST, "man", "man1")]);
 } catch (error) {
   console.error(`holdfast could not be built: ${error instanceof Error ? error.message : String(error)}`);
   process.exitCode = 1;
@@ -46,7 +40,7 @@ try {
 
 /** Makes the workspace's packages importable from everywhere below the root. */
 function linkWorkspace(): readonly string[] {
-  return [...workspacePackages(), ["holdfast", MAIN_PACKAGE] as const].map(([name, folder]) => {
+  return [...installedFolders()].map(([name, folder]) => {
     const link = join(MODULES, name);
     mkdirSync(dirname(link), { recursive: true });
     rmSync(link, { force: true });

@@ -1,1 +1,1 @@
-export { bundleCommand } from "./command/bundle.ts";
+export { writePackageCode } from "./write-package.ts";

@@ -31,6 +31,17 @@ export function workspacePackages(): ReadonlyMap<string, string> {
   );
 }
 
+/** As {@link workspacePackages}, with `holdfast` itself. */
+export function installedFolders(): ReadonlyMap<string, string> {
+  return new Map([...workspacePackages(), ["holdfast", join("apps", "node")]]);
+}
+
+/** True if the installed package finds this import outside itself. */
+export function isDependency(specifier: string): boolean {
+  const names = Object.keys(readManifest(".").dependencies ?? {});
+  return specifier.startsWith("node:") || names.some((name) => `${specifier}/`.startsWith(`${name}/`));
+}
+
 /** Where `npm run tarballs` has put a package. */
 export function tarballOf({ name, version }: PackageManifest): string {
   return join(ROOT, "tarballs", `${name.replace("@", "").replace("/", "-")}-${version}.tgz`);

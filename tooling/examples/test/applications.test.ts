@@ -1,34 +1,21 @@
 /*
- * The programs of `examples/`, copied into a folder of their own. `npm run manual` runs them against an installed package.
+ * The programs of `examples/`, copied into a folder of their own.
  */
 import { spawnSync } from "node:child_process";
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { makeVolume, openVolume } from "holdfast";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { Child, EXAMPLES } from "./child.ts";
+import { makeProject } from "./project.ts";
 
 const SOURCE = join(EXAMPLES, "../../examples");
 const CONTAINER = ["--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"];
-const folder = mkdtempSync(join(tmpdir(), "holdfast-examples-"));
+const folder = makeProject();
 const children: Child[] = [];
 
 beforeAll(() => {
   cpSync(SOURCE, folder, { recursive: true, filter: (path) => basename(path) !== "node_modules" });
-  symlinkSync(
-    process.env["INSTALLED_PACKAGES"] ?? join(SOURCE, "node_modules"),
-    join(folder, "node_modules"),
-  );
 });
 
 afterAll(async () => {

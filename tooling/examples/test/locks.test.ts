@@ -1,11 +1,11 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { makeVolume } from "holdfast";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { Child, EXAMPLES } from "./child.ts";
+import { makeProject } from "./project.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "holdfast-locks-"));
+const folder = makeProject("worker-pool.mjs");
 const children: Child[] = [];
 
 afterAll(async () => {
@@ -28,7 +28,7 @@ async function volume(name: string): Promise<string> {
 
 describe.concurrent("programs with named locks", () => {
   test("the late write of a paused worker is refused by its token, and no update is lost", async () => {
-    const pool = start("worker-pool.mjs", await volume("pool.hf"), join(folder, "count.json"));
+    const pool = start(join(folder, "worker-pool.mjs"), await volume("pool.hf"), join(folder, "count.json"));
 
     await pool.printed(/wrote 2/);
 

@@ -1,17 +1,17 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { makeVolume } from "holdfast";
 import { expect, onTestFinished, test } from "vitest";
 import { Child, EXAMPLES } from "./child.ts";
+import { makeProject } from "./project.ts";
 
 test("the program in the manual of objects stores a file and prints it", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "holdfast-objects-"));
+  const folder = makeProject("objects.mjs");
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const [url, path] = [join(folder, "objects.hf"), join(EXAMPLES, "objects.mjs")];
   await makeVolume(url, { sizeBytes: 16n << 20n });
 
-  const child = new Child("objects.mjs", [url, path]);
+  const child = new Child(join(folder, "objects.mjs"), [url, path]);
 
   await child.printed(/volume\.close/);
   expect(await child.ended()).toBe(0);

@@ -1,17 +1,17 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { makeVolume } from "holdfast";
 import { expect, onTestFinished, test } from "vitest";
 import { Child, EXAMPLES } from "./child.ts";
+import { makeProject } from "./project.ts";
 
 test("the program in the manual of snapshots prints what the manual shows", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "holdfast-snapshots-"));
+  const folder = makeProject("snapshots.mjs");
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const url = join(folder, "prices.hf");
   await makeVolume(url, { sizeBytes: 16n << 20n });
 
-  const child = new Child("snapshots.mjs", [url]);
+  const child = new Child(join(folder, "snapshots.mjs"), [url]);
 
   await child.printed(/tea is 5/);
   expect(await child.ended()).toBe(0);

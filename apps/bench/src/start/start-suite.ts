@@ -21,7 +21,7 @@ const BARE = "node -e 0";
 /** Measures the start rows. */
 export function measureStart({ rounds, command }: StartSizes): Promise<readonly Row[]> {
   return withDirectory(async (directory) => {
-    const installed = command ?? (await (await import("@holdfast/dev")).bundleCommand({ target: directory }));
+    const installed = command ?? (await (await import("@holdfast/dev")).writePackageCode(directory));
     const modules = join(dirname(createRequire(import.meta.url).resolve("holdfast")), "main.js");
     const url = join(directory, "volume");
     await makeVolume(url, { sizeBytes: 16n << 20n });

@@ -16,8 +16,8 @@ export interface CommandBundle {
   readonly target: string;
   /** Further programs, which share the chunks; each becomes `NAME.cjs`. */
   readonly programs?: Readonly<Record<string, string>>;
-  /** Where a compiled module lies at run time, absolute or from `target`. By default it stays where it is. */
-  readonly placeOf?: (module: string) => string;
+  /** The file that `import.meta.url` names, from `target`. */
+  readonly modulePath: string;
 }
 
 const MAIN = join(ROOT, "apps/node/dist/main.js");
@@ -43,16 +43,13 @@ export async function bundleCommand(settings: CommandBundle): Promise<string> {
   return command;
 }
 
-async function chunksOf({
-  programs,
-  placeOf = (module) => module,
-}: CommandBundle): Promise<readonly OutputChunk[]> {
+async function chunksOf({ programs, modulePath }: CommandBundle): Promise<readonly OutputChunk[]> {
   const bundle = await rolldown({
     input: { holdfast: MAIN, ...programs },
     cwd: ROOT,
     platform: "node",
     resolve: { mainFields: ["module", "main"] },
-    plugins: [throughLauncher(placeOf)],
+    plugins: [throughLauncher(modulePath)],
   });
   try {
     const { output } = await bundle.generate({
@@ -68,14 +65,14 @@ async function chunksOf({
 }
 
 /** A script from bytecode has no URL and cannot import. The merge thread's program and optional packages stay outside the bundle. */
-function throughLauncher(placeOf: (module: string) => string): Plugin {
+function throughLauncher(modulePath: string): Plugin {
   return {
     name: "through-launcher",
     transform: {
       filter: { code: /import\.meta\.url|\bimport\(\w/, id: { exclude: /\/node_modules\// } },
-      handler: (code, module) =>
+      handler: (code) =>
         code
-          .replaceAll("import.meta.url", () => `launcher.urlOf(${JSON.stringify(placeOf(module))})`)
+          .replaceAll("import.meta.url", () => `launcher.urlOf(${JSON.stringify(modulePath)})`)
           .replaceAll(/\bimport\((?=\w)/g, "launcher.import("),
     },
   };

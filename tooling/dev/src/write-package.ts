@@ -1,0 +1,14 @@
+/* Makes the code of the installed package from the compiled workspace. */
+import { join } from "node:path";
+import { bundleModule } from "./bundle-module.ts";
+import { bundleCommand, type CommandBundle } from "./command/bundle.ts";
+
+/** Writes the module and the command into a package's `dist`, and gives the path of the command. */
+export async function writePackageCode(
+  dist: string,
+  programs: CommandBundle["programs"] = {},
+): Promise<string> {
+  await bundleModule(join(dist, "module"));
+  // The command starts the module's merge thread.
+  return await bundleCommand({ target: join(dist, "command"), programs, modulePath: "../module/index.js" });
+}
