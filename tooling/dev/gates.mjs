@@ -2,11 +2,10 @@
 //
 // Every check runs to its end, and its output is printed in one piece.
 import { exec } from "node:child_process";
-import { availableParallelism } from "node:os";
 
 // Knip runs too briefly to repay the optimising compiler, and its syntax trees die young.
 const KNIP =
-  "node --no-opt --min-semi-space-size=64 --max-semi-space-size=64 --single-threaded-gc node_modules/knip/bin/knip.js";
+  "node --no-opt --min-semi-space-size=64 --max-semi-space-size=64 --single-threaded-gc node_modules/knip/bin/knip.js --cache";
 
 const GATES = [
   "turbo boundaries",
@@ -15,9 +14,8 @@ const GATES = [
   `${KNIP} && ${KNIP} --production --exclude dependencies -W "./packages/*" -W apps/node`,
 ];
 
-// The linter's type checker is written in Go, and by default spends much of its time collecting garbage. Each of its threads
-// computes the same types again, so it leaves one processor to the other checks.
-const env = { GOGC: "400", GOMAXPROCS: String(Math.max(1, availableParallelism() - 1)), ...process.env };
+// The linter's type checker is written in Go, and by default spends much of its time collecting garbage.
+const env = { GOGC: "400", ...process.env };
 
 for (const gate of GATES) {
   exec(gate, { env, maxBuffer: Infinity }, (error, stdout, stderr) => {

@@ -2,7 +2,10 @@ import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Short files that run long. In a fresh clone Vitest knows no durations, and starts with the largest files. */
 const LONG =
-  /\/(?:apps\/bench|tooling\/simulator)\/test\/|\/apps\/node\/test\/(?:terms|full-volume|upkeep)\.|\/(?:laps|moved-terms|versions)\.test\./;
+  /\/(?:apps\/bench|tooling\/simulator)\/test\/|\/apps\/node\/test\/(?:terms|full-volume|upkeep)\.|\/(?:abstract-suite|laps|moved-terms|versions)\.test\./;
+
+/** These start thousands of commands. A fork costs least while its worker is still small. */
+const FORKING = /\/packages\/dataset-endpoints\/test\//;
 
 /** Starts the longest files of each project first: begun last, one of them would run on alone. */
 export class LongestFirst extends BaseSequencer {
@@ -11,6 +14,7 @@ export class LongestFirst extends BaseSequencer {
     return (await super.sort(files)).toSorted(
       (a, b) =>
         a.project.name.localeCompare(b.project.name) ||
+        Number(FORKING.test(b.moduleId)) - Number(FORKING.test(a.moduleId)) ||
         Number(LONG.test(b.moduleId)) - Number(LONG.test(a.moduleId)),
     );
   }

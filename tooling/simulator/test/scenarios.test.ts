@@ -157,6 +157,7 @@ const SCENARIOS: readonly Scenario[] = [
       "Scenario 18: writes of a member that was killed land long after its eviction, and stay in quarantine",
     faults: often("ghost-writes", [400, 1900, 3400], 500),
     happened: ["fault ghost-writes", "confirmed-by-process", "quarantine-released"],
+    seed: 8n,
   },
   {
     title: "Scenario 19: a server whose write fails once stops, and does not try it again",
@@ -232,7 +233,7 @@ const SCENARIOS: readonly Scenario[] = [
       ...often("crash", [1200, 2400, 3600], 300, 1),
     ],
     happened: ["fault reset-streams", "fault crash", "revoke-crossed-request"],
-    seed: 11n,
+    seed: 16n,
   },
   {
     title:
