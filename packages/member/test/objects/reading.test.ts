@@ -52,7 +52,8 @@ test("damage names its range, and everything around it stays readable", () =>
 
     const stream = store.stream("a");
 
-    expect(MEDIUM.subarray(0, 2 * PIECE).equals((await stream.next()).value)).toBe(true);
+    for (const at of [0, PIECE])
+      expect(MEDIUM.subarray(at, at + PIECE).equals((await stream.next()).value)).toBe(true);
     await expect(stream.next()).rejects.toMatchObject({
       code: "ERR_HOLDFAST_OBJECT_DAMAGED",
       facts: { store: "things", name: "a", start: 2 * PIECE, end: 3 * PIECE, block },

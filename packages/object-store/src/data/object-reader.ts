@@ -15,6 +15,9 @@ const AHEAD_WINDOWS = 4;
 /** Reads that continue each other for this many bytes are taken for a sequential reader. */
 const SEQUENTIAL_BYTES_MIN: number = 256 * 1024;
 
+/** V8 frees buffers of this size by quick collections of young objects. With whole windows, a stream has half the rate. */
+const NEW_CHUNK_BYTES: number = 64 * 1024;
+
 /** A device that damages a range each time it is fetched must not cause endless fetching. */
 const REPAIRS_MAX = 3;
 
@@ -85,7 +88,7 @@ export class ObjectReader {
     const sink: Sink = (bytes) => {
       const given = options.allocate?.(bytes.length).subarray(0, bytes.length);
       given?.set(bytes);
-      chunks.push(given ?? new Uint8Array(bytes));
+      chunks.push(...(given === undefined ? newChunks(bytes) : [given]));
     };
     while (cursor.at < end) {
       await cancellable(this.#advance(cursor, sink), options.signal, "the read");
@@ -183,4 +186,9 @@ export class ObjectReader {
     if (this.#isClosed) throw new ObjectError("ERR_HOLDFAST_OBJECT_CLOSED", place, "has been closed");
     if (ended.aborted) throw ended.reason;
   }
+}
+
+function* newChunks(bytes: Uint8Array): Generator<Uint8Array, void, void> {
+  for (let at = 0; at < bytes.length; at += NEW_CHUNK_BYTES)
+    yield new Uint8Array(bytes.subarray(at, at + NEW_CHUNK_BYTES));
 }
