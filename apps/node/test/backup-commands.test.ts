@@ -40,6 +40,18 @@ test("a restore makes a missing volume, and replaces one only when forced and th
   expect(await place.succeed(["scan", "b.hf"])).toBe("ada\t1815\n");
 });
 
+test("a forced restore that cannot fit leaves the volume as it is", async () => {
+  await place.volume("large.hf");
+  const volume = await openVolume(place.path("large.hf"));
+  await (await volume.objects("files")).put("zeros", new Uint8Array(17 << 20));
+  await writeFile(place.path("large.backup"), volume.backup());
+  await volume.close();
+
+  await expectRefusal(["restore", "large.backup", "a.hf", "--force", "--size", "16M"], "too small");
+
+  expect(await place.succeed(["get", "a.hf", "ada"])).toBe("1815");
+});
+
 test("an empty volume takes a restore, and keeps its size", async () => {
   await place.succeed(["mkfs", "c.hf", "--size", "17M"]);
   await place.succeed(["restore", "a.backup", "c.hf"]);

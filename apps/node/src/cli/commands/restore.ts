@@ -1,6 +1,6 @@
 /* `holdfast restore`. */
 import { statSync } from "node:fs";
-import { devicePath } from "@holdfast/block-device";
+import { devicePath, openBlockDevice } from "@holdfast/block-device";
 import { DeviceError, HoldfastError, MIB } from "@holdfast/environment";
 import { type BackupInfo, FORMAT_VERSION, VolumeError } from "@holdfast/member";
 import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
@@ -49,24 +49,40 @@ export async function runRestore(
     );
   const [info, transfer] = await interruptible(async (signal) => {
     const empty = given.isForced === true ? undefined : await emptyVolumeAt(url, source, signal);
-    if (given.isForced === true) await verify(input, source, signal);
+    if (given.isForced === true) {
+      const [, { bytes }] = await verify(input, source, signal);
+      // A volume needs more room than its backup, so this spares what is there from a certain failure.
+      if (bytes > (given.sizeBytes ?? (await deviceBytesAt(url)))) throw tooSmall(url);
+    }
     const options = { ...empty, ...given, ...(empty && { isForced: true }), signal };
     return await withByteProgress("restore", source, (report) =>
       restoreVolume(input.chunks(signal, report), url, options),
     );
   }).catch((error: unknown) => {
     const isFull = error instanceof HoldfastError && error.code === "ERR_HOLDFAST_NO_SPACE";
-    throw isFull
-      ? new FileError(
-          "write",
-          url,
-          "it is too small for this backup: give a larger --size, or a larger device",
-        )
-      : error;
+    throw isFull ? tooSmall(url) : error;
   });
   await print(isJson, { url, path, ...info, ...transfer }, [
     visible(`restored ${url}: ${backupText(info, transfer)}`),
   ]);
+}
+
+function tooSmall(url: string): FileError {
+  return new FileError(
+    "write",
+    url,
+    "it is too small for this backup: give a larger --size, or a larger device",
+  );
+}
+
+/** Infinity for a file, which a restore makes as large as it needs. */
+async function deviceBytesAt(url: string): Promise<bigint | number> {
+  const path = devicePath(url);
+  if (path !== undefined && statSync(path, { throwIfNoEntry: false })?.isBlockDevice() !== true)
+    return Infinity;
+  const device = await openBlockDevice(url, { isReadOnly: true });
+  await device.close();
+  return device.sizeBytes;
 }
 
 function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
