@@ -41,6 +41,9 @@ const WATCH_OPTIONS: OptionChecks<WatchOptions> = {
   signal: checkSignal,
 };
 
+/** How scans and other stores select keys. Ignoring one would watch everything. */
+const FOREIGN_OPTIONS = ["key", "keys", "to", "gt", "gte", "lt", "lte", "start", "end"];
+
 const WHAT = "the watch";
 
 /** A watcher that holds one page at a time. */
@@ -95,6 +98,9 @@ export class PagedWatcher implements Watcher {
     begin: (wish: WatchWish) => Promise<WatchSource>,
   ): Promise<WatchSource> {
     checkOptions<WatchOptions>("options", options, WATCH_OPTIONS);
+    const foreign = FOREIGN_OPTIONS.find((name) => Reflect.get(options, name) !== undefined);
+    if (foreign !== undefined)
+      throw new TypeError(`options has no "${foreign}": a watch selects keys by "prefix"`);
     const prefix = ownBytes("prefix", options.prefix ?? "");
     if (prefix.length > USER_KEY_BYTES_MAX) throw new KeyTooLongError(prefix.length, USER_KEY_BYTES_MAX);
     this.#signal = options.signal;

@@ -1,6 +1,7 @@
 import { MIB } from "@holdfast/environment";
 import { expect, test } from "vitest";
 import { gather, increment } from "../served/crowd.ts";
+import { withPast } from "../snapshots/past-rig.ts";
 import { begun, expired, join, lines, logBytes, stage, take } from "./stage.ts";
 
 test("J1: a watcher gets each kind of write under its prefix, also from a member that had the lock before", async () => {
@@ -146,6 +147,14 @@ test("a waiting loop ends quietly by close, and with an error by its signal or w
   ]);
   await expect(closed.pages()[Symbol.asyncIterator]().next()).rejects.toThrow("one loop");
 });
+
+test("a watch of one key or of a range is refused, instead of giving all keys", () =>
+  withPast(async ({ here }) => {
+    for (const name of ["key", "gte", "to"])
+      await expect(here.watch({ [name]: "a" }).ready).rejects.toThrow(
+        `no "${name}": a watch selects keys by "prefix"`,
+      );
+  }));
 
 test("the only writer of a watched dataset reads and writes without a commit of the server for each", async () => {
   const { crowd, server, one } = await gather();
