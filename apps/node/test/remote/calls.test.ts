@@ -72,6 +72,17 @@ test("a batch over datasets does not overwrite the writes that were made after i
   expect(await text.getMany(["a", "b", "c"])).toEqual(["second", undefined, "first"]);
 });
 
+test("a transaction does not read back an item that it has put with a past end", async () => {
+  const { items } = await fresh("past");
+
+  const seen = await items.transaction((transaction) => {
+    transaction.put("a", "1", { expiresAtMs: 1 });
+    return transaction.get("a");
+  });
+
+  expect(seen).toBeUndefined();
+});
+
 test("more contending transactions than a member takes at a time all commit once", async () => {
   const { text } = await fresh("contended");
 

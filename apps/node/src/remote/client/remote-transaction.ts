@@ -105,9 +105,7 @@ class Run {
         this.#calls.ask(readInTransaction, { handle: this.#handle, dataset, keys: part }, this.#options),
     );
     const read = values.values();
-    return written.map((change) =>
-      change === undefined ? read.next().value : change.value && copyBytes(change.value),
-    );
+    return written.map((change) => (change === undefined ? read.next().value : valueOf(change)));
   }
 
   #write(dataset: DatasetName, change: AdminChange): void {
@@ -120,6 +118,10 @@ class Run {
   #checkOpen(): void {
     if (this.#isEnded) throw new TypeError("the transaction has ended");
   }
+}
+
+function valueOf({ value, expiresAtMs = Infinity }: AdminChange): Uint8Array | undefined {
+  return value === undefined || expiresAtMs <= Date.now() ? undefined : copyBytes(value);
 }
 
 function nameOf(key: Uint8Array): string {
