@@ -126,6 +126,11 @@ test.each([
     message: /^line 3 has no "key" and "value": name the field that is the key with --key, .*: 1$/,
   },
   {
+    what: "a key that is a number",
+    source: '{"key":"a","value":1}\n{"key":7,"value":2}\n',
+    message: /^line 2: its "key" is no string: "--key key --value value" takes numbers too/,
+  },
+  {
     what: "a key that is too long",
     source: `{"key":"a","value":1}\n{"key":"${"k".repeat(1030)}","value":1}\n`,
     message: /^line 2: a user key has 1 to 1024 bytes, this one has 1030; imported before it: 1$/,

@@ -141,6 +141,12 @@ describe("what cannot be kept or read is refused by its line and cause:", () => 
       error: "the source is written in UTF-32: save it in UTF-8",
     },
     {
+      what: "bzip2 below its highest level",
+      source: Buffer.from("BZh11AY&SY"),
+      items: 0,
+      error: 'the source is compressed: "bzcat FILE | holdfast import URL -" reads it',
+    },
+    {
       what: "gzip within gzip",
       source: Buffer.from([0x1f, 0x8b, 8, 0, 0]),
       items: 0,

@@ -147,7 +147,7 @@ export class ManifestDamagedError extends HoldfastError<
     super(
       "ERR_HOLDFAST_MANIFEST_DAMAGED",
       "corruption",
-      `manifest ${version} is the newest and names a segment that is not on the device`,
+      `manifest ${version} is the newest and names a segment that is not on the device; "holdfast check" names the damaged keys`,
       { version },
       options,
     );

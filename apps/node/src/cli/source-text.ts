@@ -24,7 +24,10 @@ const CARRIAGE_RETURN = 0x0d;
 const PACKED: readonly { readonly magic: readonly number[]; readonly hint: string }[] = [
   { magic: [0x1f, 0x8b], hint: "is compressed with gzip: unpack it" },
   { magic: [0xfd, 0x37, 0x7a, 0x58], hint: 'is compressed: "xzcat FILE | holdfast import URL -" reads it' },
-  { magic: [0x42, 0x5a, 0x68, 0x39], hint: 'is compressed: "bzcat FILE | holdfast import URL -" reads it' },
+  ...Array.from("123456789", (level) => ({
+    magic: [...Buffer.from(`BZh${level}`)],
+    hint: 'is compressed: "bzcat FILE | holdfast import URL -" reads it',
+  })),
   { magic: [...Buffer.from("HFSTREAM")], hint: 'is a backup: "holdfast restore" reads it' },
   { magic: [0xd0, 0xcf, 0x11, 0xe0], hint: "is a spreadsheet or another Office file: save it as CSV" },
   { magic: [0x28, 0xb5, 0x2f, 0xfd], hint: 'is compressed: "zstdcat FILE | holdfast import URL -" reads it' },

@@ -27,6 +27,8 @@ test("commands work with --connect within the rights of their key, until it is r
   for (const words of [["status"], ["tune", "--votes", "1"], ["get", "a", "--dataset", "other"]])
     expect(errorOf(await remote(...words, "--json")).code).toBe("ERR_HOLDFAST_CLIENT_DENIED");
 
+  expect(errorOf(await remote("check", "--json")).message).toContain("no key allows a check");
+
   await server.createDataset("prices");
   for (const [line, output, deniedIn] of [
     ["incr n 2", "2\n", "prices"],

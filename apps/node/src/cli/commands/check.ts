@@ -4,6 +4,8 @@ import type { CheckReport, DamagedItems, DamagedObject, Finding } from "@holdfas
 import { checkVolume } from "../../checking/check-volume.ts";
 import { type ProgressStyle, transferText, withByteProgress } from "../byte-progress.ts";
 import { counted } from "../../monitoring/figures.ts";
+import { isMemberAddress } from "../../remote/address.ts";
+import { needsDisk } from "../../remote/errors.ts";
 import { withEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { print } from "../output.ts";
@@ -11,6 +13,7 @@ import { visible } from "../text-table.ts";
 
 /** Checks a volume, and returns the exit code. */
 export async function runCheck(url: string, style: ProgressStyle): Promise<number> {
+  if (isMemberAddress(url)) throw needsDisk("a check");
   const [report, transfer] = await withEnding((signal) =>
     withByteProgress("check", style, (onProgress) => checkVolume(url, { signal, onProgress })).catch(
       (error: unknown) => {

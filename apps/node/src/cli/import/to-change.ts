@@ -77,7 +77,9 @@ function exportedChange(record: SourceRecord): ImportedChange {
   const { where } = record;
   const fields = fieldsIn(record);
   const [key, value, encoding, end] = [...EXPORTED_FIELDS].map((name) => textOfField(fields, name, where));
-  if (key?.startsWith('"') !== true || value === undefined)
+  if (key?.startsWith('"') === false && value !== undefined)
+    throw new UsageError(`${where}: its "key" is no string: "--key key --value value" takes numbers too`);
+  if (key === undefined || value === undefined)
     throw new UsageError(
       `${where} has no "key" and "value": name the field that is the key with --key, or number the records with --number PREFIX; "--format object" reads an object of keys and values`,
     );
