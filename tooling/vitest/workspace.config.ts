@@ -105,6 +105,8 @@ function project(test: TestProjectInlineConfiguration["test"]): TestProjectInlin
     plugins: process.argv.includes("--changed") ? [] : [compiledSources],
     test: {
       isolate: false,
+      // Test files that have not changed are not transformed again.
+      experimental: { fsModuleCache: true },
       // One worker for each processor: each further one would optimise the same code again.
       maxWorkers: availableParallelism(),
       sequence: { groupOrder: 2 },

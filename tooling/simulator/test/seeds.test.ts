@@ -32,9 +32,10 @@ test.each([
   ["a member whose joining was recorded but never answered does not stall the recovery of locks", "34"],
   ["locks of a member that is marked as evicted do not go on before its journal is replayed", "113"],
   ["a write that waits for its lock when the member leaves is refused, not lost", "126"],
-  ["a member that is evicted twice at once goes into quarantine once", "322"],
-])("%s (seed %s)", A_WHILE, async (_title, seed) => {
-  const { last } = await simulate("--seed", seed, ...ITEMS_ONLY);
+  // Longer faults halt this volume, and the run then only watches it.
+  ["a member that is evicted twice at once goes into quarantine once", "322", "--chaos", "6000"],
+])("%s (seed %s)", A_WHILE, async (_title, seed, ...more) => {
+  const { last } = await simulate("--seed", seed, ...ITEMS_ONLY, ...more);
 
   expect(last?.violations).toEqual([]);
 });
