@@ -85,6 +85,18 @@ async function sequentialRows({ store, path, largeMiB, runs }: Setting): Promise
         at + SOURCE_MIB < largeMiB ? "conv=notrunc" : "conv=notrunc,fdatasync",
       );
   };
+  const reused = new Uint8Array(MIB);
+  const streamRow = (row: string, options: Parameters<ObjectStore["stream"]>[1]): Promise<Row> =>
+    measureRow({
+      ...shared,
+      row,
+      ours: rate(async () => {
+        let bytes = 0;
+        for await (const { length } of store.stream("large", options)) bytes += length;
+        if (bytes !== size) throw new Error(`a stream had ${bytes} bytes instead of ${size}`);
+      }),
+      peers: readers,
+    });
   return [
     await measureRow({
       ...shared,
@@ -99,16 +111,8 @@ async function sequentialRows({ store, path, largeMiB, runs }: Setting): Promise
       ),
       peers: { [DD]: rate(() => writeAll("direct")), [DURABLE_DD]: rate(() => writeAll("direct,dsync")) },
     }),
-    await measureRow({
-      ...shared,
-      row: `stream of ${largeMiB} MiB`,
-      ours: rate(async () => {
-        let bytes = 0;
-        for await (const { length } of store.stream("large")) bytes += length;
-        if (bytes !== size) throw new Error(`a stream had ${bytes} bytes instead of ${size}`);
-      }),
-      peers: readers,
-    }),
+    await streamRow(`stream of ${largeMiB} MiB`, {}),
+    await streamRow(`stream of ${largeMiB} MiB, one buffer for all chunks`, { allocate: () => reused }),
     await measureRow({
       ...shared,
       row: `${largeMiB} MiB read through one buffer`,

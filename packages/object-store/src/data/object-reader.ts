@@ -15,7 +15,7 @@ const AHEAD_WINDOWS = 4;
 /** Reads that continue each other for this many bytes are taken for a sequential reader. */
 const SEQUENTIAL_BYTES_MIN: number = 256 * 1024;
 
-/** V8 frees buffers of this size by quick collections of young objects. With whole windows, a stream has half the rate. */
+/** V8 mostly frees buffers of this size by quick collections of young objects. Whole windows make it collect its whole heap. */
 const NEW_CHUNK_BYTES: number = 64 * 1024;
 
 /** A device that damages a range each time it is fetched must not cause endless fetching. */
