@@ -24,7 +24,9 @@ export class NewMachine {
     mkdirSync(home);
     // Neither the caller's settings nor the tools of this repository, but the way to the packages.
     const inherited = Object.entries(process.env).filter(
-      ([name]) => !/^(?:npm_|pnpm_|xdg_|node_|init_cwd$)/i.test(name) || /^npm_config_registry$/i.test(name),
+      ([name]) =>
+        !/^(?:npm_|pnpm_|xdg_|node_|init_cwd$)/i.test(name) ||
+        /^(?:npm_config_registry|node_extra_ca_certs)$/i.test(name),
     );
     const path = (process.env["PATH"] ?? "").split(delimiter).filter((one) => !one.includes("node_modules"));
     this.#environment = {
