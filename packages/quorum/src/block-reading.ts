@@ -69,6 +69,8 @@ export function countIds(): NextId {
 
 /** Reads some slots, again where need be, and keeps what each says. */
 export class SlotReading {
+  /** The memory of the blocks that it is given may be used again at once. */
+  readonly keepsNoBlocks = true;
   readonly #region: QuorumRegion;
   readonly #nextId: NextId;
   readonly #states: Map<bigint, SlotState> = new Map();

@@ -35,6 +35,8 @@ const NEXT_TERMS = 8;
 
 /** One check. It covers everything that was asked for before its first read began. */
 export class Check {
+  /** The memory of the blocks that it is given may be used again at once. */
+  readonly keepsNoBlocks = true;
   readonly #config: CheckConfig;
   readonly #nextId: NextId;
   readonly #terms: TermLimits | undefined;

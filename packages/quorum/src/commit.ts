@@ -82,6 +82,8 @@ type Body = Extract<CommitEvent, { type: "commit" }>;
 
 /** The commits of one term, one at a time. */
 export class Commit {
+  /** The memory of the blocks that it is given may be used again at once. */
+  readonly keepsNoBlocks = true;
   readonly #config: CommitConfig;
   readonly #nextId: NextId = countIds();
   #seq = 0n;

@@ -80,6 +80,8 @@ const IDENTITY_TERMS = 8;
 
 /** One attempt. Its steps follow one another; there is one effect at a time. */
 export class Election {
+  /** The memory of the blocks that it is given may be used again at once. */
+  readonly keepsNoBlocks = true;
   readonly #config: ElectionConfig;
   readonly #nextId: NextId = countIds();
   #step: Step = { type: "idle" };

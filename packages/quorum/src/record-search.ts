@@ -48,6 +48,8 @@ const NEXT_TERMS = 32;
 
 /** Looks for the newest record of the terms up to `top`. */
 export class RecordSearch {
+  /** The memory of the blocks that it is given may be used again at once. */
+  readonly keepsNoBlocks = true;
   readonly #region: QuorumRegion;
   readonly #nextId: NextId;
   /** The terms of one bank, {@link #top} among them. */

@@ -68,6 +68,8 @@ const LOCATIONS_MAX = 3;
 
 /** One walk. */
 export class TermWalk {
+  /** The memory of the blocks that it is given may be used again at once. */
+  readonly keepsNoBlocks = true;
   readonly #options: WalkOptions;
   readonly #nextId: NextId;
   #region: QuorumRegion;

@@ -18,6 +18,7 @@ import {
 } from "@holdfast/environment";
 import type { BlockRange, BlocksRead, IoEffect, IoEvent, ReadBlocks, WriteBlock } from "../block-reading.ts";
 import type { Check, CheckOutcome } from "../check.ts";
+import { ReadMemory } from "./read-memory.ts";
 
 /** What elections and commits need of the world. */
 export interface QuorumPorts {
@@ -36,10 +37,14 @@ export interface ReadPorts {
   readonly clock: Clock;
 }
 
-/** Reads what is asked for, all ranges at once; a repeated attempt waits a little first. */
-export async function performRead(effect: ReadBlocks, ports: ReadPorts): Promise<BlocksRead> {
+/** Reads what is asked for, all ranges at once, into new memory unless told; a repeated attempt waits a little first. */
+export async function performRead(
+  effect: ReadBlocks,
+  ports: ReadPorts,
+  memory?: ReadMemory,
+): Promise<BlocksRead> {
   if (effect.attempt > 1) await sleep(ports.clock, doublingPause(effect.attempt - 1, 1, Infinity));
-  const ranges = await Promise.all(effect.ranges.map((range) => readRange(range, ports.device)));
+  const ranges = await Promise.all(effect.ranges.map((range) => readRange(range, ports.device, memory)));
   const blocks: (Uint8Array | undefined)[] = [];
   for (const range of ranges) for (const block of range) blocks.push(block);
   return { type: "blocks-read", id: effect.id, blocks };
@@ -56,8 +61,18 @@ export async function performWrite(effect: WriteBlock, ports: IoPorts): Promise<
   }
 }
 
+/** What is given blocks. */
+interface BlockTaker {
+  /** True if it refers to no block after the call that gave it, so that their memory can serve the next read. */
+  readonly keepsNoBlocks?: boolean;
+}
+
+function memoryFor({ keepsNoBlocks = false }: BlockTaker): ReadMemory | undefined {
+  return keepsNoBlocks ? new ReadMemory() : undefined;
+}
+
 /** A machine whose effects are reads and writes, one at a time, and an outcome at the end. */
-export interface IoMachine<Outcome> {
+export interface IoMachine<Outcome> extends BlockTaker {
   handle(event: IoEvent): readonly (IoEffect | Outcome)[];
 }
 
@@ -76,8 +91,11 @@ export async function driveToOutcome<Outcome extends { readonly type: string }>(
   for (;;) {
     const [effect] = effects;
     invariant(effect !== undefined && effects.length === 1, "the machine has one effect at a time");
-    if (isRead(effect)) effects = machine.handle(await performRead(effect, ports));
-    else if (isWrite(effect)) {
+    if (isRead(effect)) {
+      const memory = memoryFor(machine);
+      effects = machine.handle(await performRead(effect, ports, memory));
+      memory?.release();
+    } else if (isWrite(effect)) {
       run.beforeWrite?.();
       effects = machine.handle(await performWrite(effect, ports));
     } else return effect;
@@ -99,12 +117,14 @@ function isWrite<Outcome extends { readonly type: string }>(
 async function readRange(
   range: BlockRange,
   device: ReadPorts["device"],
+  memory?: ReadMemory,
 ): Promise<readonly (Uint8Array | undefined)[]> {
-  const bytes = new Uint8Array(range.count * BLOCK_BYTES);
+  const bytes = memory?.take(range.count) ?? new Uint8Array(range.count * BLOCK_BYTES);
   try {
     await device.read(blockOffset(range.address), bytes);
   } catch (error) {
     if (!(error instanceof DeviceError)) throw error;
+    memory?.spoil();
     if (range.count === 1) return [undefined];
     const blocks = Array.from({ length: range.count }, (_, index) =>
       readRange({ address: range.address + BigInt(index), count: 1 }, device),
@@ -118,7 +138,7 @@ async function readRange(
 }
 
 /** A search or reading of `@holdfast/quorum`. */
-interface Reading {
+interface Reading extends BlockTaker {
   readonly request: ReadBlocks;
   accept(event: BlocksRead): ReadBlocks | undefined;
 }
@@ -126,7 +146,11 @@ interface Reading {
 /** Reads until the reading has all it wants. */
 export async function runReading(reading: Reading, ports: ReadPorts): Promise<void> {
   let next: ReadBlocks | undefined = reading.request;
-  while (next !== undefined) next = reading.accept(await performRead(next, ports));
+  while (next !== undefined) {
+    const memory = memoryFor(reading);
+    next = reading.accept(await performRead(next, ports, memory));
+    memory?.release();
+  }
 }
 
 /** Runs a check from its start to its outcome; its first read begins before this returns. */
@@ -136,6 +160,8 @@ export async function runCheck(check: Check, ports: ReadPorts): Promise<CheckOut
     const [effect] = effects;
     invariant(effect !== undefined && effects.length === 1, "a check has one effect at a time");
     if (effect.type !== "read-blocks") return effect;
-    effects = check.handle(await performRead(effect, ports));
+    const memory = memoryFor(check);
+    effects = check.handle(await performRead(effect, ports, memory));
+    memory?.release();
   }
 }

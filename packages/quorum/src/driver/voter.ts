@@ -19,6 +19,7 @@ import { CorruptionError, SplitterReadError, SplitterWriteError, TermsExhaustedE
 import { type Hint, readHint, sealHint } from "../hint.ts";
 import { firstTerm, type QuorumRegion } from "../region.ts";
 import { type QuorumPorts, driveToOutcome } from "./block-io.ts";
+import { ReadMemory } from "./read-memory.ts";
 import { type TermUsage, termUsage } from "../term-usage.ts";
 import { type Leadership, startLeadership } from "./leadership.ts";
 import { surveyTerms } from "./newest-record.ts";
@@ -244,7 +245,8 @@ class VoterDriver implements Voter {
   async #readHints(): Promise<void> {
     const { region } = this.#options;
     const { device } = this.#ports;
-    const bytes = new Uint8Array(region.hintsCount * BLOCK_BYTES);
+    const memory = new ReadMemory();
+    const bytes = memory.take(region.hintsCount);
     try {
       await device.read(blockOffset(region.hintsBlock), bytes);
     } catch (error) {
@@ -259,6 +261,7 @@ class VoterDriver implements Voter {
       const hint = readHint(region, region.hintsBlock + BigInt(index), block);
       if (hint !== undefined) hints.push(hint);
     }
+    memory.release();
     this.#post({ type: "hints", hints, random: this.#drawRandom() });
   }
 
