@@ -15,6 +15,9 @@ export interface ScanItem {
 /** Bytes of a buffer; a value longer than a quarter of it gets one of its own. */
 const BUFFER_BYTES = 65_536;
 
+/** Bytes of the first buffer: most scans find few items, and each item keeps its buffer alive. */
+const FIRST_BUFFER_BYTES = 2048;
+
 /** Below this, words are copied one by one, which is faster than making a view for a bulk copy. */
 const BULK_COPY_BYTES = 256;
 
@@ -73,7 +76,8 @@ export class Page {
 
   #reserve(length: number): number {
     if (this.#end + length > this.#buffer.length) {
-      this.#buffer = new Uint8Array(Math.max(length, this.#bufferBytes));
+      const usualBytes = Math.min(this.#bufferBytes, this.#buffer === EMPTY ? FIRST_BUFFER_BYTES : Infinity);
+      this.#buffer = new Uint8Array(Math.max(length, usualBytes));
       this.#memory = this.#buffer.buffer;
       this.#view = new DataView(this.#memory);
       this.#end = 0;

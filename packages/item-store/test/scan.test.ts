@@ -164,3 +164,13 @@ test("a scan does not push out of the cache what single reads asked for", async 
   expect(store.stats().readCacheBytes).toBeLessThan(200_000);
   for (let n = 0; n < 40; n += 1) expect(store.tryGet(key(`a${n}`))).toEqual({ value });
 });
+
+test("the items of a short scan keep little memory alive", async () => {
+  const { member } = await filled();
+
+  const items = [];
+  for await (const page of member.store.scan(WHOLE)) items.push(...page);
+
+  expect(items).toHaveLength(4);
+  for (const { value } of items) expect(value.buffer.byteLength).toBeLessThanOrEqual(4096);
+});

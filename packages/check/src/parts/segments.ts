@@ -1,5 +1,5 @@
 /* Checks the segments of levels, snapshots and runs, and says whose items a damaged one holds. */
-import { MIB } from "@holdfast/environment";
+import { BLOCK_BYTES, MIB } from "@holdfast/environment";
 import { BufferPool } from "@holdfast/object-store";
 import { type CheckRun, inParallel } from "../check-run.ts";
 import type { CommitFollower } from "../commit-follower.ts";
@@ -23,7 +23,7 @@ export async function checkSegments(
   const suspects = new Map<bigint, SegmentDamage>();
   const buffers = new BufferPool();
   await inParallel(segments, async ({ ref }) => {
-    const buffer = buffers.take(MIB);
+    const buffer = buffers.take(Math.min(MIB, ref.extent.lengthBlocks * BLOCK_BYTES));
     const damage = await findSegmentDamage(run, { fsid, ref, buffer });
     buffers.give(buffer);
     if (damage !== undefined) suspects.set(ref.id, damage);
