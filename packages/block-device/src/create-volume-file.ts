@@ -11,9 +11,11 @@ import {
   type OptionChecks,
   wrongType,
 } from "@holdfast/environment";
+import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
-import { openError, reasonOf, systemCode } from "./device-request.ts";
+import { AlignedPool } from "./aligned-pool.ts";
+import { openError, reasonOf, refusesDirect, systemCode } from "./device-request.ts";
 
 /** How to make a file. */
 export interface CreateOptions {
@@ -30,7 +32,11 @@ const CREATE_OPTIONS: OptionChecks<CreateOptions> = { isSparse: checkBoolean, si
 
 const MAKING = "making the file";
 
-const PIECE_BYTES = 1024 * 1024;
+/** The kernel sends the parts of one write to the disk at once, which hides the latency of a network disk. */
+const PIECE_BYTES: number = 8 * 1024 * 1024;
+
+/** Never written to, so it takes addresses and no memory. */
+let zeros: Uint8Array | undefined;
 
 /** So much is made durable at once: who gives up waits for no more than that, which takes a disk a few seconds. */
 const SYNC_BYTES: number = 256 * 1024 * 1024;
@@ -71,11 +77,23 @@ export async function createVolumeFile(
   }
 }
 
-async function growFile(path: string, sizeBytes: number, { isSparse, signal }: CreateOptions): Promise<void> {
-  // "a" creates without truncating, but appends; "r+" truncates nothing and creates nothing. Hence both.
-  const made = await open(path, "a");
-  await made.close();
-  const file = await open(path, "r+");
+/** Past the page cache where that is possible: gigabytes of zeros would push out what other programs of the host have there. */
+async function growFile(path: string, sizeBytes: number, options: CreateOptions): Promise<void> {
+  const { O_CREAT, O_DIRECT, O_RDWR } = constants;
+  try {
+    await growAndClose(await open(path, O_RDWR | O_CREAT | O_DIRECT), sizeBytes, options);
+  } catch (error) {
+    // The file system has no O_DIRECT, or the file ends within a sector.
+    if (!refusesDirect(error)) throw error;
+    await growAndClose(await open(path, O_RDWR | O_CREAT), sizeBytes, options);
+  }
+}
+
+async function growAndClose(
+  file: FileHandle,
+  sizeBytes: number,
+  { isSparse, signal }: CreateOptions,
+): Promise<void> {
   try {
     const { size } = await file.stat();
     if (size >= sizeBytes) return;
@@ -92,7 +110,7 @@ async function writeZeros(
   { start, end }: { readonly start: number; readonly end: number },
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const zeros = new Uint8Array(PIECE_BYTES);
+  zeros ??= new AlignedPool([{ sizeBytes: PIECE_BYTES, count: 1 }]).memory;
   let position = start;
   let durableEnd = start;
   while (position < end) {

@@ -114,3 +114,11 @@ export function reasonOf(error: unknown): string {
 export function systemCode(error: unknown): string | undefined {
   return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
 }
+
+/** EINVAL is Linux's; the other two are of FUSE and of old network file systems. */
+const NO_DIRECT_CODES: ReadonlySet<string | undefined> = new Set(["EINVAL", "EOPNOTSUPP", "ENOTSUP"]);
+
+/** True if an error says "not with O_DIRECT". */
+export function refusesDirect(error: unknown): boolean {
+  return NO_DIRECT_CODES.has(systemCode(error));
+}

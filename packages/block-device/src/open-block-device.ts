@@ -16,7 +16,7 @@ import {
 import { AlignedPool } from "./aligned-pool.ts";
 import { identityOfDescriptor } from "./device-identity.ts";
 import { devicePath } from "./device-path.ts";
-import { openError, reasonOf, systemCode } from "./device-request.ts";
+import { openError, reasonOf, refusesDirect, systemCode } from "./device-request.ts";
 import { FileDevice } from "./file-device.ts";
 import { closeDescriptor, openDescriptor, readWhole } from "./file-handle.ts";
 import { openMemoryDevice } from "./memory-device.ts";
@@ -27,9 +27,6 @@ import { allowsCachedReads, diskFacts, isLocalFile, isReadOnlyDisk } from "./sys
 
 const SECTOR_BYTES_MIN = 512;
 const SECTOR_BYTES_MAX = 4096;
-/** Of the codes that say "not with O_DIRECT": EINVAL is Linux's; the other two are of FUSE and of old network file systems. */
-const NO_DIRECT_CODES: ReadonlySet<string | undefined> = new Set(["EINVAL", "EOPNOTSUPP", "ENOTSUP"]);
-
 /** What most often is wrong, and what to do. */
 const REASONS: ReadonlyMap<string | undefined, string> = new Map([
   ["EBUSY", "it is mounted or in exclusive use"],
@@ -179,7 +176,7 @@ async function openDirect(
   try {
     return { descriptor: await openDescriptor(path, flags | direct), isDirect: true };
   } catch (error) {
-    if (!NO_DIRECT_CODES.has(systemCode(error))) throw error;
+    if (!refusesDirect(error)) throw error;
     return { descriptor: await openDescriptor(path, flags), isDirect: false };
   }
 }

@@ -1,8 +1,12 @@
-import { mkdtemp, open, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { spawnSync } from "node:child_process";
+import { mkdtemp, open, readFile, rm, stat, statfs, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { createVolumeFile } from "../src/index.ts";
+
+/** The types of ext4 and XFS in statfs(2). */
+const DIRECT_FILE_SYSTEMS = new Set([0xef53, 0x58465342]);
 
 let directory = "";
 
@@ -21,6 +25,17 @@ test("a new file is all zeros, and its space is taken", async () => {
   expect(facts.size).toBe(3_149_824);
   expect(facts.blocks * 512).toBeGreaterThanOrEqual(3_149_824);
   expect((await readFile(path)).every((value) => value === 0)).toBe(true);
+});
+
+test("the zeros of a new file do not push other files out of the page cache", async ({ skip }) => {
+  const path = join(directory, "uncached");
+  skip(!DIRECT_FILE_SYSTEMS.has((await statfs(directory)).type), "needs a temporary folder on ext4 or XFS");
+
+  await createVolumeFile(path, 16n << 20n);
+
+  const cached = spawnSync("fincore", ["--noheadings", "--output=PAGES", path], { encoding: "utf8" });
+  skip(cached.error !== undefined, "needs fincore: apt-get install util-linux-extra");
+  expect(cached.stdout.trim()).toBe("0");
 });
 
 test("a sparse file has its length and no space yet", async () => {
