@@ -1,8 +1,11 @@
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /** Short files that run long. In a fresh clone Vitest knows no durations, and starts with the largest files. */
-const LONG =
-  /\/(?:apps\/bench|tooling\/simulator)\/test\/|\/apps\/node\/test\/(?:terms|full-volume|upkeep)\.|\/(?:abstract-suite|laps|moved-terms|versions)\.test\./;
+const LONG = [
+  /\/(?:apps\/bench|tooling\/(?:simulator|status-page|surface))\/test\//,
+  /\/apps\/node\/test\/(?:terms|full-volume|upkeep|log-output|found-members|disk-without-space)\./,
+  /\/(?:abstract-suite|laps|moved-terms|versions|without-web-assembly)\.test\./,
+];
 
 /** These start thousands of commands. A fork costs least while its worker is still small. */
 const FORKING = /\/packages\/dataset-endpoints\/test\//;
@@ -15,7 +18,11 @@ export class LongestFirst extends BaseSequencer {
       (a, b) =>
         a.project.name.localeCompare(b.project.name) ||
         Number(FORKING.test(b.moduleId)) - Number(FORKING.test(a.moduleId)) ||
-        Number(LONG.test(b.moduleId)) - Number(LONG.test(a.moduleId)),
+        Number(isLong(b)) - Number(isLong(a)),
     );
   }
+}
+
+function isLong({ moduleId }: TestSpecification): boolean {
+  return LONG.some((pattern) => pattern.test(moduleId));
 }

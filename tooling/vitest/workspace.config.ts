@@ -50,13 +50,19 @@ const OPTIMISE_CHEAPLY = IS_NODE_20
 /** Tests run through much of V8's own code, whose addresses the processor finds faster in large pages. */
 const LARGE_PAGES = IS_NODE_20 ? ["--use-largepages=silent"] : [];
 
-/** Each 64 MiB of new buffers would start a marking of the whole heap, and no processor is free for the collector's threads. */
+/** No processor is free for the collector's threads. */
 const COLLECT_SELDOM = [
   "--single-threaded-gc",
-  "--no-incremental-marking",
-  "--no-flush-bytecode",
+  "--no-memory-reducer",
+  "--no-compact",
   "--initial-old-space-size=512",
 ];
+
+/**
+ * Between two tests most classes have no instance. V8 would then forget their shapes, and with them all code that it has optimised. It keeps
+ * shapes only if it marks incrementally, so that must stay on.
+ */
+const KEEP_CODE = ["--retain-maps-for-n-gc=100000", "--no-flush-bytecode"];
 
 // Node.js parses these certificates whenever it starts, which can double the time of a start. Tests make their own certificates.
 delete process.env["NODE_EXTRA_CA_CERTS"];
@@ -69,7 +75,7 @@ export default defineConfig({
         include: REAL,
         exclude: IN_MEMORY,
         globalSetup: "apps/node/test/install-package.ts",
-        execArgv: [...COLLECT_SELDOM, ...OPTIMISE_CHEAPLY, ...LARGE_PAGES],
+        execArgv: [...COLLECT_SELDOM, ...KEEP_CODE, ...OPTIMISE_CHEAPLY, ...LARGE_PAGES],
         // Tests of real processes wait half of the time.
         maxWorkers: 2 * availableParallelism() + 1,
         sequence: { groupOrder: 1 },
@@ -83,6 +89,7 @@ export default defineConfig({
           "--min-semi-space-size=64",
           "--max-semi-space-size=64",
           ...COLLECT_SELDOM,
+          ...KEEP_CODE,
           ...OPTIMISE_CHEAPLY,
           ...LARGE_PAGES,
         ],
@@ -91,7 +98,7 @@ export default defineConfig({
         name: "isolated",
         include: ISOLATED,
         isolate: true,
-        execArgv: [...COLLECT_SELDOM, ...OPTIMISE_CHEAPLY],
+        execArgv: [...COLLECT_SELDOM, ...KEEP_CODE, ...OPTIMISE_CHEAPLY],
       }),
     ],
     sequence: { sequencer: LongestFirst },

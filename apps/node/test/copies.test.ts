@@ -14,6 +14,9 @@ function hasLoopDevices(): boolean {
   return process.getuid?.() === 0 && spawnSync("losetup", ["-f"]).status === 0;
 }
 
+/** A copy takes its time for each byte, also of a sparse file. */
+const COPIED_BYTES = 24n << 20n;
+
 async function put(volume: Volume, key: string, value: string): Promise<void> {
   await (await volume.dataset()).put(key, value);
 }
@@ -24,7 +27,7 @@ async function get(volume: Volume, key: string): Promise<string | undefined> {
 }
 
 test("a copy of a volume in use is a volume of its own, and both are open for as long as anybody likes", async () => {
-  const [url, copy] = [await place.volume("live.hf"), place.path("copy.hf")];
+  const [url, copy] = [await place.volume("live.hf", COPIED_BYTES), place.path("copy.hf")];
   await using original = await openVolume(url);
   await put(original, "k", "original");
   await copyFile(url, copy);
@@ -41,7 +44,7 @@ test("a copy of a volume in use is a volume of its own, and both are open for as
 });
 
 test("a copy gets the blocks back that members of the original hold, while those go on", async () => {
-  const [url, copy] = [await place.volume("held.hf"), place.path("free.hf")];
+  const [url, copy] = [await place.volume("held.hf", COPIED_BYTES), place.path("free.hf")];
   const [first, second] = [await place.member(url), await place.member(url)];
   await place.succeed(["put", url, "k", "original"]);
   await copyFile(url, copy);
@@ -62,7 +65,7 @@ test("a copy gets the blocks back that members of the original hold, while those
 });
 
 test("a command that opens a copy says so once, and leaves the original alone", async () => {
-  const [url, copy] = [await place.volume("told.hf"), place.path("told-copy.hf")];
+  const [url, copy] = [await place.volume("told.hf", COPIED_BYTES), place.path("told-copy.hf")];
   const member = await place.member(url);
   await copyFile(url, copy);
 

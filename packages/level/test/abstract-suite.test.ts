@@ -1,19 +1,40 @@
-import { execFile } from "node:child_process";
-import { fileURLToPath } from "node:url";
-import { expect, test } from "vitest";
+import { createRequire } from "node:module";
+import type { Readable } from "node:stream";
+import { HoldfastLevel } from "@holdfast/level";
+import { makeVolume, openVolume } from "holdfast";
+import { expect, onTestFinished, test } from "vitest";
 
-test("the whole test suite of abstract-level passes", { timeout: 180_000 }, async ({ signal }) => {
-  const program = fileURLToPath(new URL("abstract-suite.mjs", import.meta.url));
+// Neither has types.
+const require = createRequire(import.meta.url);
+const suite: (common: {
+  test: unknown;
+  factory: (options: object) => unknown;
+}) => void = require("abstract-level/test/index.js");
+const tape: { createHarness(): { createStream(): Readable } } = require("tape");
 
-  const { error, output } = await new Promise<{ error: unknown; output: string }>((resolve) => {
-    // With the flags of the tests that only compute.
-    execFile(process.execPath, [...process.execArgv, program], { signal }, (error, output) =>
-      resolve({ error, output }),
-    );
+test("the whole test suite of abstract-level passes", { timeout: 180_000 }, async () => {
+  const url = "memory:abstract-suite?size=128M";
+  await makeVolume(url);
+  await using volume = await openVolume(url);
+  // Each comparison of tape throws and catches dozens of errors.
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  onTestFinished(() => void (Error.stackTraceLimit = stackTraceLimit));
+  const harness = tape.createHarness();
+  let [output, count] = ["", 0];
+
+  await new Promise((resolve) => {
+    harness
+      .createStream()
+      .on("data", (text: string) => (output += text))
+      .on("end", resolve);
+    suite({
+      test: harness,
+      factory: (options) => new HoldfastLevel(volume, { ...options, dataset: `d${count++}` }),
+    });
   });
 
   expect(output.match(/^not ok[^]*?^ {2}\.\.\.$/gm)).toBeNull();
-  expect(error).toBeNull();
   // A feature that is switched off would lower the count.
   expect(output).toContain("# tests 4706\n# pass  4706\n");
   console.info("abstract-level: 4706 of 4706 assertions pass");

@@ -42,7 +42,5 @@ export function pattern(length: number, salt: number): Uint8Array {
 
 /** True when the two hold the same bytes; a matcher that prints megabytes helps nobody. */
 export function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  if (a.length !== b.length) return false;
-  for (let index = 0; index < a.length; index += 1) if (a[index] !== b[index]) return false;
-  return true;
+  return Buffer.compare(a, b) === 0;
 }
