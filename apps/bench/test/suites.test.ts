@@ -11,10 +11,12 @@ declare module "vitest" {
   interface ProvidedContext {
     /** The bundled command, if these tests run together with its own. */
     readonly command?: string;
+    /** Likewise a `node_modules` that has `holdfast`. */
+    readonly packages?: string;
   }
 }
 
-beforeAll(bundlePrograms);
+beforeAll(() => bundlePrograms(inject("packages")));
 
 const MIB = 1024n * 1024n;
 
