@@ -483,7 +483,7 @@ export class Member {
     // Holders are told now. The farewell frees their locks, after the writes that are under way.
     this.#parts.namedLocks.fail(new ClosedError());
     // A volume that only short commands open must get rid of its logs too.
-    const tidied = this.#parts.reign?.logsTidied();
+    const tidied = this.#parts.reign?.tidied();
     const steps: readonly LeavingStep[] = [
       ...(tidied === undefined
         ? []

@@ -129,9 +129,9 @@ export class Reign {
     this.#voter.vacant(term, server);
   }
 
-  /** See {@link ServerRole.logsTidied}; undefined if this process does not serve. */
-  logsTidied(): Promise<unknown> | undefined {
-    return this.#role?.logsTidied();
+  /** See {@link ServerRole.tidied}; undefined if this process does not serve. */
+  tidied(): Promise<unknown> | undefined {
+    return this.#role?.tidied();
   }
 
   /** See {@link ServerRole.finishUpkeep}; resolves at once if this process does not serve. */

@@ -39,6 +39,8 @@ export interface ServiceContext {
   readonly objects: Objects;
   readonly datasets: Datasets;
   readonly roster: Roster;
+  /** Calls a hook of all services. Not for constructors: the other services may not exist yet. */
+  readonly hooks: () => ServiceHooks;
   /** The table of locks on ranges of keys. */
   readonly locks: LockServerDriver;
   readonly timing: MemberTiming;
@@ -63,11 +65,25 @@ export type DirectHandler = (rid: bigint, body: Uint8Array, respond: Respond) =>
 /** How a membership ended: by a farewell, by an eviction after the lease was over, or by an eviction with evidence of death. */
 export type Removal = "left" | "evicted" | "dead";
 
+/** The hooks that one service calls for all of them. Membership and the reign call the others. */
+export interface ServiceHooks {
+  /** All members of earlier servers have reported or are removed. It is called once. */
+  recovered(): void;
+  /** A dataset may have stopped being a replica or a placeholder. */
+  datasetPromoted(): void;
+  /** A rollback or a receive has changed the items of a dataset. */
+  datasetReplaced(dataset: bigint): void;
+  /** Removes what the service keeps of a destroyed dataset, whose bases are gone by now. A later server may call it again. */
+  datasetDestroyed(dataset: bigint): Promise<void>;
+}
+
 /** One service of a server. */
-export interface Service {
+export interface Service extends Partial<ServiceHooks> {
   /** Its requests, by command number. */
   readonly commands: ReadonlyMap<number, Handler>;
   readonly directCommands?: ReadonlyMap<number, DirectHandler>;
+  /** Those of `commands` whose sender need not be a present member. */
+  readonly openCommands?: ReadonlySet<number>;
   /**
    * The opening is recorded, so commits are possible. Called before the first request. Each of `members` may hold locks of an earlier
    * server until it has entered or is removed.
@@ -85,15 +101,18 @@ export interface Service {
   memberRemoved?(rid: bigint, how: Removal): void;
   /** True while something waits for this member. A service that has this hook also calls `roster.want` when such a wait begins. */
   isWanted?(rid: bigint): boolean;
+  /** Resolves when upkeep has ended that a leaving server lets finish; undefined if there is none. */
+  tidied?(): Promise<unknown> | undefined;
   /** The reign is over. */
   close?(error: unknown): void;
 }
 
 /** Several services as one. */
-export class Services implements Service {
+export class Services implements Service, ServiceHooks {
   readonly #services: readonly Service[];
   readonly commands: ReadonlyMap<number, Handler>;
   readonly directCommands: ReadonlyMap<number, DirectHandler>;
+  readonly openCommands: ReadonlySet<number>;
 
   constructor(services: readonly Service[]) {
     this.#services = services;
@@ -103,6 +122,7 @@ export class Services implements Service {
     invariant(new Set(numbers).size === numbers.length, "each command belongs to one service");
     this.commands = new Map(plain);
     this.directCommands = new Map(direct);
+    this.openCommands = new Set(services.flatMap(({ openCommands = [] }) => [...openCommands]));
   }
 
   opened(members: readonly bigint[]): void {
@@ -143,6 +163,27 @@ export class Services implements Service {
 
   isWanted(rid: bigint): boolean {
     return this.#services.some((service) => service.isWanted?.(rid) === true);
+  }
+
+  recovered(): void {
+    for (const service of this.#services) service.recovered?.();
+  }
+
+  datasetPromoted(): void {
+    for (const service of this.#services) service.datasetPromoted?.();
+  }
+
+  datasetReplaced(dataset: bigint): void {
+    for (const service of this.#services) service.datasetReplaced?.(dataset);
+  }
+
+  async datasetDestroyed(dataset: bigint): Promise<void> {
+    for (const service of this.#services) await service.datasetDestroyed?.(dataset);
+  }
+
+  tidied(): Promise<unknown> | undefined {
+    const upkeep = this.#services.flatMap((service) => service.tidied?.() ?? []);
+    return upkeep.length === 0 ? undefined : Promise.all(upkeep);
   }
 
   close(error: unknown): void {

@@ -31,3 +31,32 @@ test("hooks are optional, and are called in the order of the list", () => {
 test("two services cannot have the same command", () => {
   expect(() => new Services([serviceOf(1), serviceOf(1)])).toThrow(InvariantError);
 });
+
+test("a second service with a hook about datasets does not displace the first", async () => {
+  const calls: string[] = [];
+  const listening = (name: string): Service => ({
+    commands: new Map(),
+    recovered: () => void calls.push(`${name} recovered`),
+    datasetPromoted: () => void calls.push(`${name} promoted`),
+    datasetReplaced: (dataset) => void calls.push(`${name} replaced ${dataset}`),
+    datasetDestroyed: async (dataset) => void calls.push(`${name} destroyed ${dataset}`),
+  });
+  const services = new Services([listening("a"), listening("b")]);
+
+  services.recovered();
+  services.datasetPromoted();
+  services.datasetReplaced(3n);
+  await services.datasetDestroyed(3n);
+
+  expect(calls).toEqual(
+    ["recovered", "promoted", "replaced 3", "destroyed 3"].flatMap((hook) => [`a ${hook}`, `b ${hook}`]),
+  );
+});
+
+test("a leaving server waits for the upkeep of all services, and for nothing if none has any", async () => {
+  const tidying = (upkeep?: Promise<string>): Service => ({ commands: new Map(), tidied: () => upkeep });
+  const busy = [tidying(Promise.resolve("logs")), tidying(), tidying(Promise.resolve("claims"))];
+
+  expect(await new Services(busy).tidied()).toEqual(["logs", "claims"]);
+  expect(new Services([tidying(), serviceOf(1)]).tidied()).toBeUndefined();
+});

@@ -20,7 +20,9 @@ async function stage(datasets: readonly bigint[]): Promise<{
   const rig = await ServerRig.start(await ServerWorld.format(), 1n);
   await rig.join(A);
   for (const dataset of datasets) await rig.record(A, [await rig.write(A, ["a", "z"], "v", dataset)]);
-  const services = new Services([new DatasetService({ ...rig.server, compactor: rig.compactor })]);
+  const services: Services = new Services([
+    new DatasetService({ ...rig.server, compactor: rig.compactor, hooks: () => services }),
+  ]);
   return { rig, term: rig.server.leadership.term, ask: (command, body) => services.handle(A, command, body) };
 }
 

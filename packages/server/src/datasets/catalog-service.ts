@@ -154,13 +154,13 @@ export class CatalogService implements Service {
     const outcome = await (isReadOnly === true || isPlaceholder === true
       ? datasets.bar(id, commit)
       : commit());
-    if (isPlaceholder === false) datasets.onPromoted();
+    if (isPlaceholder === false) this.#context.hooks().datasetPromoted();
     return outcome;
   }
 
   async #promote(rid: bigint, request: PromoteRequest): Promise<Uint8Array> {
     const outcome = await this.#once(rid, request, ({ datasets }) => promote(datasets, request));
-    this.#context.datasets.onPromoted();
+    this.#context.hooks().datasetPromoted();
     return outcome;
   }
 

@@ -22,8 +22,7 @@ import type { Handler, Service, ServiceContext } from "../service.ts";
 /** Segments of one commit: each may touch a leaf of the manifest and leaves of the free space. */
 const SEGMENTS_PER_COMMIT = 32;
 
-type Context = Pick<ServiceContext, "committer" | "compactor" | "leadership"> &
-  Partial<Pick<ServiceContext, "datasets">>;
+type Context = Pick<ServiceContext, "committer" | "compactor" | "leadership" | "hooks">;
 
 /** Destroyed datasets at one server. */
 export class DatasetService implements Service {
@@ -37,7 +36,7 @@ export class DatasetService implements Service {
 
   constructor(context: Context) {
     this.#context = context;
-    void this.#recovered.promise.then(() => context.datasets?.onRecovered());
+    void this.#recovered.promise.then(() => context.hooks().recovered());
   }
 
   opened(members: readonly bigint[]): void {

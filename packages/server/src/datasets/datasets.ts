@@ -6,16 +6,6 @@ import type { LockServerDriver } from "../locks/lock-server-driver.ts";
 
 /** The datasets at one server. */
 export class Datasets {
-  /** Each removes what a service keeps of a destroyed dataset, whose bases are gone by then. A later server may call it again. */
-  readonly cleaners: ((dataset: bigint) => Promise<void>)[] = [];
-  /** Called after a dataset may have stopped being a replica or a placeholder. */
-  onPromoted: () => void = () => {};
-  /** Called after a rollback or a receive has changed the items of a dataset. */
-  onReplaced: (dataset: bigint) => void = () => {};
-  /** Called once, when all members of earlier servers have reported or are removed. */
-  onRecovered: () => void = () => {};
-  /** Resolves when the trimming that is under way has ended; undefined without logs. */
-  logsTidied: () => Promise<unknown> | undefined = () => undefined;
   readonly #locks: Pick<LockServerDriver, "seize">;
 
   constructor(locks: Pick<LockServerDriver, "seize">) {

@@ -63,11 +63,11 @@ export class SweepService implements Service {
   }
 
   async #strip(id: bigint): Promise<void> {
-    const { committer, compactor, datasets } = this.#context;
+    const { committer, compactor, hooks } = this.#context;
     for (let isBare = false; !isBare;)
       isBare = await committer.mutate((trees) => stripSome(trees.datasets, id));
     compactor.lookForWork();
-    for (const clean of datasets.cleaners) await clean(id);
+    await hooks().datasetDestroyed(id);
   }
 }
 

@@ -16,7 +16,7 @@ import { CHUNK_BLOCKS, type SegmentExtent } from "@holdfast/segment";
 import { type BlockUse, NoSpaceError, segmentOfCompaction } from "@holdfast/volume";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
-/** Who gets a job, and from which reserve. */
+/** The worker of a job, and the reserve that its blocks come from. */
 export interface JobOrder {
   readonly worker: bigint;
   readonly use: BlockUse;

@@ -26,6 +26,8 @@ export class ItemOwnerService implements Service {
     [ItemOwnerCommand.report, async (rid, body) => this.#note(rid, ScopeReport.decode(body))],
     [ItemOwnerCommand.findEnded, (_rid, body) => this.#findEnded(FindEndedRequest.decode(body))],
   ]);
+  /** Z6: the report precedes that of locks, so its sender is not present yet. */
+  readonly openCommands: ReadonlySet<number> = new Set([ItemOwnerCommand.report]);
   readonly #members: Map<bigint, Scopes> = new Map();
   /** Recorded members that have neither reported nor been removed. */
   readonly #awaited: Map<bigint, Deferred<void>> = new Map();

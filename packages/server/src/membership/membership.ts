@@ -136,7 +136,7 @@ export class Membership implements Service {
       onBlocking: () => {
         log.info(
           { event: "server.not-waited-for", rid: former },
-          "somebody waits for the former server's locks",
+          "a request waits for the former server's locks",
         );
         this.#evict(former).catch(options.onFatal);
       },

@@ -44,11 +44,13 @@ export class ReceiveService implements Service {
   constructor(context: ServiceContext) {
     this.#context = context;
     this.#sweeper = new ReceiveSweeper(context);
-    context.datasets.cleaners.push((id) => this.#forget(id));
-    context.datasets.onPromoted = () => this.#sweeper.look();
   }
 
   opened(): void {
+    this.#sweeper.look();
+  }
+
+  datasetPromoted(): void {
     this.#sweeper.look();
   }
 
@@ -144,7 +146,7 @@ export class ReceiveService implements Service {
       });
     await compactor.loadManifest();
     const result = await datasets.bar(request.dataset, accept);
-    datasets.onReplaced(request.dataset);
+    this.#context.hooks().datasetReplaced(request.dataset);
     compactor.lookForWork();
     if (this.#sweeper.isOwner(rid)) this.#sweeper.look();
     return result;
@@ -182,7 +184,7 @@ export class ReceiveService implements Service {
     });
   }
 
-  async #forget(dataset: bigint): Promise<void> {
+  async datasetDestroyed(dataset: bigint): Promise<void> {
     await this.#context.committer.mutate(({ datasets }) =>
       new ReceiveTable(datasets).setHead(dataset, undefined),
     );

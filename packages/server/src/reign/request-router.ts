@@ -8,7 +8,7 @@
 import { copyBytes, DeviceError, type Logger } from "@holdfast/environment";
 import { COMMAND_FAREWELL, type Respond } from "@holdfast/net-reliable";
 import { DeposedError, DeviceStalledError, RecordWriteError } from "@holdfast/quorum";
-import { Command, EMPTY_BODY, ItemOwnerCommand, Refusal } from "@holdfast/volume";
+import { Command, EMPTY_BODY, Refusal } from "@holdfast/volume";
 import type { Membership } from "../membership/membership.ts";
 import { refusalFor } from "../refusals.ts";
 import { Services } from "../service.ts";
@@ -69,9 +69,6 @@ export class RequestRouter {
         return this.#answer(respond, membership.join(rid, body));
       case Command.reclaim:
         return this.#answer(respond, membership.reclaim(rid, body));
-      // Z6: it precedes the report of locks, so its sender is not present yet.
-      case ItemOwnerCommand.report:
-        return this.#answer(respond, this.#handlers.handle(rid, command, body));
       case COMMAND_FAREWELL:
         return this.#answer(
           (error, reply) => {
@@ -82,9 +79,6 @@ export class RequestRouter {
         );
       case Command.status:
         return this.#answer(respond, status());
-      // A full volume may have no room for the journal of the process that comes to enlarge it.
-      case Command.grow:
-        return this.#answer(respond, this.#handlers.handle(rid, command, body));
       default:
         return this.#toService(rid, command, body, respond);
     }
@@ -92,7 +86,8 @@ export class RequestRouter {
 
   #toService(rid: bigint, command: number, body: Uint8Array, respond: Respond): void {
     const { membership, services } = this.#options;
-    if (!membership.roster.isPresent(rid)) return respond(Refusal.evicted, EMPTY_BODY);
+    if (!membership.roster.isPresent(rid) && !services.openCommands.has(command))
+      return respond(Refusal.evicted, EMPTY_BODY);
     const direct = services.directCommands.get(command);
     if (direct !== undefined) return direct(rid, body, respond);
     this.#answer(respond, this.#handlers.handle(rid, command, body));

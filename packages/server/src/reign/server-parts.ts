@@ -1,8 +1,8 @@
 /*
  * Builds the parts of one server, from the bottom up: roster, commits, compactor, lock table, objects, services, membership, router.
  *
- * A part calls only parts that were built before it. The exceptions are the callbacks to `membership` and `objects` in this file, and the
- * watchdog's query.
+ * A part calls only parts that were built before it. The exceptions are all in this file: the callbacks to `membership` and `objects`, the
+ * hooks of services, the watchdog's query, and the notice of lifetimes to the own member.
  */
 import type { ServerSessions } from "@holdfast/net-reliable";
 import { Beacons, isLastTerm, type Leadership, type QuorumRegion } from "@holdfast/quorum";
@@ -42,7 +42,6 @@ export class ServerParts {
   readonly committer: Committer;
   readonly compactor: Compactor;
   readonly objects: Objects;
-  readonly datasets: Datasets;
   readonly services: Services;
   readonly locks: LockServerDriver;
   readonly membership: Membership;
@@ -100,6 +99,7 @@ export class ServerParts {
       compactor: this.compactor,
       roster: this.roster,
       locks: this.locks,
+      hooks: () => this.services,
       datasets: new Datasets(this.locks),
       timing,
       operationHost: options.operationHost,
@@ -110,7 +110,6 @@ export class ServerParts {
     };
     this.objects = new Objects({ ...common, nodeSweep: () => this.membership.fencing.sweeping });
     const context: ServiceContext = { ...common, objects: this.objects };
-    this.datasets = context.datasets;
     this.services = createServices(context);
     this.membership = this.#makeMembership(context);
     this.router = this.#makeRequestRouter();

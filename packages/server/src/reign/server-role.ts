@@ -265,9 +265,9 @@ export class ServerRole {
     await this.#parts.compactor.finishUpkeep(waitMs);
   }
 
-  /** Resolves when the logs of watches are trimmed; undefined if there are none. */
-  logsTidied(): Promise<unknown> | undefined {
-    return this.#parts.datasets.logsTidied();
+  /** Resolves when the services have ended their upkeep, such as trimming the logs of watches; undefined if they have none. */
+  tidied(): Promise<unknown> | undefined {
+    return this.#parts.services.tidied();
   }
 
   /** A failure of background work ends the reign; the next server starts the work again. */

@@ -25,6 +25,8 @@ export class GrowthService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [Command.grow, (_rid, body) => this.#answer(Growth.decode(body))],
   ]);
+  /** A full volume may have no room for the journal of the process that comes to enlarge it. */
+  readonly openCommands: ReadonlySet<number> = new Set([Command.grow]);
   readonly #context: ServiceContext;
   readonly #turn: Mutex = new Mutex();
 

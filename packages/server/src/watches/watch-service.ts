@@ -24,12 +24,6 @@ export class WatchService implements Service {
 
   constructor(context: ServiceContext) {
     this.#context = { ...context, rows: new OwnRows(context, (dataset) => this.#wake(dataset)) };
-    context.datasets.cleaners.push((dataset) => this.#destroyed(dataset));
-    context.datasets.onReplaced = (dataset) => this.#wake(dataset);
-    // Not earlier: a request for a lock shortens the time that absent members have to come back.
-    context.datasets.onRecovered = () => void this.#loaded.promise.then(() => this.#review());
-    context.datasets.logsTidied = () =>
-      this.#logs.size === 0 ? undefined : Promise.all(this.#tidying.values());
   }
 
   opened(): void {
@@ -42,6 +36,19 @@ export class WatchService implements Service {
           );
       })
       .then(() => this.#loaded.resolve(), this.#context.onFatal);
+  }
+
+  /** Not earlier: a request for a lock shortens the time that absent members have to come back. */
+  recovered(): void {
+    void this.#loaded.promise.then(() => this.#review());
+  }
+
+  datasetReplaced(dataset: bigint): void {
+    this.#wake(dataset);
+  }
+
+  tidied(): Promise<unknown> | undefined {
+    return this.#logs.size === 0 ? undefined : Promise.all(this.#tidying.values());
   }
 
   close(): void {
@@ -72,7 +79,7 @@ export class WatchService implements Service {
     return log.open().finally(() => this.#tidySoon(dataset));
   }
 
-  async #destroyed(dataset: bigint): Promise<void> {
+  async datasetDestroyed(dataset: bigint): Promise<void> {
     const { committer } = this.#context;
     if (!committer.watched.has(dataset)) return;
     await committer.mutate((trees) => endLogging(trees, dataset));
