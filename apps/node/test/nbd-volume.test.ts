@@ -5,7 +5,7 @@ import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { rm, truncate, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { openVolume } from "../src/index.ts";
 import { errorOf, useWorkplace, VOLUME_BYTES } from "./holdfast-process.ts";
 
@@ -27,9 +27,9 @@ describe.skipIf(!isInstalled)(`a volume on an NBD server${why}`, () => {
     await endServer();
   });
 
-  async function startServer(): Promise<void> {
-    const socket = place.path("disk.sock");
-    const child = spawn("nbdkit", ["--foreground", "--unix", socket, "file", place.path("disk")], {
+  async function startServer(disk = "disk"): Promise<void> {
+    const socket = place.path(`${disk}.sock`);
+    const child = spawn("nbdkit", ["--foreground", "--unix", socket, "file", place.path(disk)], {
       stdio: "ignore",
     });
     servers.push(child);
@@ -44,12 +44,12 @@ describe.skipIf(!isInstalled)(`a volume on an NBD server${why}`, () => {
     await vi.waitFor(connected, { timeout: 10_000, interval: 20 });
   }
 
-  async function endServer(): Promise<void> {
+  async function endServer(disk = "disk"): Promise<void> {
     const child = servers.pop();
     if (child === undefined) return;
     child.kill("SIGKILL");
     await once(child, "exit");
-    await rm(place.path("disk.sock"), { force: true });
+    await rm(place.path(`${disk}.sock`), { force: true });
   }
 
   test("is made, shared by members, and lives on when one is killed and when the server starts anew", async () => {
@@ -82,6 +82,22 @@ describe.skipIf(!isInstalled)(`a volume on an NBD server${why}`, () => {
     });
     const sized = await place.run(["mkfs", url, "--force", "--size", "64M", "--json"]);
     expect(errorOf(sized).message).toContain("has the size it has");
+  });
+
+  test("is left as it is by a forced restore that cannot fit", async () => {
+    await place.volume("small", 16n << 20n);
+    await startServer("small");
+    onTestFinished(() => endServer("small"));
+    const small = `nbd+unix:///?socket=${place.path("small.sock")}`;
+    await place.succeed(["put", small, "ada", "1815"]);
+    await using large = await openVolume(await place.volume("large.hf"));
+    await (await large.objects("files")).put("zeros", new Uint8Array(17 << 20));
+    await writeFile(place.path("large.backup"), large.backup());
+
+    const result = await place.run(["restore", "large.backup", small, "--force"]);
+
+    expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining("too small") });
+    expect(await place.succeed(["get", small, "ada"])).toBe("1815");
   });
 
   test("that nobody exports is told by its place", async () => {
