@@ -37,7 +37,7 @@ byte y[TERMS + 2];
 short half0[TERMS + 2];
 short half1[TERMS + 2];
 
-/* What nobody in the protocol sees: who won each term, and the longest log that was acknowledged. */
+/* Ghost state, hidden from the protocol: the winner of each term, and the longest log that was acknowledged. */
 byte winner[TERMS + 2];
 short acknowledged = 0;
 #ifdef UNREADABLE

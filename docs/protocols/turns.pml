@@ -10,36 +10,37 @@
  *                A volume begins with the uses 0 to K-1 prepared.
  *   seam         where one use ends and the one that terms go on in begins, in another bank
  *   held         A bank is held by a server that may still write to it, because it stands still in the midst of a preparation.
- *   late         who was paused while others used its slot again. No write can be stopped; so a late one must do no harm.
+ *   late         A process is late if it was paused while others used its slot again.
+ *                No write can be stopped, so a late write must do no harm.
  *   over         A winner is over when it has signed out, or when its death is confirmed outside of the volume. Either means that it
  *                writes nothing more in that term and has no write under way.
  *
  * Rules
  *   T1 name first  The winner of a term writes copy 0 of its first record, which names it. Then it looks (the check E7, over the seam).
- *                If somebody is ahead of it, it never writes copy 1; it may sign out by writing copy 0 once more. Otherwise: copy 1,
+ *                If another candidate is ahead of it, it never writes copy 1; it may sign out by writing copy 0 once more. Otherwise: copy 1,
  *                and the check as always. Later records: copy 0, copy 1, check.
- *                So a winner who is late and was not named damages copy 0 of one record, never both copies.
+ *                So a winner that is late and was not named damages copy 0 of one record, never both copies.
  *   T2 prepare   A server in the last use that is ready prepares another one (T6 says which) slot by slot. It reads a slot's four record
  *                blocks after its own election; let m be the newest lap in them. The slot is free, and all its blocks become pristine of the
  *                new lap, if
  *                  - m is the new lap: the server before has found it free and begun; or
  *                  - a record of lap m stands there and its winner is over, however many laps ago that was; or
- *                  - no record of lap m stands there, and copy 0 of half 0 is pristine: nobody has been named; or
- *                  - no record of lap m stands there, and Y is still pristine of lap m: nobody has won the term.
+ *                  - no record of lap m stands there, and copy 0 of half 0 is pristine: no winner has been named; or
+ *                  - no record of lap m stands there, and Y is still pristine of lap m: the term has no winner.
  *                Otherwise it is left out: X becomes void, Y pristine, both of the new lap, its records stay, and the term is never won.
- *                (Copy 0 that is damaged, or was overwritten by somebody late, may hide a name.)
+ *                (Copy 0 that is damaged, or was overwritten by a late process, may hide a name.)
  *                If no slot is free, the server judges them again later, and does not go on before one is.
  *   T2 sign out  The last write of a winner is copy 1 of a record that says so. Copy 0 alone says nothing yet, except in a first record (T1).
- *                Who has a write under way, or one that failed, does not sign out.
+ *                A winner does not sign out while a write of it is under way, or after one has failed.
  *   T3 intent    "Term t prepares use v" is committed before the first of these writes. A later server that finds this takes over, by such
  *                a commit of its own, when t is over; until then it leaves that use alone.
  *   T4 two steps When all of it is durable, a commit says "ready", and behind that one another says "open". Candidates go on into a use when
  *                the newest record says "open"; checks cross the seam from "ready" on.
  *   T5 laps      A block of an older lap is never pristine, never a mark, and in a record's place counts as damaged. A slot that would count as
  *                damaged says nothing if it holds no record of this lap and, in a place other than copy 0 of half 0, a sound block of an older
- *                one: it was left out, or was not prepared to its end (T6). Nobody late writes to these three places (T1). X and Y do not
- *                tell: somebody late may have overwritten them. Who meets a newer lap than its own is late: it begins anew, and writes
- *                nothing more in its term, except that it signs out (T1 says how).
+ *                one: it was left out, or was not prepared to its end (T6). No late process writes to these three places (T1). X and Y do not
+ *                tell: a late process may have overwritten them. A process that meets a newer lap than its own is late: it begins anew, and
+ *                writes nothing more in its term, except that it signs out (T1 says how).
  *   T6 hold      The use to prepare is the first one behind the last ready use whose bank nobody holds, and never in the bank of the ready one.
  *                If a server finds that term t prepares a use, and t is not over, one commit says "t holds that bank" and "I prepare another
  *                use" (T3). If there is no other, it waits. The use of t is skipped: candidates and checks go over it, while the search for the
@@ -52,8 +53,8 @@
  *
  * Asserted       A term has one winner at most. Acknowledged commits form one chain. After every write the newest acknowledged one can be
  *                read, and no half of its term has lost both copies. No candidate takes what is written late, or was prepared in part, for a
- *                damaged record. Who finds itself late is late: a later term has been won. The newest record in the first banks names the
- *                extent in which commits are acknowledged.
+ *                damaged record. A process considers itself late only if a later term has been won. The newest record in the first banks
+ *                names the extent in which commits are acknowledged.
  *
  * Simplified     A process that is not scheduled any more is paused or has crashed, and a write that lands late is a pause before it.
  *                X and Y of a slot are written one after the other here, in one write by the code: the other order holds as well.
@@ -77,8 +78,8 @@
  * Mutants, each of which must be caught:
  *   T1  -DNO_LOOK         the first record is written without looking
  *   T1  -DBOTH_FIRST      both copies of the first record are written before the look
- *   T1  -DOUT_TWICE       who has to stop at the look signs out as always, in both copies
- *   T2  -DNO_NAMES        every slot is free, whoever is named there
+ *   T1  -DOUT_TWICE       a winner that must stop at the look signs out as always, in both copies
+ *   T2  -DNO_NAMES        every slot is free, even one that names a winner
  *   T2  -DNAMES_FIRST     the names are read before the server's own election
  *   T2  -DOLD_IS_NOBODY   records of a lap before the last one name nobody               (-DHELD -DVOTERS=2)
  *   T2  -DNOTHING_HIDDEN  a first copy that was overwritten hides no name                (-DLATE_NAMES=2)
@@ -86,7 +87,7 @@
  *   T2  -DOUT_EARLY       a server signs out while a write of it is under way            (-DT=2 -DSTART=2 -DTERMS=5 -DCOMMITS=5)
  *   T3  -DNO_INTENT       the record does not say who prepares                           (-DT=2 -DSTART=2 -DTERMS=5)
  *   T3  -DNO_HEIR         a later server takes over at once                              (the same)
- *   T4  -DEARLY           candidates go on as soon as somebody prepares                  (the same)
+ *   T4  -DEARLY           candidates go on as soon as a server prepares                  (the same)
  *   T4  -DONE_STEP        candidates go on at "ready"                                    (the same)
  *   T4  -DNO_SEAM         checks end with the use                                        (the same)
  *   T5  -DNO_LAP          a pristine block of any lap is pristine
@@ -233,7 +234,7 @@ int plans[4 * ALL_SLOTS];
 /* Deaths that are confirmed, by term; 0 is the winner that HELD or SLEEPER speaks of. */
 bool dead[TERMS + 1];
 
-/* What nobody in the protocol sees: who has won, which record each adopted, and the newest one acknowledged (term * 8 + number). */
+/* Ghost state, hidden from the protocol: the terms that were won, the record that each adopted, and the newest one acknowledged (term * 8 + number). */
 bool won[TERMS + 1]; byte from[TERMS + 1]; byte acknowledged = 0;
 byte begun = 0;
 #ifdef UNREADABLE
@@ -458,7 +459,7 @@ proctype newcomer() {
   d_step { !dead[term]; do :: i < (count) -> blocks[(first) + i] = value; i++ :: else -> break od; i = 0; assert(isKept) }
 #endif
 
-/* Who finds a newer lap is late: somebody has won a later term. */
+/* A process that finds a newer lap is late: a later term must have been won. */
 inline assertLate() {
   i = TERMS;
   do :: i > term && !won[i] -> i-- :: else -> break od;

@@ -30,7 +30,7 @@ function reasonOf(action: () => void): string {
   return "nothing";
 }
 
-test("H41: who does not know the key leaves nothing behind, however well it greets", () => {
+test("H41: a peer without the key leaves no state behind, even with a well-formed greeting", () => {
   const server = new Server(1n);
 
   for (let rid = 1n; rid <= 100n; rid += 1n) new Link(new Client(rid, stranger), server).pump().cut();

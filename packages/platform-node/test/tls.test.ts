@@ -51,7 +51,7 @@ describe("TLS", () => {
     }
   });
 
-  test("whoever has another key is refused, counted and logged", async () => {
+  test("a peer with another key is refused, counted and logged", async () => {
     const { listener, transport, lines, acceptedCount } = await secureListener();
 
     const dialling = createNodeTransport({ key: new Uint8Array(32).fill(6) }).dial(listener.address);

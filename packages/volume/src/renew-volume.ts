@@ -1,14 +1,14 @@
 /*
  * Renewal of the term slots, off line: what `holdfast renew` does.
  *
- * Nothing here is safe beside a process that may still write to the slots: a late write of it would fall on blocks of the new
- * generation. So it is refused while a voter is alive, and while a process is recorded whose end is not confirmed. Silence
- * confirms nothing: evidence is what the volume already holds, a process of this host that is gone, the fence agent's word,
- * or the operator's.
+ * A renewal is unsafe while another process may still write to the slots: a late write would land on blocks of the new
+ * generation. So it is refused while a voter is alive, or while the volume records a process whose end is not confirmed. Silence
+ * is no confirmation. An end is confirmed by evidence on the volume, by the absence of a process of this host, by the fence
+ * agent, or by the operator.
  *
- * The super block says first that a renewal is under way, and whose, then that it is done; in between nobody opens the volume. When it
- * begins, the first copy goes first, since it is the one that is read; when it is done, that copy goes last: as long as it
- * says "under way", the renewal runs again, which changes nothing that was done.
+ * The super block is written twice. The first write marks the renewal as under way and names its process; the second marks it as
+ * done. In between, the volume cannot be opened. Readers use the first copy of the super block, so that copy is written first at
+ * the start and last at the end. While it says "under way", the renewal can be run again; repeating a finished step changes nothing.
  */
 import { BTree } from "@holdfast/btree";
 import {
@@ -50,20 +50,20 @@ import { VolumeState } from "./volume-state.ts";
 
 /** The renewing process, and what it knows of the others. */
 export interface RenewOptions {
-  /** The volume; nobody else on this host should have it open. */
+  /** The volume. No other process on this host should have it open. */
   readonly device: BlockDevice;
   readonly clock: Clock;
   /** Identity of the renewer: random, not 0, new each time. */
   readonly rid: bigint;
   /** Knows of processes of this host. */
   readonly processes?: Processes;
-  /** Is asked about whom nothing else is known. */
+  /** Is asked about each process whose end has no other evidence. */
   readonly fenceAgent?: FenceAgent;
   /** Members of which the operator says that they can never write again. */
   readonly fenced: ReadonlySet<bigint>;
   /** Gives up asking the agent. */
   readonly signal: AbortSignal;
-  /** True: nobody watches it, so it does not begin where only an operator could know that nobody else does. */
+  /** True if no operator is present. The renewal then starts only if it is needed, and a ticket excludes other renewers. */
   readonly isUnattended?: boolean;
 }
 
@@ -76,7 +76,7 @@ export interface RenewReport {
   readonly lastTerm: bigint;
   /** True if an earlier one had been interrupted. */
   readonly wasResumed: boolean;
-  /** Whom the caller gave as fenced, and the volume knows nothing of; empty if an earlier renewal went on: it knew them. */
+  /** Ids in `fenced` that the volume does not record. Empty if an interrupted renewal was resumed: that one knew them. */
   readonly strangers: readonly bigint[];
 }
 
@@ -190,7 +190,7 @@ interface BeforeRenewal {
   readonly strangers: readonly bigint[];
 }
 
-/** Makes sure that nobody stands in the way. @throws {@link RenewRefusedError} */
+/** Checks that no other process can still write to the slots. @throws {@link RenewRefusedError} */
 async function lookAt(options: RenewOptions, superBlock: SuperBlock): Promise<BeforeRenewal> {
   const { device, clock } = options;
   const region = regionOf(superBlock);
@@ -219,7 +219,7 @@ async function isUnchanged(
   return term === record.term && seq === record.seq;
 }
 
-/** True if nobody has begun or ended a renewal since. */
+/** True if no renewal has begun or ended since `before` was read. */
 async function isSameSuper(device: BlockDevice, before: SuperBlock): Promise<boolean> {
   const { superBlock } = await readSuperToRenew(device, VOLUME_FORMAT_HASH);
   return (["generation", "isRenewing", "renewer"] as const).every(

@@ -40,7 +40,7 @@ export async function foreignVolume(
   }
   return new CorruptionError(
     "ERR_HOLDFAST_TERMS_FOREIGN",
-    `${device.url} is not the volume any more that this process has opened: somebody ran mkfs or renew on it; end this process, and open it again if that was meant`,
+    `${device.url} no longer holds the volume that this process opened, probably because mkfs or renew was run on it; end this process, and open the volume again if the change was intended`,
     own.termBase,
   );
 }

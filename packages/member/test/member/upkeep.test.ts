@@ -137,7 +137,7 @@ describe("renewal of the terms", () => {
     expect(world.device.bytes.subarray(first, last)).toEqual(before.subarray(first, last));
   });
 
-  test("somebody who died without a word stands in the way until his end is confirmed", async () => {
+  test("a member that died without a farewell blocks a renewal until its end is confirmed", async () => {
     await useOneTerm();
     const zombie = await world.open();
     await put(zombie, world, "k", "acknowledged");
