@@ -182,7 +182,7 @@ test("F10: no voter is held for longer than it said it would wait", async () => 
   expect(held.outcome).toBe("gone");
 });
 
-test("F8: a farewell that is said twice is one, and both are answered", async () => {
+test("a farewell that is said twice is one, and both are answered", async () => {
   const stage = new Stage(2, { 1: "v", 2: "v" });
   const [first, second] = [stage.say(2n), stage.say(2n)];
   await stage.clock.advance(10);
