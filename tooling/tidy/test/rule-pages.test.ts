@@ -17,11 +17,11 @@ interface Row {
   readonly files: readonly string[];
 }
 
-/** Rows of a page's tables that name rules and test files; "the same" are the files of the row before. */
+/** Rows of a page's tables that begin with rules and end with test files; "the same" are the files of the row before. */
 function rowsOf(page: string): readonly Row[] {
   const rows: Row[] = [];
   for (const [, left = "", right = ""] of (texts.get(page) ?? "").matchAll(
-    /^\| ([BF]\d[^|]*) \| ([^|]+) \|$/gm,
+    /^\| ([BF]\d[^|]*) \| (?:[^|]+ \| )?([^|]+) \|$/gm,
   )) {
     const named = [...right.matchAll(/[\w/-]+\.test\.ts/g)].map(([file]) => file);
     const before = right.includes("the same") ? (rows.at(-1)?.files ?? []) : [];
