@@ -63,7 +63,7 @@ export interface RenewOptions {
   readonly fenced: ReadonlySet<bigint>;
   /** Gives up asking the agent. */
   readonly signal: AbortSignal;
-  /** True if no operator is present. The renewal then starts only if it is needed, and a ticket excludes other renewers. */
+  /** True if no operator is present. A new renewal then needs used-up terms and a ticket that excludes other renewers. */
   readonly isUnattended?: boolean;
 }
 
