@@ -4,7 +4,7 @@
 import { join } from "node:path";
 import { createVolumeFile, openBlockDevice } from "@holdfast/block-device";
 import { type CompactionJob, runCompaction } from "@holdfast/compaction";
-import { BLOCK_BYTES, type BlockDevice } from "@holdfast/environment";
+import { BLOCK_BYTES, type BlockDevice, type BlockExtent } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { KeyProbe, SEGMENT_BLOCKS, SegmentReader, type SegmentRef, SegmentWriter } from "@holdfast/segment";
 import { measureRow, ratePerSecond, type Row } from "../contest.ts";
@@ -153,6 +153,6 @@ function drawKeys({ keys }: Run, count: number): readonly Uint8Array[] {
   return Array.from({ length: count }, (_, index) => keys[order[index % order.length] ?? 0] as Uint8Array);
 }
 
-function extentOf(index: number): { readonly start: bigint; readonly lengthBlocks: number } {
+function extentOf(index: number): BlockExtent {
   return { start: BigInt(index * SEGMENT_BLOCKS), lengthBlocks: SEGMENT_BLOCKS };
 }

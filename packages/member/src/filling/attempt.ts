@@ -3,6 +3,7 @@ import {
   type Aborter,
   type Cancel,
   type Clock,
+  doublingPause,
   makeAborter,
   OriginError,
   unlessAborted,
@@ -11,8 +12,8 @@ import {
 /** Renewals within the time after which the server ends a claim. */
 const RENEWALS_COUNT = 4;
 
-/** The patience doubles with each failure, this often: an origin that needs a minute for its first byte is still read. */
-const DOUBLINGS_MAX = 3;
+/** The patience doubles with each failure, up to this factor: an origin that needs a minute for its first byte is still read. */
+const PATIENCE_MAX = 8;
 
 /** What an attempt needs. */
 export interface AttemptOptions {
@@ -64,7 +65,7 @@ export class Attempt {
 
   #round(): void {
     const { stallMs, failuresCount, renew } = this.#options;
-    const patience = 2 ** Math.min(failuresCount, DOUBLINGS_MAX);
+    const patience = doublingPause(failuresCount + 1, 1, PATIENCE_MAX);
     this.#silentRounds += 1;
     if (this.#silentRounds > RENEWALS_COUNT * patience)
       return this.end(unavailable(`the fetch made no progress for ${(stallMs * patience) / 1000} s`));

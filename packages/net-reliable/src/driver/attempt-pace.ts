@@ -5,6 +5,7 @@
  * Abandoned connections wait to be accepted in front of the living ones. So a client that meets a busy server searches less, stays in the
  * queue longer, and comes back later.
  */
+import { doublingPause } from "@holdfast/environment";
 
 /** Attempts in a row without a search. Then the search has its turn, whatever answers at the address. */
 const REDIALS_MAX = 4;
@@ -12,8 +13,8 @@ const REDIALS_MAX = 4;
 /** A search beside a greeting waits this many times as long as the last search took. */
 const SEARCH_PAUSE_FACTOR = 4;
 
-/** Most doublings of the pause between attempts. A longer pause could miss the grace period of the next server. */
-const DOUBLINGS_MAX = 3;
+/** Greatest factor of the pause between attempts. A longer pause could miss the grace period of the next server. */
+const BACKOFF_FACTOR_MAX = 8;
 
 /** Further periods of `greetingTimeoutMs` for a connection that is open, if the one before it was open in vain. */
 const EXTENSIONS_MAX = 7;
@@ -35,7 +36,7 @@ export class AttemptPace {
 
   /** Factor of the pause before the next attempt. It grows from the second unfinished greeting on. */
   get backoffFactor(): number {
-    return this.#isServerThere ? 2 ** Math.min(this.#busyCount, DOUBLINGS_MAX) : 1;
+    return this.#isServerThere ? doublingPause(this.#busyCount + 1, 1, BACKOFF_FACTOR_MAX) : 1;
   }
 
   /** Least pause before a search beside a greeting, in milliseconds. */

@@ -1,14 +1,14 @@
 /*
  * What stands where on a volume of ours, by the newest committed record.
  */
-import { BLOCK_BYTES } from "@holdfast/environment";
+import { BLOCK_BYTES, type BlockExtent } from "@holdfast/environment";
 import { entrySizeBlocks, JournalEntryHeader } from "@holdfast/item-store";
 import type { VolumeLayout } from "@holdfast/member";
 import { placeOf, type QuorumRegion, readSlot, recordBlock, splitterBlock, useOf } from "@holdfast/quorum";
 import { areaAt, termsAround } from "../scenario/term-slots.ts";
 import { BlockType } from "@holdfast/wire-format";
 import { isJournalEntry, sealedHeader } from "../scenario/write-kinds.ts";
-import { type BlockRun, endOf } from "../shadow/block-runs.ts";
+import { endOf } from "../shadow/block-runs.ts";
 import type { CommittedVolume } from "../shadow/shadow-map.ts";
 import type { Medium } from "../world/medium.ts";
 import type { Anatomy, Place, PlaceKind } from "./anatomy.ts";
@@ -110,16 +110,16 @@ export class VolumeAnatomy implements Anatomy {
     return isSegment ? { kind: "segment", copy: 0 } : undefined;
   }
 
-  #journalRuns({ image }: CommittedVolume): readonly BlockRun[] {
+  #journalRuns({ image }: CommittedVolume): readonly BlockExtent[] {
     return [...image.members.values()].flatMap(({ record }) =>
       record === undefined ? [] : Object.values(record.journal),
     );
   }
 
   /** Blocks of all entries of a half but the last, which cannot be told from one that was never acknowledged. */
-  #journalBlocks(run: BlockRun): bigint[] {
+  #journalBlocks(run: BlockExtent): bigint[] {
     const blocks: bigint[] = [];
-    let entry: BlockRun | undefined;
+    let entry: BlockExtent | undefined;
     for (let at = run.start; at < endOf(run); at = entry.start + BigInt(entry.lengthBlocks)) {
       const bytes = this.#read(at);
       if (!isJournalEntry(bytes)) break;
@@ -137,11 +137,11 @@ export class VolumeAnatomy implements Anatomy {
   }
 }
 
-function blocksOfRun({ start, lengthBlocks }: BlockRun): bigint[] {
+function blocksOfRun({ start, lengthBlocks }: BlockExtent): bigint[] {
   return Array.from({ length: lengthBlocks }, (_, index) => start + BigInt(index));
 }
 
-function isInside(block: bigint, run: BlockRun): boolean {
+function isInside(block: bigint, run: BlockExtent): boolean {
   return block >= run.start && block < endOf(run);
 }
 

@@ -2,9 +2,9 @@
  * Damage to the blocks of objects. It has its own budget, narrower than that of the fault atlas: a read of a plain store may report
  * a damaged extent, a cache may fetch again, and nothing else is excused.
  */
-import { BLOCK_BYTES } from "@holdfast/environment";
+import { BLOCK_BYTES, type BlockExtent } from "@holdfast/environment";
 import { ObjectDamagedError, type ObjectTreeEntry } from "@holdfast/object-store";
-import { type BlockRun, overlap } from "../shadow/block-runs.ts";
+import { overlap } from "../shadow/block-runs.ts";
 import { objectRuns } from "../shadow/object-audit.ts";
 import type { Medium } from "../world/medium.ts";
 import type { RandomStream } from "../world/random-stream.ts";
@@ -12,7 +12,7 @@ import type { RandomStream } from "../world/random-stream.ts";
 /** Damages objects, and remembers where. */
 export class ObjectRot {
   readonly #medium: Medium;
-  readonly #struck: BlockRun[] = [];
+  readonly #struck: BlockExtent[] = [];
 
   constructor(medium: Medium) {
     this.#medium = medium;

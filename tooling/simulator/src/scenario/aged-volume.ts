@@ -7,7 +7,13 @@
  */
 import { FreeSpace, NO_FREE_SPACE, quarantineKey, quarantineValue } from "@holdfast/alloc-extent";
 import { BTree } from "@holdfast/btree";
-import { BLOCK_BYTES, type BlockDevice, blockOffset, invariant } from "@holdfast/environment";
+import {
+  BLOCK_BYTES,
+  type BlockDevice,
+  type BlockExtent,
+  blockOffset,
+  invariant,
+} from "@holdfast/environment";
 import {
   EMPTY_STATE,
   NodeBatch,
@@ -18,7 +24,6 @@ import {
 } from "@holdfast/member";
 import { firstLimits, recordBlock, sealRecord } from "@holdfast/quorum";
 import { NO_BLOCK } from "@holdfast/wire-format";
-import type { BlockRun } from "../shadow/block-runs.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 
 /** What is aged. */
@@ -50,7 +55,7 @@ const SPARE_BLOCKS_MIN = 64;
 const SPARE_BLOCKS_MAX = 256;
 
 /** Rewrites the first state of a fresh volume; returns the blocks that its trees were written to. */
-export async function ageVolume({ device, fsid, layout, random }: AgedVolume): Promise<BlockRun> {
+export async function ageVolume({ device, fsid, layout, random }: AgedVolume): Promise<BlockExtent> {
   const nodes = { start: layout.dataBlock, lengthBlocks: NODE_BLOCKS };
   const pieces = drawPieces(layout.dataBlock + BigInt(NODE_BLOCKS), random);
   if (random.fork("alarm").chance(ALARMING_PROBABILITY)) {
@@ -104,8 +109,8 @@ export async function ageVolume({ device, fsid, layout, random }: AgedVolume): P
 function drawPieces(
   from: bigint,
   random: RandomStream,
-): { readonly free: BlockRun[]; readonly held: BlockRun[]; end: bigint } {
-  const [free, held]: [BlockRun[], BlockRun[]] = [[], []];
+): { readonly free: BlockExtent[]; readonly held: BlockExtent[]; end: bigint } {
+  const [free, held]: [BlockExtent[], BlockExtent[]] = [[], []];
   let end = from;
   for (let count = random.between(1, PIECES_MAX); count > 0; count--) {
     for (const runs of [free, held]) {
@@ -118,7 +123,7 @@ function drawPieces(
 }
 
 /** Spares of any length at the end of the device, the first to be taken last. */
-function drawSpares(end: bigint, random: RandomStream): BlockRun[] {
+function drawSpares(end: bigint, random: RandomStream): BlockExtent[] {
   let start = end;
   return Array.from({ length: SPARES_MAX }, () => {
     const lengthBlocks = random.between(SPARE_BLOCKS_MIN, SPARE_BLOCKS_MAX);

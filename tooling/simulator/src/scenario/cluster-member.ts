@@ -1,7 +1,14 @@
 /*
  * The cluster that is put to the test: real members of a real volume, on simulated ports.
  */
-import { HoldfastError, invariant, type Logger, makeAborter, utf8 } from "@holdfast/environment";
+import {
+  type BlockExtent,
+  HoldfastError,
+  invariant,
+  type Logger,
+  makeAborter,
+  utf8,
+} from "@holdfast/environment";
 import {
   formatVolume,
   layoutFor,
@@ -28,7 +35,6 @@ import { LockLoad } from "../locks/lock-load.ts";
 import { objectOptionsOf } from "../objects/member-options.ts";
 import { hasItems } from "../plan/run-config.ts";
 import { audit } from "../shadow/audit.ts";
-import type { BlockRun } from "../shadow/block-runs.ts";
 import { datasetLeftovers } from "../shadow/dataset-audit.ts";
 import { checkDurable, objectLeftovers } from "../shadow/object-audit.ts";
 import { type CommittedVolume, ShadowMap } from "../shadow/shadow-map.ts";
@@ -66,7 +72,7 @@ interface Judges {
   readonly records: RecordWatch;
   readonly shadow: ShadowMap;
   readonly layout: VolumeLayout;
-  readonly mkfs: BlockRun;
+  readonly mkfs: BlockExtent;
   readonly anatomy: VolumeAnatomy;
   readonly elections: ElectionWatch;
   readonly members: MemberWatch;
@@ -306,7 +312,7 @@ export class MemberCluster implements Cluster {
 interface JudgesOptions {
   readonly world: ClusterWorld;
   readonly layout: VolumeLayout;
-  readonly mkfs: BlockRun;
+  readonly mkfs: BlockExtent;
   readonly region: QuorumRegion;
   readonly onCommitted: (record: CommitRecord) => void;
 }

@@ -1,7 +1,7 @@
 /* Gives a committed state to the audit of `holdfast check`. So each simulated run also shows that it raises no false alarm. */
 import { type FreeItem, VolumeAudit } from "@holdfast/check";
+import type { BlockExtent } from "@holdfast/environment";
 import type { VolumeLayout } from "@holdfast/member";
-import type { BlockRun } from "./block-runs.ts";
 import type { VolumeImage } from "./volume-image.ts";
 
 /** What an audit looks at. */
@@ -11,7 +11,7 @@ export interface AuditOptions {
   readonly free: readonly FreeItem[];
   readonly layout: Pick<VolumeLayout, "dataBlock" | "dataCount">;
   /** Blocks that mkfs wrote its first trees to. */
-  readonly mkfs: BlockRun;
+  readonly mkfs: BlockExtent;
 }
 
 /** Complaints told of one audit. */

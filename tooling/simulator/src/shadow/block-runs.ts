@@ -1,21 +1,15 @@
 /*
  * Runs of blocks, and whether some of them cover others.
  */
-
-/** A run of blocks. */
-export interface BlockRun {
-  /** First block. */
-  readonly start: bigint;
-  readonly lengthBlocks: number;
-}
+import type { BlockExtent } from "@holdfast/environment";
 
 /** The block behind a run. */
-export function endOf(run: BlockRun): bigint {
+export function endOf(run: BlockExtent): bigint {
   return run.start + BigInt(run.lengthBlocks);
 }
 
 /** The first block of `run` that is in none of `runs`; undefined when they cover it. */
-export function firstOutside(run: BlockRun, runs: readonly BlockRun[]): bigint | undefined {
+export function firstOutside(run: BlockExtent, runs: readonly BlockExtent[]): bigint | undefined {
   let at = run.start;
   const end = endOf(run);
   while (at < end) {
@@ -27,6 +21,6 @@ export function firstOutside(run: BlockRun, runs: readonly BlockRun[]): bigint |
 }
 
 /** True if two runs have a block in common. */
-export function overlap(a: BlockRun, b: BlockRun): boolean {
+export function overlap(a: BlockExtent, b: BlockExtent): boolean {
   return a.start < endOf(b) && b.start < endOf(a);
 }

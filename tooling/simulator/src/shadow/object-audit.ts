@@ -1,13 +1,13 @@
 /* What only a simulation can ask of the objects tree, beside the audit of `holdfast check`. */
 import { ObjectAudit } from "@holdfast/check";
+import type { BlockExtent } from "@holdfast/environment";
 import type { ObjectTreeEntry } from "@holdfast/object-store";
 import type { Medium } from "../world/medium.ts";
-import type { BlockRun } from "./block-runs.ts";
 
 type Entries = readonly ObjectTreeEntry[];
 
 /** The blocks that the tree owns. */
-export function objectRuns(entries: Entries): (BlockRun & { readonly object: number })[] {
+export function objectRuns(entries: Entries): (BlockExtent & { readonly object: number })[] {
   return ofType(entries, "extent")
     .filter(({ extent }) => extent.lengthBlocks > 0)
     .map(({ object, extent: { start, lengthBlocks } }) => ({ object, start, lengthBlocks }));
@@ -43,7 +43,7 @@ export function auditObjects(entries: Entries): string[] {
   return [...audit.complaints()].filter((complaint) => complaint !== undefined);
 }
 
-function blocksOf({ start, lengthBlocks }: BlockRun): number[] {
+function blocksOf({ start, lengthBlocks }: BlockExtent): number[] {
   const blocks: number[] = [];
   for (let block = Number(start); blocks.length < lengthBlocks; block++) blocks.push(block);
   return blocks;

@@ -16,7 +16,7 @@
  *
  * Pieces of torn writes may land wherever their writer could write whole ones.
  */
-import { BLOCK_BYTES, invariant } from "@holdfast/environment";
+import { BLOCK_BYTES, type BlockExtent, invariant } from "@holdfast/environment";
 import { JournalEntryHeader } from "@holdfast/item-store";
 import type { VolumeLayout } from "@holdfast/member";
 import { type CommitRecord, placeOf, type QuorumRegion } from "@holdfast/quorum";
@@ -26,7 +26,7 @@ import type { Medium } from "../world/medium.ts";
 import { isJournalEntry, sealedHeader } from "../scenario/write-kinds.ts";
 import { areaAt } from "../scenario/term-slots.ts";
 import type { Counters } from "../scenario/counters.ts";
-import { type BlockRun, endOf, firstOutside, overlap } from "./block-runs.ts";
+import { endOf, firstOutside, overlap } from "./block-runs.ts";
 import { LateEntries } from "./late-entries.ts";
 import { objectRuns } from "./object-audit.ts";
 import { type VolumeImage, VolumeReader } from "./volume-image.ts";
@@ -51,7 +51,7 @@ export interface CommittedVolume {
 /** What servers of one term may write metadata to. */
 interface TermGrants {
   readonly winner: bigint;
-  readonly runs: readonly BlockRun[];
+  readonly runs: readonly BlockExtent[];
 }
 
 /** Judges landing writes, but for commit records. */
@@ -149,14 +149,14 @@ export class ShadowMap {
     return outside(run, isPiece ? [...own, ...this.#metadataOf(rid)] : own, () => `member ${rid} holds`);
   }
 
-  #judgeNode(run: BlockRun, { term, writer }: BlockHeader): string | undefined {
+  #judgeNode(run: BlockExtent, { term, writer }: BlockHeader): string | undefined {
     const grants = this.#terms.get(term);
     if (grants === undefined) return `a tree node of term ${term}, which has committed nothing`;
     if (grants.winner !== writer) return `a tree node of term ${term} by ${writer}, not by ${grants.winner}`;
     return outside(run, grants.runs, () => `the committed records of term ${term} grant`);
   }
 
-  #judgeJournal(write: LandingWrite, run: BlockRun, rid: bigint): string | undefined {
+  #judgeJournal(write: LandingWrite, run: BlockExtent, rid: bigint): string | undefined {
     const { newest } = this;
     invariant(newest !== undefined, "it was looked at before");
     const member = newest.image.members.get(rid)?.record;
@@ -175,14 +175,14 @@ export class ShadowMap {
   }
 
   /** What a member may write to as a member. */
-  #ownRuns({ image }: CommittedVolume, rid: bigint): readonly BlockRun[] {
+  #ownRuns({ image }: CommittedVolume, rid: bigint): readonly BlockExtent[] {
     const member = image.members.get(rid);
     const journal = member?.record === undefined ? [] : Object.values(member.record.journal);
     return [...(member?.grants ?? []), ...journal, ...(image.quarantine.get(rid) ?? [])];
   }
 
   /** What a member may write to as the server of some term. */
-  #metadataOf(rid: bigint): readonly BlockRun[] {
+  #metadataOf(rid: bigint): readonly BlockExtent[] {
     return [...this.#terms.values()].filter(({ winner }) => winner === rid).flatMap(({ runs }) => runs);
   }
 
@@ -196,7 +196,7 @@ export class ShadowMap {
 }
 
 interface DataWrite {
-  readonly run: BlockRun;
+  readonly run: BlockExtent;
   readonly header: BlockHeader | undefined;
   readonly rid: bigint | undefined;
 }
@@ -216,7 +216,7 @@ function nameOf({ term, seq }: CommittedVolume): string {
   return `the committed record (${term}, ${seq})`;
 }
 
-function outside(run: BlockRun, runs: readonly BlockRun[], who: () => string): string | undefined {
+function outside(run: BlockExtent, runs: readonly BlockExtent[], who: () => string): string | undefined {
   const block = firstOutside(run, runs);
   return block === undefined ? undefined : `block ${block} of ${run.lengthBlocks} is outside what ${who()}`;
 }

@@ -16,17 +16,17 @@ import {
   decodeRunEntries,
   isRunEntry,
 } from "@holdfast/compaction";
+import type { BlockExtent } from "@holdfast/environment";
 import { type MemberRecord, VolumeState } from "@holdfast/member";
 import { type ObjectTreeEntry, objectTreeEntry } from "@holdfast/object-store";
 import type { Medium } from "../world/medium.ts";
-import type { BlockRun } from "./block-runs.ts";
 import type { DatasetsImage } from "./dataset-audit.ts";
 import { MediumTree } from "./medium-tree.ts";
 
 /** What a member may write to, as of one commit. */
 export interface MemberImage {
   record: MemberRecord | undefined;
-  readonly grants: BlockRun[];
+  readonly grants: BlockExtent[];
 }
 
 /** A volume as of one commit. */
@@ -37,7 +37,7 @@ export interface VolumeImage extends DatasetsImage {
   readonly objects: readonly ObjectTreeEntry[];
   readonly members: ReadonlyMap<bigint, MemberImage>;
   /** What is in quarantine, by its last owner. */
-  readonly quarantine: ReadonlyMap<bigint, readonly BlockRun[]>;
+  readonly quarantine: ReadonlyMap<bigint, readonly BlockExtent[]>;
 }
 
 /** Reads what records say, from the medium. */
@@ -73,7 +73,7 @@ export class VolumeReader {
       datasets: this.#datasets.imageOf(state.datasetsRoot),
       free: this.#free.imageOf(state.freeRoot),
     };
-    const quarantine = new Map<bigint, BlockRun[]>();
+    const quarantine = new Map<bigint, BlockExtent[]>();
     for (const { owner, extent } of trees.quarantine.items) {
       const runs = quarantine.get(owner);
       if (runs === undefined) quarantine.set(owner, [extent]);
