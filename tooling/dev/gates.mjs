@@ -9,16 +9,14 @@ const KNIP =
 
 const GATES = [
   "turbo boundaries",
-  "oxlint --deny-warnings",
+  "node tooling/tidy/dist/lint-changed.js",
   "oxfmt --check",
-  `${KNIP} && ${KNIP} --production --exclude dependencies -W "./packages/*" -W apps/node`,
+  KNIP,
+  `${KNIP} --cache-location node_modules/.cache/knip-production --production --exclude dependencies -W "./packages/*" -W apps/node`,
 ];
 
-// The linter's type checker is written in Go, and by default spends much of its time collecting garbage.
-const env = { GOGC: "400", ...process.env };
-
 for (const gate of GATES) {
-  exec(gate, { env, maxBuffer: Infinity }, (error, stdout, stderr) => {
+  exec(gate, { maxBuffer: Infinity }, (error, stdout, stderr) => {
     process.stdout.write(stdout);
     process.stderr.write(stderr);
     if (error === null) return;
