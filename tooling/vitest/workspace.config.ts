@@ -8,7 +8,7 @@ import { availableParallelism } from "node:os";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { ClosingLine } from "./closing-line.ts";
 import { COMPILED, compiledSources } from "./compiled-sources.ts";
-import { LongestFirst } from "./longest-first.ts";
+import { FileOrder } from "./file-order.ts";
 
 /** These stand among the tests of real processes, but only compute, on volumes in memory. */
 const IN_MEMORY = ["packages/level/test/{abstract-suite,model}.test.ts"];
@@ -19,8 +19,11 @@ const ON_NODE = "block-device|dataset-endpoints|fuse|level|origins|platform-node
 const REAL = [
   "apps/*/test/**/*.test.ts",
   `packages/@(${ON_NODE})/test/**/*.test.ts`,
-  "tooling/{examples,file-systems,status-page,surface}/test/**/*.test.ts",
+  "tooling/{examples,file-systems,surface}/test/**/*.test.ts",
 ];
+
+/** Playwright turns on the promise hooks of Node.js for good. They would slow each later file of its process. */
+const BROWSER = ["tooling/status-page/test/**/*.test.ts"];
 
 /** These compute, on simulated ports. */
 const SIMULATED = [
@@ -64,21 +67,23 @@ const COLLECT_SELDOM = [
  */
 const KEEP_CODE = ["--retain-maps-for-n-gc=100000", "--no-flush-bytecode"];
 
+/** Tests of real processes wait half of the time. They run first, in more workers than there are processors. */
+const WHILE_WAITING = { maxWorkers: 2 * availableParallelism() + 1, sequence: { groupOrder: 1 } };
+
 // Node.js parses these certificates whenever it starts, which can double the time of a start. Tests make their own certificates.
 delete process.env["NODE_EXTRA_CA_CERTS"];
 
 export default defineConfig({
   test: {
     projects: [
+      project({ name: "browser", include: BROWSER, ...WHILE_WAITING }),
       project({
         name: "real",
         include: REAL,
         exclude: IN_MEMORY,
         globalSetup: "apps/node/test/install-package.ts",
         execArgv: [...COLLECT_SELDOM, ...KEEP_CODE, ...OPTIMISE_CHEAPLY, ...LARGE_PAGES],
-        // Tests of real processes wait half of the time.
-        maxWorkers: 2 * availableParallelism() + 1,
-        sequence: { groupOrder: 1 },
+        ...WHILE_WAITING,
       }),
       project({
         name: "simulated",
@@ -101,7 +106,7 @@ export default defineConfig({
         execArgv: [...COLLECT_SELDOM, ...KEEP_CODE, ...OPTIMISE_CHEAPLY],
       }),
     ],
-    sequence: { sequencer: LongestFirst },
+    sequence: { sequencer: FileOrder },
     reporters: ["default", new ClosingLine()],
   },
 });

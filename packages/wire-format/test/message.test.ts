@@ -78,11 +78,15 @@ describe("a message", () => {
   test("is decoded as it was encoded", () => {
     const u64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
     const u32 = fc.nat(2 ** 32 - 1);
+    // The unit "binary" draws from the same characters, but builds a table of them all that stays in memory.
+    const character = fc
+      .nat(0x10_ffff - 0x800)
+      .map((index) => String.fromCodePoint(index < 0xd800 ? index : index + 0x800));
     const probe: fc.Arbitrary<Probe> = fc.record({
       count: u32,
       big: u64,
       isOn: fc.boolean(),
-      name: fc.string({ unit: "binary", maxLength: 4 }),
+      name: fc.string({ unit: character, maxLength: 4 }),
       data: fc.uint8Array({ maxLength: 8 }),
       list: fc.array(u32, { maxLength: 4 }),
       maybe: fc.option(u32, { nil: undefined }),
