@@ -4,11 +4,34 @@
 import { readFileSync } from "node:fs";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-/** Short files that run long. In a fresh clone Vitest knows no durations, and starts with the largest files. */
+/**
+ * Files that run long, in the order of their starts. In a fresh clone Vitest knows no durations, and would start with the largest files.
+ * Files that mostly wait alternate with files that compute: five that wait at once leave a processor idle.
+ */
 const LONG = [
-  /\/(?:apps\/bench|tooling\/(?:simulator|surface))\/test\//,
-  /\/apps\/node\/test\/(?:terms|full-volume|upkeep|log-output|found-members|disk-without-space)\./,
-  /\/(?:abstract-suite|laps|moved-terms|versions|without-web-assembly)\.test\./,
+  "apps/bench/test/suites",
+  "apps/node/test/full-volume",
+  "apps/node/test/terms",
+  "tooling/surface/test/released",
+  "apps/node/test/replication/restoring",
+  "apps/node/test/replication/backup",
+  "apps/node/test/upkeep",
+  "tooling/examples/test/applications",
+  "apps/node/test/import-export",
+  "apps/node/test/found-members",
+  "apps/node/test/without-web-assembly",
+  "apps/node/test/log-output",
+  "tooling/examples/test/packed",
+  "apps/node/test/replication/volume-objects",
+  "apps/node/test/disk-without-space",
+  "tooling/simulator/test/scenarios",
+  "tooling/simulator/test/seeds",
+  "tooling/simulator/test/shrink",
+  "tooling/fuzz/test/versions",
+  "packages/level/test/abstract-suite",
+  "packages/quorum/test/laps",
+  "tooling/simulator/test/broken-rules",
+  "tooling/simulator/test/command",
 ];
 
 /** These start thousands of commands. A fork costs least while its worker is still small. */
@@ -28,13 +51,11 @@ export class FileOrder extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     return (
       (await super.sort(files))
-        .map((file) => ({ file, stage: stageOf(file), isLong: isLong(file) }))
+        .map((file) => ({ file, stage: stageOf(file), place: placeOf(file) }))
         // A worker lives only while the next file is of its project, so projects stay together.
         .toSorted(
           (a, b) =>
-            a.file.project.name.localeCompare(b.file.project.name) ||
-            a.stage - b.stage ||
-            Number(b.isLong) - Number(a.isLong),
+            a.file.project.name.localeCompare(b.file.project.name) || a.stage - b.stage || a.place - b.place,
         )
         .map(({ file }) => file)
     );
@@ -47,6 +68,7 @@ function stageOf({ moduleId }: TestSpecification): number {
   return LEAVES_MUCH.test(readFileSync(moduleId, "utf8")) ? 2 : 1;
 }
 
-function isLong({ moduleId }: TestSpecification): boolean {
-  return LONG.some((pattern) => pattern.test(moduleId));
+function placeOf({ moduleId }: TestSpecification): number {
+  const index = LONG.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`));
+  return index < 0 ? LONG.length : index;
 }

@@ -31,7 +31,7 @@ const TINY: Sizes = {
   locks: { cachedUses: 1000, firstUses: 4, handovers: 2, hasPeers: false, volumeBytes: 64n * MIB },
   segments: { itemsPerSegment: 500, gets: 500 },
   objects: { largeMiB: 4, randomReads: 16, smallObjects: 4 },
-  cache: { objectMiB: 1, readers: 2, processes: 1, rounds: 1 },
+  cache: { objectMiB: 1, readers: 2, processes: 1, rounds: 1, command: inject("command") },
   failover: { runs: 1, loadMs: 50, volumeBytes: 64n * MIB },
   contention: { durationMs: 5, volumeBytes: 64n * MIB },
   large: {

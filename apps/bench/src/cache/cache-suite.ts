@@ -20,6 +20,8 @@ export interface CacheSizes {
   readonly processes: number;
   /** Counted runs of each contestant. */
   readonly rounds: number;
+  /** The command as it is installed; by default the compiled one, which starts more slowly. */
+  readonly command?: string | undefined;
 }
 
 /** Enough for the round that only compiles the code. */
@@ -54,7 +56,9 @@ export function measureCache(sizes: CacheSizes): Promise<readonly Row[]> {
       while (children.length < sizes.processes)
         children.push((await startChild("cache/readers-process.js", [url])).child);
       return await withNginx(origin.url, (nginx) =>
-        withServe(url, (serveUrl) => measureRounds({ ...sizes, origin, store, children, serveUrl, nginx })),
+        withServe({ volumeUrl: url, command: sizes.command }, (serveUrl) =>
+          measureRounds({ ...sizes, origin, store, children, serveUrl, nginx }),
+        ),
       );
     } finally {
       await Promise.all(children.map((child) => child.stop()));

@@ -6,9 +6,16 @@ import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { STORE } from "./orders.ts";
 
+const COMPILED_COMMAND = join(dirname(createRequire(import.meta.url).resolve("holdfast")), "main.js");
+
 /** Runs `work` with the URL at which `holdfast serve` offers the cache of a volume. */
-export async function withServe<T>(volumeUrl: string, work: (url: string) => Promise<T>): Promise<T> {
-  const command = join(dirname(createRequire(import.meta.url).resolve("holdfast")), "main.js");
+export async function withServe<T>(
+  {
+    volumeUrl,
+    command = COMPILED_COMMAND,
+  }: { readonly volumeUrl: string; readonly command?: string | undefined },
+  work: (url: string) => Promise<T>,
+): Promise<T> {
   const server = spawn(process.execPath, [
     command,
     "serve",
