@@ -22,6 +22,9 @@ const SCRIPT = "cat <&3 && exec dd bs=262144";
 /** Time between two looks at how much has moved, in milliseconds. */
 const LOOK_MS = 200;
 
+/** /proc counts the last words of `dd` too, which are shorter than this. A look leaves so much untold until the relay has ended. */
+const LAST_WORDS_BYTES_MAX = 512;
+
 /** Exit code of a shell whose command wrote to a closed pipe. */
 const PIPE_CLOSED = 141;
 
@@ -123,6 +126,8 @@ async function relayRest(
     meter.tell(restBytes + Number(lastBytes ?? 0));
     return true;
   }
+  // A relay that said nothing has written only bytes of the stream.
+  if (said === "") meter.tellSeen();
   // What ended the source, too, is told by that.
   if (signal?.aborted === true) return true;
   if (killer !== undefined) return false;
@@ -138,13 +143,14 @@ class Meter {
   /** What Node.js writes in a new process before it becomes the command. */
   readonly #before: number;
   #toldBytes = 0;
+  #seenBytes = 0;
 
   /** To be made before the relay has anything to move. */
   constructor(pid: number | undefined, moved: (bytes: number) => void) {
     this.#path = `/proc/${pid}/io`;
     this.#moved = moved;
     this.#before = this.#written();
-    this.#timer = setInterval(() => this.tell(this.#written() - this.#before), LOOK_MS);
+    this.#timer = setInterval(() => this.#look(), LOOK_MS);
   }
 
   /** So many bytes have moved in all. */
@@ -154,8 +160,18 @@ class Meter {
     this.#toldBytes = bytes;
   }
 
+  /** Tells what the looks have left untold. */
+  tellSeen(): void {
+    this.tell(this.#seenBytes);
+  }
+
   stop(): void {
     clearInterval(this.#timer);
+  }
+
+  #look(): void {
+    this.#seenBytes = Math.max(this.#seenBytes, this.#written() - this.#before);
+    this.tell(this.#seenBytes - LAST_WORDS_BYTES_MAX);
   }
 
   #written(): number {

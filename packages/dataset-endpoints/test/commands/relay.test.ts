@@ -1,8 +1,10 @@
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 
 import type { StreamBypass } from "@holdfast/environment";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 
 import { feedCommand, readCommand, runCommand } from "../../src/commands/run-command.ts";
 
@@ -60,6 +62,22 @@ test("most of a long stream goes past this process, and arrives whole and counte
   expect((await moving.result).stdout).toBe(expected);
   expect(moving.seenBytes + sum(moving.movedBytes)).toBe(Number(expected.split(" ")[1]));
   expect(moving.seenBytes).toBeLessThan(6_000_000);
+});
+
+test("the last words of a relay are not counted as bytes of the stream", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-relay-"));
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true });
+  });
+  // This one outlives its last words, so that a look is sure to come after them.
+  writeFileSync(join(folder, "dd"), '#!/bin/sh\ncommand -p dd "$@" && sleep 0.5\n', { mode: 0o755 });
+  vi.stubEnv("PATH", `${folder}:${process.env["PATH"]}`);
+
+  const moving = move("head -c 20000000 /dev/zero", "wc -c");
+
+  expect((await moving.result).stdout).toBe("20000000\n");
+  expect(moving.seenBytes + sum(moving.movedBytes)).toBe(20_000_000);
 });
 
 test("what goes past this process is told while it goes", async () => {
