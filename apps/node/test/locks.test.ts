@@ -24,7 +24,9 @@ async function holding(name: string, script: string) {
 }
 
 test("the command gets the token and the signals, and its exit code is passed on", async () => {
-  const script = 'trap "exit 42" TERM; sleep 100 & echo "$HOLDFAST_LOCK_NAME $HOLDFAST_LOCK_TOKEN"; wait';
+  // The child prints, not its parent: a fork of a shell with a trap loses a signal that comes before it has reset that trap.
+  const script =
+    'trap "exit 42" TERM; (echo "$HOLDFAST_LOCK_NAME $HOLDFAST_LOCK_TOKEN"; exec sleep 100) & wait';
   const { child, closed, output } = await holding("job", script);
   const { locks } = await volume.locks({ prefix: "job" });
 
