@@ -1,8 +1,12 @@
-import { SILENT_LOGGER } from "@holdfast/environment";
-import { expect, test } from "vitest";
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { deferred, SILENT_LOGGER } from "@holdfast/environment";
+import { expect, onTestFinished, test } from "vitest";
 import { getValue } from "../../src/remote/calls/item-calls.ts";
 import { beginTransaction } from "../../src/remote/calls/transaction-calls.ts";
 import {
+  ABSENCE_MS,
   CLIENT_BYTES_MAX,
   MEMBER_BYTES_MAX,
   OPEN_OBJECTS_MAX,
@@ -119,5 +123,32 @@ test("clients of one process that connect at once are not cut off as a flood", a
 
   await Promise.all(Array.from({ length: 80 }, () => clientOf([service])));
 
-  expect([service.clientsCount, warnings]).toEqual([80, []]);
+  // On a starved machine a client may give up a dial and begin another. The member warns of that, and keeps the session for a while.
+  expect(warnings).not.toContainEqual(
+    expect.objectContaining({ reason: expect.stringMatching(/handshakes/) }),
+  );
+  await expect.poll(() => service.clientsCount, { timeout: 5 * ABSENCE_MS }).toBe(80);
+});
+
+test("clients of one process dial 32 at a time, and a silent address holds up the next for half a second", async () => {
+  const arrivalsMs: number[] = [];
+  const arrived = deferred<void>();
+  const silent = createServer((socket) => {
+    socket.on("error", () => socket.destroy()).resume();
+    if (arrivalsMs.push(performance.now()) === 33) arrived.resolve();
+  });
+  await once(silent.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void silent.close());
+  const address = `tls://127.0.0.1:${(silent.address() as AddressInfo).port}`;
+  const ending = new AbortController();
+  const startMs = performance.now();
+  // Timers count from the start of the loop's turn, which must not lie before `startMs`.
+  await sleep(2);
+
+  const dials = Array.from({ length: 33 }, () => codeOf(clientOf([{ address }], { signal: ending.signal })));
+  await arrived.promise;
+  ending.abort();
+
+  expect(await Promise.all(dials)).not.toContain("done");
+  expect((arrivalsMs[32] ?? 0) - startMs).toBeGreaterThanOrEqual(499);
 });
