@@ -6,7 +6,6 @@ import { expect, onTestFinished, test } from "vitest";
 import { getValue } from "../../src/remote/calls/item-calls.ts";
 import { beginTransaction } from "../../src/remote/calls/transaction-calls.ts";
 import {
-  ABSENCE_MS,
   CLIENT_BYTES_MAX,
   MEMBER_BYTES_MAX,
   OPEN_OBJECTS_MAX,
@@ -123,11 +122,7 @@ test("clients of one process that connect at once are not cut off as a flood", a
 
   await Promise.all(Array.from({ length: 80 }, () => clientOf([service])));
 
-  // On a starved machine a client may give up a dial and begin another. The member warns of that, and keeps the session for a while.
-  expect(warnings).not.toContainEqual(
-    expect.objectContaining({ reason: expect.stringMatching(/handshakes/) }),
-  );
-  await expect.poll(() => service.clientsCount, { timeout: 5 * ABSENCE_MS }).toBe(80);
+  expect([service.clientsCount, warnings]).toEqual([80, []]);
 });
 
 test("clients of one process dial 32 at a time, and a silent address holds up the next for half a second", async () => {
