@@ -22,7 +22,7 @@ const SCRIPT = "cat <&3 && exec dd bs=262144";
 /** Time between two looks at how much has moved, in milliseconds. */
 const LOOK_MS = 200;
 
-/** /proc counts the last words of `dd` too, which are shorter than this. A look leaves so much untold until the relay has ended. */
+/** /proc also counts the closing report of `dd`, which is shorter than this. Progress lags by this much until the relay ends. */
 const LAST_WORDS_BYTES_MAX = 512;
 
 /** Exit code of a shell whose command wrote to a closed pipe. */
@@ -160,7 +160,7 @@ class Meter {
     this.#toldBytes = bytes;
   }
 
-  /** Tells what the looks have left untold. */
+  /** Reports the bytes that progress has lagged by. */
   tellSeen(): void {
     this.tell(this.#seenBytes);
   }
