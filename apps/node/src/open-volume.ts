@@ -10,6 +10,7 @@ import {
   checkBoolean,
   checkFunction,
   checkLive,
+  checkNoBrokenRules,
   checkOptions,
   checkSignal,
   checkText,
@@ -18,6 +19,7 @@ import {
   numberIn,
   objectWith,
   type OptionChecks,
+  type RetiredOptions,
   signalWithin,
   SILENT_LOGGER,
   U64_MAX,
@@ -153,7 +155,7 @@ export interface OpenVolumeOptions {
 /** Timers of Node.js do not run longer. */
 const TIMER_MS_MAX = 0x7fff_ffff;
 
-const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions> = {
+const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = {
   listen: (name, value) => {
     if (value !== false) checkText(name, value);
   },
@@ -174,6 +176,7 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions> = {
   signal: checkSignal,
   openTimeoutMs: numberIn(0, TIMER_MS_MAX),
   onLost: checkFunction,
+  brokenRules: checkNoBrokenRules,
 };
 
 /** An open volume. */

@@ -13,6 +13,7 @@ import {
   startLeadership,
   startVoter,
 } from "@holdfast/quorum";
+import { openVolume } from "holdfast";
 import { expect, test } from "vitest";
 
 const brokenRules = new Set(["splitter"]);
@@ -29,6 +30,7 @@ const ENTRIES: Record<string, () => unknown> = {
   LockClient: () => new LockClient(config),
   MetadataGrant: () => new MetadataGrant(brokenRules),
   openMember: () => openMember(config),
+  openVolume: () => openVolume("memory:retired", config),
   RecordSearch: () => new RecordSearch(config, countIds(), 1n),
   ServerMachine: () => new ServerMachine(config, unused),
   startLeadership: () => startLeadership(config, unused),
