@@ -11,6 +11,8 @@ export interface AccessScan {
   readonly to?: Uint8Array | string;
   readonly prefix?: Uint8Array | string;
   readonly limit?: number;
+  readonly reverse?: boolean;
+  /** Another spelling of `reverse`. */
   readonly isReverse?: boolean;
 }
 

@@ -131,11 +131,11 @@ test("bytes are taken whole, whatever memory or realm they are of", async () => 
 
 test("options are refused when their names are slips, and let pass when they are something else", async () => {
   await dataset.put("a", "1");
-  const given: object = { reverse: true };
+  const given: object = { revrese: true };
   const other: object = { color: "red" };
 
   await expect(dataset.scan(given).next()).rejects.toThrow(
-    new TypeError('options has no "reverse": "isReverse" is meant, it seems'),
+    new TypeError('options has no "revrese": "reverse" is meant, it seems'),
   );
   await expect(dataset.scan(other).next()).resolves.toMatchObject({ done: false });
   const size: object = { size: 64n << 20n };

@@ -8,6 +8,7 @@
  * The checks avoid `instanceof`, so they accept values from another realm (a `vm` context, a test runner).
  */
 import { CancelledError } from "./holdfast-error.ts";
+import { isMisspelling } from "./option-names.ts";
 import { utf8 } from "./web-globals.ts";
 
 /** Throws if `value` is not valid for the argument called `name`. */
@@ -21,9 +22,6 @@ export const U64_MAX: bigint = (1n << 64n) - 1n;
 
 /** Longest text that a message repeats. */
 const QUOTED_LENGTH_MAX = 40;
-
-/** Shorter option names are too similar to each other to guess a misspelling. */
-const GUESSED_LENGTH_MIN = 4;
 
 const typedArrayTag = Object.getOwnPropertyDescriptor(
   Object.getPrototypeOf(Uint8Array.prototype),
@@ -164,6 +162,16 @@ export function bigintIn(min: bigint, max: bigint): Check {
   };
 }
 
+/** Accepts a count of bytes up to `max`, as a number or a bigint. */
+export function sizeUpTo(max: bigint): Check {
+  return (name, value) => {
+    if (typeof value === "bigint") bigintIn(0n, max)(name, value);
+    else if (typeof value === "number")
+      integerIn(0, Math.min(Number(max), Number.MAX_SAFE_INTEGER))(name, value);
+    else throw wrongType(name, "a number or a bigint", value);
+  };
+}
+
 /** Accepts objects that have these methods: a port, or with none of them, any object. */
 export function objectWith(...methods: readonly string[]): Check {
   return (name, value) => {
@@ -175,8 +183,8 @@ export function objectWith(...methods: readonly string[]): Check {
 }
 
 /**
- * Checks each option that is not undefined. Unknown names are allowed, as the compiler allows them in an object that is not a literal. A
- * name that looks like a misspelling of a known one is refused: `reverse` for `isReverse` would otherwise be silently ignored.
+ * Checks each field that is not undefined, and refuses a name that looks like a misspelling of a known one. Other names pass, since layers
+ * share configurations. The options of a user's call go through `optionsOf`, which judges those names too.
  */
 export function checkOptions<T>(name: string, value: unknown, checks: OptionChecks<T>): asserts value is T {
   if (!isRecord(value)) throw wrongType(name, "an object", value);
@@ -272,33 +280,4 @@ function isWellFormed(text: string): boolean {
 
 function rangeText(min: number | bigint, max: number | bigint): string {
   return max === Infinity || max === Number.MAX_SAFE_INTEGER ? `from ${min}` : `from ${min} to ${max}`;
-}
-
-/** True for another spelling, a part of the words (`size` for `sizeBytes`), or one letter wrong, missing or too many. */
-function isMisspelling(given: string, known: string): boolean {
-  const [a, b] = [plainName(given), plainName(known)];
-  if (a === b || (known.startsWith(given) && /^[A-Z]/.test(known.slice(given.length)))) return true;
-  return Math.min(a.length, b.length) >= GUESSED_LENGTH_MIN && differsByOne(a, b);
-}
-
-function plainName(option: string): string {
-  return option
-    .replace(/^is(?=[A-Z])/, "")
-    .replace(/[^A-Za-z0-9]/g, "")
-    .toLowerCase();
-}
-
-function differsByOne(a: string, b: string): boolean {
-  if (Math.abs(a.length - b.length) > 1) return false;
-  let start = 0;
-  while (start < a.length && a[start] === b[start]) start += 1;
-  const [restOfA, restOfB] = [a.slice(start), b.slice(start)];
-  const isSwapped =
-    restOfA[0] === restOfB[1] && restOfA[1] === restOfB[0] && restOfA.slice(2) === restOfB.slice(2);
-  return (
-    isSwapped ||
-    restOfA.slice(1) === restOfB.slice(1) ||
-    restOfA.slice(1) === restOfB ||
-    restOfA === restOfB.slice(1)
-  );
 }

@@ -8,6 +8,7 @@ export * from "./hex-id.ts";
 export * from "./holdfast-error.ts";
 export * from "./invariant.ts";
 export * from "./on-abort.ts";
+export * from "./options.ts";
 export * from "./origin.ts";
 export * from "./out-of-space.ts";
 export * from "./ports.ts";

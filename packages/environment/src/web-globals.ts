@@ -52,3 +52,16 @@ const controllers = globalThis as unknown as { readonly AbortController: new () 
 export function makeAborter(): Aborter {
   return new controllers.AbortController();
 }
+
+interface WarningHost {
+  readonly process?: { emitWarning?(message: string, options: { type: string; code: string }): void };
+  readonly console: { warn(message: string): void };
+}
+
+const host = globalThis as unknown as WarningHost;
+
+/** Tells the programmer of a mistake that does not stop the call: as a warning of the process, or on the console of a host without one. */
+export function warnProgrammer(code: string, message: string): void {
+  if (host.process?.emitWarning === undefined) host.console.warn(message);
+  else host.process.emitWarning(message, { type: "HoldfastWarning", code });
+}

@@ -41,7 +41,13 @@ export type * from "./lifetimes/types.ts";
 export { type Codec, DecodingError, type Encoding } from "./values/codecs.ts";
 export { CounterError } from "./values/counters.ts";
 export * from "./values/encoded-dataset.ts";
-export { checkDeletedRange, checkItemRange, type ItemRangeOptions } from "./values/ranges.ts";
+export {
+  checkDeletedRange,
+  checkItemRange,
+  deletedRangeOf,
+  itemRangeOf,
+  type ItemRangeOptions,
+} from "./values/ranges.ts";
 export { MEMTABLE_BYTES_MAX } from "./memtables.ts";
 export type { ScanItem } from "./page.ts";
 export { checkGuid, checkSnapshotName, SNAPSHOT_NAME_LENGTH_MAX, unknownBase } from "./past/arguments.ts";
@@ -118,6 +124,7 @@ export {
   PROPERTY_NAME_LENGTH_MAX,
   PROPERTY_VALUE_BYTES_MAX,
   USER_PROPERTIES_MAX,
+  createOptionsOf,
 } from "./datasets/dataset-arguments.ts";
 export * from "./datasets/dataset-errors.ts";
 export { datasetOfItemLock, gateLockOf, itemLockOf } from "./datasets/dataset-locks.ts";
@@ -127,7 +134,8 @@ export type { VolumeChange } from "./datasets/changes.ts";
 export { DatasetDestroyedError } from "./datasets/life.ts";
 export { deleteRemains } from "./datasets/remains.ts";
 export type { TransactionPart, VolumeTransaction } from "./datasets/volume-transaction.ts";
-export * from "./datasets/misnamed-fields.ts";
+export { refuseForeignBounds, refuseMisnamedValue } from "./datasets/misnamed-fields.ts";
+export { scanOptionsOf } from "./datasets/scan-options.ts";
 export {
   type Bytes,
   type Change,

@@ -21,6 +21,7 @@ afterAll(async () => {
 const key = argument("key", "key", "text", "bytes");
 const value = argument("value", "value", "text", "bytes");
 const signal = argument("signal", undefined, "undefined", "signal");
+const cancellation = argument("signal", undefined, "undefined", "object", "signal");
 const url = argument("url", "memory:another?size=64M", "text");
 const name = argument("name", "name", "text", "undefined");
 
@@ -87,7 +88,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: holdfast.connectToMember,
     arguments: [url, argument("socket", "unix:/nowhere", "text")],
   },
-  "Volume.dataset": { call: volume.dataset.bind(volume), arguments: [name, signal] },
+  "Volume.dataset": { call: volume.dataset.bind(volume), arguments: [name, cancellation] },
   "Volume.createDataset": {
     call: volume.createDataset.bind(volume),
     arguments: [argument("name", "other", "text"), optionsOrSignal],
@@ -114,10 +115,13 @@ const calls: Readonly<Record<string, PublicCall>> = {
   },
   "Volume.transaction": {
     call: volume.transaction.bind(volume),
-    arguments: [argument("run", () => Promise.resolve(), "function"), signal],
+    arguments: [argument("run", () => Promise.resolve(), "function"), cancellation],
   },
-  "Volume.batch": { call: volume.batch.bind(volume), arguments: [argument("changes", [], "array"), signal] },
-  "Volume.datasets": { call: volume.datasets.bind(volume), arguments: [signal] },
+  "Volume.batch": {
+    call: volume.batch.bind(volume),
+    arguments: [argument("changes", [], "array"), cancellation],
+  },
+  "Volume.datasets": { call: volume.datasets.bind(volume), arguments: [cancellation] },
   "Volume.status": { call: volume.status.bind(volume), arguments: [signal] },
   "Volume.overview": { call: volume.overview.bind(volume), arguments: [options] },
   "Volume.space": { call: volume.space.bind(volume), arguments: [options] },
@@ -148,14 +152,14 @@ const calls: Readonly<Record<string, PublicCall>> = {
     arguments: [argument("value", new Uint8Array(1), "bytes")],
   },
   "Volume.close": { call: volume.close.bind(volume), arguments: [options] },
-  "Dataset.get": { call: dataset.get.bind(dataset), arguments: [key, signal] },
+  "Dataset.get": { call: dataset.get.bind(dataset), arguments: [key, cancellation] },
   "Dataset.getMany": {
     call: dataset.getMany.bind(dataset),
-    arguments: [argument("keys", [], "array"), signal],
+    arguments: [argument("keys", [], "array"), cancellation],
   },
   "Dataset.view": {
     call: dataset.view.bind(dataset),
-    arguments: [key, argument("read", () => undefined, "function"), signal],
+    arguments: [key, argument("read", () => undefined, "function"), cancellation],
   },
   "Volume.snapshot": {
     call: volume.snapshot.bind(volume),
@@ -177,10 +181,10 @@ const calls: Readonly<Record<string, PublicCall>> = {
     arguments: [options],
   },
   "Dataset.estimateChanges": { call: dataset.estimateChanges.bind(dataset), arguments: [span] },
-  "Snapshot.get": { call: monday.get.bind(monday), arguments: [key, signal] },
+  "Snapshot.get": { call: monday.get.bind(monday), arguments: [key, cancellation] },
   "Snapshot.getMany": {
     call: monday.getMany.bind(monday),
-    arguments: [argument("keys", [], "array"), signal],
+    arguments: [argument("keys", [], "array"), cancellation],
   },
   "Snapshot.scan": { call: monday.scan.bind(monday), arguments: [options] },
   "Snapshot.pages": { call: monday.pages.bind(monday), arguments: [options] },
@@ -196,7 +200,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
   "Dataset.tryGet": { call: dataset.tryGet.bind(dataset), arguments: [key] },
   "Dataset.put": { call: dataset.put.bind(dataset), arguments: [key, value, optionsOrSignal] },
   "Dataset.as": { call: dataset.as.bind(dataset), arguments: [argument("encoding", "json", "text")] },
-  "Dataset.lifetime": { call: dataset.lifetime.bind(dataset), arguments: [key, signal] },
+  "Dataset.lifetime": { call: dataset.lifetime.bind(dataset), arguments: [key, cancellation] },
   "Dataset.increment": {
     // The step may be negative, which no kind here allows: the tests of counters give it wrong values.
     call: (counter: string, given: object) => dataset.increment(counter, 1, given),
@@ -216,14 +220,14 @@ const calls: Readonly<Record<string, PublicCall>> = {
     call: dataset.deleteRange.bind(dataset),
     arguments: [argument("options", { prefix: "none" })],
   },
-  "Dataset.delete": { call: dataset.delete.bind(dataset), arguments: [key, signal] },
+  "Dataset.delete": { call: dataset.delete.bind(dataset), arguments: [key, cancellation] },
   "Dataset.batch": {
     call: dataset.batch.bind(dataset),
-    arguments: [argument("changes", [], "array"), signal],
+    arguments: [argument("changes", [], "array"), cancellation],
   },
   "Dataset.transaction": {
     call: dataset.transaction.bind(dataset),
-    arguments: [argument("run", () => Promise.resolve(), "function"), signal],
+    arguments: [argument("run", () => Promise.resolve(), "function"), cancellation],
   },
   "Dataset.scan": { call: dataset.scan.bind(dataset), arguments: [options] },
   "Dataset.pages": { call: dataset.pages.bind(dataset), arguments: [options] },

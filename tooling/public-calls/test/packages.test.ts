@@ -415,6 +415,7 @@ describe("item-store", async () => {
     PagedWatcher logKey parsePosition CallMeter addTallies byCallKind callsIn tallyBetween
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
+    createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
     parseJournalHalf replayJournal verifyJournal visitItems writeSegments PastItems unknownBase

@@ -1,15 +1,8 @@
 /*
  * A scan through a socket. Each request names the last key of the page before, so the member keeps nothing between pages.
  */
-import {
-  checkBoolean,
-  checkOptions,
-  copyBytes,
-  integerIn,
-  type OptionChecks,
-  ownBytes,
-} from "@holdfast/environment";
-import { type Entry, refuseForeignBounds } from "@holdfast/item-store";
+import { copyBytes, ownBytes } from "@holdfast/environment";
+import { type Entry, scanOptionsOf } from "@holdfast/item-store";
 import type { AccessScan } from "../access.ts";
 import { checkItem } from "../check-item.ts";
 import type { AdminPage, PageRange } from "./admin-protocol.ts";
@@ -23,20 +16,9 @@ export interface PageSize {
 /** The greatest limit that a request can carry, and more than any volume has. */
 const ITEMS_MAX = 0xffff_fffe;
 
-const checkBound = (name: string, value: unknown): void => void ownBytes(name, value);
-
-const SCAN_OPTIONS: OptionChecks<AccessScan> = {
-  from: checkBound,
-  to: checkBound,
-  prefix: checkBound,
-  limit: integerIn(0, Infinity),
-  isReverse: checkBoolean,
-};
-
 /** The first page of the scan that the argument `name` asks for. */
-export function firstRange(name: string, scan: AccessScan): PageRange {
-  checkOptions<AccessScan>(name, scan, SCAN_OPTIONS);
-  refuseForeignBounds(scan);
+export function firstRange(name: string, given: AccessScan): PageRange {
+  const scan = scanOptionsOf(given, name);
   const { limit = ITEMS_MAX, isReverse = false } = scan;
   const [from, to, prefix] = (["from", "to", "prefix"] as const).map((bound) =>
     scan[bound] === undefined ? undefined : ownBytes(bound, scan[bound]),

@@ -48,7 +48,7 @@ export async function pollWatcher(watcher: Watcher, waitMs: number): Promise<Wat
 /** A watcher whose changes come from calls of {@link readWatched}. Their signal aborts when its loop ends. */
 export function watchThrough(
   ask: (request: Omit<WatchRequest, "dataset">, signal: AbortSignal) => Promise<WatchPage>,
-  options: WatchOptions,
+  options: WatchOptions | AbortSignal | undefined,
 ): Watcher {
   return new PagedWatcher(options, async ({ prefix, from }) => {
     const ended = new AbortController();

@@ -1,10 +1,21 @@
 /*
  * The catalog: checks the arguments of calls that name datasets, passes them to the store's directory, and makes handles.
  */
-import { checkBoolean, checkLive, checkText, type Logger, SILENT_LOGGER } from "@holdfast/environment";
+import {
+  type Cancellation,
+  checkBoolean,
+  checkLive,
+  checkSignal,
+  checkText,
+  type Logger,
+  optionsOf,
+  signalOf,
+  SILENT_LOGGER,
+  strictOptionsOf,
+} from "@holdfast/environment";
 import { batchAcross, type VolumeChange } from "./changes.ts";
 import { Dataset, DatasetError, type DatasetStore } from "./dataset.ts";
-import { callOptions, checkProperties } from "./dataset-arguments.ts";
+import { createOptionsOf } from "./dataset-arguments.ts";
 import type {
   CreateDatasetOptions,
   DatasetInfo,
@@ -35,8 +46,9 @@ export class Catalog {
    *
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN`.
    */
-  async open(name: string, signal?: AbortSignal): Promise<Dataset> {
+  async open(name: string, options?: Cancellation): Promise<Dataset> {
     checkText("name", name);
+    const signal = signalOf(options);
     checkLive(signal, "opening the dataset");
     if (name === MAIN_DATASET_NAME) return new Dataset(this.#store, name, MAIN_DATASET, this.#log);
     return this.#handle(name, await this.#idOf(name, signal));
@@ -50,10 +62,7 @@ export class Catalog {
    */
   async create(name: string, options?: CreateDatasetOptions | AbortSignal): Promise<Dataset> {
     checkNewName("name", name);
-    const own = callOptions<CreateDatasetOptions>(options, {
-      parents: checkBoolean,
-      properties: checkProperties,
-    });
+    const own = createOptionsOf(options);
     checkLive(own.signal, "creating the dataset");
     return this.#handle(name, await this.#directory.create(name, own));
   }
@@ -69,7 +78,7 @@ export class Catalog {
     checkNewName("newName", newName);
     if (newName.startsWith(`${name}/`))
       throw new RangeError(`the dataset "${name}" cannot move below itself`);
-    const own = callOptions<RenameDatasetOptions>(options, { parents: checkBoolean });
+    const own = optionsOf<RenameDatasetOptions>(options, { parents: checkBoolean, signal: checkSignal });
     checkLive(own.signal, "renaming the dataset");
     if (!isDatasetName(name)) throw unknown(name);
     await this.#directory.editor().rename({ name, newName }, own);
@@ -84,15 +93,17 @@ export class Catalog {
    */
   async destroy(name: string, options?: DestroyDatasetOptions | AbortSignal): Promise<void> {
     refuseMain(name, "destroyed");
-    const own = callOptions<DestroyDatasetOptions>(options, { recursive: checkBoolean });
+    const own = strictOptionsOf<DestroyDatasetOptions>(options, {
+      recursive: checkBoolean,
+      signal: checkSignal,
+    });
     checkLive(own.signal, "destroying the dataset");
     await this.#directory.editor().destroy({ name, id: await this.#idOf(name, own.signal) }, own);
   }
 
   /** Names of all datasets, in the order of {@link infos}. */
-  async list(signal?: AbortSignal): Promise<readonly string[]> {
-    checkLive(signal, "listing the datasets");
-    return (await this.infos({ signal })).map(({ name }) => name);
+  async list(options?: Cancellation): Promise<readonly string[]> {
+    return (await this.infos(signalOf(options))).map(({ name }) => name);
   }
 
   /**
@@ -100,8 +111,11 @@ export class Catalog {
    *
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN` for `under`.
    */
-  async infos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
-    const { under, signal } = callOptions<DatasetInfosOptions>(options, { under: checkText });
+  async infos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
+    const { under, signal } = optionsOf<DatasetInfosOptions>(options, {
+      under: checkText,
+      signal: checkSignal,
+    });
     checkLive(signal, "listing the datasets");
     const infos =
       under === undefined || isDatasetName(under) ? await this.#directory.list({ under, signal }) : [];
@@ -112,13 +126,16 @@ export class Catalog {
   }
 
   /** Like {@link Dataset.transaction}, over any datasets of this store. */
-  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, signal?: AbortSignal): Promise<T> {
-    return transactAcross(this.#store, run, signal);
+  async transaction<T>(
+    run: (transaction: VolumeTransaction) => Promise<T>,
+    options?: Cancellation,
+  ): Promise<T> {
+    return await transactAcross(this.#store, run, signalOf(options));
   }
 
   /** Like {@link Dataset.batch}, over any datasets of this store. */
-  batch(changes: readonly VolumeChange[], signal?: AbortSignal): Promise<void> {
-    return batchAcross(this.#store, changes, signal);
+  async batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void> {
+    await batchAcross(this.#store, changes, signalOf(options));
   }
 
   #handle(name: string, id: bigint): Dataset {

@@ -3,15 +3,18 @@
  */
 import {
   checkBoolean,
-  checkOptions,
   checkSignal,
   checkText,
+  described,
+  objectWith,
   type OptionChecks,
+  optionsOf,
   outOfRange,
   ownBytes,
+  strictOptionsOf,
   wrongType,
 } from "@holdfast/environment";
-import type { DatasetCallOptions, DatasetProperties } from "./dataset-info.ts";
+import type { CreateDatasetOptions, DatasetProperties } from "./dataset-info.ts";
 
 /** Properties that a user may keep at one dataset. One commit of a small volume must be able to write them all. */
 export const USER_PROPERTIES_MAX = 32;
@@ -28,31 +31,35 @@ export const IDS_PER_CALL_MAX: number = 2 ** 32;
 const PROPERTY_NAME = /^[A-Za-z0-9][A-Za-z0-9._:-]*$/;
 
 const PROPERTIES: OptionChecks<DatasetProperties> = {
+  readOnly: checkBoolean,
   isReadOnly: checkBoolean,
+  placeholder: checkBoolean,
   isPlaceholder: checkBoolean,
   user: checkUserProperties,
 };
 
-/** The checked options of a call, as a copy. A signal may stand in their place, as in release 0.1.0. */
-export function callOptions<T extends DatasetCallOptions>(
-  given: T | AbortSignal | undefined,
-  checks: OptionChecks<Omit<T, "signal">>,
-): T {
-  const isSignal = given === undefined || (typeof given === "object" && given !== null && "aborted" in given);
-  const options: unknown = isSignal ? { signal: given } : given;
-  // With the signal's check, each field of T has one.
-  checkOptions<T>("options", options, { ...checks, signal: checkSignal } as OptionChecks<T>);
-  return { ...options, signal: options.signal };
+const CREATE_OPTIONS: OptionChecks<CreateDatasetOptions> = {
+  parents: checkBoolean,
+  properties: objectWith(),
+  signal: checkSignal,
+};
+
+/** The checked options of creating a dataset. */
+export function createOptionsOf(given: CreateDatasetOptions | AbortSignal | undefined): CreateDatasetOptions {
+  const options = optionsOf(given, CREATE_OPTIONS);
+  if (options.properties === undefined) return options;
+  return { ...options, properties: propertiesOf("properties", options.properties) };
 }
 
-/** Unknown fields are refused: a dataset must not stay writable because `readOnly` was ignored. */
-export function checkProperties(name: string, value: unknown): void {
-  checkOptions<DatasetProperties>(name, value, PROPERTIES);
-  for (const [field, given] of Object.entries(value))
-    if (given !== undefined && !Object.hasOwn(PROPERTIES, field))
+/** The checked properties in the argument `name`. Unknown fields are refused, since the caller expects them to be stored. */
+export function propertiesOf(name: string, given: DatasetProperties): DatasetProperties {
+  objectWith()(name, given);
+  for (const [field, value] of Object.entries(given))
+    if (value !== undefined && !Object.hasOwn(PROPERTIES, field))
       throw new TypeError(
-        `${name} has no "${field}": it takes isReadOnly, isPlaceholder, and your own under "user"`,
+        `${name} has no ${described(field)}: it takes readOnly, placeholder, and your own under "user"`,
       );
+  return strictOptionsOf(given, PROPERTIES, name);
 }
 
 function checkUserProperties(name: string, value: unknown): void {

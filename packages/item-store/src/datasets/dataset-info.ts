@@ -29,8 +29,12 @@ export interface DatasetInfo {
 
 /** Changes of properties. Those that are absent stay as they are. Children do not inherit properties. */
 export interface DatasetProperties {
+  readonly readOnly?: boolean;
+  /** Another spelling of `readOnly`. */
   readonly isReadOnly?: boolean;
   /** Only a dataset without items and snapshots can become a placeholder. */
+  readonly placeholder?: boolean;
+  /** Another spelling of `placeholder`. */
   readonly isPlaceholder?: boolean;
   /** A name with the value undefined is removed. */
   readonly user?: Readonly<Record<string, string | undefined>>;

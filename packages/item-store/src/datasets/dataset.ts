@@ -23,7 +23,6 @@ import type {
   ChangesOptions,
   DestroySnapshotOptions,
   IdentityOptions,
-  PastOptions,
   SnapshotInfo,
   SnapshotOptions,
 } from "../past/types.ts";
@@ -33,18 +32,16 @@ import { increment } from "../values/counters.ts";
 import { EncodedDataset } from "../values/encoded-dataset.ts";
 import { countRange, deleteRange, type ItemRangeOptions } from "../values/ranges.ts";
 import {
-  checkBoolean,
+  type Cancellation,
   checkFunction,
   checkLive,
-  checkOptions,
-  checkSignal,
   copyBytes,
   HoldfastError,
   integerIn,
   keepOutcome,
   type Logger,
-  type OptionChecks,
   ownBytes,
+  signalOf,
   SILENT_LOGGER,
   wrongType,
 } from "@holdfast/environment";
@@ -52,12 +49,12 @@ import { hasLifetime } from "@holdfast/segment";
 import { compareBytes, type Key, type KeyRange, keyAfter, keyBefore } from "@holdfast/wire-format";
 import { type Binding, BINDINGS } from "./binding.ts";
 import { bytesOf, operationOf, writeDuring } from "./changes.ts";
-import { callOptions, checkProperties, IDS_PER_CALL_MAX } from "./dataset-arguments.ts";
+import { IDS_PER_CALL_MAX, propertiesOf } from "./dataset-arguments.ts";
 import type { DatasetCallOptions, DatasetInfo, DatasetProperties } from "./dataset-info.ts";
 import type { DatasetDirectory, OpenedDataset } from "./directory.ts";
 import { getMany } from "./get-many.ts";
 import { DatasetDestroyedError, type Life, lifeOf } from "./life.ts";
-import { refuseForeignBounds } from "./misnamed-fields.ts";
+import { scanOptionsOf } from "./scan-options.ts";
 import { transactAcross, type TransactionPart } from "./volume-transaction.ts";
 import type { Watcher, WatchOptions } from "../watch/types.ts";
 import { watchDataset } from "../watch/watch-dataset.ts";
@@ -89,8 +86,10 @@ export interface ScanOptions {
   /** At most so many items; none by default, as with `Infinity`. */
   readonly limit?: number;
   /** From the greatest key down. */
+  readonly reverse?: boolean;
+  /** Another spelling of `reverse`. */
   readonly isReverse?: boolean;
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** What a transaction may do; see {@link Dataset.transaction}. */
@@ -118,21 +117,10 @@ export class DatasetError extends HoldfastError<
   }
 }
 
-const checkBound = (name: string, value: unknown): void => void ownBytes(name, value);
-
 const checkStep = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 
 /** Items that a short scan fetches at a time once it has met ended ones. */
 const SKIPPING_PAGE_ITEMS = 64;
-
-const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
-  from: checkBound,
-  to: checkBound,
-  prefix: checkBound,
-  limit: integerIn(0, Infinity),
-  isReverse: checkBoolean,
-  signal: checkSignal,
-};
 
 /** What a dataset needs of a store. One that is only read has no gates. */
 export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction"> &
@@ -176,7 +164,7 @@ export class Dataset {
   }
 
   /** Its present name and its properties. */
-  async info(options?: DatasetCallOptions): Promise<DatasetInfo> {
+  async info(options?: Cancellation): Promise<DatasetInfo> {
     const { directory, signal } = this.#callWith(options);
     const info = await directory.find(this.#id, signal);
     if (info === undefined) throw new DatasetDestroyedError(this.name);
@@ -188,14 +176,14 @@ export class Dataset {
    *
    * @throws {@link DatasetStateError} `ERR_HOLDFAST_DATASET_LIMIT`; `ERR_HOLDFAST_DATASET_NOT_EMPTY` for a placeholder.
    */
-  async setProperties(properties: DatasetProperties, options?: DatasetCallOptions): Promise<void> {
-    checkProperties("properties", properties);
+  async setProperties(properties: DatasetProperties, options?: Cancellation): Promise<void> {
+    const own = propertiesOf("properties", properties);
     const { directory, opened, signal } = this.#callWith(options);
-    await directory.editor().setProperties(opened, properties, signal);
+    await directory.editor().setProperties(opened, own, signal);
   }
 
   /** Makes a replica or a placeholder an ordinary dataset, which accepts writes and no further transfers. Others stay as they are. */
-  async promote(options?: DatasetCallOptions): Promise<void> {
+  async promote(options?: Cancellation): Promise<void> {
     const { directory, opened, signal } = this.#callWith(options);
     await directory.editor().promote(opened, signal);
   }
@@ -206,7 +194,7 @@ export class Dataset {
    *
    * @throws {@link DatasetReadOnlyError} `ERR_HOLDFAST_DATASET_READ_ONLY`.
    */
-  async allocateIds(count: number, options?: DatasetCallOptions): Promise<bigint> {
+  async allocateIds(count: number, options?: Cancellation): Promise<bigint> {
     integerIn(1, IDS_PER_CALL_MAX)("count", count);
     const { directory, opened, signal } = this.#callWith(options);
     return await directory.editor().allocateIds(opened, count, signal);
@@ -217,11 +205,13 @@ export class Dataset {
    *
    * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when the key is empty or has more than 1,024 bytes.
    */
-  get(key: Bytes, signal?: AbortSignal): Promise<Uint8Array | undefined> {
+  get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
     let own: Key;
+    let signal: AbortSignal | undefined;
     // An async function would cost a warm read a fifth of its time.
     try {
       own = this.#keys.key(key);
+      signal = signalOf(options);
     } catch (error) {
       return Promise.reject(error);
     }
@@ -233,7 +223,8 @@ export class Dataset {
    *
    * Each key is read as by {@link get}, at its own moment during the call. For values of one moment, use `getMany` of a {@link transaction}.
    */
-  async getMany(keys: readonly Bytes[], signal?: AbortSignal): Promise<(Uint8Array | undefined)[]> {
+  async getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+    const signal = signalOf(options);
     checkLive(signal, "the read");
     const values = await getMany(this.#keys, keys, (key) => this.#view(key, copyOf, signal));
     await this.#binding.life?.confirm(signal);
@@ -248,9 +239,9 @@ export class Dataset {
    * @example
    * const person = await people.view("ada", (value) => value && JSON.parse(decoder.decode(value)));
    */
-  async view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, signal?: AbortSignal): Promise<T> {
+  async view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T> {
     checkFunction("read", read);
-    return await this.#view(this.#keys.key(key), read, signal);
+    return await this.#view(this.#keys.key(key), read, signalOf(options));
   }
 
   /** The result of {@link get} if it is available at once from the cache; otherwise undefined. */
@@ -263,7 +254,8 @@ export class Dataset {
   }
 
   /** How long an item will live; undefined if there is none. */
-  async lifetime(key: Bytes, signal?: AbortSignal): Promise<ItemLifetime | undefined> {
+  async lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
+    const signal = signalOf(options);
     const stored = await this.#store.get(this.#keys.key(key), signal);
     await this.#binding.life?.confirm(signal);
     return await this.#binding.lifetimes.describe(stored, signal);
@@ -293,7 +285,7 @@ export class Dataset {
     value: Bytes | undefined,
     options?: WriteOptions | AbortSignal,
   ): Promise<boolean> {
-    const [own, given] = [ownBytes("key", key), { ...writeOptionsOf(options) }];
+    const [own, given] = [ownBytes("key", key), writeOptionsOf(options)];
     const before = expected === undefined ? undefined : ownBytes("expected", expected);
     const after = value === undefined ? undefined : ownBytes("value", value);
     return await this.transaction(async (transaction) => {
@@ -319,7 +311,7 @@ export class Dataset {
   }
 
   /** The number of items that a scan would find. It takes as long as that scan. */
-  count(options: ItemRangeOptions = {}): Promise<number> {
+  count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
     return countRange(this, options);
   }
 
@@ -329,18 +321,18 @@ export class Dataset {
   }
 
   /** Deletes one key; it need not exist. */
-  async delete(key: Bytes, signal?: AbortSignal): Promise<void> {
-    await this.#write([{ key: this.#keys.key(key) }], signal);
+  async delete(key: Bytes, options?: Cancellation): Promise<void> {
+    await this.#write([{ key: this.#keys.key(key) }], signalOf(options));
   }
 
   /** Makes all changes at once, or none. */
-  async batch(changes: readonly Change[], signal?: AbortSignal): Promise<void> {
+  async batch(changes: readonly Change[], options?: Cancellation): Promise<void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
     // Not `map`, which skips the holes of a sparse array.
     const operations = Array.from(changes, (change: Change, index) =>
       operationOf(this.#binding, `changes[${index}]`, change),
     );
-    await this.#write(operations, signal);
+    await this.#write(operations, signalOf(options));
   }
 
   /**
@@ -349,21 +341,24 @@ export class Dataset {
    *
    * @throws {@link ConflictError} `ERR_HOLDFAST_CONFLICT` when others kept changing what it reads.
    */
-  async transaction<T>(run: (transaction: TransactionPart) => Promise<T>, signal?: AbortSignal): Promise<T> {
+  async transaction<T>(
+    run: (transaction: TransactionPart) => Promise<T>,
+    options?: Cancellation,
+  ): Promise<T> {
     checkFunction("run", run);
-    return await transactAcross(this.#store, (transaction) => run(transaction.in(this)), signal);
+    return await transactAcross(this.#store, (transaction) => run(transaction.in(this)), signalOf(options));
   }
 
   /**
    * Items in key order, page by page, for bulk: fewer promises than {@link scan}, and the values of a page are parts of a few
    * larger buffers. They are the caller's own, but do not transfer `value.buffer`, and copy a value that is kept for long.
    */
-  pages(options: ScanOptions = {}): AsyncGenerator<readonly Entry[], void, void> {
+  pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
     return this.#pages(keepOutcome(() => this.#plan(options)));
   }
 
   /** Items in key order. */
-  scan(options: ScanOptions = {}): AsyncGenerator<Entry, void, void> {
+  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
     return entriesOf(this.pages(options));
   }
 
@@ -374,7 +369,7 @@ export class Dataset {
    * @example
    * for await (const { key, value } of settings.watch({ prefix: "mail/" })) apply(key, value);
    */
-  watch(options: WatchOptions = {}): Watcher {
+  watch(options?: WatchOptions | AbortSignal): Watcher {
     return watchDataset(this.#store.logReader, { id: this.#id, name: this.name }, options);
   }
 
@@ -383,47 +378,51 @@ export class Dataset {
    *
    * @throws {@link SnapshotError} `ERR_HOLDFAST_SNAPSHOT_EXISTS`, `ERR_HOLDFAST_SNAPSHOT_LIMIT`.
    */
-  async snapshot(name: string, options?: SnapshotOptions): Promise<SnapshotInfo> {
+  async snapshot(name: string, options?: SnapshotOptions | AbortSignal): Promise<SnapshotInfo> {
     return await this.#past.snapshot(name, options);
   }
 
   /** The snapshots, oldest first. */
-  async snapshots(options?: PastOptions): Promise<readonly SnapshotInfo[]> {
+  async snapshots(options?: Cancellation): Promise<readonly SnapshotInfo[]> {
     return await this.#past.snapshots(options);
   }
 
   /** Destroys a snapshot for good. @throws {@link SnapshotError} `ERR_HOLDFAST_SNAPSHOT_UNKNOWN`, `ERR_HOLDFAST_SNAPSHOT_HELD`. */
-  async destroySnapshot(name: string, options?: DestroySnapshotOptions): Promise<void> {
+  async destroySnapshot(name: string, options?: DestroySnapshotOptions | AbortSignal): Promise<void> {
     await this.#past.destroySnapshot(name, options);
   }
 
   /** Marks the moment of a snapshot, or of another "#bookmark", so that {@link changes} can start there after it is destroyed. */
-  async bookmark(snapshot: string, name: string, options?: IdentityOptions): Promise<BookmarkInfo> {
+  async bookmark(
+    snapshot: string,
+    name: string,
+    options?: IdentityOptions | AbortSignal,
+  ): Promise<BookmarkInfo> {
     return await this.#past.bookmark(snapshot, name, options);
   }
 
   /** The bookmarks, oldest first. */
-  async bookmarks(options?: PastOptions): Promise<readonly BookmarkInfo[]> {
+  async bookmarks(options?: Cancellation): Promise<readonly BookmarkInfo[]> {
     return await this.#past.bookmarks(options);
   }
 
   /** Destroys a bookmark. @throws {@link SnapshotError} `ERR_HOLDFAST_BOOKMARK_UNKNOWN`. */
-  async destroyBookmark(name: string, options?: IdentityOptions): Promise<void> {
+  async destroyBookmark(name: string, options?: IdentityOptions | AbortSignal): Promise<void> {
     await this.#past.destroyBookmark(name, options);
   }
 
   /** Keeps a snapshot from being destroyed until `tag` is released, also after this process has ended. Idempotent. */
-  async hold(snapshot: string, tag: string, options?: IdentityOptions): Promise<void> {
+  async hold(snapshot: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
     await this.#past.hold(snapshot, tag, options);
   }
 
   /** Ends the hold with this tag, if there is one. */
-  async release(snapshot: string, tag: string, options?: IdentityOptions): Promise<void> {
+  async release(snapshot: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
     await this.#past.release(snapshot, tag, options);
   }
 
   /** A handle for reading a snapshot. Keep it for many reads: its first one asks the server. */
-  at(snapshot: string, options?: Pick<IdentityOptions, "guid">): Snapshot {
+  at(snapshot: string, options?: IdentityOptions | AbortSignal): Snapshot {
     return this.#past.at(snapshot, options);
   }
 
@@ -451,12 +450,12 @@ export class Dataset {
    * Gives the dataset the content of a snapshot, all at once. Later snapshots stay. Meanwhile readers see the present content, and writes
    * fail with `ERR_HOLDFAST_DATASET_READ_ONLY`. Time and space follow what has changed since the snapshot.
    */
-  async rollback(snapshot: string, options?: RollbackOptions): Promise<void> {
+  async rollback(snapshot: string, options?: RollbackOptions | AbortSignal): Promise<void> {
     await this.#past.rollback(snapshot, options);
   }
 
   /** Copies a snapshot into a new, independent dataset, which appears when it is whole. */
-  async clone(snapshot: string, newName: string, options?: CloneOptions): Promise<Dataset> {
+  async clone(snapshot: string, newName: string, options?: CloneOptions | AbortSignal): Promise<Dataset> {
     const id = await this.#past.clone(snapshot, newName, options);
     return new Dataset(this.#store, newName, id, this.#log, lifeOf(this.#store, newName, id));
   }
@@ -515,9 +514,9 @@ export class Dataset {
   }
 
   #callWith(
-    options: DatasetCallOptions | undefined,
+    options: Cancellation | undefined,
   ): DatasetCallOptions & { directory: DatasetDirectory; opened: OpenedDataset } {
-    const { signal } = callOptions(options, {});
+    const signal = signalOf(options);
     checkLive(signal, "the call on the dataset");
     const { directory } = this.#store;
     if (directory === undefined) throw new TypeError("this call needs a dataset of a volume");
@@ -558,9 +557,8 @@ export class Dataset {
     return this.#store.view(key, checked, signal) as Promise<T>;
   }
 
-  #plan(options: ScanOptions): ScanPlan {
-    checkOptions<ScanOptions>("options", options, SCAN_OPTIONS);
-    refuseForeignBounds(options);
+  #plan(given: ScanOptions | AbortSignal | undefined): ScanPlan {
+    const options = scanOptionsOf(given);
     const { limit = Infinity, isReverse = false, signal } = options;
     return { range: this.#range(options), limit, isReverse, signal };
   }

@@ -1,7 +1,16 @@
 /*
  * Checks the options that give an item a lifetime.
  */
-import { checkOptions, checkSignal, numberIn, type OptionChecks, wrongType } from "@holdfast/environment";
+import {
+  checkOptions,
+  checkSignal,
+  checkUnknownFields,
+  numberIn,
+  type OptionChecks,
+  optionsOf,
+  wrongType,
+} from "@holdfast/environment";
+import { isDeletionType } from "../datasets/misnamed-fields.ts";
 import type { LifetimeOptions, WriteOptions } from "./types.ts";
 
 /** The last time that a `Date` can hold. */
@@ -17,46 +26,45 @@ const WRITE_OPTIONS: OptionChecks<WriteOptions> = {
   signal: checkSignal,
 };
 
-/** Misspellings and other stores' names, with what they mean. Ignoring one would keep an item for ever. */
-const MISNAMED: readonly (readonly [RegExp, keyof LifetimeOptions])[] = [
-  [/^expires?_?at/i, "expiresAtMs"],
-  [/^(expir.*|ttl|ttlMs|ex|px|maxAge|maxAgeMs)$/i, "expiresMs"],
-  [/^(is)?ephem/i, "ephemeral"],
-];
+const { signal: _signal, ...LIFETIME_OPTIONS } = WRITE_OPTIONS;
 
-/** They need no search, which keeps a batch fast. */
-const KNOWN_FIELDS: ReadonlySet<string> = new Set(["key", "value", "dataset", ...Object.keys(WRITE_OPTIONS)]);
+const CHANGE_FIELDS: object = { key: true, value: true, dataset: true, ...LIFETIME_OPTIONS };
 
 const NO_OPTIONS: WriteOptions = {};
 
 /** The checked options of a write. A signal may stand in their place. */
 export function writeOptionsOf(given: WriteOptions | AbortSignal | undefined): WriteOptions {
   if (given === undefined) return NO_OPTIONS;
-  const options =
-    typeof given === "object" && given !== null && "aborted" in given ? { signal: given } : given;
-  checkLifetime("options", options);
-  refuseMisnamedLifetime("options", options);
+  const options = optionsOf(given, WRITE_OPTIONS);
+  refuseTwoEnds("options", options);
   return options;
 }
 
-/** @throws TypeError when the argument `name` asks for a lifetime by a name that would be ignored. */
-export function refuseMisnamedLifetime(name: string, given: object): void {
-  for (const field in given) {
-    if (KNOWN_FIELDS.has(field)) continue;
-    const meant = MISNAMED.find(([pattern]) => pattern.test(field))?.[1];
-    if (meant !== undefined && Reflect.get(given, field) !== undefined)
-      throw new TypeError(`${name} has no "${field}": "${meant}" is meant, it seems`);
-  }
+/** Judges the unknown fields of the change `name`, which puts a value, as options are judged. */
+export function refuseMisnamedLifetime(name: string, change: object): void {
+  if ("type" in change && isDeletionType(change.type))
+    throw new TypeError(`${name} has a "value", which would be put, but its "type" asks for a deletion`);
+  // Other stores mark a put with a type, and a watch's event has a position: neither asks for anything.
+  const isMarked = "type" in change || "position" in change;
+  checkUnknownFields(
+    name,
+    isMarked ? { ...change, type: undefined, position: undefined } : change,
+    CHANGE_FIELDS,
+  );
 }
 
 /** Checks the fields of a lifetime in the argument `name`. */
 export function checkLifetime(name: string, given: unknown): void {
   checkOptions<WriteOptions>(name, given, WRITE_OPTIONS);
-  if (given.expiresMs !== undefined && given.expiresAtMs !== undefined)
-    throw new TypeError(`${name} takes expiresMs or expiresAtMs, not both`);
+  refuseTwoEnds(name, given);
 }
 
 /** True if the options ask for no lifetime. */
 export function isPermanent({ expiresMs, expiresAtMs, ephemeral = false }: LifetimeOptions): boolean {
   return expiresMs === undefined && expiresAtMs === undefined && ephemeral === false;
+}
+
+function refuseTwoEnds(name: string, { expiresMs, expiresAtMs }: LifetimeOptions): void {
+  if (expiresMs !== undefined && expiresAtMs !== undefined)
+    throw new TypeError(`${name} takes expiresMs or expiresAtMs, not both`);
 }

@@ -4,13 +4,14 @@
 import {
   checkBoolean,
   checkLive,
-  checkOptions,
   checkSignal,
   checkText,
   integerIn,
   type OptionChecks,
+  optionsOf,
   outOfRange,
   ownBytes,
+  strictOptionsOf,
 } from "@holdfast/environment";
 import { SnapshotError } from "./errors.ts";
 import type { PastDataset, WantedBase } from "./ports.ts";
@@ -53,12 +54,23 @@ export const CHANGES_OPTIONS: OptionChecks<ChangesOptions> = {
 };
 
 /** A checked copy of a call's options. @throws {@link CancelledError} if its signal has aborted. */
-export function ownOptions<T extends PastOptions>(options: T, checks: OptionChecks<T>, what: string): T {
-  checkOptions<T>("options", options, checks);
-  // Calls on items take a bare signal. Here it would be an object without options, and cancel nothing.
-  if ("aborted" in options) throw new TypeError("options is an AbortSignal: pass { signal }");
+export function ownOptions<T extends PastOptions>(
+  given: T | AbortSignal | undefined,
+  checks: OptionChecks<T>,
+  what: string,
+): T {
+  const options = optionsOf(given, checks);
   checkLive(options.signal, what);
-  return { ...options };
+  return options;
+}
+
+/** Like {@link ownOptions}, for a call that cannot be undone: it refuses every unknown option. */
+export function ownStrictOptions<T extends PastOptions>(
+  given: T | AbortSignal | undefined,
+  checks: OptionChecks<T>,
+  what: string,
+): T {
+  return ownOptions(strictOptionsOf(given, checks), checks, what);
 }
 
 /** @throws RangeError unless a snapshot, a bookmark or a hold can have this name. */

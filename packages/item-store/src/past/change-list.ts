@@ -1,7 +1,7 @@
 /*
  * The changes of a dataset between two moments, in users' keys. A list keeps no state on the volume: any process can go on behind a key.
  */
-import { copyBytes, ownBytes } from "@holdfast/environment";
+import { copyBytes, objectWith, ownBytes } from "@holdfast/environment";
 import { compareBytes, type KeyRange } from "@holdfast/wire-format";
 import { entryOf } from "../lifetimes/lifetimes.ts";
 import { rest } from "../scan.ts";
@@ -22,15 +22,10 @@ export class ChangeList {
   readonly #hasBase: boolean;
   readonly #signal: AbortSignal | undefined;
 
-  constructor(sources: PastSources, dataset: PastDataset, options: ChangesOptions) {
-    const {
-      from,
-      to,
-      fromGuid,
-      toGuid,
-      limit = Infinity,
-      signal,
-    } = ownOptions(options, CHANGES_OPTIONS, "listing the changes");
+  constructor(sources: PastSources, dataset: PastDataset, given: ChangesOptions) {
+    objectWith()("options", given);
+    const options = ownOptions(given, CHANGES_OPTIONS, "listing the changes");
+    const { from, to, fromGuid, toGuid, limit = Infinity, signal } = options;
     if (from === undefined && fromGuid !== undefined)
       throw new TypeError("options.fromGuid needs options.from");
     this.#reading = new Reading(sources, {

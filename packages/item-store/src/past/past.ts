@@ -13,6 +13,7 @@ import {
   DESTROY_OPTIONS,
   IDENTITY_OPTIONS,
   ownOptions,
+  ownStrictOptions,
   PAST_OPTIONS,
   SNAPSHOT_OPTIONS,
   wantedBase,
@@ -55,7 +56,11 @@ export class Past {
       datasets,
       name,
       options,
-    }: { readonly datasets: readonly string[]; readonly name: string; readonly options: SnapshotOptions },
+    }: {
+      readonly datasets: readonly string[];
+      readonly name: string;
+      readonly options: SnapshotOptions | AbortSignal | undefined;
+    },
     open: (dataset: string, signal: AbortSignal | undefined) => Promise<Dataset>,
   ): Promise<readonly SnapshotInfo[]> {
     if (!Array.isArray(datasets)) throw wrongType("datasets", "an array of names", datasets);
@@ -89,7 +94,7 @@ export class DatasetPast {
     this.#log = log;
   }
 
-  async snapshot(name: string, options: SnapshotOptions = {}): Promise<SnapshotInfo> {
+  async snapshot(name: string, options?: SnapshotOptions | AbortSignal): Promise<SnapshotInfo> {
     checkSnapshotName("name", name);
     const [own] = await this.#ports.take(
       [this.#dataset],
@@ -101,15 +106,15 @@ export class DatasetPast {
     return own;
   }
 
-  snapshots(options: PastOptions = {}): Promise<readonly SnapshotInfo[]> {
+  snapshots(options?: PastOptions | AbortSignal): Promise<readonly SnapshotInfo[]> {
     return this.#ports.snapshots(this.#dataset, ownOptions(options, PAST_OPTIONS, "listing the snapshots"));
   }
 
-  bookmarks(options: PastOptions = {}): Promise<readonly BookmarkInfo[]> {
+  bookmarks(options?: PastOptions | AbortSignal): Promise<readonly BookmarkInfo[]> {
     return this.#ports.bookmarks(this.#dataset, ownOptions(options, PAST_OPTIONS, "listing the bookmarks"));
   }
 
-  bookmark(text: string, name: string, options: IdentityOptions = {}): Promise<BookmarkInfo> {
+  bookmark(text: string, name: string, options?: IdentityOptions | AbortSignal): Promise<BookmarkInfo> {
     const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "making the bookmark");
     const source = wantedBase(this.#dataset, { argument: "snapshot", text, guid });
     return this.#ports.bookmark(
@@ -119,20 +124,20 @@ export class DatasetPast {
     );
   }
 
-  destroySnapshot(text: string, options: DestroySnapshotOptions = {}): Promise<void> {
-    const own = ownOptions(options, DESTROY_OPTIONS, "destroying the snapshot");
+  destroySnapshot(text: string, options?: DestroySnapshotOptions | AbortSignal): Promise<void> {
+    const own = ownStrictOptions(options, DESTROY_OPTIONS, "destroying the snapshot");
     return this.#destroy(wantedSnapshot(this.#dataset, { argument: "name", text, guid: own.guid }), own);
   }
 
-  destroyBookmark(text: string, options: IdentityOptions = {}): Promise<void> {
-    const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "destroying the bookmark");
+  destroyBookmark(text: string, options?: IdentityOptions | AbortSignal): Promise<void> {
+    const { guid, signal } = ownStrictOptions(options, IDENTITY_OPTIONS, "destroying the bookmark");
     return this.#destroy(
       { ...wantedBase(this.#dataset, { argument: "name", text, guid }), kind: "bookmark" },
       { signal },
     );
   }
 
-  hold(text: string, tag: string, options: IdentityOptions = {}): Promise<void> {
+  hold(text: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
     const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "holding the snapshot");
     checkSnapshotName("tag", tag);
     return this.#ports.hold(wantedSnapshot(this.#dataset, { argument: "snapshot", text, guid }), tag, {
@@ -140,7 +145,7 @@ export class DatasetPast {
     });
   }
 
-  release(text: string, tag: string, options: IdentityOptions = {}): Promise<void> {
+  release(text: string, tag: string, options?: IdentityOptions | AbortSignal): Promise<void> {
     const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "releasing the snapshot");
     checkSnapshotName("tag", tag);
     return this.#ports.release(wantedSnapshot(this.#dataset, { argument: "snapshot", text, guid }), tag, {
@@ -148,7 +153,7 @@ export class DatasetPast {
     });
   }
 
-  at(text: string, options: IdentityOptions = {}): Snapshot {
+  at(text: string, options?: IdentityOptions | AbortSignal): Snapshot {
     const { guid } = ownOptions(options, IDENTITY_OPTIONS, "the read");
     return new Snapshot(
       this.#sources,
@@ -161,11 +166,11 @@ export class DatasetPast {
     return new ChangeList(this.#sources, this.#dataset, options);
   }
 
-  rollback(snapshot: string, options?: RollbackOptions): Promise<void> {
+  rollback(snapshot: string, options?: RollbackOptions | AbortSignal): Promise<void> {
     return rollback({ sources: this.#sources, dataset: this.#dataset, snapshot }, options);
   }
 
-  clone(snapshot: string, newName: string, options?: CloneOptions): Promise<bigint> {
+  clone(snapshot: string, newName: string, options?: CloneOptions | AbortSignal): Promise<bigint> {
     return clone({ sources: this.#sources, dataset: this.#dataset, snapshot }, newName, options);
   }
 

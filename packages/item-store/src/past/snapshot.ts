@@ -1,7 +1,7 @@
 /*
  * The handle for reading a snapshot. It reads through a `Dataset`, so keys, options and results are exactly those of live reads.
  */
-import type { Logger } from "@holdfast/environment";
+import type { Cancellation, Logger } from "@holdfast/environment";
 import type { Key } from "@holdfast/wire-format";
 import { type Bytes, Dataset, type DatasetStore, type Entry, type ScanOptions } from "../datasets/dataset.ts";
 import { ownOptions, PAST_OPTIONS } from "./arguments.ts";
@@ -31,7 +31,7 @@ export class Snapshot {
   }
 
   /** The snapshot's identity and its present holds. */
-  async info(options: PastOptions = {}): Promise<SnapshotInfo> {
+  async info(options?: PastOptions | AbortSignal): Promise<SnapshotInfo> {
     const own = ownOptions(options, PAST_OPTIONS, "looking the snapshot up");
     const [reading, { dataset, name }] = [this.#reading, this.#wanted];
     const all = await reading.attempt(() => reading.sources.ports.snapshots(dataset, own), own.signal);
@@ -42,22 +42,22 @@ export class Snapshot {
   }
 
   /** The value that a key had, undefined if it had none. */
-  get(key: Bytes, signal?: AbortSignal): Promise<Uint8Array | undefined> {
-    return this.#items.get(key, signal);
+  get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
+    return this.#items.get(key, options);
   }
 
   /** The values of several keys in their order. */
-  getMany(keys: readonly Bytes[], signal?: AbortSignal): Promise<(Uint8Array | undefined)[]> {
-    return this.#items.getMany(keys, signal);
+  getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+    return this.#items.getMany(keys, options);
   }
 
   /** Like {@link Dataset.scan}. */
-  scan(options?: ScanOptions): AsyncGenerator<Entry, void, void> {
+  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
     return this.#items.scan(options);
   }
 
   /** Like {@link Dataset.pages}. */
-  pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
+  pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
     return this.#items.pages(options);
   }
 }

@@ -7,7 +7,7 @@
 import { checkBoolean, checkFunction, invariant, type OptionChecks } from "@holdfast/environment";
 import { checkDatasetName } from "../datasets/dataset-names.ts";
 import { isSameValue } from "../one-moment.ts";
-import { IDENTITY_OPTIONS, ownOptions, wantedSnapshot } from "../past/arguments.ts";
+import { IDENTITY_OPTIONS, ownOptions, ownStrictOptions, wantedSnapshot } from "../past/arguments.ts";
 import { itemsOf, pastPages } from "../past/past-pages.ts";
 import type { PastDataset } from "../past/ports.ts";
 import { type PastSources, Reading } from "../past/reading.ts";
@@ -36,15 +36,18 @@ interface Walk {
 }
 
 /** See `Dataset.rollback`. */
-export async function rollback(source: RestoreSource, options: RollbackOptions = {}): Promise<void> {
-  await restore(source, undefined, ownOptions(options, ROLLBACK_OPTIONS, "the rollback"));
+export async function rollback(
+  source: RestoreSource,
+  options?: RollbackOptions | AbortSignal,
+): Promise<void> {
+  await restore(source, undefined, ownStrictOptions(options, ROLLBACK_OPTIONS, "the rollback"));
 }
 
 /** See `Dataset.clone`. Resolves with the number of the new dataset. */
 export async function clone(
   source: RestoreSource,
   newName: string,
-  options: CloneOptions = {},
+  options?: CloneOptions | AbortSignal,
 ): Promise<bigint> {
   checkDatasetName("newName", newName);
   return await restore(source, newName, ownOptions(options, CLONE_OPTIONS, "the clone"));

@@ -1,7 +1,7 @@
 /*
  * A view of a dataset with text keys and decoded values. It needs only the public calls, so it also wraps a client without the disk.
  */
-import { checkFunction, objectWith, utf8, wrongType } from "@holdfast/environment";
+import { type Cancellation, checkFunction, objectWith, utf8, wrongType } from "@holdfast/environment";
 import type { Bytes, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
 import type { EntryLifetime, ItemLifetime, LifetimeOptions, WriteOptions } from "../lifetimes/types.ts";
 import { DecodedWatcher } from "../watch/decoded-watcher.ts";
@@ -57,29 +57,29 @@ export class EncodedDataset<T> {
     this.#codec = codecOf(encoding);
   }
 
-  async get(key: string, signal?: AbortSignal): Promise<T | undefined> {
-    return this.#found(key, await this.#items.get(key, signal));
+  async get(key: string, options?: Cancellation): Promise<T | undefined> {
+    return this.#found(key, await this.#items.get(key, options));
   }
 
-  async getMany(keys: readonly string[], signal?: AbortSignal): Promise<(T | undefined)[]> {
-    return this.#allFound(keys, await this.#items.getMany(keys, signal));
+  async getMany(keys: readonly string[], options?: Cancellation): Promise<(T | undefined)[]> {
+    return this.#allFound(keys, await this.#items.getMany(keys, options));
   }
 
   async put(key: string, value: T, options?: WriteOptions | AbortSignal): Promise<void> {
     await this.#items.put(key, this.#encode(value), options);
   }
 
-  delete(key: string, signal?: AbortSignal): Promise<void> {
-    return this.#items.delete(key, signal);
+  delete(key: string, options?: Cancellation): Promise<void> {
+    return this.#items.delete(key, options);
   }
 
-  async batch(changes: readonly EncodedChange<T>[], signal?: AbortSignal): Promise<void> {
+  async batch(changes: readonly EncodedChange<T>[], options?: Cancellation): Promise<void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
     const encoded = Array.from(changes, (change: EncodedChange<T>, index) => {
       objectWith()(`changes[${index}]`, change);
       return { ...change, key: change.key, value: this.#given(change.value) };
     });
-    await this.#items.batch(encoded, signal);
+    await this.#items.batch(encoded, options);
   }
 
   /** Compares encoded bytes: two JSON objects differ if their fields stand in another order. */
@@ -96,11 +96,11 @@ export class EncodedDataset<T> {
     return this.#items.increment(key, by, options);
   }
 
-  lifetime(key: string, signal?: AbortSignal): Promise<ItemLifetime | undefined> {
-    return this.#items.lifetime(key, signal);
+  lifetime(key: string, options?: Cancellation): Promise<ItemLifetime | undefined> {
+    return this.#items.lifetime(key, options);
   }
 
-  count(options?: ItemRangeOptions): Promise<number> {
+  count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
     return this.#items.count(options);
   }
 
@@ -108,11 +108,11 @@ export class EncodedDataset<T> {
     return this.#items.deleteRange(options);
   }
 
-  scan(options?: ScanOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
+  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<EncodedEntry<T>, void, void> {
     return this.#entries(this.#items.scan(options));
   }
 
-  watch(options?: WatchOptions): Watcher<WatchEvent<string, T>> {
+  watch(options?: WatchOptions | AbortSignal): Watcher<WatchEvent<string, T>> {
     if (this.#items.watch === undefined) throw new TypeError("these items have no watches");
     return new DecodedWatcher(this.#items.watch(options), ({ key, value, position }) => ({
       key: textOf(key),
@@ -123,7 +123,7 @@ export class EncodedDataset<T> {
 
   async transaction<R>(
     run: (transaction: EncodedTransaction<T>) => Promise<R>,
-    signal?: AbortSignal,
+    options?: Cancellation,
   ): Promise<R> {
     checkFunction("run", run);
     if (this.#items.transaction === undefined) throw new TypeError("these items have no transactions");
@@ -135,7 +135,7 @@ export class EncodedDataset<T> {
           put: (key, value, options) => inner.put(key, this.#encode(value), options),
           delete: (key) => inner.delete(key),
         }),
-      signal,
+      options,
     );
   }
 

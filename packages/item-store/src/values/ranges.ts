@@ -1,48 +1,53 @@
 /*
  * Counts and deletes the items of a range, a page at a time.
  */
-import { checkFunction, checkOptions, checkSignal, type OptionChecks, ownBytes } from "@holdfast/environment";
+import { checkFunction, type OptionChecks, optionsOf, strictOptionsOf } from "@holdfast/environment";
 import { KEY_BYTES } from "@holdfast/wire-format";
 import type { Change, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
-import { refuseForeignBounds } from "../datasets/misnamed-fields.ts";
+import { SCAN_OPTIONS } from "../datasets/scan-options.ts";
 import { BATCH_KEY_BYTES } from "../datasets/remains.ts";
 
 /** The items that a call counts or deletes. */
-export interface ItemRangeOptions extends Pick<ScanOptions, "from" | "to" | "prefix" | "signal"> {
+export interface ItemRangeOptions extends ScanOptions {
   /** Called after each page, with the number of items so far. */
   readonly onProgress?: ((count: number) => void) | undefined;
 }
 
-const checkBound = (name: string, value: unknown): void => void ownBytes(name, value);
+const RANGE_OPTIONS: OptionChecks<ItemRangeOptions> = { ...SCAN_OPTIONS, onProgress: checkFunction };
 
-const RANGE_OPTIONS: OptionChecks<ItemRangeOptions> = {
-  from: checkBound,
-  to: checkBound,
-  prefix: checkBound,
-  signal: checkSignal,
-  onProgress: checkFunction,
-};
-
-/** Checks the options of `count`. */
-export function checkItemRange(options: ItemRangeOptions): void {
-  checkOptions<ItemRangeOptions>("options", options, RANGE_OPTIONS);
-  refuseForeignBounds(options);
+/** The checked options of `count`. */
+export function itemRangeOf(given: ItemRangeOptions | AbortSignal | undefined): ItemRangeOptions {
+  return optionsOf(given, RANGE_OPTIONS);
 }
 
-/** Checks the options of `deleteRange`. A variable that is undefined by mistake must not empty a dataset. */
-export function checkDeletedRange(options: ItemRangeOptions): void {
-  checkItemRange(options);
+/** The checked options of `deleteRange`. A variable that is undefined by mistake must not empty a dataset. */
+export function deletedRangeOf(given: ItemRangeOptions): ItemRangeOptions {
+  const options = strictOptionsOf(given, RANGE_OPTIONS);
   if ((options.from ?? options.to ?? options.prefix) === undefined)
     throw new TypeError('options needs from, to or prefix; { prefix: "" } deletes all items');
+  return options;
+}
+
+/** @deprecated Use {@link itemRangeOf}. */
+export function checkItemRange(options: ItemRangeOptions): void {
+  itemRangeOf(options);
+}
+
+/** @deprecated Use {@link deletedRangeOf}. */
+export function checkDeletedRange(options: ItemRangeOptions): void {
+  deletedRangeOf(options);
 }
 
 /** See `Dataset.count`. */
-export async function countRange(items: Pick<Dataset, "pages">, options: ItemRangeOptions): Promise<number> {
-  checkItemRange(options);
+export async function countRange(
+  items: Pick<Dataset, "pages">,
+  options: ItemRangeOptions | AbortSignal | undefined,
+): Promise<number> {
+  const { onProgress, ...scan } = itemRangeOf(options);
   let count = 0;
-  for await (const page of items.pages(options)) {
+  for await (const page of items.pages(scan)) {
     count += page.length;
-    options.onProgress?.(count);
+    onProgress?.(count);
   }
   return count;
 }
@@ -52,11 +57,10 @@ export async function deleteRange(
   items: Pick<Dataset, "pages" | "batch">,
   options: ItemRangeOptions,
 ): Promise<number> {
-  checkDeletedRange(options);
-  const { signal, onProgress } = options;
+  const { onProgress, ...scan } = deletedRangeOf(options);
   let count = 0;
-  for await (const page of items.pages(options)) {
-    await Promise.all(Array.from(deletionsOf(page), (changes) => items.batch(changes, signal)));
+  for await (const page of items.pages(scan)) {
+    await Promise.all(Array.from(deletionsOf(page), (changes) => items.batch(changes, scan.signal)));
     count += page.length;
     onProgress?.(count);
   }

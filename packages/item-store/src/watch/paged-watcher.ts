@@ -2,10 +2,10 @@
 import {
   CancelledError,
   checkLive,
-  checkOptions,
   checkSignal,
   deferred,
   type OptionChecks,
+  optionsOf,
   ownBytes,
   unlessAborted,
 } from "@holdfast/environment";
@@ -35,14 +35,14 @@ export interface WatchWish {
   readonly from: string | undefined;
 }
 
+/** How scans and other stores select keys. Ignoring one would watch everything. */
+const FOREIGN_OPTIONS = ["key", "keys", "to", "gt", "gte", "lt", "lte", "start", "end"];
+
 const WATCH_OPTIONS: OptionChecks<WatchOptions> = {
   prefix: (name, value) => void ownBytes(name, value),
   from: (name, value) => void parsePosition(name, value),
   signal: checkSignal,
 };
-
-/** How scans and other stores select keys. Ignoring one would watch everything. */
-const FOREIGN_OPTIONS = ["key", "keys", "to", "gt", "gte", "lt", "lte", "start", "end"];
 
 const WHAT = "the watch";
 
@@ -57,7 +57,10 @@ export class PagedWatcher implements Watcher {
   #isClosed = false;
   #endWait: () => void = () => {};
 
-  constructor(options: WatchOptions, begin: (wish: WatchWish) => Promise<WatchSource>) {
+  constructor(
+    options: WatchOptions | AbortSignal | undefined,
+    begin: (wish: WatchWish) => Promise<WatchSource>,
+  ) {
     this.#source = this.#begin(options, begin);
     this.ready = this.#source.then(({ start }) => (this.#position = start));
     // The loop gets the error too, and its owner need not await both.
@@ -94,13 +97,13 @@ export class PagedWatcher implements Watcher {
   }
 
   async #begin(
-    options: WatchOptions,
+    given: WatchOptions | AbortSignal | undefined,
     begin: (wish: WatchWish) => Promise<WatchSource>,
   ): Promise<WatchSource> {
-    checkOptions<WatchOptions>("options", options, WATCH_OPTIONS);
-    const foreign = FOREIGN_OPTIONS.find((name) => Reflect.get(options, name) !== undefined);
+    const foreign = FOREIGN_OPTIONS.find((name) => Reflect.get(Object(given), name) !== undefined);
     if (foreign !== undefined)
       throw new TypeError(`options has no "${foreign}": a watch selects keys by "prefix"`);
+    const options = optionsOf(given, WATCH_OPTIONS);
     const prefix = ownBytes("prefix", options.prefix ?? "");
     if (prefix.length > USER_KEY_BYTES_MAX) throw new KeyTooLongError(prefix.length, USER_KEY_BYTES_MAX);
     this.#signal = options.signal;

@@ -16,7 +16,7 @@ import type { Watcher, WatchEvent, WatchOptions } from "./types.ts";
 export function watchDataset(
   reader: LogReader | undefined,
   { id, name }: OpenedDataset,
-  options: WatchOptions,
+  options: WatchOptions | AbortSignal | undefined,
 ): Watcher {
   return new PagedWatcher(options, async ({ prefix, from }) => {
     if (reader === undefined) throw new TypeError("a watch needs a volume that is open for writing");

@@ -147,7 +147,7 @@ test.each<[string, ScanOptions, string]>([
   expect((await keys(await scanned, options)).join(" ")).toBe(wanted);
 });
 
-test.each(["gte", "gt", "start", "lt", "end", "reverse"])(
+test.each(["gte", "gt", "start", "lt", "end", "after", "descending"])(
   "a scan that is bounded as in other stores, by %s, does not visit everything",
   async (name) => {
     const options = { [name]: "b" };

@@ -55,7 +55,7 @@ test("a mistaken call says what is wrong, and changes nothing", () =>
     const mistakes: readonly (readonly [() => Promise<unknown>, string])[] = [
       [() => here.snapshot("main@x"), "name must be 1 to 160 letters"],
       [() => here.snapshot("x".repeat(161)), "name must be 1 to 160 letters"],
-      [() => here.snapshot("x", signal as never), "pass { signal }"],
+      [() => here.snapshot("x", signal), "was cancelled"],
       [() => here.snapshot("x", { signal }), "was cancelled"],
       [() => member.snapshot([], "x"), "at least one dataset"],
       [() => here.hold("monday", ""), "tag must be"],

@@ -1,29 +1,32 @@
 /* A dataset through a member. */
 import {
+  type Cancellation,
   checkBoolean,
   checkFunction,
-  checkOptions,
+  checkLive,
   checkSignal,
   integerIn,
   invariant,
+  optionsOf,
   ownBytes,
+  signalOf,
   wrongType,
 } from "@holdfast/environment";
 import {
   type ByteItems,
   type Bytes,
   type Change,
-  checkDeletedRange,
   checkGuid,
-  checkItemRange,
   checkSnapshotName,
   type Codec,
-  type DatasetCallOptions,
   type DatasetScanOptions as ScanOptions,
+  deletedRangeOf,
   EncodedDataset,
   type Encoding,
   type Entry,
+  type IdentityOptions,
   type ItemLifetime,
+  itemRangeOf,
   type ItemRangeOptions,
   SnapshotError,
   type SnapshotInfo,
@@ -80,26 +83,28 @@ export class RemoteDataset implements ByteItems {
     return new EncodedDataset(this, encoding);
   }
 
-  get(key: Bytes, signal?: AbortSignal): Promise<Uint8Array | undefined> {
-    return this.#items.get(key, signal);
+  get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
+    return this.#items.get(key, options);
   }
 
-  getMany(keys: readonly Bytes[], signal?: AbortSignal): Promise<(Uint8Array | undefined)[]> {
-    return this.#items.getMany(keys, signal);
+  getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+    return this.#items.getMany(keys, options);
   }
 
   /** Items in key order. Each page of up to 512 items is a scan of its own; for one moment, scan a snapshot. */
-  scan(options?: ScanOptions): AsyncGenerator<Entry, void, void> {
+  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
     return this.#items.scan(options);
   }
 
-  pages(options?: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
+  pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
     return this.#items.pages(options);
   }
 
-  async lifetime(key: Bytes, signal?: AbortSignal): Promise<ItemLifetime | undefined> {
+  async lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
     const request = { dataset: this.#dataset, key: ownKey(key) };
-    const { lifetime } = await this.#connection.calls.ask(getLifetime, request, { signal });
+    const { lifetime } = await this.#connection.calls.ask(getLifetime, request, {
+      signal: signalOf(options),
+    });
     return lifetime && { ...lifetime, ephemeral: lifetime.ephemeral === true };
   }
 
@@ -108,11 +113,11 @@ export class RemoteDataset implements ByteItems {
     await this.#write([ownPut(key, value, given)], given.signal);
   }
 
-  async delete(key: Bytes, signal?: AbortSignal): Promise<void> {
-    await this.#write([ownDeletion(key)], signal);
+  async delete(key: Bytes, options?: Cancellation): Promise<void> {
+    await this.#write([ownDeletion(key)], signalOf(options));
   }
 
-  async batch(changes: readonly Change[], signal?: AbortSignal): Promise<void> {
+  async batch(changes: readonly Change[], options?: Cancellation): Promise<void> {
     const own = ownChanges(changes);
     const index = changes.findIndex(
       (change) =>
@@ -122,7 +127,7 @@ export class RemoteDataset implements ByteItems {
     );
     if (index >= 0)
       throw new TypeError(`changes[${index}].dataset is another dataset: volume.batch() writes to several`);
-    await this.#write(own, signal);
+    await this.#write(own, signalOf(options));
   }
 
   async compareAndSet(
@@ -146,24 +151,25 @@ export class RemoteDataset implements ByteItems {
     return (await this.#connection.calls.ask(increment, request, { signal: given.signal })).sum;
   }
 
-  async count(options: ItemRangeOptions = {}): Promise<number> {
-    checkItemRange(options);
-    return await this.#stepThrough(countItems, options);
+  async count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
+    return await this.#stepThrough(countItems, itemRangeOf(options));
   }
 
   async deleteRange(options: ItemRangeOptions): Promise<number> {
-    checkDeletedRange(options);
-    return await this.#stepThrough(deleteItems, options);
+    return await this.#stepThrough(deleteItems, deletedRangeOf(options));
   }
 
   /** `run` may run several times, also because the session has changed. */
-  async transaction<T>(run: (transaction: TransactionPart) => Promise<T>, signal?: AbortSignal): Promise<T> {
+  async transaction<T>(
+    run: (transaction: TransactionPart) => Promise<T>,
+    options?: Cancellation,
+  ): Promise<T> {
     checkFunction("run", run);
-    return await transact(this.#connection, (partOf) => run(partOf(this.#dataset)), signal);
+    return await transact(this.#connection, (partOf) => run(partOf(this.#dataset)), signalOf(options));
   }
 
   /** The changes in their order. The watch goes on without a gap through the next member, and waits for one without limit. */
-  watch(options: WatchOptions = {}): Watcher {
+  watch(options?: WatchOptions | AbortSignal): Watcher {
     const { calls } = this.#connection;
     return watchThrough(
       (request, signal) => calls.ask(watchItems, { ...request, dataset: this.#dataset }, { signal }),
@@ -171,14 +177,16 @@ export class RemoteDataset implements ByteItems {
     );
   }
 
-  async snapshot(name: string, options: Omit<SnapshotOptions, "ephemeral"> = {}): Promise<SnapshotInfo> {
+  async snapshot(
+    name: string,
+    options?: Omit<SnapshotOptions, "ephemeral"> | AbortSignal,
+  ): Promise<SnapshotInfo> {
     checkSnapshotName("name", name);
-    checkOptions<SnapshotOptions>("options", options, {
+    const { recursive = false, signal } = optionsOf<SnapshotOptions>(options, {
       signal: checkSignal,
       recursive: checkBoolean,
       ephemeral: forMembers,
     });
-    const { recursive = false, signal } = options;
     const { found } = await this.#connection.calls.ask(
       lent(takeSnapshots),
       { datasets: [this.name], name, recursive },
@@ -189,25 +197,24 @@ export class RemoteDataset implements ByteItems {
     return own;
   }
 
-  async snapshots(options: DatasetCallOptions = {}): Promise<readonly SnapshotInfo[]> {
-    checkOptions<DatasetCallOptions>("options", options, { signal: checkSignal });
+  async snapshots(options?: Cancellation): Promise<readonly SnapshotInfo[]> {
     return (
       await this.#connection.calls.ask(
         lent(listSnapshots),
         { dataset: this.name },
-        { signal: options.signal },
+        { signal: signalOf(options) },
       )
     ).found;
   }
 
   /** Reads the snapshot that has this name at the first read. */
-  at(name: string, options: { readonly guid?: string | undefined } = {}): RemoteItems {
+  at(name: string, options?: IdentityOptions | AbortSignal): RemoteItems {
     checkSnapshotName("snapshot", name);
-    checkOptions<typeof options>("options", options, { guid: checkGuid });
-    const given = options.guid;
+    const own = optionsOf<IdentityOptions>(options, { guid: checkGuid, signal: checkSignal });
+    checkLive(own.signal, "the read");
     return new RemoteItems(this.#connection.calls, async (signal) => {
       const guid =
-        given ?? (await this.snapshots({ signal })).find((snapshot) => snapshot.name === name)?.guid;
+        own.guid ?? (await this.snapshots({ signal })).find((snapshot) => snapshot.name === name)?.guid;
       if (guid === undefined)
         throw new SnapshotError("ERR_HOLDFAST_SNAPSHOT_UNKNOWN", { dataset: this.name, name });
       return { dataset: this.#dataset, snapshot: { name, guid } };
@@ -220,10 +227,9 @@ export class RemoteDataset implements ByteItems {
     return this.#connection.calls.ask(writeItems, { writes }, { signal });
   }
 
-  async #stepThrough(call: StepCall, options: ItemRangeOptions): Promise<number> {
-    const { signal, onProgress } = options;
+  async #stepThrough(call: StepCall, { signal, onProgress, ...scan }: ItemRangeOptions): Promise<number> {
     let total = 0;
-    for (let range = firstRange("options", options); ;) {
+    for (let range = firstRange("options", scan); ;) {
       const { count, after } = await this.#connection.calls.ask(
         call,
         { dataset: this.#dataset, range },

@@ -1,5 +1,6 @@
 /* The reads of a dataset or a snapshot through a member. */
-import { checkLive, keepOutcome } from "@holdfast/environment";
+import { type Cancellation, checkLive, keepOutcome, signalOf } from "@holdfast/environment";
+import { scanOptionsOf } from "@holdfast/item-store";
 import type { Bytes, Entry, ScanOptions } from "@holdfast/member";
 import { askPages, firstRange } from "../../admin/scan-pages.ts";
 import { getValue, getValues } from "../calls/item-calls.ts";
@@ -22,20 +23,25 @@ export class RemoteItems {
     this.#source = typeof source === "function" ? undefined : source;
   }
 
-  async get(key: Bytes, signal?: AbortSignal): Promise<Uint8Array | undefined> {
+  async get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
+    const signal = signalOf(options);
     const request = { key: ownKey(key), source: (this.#source ??= await this.#find(signal)) };
     return (await this.#calls.ask(getValue, request, { signal })).value;
   }
 
-  async getMany(keys: readonly Bytes[], signal?: AbortSignal): Promise<(Uint8Array | undefined)[]> {
+  async getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+    const signal = signalOf(options);
     checkLive(signal, "the read");
     const own = ownKeys(keys);
     const source = (this.#source ??= await this.#find(signal));
     return await askValues(own, (part) => this.#calls.ask(getValues, { source, keys: part }, { signal }));
   }
 
-  pages(options: ScanOptions = {}): AsyncGenerator<readonly Entry[], void, void> {
-    const given = keepOutcome(() => ({ range: firstRange("options", options), signal: options.signal }));
+  pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
+    const given = keepOutcome(() => {
+      const scan = scanOptionsOf(options);
+      return { range: firstRange("options", scan), signal: scan.signal };
+    });
     return askPages(
       () => given().range,
       async (range) => {
@@ -46,7 +52,7 @@ export class RemoteItems {
     );
   }
 
-  scan(options: ScanOptions = {}): AsyncGenerator<Entry, void, void> {
+  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
     return entriesOf(this.pages(options));
   }
 }

@@ -1,0 +1,170 @@
+/*
+ * The last argument of a public call: its options, or a bare signal in their place.
+ *
+ * What a caller says is done or refused. An unknown name is refused if it looks like a known one, or states a bound, a condition or a mode.
+ * Any other unknown name causes one warning, because programs pass objects that carry fields of their own. Calls that cannot be undone
+ * refuse those too.
+ *
+ * Only own fields with a value count as unknown: an undefined field says nothing, and an inherited one belongs to the object's class.
+ */
+import { checkOptions, checkSignal, described, type OptionChecks, wrongType } from "./arguments.ts";
+import { isDecisive, isMisspelling, synonymOf } from "./option-names.ts";
+import { warnProgrammer } from "./web-globals.ts";
+
+/** The options of a call that has no others. */
+export interface SignalOptions {
+  /** Cancels the call. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** The last argument of such a call. */
+export type Cancellation = SignalOptions | AbortSignal;
+
+/** The checks of {@link SignalOptions}. */
+export const SIGNAL_OPTIONS: OptionChecks<SignalOptions> = { signal: checkSignal };
+
+/** Node's spellings of options, each with the name that the code reads. A call has such a pair if its checks name both. */
+const SPELLINGS: ReadonlyMap<string, string> = new Map([
+  ["compressed", "isCompressed"],
+  ["dryRun", "isDryRun"],
+  ["exact", "isExact"],
+  ["exclusive", "isExclusive"],
+  ["force", "isForced"],
+  ["placeholder", "isPlaceholder"],
+  ["publicOnly", "isPublicOnly"],
+  ["readOnly", "isReadOnly"],
+  ["reverse", "isReverse"],
+  ["sparse", "isSparse"],
+]);
+
+/** Names that work, and that no message recommends. */
+const UNLISTED: ReadonlySet<string> = new Set([...SPELLINGS.values(), "brokenRules"]);
+
+/** Objects that keep their content elsewhere than in fields, and would pass for empty options. */
+const CONTAINER_TAG = /^\[object (.*Array(Buffer)?|DataView|Date|Map|Promise|RegExp|Set)\]$/;
+
+/** Names that get a warning. A program that passes data as options has names without end. */
+const WARNED_NAMES_MAX = 100;
+
+const warnedNames: Set<string> = new Set();
+
+/**
+ * A checked copy of a call's options, with the known ones only. An option in Node's spelling (`reverse`) arrives under its other name
+ * (`isReverse`).
+ *
+ * @param name - What messages call the argument.
+ * @throws TypeError or RangeError that names the option.
+ */
+export function optionsOf<T extends object>(
+  given: T | AbortSignal | undefined,
+  checks: OptionChecks<T>,
+  name: string = "options",
+): T {
+  const fields = fieldsOf(name, given);
+  const own = knownOptions(name, fields, checks);
+  checkUnknownFields(name, fields, checks);
+  return own;
+}
+
+/** Like {@link optionsOf}, but refuses every unknown option: for calls that delete a range, destroy or roll back. */
+export function strictOptionsOf<T extends object>(
+  given: T | AbortSignal | undefined,
+  checks: OptionChecks<T>,
+  name: string = "options",
+): T {
+  const fields = fieldsOf(name, given);
+  const own = knownOptions(name, fields, checks);
+  for (const field in fields) if (isUnknown(field, fields, checks)) throw refusal(name, field, checks);
+  return own;
+}
+
+/** The signal of a call that has no other options. Without options it allocates nothing, so warm reads can afford it. */
+export function signalOf(given: Cancellation | undefined): AbortSignal | undefined {
+  if (given === undefined) return undefined;
+  if (!isBareSignal(given)) return optionsOf(given, SIGNAL_OPTIONS).signal;
+  checkSignal("signal", given);
+  return given;
+}
+
+/** Refuses or warns about each field of the argument `name` that `known` lacks, as {@link optionsOf} does. It checks no values. */
+export function checkUnknownFields(name: string, fields: object, known: object): void {
+  for (const field in fields) {
+    if (!isUnknown(field, fields, known)) continue;
+    const names = listed(known);
+    const isSlip = names.some(
+      (other) => isMisspelling(field, other) && Reflect.get(fields, other) === undefined,
+    );
+    if (isSlip || isDecisive(field) || synonymOf(field, names) !== undefined)
+      throw refusal(name, field, known);
+    if (warnedNames.has(field) || warnedNames.size >= WARNED_NAMES_MAX) continue;
+    warnedNames.add(field);
+    warnProgrammer("option.unknown", `${lacks(name, field)}, which is ignored: ${offer(known)}`);
+  }
+}
+
+function fieldsOf(name: string, given: unknown): object {
+  if (given === undefined) return {};
+  if (isBareSignal(given)) return { signal: given };
+  if (typeof given === "object" && given !== null && !isContainer(given)) return given;
+  throw wrongType(name, name === "options" ? "an object such as { signal }" : "an object", given);
+}
+
+function isBareSignal(given: unknown): given is AbortSignal {
+  return typeof given === "object" && given !== null && "aborted" in given;
+}
+
+function isContainer(given: object): boolean {
+  if (Object.getPrototypeOf(given) === Object.prototype) return false;
+  return CONTAINER_TAG.test(Object.prototype.toString.call(given));
+}
+
+/** Reads each option once, so a getter cannot give the call another value than the checked one. */
+function knownOptions<T>(name: string, fields: object, checks: OptionChecks<T>): T {
+  const own: Record<string, unknown> = {};
+  for (const option in checks) {
+    const value: unknown = Reflect.get(fields, option);
+    if (value === undefined) continue;
+    // A class may well have a method `reverse`.
+    if (typeof value === "function" && SPELLINGS.has(option) && !Object.hasOwn(fields, option)) continue;
+    own[option] = value;
+  }
+  checkOptions<Record<string, unknown>>(name, own, checks);
+  for (const option in own) {
+    const other = SPELLINGS.get(option);
+    if (other === undefined || !Object.hasOwn(checks, other)) continue;
+    if (own[other] !== undefined && own[other] !== own[option])
+      throw new TypeError(
+        `${name} has "${option}" and "${other}", which are one option, with different values`,
+      );
+    own[other] = own[option];
+    delete own[option];
+  }
+  // Each field has passed the check that T gives it.
+  return own as T;
+}
+
+function isUnknown(field: string, fields: object, known: object): boolean {
+  return (
+    !Object.hasOwn(known, field) && Object.hasOwn(fields, field) && Reflect.get(fields, field) !== undefined
+  );
+}
+
+function refusal(name: string, field: string, known: object): TypeError {
+  const names = listed(known);
+  const meant = synonymOf(field, names) ?? names.find((other) => isMisspelling(field, other));
+  return new TypeError(
+    `${lacks(name, field)}: ${meant === undefined ? offer(known) : `"${meant}" is meant, it seems`}`,
+  );
+}
+
+function lacks(name: string, field: string): string {
+  return `${name} has no ${described(field)}`;
+}
+
+function offer(known: object): string {
+  return `it takes ${listed(known).join(", ")}`;
+}
+
+function listed(known: object): readonly string[] {
+  return Object.keys(known).filter((name) => !UNLISTED.has(name));
+}
