@@ -33,6 +33,48 @@ const BESIDE_A_MEMBER = [
   "unheard-of --json",
 ];
 
+/** What came with 0.2. A record keeps each line as it is typed here, so lines are only ever added. */
+const BESIDE_A_MEMBER_SINCE_0_2 = [
+  "put volume.hf seat ada --if-absent --expires 1d --json",
+  "put volume.hf seat alan --if-absent --json",
+  "ttl volume.hf seat --json",
+  "incr volume.hf visits 2 --json",
+  "count volume.hf --prefix s --json",
+  "dataset info volume.hf people --json",
+  "dataset set volume.hf people --property owner=ada --json",
+  "dataset list volume.hf --long --json",
+  "snapshot create volume.hf people@monday --json",
+  "del volume.hf --prefix ada --dataset people --json",
+  "put volume.hf grace 1906 --dataset people --json",
+  "snapshot create volume.hf people@tuesday --json",
+  "snapshot list volume.hf --json",
+  "diff volume.hf people@monday people@tuesday --json",
+  "get volume.hf grace --at people@tuesday --json",
+  "get volume.hf grace --at people@never --json",
+  "clone volume.hf people@monday copy --quiet --json",
+  "rollback volume.hf people@monday --json",
+  "rollback volume.hf people@monday --yes --quiet --json",
+  "dataset rename volume.hf copy renamed --json",
+  "dataset destroy volume.hf renamed --yes --json",
+  "snapshot destroy volume.hf people@tuesday --yes --json",
+  "object put volume.hf files people people.jsonl --sha256 auto --content-type text/plain --quiet --json",
+  "object stat volume.hf files people --json",
+  "object stat volume.hf files nothing --json",
+  "object list volume.hf files --json",
+  "object list volume.hf --json",
+  "backup volume.hf monday.backup --quiet --json",
+  "restore monday.backup restored.hf --quiet --json",
+  "check restored.hf --quiet --json",
+  "df restored.hf --json",
+  "grow restored.hf --size 96M --quiet --json",
+  "object rm volume.hf files people --json",
+  "lock volume.hf job --json -- false",
+  "locks volume.hf --json",
+  "client add clients.yaml ada --read main --json",
+  "client list clients.yaml --json",
+  "client revoke clients.yaml ada --json",
+];
+
 /** Prints the help of each command that it is given, followed by a zero byte. A process for each would take ten times as long. */
 const PRINT_HELP = `
 const [program, ...paths] = process.argv.slice(1);
@@ -59,7 +101,8 @@ export async function recordCommands(command: string, program: URL): Promise<rea
       member.stdout.once("data", (bytes: Buffer) => resolve(bytes.toString()));
       void ended.then(() => resolve(""));
     });
-    for (const line of BESIDE_A_MEMBER) lines.push(...describeAnswer(line, await run(line)));
+    for (const line of [...BESIDE_A_MEMBER, ...BESIDE_A_MEMBER_SINCE_0_2])
+      lines.push(...describeAnswer(line, await run(line)));
     member.kill("SIGTERM");
     lines.push(...describeAnswer("run volume.hf --json", { code: (await ended) ?? -1, output: ready }));
     return [...new Set(lines)].toSorted();

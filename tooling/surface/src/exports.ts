@@ -1,55 +1,26 @@
 /*
  * What programs can import: every exported name of the packages that are published, as their built type declarations have it.
  */
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
 import ts from "typescript-api";
+import { COMPILER_OPTIONS, exportsOf, isPrivate, publishedPackages, resolved } from "./published.ts";
 
 /** Reads the packages of a build. */
 export function recordExports(root: string): readonly string[] {
-  const packages = ["packages", "apps"]
-    .flatMap((row) => readdirSync(join(root, row)).map((name) => join(root, row, name)))
-    .flatMap((folder) => publishedName(folder) ?? [])
-    .toSorted(([left], [right]) => (left < right ? -1 : 1));
+  const packages = publishedPackages(root);
   const program = ts.createProgram(
-    packages.map(([, types]) => types),
-    {
-      module: ts.ModuleKind.NodeNext,
-      moduleResolution: ts.ModuleResolutionKind.NodeNext,
-      target: ts.ScriptTarget.ES2023,
-      strict: true,
-      skipLibCheck: true,
-      types: [],
-    },
+    packages.map(({ types }) => types),
+    COMPILER_OPTIONS,
   );
   const checker = program.getTypeChecker();
-  return packages.flatMap(([name, types]) => {
-    const file = program.getSourceFile(types);
-    const module = file === undefined ? undefined : checker.getSymbolAtLocation(file);
-    if (module === undefined) throw new Error(`${types} exports nothing`);
-    return checker
-      .getExportsOfModule(module)
+  return packages.flatMap(({ name, types }) =>
+    exportsOf(program, types)
       .flatMap((symbol) => describeExport(checker, `${name} ${symbol.name}`, symbol))
-      .toSorted();
-  });
-}
-
-function publishedName(folder: string): readonly (readonly [name: string, types: string])[] | undefined {
-  let text: string;
-  try {
-    text = readFileSync(join(folder, "package.json"), "utf8");
-  } catch (error) {
-    // Leftovers of packages that were removed.
-    if (error instanceof Error && "code" in error && ["ENOENT", "ENOTDIR"].includes(String(error.code)))
-      return undefined;
-    throw error;
-  }
-  const manifest = JSON.parse(text) as { readonly name: string; readonly private?: boolean };
-  return manifest.private === true ? undefined : [[manifest.name, join(folder, "dist", "index.d.ts")]];
+      .toSorted(),
+  );
 }
 
 function describeExport(checker: ts.TypeChecker, what: string, exported: ts.Symbol): readonly string[] {
-  const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
+  const symbol = resolved(checker, exported);
   const declared = (): ts.Type => checker.getDeclaredTypeOfSymbol(symbol);
   const value = (): ts.Type => checker.getTypeOfSymbol(symbol);
   if (symbol.flags & ts.SymbolFlags.Class) {
@@ -100,10 +71,7 @@ function isHidden(member: ts.Symbol): boolean {
     /[\\/]typescript[^\\/]*[\\/]lib[\\/]/.test(declaration.getSourceFile().fileName)
   )
     return true;
-  return (
-    member.name.includes("#") ||
-    (ts.getCombinedModifierFlags(declaration) & (ts.ModifierFlags.Private | ts.ModifierFlags.Protected)) !== 0
-  );
+  return isPrivate(declaration);
 }
 
 /** `(url, options?)`; of several signatures the one that takes most. */

@@ -3,3 +3,5 @@ export { brokenPromises } from "./compare.ts";
 export { recordExports } from "./exports.ts";
 export { recordErrorCodes } from "./error-codes.ts";
 export { recordSurface } from "./record.ts";
+export { brokenTypes } from "./compare-types.ts";
+export { recordTypes } from "./declarations.ts";

@@ -1,13 +1,30 @@
 /*
- * Prints the surface of a build, to be kept as `released/VERSION.txt`.
+ * Records a built release as `released/VERSION.txt` and `released/VERSION.d.ts`.
  *
- *     npm run --silent surface [-- FOLDER] > tooling/surface/released/VERSION.txt
+ *     npm run surface -- FOLDER COMMIT
  */
-import { resolve } from "node:path";
-import { fileURLToPath } from "node:url";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { recordTypes } from "./declarations.ts";
 import { recordSurface } from "./record.ts";
 
-const [folder] = process.argv.slice(2);
-const root = folder === undefined ? fileURLToPath(new URL("../../../", import.meta.url)) : resolve(folder);
-const lines = await recordSurface(root);
-console.log(lines.join("\n"));
+const [folder, commit] = process.argv.slice(2);
+if (folder === undefined || commit === undefined)
+  throw new TypeError("usage: npm run surface -- FOLDER COMMIT");
+const root = resolve(folder);
+const manifest = readFileSync(join(root, "apps", "node", "package.json"), "utf8");
+const { version } = JSON.parse(manifest) as { readonly version: string };
+
+keep("txt", `# ${title("what programs and scripts may rely on")}`, (await recordSurface(root)).join("\n"));
+keep("d.ts", `// ${title("the types of documented names")}`, recordTypes(root));
+
+function title(subject: string): string {
+  return `Holdfast ${version}, commit ${commit}: ${subject}. Made by \`npm run surface\`.`;
+}
+
+function keep(extension: string, header: string, text: string): void {
+  // The record of a release is never replaced.
+  writeFileSync(new URL(`../released/${version}.${extension}`, import.meta.url), `${header}\n${text}\n`, {
+    flag: "wx",
+  });
+}

@@ -1,10 +1,10 @@
 /*
- * What a release gave to its users is there today: names, parameters, members, commands, options, exit codes, error codes, fields of JSON.
+ * What a release gave to its users is there today: names, parameters, members, types, commands, options, exit codes, error codes, fields of JSON.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, inject, test } from "vitest";
-import { brokenPromises, recordSurface } from "../src/index.ts";
+import { brokenPromises, brokenTypes, recordSurface } from "../src/index.ts";
 
 declare module "vitest" {
   interface ProvidedContext {
@@ -14,15 +14,18 @@ declare module "vitest" {
 }
 
 const RELEASED = new URL("../released/", import.meta.url);
+const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const releases = readdirSync(RELEASED).filter((file) => file.endsWith(".txt"));
+const declarations = readdirSync(RELEASED).filter((file) => file.endsWith(".d.ts"));
 let today: readonly string[] = [];
 
 beforeAll(async () => {
-  today = await recordSurface(fileURLToPath(new URL("../../../", import.meta.url)), inject("command"));
-}, 300_000);
+  today = await recordSurface(ROOT, inject("command"));
+}, 900_000);
 
 test("there is a release to keep promises of", () => {
   expect(releases.length).toBeGreaterThan(0);
+  expect(declarations.length).toBeGreaterThan(0);
 });
 
 test.each(releases)("programs and scripts written for %s find everything that they use", (file) => {
@@ -32,6 +35,10 @@ test.each(releases)("programs and scripts written for %s find everything that th
 
   expect(released.length).toBeGreaterThan(1000);
   expect(brokenPromises(released, today)).toEqual([]);
+});
+
+test.each(declarations)("programs written for %s find the types that they use", (file) => {
+  expect(brokenTypes(fileURLToPath(new URL(file, RELEASED)), ROOT)).toEqual([]);
 });
 
 describe("a comparison", () => {

@@ -1,0 +1,43 @@
+/*
+ * What the manual shows of a package. The types of these names are a promise; the other exports only keep their names and parameters.
+ */
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Published } from "./published.ts";
+
+/** All exports of these are for users. */
+const PRODUCTS = new Set(["holdfast", "@holdfast/level"]);
+
+/** Blocks and spans of code in Markdown. */
+const CODE = /```[^]*?```|`[^`\n]+`/g;
+
+/** The code in the pages of one build. */
+export class Manual {
+  readonly #byPackage: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly #constructed: ReadonlySet<string>;
+
+  constructor(root: string, packages: readonly Published[]) {
+    const readmes = packages.map(({ name, folder }) => ({ name, code: codeOf(join(folder, "README.md")) }));
+    const operations = join(root, "docs", "operations");
+    const pages = (existsSync(operations) ? readdirSync(operations) : [])
+      .filter((file) => file.endsWith(".md"))
+      .map((file) => codeOf(join(operations, file)));
+    const all = [...readmes.map(({ code }) => code), ...pages].join("\n");
+    this.#byPackage = new Map(readmes.map(({ name, code }) => [name, new Set(code.match(/\w+/g))]));
+    this.#constructed = new Set(all.match(/(?<=\b(?:new|extends) )\w+/g));
+  }
+
+  /** True if the README of the package shows this export. */
+  shows({ name }: Published, exported: string): boolean {
+    return PRODUCTS.has(name) || this.#byPackage.get(name)?.has(exported) === true;
+  }
+
+  /** True if users make instances of this class themselves. */
+  constructs(className: string): boolean {
+    return this.#constructed.has(className);
+  }
+}
+
+function codeOf(path: string): string {
+  return readFileSync(path, "utf8").match(CODE)?.join("\n") ?? "";
+}
