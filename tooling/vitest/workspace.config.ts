@@ -11,7 +11,7 @@ import { COMPILED, compiledSources } from "./compiled-sources.ts";
 import { FileOrder } from "./file-order.ts";
 
 /** These stand among the tests of real processes, but only compute, on volumes in memory. */
-const IN_MEMORY = ["packages/level/test/{abstract-suite,model}.test.ts"];
+const IN_MEMORY = ["packages/level/test/{abstract-suite,model,write-order}.test.ts"];
 
 const ON_NODE = "block-device|dataset-endpoints|fuse|level|origins|platform-node";
 

@@ -3,7 +3,7 @@
  */
 import type { Bytes, Dataset, Entry, Snapshot } from "holdfast";
 import { throwIfAborted } from "./errors.ts";
-import { Range, type RangeOptions } from "./range.ts";
+import type { Range } from "./range.ts";
 import type { Rounds } from "./rounds.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
 import type { View } from "./views.ts";
@@ -15,10 +15,11 @@ const FIRST_ENTRIES = 16;
 const BUFFER_BYTES_MAX = 1024 * 1024;
 
 /** What to read. */
-export interface CursorOptions extends RangeOptions {
+export interface CursorOptions {
+  readonly range: Range;
   /** −1: none. */
   readonly limit: number;
-  readonly signal?: AbortSignal | null;
+  readonly signal?: AbortSignal | null | undefined;
 }
 
 interface Scan {
@@ -45,7 +46,7 @@ export class Cursor {
 
   constructor(rounds: Rounds, options: CursorOptions, explicit: SharedSnapshot | undefined) {
     this.#rounds = rounds;
-    this.#range = Range.of(options);
+    this.#range = options.range;
     this.#unread = this.#range;
     this.#explicit = explicit;
     this.#signal = options.signal ?? undefined;

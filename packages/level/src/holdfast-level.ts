@@ -19,13 +19,20 @@ import { LevelSnapshot } from "./level-snapshot.ts";
 import { openDataset } from "./open-dataset.ts";
 import type { HoldfastLevelOptions } from "./options.ts";
 import { OwnVolume } from "./own-volume.ts";
+import { Range, type RangeOptions } from "./range.ts";
 import { readKeys } from "./read-keys.ts";
 import { Rounds } from "./rounds.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
+import { WriteOrder } from "./write-order.ts";
 
 interface ReadOptions {
   readonly valueEncoding: Format;
   readonly snapshot?: unknown;
+}
+
+interface Opened {
+  readonly rounds: Rounds;
+  readonly order: WriteOrder;
 }
 
 type Operation =
@@ -52,10 +59,9 @@ const FEATURES = {
 export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer | Uint8Array | string, K, V> {
   /** As it was given. */
   readonly location: string | Volume | Dataset;
-  readonly #clears: Set<Promise<void>> = new Set();
   readonly #options: HoldfastLevelOptions;
   readonly #isAtomic: boolean;
-  #opened: Rounds | undefined;
+  #opened: Opened | undefined;
 
   /** @param location - A folder, which is created; the path or URL of a volume; or an open volume or dataset, which stays the caller's to close. */
   constructor(location: string | Volume | Dataset, options?: HoldfastLevelOptions<K, V>) {
@@ -78,26 +84,27 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
     await this.open();
     return await importEntries(
       source,
-      (changes) => this.#rounds.write(changes, { isAtomic: false }),
+      (changes) => this.#whileOpen.order.write(changes, { isAtomic: false }),
       options,
     );
   }
 
   /** @internal */
   async _open(options: HoldfastLevelOptions): Promise<void> {
-    this.#opened = new Rounds(await connect(this.location, { ...options, ...this.#options }));
+    const rounds = new Rounds(await connect(this.location, { ...options, ...this.#options }));
+    this.#opened = { rounds, order: new WriteOrder(rounds) };
   }
 
   /** @internal */
   async _close(): Promise<void> {
-    const rounds = this.#rounds;
+    const opened = this.#whileOpen;
     this.#opened = undefined;
     try {
-      await Promise.allSettled(this.#clears);
-      await rounds.close();
+      await opened.order.cleared();
+      await opened.rounds.close();
     } catch (error) {
       // abstract-level counts it as open again.
-      this.#opened = rounds;
+      this.#opened = opened;
       throw error;
     }
   }
@@ -141,19 +148,28 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
       if (operation.type === "put") changes.push({ key, value: Buffer.from(operation.value) });
       else if (canExist(key)) changes.push({ key });
     }
-    return this.#rounds.write(changes, { isAtomic: this.#isAtomic });
+    return this.#whileOpen.order.write(changes, { isAtomic: this.#isAtomic });
   }
 
   /** @internal */
-  _clear(options: CursorOptions & ReadOptions): Promise<void> {
-    const cleared = clearRange(this.#rounds, options, this.#snapshotOf(options));
-    this.#clears.add(cleared);
-    return cleared.finally(() => this.#clears.delete(cleared));
+  _clear(options: RangeOptions & Pick<CursorOptions, "limit"> & ReadOptions): Promise<void> {
+    const { rounds, order } = this.#whileOpen;
+    const extent = { range: Range.of(options), limit: options.limit };
+    const snapshot = this.#snapshotOf(options);
+    return order.clear(extent.range, () => clearRange(rounds, extent, snapshot));
   }
 
   /** @internal */
-  _iterator(options: CursorOptions & EntryOptions & ReadOptions): LevelIterator {
-    return new LevelIterator(this, options, new Cursor(this.#rounds, options, this.#snapshotOf(options)));
+  _iterator(
+    options: RangeOptions & Omit<CursorOptions, "range"> & EntryOptions & ReadOptions,
+  ): LevelIterator {
+    const { limit, signal } = options;
+    const cursor = new Cursor(
+      this.#rounds,
+      { range: Range.of(options), limit, signal },
+      this.#snapshotOf(options),
+    );
+    return new LevelIterator(this, options, cursor);
   }
 
   /** @internal */
@@ -162,6 +178,10 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   }
 
   get #rounds(): Rounds {
+    return this.#whileOpen.rounds;
+  }
+
+  get #whileOpen(): Opened {
     if (this.#opened === undefined) throw new ClosedError();
     return this.#opened;
   }

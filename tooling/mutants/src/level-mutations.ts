@@ -1,6 +1,7 @@
 import type { Mutation } from "./mutation.ts";
 
 const ROUNDS = "packages/level/src/rounds.ts";
+const WRITE_ORDER = "packages/level/src/write-order.ts";
 
 /** Mutations of the order of calls in a Level database. Its own tests catch them. */
 export const LEVEL_MUTATIONS: readonly Mutation[] = [
@@ -23,5 +24,15 @@ export const LEVEL_MUTATIONS: readonly Mutation[] = [
     rule: "level-reads-first",
     omission: "a write overtakes a read that was called before it",
     edits: [{ file: ROUNDS, text: "this.#reads.size > 0", replacement: "false" }],
+  },
+  {
+    rule: "level-clear-waits",
+    omission: "a clear overtakes a write that was called before it",
+    edits: [{ file: WRITE_ORDER, text: "allSettled([this.#latestWrite])", replacement: "allSettled([])" }],
+  },
+  {
+    rule: "level-clear-first",
+    omission: "a write overtakes a clear of its key that was called before it",
+    edits: [{ file: WRITE_ORDER, text: "!this.#isBeingCleared(changes)", replacement: "true" }],
   },
 ];
