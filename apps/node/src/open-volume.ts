@@ -87,6 +87,7 @@ import { openFenceAgent } from "./open-fence-agent.ts";
 import { openWithTerms } from "./opening-renewal.ts";
 import type { ClientService, ServeClientsOptions } from "./remote/member/client-options.ts";
 import { socketsBeside } from "./sockets-beside.ts";
+import { upgradeLog } from "./upgrade-notice.ts";
 import { DEFAULT_LISTEN_ADDRESS, checkListenAddress } from "./listen-address.ts";
 import { backgroundClock, createNodeTransport, nodePorts, nodeProcesses } from "@holdfast/platform-node";
 
@@ -103,7 +104,7 @@ export interface OpenVolumeOptions {
    * killed; see docs/operations/read-only.md. Default false.
    */
   readonly isReadOnly?: boolean;
-  /** A pino logger, or anything shaped like one; silent by default. */
+  /** A pino logger, or anything shaped like one; silent by default, except that an upgrade of the format becomes a warning of the process. */
   readonly log?: Logger;
   /** Refuse any other volume than the one with this identity. */
   readonly fsid?: bigint;
@@ -490,6 +491,10 @@ async function join(url: string, options: JoinOptions): Promise<Volume> {
   return await openWithTerms({ url, open, log, signal: limit.signal, givenUp });
 }
 
+function warnProcess(message: string): void {
+  process.emitWarning(message, { type: "HoldfastWarning", code: "volume.upgraded" });
+}
+
 /** When an opening is given up. */
 interface OpeningLimit {
   /** By the clock of this process; `Infinity`: never. */
@@ -501,7 +506,7 @@ interface OpeningLimit {
 async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit): Promise<Volume> {
   const { listen = DEFAULT_LISTEN_ADDRESS, fsid, timing, votes, pollMaxUs, signal, onLost } = options;
   checkLive(signal, "opening the volume");
-  const log = options.log ?? SILENT_LOGGER;
+  const log = options.log ?? upgradeLog(url, warnProcess);
   if (options.name === "") throw new RangeError("a name has 1 to 128 bytes: leave it away for host/process");
   if (listen !== false) checkListenAddress(listen);
   const startTelemetry = options.usesTelemetry === false ? undefined : await findTelemetry(log);

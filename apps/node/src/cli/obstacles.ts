@@ -3,6 +3,7 @@
  * know in any case is told at once.
  */
 import type { Logger } from "@holdfast/environment";
+import { upgradeNoticeOf } from "../upgrade-notice.ts";
 
 /** Events of which people are told although the command goes on. */
 const TOLD: ReadonlySet<unknown> = new Set(["volume.is-copy"]);
@@ -39,7 +40,8 @@ export class Obstacles implements Logger {
 
   warn(facts: object, message: string): void {
     const { event } = facts as Readonly<Record<string, unknown>>;
-    if (TOLD.has(event)) this.#options.tell(message);
+    const notice = TOLD.has(event) ? message : upgradeNoticeOf(this.#options.url, facts);
+    if (notice !== undefined) this.#options.tell(notice);
     if (event === "member.evicted" && !this.#hasRecovered) {
       this.#hasRecovered = true;
       this.#options.onRecovery();

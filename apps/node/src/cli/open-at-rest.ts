@@ -1,5 +1,11 @@
 import { openBlockDevice } from "@holdfast/block-device";
-import { VolumeAtRest } from "@holdfast/member";
+import {
+  FORMAT_VERSION,
+  NoRestError,
+  type RestingPorts,
+  type SuperBlock,
+  VolumeAtRest,
+} from "@holdfast/member";
 import { nodePorts } from "@holdfast/platform-node";
 import type { CommandAccess } from "../access.ts";
 import { RestingAccess } from "../resting-access.ts";
@@ -14,10 +20,21 @@ export async function openAtRest(
   const device = await openBlockDevice(url, { isReadOnly: true });
   let volume: VolumeAtRest | undefined;
   try {
-    if (device.identity === identity)
-      volume = await VolumeAtRest.find(superBlock, { device, clock: nodePorts.clock });
+    if (device.identity === identity) volume = await find(superBlock, { device, clock: nodePorts.clock });
   } finally {
     if (volume === undefined) await device.close();
   }
   return volume && new RestingAccess({ volume, join, close: () => device.close() });
+}
+
+/** A member would upgrade a volume of an earlier format. So there the journals of killed members are replayed in memory. */
+async function find(superBlock: SuperBlock, ports: RestingPorts): Promise<VolumeAtRest | undefined> {
+  const volume = await VolumeAtRest.find(superBlock, ports);
+  if (volume !== undefined || superBlock.formatVersion === FORMAT_VERSION) return volume;
+  try {
+    return await VolumeAtRest.recover(superBlock, ports);
+  } catch (error) {
+    if (error instanceof NoRestError) return undefined;
+    throw error;
+  }
 }

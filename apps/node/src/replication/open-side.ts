@@ -25,6 +25,8 @@ export interface SideOptions {
   readonly remoteCommand?: string;
   /** Where this process listens as a member of a volume. */
   readonly listen?: string;
+  /** Told what the user should know of a side, such as the upgrade of a volume. */
+  readonly warn?: (message: string) => void;
   /** Ends the opening. */
   readonly signal?: AbortSignal;
 }
@@ -41,14 +43,14 @@ export async function openSide(
   address: SideAddress,
   options: SideOptions = {},
 ): Promise<DatasetSender & DatasetReceiver> {
-  const { key, sshProgram = "ssh", remoteCommand = "holdfast", signal } = options;
+  const { key, sshProgram = "ssh", remoteCommand = "holdfast", listen, warn, signal } = options;
   switch (address.type) {
     case "zfs":
     case "btrfs":
     case "volume":
-      return openLocalSide(address, "owner", options.listen);
+      return openLocalSide(address, "owner", { listen, warn });
     case "ssh": {
-      const { session, failure } = startSshSession({ ...address, program: sshProgram, remoteCommand });
+      const { session, failure } = startSshSession({ ...address, program: sshProgram, remoteCommand, warn });
       return connected(session, failure, signal);
     }
     case "tls": {

@@ -2,6 +2,7 @@
 import { ClosedError, type VolumeEndpoint, VolumeEndpointError } from "@holdfast/member";
 import { printWarning } from "../cli/output.ts";
 import { openVolume, type Volume } from "../open-volume.ts";
+import { upgradeLog } from "../upgrade-notice.ts";
 import type { VolumeSide } from "./side-address.ts";
 
 /** A volume that no call has used for so long is closed, so that its disk can be taken away. */
@@ -9,6 +10,14 @@ const IDLE_MS = 60_000;
 
 /** The longest wait for the volume's server. */
 const OPEN_MS = 60_000;
+
+/** How this process is a member of a side. */
+export interface MembershipOptions {
+  /** Where it listens. */
+  readonly listen?: string | undefined;
+  /** Told what the user should know; by default standard error is. */
+  readonly warn?: ((message: string) => void) | undefined;
+}
 
 interface Opened {
   readonly volume: Volume;
@@ -21,15 +30,17 @@ interface Opened {
 export class SideMembership {
   readonly #side: VolumeSide;
   readonly #listen: string | undefined;
+  readonly #warn: (message: string) => void;
   readonly #ending: AbortController = new AbortController();
   #opening: Promise<Opened> | undefined;
   #leaving: Promise<void> = Promise.resolve();
   #callsCount = 0;
   #idle: NodeJS.Timeout | undefined;
 
-  constructor(side: VolumeSide, listen: string | undefined) {
+  constructor(side: VolumeSide, { listen, warn }: MembershipOptions) {
     this.#side = side;
     this.#listen = listen;
+    this.#warn = warn ?? ((message) => printWarning(false, message));
   }
 
   async use<T>(call: (endpoint: VolumeEndpoint) => Promise<T>): Promise<T> {
@@ -87,6 +98,7 @@ export class SideMembership {
     const loss = new AbortController();
     const volume = await openVolume(url, {
       ...(this.#listen === undefined ? {} : { listen: this.#listen }),
+      log: upgradeLog(url, this.#warn),
       openTimeoutMs: OPEN_MS,
       signal: this.#ending.signal,
       onLost: (error) => {
@@ -122,7 +134,7 @@ export class SideMembership {
     await endpoint.close();
     await volume.close().catch((error: unknown) => {
       // All that was received is committed, so the run has not failed.
-      if (!lost.aborted) printWarning(false, `cannot leave ${this.#side.url} in order: ${String(error)}`);
+      if (!lost.aborted) this.#warn(`cannot leave ${this.#side.url} in order: ${String(error)}`);
     });
   }
 

@@ -20,6 +20,8 @@ export interface SshSide {
   readonly program: string;
   /** How `holdfast` is called at the other side: words of a shell. */
   readonly remoteCommand: string;
+  /** Told the warnings of `holdfast` at the other side. */
+  readonly warn?: ((message: string) => void) | undefined;
 }
 
 /** The ssh client could not connect, or the other side has no `holdfast`. */
@@ -39,6 +41,9 @@ export interface SshSession {
 /** What ssh says is kept up to this length. */
 const COMPLAINT_LENGTH_MAX = 2000;
 
+/** How `holdfast` begins a warning. */
+const WARNING = "holdfast: warning: ";
+
 /** How ssh and a shell say that there is no such program. */
 const NOT_FOUND_STATUS = 127;
 
@@ -51,6 +56,7 @@ export function startSshSession(side: SshSide): SshSession {
   const transport = new Switchboard(async () => {
     const child = startSsh(side, Buffer.from(key).toString("hex"));
     watch(side.host, child, (error) => failure.reject(error));
+    passWarnings(side, child);
     if (child.stdout === null || child.stdin === null) throw new Error("ssh has no standard streams");
     return pipeStream({ readable: child.stdout, writable: child.stdin, peer: `ssh ${side.host}` });
   });
@@ -76,6 +82,15 @@ function startSsh({ program, host, port, side, remoteCommand }: SshSide, meeting
     `${remoteCommand} replicate join --meeting ${meeting} --side ${name}`,
   ];
   return spawn(program, words, { stdio: ["pipe", "pipe", "pipe"] });
+}
+
+function passWarnings({ host, warn }: SshSide, child: ChildProcess): void {
+  let unfinished = "";
+  child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+    const lines = (unfinished + text).split("\n").map((line) => line.slice(0, COMPLAINT_LENGTH_MAX));
+    unfinished = lines.pop() ?? "";
+    for (const line of lines) if (line.startsWith(WARNING)) warn?.(`${host}: ${line.slice(WARNING.length)}`);
+  });
 }
 
 /** Tells why a child ended, in the words of ssh. */

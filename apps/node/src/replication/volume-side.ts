@@ -12,19 +12,18 @@ import { volumeSizeOf } from "../growing/volume-size.ts";
 import { makeVolume } from "../make-volume.ts";
 import { superOf } from "../super-of.ts";
 import { sideText, type VolumeSide } from "./side-address.ts";
-import { SideMembership } from "./side-membership.ts";
+import { type MembershipOptions, SideMembership } from "./side-membership.ts";
 
 /** How a volume is opened as a side. */
-export interface VolumeSideOptions {
+export interface VolumeSideOptions extends MembershipOptions {
   /** False for clients that are confined: they must not choose how much of this host's disk they take. */
   readonly mayCreate: boolean;
-  readonly listen?: string | undefined;
 }
 
 /** Makes the side. Its first call opens the volume. */
-export function volumeSide(side: VolumeSide, { mayCreate, listen }: VolumeSideOptions): VolumeEndpoint {
+export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSideOptions): VolumeEndpoint {
   const { url, root } = side;
-  const membership = new SideMembership(side, listen);
+  const membership = new SideMembership(side, options);
   return {
     nameOf: (path) => sideText({ ...side, root: [root, path].filter((part) => part !== "").join("/") }),
     traits: async () => VOLUME_TRAITS,

@@ -68,7 +68,12 @@ const OPTIONS: Readonly<Record<string, string>> = {
 export function runJobs(
   jobs: readonly ReplicationJob[],
   settings: RunSettings,
-  world: ReplicateWorld = { open: openSide, clock: nodeClock, states: new JobStates(stateFolder()) },
+  world: ReplicateWorld = {
+    open: (address, options) =>
+      openSide(address, { ...options, warn: (message) => printWarning(settings.isJson, message) }),
+    clock: nodeClock,
+    states: new JobStates(stateFolder()),
+  },
 ): Promise<number> {
   return withEnding((ending) => {
     const runner = new JobsRunner(settings, world, ending);

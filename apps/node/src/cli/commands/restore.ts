@@ -2,9 +2,9 @@
 import { statSync } from "node:fs";
 import { devicePath, openBlockDevice } from "@holdfast/block-device";
 import { DeviceError, HoldfastError, MIB } from "@holdfast/environment";
-import { type BackupInfo, FORMAT_VERSION, VolumeError } from "@holdfast/member";
+import { type BackupInfo, FORMAT_VERSION, NoRestError, VolumeError } from "@holdfast/member";
 import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
-import type { Volume } from "../../open-volume.ts";
+import { openVolume, type Volume } from "../../open-volume.ts";
 import { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "../../restore-volume.ts";
 import { superOf } from "../../super-of.ts";
 import { type ProgressStyle, type Transfer, withByteProgress } from "../byte-progress.ts";
@@ -114,11 +114,15 @@ async function emptyVolumeAt(
     if (error instanceof VolumeError || error instanceof DeviceError) return undefined;
     throw error;
   });
-  // Joining would upgrade the volume of an earlier release, only to refuse it.
-  if (found?.superBlock.formatVersion !== FORMAT_VERSION) return undefined;
+  if (found === undefined) return undefined;
   const reach = { waitMs: WAIT_MS, listen: DEFAULT_LISTEN_ADDRESS, isJson };
-  const volume = await joinVolume(url, found, { ...reach, purpose: "any" }, signal);
-  const use = await useAndLeave(volume, isJson, () => useOf(volume, signal));
+  // Joining would upgrade the volume of an earlier release, perhaps only to refuse it.
+  const volume =
+    found.superBlock.formatVersion === FORMAT_VERSION
+      ? await joinVolume(url, found, { ...reach, purpose: "any" }, signal)
+      : await readUnlessServed(url, signal);
+  const use =
+    volume === undefined ? "has members" : await useAndLeave(volume, isJson, () => useOf(volume, signal));
   if (use !== undefined)
     throw new VolumeError(
       "ERR_HOLDFAST_VOLUME_EXISTS",
@@ -130,6 +134,15 @@ async function emptyVolumeAt(
   return { votes, ...(label !== "" && { label }), ...(file?.isFile() === true && { sizeBytes: file.size }) };
 }
 
+async function readUnlessServed(url: string, signal: AbortSignal): Promise<Volume | undefined> {
+  try {
+    return await openVolume(url, { isReadOnly: true, signal });
+  } catch (error) {
+    if (error instanceof NoRestError) return undefined;
+    throw error;
+  }
+}
+
 async function useOf(volume: Volume, signal: AbortSignal): Promise<string | undefined> {
   const main = await volume.dataset(undefined, signal);
   for await (const _ of main.scan({ limit: 1, signal })) return "has items";
@@ -138,5 +151,6 @@ async function useOf(volume: Volume, signal: AbortSignal): Promise<string | unde
   if ((await main.snapshots({ signal })).length > 0) return "has snapshots";
   const { nextId, user } = await main.info({ signal });
   if (nextId > 1n || Object.keys(user).length > 0) return "has given ids or has properties";
-  return (await volume.status(signal)).members.length > 1 ? "has members" : undefined;
+  const { members } = await volume.status(signal);
+  return members.some(({ rid }) => rid !== volume.rid) ? "has members" : undefined;
 }
