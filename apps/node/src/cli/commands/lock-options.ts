@@ -11,6 +11,8 @@ interface LockFlags {
   readonly busyCode: string;
   readonly lease: string;
   readonly name?: string;
+  readonly leaveChildren?: boolean;
+  readonly ignoreHangup?: boolean;
   readonly listen: string;
   readonly json?: boolean;
 }
@@ -22,8 +24,9 @@ const AFTER_HELP = `
 Example:
   holdfast lock ./volume.hf backup -- rsync -a /srv/ /mnt/backup/
 
-The command finds the fencing token in HOLDFAST_LOCK_TOKEN, and is stopped if the lock is lost. The exit code is the command's,
-or 4 if the lock was not granted, 5 if it was lost, 126 or 127 if the command cannot be started.`;
+The lock is held until the command and its children have ended. They find the fencing token in HOLDFAST_LOCK_TOKEN, and are
+stopped if the lock is lost. The exit code is the command's, or 4 if the lock was not granted, 5 if it was lost, 126 or 127 if
+the command cannot be started.`;
 
 /** Adds `lock` to the program. */
 export function addLockCommand(program: Command, urlText: string, exit: (code: number) => void): void {
@@ -46,6 +49,8 @@ export function addLockCommand(program: Command, urlText: string, exit: (code: n
       String(ExitCode.unavailable),
     )
     .option("--lease <seconds>", "how long others wait if this process falls silent", "5")
+    .option("--leave-children", "free the lock when the command exits, even if its children still run")
+    .option("--ignore-hangup", "go on after SIGHUP, as under nohup; the command has no controlling terminal")
     .option("--name <name>", "name of this process in lists; default host/process")
     .option("--listen <address>", "where to listen if this command has to serve", DEFAULT_LISTEN_ADDRESS)
     .option("--json", "print errors as JSON")
@@ -58,6 +63,8 @@ export function addLockCommand(program: Command, urlText: string, exit: (code: n
       const { wait, listen, json = false } = flags;
       const waitMs =
         wait === undefined ? undefined : 1000 * parseCount("--wait", wait, { least: 1, most: 86_400 });
+      // Node.js resets ignored signals when it starts, so nohup has no effect on this process.
+      if (flags.ignoreHangup === true) process.on("SIGHUP", () => {});
       const { runLock } = await import("./lock.ts");
       const code = await runLock(
         {
@@ -69,6 +76,8 @@ export function addLockCommand(program: Command, urlText: string, exit: (code: n
           busyCode: parseCount("--busy-code", flags.busyCode, { least: 0, most: 255 }),
           leaseMs: 1000 * parseCount("--lease", flags.lease, { least: 1, most: 600 }),
           member: flags.name,
+          leavesChildren: flags.leaveChildren === true,
+          ignoresHangup: flags.ignoreHangup === true,
         },
         { waitMs: waitMs ?? SERVER_WAIT_MS, listen, isJson: json },
       );

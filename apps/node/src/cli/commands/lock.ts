@@ -7,7 +7,7 @@ import type { Volume } from "../../open-volume.ts";
 import { isMemberAddress } from "../../remote/address.ts";
 import { superOf } from "../../super-of.ts";
 import { withEnding } from "../ending.ts";
-import { CommandStartError, runGuarded } from "../guarded-command.ts";
+import { CommandStartError, runGuarded } from "../job/guarded-command.ts";
 import { hex, printError, printWarning } from "../output.ts";
 import { joinVolume, type ReachOptions, reachRemote } from "../reach.ts";
 
@@ -23,6 +23,8 @@ export interface LockCommand {
   readonly leaseMs: number;
   /** Display name of this process. */
   readonly member: string | undefined;
+  readonly leavesChildren: boolean;
+  readonly ignoresHangup: boolean;
 }
 
 /** Lists the locks of enclosing commands as words `FSID:TOKEN`, so that nested commands are told of a deadlock. */
@@ -33,7 +35,7 @@ const GRACE_PER_LEASE = 0.1;
 
 /** Resolves with the exit code. */
 export function runLock(command: LockCommand, reach: ReachOptions): Promise<number> {
-  const { url, name, mode, timeoutMs, busyCode, leaseMs, member } = command;
+  const { url, name, mode, timeoutMs, busyCode, leaseMs, member, leavesChildren, ignoresHangup } = command;
   const warn = (message: string): void => printWarning(reach.isJson, message);
   checkLockName(name);
   return withEnding(async (ending) => {
@@ -54,6 +56,8 @@ export function runLock(command: LockCommand, reach: ReachOptions): Promise<numb
         env,
         signal: lock.signal,
         graceMs: GRACE_PER_LEASE * leaseMs,
+        leavesChildren,
+        ignoresHangup,
         warn,
       });
       lock.signal.throwIfAborted();

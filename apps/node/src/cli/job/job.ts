@@ -1,0 +1,207 @@
+/*
+ * A command and its descendants. A process belongs to the job if it
+ *
+ *   - has the descriptors that the command was given, as with flock(1), or
+ *   - is in the command's own process group, or
+ *   - is in the command's session, and has the variable that the command was given.
+ *
+ * So a daemon leaves the job by closing its descriptors and starting a session.
+ */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync } from "node:fs";
+import { constants } from "node:os";
+import { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
+import {
+  type JobMarks,
+  makeMarks,
+  MARK_DESCRIPTOR,
+  MARK_VARIABLE,
+  PRESENCE_DESCRIPTOR,
+} from "./job-marks.ts";
+import {
+  fileOf,
+  hasProcessTable,
+  hasVariable,
+  type LiveProcess,
+  liveProcess,
+  liveProcesses,
+} from "./process-table.ts";
+import { Watchdog } from "./watchdog.ts";
+
+/** What to start. */
+export interface JobOptions {
+  readonly words: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  /** The command gets a session and a process group of its own, and so has no controlling terminal. */
+  readonly isDetached: boolean;
+  readonly warn: (message: string) => void;
+}
+
+/** Only a parent is told of the end of a process, so the others are looked at, at least this often. */
+const POLL_MS = 50;
+
+/** A process may fork before it is hit. */
+const KILL_ROUNDS_MAX = 10;
+
+/** One job. */
+export class Job {
+  readonly #options: JobOptions;
+  readonly #marks: JobMarks;
+  readonly #watchdog: Watchdog;
+  readonly #hasTable: boolean = hasProcessTable();
+  #child: ChildProcess | undefined;
+  #presence: Readable | undefined;
+  /** The command's own group, until it is found empty. */
+  #group: number | undefined;
+  #session: number | undefined;
+
+  constructor(options: JobOptions) {
+    this.#options = options;
+    this.#marks = makeMarks(options.warn);
+    this.#watchdog = new Watchdog(this.#marks, options.warn);
+  }
+
+  /** Resolves with the command's exit code, or with 128 plus the signal that ended it. Rejects if it cannot be started. */
+  async run(): Promise<number> {
+    const { words, env, isDetached } = this.#options;
+    const [program = "", ...args] = words;
+    const { id, file } = this.#marks;
+    if (this.#hasTable) this.#session = liveProcess(process.pid)?.session;
+    // The marks are enough for the watchdog if this process is killed before it knows more.
+    this.#instructWatchdog();
+    const child = spawn(program, args, {
+      env: { ...env, [MARK_VARIABLE]: id },
+      stdio: Array.from({ length: MARK_DESCRIPTOR + 1 }, (_, descriptor) => {
+        if (descriptor <= 2) return "inherit";
+        if (descriptor === PRESENCE_DESCRIPTOR) return "pipe";
+        return descriptor === MARK_DESCRIPTOR ? (file ?? "ignore") : "ignore";
+      }),
+      detached: isDetached,
+    });
+    this.#child = child;
+    if (isDetached) this.#group = child.pid;
+    if (isDetached && this.#hasTable) this.#session = child.pid;
+    this.#instructWatchdog();
+    const presence = child.stdio?.at(PRESENCE_DESCRIPTOR);
+    // An error closes the socket like its end.
+    if (presence instanceof Readable) this.#presence = presence.on("error", () => {}).resume();
+    await once(child, "exit");
+    this.#instructWatchdog();
+    return child.exitCode ?? 128 + constants.signals[child.signalCode ?? "SIGKILL"];
+  }
+
+  /** The processes that can be seen now. */
+  processes(): readonly LiveProcess[] {
+    return this.#hasTable ? liveProcesses().filter((each) => this.#includes(each)) : [];
+  }
+
+  /** After the command's exit: resolves when no process is left, or when `signal` aborts. */
+  async ended(signal: AbortSignal): Promise<void> {
+    let known: readonly LiveProcess[] = [];
+    for (let pauseMs = 1; !signal.aborted; pauseMs = Math.min(2 * pauseMs, POLL_MS)) {
+      this.#forgetEmptyGroup();
+      // Reading the whole table again and again would cost much on a large host.
+      if (!this.#hasUnseen && !known.some(({ pid }) => this.#includes(liveProcess(pid)))) {
+        known = this.processes();
+        // One reading misses a process whose parent forks and exits meanwhile.
+        if (known.length === 0) known = this.processes();
+        if (known.length === 0) return;
+      }
+      await sleep(pauseMs);
+    }
+  }
+
+  /** Signals the command's own group, or else its first process. */
+  signalCommand(name: NodeJS.Signals): void {
+    if (this.#target !== undefined) this.#send(this.#target, name);
+  }
+
+  /** Signals each process once. */
+  signalAll(name: NodeJS.Signals): void {
+    const target = this.#target;
+    this.signalCommand(name);
+    for (const { pid, group } of this.processes())
+      if (pid !== target && group !== this.#group) this.#send(pid, name);
+  }
+
+  /** Signals the processes that are not in the group of this process. */
+  signalOtherGroups(name: NodeJS.Signals): void {
+    const processes = this.processes();
+    const own = liveProcess(process.pid)?.group;
+    for (const { pid, group } of processes) if (group !== own) this.#send(pid, name);
+  }
+
+  /** Kills all processes. */
+  kill(): void {
+    this.signalCommand("SIGKILL");
+    const killed = new Set<number>();
+    for (let round = 0; round < KILL_ROUNDS_MAX; round += 1) {
+      const found = this.processes().filter(({ pid }) => !killed.has(pid));
+      if (found.length === 0) return;
+      for (const { pid } of found) {
+        killed.add(pid);
+        this.#send(pid, "SIGKILL");
+      }
+    }
+  }
+
+  /** Leaves the remaining processes alone. */
+  close(): void {
+    this.#watchdog.dismiss();
+    this.#presence?.destroy();
+    if (this.#marks.file !== undefined) closeSync(this.#marks.file);
+  }
+
+  get #target(): number | undefined {
+    if (this.#group !== undefined) return -this.#group;
+    const child = this.#child;
+    return child?.exitCode === null && child.signalCode === null ? child.pid : undefined;
+  }
+
+  #includes(candidate: LiveProcess | undefined): boolean {
+    if (candidate === undefined || candidate.pid === process.pid) return false;
+    const { pid, group, session } = candidate;
+    if (pid === this.#watchdog.pid) return false;
+    const { id } = this.#marks;
+    return (
+      group === this.#group ||
+      fileOf(pid, MARK_DESCRIPTOR)?.includes(id) === true ||
+      (session === this.#session && hasVariable(pid, `${MARK_VARIABLE}=${id}`))
+    );
+  }
+
+  /** True if a process is left that the table may not show. */
+  get #hasUnseen(): boolean {
+    return this.#presence?.closed === false || (!this.#hasTable && this.#group !== undefined);
+  }
+
+  /** Its number may be given to another group afterwards. */
+  #forgetEmptyGroup(): void {
+    if (this.#group === undefined || this.#send(-this.#group, 0)) return;
+    this.#group = undefined;
+    this.#instructWatchdog();
+  }
+
+  #instructWatchdog(): void {
+    this.#watchdog.guard({ target: this.#target, session: this.#session });
+  }
+
+  /** False if there is no such process or group. */
+  #send(target: number, name: NodeJS.Signals | 0): boolean {
+    try {
+      process.kill(target, name);
+    } catch (error) {
+      if (codeOf(error) === "ESRCH") return false;
+      if (name !== 0)
+        this.#options.warn(`cannot send ${name} to process ${Math.abs(target)}: ${codeOf(error)}`);
+    }
+    return true;
+  }
+}
+
+/** The code of an error of the system. */
+export function codeOf(error: unknown): string {
+  return String(error instanceof Error && "code" in error ? error.code : error);
+}
