@@ -1,7 +1,9 @@
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { openVolume } from "../src/index.ts";
 import { errorOf, MemberProcess, useWorkplace } from "./holdfast-process.ts";
+import { writeUntilTrimmed } from "./trimmed-log.ts";
 
 const workplace = useWorkplace();
 
@@ -36,4 +38,22 @@ test("watch lists, follows through a member and beyond its death, and another co
   expect(resumed.stdout).toBe("+\tk/new\t1\n");
   const foreign = await workplace.run(["watch", url, "--from", from.replaceAll(/\w/g, "0"), "--json"]);
   expect(errorOf(foreign)).toMatchObject({ code: "ERR_HOLDFAST_WATCH_EXPIRED" });
+});
+
+test("the watch of a quiet prefix outlasts its member after more other changes than the log keeps", async () => {
+  const url = await workplace.volume("quiet.hf");
+  const member = await workplace.member(url);
+  const watch = workplace.spawn(["watch", url, "--prefix", "quiet/", "--limit", "1", "--json"]);
+  const ended = Promise.all([watch.stdout && text(watch.stdout), once(watch, "exit")]);
+  const [begun] = await once(watch.stderr ?? watch, "data");
+  const from = String(JSON.parse(String(begun)).watching.position);
+  const volume = await openVolume(url);
+  onTestFinished(() => volume.close());
+  const items = await volume.dataset();
+  await writeUntilTrimmed(items, from);
+
+  await member.end("SIGKILL");
+  await items.put("quiet/a", "1");
+
+  expect(await ended).toEqual([expect.stringContaining('"quiet/a"'), [0, null]]);
 });

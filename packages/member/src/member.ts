@@ -84,6 +84,7 @@ import {
 import type { MergeRunner } from "./client/compaction-worker.ts";
 import type { Monitoring } from "./client/monitoring.ts";
 import { leaveInOrder, type LeavingStep } from "./leaving.ts";
+import type { ItemOwners } from "./client/item-owners.ts";
 import type { LockRelay } from "./locks/lock-relay.ts";
 import type { NamedLocks } from "./locks/named-locks.ts";
 import { type MemberParts, openParts } from "./member-parts.ts";
@@ -190,6 +191,8 @@ export class Member {
   readonly namedLocks: NamedLocks;
   /** For the named locks of clients without the disk. */
   readonly lockRelay: LockRelay;
+  /** For the ephemeral items of such clients. */
+  readonly sessionOwners: Pick<ItemOwners, "identify" | "haveEnded">;
   /** Aborts when this member begins to leave, or is lost, before its calls fail. */
   readonly ending: AbortSignal;
   /** Takes streams of changes from other volumes. */
@@ -213,6 +216,7 @@ export class Member {
     this.store = store;
     this.namedLocks = parts.namedLocks;
     this.lockRelay = parts.lockRelay;
+    this.sessionOwners = parts.itemOwners;
     this.ending = parts.ending.signal;
     this.monitoring = parts.monitoring;
     this.receiving = parts.runs.receiving;

@@ -1,18 +1,32 @@
 /*
  * A watch through a socket. Each call brings its position, so the member keeps nothing between calls, and any member can answer the next.
  */
+import { invariant, onAbort } from "@holdfast/environment";
 import {
   PagedWatcher,
   type Watcher,
   type WatchEvent,
   type WatchOptions,
   type WatchPage,
+  type WatchSource,
+  type WatchWish,
 } from "@holdfast/item-store";
 import { binary, message, optional, uint } from "@holdfast/wire-format";
 import { type Call, listOf, Word } from "./call.ts";
 
 /** A call waits so long for a change. That bounds what a vanished caller leaves behind. */
 const WAIT_MS = 10_000;
+
+/**
+ * Changes of other keys end the wait too, or the caller's position would be trimmed from the log before the next member needs it. A few may
+ * gather for a while. Many, a quarter of what a full volume keeps, are told nearly at once.
+ */
+const FEW_PASSED_MS = 1000;
+const MANY_PASSED_MS = 10;
+const MANY_PASSED_BYTES = 64 * 1024;
+
+/** Ends the watches that a program has forgotten without closing them. */
+const forgotten = new FinalizationRegistry<() => void>((end) => end());
 
 const Bytes = binary(1 << 21);
 
@@ -40,34 +54,57 @@ export const readWatched: Call<WatchRequest, WatchPage> = {
 
 /** The answer to one call, from a watcher that was made for it. */
 export async function pollWatcher(watcher: Watcher, waitMs: number): Promise<WatchPage> {
+  invariant(watcher instanceof PagedWatcher, "the watcher of a dataset has steps");
   const start = await watcher.ready;
   const events = waitMs === 0 ? [] : await firstPage(watcher, Math.min(waitMs, WAIT_MS));
   return { events, position: watcher.position ?? start };
 }
 
-/** A watcher whose changes come from calls of {@link readWatched}. Their signal aborts when its loop ends. */
+/**
+ * A watcher whose changes come from calls of {@link readWatched}.
+ *
+ * @param admit - Called before the first call, with a signal that aborts when the watch ends in any way. It throws to refuse the watch.
+ */
 export function watchThrough(
-  ask: (request: Omit<WatchRequest, "dataset">, signal: AbortSignal) => Promise<WatchPage>,
+  ask: (request: Omit<WatchRequest, "dataset">, signal: AbortSignal | undefined) => Promise<WatchPage>,
   options: WatchOptions | AbortSignal | undefined,
+  admit?: (ended: AbortSignal) => void,
 ): Watcher {
-  return new PagedWatcher(options, async ({ prefix, from }) => {
-    const ended = new AbortController();
-    let { position } = await ask({ prefix, from, waitMs: 0 }, ended.signal);
+  const ended = new AbortController();
+  const end = (): void => ended.abort();
+  const begin = async ({ prefix, from, signal }: WatchWish): Promise<WatchSource> => {
+    admit?.(ended.signal);
+    onAbort(ended.signal, onAbort(signal, end));
+    // `ready` resolves even if the watcher is closed meanwhile.
+    let { position } = await ask({ prefix, from, waitMs: 0 }, signal);
     const next = async (): Promise<WatchPage> => {
       const page = await ask({ prefix, from: position, waitMs: WAIT_MS }, ended.signal);
       ({ position } = page);
       return page;
     };
-    return { start: position, next, stop: () => ended.abort() };
-  });
+    return { start: position, next, stop: end };
+  };
+  const watcher = new PagedWatcher(options, begin, end);
+  watcher.ready.catch(end);
+  forgotten.register(watcher, end);
+  return watcher;
 }
 
-async function firstPage(watcher: Watcher, waitMs: number): Promise<readonly WatchEvent[]> {
-  const timer = setTimeout(() => watcher.close(), waitMs);
+async function firstPage(watcher: PagedWatcher, waitMs: number): Promise<readonly WatchEvent[]> {
+  const close = (): void => watcher.close();
+  const timers = [setTimeout(close, waitMs)];
+  let totalBytes = 0;
   try {
-    for await (const events of watcher.pages()) return events;
+    for await (const { events, passedBytes = 0 } of watcher.steps()) {
+      if (events.length > 0) return events;
+      const formerBytes = totalBytes;
+      totalBytes += passedBytes;
+      if (formerBytes === 0 && totalBytes > 0) timers.push(setTimeout(close, FEW_PASSED_MS));
+      if (formerBytes < MANY_PASSED_BYTES && totalBytes >= MANY_PASSED_BYTES)
+        timers.push(setTimeout(close, MANY_PASSED_MS));
+    }
     return [];
   } finally {
-    clearTimeout(timer);
+    for (const timer of timers) clearTimeout(timer);
   }
 }

@@ -16,6 +16,9 @@ export const REQUESTS_MAX = 64;
 /** Calls that wait so. */
 export const QUEUED_CALLS_MAX = 100_000;
 
+/** Calls that go on with something that runs may fill as many places again, so that newcomers are refused first. */
+export const QUEUED_CONTINUATIONS_MAX: number = 2 * QUEUED_CALLS_MAX;
+
 /** Watches of one client. Each may be answered with a value of 1 MiB at any time. */
 export const WATCHES_MAX = 32;
 
@@ -73,6 +76,12 @@ export const RESUME_MS = 1500;
 
 /** How long a member keeps the session of a client that has no connection. It may notice the loss a heartbeat earlier. */
 export const ABSENCE_MS = 3000;
+
+/** How long a new session holds its calls back for the end of former ephemeral items. By default they end within 4 s of its start. */
+export const FORMER_ITEMS_MS = 10_000;
+
+/** Former sessions whose items a client awaits. More than one is left only by a member that outlasts that wait. */
+export const FORMER_OWNERS_MAX = 16;
 
 /** How long a side that leaves in order waits for the other. */
 export const LEAVING_MS = 3000;

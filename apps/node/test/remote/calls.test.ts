@@ -14,7 +14,7 @@ test("a client reads and writes values in their encodings", async () => {
   const { items, text, local } = await fresh("values");
 
   await items.as("json").put("ada", { born: 1815 });
-  await text.put("soon", "over", { expiresMs: 60_000 });
+  await text.put("soon", "over", { expiresMs: 3_600_000 });
 
   expect(await local.as("json").get("ada")).toEqual({ born: 1815 });
   expect([await text.increment("n", -3), await text.increment("n")]).toEqual([-3, -2]);
@@ -23,7 +23,7 @@ test("a client reads and writes values in their encodings", async () => {
     true,
   ]);
   expect(await text.getMany(["n", "soon"])).toEqual([undefined, "over"]);
-  expect((await text.lifetime("soon"))?.expiresMs).toBeGreaterThan(30_000);
+  expect((await text.lifetime("soon"))?.expiresMs).toBeGreaterThan(1_800_000);
   expect(await all(items.scan())).toStrictEqual(await all(local.scan()));
   await expect(text.increment("ada")).rejects.toMatchObject({
     code: "ERR_HOLDFAST_NOT_A_COUNTER",

@@ -61,7 +61,7 @@ test("commands work with --connect within the rights of their key, until it is r
   const { signal } = await client.lock("job");
   await member.end("SIGKILL");
   expect(await server.lock("job").then(() => signal.aborted)).toBe(true);
-}, 30_000);
+});
 
 test("a new key is private, and the file of clients keeps its comments", async () => {
   const file = place.path("edited.yaml");

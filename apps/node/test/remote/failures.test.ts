@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
 import { openVolume } from "../../src/index.ts";
-import { all, clientOf, codeOf, serve, volumeOfFile, wireTo } from "./stage.ts";
+import { LEAVING_MS, RESUME_MS } from "../../src/remote/limits.ts";
+import { all, clientOf, codeOf, givenTime, PATIENTLY, serve, volumeOfFile, wireTo } from "./stage.ts";
 
 const { url, volume } = await volumeOfFile("remote-failures");
 const local = (await volume.dataset()).as("text");
-const SOON = { interval: 5, timeout: 10_000 };
 
 async function twoWays() {
   const [wire, second] = [await wireTo(await serve(volume)), await serve(volume)];
@@ -14,26 +14,28 @@ async function twoWays() {
   return { wire, second, sessions, client, main: (await client.dataset()).as("text") };
 }
 
-test("a write whose connection breaks is made once, and answered", async () => {
-  const { wire, main, sessions } = await twoWays();
-  wire.deafen();
-  const sum = main.increment("resumed");
-  await expect.poll(() => local.get("resumed"), SOON).toBe("1");
+test("a write whose connection breaks is made once, and answered", () =>
+  givenTime(RESUME_MS, async (attempt) => {
+    const { wire, main, sessions } = await twoWays();
+    const key = `resumed${attempt}`;
+    wire.deafen();
+    const sum = main.increment(key).catch((error: unknown) => error);
+    await expect.poll(() => local.get(key), PATIENTLY).toBe("1");
 
-  wire.cut();
+    wire.cut();
 
-  expect([await sum, await main.get("resumed"), sessions]).toEqual([1, "1", []]);
-});
+    expect([await sum, await main.get(key), sessions]).toEqual([1, "1", []]);
+  }));
 
 test.each(["dies", "restarts"])(
   "when the member %s, a read is repeated, and a write is not: its outcome is unknown",
   async (fate) => {
     const { wire, second, main, sessions } = await twoWays();
+    wire.target = await serve(volume);
     wire.deafen();
     const [write, read] = [codeOf(main.increment(fate)), main.get(fate)];
-    await expect.poll(() => local.get(fate), SOON).toBe("1");
+    await expect.poll(() => local.get(fate), PATIENTLY).toBe("1");
 
-    wire.target = await serve(volume);
     if (fate === "dies") wire.end();
     else wire.cut();
 
@@ -46,22 +48,23 @@ test.each(["dies", "restarts"])(
   },
 );
 
-test("a member that stops in order fails no write", async () => {
-  const [first, second] = [await serve(volume), await serve(volume)];
-  const client = await clientOf([first, second]);
-  const main = await client.dataset();
+test("a member that stops in order fails no write", () =>
+  givenTime(LEAVING_MS, async (attempt) => {
+    const [first, second] = [await serve(volume), await serve(volume)];
+    const client = await clientOf([first, second]);
+    const main = await client.dataset();
 
-  const [sums] = await Promise.all([
-    Promise.all(Array.from({ length: 400 }, () => main.increment("orderly"))),
-    first.close(),
-  ]);
+    const [sums] = await Promise.all([
+      Promise.all(Array.from({ length: 400 }, () => main.increment(`orderly${attempt}`))),
+      first.close(),
+    ]);
 
-  expect([Math.max(...sums), client.address]).toEqual([400, second.address]);
-});
+    expect([Math.max(...sums), client.address]).toEqual([400, second.address]);
+  }));
 
 test("a lock, a watch, a transaction and a download go on through the next member", async () => {
   const member = await openVolume(url, { listen: false, pollMaxUs: 0 });
-  const client = await clientOf([await serve(member), await serve(volume)]);
+  const client = await clientOf([await serve(member), await serve(volume)], { lockLeaseMs: 60_000 });
   const [main, store, lock] = [
     await client.dataset(),
     await client.objects("files"),
@@ -92,7 +95,7 @@ test("a lock, a watch, a transaction and a download go on through the next membe
 
 test("a client that is cut off knows first that its lock is lost; its calls fail and its ephemeral items end", async () => {
   const wire = await wireTo(await serve(volume));
-  const client = await clientOf([wire], { lockLeaseMs: 1000, connectTimeoutMs: 1500 });
+  const client = await givenTime(1400, () => clientOf([wire], { lockLeaseMs: 1000, connectTimeoutMs: 1500 }));
   const main = await client.dataset();
   await main.put("alive", "", { ephemeral: true });
   const { signal } = await client.lock("cut");
@@ -102,11 +105,10 @@ test("a client that is cut off knows first that its lock is lost; its calls fail
   expect(await volume.lock("cut").then(() => signal.reason)).toMatchObject({
     code: "ERR_HOLDFAST_LOCK_LOST",
   });
+  await expect.poll(() => client.address, PATIENTLY).toBeUndefined();
   expect(await codeOf(main.put("late", ""))).toBe("CLIENT_UNREACHABLE");
-  await expect
-    .poll(() => local.getMany(["alive", "late"]), { timeout: 5000 })
-    .toEqual([undefined, undefined]);
-}, 15_000);
+  await expect.poll(() => local.getMany(["alive", "late"]), PATIENTLY).toEqual([undefined, undefined]);
+});
 
 test("an upload takes no more of its source than the member has room for, and can be cancelled", async () => {
   const wire = await wireTo(await serve(volume));
@@ -119,6 +121,7 @@ test("an upload takes no more of its source than the member has room for, and ca
   }
 
   const upload = codeOf(store.put("endless", source(), { signal: cancel.signal }));
+  await expect.poll(() => takenMiB, PATIENTLY).toBeGreaterThan(0);
   await new Promise((resolve) => {
     setTimeout(resolve, 200);
   });

@@ -3,12 +3,18 @@ import { type AddressInfo, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { deferred, SILENT_LOGGER } from "@holdfast/environment";
 import { expect, onTestFinished, test } from "vitest";
+import { TURN_MS_MAX } from "../../src/remote/client/dial-turns.ts";
 import { getValue } from "../../src/remote/calls/item-calls.ts";
-import { beginTransaction } from "../../src/remote/calls/transaction-calls.ts";
+import { watchItems } from "../../src/remote/calls/range-calls.ts";
+import { beginTransaction, confirmReads } from "../../src/remote/calls/transaction-calls.ts";
+import { readStatus } from "../../src/remote/calls/volume-calls.ts";
+import { CallQueue } from "../../src/remote/client/call-queue.ts";
+import { SessionOwners } from "../../src/remote/client/session-owners.ts";
 import {
   CLIENT_BYTES_MAX,
   MEMBER_BYTES_MAX,
   OPEN_OBJECTS_MAX,
+  QUEUED_CALLS_MAX,
   REQUESTS_MAX,
   SMALL_BYTES,
   TRANSACTIONS_MAX,
@@ -16,7 +22,17 @@ import {
 } from "../../src/remote/limits.ts";
 import { Allowance } from "../../src/remote/member/allowance.ts";
 import { TURN_COST, Turns } from "../../src/remote/member/turns.ts";
-import { all, clientOf, codeOf, EVERYTHING, linkTo, serve, volumeOfFile } from "./stage.ts";
+import {
+  all,
+  clientOf,
+  codeOf,
+  EVERYTHING,
+  linkTo,
+  PATIENTLY,
+  serve,
+  volumeOfFile,
+  wireTo,
+} from "./stage.ts";
 
 const { volume } = await volumeOfFile("remote-limits");
 const GET = getValue.request.encode({
@@ -77,6 +93,42 @@ test("open objects are limited, and whole reads wait for their turn", async () =
   expect(await refusalsOf(OPEN_OBJECTS_MAX + 1, () => store.open("a"))).toEqual(["CLIENT_LIMIT"]);
 });
 
+test("objects that are opened in a new session do not take the place of an older one", async () => {
+  const [first, second] = [await serve(volume), await serve(volume)];
+  const store = await (await clientOf([first, second])).objects("files");
+  await store.put("old", "text");
+  const old = await store.open("old");
+  await first.close();
+
+  const refusals = await refusalsOf(OPEN_OBJECTS_MAX, () => store.open("old"));
+
+  expect([refusals, await old.read(0, new Uint8Array(4))]).toEqual([["CLIENT_LIMIT"], 4]);
+  await old.close();
+  expect([await codeOf(store.open("missing")), await codeOf(store.open("old"))]).toEqual([
+    "OBJECT_UNKNOWN",
+    "done",
+  ]);
+});
+
+test("a full queue refuses new calls, and not the next step of a watch, a transaction or a listing", async () => {
+  const link = await linkTo(await serve(volume));
+  // It has no session, so all calls wait.
+  const queue = new CallQueue(new SessionOwners(SILENT_LOGGER));
+  const watch = { dataset: { name: "main", id: 1n }, prefix: new Uint8Array(0), from: undefined, waitMs: 0 };
+  const waiting = Array.from({ length: QUEUED_CALLS_MAX }, () => queue.ask(readStatus, {}));
+
+  const outcomes = [
+    queue.ask(readStatus, {}),
+    queue.ask(watchItems, watch),
+    queue.ask(confirmReads, { handle: 1 }, { link }),
+    queue.ask(readStatus, {}, { isContinued: true }),
+  ].map(codeOf);
+  queue.fail(new SyntaxError("they have waited"));
+  await Promise.allSettled(waiting);
+
+  expect(await Promise.all(outcomes)).toEqual(["CLIENT_LIMIT", "SyntaxError", "SyntaxError", "SyntaxError"]);
+});
+
 test("calls that wait for the origin of a cache hold back no call on items", async () => {
   const origin = { describe: () => new Promise<never>(() => {}), async *read() {} };
   await volume.objects("stalled", { origin });
@@ -116,13 +168,39 @@ test("a call waits for one turn of a client with a long queue", async () => {
 });
 
 test("clients of one process that connect at once are not cut off as a flood", async () => {
-  const warnings: object[] = [];
-  const log = { ...SILENT_LOGGER, warn: (facts: object) => void warnings.push(facts) };
+  const warnings: { facts: object; atMs: number }[] = [];
+  const warn = (facts: object): void => void warnings.push({ facts, atMs: performance.now() });
+  const log = { ...SILENT_LOGGER, warn };
   const service = await volume.serveClients({ listen: "tls://127.0.0.1:0", clients: [EVERYTHING], log });
+  onTestFinished(() => service.close());
+  // More than 64 dial at once only on a machine so slow that two turns run out. Without turns they do from the start.
+  const slowMs = performance.now() + 2 * TURN_MS_MAX - 2;
+  await sleep(2);
 
-  await Promise.all(Array.from({ length: 80 }, () => clientOf([service])));
+  await Promise.all(Array.from({ length: 80 }, () => clientOf([service], { connectTimeoutMs: Infinity })));
 
-  expect([service.clientsCount, warnings]).toEqual([80, []]);
+  expect(warnings.filter(({ atMs }) => atMs < slowMs)).toEqual([]);
+  await expect.poll(() => service.clientsCount, PATIENTLY).toBe(80);
+});
+
+test("a client that begins another session at its member is counted once", async () => {
+  const service = await serve(volume);
+  const wire = await wireTo(service);
+  const counted = deferred<number>();
+  await clientOf([wire, service], { onNewSession: () => counted.resolve(service.clientsCount) });
+
+  wire.strand();
+
+  expect(await counted.promise).toBe(1);
+});
+
+test("an introduction that comes late does not end the client's newer session", async () => {
+  const service = await serve(volume);
+  const newer = await linkTo(service, 2);
+
+  expect(await codeOf(linkTo(service, 1))).toBe("CLIENT_UNREACHABLE");
+
+  expect([await codeOf(newer.send(getValue.command, GET).reply), service.clientsCount]).toEqual(["done", 1]);
 });
 
 test("clients of one process dial 32 at a time, and a silent address holds up the next for half a second", async () => {

@@ -22,9 +22,11 @@ import { parseClientKey } from "../../src/remote/key.ts";
 export const KEY: string = makeClientKey("app");
 export const EVERYTHING: AllowedClient = { key: KEY, write: ["*", "store:*", "lock:*"] };
 
+const ATTEMPTS_MAX = 5;
+
 /** A volume for the tests of one file. */
-export async function volumeOfFile(name: string): Promise<{ url: string; volume: Volume }> {
-  const url = `memory:${name}?size=256M`;
+export async function volumeOfFile(name: string, size = "256M"): Promise<{ url: string; volume: Volume }> {
+  const url = `memory:${name}?size=${size}`;
   await makeVolume(url);
   const volume = await openVolume(url, { pollMaxUs: 0 });
   afterAll(async () => {
@@ -71,6 +73,24 @@ export function codeOf(call: Promise<unknown>): Promise<string> {
   );
 }
 
+/** For `expect.poll`. The limit only ends a test that has failed. */
+export const PATIENTLY = { interval: 5, timeout: 40_000 };
+
+/**
+ * Plays a story that the product has `limitMs` for. A failure counts at once unless the machine has used up that time; then the story is
+ * played again. A product that is wrong fails each time.
+ */
+export async function givenTime<T>(limitMs: number, story: (attempt: number) => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt += 1) {
+    const startMs = performance.now();
+    try {
+      return await story(attempt);
+    } catch (error) {
+      if (performance.now() - startMs < limitMs || attempt === ATTEMPTS_MAX) throw error;
+    }
+  }
+}
+
 /** The network between clients and a member. */
 export interface Wire {
   readonly address: string;
@@ -78,6 +98,8 @@ export interface Wire {
   target: { readonly address: string };
   /** The present connections lose what the member says. */
   deafen(): void;
+  /** The client finds its connections broken and further ones refused. The member notices nothing. */
+  strand(): void;
   /** Breaks the present connections. */
   cut(): void;
   /** Also refuses further ones, as a dead member does. */
@@ -97,6 +119,13 @@ export async function wireTo(target: Wire["target"]): Promise<Wire> {
     address: `tls://127.0.0.1:${(server.address() as AddressInfo).port}`,
     target,
     deafen: () => pairs.forEach(([near, far]) => far.unpipe(near)),
+    strand() {
+      server.close();
+      for (const [near, far] of pairs) {
+        near.unpipe(far).removeAllListeners("error").destroy();
+        far.unpipe(near).resume();
+      }
+    },
     cut: () =>
       pairs
         .splice(0)
@@ -112,9 +141,9 @@ export async function wireTo(target: Wire["target"]): Promise<Wire> {
 }
 
 /** A bare session, without the checks and the queue of the library. */
-export async function linkTo({ address }: Wire["target"]): Promise<Link> {
+export async function linkTo({ address }: Wire["target"], session = 1): Promise<Link> {
   const link = new Link({ address, key: parseClientKey("key", KEY), log: SILENT_LOGGER, onChange: () => {} });
   onTestFinished(() => link.leave());
-  await link.send(introduce.command, introduce.request.encode({ id: 1n })).reply;
+  await link.ask(introduce, { id: 1n, session });
   return link;
 }

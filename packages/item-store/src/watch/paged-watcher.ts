@@ -18,6 +18,8 @@ import type { Watcher, WatchEvent, WatchOptions } from "./types.ts";
 export interface WatchPage {
   readonly events: readonly WatchEvent[];
   readonly position: string;
+  /** About the size of all changes that it passes, also those of other keys. Only a member knows it. */
+  readonly passedBytes?: number;
 }
 
 /** A watch that has begun. */
@@ -33,6 +35,7 @@ export interface WatchSource {
 export interface WatchWish {
   readonly prefix: Uint8Array;
   readonly from: string | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** How scans and other stores select keys. Ignoring one would watch everything. */
@@ -51,16 +54,20 @@ export class PagedWatcher implements Watcher {
   readonly ready: Promise<string>;
   readonly #source: Promise<WatchSource>;
   readonly #loop: AsyncGenerator<WatchEvent, void, void> = this.#events();
+  readonly #onClose: () => void;
   #signal: AbortSignal | undefined;
   #position: string | undefined;
   #hasLoop = false;
   #isClosed = false;
   #endWait: () => void = () => {};
 
+  /** @param onClose - Called by {@link close}, also if no loop has begun. */
   constructor(
     options: WatchOptions | AbortSignal | undefined,
     begin: (wish: WatchWish) => Promise<WatchSource>,
+    onClose: () => void = () => {},
   ) {
+    this.#onClose = onClose;
     this.#source = this.#begin(options, begin);
     this.ready = this.#source.then(({ start }) => (this.#position = start));
     // The loop gets the error too, and its owner need not await both.
@@ -85,15 +92,21 @@ export class PagedWatcher implements Watcher {
   }
 
   async *pages(): AsyncGenerator<readonly WatchEvent[], void, void> {
-    for await (const { events, position } of this.#pages()) {
-      this.#position = position;
-      yield events;
+    for await (const { events } of this.steps()) if (events.length > 0) yield events;
+  }
+
+  /** Like {@link pages}, and also each page that only moves the position. */
+  async *steps(): AsyncGenerator<WatchPage, void, void> {
+    for await (const page of this.#pages()) {
+      this.#position = page.position;
+      yield page;
     }
   }
 
   close(): void {
     this.#isClosed = true;
     this.#endWait();
+    this.#onClose();
   }
 
   async #begin(
@@ -108,7 +121,7 @@ export class PagedWatcher implements Watcher {
     if (prefix.length > USER_KEY_BYTES_MAX) throw new KeyTooLongError(prefix.length, USER_KEY_BYTES_MAX);
     this.#signal = options.signal;
     checkLive(this.#signal, WHAT);
-    return await this.#unlessCancelled(begin({ prefix, from: options.from }));
+    return await this.#unlessCancelled(begin({ prefix, from: options.from, signal: options.signal }));
   }
 
   async *#events(): AsyncGenerator<WatchEvent, void, void> {
@@ -131,7 +144,7 @@ export class PagedWatcher implements Watcher {
       for (;;) {
         const page = await this.#unlessClosed(() => source.next());
         if (page === undefined) return;
-        if (page.events.length > 0) yield page;
+        yield page;
         this.#position = page.position;
       }
     } finally {

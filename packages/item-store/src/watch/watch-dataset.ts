@@ -31,7 +31,7 @@ export function watchDataset(
       if (page.isBeforeGap && page.last === after.place) throw new WatchExpiredError(name, "too-large");
       const events = eventsOf(page, after, prefix);
       after = { log: after.log, place: page.last };
-      return { events, position: page.end };
+      return { events, position: page.end, passedBytes: page.sizeBytes };
     };
     return { start: positionText(start), next };
   });

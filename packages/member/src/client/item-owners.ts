@@ -88,6 +88,24 @@ export class ItemOwners implements Owners {
     return ended;
   }
 
+  /** Like {@link claim}, for telling another process which owner to ask about. */
+  identify(owner: ItemOwner): MemberScope {
+    return scopeOf(this.claim(owner));
+  }
+
+  /** For each owner, whether no member reads its items any more. */
+  async haveEnded(
+    scopes: readonly MemberScope[],
+    signal: AbortSignal | undefined,
+  ): Promise<readonly boolean[]> {
+    const owners = scopes.map(({ rid, scope }) => (rid << 32n) | BigInt(scope));
+    const ended = await this.findEnded(new Set(owners), signal);
+    // The others learn of an own scope's end only by its report.
+    for (const { rid, scope } of Array.from(ended, scopeOf))
+      if (rid === this.#rid && !this.#open.has(scope)) await this.#close(scope);
+    return owners.map((owner) => ended.has(owner));
+  }
+
   /** The report for a new server; undefined if this member has never written an ephemeral item. */
   report(): Uint8Array | undefined {
     return this.#version === 0 ? undefined : this.#nextReport();

@@ -7,7 +7,7 @@ import type { Need } from "../rights.ts";
  * - "read": changes nothing, so it is repeated through the next member.
  * - "write": is sent to one member only, and has a short answer.
  * - "watch": a read that waits for changes.
- * - "lock": passes all queues, because a lease depends on it.
+ * - "lock": passes all queues, because a lease or the queue itself depends on it.
  */
 export type CallKind = "read" | "write" | "watch" | "lock";
 
@@ -33,6 +33,8 @@ export interface ClientCall<Request, Reply> {
   readonly reserveBytes?: number;
   readonly request: MessageCodec<Request>;
   readonly reply: MessageCodec<Reply>;
+  /** True if it writes an ephemeral item. The client learns the owner of its session before it sends such a call. */
+  isEphemeral?(request: Request): boolean;
   needs(request: Request): readonly Need[];
   run(request: Request, execution: Execution): Promise<Reply>;
 }

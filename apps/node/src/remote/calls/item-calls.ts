@@ -8,6 +8,7 @@ import { toRead, toWrite } from "../rights.ts";
 import type { ClientCall } from "./client-call.ts";
 import {
   DatasetName,
+  hasEphemeral,
   ItemKey,
   ItemKeys,
   ItemValue,
@@ -64,6 +65,7 @@ export const writeItems: ClientCall<{ writes: readonly Write[] }, object> = {
   kind: "write",
   request: message("WriteItems", { writes: Writes }),
   reply: Nothing,
+  isEphemeral: hasEphemeral,
   needs: ({ writes }) => writes.map(({ dataset }) => toWrite("dataset", dataset.name)),
   async run({ writes }, { client, signal }) {
     await client.volume.batch(await client.inOrder(changesOf(writes, client)), signal);
@@ -80,6 +82,7 @@ export const compareAndSet: ClientCall<
   kind: "write",
   request: message("CompareAndSet", { dataset: DatasetName, expected: ItemValue, change: AdminChange }),
   reply: message("Compared", { isSet: bool }),
+  isEphemeral: ({ change }) => change.ephemeral === true,
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run({ dataset, expected, change: { key, value, ...lifetime } }, { client, signal }) {
     const items = await client.inOrder(client.openings.dataset(dataset));
@@ -103,6 +106,7 @@ export const increment: ClientCall<
     lifetime: AdminLifetime,
   }),
   reply: message("Sum", { sum: anyNumber }),
+  isEphemeral: ({ lifetime }) => lifetime.ephemeral === true,
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
   async run({ dataset, key, by, lifetime }, { client, signal }) {
     const items = await client.inOrder(client.openings.dataset(dataset));

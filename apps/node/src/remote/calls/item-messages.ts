@@ -72,3 +72,8 @@ export function checkWrites(writes: readonly Write[]): void {
   if (count > CHANGES_MAX)
     throw new RangeError(`a client makes at most ${CHANGES_MAX} changes at once, not ${count}`);
 }
+
+/** True if one of the changes puts an ephemeral item. */
+export function hasEphemeral({ writes }: { readonly writes: readonly Write[] }): boolean {
+  return writes.some(({ changes }) => changes.some(({ ephemeral }) => ephemeral === true));
+}

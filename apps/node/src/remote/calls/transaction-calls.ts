@@ -6,7 +6,7 @@ import { ServedTransaction } from "../member/served-transaction.ts";
 import { Handle } from "../protocol.ts";
 import { toRead, toWrite } from "../rights.ts";
 import type { ClientCall } from "./client-call.ts";
-import { DatasetName, ItemKeys, Values, type Write, Writes } from "./item-messages.ts";
+import { DatasetName, hasEphemeral, ItemKeys, Values, type Write, Writes } from "./item-messages.ts";
 
 /** Not done: the reads no longer hold, and the body must run again. */
 const Verdict = message<{ isDone: boolean }>("Verdict", { isDone: bool });
@@ -58,6 +58,7 @@ export const commitTransaction: ClientCall<Handle & { writes: readonly Write[] }
   kind: "write",
   request: message("CommitTransaction", { handle: uint53, writes: Writes }),
   reply: Verdict,
+  isEphemeral: hasEphemeral,
   needs: ({ writes }) => writes.map(({ dataset }) => toWrite("dataset", dataset.name)),
   async run({ handle, writes }, { client }) {
     const changes = await changesOf(writes, client);

@@ -1,8 +1,9 @@
 /* The calls on a volume as a whole. */
 import { StatusReply } from "@holdfast/member";
-import { array, message, uint64 } from "@holdfast/wire-format";
+import { array, bool, message, uint, uint53, uint64 } from "@holdfast/wire-format";
 import { Nothing } from "../../calls/call.ts";
-import { type Grants, RIGHTS_MAX, toRead } from "../rights.ts";
+import { FORMER_OWNERS_MAX } from "../limits.ts";
+import { type Grants, RIGHTS_MAX, toRead, toWrite } from "../rights.ts";
 import type { ClientCall } from "./client-call.ts";
 import { Name } from "./item-messages.ts";
 
@@ -12,21 +13,53 @@ export interface Welcome extends Grants {
   readonly label: string;
 }
 
+/** Names the ephemeral items of one session in the whole volume. */
+export interface SessionOwner {
+  readonly rid: bigint;
+  readonly scope: number;
+}
+
+const SessionOwner = message<SessionOwner>("SessionOwner", { rid: uint64, scope: uint });
+
 const RightList = array(Name, RIGHTS_MAX);
 
-/** The first call of a session. `id` is random, and the same in all sessions of a client. */
-export const introduce: ClientCall<{ id: bigint }, Welcome> = {
+/** The first call of a session. `id` is random, and the same in all sessions of a client; `session` rises. */
+export const introduce: ClientCall<{ id: bigint; session: number }, Welcome> = {
   command: 200,
   kind: "read",
-  request: message("Introduce", { id: uint64 }),
+  request: message("Introduce", { id: uint64, session: uint53 }),
   reply: message("ClientWelcome", { fsid: uint64, label: Name, read: RightList, write: RightList }),
   needs: () => [],
-  async run({ id }, { client }) {
+  async run({ id, session }, { client }) {
     const { volume, member, rights } = client;
-    client.lessee ??= member.lockRelay.ridOf(`${rights.client} ${id}`);
+    client.introduce(member.lockRelay.ridOf(`${rights.client} ${id}`), session);
     return { fsid: volume.fsid, label: member.label, ...rights.grants };
   },
 };
+
+/** Tells the owner of this session's ephemeral items. */
+export const claimOwner: ClientCall<object, SessionOwner> = {
+  command: 202,
+  kind: "lock",
+  request: Nothing,
+  reply: SessionOwner,
+  // It costs the member its courtesy.
+  needs: () => [toWrite("dataset", undefined)],
+  run: async (_request, { client }) => client.member.sessionOwners.identify(client.owner),
+};
+
+/** Tells which owners have ended. */
+export const checkOwners: ClientCall<{ owners: readonly SessionOwner[] }, { haveEnded: readonly boolean[] }> =
+  {
+    command: 203,
+    kind: "lock",
+    request: message("CheckOwners", { owners: array(SessionOwner, FORMER_OWNERS_MAX) }),
+    reply: message("OwnersChecked", { haveEnded: array(bool, FORMER_OWNERS_MAX) }),
+    needs: () => [],
+    run: async ({ owners }, { client, signal }) => ({
+      haveEnded: await client.member.sessionOwners.haveEnded(owners, signal),
+    }),
+  };
 
 /** The status names members, datasets and keys of any owner. */
 export const readStatus: ClientCall<object, StatusReply> = {

@@ -14,9 +14,16 @@ import {
 import { TransactionTooLargeError } from "@holdfast/item-store";
 import type { CallKind, ClientCall } from "../calls/client-call.ts";
 import { outcomeUnknown, overLimit, SessionEndedError } from "../errors.ts";
-import { CLIENT_BYTES_MAX, QUEUED_CALLS_MAX, REQUESTS_MAX } from "../limits.ts";
+import {
+  CLIENT_BYTES_MAX,
+  QUEUED_CALLS_MAX,
+  QUEUED_CONTINUATIONS_MAX,
+  REQUESTS_MAX,
+  WATCHES_MAX,
+} from "../limits.ts";
 import { Line } from "./line.ts";
 import type { Link } from "./link.ts";
+import type { SessionOwners } from "./session-owners.ts";
 
 /** How to make a call. */
 export interface AskOptions {
@@ -25,6 +32,8 @@ export interface AskOptions {
   readonly link?: Link | undefined;
   /** It is part of a write that {@link CallQueue.inSteps} has taken. */
   readonly isStep?: boolean;
+  /** It goes on with something that runs. A watch, a step and a call on a handle always do. */
+  readonly isContinued?: boolean;
 }
 
 /** A reply, and the handle under which a session keeps what the call has opened. */
@@ -38,6 +47,7 @@ interface Waiting extends AskOptions {
   readonly command: number;
   readonly kind: CallKind;
   readonly body: Uint8Array;
+  readonly isEphemeral: boolean;
   readonly sinceMs: number;
   readonly outcome: Deferred<Answered<Uint8Array>>;
   drop: Cancel | undefined;
@@ -50,11 +60,19 @@ export class CallQueue {
   readonly #waiting: Line<Waiting> = new Line();
   readonly #sentCounts: Record<CallKind, number> = { read: 0, write: 0, watch: 0, lock: 0 };
   readonly #writes: Set<Promise<unknown>> = new Set();
+  readonly #owners: SessionOwners;
   #sentBytes = 0;
   #link: Link | undefined;
+  #isPaused = false;
+  /** Whether the client knows the owner of this session's ephemeral items. */
+  #owner: "unknown" | "asked" | "known" = "unknown";
   /** Why no further call is taken. */
   #refusal: Error | undefined;
   #isOver = false;
+
+  constructor(owners: SessionOwners) {
+    this.#owners = owners;
+  }
 
   /** The request is encoded before this returns. */
   async ask<Request, Reply>(
@@ -69,12 +87,14 @@ export class CallQueue {
   async open<Request, Reply>(
     call: ClientCall<Request, Reply>,
     request: Request,
-    { signal, link, isStep = false }: AskOptions = {},
+    { signal, link, isStep = false, isContinued = false }: AskOptions = {},
   ): Promise<Answered<Reply>> {
     const { command, kind } = call;
     checkLive(signal, "the call");
     if (this.#refusal !== undefined && (!isStep || this.#isOver)) throw this.#refusal;
-    if (this.#waiting.size >= QUEUED_CALLS_MAX) throw overLimit(QUEUED_CALLS_MAX, "waiting calls");
+    const isNew = !isContinued && !isStep && link === undefined && kind !== "watch";
+    const countMax = isNew ? QUEUED_CALLS_MAX : QUEUED_CONTINUATIONS_MAX;
+    if (this.#waiting.size >= countMax) throw overLimit(countMax, "waiting calls");
     const body = call.request.encode(request);
     if (body.length > CLIENT_BYTES_MAX) throw new TransactionTooLargeError(body.length, CLIENT_BYTES_MAX);
     const outcome = deferred<Answered<Uint8Array>>();
@@ -85,6 +105,7 @@ export class CallQueue {
       signal,
       link,
       outcome,
+      isEphemeral: call.isEphemeral?.(request) ?? false,
       sinceMs: performance.now(),
       drop: undefined,
     };
@@ -127,9 +148,17 @@ export class CallQueue {
     }
   }
 
-  /** Calls go through this session from now on. */
+  /** Calls go through this session, after {@link resume}. */
   use(link: Link): void {
     this.#link = link;
+    this.#owner = "unknown";
+    this.#isPaused = true;
+    this.advance();
+  }
+
+  /** Begins to send through the present session. */
+  resume(): void {
+    this.#isPaused = false;
     this.advance();
   }
 
@@ -138,10 +167,11 @@ export class CallQueue {
     const link = this.#link;
     if (link === undefined) return;
     if (link.state === "dismissed" && this.#sentCounts.write === 0) void link.leave();
-    while (link.state === "ready") {
+    while (link.state === "ready" && !this.#isPaused) {
       const line = this.#repeated.size > 0 ? this.#repeated : this.#waiting;
       const next = line.first;
       if (next === undefined || !this.#hasRoom(next)) return;
+      if (next.isEphemeral && this.#owner !== "known") return void this.#learnOwner(link);
       line.shift();
       if (next.link !== undefined && next.link !== link)
         next.outcome.reject(new SessionEndedError(next.link.address));
@@ -167,7 +197,7 @@ export class CallQueue {
     this.#failWaiting(error, () => true);
   }
 
-  #failWaiting(error: Error, isDue: (waiting: Waiting) => boolean): void {
+  #failWaiting(error: unknown, isDue: (waiting: Waiting) => boolean): void {
     for (const line of [this.#repeated, this.#waiting])
       for (const waiting of line.takeAll()) {
         if (isDue(waiting)) waiting.outcome.reject(error);
@@ -176,10 +206,25 @@ export class CallQueue {
   }
 
   #hasRoom({ kind, body }: Waiting): boolean {
-    const { read, write } = this.#sentCounts;
-    return (
-      kind === "watch" || (read + write < REQUESTS_MAX && this.#sentBytes + body.length <= CLIENT_BYTES_MAX)
-    );
+    const { read, write, watch } = this.#sentCounts;
+    // The call of a closed watch counts at the member until it is answered.
+    if (kind === "watch") return watch < WATCHES_MAX;
+    return read + write < REQUESTS_MAX && this.#sentBytes + body.length <= CLIENT_BYTES_MAX;
+  }
+
+  async #learnOwner(link: Link): Promise<void> {
+    if (this.#owner === "asked") return;
+    this.#owner = "asked";
+    try {
+      await this.#owners.claim(link);
+      if (link === this.#link) this.#owner = "known";
+    } catch (error) {
+      // The writes have not left, and go to the next session.
+      if (error instanceof SessionEndedError || link !== this.#link) return;
+      this.#owner = "unknown";
+      this.#failWaiting(error, ({ isEphemeral }) => isEphemeral);
+    }
+    this.advance();
   }
 
   async #send(waiting: Waiting, link: Link): Promise<void> {

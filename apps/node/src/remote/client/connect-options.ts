@@ -28,7 +28,7 @@ export interface ConnectOptions {
   readonly connectTimeoutMs?: number;
   /** How long others wait for this client's named locks when it falls silent: 100 to 60,000 ms, 10,000 by default. */
   readonly lockLeaseMs?: number;
-  /** Called when a further session has begun. The ephemeral items of the former one end: put them again. */
+  /** Called when a further session has begun, and the ephemeral items of the former one have ended: put them again. */
   readonly onNewSession?: (address: string) => void;
   /** A pino logger, or anything shaped like one; silent by default. */
   readonly log?: Logger;

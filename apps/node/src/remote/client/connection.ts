@@ -17,7 +17,14 @@ import { ClosedError } from "@holdfast/member";
 import { nodeClock, nodeRandom } from "@holdfast/platform-node";
 import { introduce, type Welcome } from "../calls/volume-calls.ts";
 import { ClientError, SessionEndedError } from "../errors.ts";
-import { LEAVING_MS, OPEN_OBJECTS_MAX, TRANSACTIONS_MAX, UPLOADS_MAX } from "../limits.ts";
+import {
+  FORMER_ITEMS_MS,
+  LEAVING_MS,
+  OPEN_OBJECTS_MAX,
+  TRANSACTIONS_MAX,
+  UPLOADS_MAX,
+  WATCHES_MAX,
+} from "../limits.ts";
 import { Rights } from "../rights.ts";
 import { CallQueue } from "./call-queue.ts";
 import type { ConnectSettings } from "./connect-options.ts";
@@ -25,7 +32,9 @@ import { takeDialTurn } from "./dial-turns.ts";
 import { Link } from "./link.ts";
 import { relayThrough } from "./lock-relay.ts";
 import { Places } from "./places.ts";
+import { Quota } from "./quota.ts";
 import { refused } from "./refusals.ts";
+import { SessionOwners } from "./session-owners.ts";
 
 /** Bounds of the pause after all addresses have failed. It is random, so that the clients of a member do not all come back at once. */
 const PAUSE_MIN_MS = 50;
@@ -36,20 +45,24 @@ const EXPIRY_EVERY_MS = 100;
 
 /** One client. */
 export class Connection {
-  readonly calls: CallQueue = new CallQueue();
+  readonly calls: CallQueue;
   readonly locks: RelayedLocks;
   readonly transactions: Places = new Places(TRANSACTIONS_MAX);
   readonly uploads: Places = new Places(UPLOADS_MAX);
+  readonly watches: Quota = new Quota(WATCHES_MAX, "watches of one client");
+  readonly openObjects: Quota = new Quota(OPEN_OBJECTS_MAX, "open objects of one client");
   /** Whole reads of objects leave handles to the objects that the program keeps open. */
   readonly objectReads: Places = new Places(OPEN_OBJECTS_MAX / 4);
   /** As the last member has told them. They only serve for better errors: members decide. */
   rights: Rights;
   readonly #settings: ConnectSettings;
+  readonly #owners: SessionOwners;
   readonly #id: bigint = nodeRandom.u64();
   readonly #ending: AbortController = new AbortController();
   readonly #first: Deferred<Welcome> = deferred();
   /** Why each address has failed since the last session. */
   readonly #failures: Map<string, Error> = new Map();
+  #dialCount = 0;
   #fsid: bigint | undefined;
   #link: Link | undefined;
   #expiry: NodeJS.Timeout | undefined;
@@ -58,6 +71,8 @@ export class Connection {
   constructor(settings: ConnectSettings) {
     const { key, name, lockLeaseMs, log } = settings;
     this.#settings = settings;
+    this.#owners = new SessionOwners(log);
+    this.calls = new CallQueue(this.#owners);
     this.rights = new Rights(key.name, { read: [], write: [] });
     this.locks = new RelayedLocks({ clock: nodeClock, name, leaseMs: lockLeaseMs, log });
   }
@@ -131,15 +146,21 @@ export class Connection {
     this.#ending.signal.throwIfAborted();
     const link = new Link({ address, key, log, onChange: () => this.calls.advance() });
     this.#link = link;
+    this.#dialCount += 1;
+    const isFirst = this.#fsid === undefined;
     try {
-      const { reply } = link.send(introduce.command, introduce.request.encode({ id: this.#id }));
-      this.#begin(link, introduce.reply.decode(await reply.finally(endTurn)));
+      this.#begin(
+        link,
+        await link.ask(introduce, { id: this.#id, session: this.#dialCount }).finally(endTurn),
+      );
     } catch (error) {
       await link.leave();
       const isOwn = error instanceof Error && !(error instanceof SessionEndedError);
       this.#failures.set(address, isOwn ? error : await link.ended);
       return false;
     }
+    if (isFirst) this.calls.resume();
+    else await this.#takeOver(link);
     const reason = await link.ended;
     this.#ending.signal.throwIfAborted();
     log.warn({ event: "client.session-ended", address, err: reason }, "the session with a member has ended");
@@ -148,8 +169,7 @@ export class Connection {
   }
 
   #begin(link: Link, welcome: Welcome): void {
-    const { key, onNewSession } = this.#settings;
-    const isFirst = this.#fsid === undefined;
+    const { key } = this.#settings;
     this.#fsid ??= welcome.fsid;
     if (welcome.fsid !== this.#fsid)
       throw refused(link.address, "serves another volume than the first member did");
@@ -158,8 +178,29 @@ export class Connection {
     this.rights = new Rights(key.name, welcome);
     this.locks.turnTo(relayThrough(link));
     this.calls.use(link);
-    if (isFirst) this.#first.resolve(welcome);
-    else if (this.#closing === undefined) queueMicrotask(() => onNewSession(link.address));
+    this.#first.resolve(welcome);
+  }
+
+  /** Lets the calls and the program go on in a further session, when the ephemeral items of the former ones have ended. */
+  async #takeOver(link: Link): Promise<void> {
+    const { log, onNewSession } = this.#settings;
+    const { address } = link;
+    const goOn = (): void => {
+      if (link.state === "ended") return;
+      this.calls.resume();
+      if (this.#closing === undefined) queueMicrotask(() => onNewSession(address));
+    };
+    // A member that outlasts this time must not stop the client. The program is then told twice.
+    const timer = setTimeout(() => {
+      log.warn(
+        { event: "client.former-items-stay", address },
+        "the ephemeral items of a former session have not ended yet",
+      );
+      goOn();
+    }, FORMER_ITEMS_MS);
+    await Promise.race([this.#owners.formerEnded(link), link.ended]);
+    clearTimeout(timer);
+    goOn();
   }
 
   /** The client ends if all members refuse it. One that has had a session waits for room at a full member. */

@@ -8,7 +8,7 @@ import { Places } from "./places.ts";
 const DIALS_MAX = 32;
 
 /** A dial to a silent address keeps the others waiting for no longer. */
-const TURN_MS_MAX = 500;
+export const TURN_MS_MAX = 500;
 
 const places = new Places(DIALS_MAX);
 

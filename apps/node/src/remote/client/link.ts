@@ -8,6 +8,7 @@ import { copyBytes, type Deferred, deferred, type Logger, type Transport } from 
 import { CALL_ABORTED, type ClientSession, RequestError, startClientSession } from "@holdfast/net-reliable";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import { CLIENT_FORMAT_HASH } from "../calls/call-list.ts";
+import type { ClientCall } from "../calls/client-call.ts";
 import { SessionEndedError } from "../errors.ts";
 import { decodeFailure } from "../failure.ts";
 import type { ClientKey } from "../key.ts";
@@ -94,6 +95,11 @@ export class Link {
     });
     this.#callCount += 1;
     return { handle: this.#callCount, reply: reply.promise };
+  }
+
+  /** Makes a call that passes the client's queue. */
+  async ask<Request, Reply>(call: ClientCall<Request, Reply>, request: Request): Promise<Reply> {
+    return call.reply.decode(await this.send(call.command, call.request.encode(request)).reply);
   }
 
   /** Sends a call whose bytes follow on a connection of their own. */

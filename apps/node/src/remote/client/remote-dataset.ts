@@ -170,10 +170,11 @@ export class RemoteDataset implements ByteItems {
 
   /** The changes in their order. The watch goes on without a gap through the next member, and waits for one without limit. */
   watch(options?: WatchOptions | AbortSignal): Watcher {
-    const { calls } = this.#connection;
+    const { calls, watches } = this.#connection;
     return watchThrough(
       (request, signal) => calls.ask(watchItems, { ...request, dataset: this.#dataset }, { signal }),
       options,
+      (ended) => watches.take(ended),
     );
   }
 

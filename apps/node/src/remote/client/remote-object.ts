@@ -14,18 +14,24 @@ import { openObject, type Place, readObject } from "../calls/object-calls.ts";
 import { SessionEndedError } from "../errors.ts";
 import { PAGE_BYTES } from "../limits.ts";
 import type { Answered, CallQueue } from "./call-queue.ts";
+import type { Connection } from "./connection.ts";
 
 /** Pieces that are under way or wait for the reader: 2 MiB for each round trip. */
 const PIECES_AHEAD = 8;
 
 /** Opens an object. */
 export async function openRemoteObject(
-  calls: CallQueue,
+  { calls, openObjects }: Connection,
   place: Place,
   { version, signal }: OpenObjectOptions,
 ): Promise<OpenObject> {
-  const opened = await calls.open(openObject, { ...place, version }, { signal });
-  const reader = new Reader(calls, place, opened);
+  const closed = new AbortController();
+  openObjects.take(closed.signal);
+  const opened = await calls.open(openObject, { ...place, version }, { signal }).catch((error: unknown) => {
+    closed.abort();
+    throw error;
+  });
+  const reader = new Reader(calls, place, { opened, closed });
   const close = async (): Promise<void> => reader.close();
   return {
     ...opened.reply,
@@ -50,14 +56,19 @@ export async function openRemoteObject(
 class Reader {
   readonly #calls: CallQueue;
   readonly #place: Place;
+  readonly #closed: AbortController;
   #opened: Answered<ObjectInfo>;
   #reopening: Promise<void> | undefined;
-  #isClosed = false;
 
-  constructor(calls: CallQueue, place: Place, opened: Answered<ObjectInfo>) {
+  constructor(
+    calls: CallQueue,
+    place: Place,
+    { opened, closed }: { opened: Answered<ObjectInfo>; closed: AbortController },
+  ) {
     this.#calls = calls;
     this.#place = place;
     this.#opened = opened;
+    this.#closed = closed;
   }
 
   async *pieces({ start = 0, end = Infinity, signal }: RangeOptions): AsyncGenerator<Uint8Array, void, void> {
@@ -86,7 +97,7 @@ class Reader {
   }
 
   close(): void {
-    this.#isClosed = true;
+    this.#closed.abort();
     this.#opened.link.drop(this.#opened.handle);
   }
 
@@ -105,12 +116,12 @@ class Reader {
 
   async #reopen(): Promise<void> {
     try {
-      this.#opened = await this.#calls.open(openObject, {
-        ...this.#place,
-        version: this.#opened.reply.version,
-      });
-      if (this.#isClosed) this.close();
+      const { signal } = this.#closed;
+      const request = { ...this.#place, version: this.#opened.reply.version };
+      this.#opened = await this.#calls.open(openObject, request, { signal, isContinued: true });
+      if (signal.aborted) this.close();
     } catch (cause) {
+      this.#checkOpen();
       const code: unknown = cause instanceof HoldfastError ? cause.code : undefined;
       if (code !== "ERR_HOLDFAST_OBJECT_UNKNOWN" && code !== "ERR_HOLDFAST_OBJECT_VERSION") throw cause;
       const predicate = "was changed or deleted, and this client lost the former version with its session";
@@ -121,6 +132,7 @@ class Reader {
   }
 
   #checkOpen(): void {
-    if (this.#isClosed) throw new ObjectError("ERR_HOLDFAST_OBJECT_CLOSED", this.#place, "has been closed");
+    if (this.#closed.signal.aborted)
+      throw new ObjectError("ERR_HOLDFAST_OBJECT_CLOSED", this.#place, "has been closed");
   }
 }

@@ -22,7 +22,7 @@ export async function remoteStore(connection: Connection, store: string): Promis
     delete: async (name, { ifVersion, signal } = {}) =>
       (await calls.ask(deleteObject, { store, name, ifVersion }, { signal })).hasExisted,
     stat: async (name, options) => (await calls.ask(statObject, { store, name }, options)).info,
-    open: (name, options = {}) => openRemoteObject(calls, { store, name }, options),
+    open: (name, options = {}) => openRemoteObject(connection, { store, name }, options),
     read: (name, options) => objectReads.run(() => readByName(objects, name, options), options?.signal),
     stream: (name, options) => streamByName(objects, name, options),
     async *list(options) {
@@ -54,7 +54,7 @@ async function* listed(
     const { entries } = await calls.ask(
       listObjects,
       { store, prefix, after, limit, cached, isFolder },
-      { signal },
+      { signal, isContinued: after !== options.after },
     );
     yield* entries;
     if (entries.length < limit) return;

@@ -19,6 +19,7 @@ import {
   type ServeClientsOptions,
 } from "./client-options.ts";
 import { KeySessions } from "./key-sessions.ts";
+import { KnownClients } from "./known-clients.ts";
 import type { Host } from "./served-client.ts";
 import type { Commons } from "./served-session.ts";
 import { Turns } from "./turns.ts";
@@ -38,7 +39,15 @@ export class ClientListener implements ClientService {
       answers: { what: "answers", bytes: 0 },
       transactions: { what: "reads of transactions", bytes: 0 },
     };
-    this.#commons = { host, log, pools, turns: new Turns(), clientsCount: 0, uploadsCount: 0 };
+    this.#commons = {
+      host,
+      log,
+      pools,
+      turns: new Turns(),
+      clients: new KnownClients(),
+      sessionsCount: 0,
+      uploadsCount: 0,
+    };
   }
 
   /** @throws TransportError if it cannot listen. */
@@ -62,7 +71,7 @@ export class ClientListener implements ClientService {
   }
 
   get clientsCount(): number {
-    return this.#commons.clientsCount;
+    return this.#commons.clients.size;
   }
 
   async setClients(clients: readonly AllowedClient[]): Promise<void> {

@@ -104,10 +104,13 @@ export class KeySessions {
   #admit(rid: bigint, sessions: ServerSessions): number {
     if (this.#served.has(rid)) return 0;
     const commons = this.#commons;
-    const isFull = this.#served.size >= this.entry.connections || commons.clientsCount >= CLIENTS_MAX;
+    const isFull = this.#served.size >= this.entry.connections || commons.sessionsCount >= CLIENTS_MAX;
     if (isFull || this.#onEmpty !== undefined) return REFUSAL_CROWDED;
-    commons.clientsCount += 1;
-    this.#served.set(rid, new ServedSession(commons, this.#rights, { rid, sessions }));
+    commons.sessionsCount += 1;
+    this.#served.set(
+      rid,
+      new ServedSession(commons, this.#rights, { rid, sessions, end: () => void this.#end(rid) }),
+    );
     return 0;
   }
 
@@ -133,7 +136,7 @@ export class KeySessions {
     if (session === undefined) return;
     const { host, log } = this.#commons;
     this.#served.delete(rid);
-    this.#commons.clientsCount -= 1;
+    this.#commons.sessionsCount -= 1;
     clearTimeout(this.#absences.get(rid));
     this.#absences.delete(rid);
     this.#sessions?.forget(rid);

@@ -17,7 +17,13 @@ import type { ServedTransaction } from "./served-transaction.ts";
 /** The membership that serves clients. */
 export interface Host {
   readonly volume: Volume;
-  readonly member: Pick<Member, "label" | "lockRelay" | "ending">;
+  readonly member: Pick<Member, "label" | "lockRelay" | "sessionOwners" | "ending">;
+}
+
+/** What a client has of its session. */
+interface SessionParts {
+  readonly transactionBytes: Allowance;
+  readonly onIntroduced: (lessee: bigint, session: number) => void;
 }
 
 /** Things that calls have opened, by the numbers of these calls. */
@@ -62,15 +68,24 @@ export class ServedClient implements Host {
   readonly objects: Handles<OpenObject> = new Handles(OPEN_OBJECTS_MAX, "open objects");
   /** Its number for named locks; undefined before it has introduced itself. */
   lessee: bigint | undefined;
+  readonly #onIntroduced: (lessee: bigint, session: number) => void;
   #lastPrepared: Promise<unknown> = Promise.resolve();
 
-  constructor({ volume, member }: Host, rights: Rights, transactionBytes: Allowance) {
+  constructor({ volume, member }: Host, rights: Rights, { transactionBytes, onIntroduced }: SessionParts) {
     this.volume = volume;
     this.member = member;
     this.rights = rights;
     this.openings = new Openings(volume);
     this.owner = volume.itemOwner();
     this.transactionBytes = transactionBytes;
+    this.#onIntroduced = onIntroduced;
+  }
+
+  /** Only the first introduction counts. */
+  introduce(lessee: bigint, session: number): void {
+    if (this.lessee !== undefined) return;
+    this.lessee = lessee;
+    this.#onIntroduced(lessee, session);
   }
 
   /** Runs a call if the key allows it, and resolves with the bytes of its reply. */

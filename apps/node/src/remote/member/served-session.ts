@@ -22,6 +22,7 @@ import {
 import { Answer, Control, Handle, NO_BYTES, partsOf } from "../protocol.ts";
 import type { Rights } from "../rights.ts";
 import { Allowance, type Pool } from "./allowance.ts";
+import type { KnownClients } from "./known-clients.ts";
 import { type Host, ServedClient } from "./served-client.ts";
 import { TURN_COST, type Turns, type TurnTaker } from "./turns.ts";
 
@@ -31,8 +32,18 @@ export interface Commons {
   readonly log: Logger;
   readonly turns: Turns;
   readonly pools: Readonly<Record<"requests" | "answers" | "transactions", Pool>>;
-  clientsCount: number;
+  readonly clients: KnownClients;
+  /** Also those that have not named their clients yet. */
+  sessionsCount: number;
   uploadsCount: number;
+}
+
+/** The other end of a session. */
+interface Peer {
+  readonly rid: bigint;
+  readonly sessions: ServerSessions;
+  /** Ends the session. */
+  readonly end: () => void;
 }
 
 interface Admitted {
@@ -56,7 +67,7 @@ const BYTES_PER_COST = 1024;
 /** One session at a member. */
 export class ServedSession implements TurnTaker {
   readonly #commons: Commons;
-  readonly #peer: { readonly rid: bigint; readonly sessions: ServerSessions };
+  readonly #peer: Peer;
   readonly #client: ServedClient;
   readonly #requestBytes: Allowance;
   readonly #answerBytes: Allowance;
@@ -69,13 +80,21 @@ export class ServedSession implements TurnTaker {
   #callCount = 0;
   /** The size of its recent answers. A read shows its cost only afterwards, and 16 values of 1 MiB would be a long turn. */
   #expectedBytes = 0;
+  #leaveClients: (() => void) | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(commons: Commons, rights: Rights, peer: { rid: bigint; sessions: ServerSessions }) {
-    const { host, pools } = commons;
+  constructor(commons: Commons, rights: Rights, peer: Peer) {
+    const { host, pools, clients } = commons;
     this.#commons = commons;
     this.#peer = peer;
-    this.#client = new ServedClient(host, rights, new Allowance(pools.transactions));
+    this.#client = new ServedClient(host, rights, {
+      transactionBytes: new Allowance(pools.transactions),
+      onIntroduced: (lessee, number) => {
+        const known = { number, end: peer.end };
+        this.#leaveClients = () => clients.leave(lessee, known);
+        clients.enter(lessee, known);
+      },
+    });
     this.#requestBytes = new Allowance(pools.requests);
     this.#answerBytes = new Allowance(pools.answers);
   }
@@ -119,6 +138,7 @@ export class ServedSession implements TurnTaker {
   close(): Promise<void> {
     for (const handle of this.#aborters.keys()) this.#drop(handle);
     this.#endParts();
+    this.#leaveClients?.();
     this.#closing ??= this.#client.owner.close();
     return this.#closing;
   }
