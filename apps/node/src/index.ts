@@ -71,6 +71,7 @@ export {
   type SnapshotOptions,
   type StatusReply,
   TooFewVotersError,
+  type TuneChange,
   type TuneRequest,
   type EndpointOptions,
   type VolumeEndpoint,
@@ -83,7 +84,16 @@ export {
   type StoreSpace,
   type VolumeSpace,
 } from "@holdfast/member";
-export { DeviceError, HoldfastError, type Logger, TransportError } from "@holdfast/environment";
+export {
+  type Cancellation,
+  CancelledError,
+  DeviceError,
+  HoldfastError,
+  InvariantError,
+  type Logger,
+  type SignalOptions,
+  TransportError,
+} from "@holdfast/environment";
 export type {
   LeaderOptions,
   ListLocksOptions,
@@ -91,7 +101,14 @@ export type {
   LockOptions,
   TryLockOptions,
 } from "@holdfast/lock-client";
-export { DeadlockError, type LockList, LockLostError, LockTimeoutError } from "@holdfast/lock-protocol";
+export {
+  DeadlockError,
+  LockError,
+  type LockList,
+  LockLostError,
+  LockReleasedError,
+  LockTimeoutError,
+} from "@holdfast/lock-protocol";
 export {
   type AppendOptions,
   type CacheStatus,
@@ -154,7 +171,7 @@ export { BackupError, type BackupInfo, type BackupOptions } from "@holdfast/memb
 export { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 export { renewTerms, type RenewTermsOptions } from "./renew-terms.ts";
 export { openVolume, type OpenVolumeOptions, Volume } from "./open-volume.ts";
-export type { Access, AccessScan } from "./access.ts";
+export type { Access, AccessFence, AccessScan } from "./access.ts";
 export { MemberGoneError, RemoteError } from "./admin/admin-client.ts";
 export { connectToMember } from "./connect-to-member.ts";
 export { connect } from "./remote/connect.ts";
@@ -162,7 +179,56 @@ export type { ConnectOptions } from "./remote/client/connect-options.ts";
 export type { RemoteDataset } from "./remote/client/remote-dataset.ts";
 export type { RemoteItems } from "./remote/client/remote-items.ts";
 export type { RemoteChange, RemoteTransaction, RemoteVolume } from "./remote/client/remote-volume.ts";
-export { ClientError } from "./remote/errors.ts";
+export { ClientError, SessionEndedError } from "./remote/errors.ts";
+export { MemberError } from "./remote/failure.ts";
 export { makeClientKey } from "./remote/key.ts";
 export type { AllowedClient, ClientService, ServeClientsOptions } from "./remote/member/client-options.ts";
 export { FenceAgentError } from "./open-fence-agent.ts";
+export {
+  CompactionJobError,
+  CompactionRefusedError,
+  CompactionSpaceError,
+  ManifestError,
+} from "@holdfast/compaction";
+export {
+  CommitQueueFullError,
+  ConflictError,
+  JournalDamagedError,
+  JournalLostError,
+  JournalWriteError,
+  KeyTooLongError,
+  ManifestDamagedError,
+  OutcomeUnknownError,
+  SpaceFragmentedError,
+  StoreClosedError,
+  TransactionTooLargeError,
+  ValueTooLongError,
+} from "@holdfast/item-store";
+export {
+  CheckOutrunError,
+  CorruptionError,
+  DeposedError,
+  DeviceRolledBackError,
+  DeviceStalledError,
+  ElectionDeviceError,
+  ExtentError,
+  FlushFailedError,
+  FreeSpaceCorruptError,
+  GrantExhaustedError,
+  NoSpareError,
+  NotGrantedError,
+  OperationRefusedError,
+  OwnAddressError,
+  RecordWriteError,
+  ResignedError,
+  ServerStoppedError,
+  SessionRefusedError,
+  SplitterReadError,
+  SplitterWriteError,
+  StaleSegmentError,
+  TermsExhaustedError,
+  TreeCorruptError,
+  WrongDigestError,
+} from "@holdfast/member";
+export { RequestError, SessionError, StreamError } from "@holdfast/net-reliable";
+export { BlockError, FrameError, MessageError } from "@holdfast/wire-format";

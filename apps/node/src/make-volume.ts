@@ -13,16 +13,17 @@ import {
   type OpenedBlockDevice,
 } from "@holdfast/block-device";
 import {
-  bigintIn,
   blockOffset,
   checkBoolean,
   checkFunction,
   checkLive,
-  checkOptions,
   checkSignal,
   checkText,
   DeviceError,
   type OptionChecks,
+  optionsOf,
+  sizeUpTo,
+  strictOptionsOf,
   U64_MAX,
 } from "@holdfast/environment";
 import {
@@ -43,12 +44,14 @@ import { claimFile, type FileClaim } from "./file-claim.ts";
 /** What the volume is to be like. */
 export interface MakeVolumeOptions {
   /** Makes a file of this size, or grows a shorter one; devices have the size they have. */
-  readonly sizeBytes?: bigint;
+  readonly sizeBytes?: number | bigint;
   /** For people, at most 64 bytes. */
   readonly label?: string;
   /** Voters that must agree before one campaigns, 1 … 64; default 1. */
   readonly votes?: number;
   /** Formats although something is there. Everything on the device is lost. */
+  readonly force?: boolean;
+  /** Another spelling of `force`. */
   readonly isForced?: boolean;
   /** Called now and then with the share done, 0 … 1. */
   readonly onProgress?: (share: number) => void;
@@ -56,11 +59,11 @@ export interface MakeVolumeOptions {
   readonly signal?: AbortSignal;
 }
 
-/** The checks of these options. */
-export const MAKE_OPTIONS: OptionChecks<MakeVolumeOptions> = {
-  sizeBytes: bigintIn(0n, U64_MAX),
+const MAKE_OPTIONS: OptionChecks<MakeVolumeOptions> = {
+  sizeBytes: sizeUpTo(U64_MAX),
   label: checkText,
   votes: (_name, value) => checkVotes(value as number),
+  force: checkBoolean,
   isForced: checkBoolean,
   onProgress: checkFunction,
   signal: checkSignal,
@@ -91,22 +94,29 @@ const DEVICE_BYTES_MIN = 4096n;
  * @throws {@link CancelledError} when `signal` aborts.
  * @throws RangeError when an option is out of range. After each of these errors but a cancelled one everything is as it was.
  */
-export function makeVolume(url: string, options: MakeVolumeOptions = {}): Promise<SuperBlock> {
+export function makeVolume(url: string, options?: MakeVolumeOptions | AbortSignal): Promise<SuperBlock> {
   return makeVolumeBy(url, options, formatVolume);
 }
 
-/** The same with another way to write the device. */
+/** The checked options of making a volume. With `force` the call destroys what is there, so it refuses every unknown option. */
+export function makeOptionsOf(given: MakeVolumeOptions | AbortSignal | undefined): MakeVolumeOptions {
+  const { force, isForced }: MakeVolumeOptions = Object(given);
+  return (force === true || isForced === true ? strictOptionsOf : optionsOf)(given, MAKE_OPTIONS);
+}
+
+/** Like {@link makeVolume}, with another way to write the device. */
 export async function makeVolumeBy(
   url: string,
-  options: MakeVolumeOptions,
+  given: MakeVolumeOptions | AbortSignal | undefined,
   format: typeof formatVolume,
 ): Promise<SuperBlock> {
   checkText("url", url);
-  checkOptions<MakeVolumeOptions>("options", options, MAKE_OPTIONS);
-  const { sizeBytes, isForced = false, label = "", votes = 1, onProgress, signal } = options;
+  const options = makeOptionsOf(given);
+  const { isForced = false, label = "", votes = 1, onProgress, signal } = options;
   checkLive(signal, MAKING);
   await refuseUnknown(url);
   const place = await placeAt(url);
+  const sizeBytes = await sizeToMake(url, place, options.sizeBytes);
   checkPossible(url, place, { sizeBytes, label });
   if (sizeBytes !== undefined) await refuseLarge(url, place, sizeBytes);
   const claim = await claimPlace(url, place);
@@ -154,6 +164,20 @@ async function claimPlace(url: string, { type }: Place): Promise<FileClaim | und
     `another process is making a volume on ${url}: use that one, or stop the process first`,
     url,
   );
+}
+
+/** The size that a file must be given; undefined if none is asked for, or a `memory:` URL states the same. */
+async function sizeToMake(
+  url: string,
+  { type }: Place,
+  wanted: number | bigint | undefined,
+): Promise<bigint | undefined> {
+  if (wanted === undefined) return undefined;
+  const sizeBytes = BigInt(wanted);
+  if (type !== "memory") return sizeBytes;
+  const device = await openBlockDevice(url);
+  await device.close();
+  return device.sizeBytes === sizeBytes ? undefined : sizeBytes;
 }
 
 function checkPossible(

@@ -6,12 +6,12 @@ import { type OpenedBlockDevice, openBlockDevice, usableMemoryBytes } from "@hol
 import type { CheckOptions, CheckReport } from "@holdfast/check";
 import {
   bigintIn,
+  type Cancellation,
   CancelledError,
   checkBoolean,
   checkFunction,
   checkLive,
   checkNoBrokenRules,
-  checkOptions,
   checkSignal,
   checkText,
   integerIn,
@@ -19,7 +19,9 @@ import {
   numberIn,
   objectWith,
   type OptionChecks,
+  optionsOf,
   type RetiredOptions,
+  signalOf,
   signalWithin,
   SILENT_LOGGER,
   U64_MAX,
@@ -44,9 +46,9 @@ import {
   type CreateDatasetOptions,
   type DatasetInfo,
   type DatasetInfosOptions,
-  type DatasetCallOptions,
   type DestroyDatasetOptions,
   type RenameDatasetOptions,
+  type TuneChange,
   type VolumeStatfs,
   Member,
   type MemberCalls,
@@ -60,7 +62,6 @@ import {
   type SnapshotInfo,
   type SnapshotOptions,
   type StatusReply,
-  type TuneRequest,
   VOLUME_FORMAT_HASH,
   type VolumeChange,
   type SpaceOptions,
@@ -73,11 +74,11 @@ import {
   type ItemOwner,
   type FenceReply,
 } from "@holdfast/member";
-import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
+import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import { defaultCacheBytes } from "./cache-size.ts";
 import { checkOpenDevice } from "./checking/check-volume.ts";
 import { processesBeside } from "./device-holders.ts";
-import type { GrowOptions, GrowReport } from "./growing/grow-options.ts";
+import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./growing/grow-options.ts";
 import { openOrigin, storedOrigin } from "./origins/open-origin.ts";
 import { ThreadedMerges } from "./merges/threaded-merges.ts";
 import { findTelemetry } from "./monitoring/find-telemetry.ts";
@@ -103,6 +104,8 @@ export interface OpenVolumeOptions {
    * True: writes nothing, and needs only the right to read. The process is no member, and reads a volume whose members have left or were
    * killed; see docs/operations/read-only.md. Default false.
    */
+  readonly readOnly?: boolean;
+  /** Another spelling of `readOnly`. */
   readonly isReadOnly?: boolean;
   /** A pino logger, or anything shaped like one; silent by default, except that an upgrade of the format becomes a warning of the process. */
   readonly log?: Logger;
@@ -160,6 +163,7 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = {
   listen: (name, value) => {
     if (value !== false) checkText(name, value);
   },
+  readOnly: checkBoolean,
   isReadOnly: checkBoolean,
   log: objectWith("debug", "info", "warn", "error"),
   fsid: bigintIn(0n, U64_MAX),
@@ -199,7 +203,7 @@ export class Volume implements AsyncDisposable {
     return this.#member.fsid;
   }
 
-  /** True if it was opened with `isReadOnly`. */
+  /** True if it was opened with `readOnly`. */
   get isReadOnly(): boolean {
     return !(this.#member instanceof Member);
   }
@@ -223,8 +227,8 @@ export class Volume implements AsyncDisposable {
   }
 
   /** A dataset; "main" always exists. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN` */
-  dataset(name?: string, signal?: AbortSignal): Promise<Dataset> {
-    return this.#member.dataset(name, signal);
+  dataset(name?: string, options?: Cancellation): Promise<Dataset> {
+    return this.#member.dataset(name, options);
   }
 
   /** Creates a dataset. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS` */
@@ -233,12 +237,12 @@ export class Volume implements AsyncDisposable {
   }
 
   /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */
-  datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
+  datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
     return this.#member.datasetInfos(options);
   }
 
   /** The size and the free space of the volume. It costs the server less than a status. */
-  statfs(options?: DatasetCallOptions): Promise<VolumeStatfs> {
+  statfs(options?: Cancellation): Promise<VolumeStatfs> {
     return this.#member.statfs(options);
   }
 
@@ -258,41 +262,41 @@ export class Volume implements AsyncDisposable {
   }
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
-  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, signal?: AbortSignal): Promise<T> {
-    return this.#member.transaction(run, signal);
+  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: Cancellation): Promise<T> {
+    return this.#member.transaction(run, options);
   }
 
   /** Makes changes in several datasets at once, or none of them. */
-  batch(changes: readonly VolumeChange[], signal?: AbortSignal): Promise<void> {
-    return this.#member.batch(changes, signal);
+  batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void> {
+    return this.#member.batch(changes, options);
   }
 
   /** Names of all datasets, in order. */
-  datasets(signal?: AbortSignal): Promise<readonly string[]> {
-    return this.#member.datasets(signal);
+  datasets(options?: Cancellation): Promise<readonly string[]> {
+    return this.#member.datasets(options);
   }
 
   /** Takes snapshots of several datasets at one moment, all or none; see {@link Dataset.snapshot}. */
   snapshot(
     datasets: readonly string[],
     name: string,
-    options?: SnapshotOptions,
+    options?: SnapshotOptions | AbortSignal,
   ): Promise<readonly SnapshotInfo[]> {
     return this.#member.snapshot(datasets, name, options);
   }
 
   /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
-  objects(name: string, options?: ObjectStoreOptions): Promise<ObjectStore> {
+  objects(name: string, options?: ObjectStoreOptions | AbortSignal): Promise<ObjectStore> {
     return this.#member.objects(name, options);
   }
 
   /** All object stores, in the order of their names. */
-  objectStores(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]> {
+  objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
     return this.#member.objectStores(options);
   }
 
   /** Drops a store with all its objects, for good; false if there was none. Its space returns in the background. */
-  dropObjectStore(name: string, options?: WaitOptions): Promise<boolean> {
+  dropObjectStore(name: string, options?: Cancellation): Promise<boolean> {
     return this.#member.dropObjectStore(name, options);
   }
 
@@ -304,23 +308,23 @@ export class Volume implements AsyncDisposable {
    * await send(invoice, { token: lock.token, signal: lock.signal });
    * @throws {@link LockTimeoutError}, {@link DeadlockError}, {@link CancelledError}.
    */
-  async lock(name: string, options?: LockOptions): Promise<Lock> {
+  async lock(name: string, options?: LockOptions | AbortSignal): Promise<Lock> {
     const { meter } = this.#joined().monitoring;
     return await meter.time("lock", meter.begin(), this.#member.namedLocks.lock(name, options));
   }
 
   /** Takes a named lock if it is free, and resolves with undefined otherwise. */
-  tryLock(name: string, options?: TryLockOptions): Promise<Lock | undefined> {
+  tryLock(name: string, options?: TryLockOptions | AbortSignal): Promise<Lock | undefined> {
     return this.#member.namedLocks.tryLock(name, options);
   }
 
   /** Waits until the caller leads: it holds the exclusive lock `name`, until it releases it or `options.signal` aborts. */
-  leader(name: string, options?: LeaderOptions): Promise<Lock> {
+  leader(name: string, options?: LeaderOptions | AbortSignal): Promise<Lock> {
     return this.#member.namedLocks.leader(name, options);
   }
 
   /** Lists the holders and waiters of named locks in the whole cluster. */
-  locks(options?: ListLocksOptions): Promise<LockList> {
+  locks(options?: ListLocksOptions | AbortSignal): Promise<LockList> {
     return this.#member.namedLocks.locks(options);
   }
 
@@ -335,12 +339,12 @@ export class Volume implements AsyncDisposable {
   }
 
   /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
-  endpoint(options?: EndpointOptions): Promise<VolumeEndpoint> {
+  endpoint(options?: EndpointOptions | AbortSignal): Promise<VolumeEndpoint> {
     return this.#member.endpoint(options);
   }
 
   /** One moment of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers go on. @throws {@link BackupError} */
-  backup(options?: BackupOptions): AsyncGenerator<Uint8Array, void, void> {
+  backup(options?: BackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
     return this.#joined().backup(options);
   }
 
@@ -350,33 +354,33 @@ export class Volume implements AsyncDisposable {
   }
 
   /** What each dataset, snapshot and object store holds; the parts add up to the volume. */
-  space(options?: SpaceOptions): Promise<VolumeSpace> {
+  space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
     return this.#member.space(options);
   }
 
   /** The figures of the status page, for the whole cluster; waits until there is a server. See docs/operations/monitoring.md. */
-  async overview(options: DatasetCallOptions = {}): Promise<Overview> {
-    checkOptions<DatasetCallOptions>("options", options, { signal: checkSignal });
+  async overview(options?: Cancellation): Promise<Overview> {
+    const signal = signalOf(options);
     this.#monitor ??= import("./monitoring/monitor.ts").then(({ Monitor }) => new Monitor(this.#joined()));
-    return await (await this.#monitor).overview(options.signal);
+    return await (await this.#monitor).overview(signal);
   }
 
   /** What the server says of the volume. */
-  status(signal?: AbortSignal): Promise<StatusReply> {
-    return this.#member.status(signal);
+  status(options?: Cancellation): Promise<StatusReply> {
+    return this.#member.status(options);
   }
 
   /**
    * Says that a member can never write again, so that its blocks come back; evicts it first if it is a member still.
    *
-   * @throws {@link FenceRefusedError} when it is connected (unless `isForced`), serves, or is unknown.
+   * @throws {@link FenceRefusedError} when it is connected (unless `force`), serves, or is unknown.
    */
   fence(rid: bigint, options: FenceOptions): Promise<FenceReply> {
     return this.#member.fence(rid, options);
   }
 
   /** Verifies every reference, checksum and block while all members go on; see {@link checkVolume}. */
-  async check(options: CheckOptions = {}): Promise<CheckReport> {
+  async check(options?: CheckOptions | AbortSignal): Promise<CheckReport> {
     if (this.#closing !== undefined) throw new ClosedError();
     return await checkOpenDevice(this.#device, options);
   }
@@ -387,20 +391,21 @@ export class Volume implements AsyncDisposable {
    * @example await volume.grow({ sizeBytes: 4 * 1024 ** 3 });
    * @throws {@link GrowRefusedError}; RangeError for a gain below 16 MiB, or a size that a disk or an export does not have.
    */
-  async grow(options: GrowOptions = {}): Promise<GrowReport> {
+  async grow(options?: GrowOptions | AbortSignal): Promise<GrowReport> {
     if (this.#closing !== undefined) throw new ClosedError();
     const member = this.#joined();
+    const own = optionsOf(options, GROW_OPTIONS);
     const { growDevice } = await import("./growing/grow-device.ts");
     const { url, identity } = this.#device;
     return await growDevice(
-      { url, identity, commit: (blockCount) => member.grow(blockCount, options.signal) },
-      options,
+      { url, identity, commit: (blockCount) => member.grow(blockCount, own.signal) },
+      own,
     );
   }
 
   /** Changes how many voters must agree before one campaigns. @throws {@link TooFewVotersError} */
-  tune(change: TuneRequest, signal?: AbortSignal): Promise<void> {
-    return this.#member.tune(change, signal);
+  tune(change: TuneChange, options?: Cancellation): Promise<void> {
+    return this.#member.tune(change, options);
   }
 
   /**
@@ -409,14 +414,13 @@ export class Volume implements AsyncDisposable {
    *
    * @throws {@link CloseTimeoutError} `ERR_HOLDFAST_CLOSE_TIMEOUT`, {@link CancelledError}.
    */
-  close(options: CloseOptions = {}): Promise<void> {
+  close(options?: CloseOptions | AbortSignal): Promise<void> {
     try {
-      checkOptions<CloseOptions>("options", options, { signal: checkSignal });
+      const signal = signalOf(options);
+      return (this.#closing ??= this.#close({ signal }));
     } catch (error) {
       return Promise.reject(error);
     }
-    this.#closing ??= this.#close(options);
-    return this.#closing;
   }
 
   /** For `await using`. */
@@ -460,9 +464,9 @@ export function defaultName(): string {
  * @throws RangeError when a name is empty or too long, or times do not fit each other; TypeError or RangeError that names any other
  * argument that cannot be.
  */
-export async function openVolume(url: string, options: OpenVolumeOptions = {}): Promise<Volume> {
+export async function openVolume(url: string, given?: OpenVolumeOptions | AbortSignal): Promise<Volume> {
   checkText("url", url);
-  checkOptions<OpenVolumeOptions>("options", options, OPEN_OPTIONS);
+  const options = optionsOf<OpenVolumeOptions>(given, OPEN_OPTIONS);
   return await join(url, options);
 }
 

@@ -2,12 +2,12 @@ import { openBlockDevice } from "@holdfast/block-device";
 import {
   bigintIn,
   checkLive,
-  checkOptions,
   checkSignal,
   checkText,
   type FenceAgent,
   objectWith,
   type OptionChecks,
+  optionsOf,
   U64_MAX,
   SILENT_LOGGER,
 } from "@holdfast/environment";
@@ -43,9 +43,9 @@ const RENEW_OPTIONS: OptionChecks<RenewTermsOptions> = {
  * @throws {@link RenewRefusedError} `ERR_HOLDFAST_RENEW_REFUSED` while somebody is alive, or recorded and not confirmed dead.
  * @throws {@link VolumeError} when it is no volume, {@link DeviceError} when the device fails, {@link CancelledError}.
  */
-export async function renewTerms(url: string, options: RenewTermsOptions = {}): Promise<RenewReport> {
+export async function renewTerms(url: string, given?: RenewTermsOptions | AbortSignal): Promise<RenewReport> {
   checkText("url", url);
-  checkOptions<RenewTermsOptions>("options", options, RENEW_OPTIONS);
+  const options = optionsOf(given, RENEW_OPTIONS);
   checkLive(options.signal, "renewing the terms");
   return await renew(url, options, false);
 }

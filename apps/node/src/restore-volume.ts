@@ -2,11 +2,11 @@
 import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { devicePath } from "@holdfast/block-device";
-import { checkOptions, checkSignal, checkText, SILENT_LOGGER, wrongType } from "@holdfast/environment";
+import { type Cancellation, checkText, signalOf, SILENT_LOGGER, wrongType } from "@holdfast/environment";
 import { type BackupInfo, loadBackup } from "@holdfast/member";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
-import { MAKE_OPTIONS, type MakeVolumeOptions, makeVolumeBy } from "./make-volume.ts";
+import { makeOptionsOf, type MakeVolumeOptions, makeVolumeBy } from "./make-volume.ts";
 
 /** As for `makeVolume`. The backup has the defaults of size, label and votes. */
 export type RestoreVolumeOptions = Omit<MakeVolumeOptions, "onProgress">;
@@ -21,11 +21,11 @@ export type RestoreVolumeOptions = Omit<MakeVolumeOptions, "onProgress">;
 export async function restoreVolume(
   source: AsyncIterable<Uint8Array>,
   url: string,
-  options: RestoreVolumeOptions = {},
+  given?: RestoreVolumeOptions | AbortSignal,
 ): Promise<BackupInfo> {
   checkSource(source);
   checkText("url", url);
-  checkOptions<RestoreVolumeOptions>("options", options, MAKE_OPTIONS);
+  const options = makeOptionsOf(given);
   const bytes = guarded(source);
   const { readBackup, restoreBackup } = await loadBackup();
   return await readBackup(bytes, options.signal, async (backup) => {
@@ -48,12 +48,12 @@ export async function restoreVolume(
 /** Reads a backup to its end. @throws {@link BackupError} `ERR_HOLDFAST_BACKUP_DAMAGED` */
 export async function verifyBackup(
   source: AsyncIterable<Uint8Array>,
-  options: Pick<RestoreVolumeOptions, "signal"> = {},
+  options?: Cancellation,
 ): Promise<BackupInfo> {
   checkSource(source);
-  checkOptions<typeof options>("options", options, { signal: checkSignal });
+  const signal = signalOf(options);
   const bytes = guarded(source);
-  return await (await loadBackup()).readBackup(bytes, options.signal, (backup) => backup.read());
+  return await (await loadBackup()).readBackup(bytes, signal, (backup) => backup.read());
 }
 
 function checkSource(source: unknown): void {

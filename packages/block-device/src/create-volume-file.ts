@@ -5,11 +5,12 @@ import {
   CancelledError,
   checkBoolean,
   checkLive,
-  checkOptions,
   checkSignal,
   checkText,
   type OptionChecks,
-  wrongType,
+  optionsOf,
+  sizeUpTo,
+  U64_MAX,
 } from "@holdfast/environment";
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
@@ -23,12 +24,18 @@ export interface CreateOptions {
    * True: the file is only given its length, at once; it may then run out of space later, and each first durable write
    * of a block is slow, since the file system has to record it. Default false: zeros are written all over.
    */
+  readonly sparse?: boolean;
+  /** Another spelling of `sparse`. */
   readonly isSparse?: boolean;
   /** Gives up. What was written stays. */
   readonly signal?: AbortSignal;
 }
 
-const CREATE_OPTIONS: OptionChecks<CreateOptions> = { isSparse: checkBoolean, signal: checkSignal };
+const CREATE_OPTIONS: OptionChecks<CreateOptions> = {
+  sparse: checkBoolean,
+  isSparse: checkBoolean,
+  signal: checkSignal,
+};
 
 const MAKING = "making the file";
 
@@ -46,19 +53,20 @@ const SIZE_GRANULE_BYTES = 4096n;
 /**
  * Makes a file of `sizeBytes` zero bytes, or grows one that is shorter: what it holds stays. Durable when it resolves.
  *
- * @param sizeBytes - A multiple of 4096, at least 4096. A file that is longer is left as it is.
+ * @param size - In bytes: a multiple of 4096, at least 4096. A file that is longer is left as it is.
  * @throws RangeError when the size is impossible.
  * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_OPEN` when the file cannot be made or there is no space for it,
  *   {@link CancelledError}.
  */
 export async function createVolumeFile(
   path: string,
-  sizeBytes: bigint,
-  options: CreateOptions = {},
+  size: number | bigint,
+  given?: CreateOptions | AbortSignal,
 ): Promise<void> {
   checkText("path", path);
-  if (typeof sizeBytes !== "bigint") throw wrongType("sizeBytes", "a bigint", sizeBytes);
-  checkOptions<CreateOptions>("options", options, CREATE_OPTIONS);
+  if (typeof size !== "bigint") sizeUpTo(U64_MAX)("sizeBytes", size);
+  const sizeBytes = BigInt(size);
+  const options = optionsOf(given, CREATE_OPTIONS);
   checkLive(options.signal, MAKING);
   if (sizeBytes < SIZE_GRANULE_BYTES || sizeBytes % SIZE_GRANULE_BYTES !== 0n)
     throw new RangeError(

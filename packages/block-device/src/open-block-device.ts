@@ -5,9 +5,9 @@ import { constants } from "node:fs";
 import { access as checkAccess, stat } from "node:fs/promises";
 import {
   DeviceError,
+  optionsOf,
   SILENT_LOGGER,
   checkBoolean,
-  checkOptions,
   checkSignal,
   checkText,
   objectWith,
@@ -37,13 +37,15 @@ const REASONS: ReadonlyMap<string | undefined, string> = new Map([
 /** What the system says when only the right to write is missing. */
 const NO_WRITE_CODES: ReadonlySet<string | undefined> = new Set(["EACCES", "EPERM", "EROFS"]);
 
-const READ_ONLY = "read-only; only commands that read, and programs that pass isReadOnly, can use it";
+const READ_ONLY = "read-only; only commands that read, and programs that pass readOnly, can use it";
 
 const NOTHING_ATTACHED =
   "it has no size: nothing is attached to it; a loop device needs a file (losetup), a drive its disk";
 
 const OPEN_OPTIONS: OptionChecks<OpenOptions> = {
+  readOnly: checkBoolean,
   isReadOnly: checkBoolean,
+  exclusive: checkBoolean,
   isExclusive: checkBoolean,
   usesPageCache: checkBoolean,
   nbd: objectWith(),
@@ -68,9 +70,12 @@ function sharedPool(): AlignedPool {
  * @example const device = await openBlockDevice("/dev/vdb", { isExclusive: true });
  * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_OPEN`, with the system's error as its cause.
  */
-export async function openBlockDevice(url: string, options: OpenOptions = {}): Promise<OpenedBlockDevice> {
+export async function openBlockDevice(
+  url: string,
+  given?: OpenOptions | AbortSignal,
+): Promise<OpenedBlockDevice> {
   checkText("url", url);
-  checkOptions<OpenOptions>("options", options, OPEN_OPTIONS);
+  const options = optionsOf(given, OPEN_OPTIONS);
   if (url.startsWith("memory:")) return openMemoryDevice(url);
   if (isNbdUrl(url)) {
     const settings = { ...options.nbd, ...options };

@@ -4,11 +4,15 @@ import type { NbdLimits } from "./nbd/nbd-device.ts";
 /** How to open a device. */
 export interface OpenOptions {
   /** True: writes are refused here, and the system is not asked for the right to write. Default false. */
+  readonly readOnly?: boolean;
+  /** Another spelling of `readOnly`. */
   readonly isReadOnly?: boolean;
   /**
    * True: a block device that is mounted, or opened so by another process of this host, is refused, and is
    * protected from both while it is open. Files and memory have no such guard and ignore it. Default false.
    */
+  readonly exclusive?: boolean;
+  /** Another spelling of `exclusive`. */
   readonly isExclusive?: boolean;
   /** True: a file on ext4, XFS or tmpfs gets a `pageCache`. Other devices ignore it. Default false. */
   readonly usesPageCache?: boolean;

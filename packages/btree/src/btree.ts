@@ -24,6 +24,7 @@ import {
   keepOutcome,
   objectWith,
   type OptionChecks,
+  optionsOf,
   U64_MAX,
   wrongType,
 } from "@holdfast/environment";
@@ -64,7 +65,12 @@ const TREE_OPTIONS: OptionChecks<BTreeOptions> = {
   payloadBytesMax: integerIn(PAYLOAD_BYTES_MIN, BLOCK_PAYLOAD_BYTES),
 };
 
-const SCAN_RANGE: OptionChecks<ScanRange> = { from: checkBytes, to: checkBytes, isReverse: checkBoolean };
+const SCAN_RANGE: OptionChecks<ScanRange> = {
+  from: checkBytes,
+  to: checkBytes,
+  reverse: checkBoolean,
+  isReverse: checkBoolean,
+};
 
 const checkSeq = bigintIn(0n, U64_MAX);
 
@@ -303,8 +309,7 @@ function ownKey(key: unknown): Uint8Array {
 }
 
 function ownRange(range: ScanRange): ScanRange {
-  checkOptions<ScanRange>("range", range, SCAN_RANGE);
-  const { from, to, isReverse = false } = range;
+  const { from, to, isReverse = false } = optionsOf(range, SCAN_RANGE, "range");
   const own: { from?: Uint8Array; to?: Uint8Array; isReverse: boolean } = { isReverse };
   if (from !== undefined) own.from = copyBytes(from);
   if (to !== undefined) own.to = copyBytes(to);

@@ -19,6 +19,8 @@ export interface ScanRange {
   /** Last key wanted, included; to the greatest without it. */
   readonly to?: Uint8Array;
   /** True: from the greatest key down. */
+  readonly reverse?: boolean;
+  /** Another spelling of `reverse`. */
   readonly isReverse?: boolean;
 }
 

@@ -7,11 +7,11 @@ import {
   type BlockDevice,
   checkFunction,
   checkLive,
-  checkOptions,
   checkSignal,
   type Clock,
   HoldfastError,
   type OptionChecks,
+  optionsOf,
 } from "@holdfast/environment";
 import { readSuper, truncationOf, VOLUME_FORMAT_HASH } from "@holdfast/volume";
 import { CheckRun, RESTORE } from "./check-run.ts";
@@ -48,8 +48,11 @@ const DEAD_ENDS: ReadonlyMap<string, Finding["part"]> = new Map([
  * @throws {@link VolumeError} when the device holds no volume of a known format; {@link DeviceError} when it fails as a whole;
  *   {@link CancelledError}; `ERR_HOLDFAST_CHECK_OUTRUN`.
  */
-export async function checkDevice(ports: CheckPorts, options: CheckOptions = {}): Promise<CheckReport> {
-  checkOptions<CheckOptions>("options", options, CHECK_OPTIONS);
+export async function checkDevice(
+  ports: CheckPorts,
+  given?: CheckOptions | AbortSignal,
+): Promise<CheckReport> {
+  const options = optionsOf(given, CHECK_OPTIONS);
   checkLive(options.signal, "the check");
   const run = new CheckRun(ports, options);
   try {

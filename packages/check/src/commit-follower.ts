@@ -7,8 +7,13 @@
  * volume returns to it, so the blocks were in use all the time.
  */
 import { decodeNode, type TreeNode } from "@holdfast/btree";
-import { HoldfastError } from "@holdfast/environment";
-import { NodeStore, readCurrentCommit, type SuperBlock, type VolumeCommit } from "@holdfast/volume";
+import {
+  CheckOutrunError,
+  NodeStore,
+  readCurrentCommit,
+  type SuperBlock,
+  type VolumeCommit,
+} from "@holdfast/volume";
 import type { BlockRef } from "@holdfast/wire-format";
 import { type CheckRun, inParallel } from "./check-run.ts";
 import { CommitCopy, type CopiedNode, nameOfRef, TREES } from "./commit-copy.ts";
@@ -16,18 +21,6 @@ import type { NodeShelf } from "./node-shelf.ts";
 
 /** The longest chase of a server, after the first pass over the trees. */
 const CHASE_MS = 60_000;
-
-/** The server replaces nodes faster than this process reads them. */
-class CheckOutrunError extends HoldfastError<"ERR_HOLDFAST_CHECK_OUTRUN", Record<string, never>> {
-  constructor() {
-    super(
-      "ERR_HOLDFAST_CHECK_OUTRUN",
-      "retry",
-      "the server commits faster than this process reads the device: check on the server's host, or when less is written",
-      {},
-    );
-  }
-}
 
 /** The nodes that one pass could not read, and those of the pass before. */
 interface Pass {

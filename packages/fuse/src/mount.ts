@@ -2,13 +2,13 @@ import {
   CancelledError,
   checkBoolean,
   checkLive,
-  checkOptions,
   checkSignal,
   checkText,
   integerIn,
   type Logger,
   objectWith,
   type OptionChecks,
+  optionsOf,
   outOfRange,
   SILENT_LOGGER,
   unlessAborted,
@@ -77,11 +77,11 @@ const SUPERVISED_OPTIONS: OptionChecks<SupervisedMountOptions> = {
 export async function mount(
   directory: string,
   fileSystem: FileSystem,
-  options: MountOptions = {},
+  given?: MountOptions | AbortSignal,
 ): Promise<Mount> {
   checkDirectory(directory);
   checkFileSystem("fileSystem", fileSystem);
-  checkOptions("options", options, MOUNT_OPTIONS);
+  const options = optionsOf(given, MOUNT_OPTIONS);
   return mountBackend(directory, (device, log) => new LocalBackend(fileSystem, device, log), options);
 }
 
@@ -94,13 +94,13 @@ export async function mount(
 export async function mountSupervised(
   directory: string,
   nodeArguments: readonly string[],
-  options: SupervisedMountOptions = {},
+  given?: SupervisedMountOptions | AbortSignal,
 ): Promise<Mount> {
   checkDirectory(directory);
   if (!Array.isArray(nodeArguments) || nodeArguments.length === 0)
     throw wrongType("nodeArguments", "an array of at least one string", nodeArguments);
   for (const word of nodeArguments) checkText("nodeArguments", word);
-  checkOptions("options", options, SUPERVISED_OPTIONS);
+  const options = optionsOf(given, SUPERVISED_OPTIONS);
   const program = { nodeArguments: [...nodeArguments], silenceMs: options.silenceMs ?? 15_000 };
   return mountBackend(directory, (device, log) => new Supervisor({ ...program, device, log }), options);
 }

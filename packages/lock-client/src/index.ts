@@ -10,5 +10,5 @@ export type {
   NamedLockClientOptions,
   TryLockOptions,
 } from "./driver/named-lock-options.ts";
-export { checkLockLease, checkLockName } from "./driver/named-lock-options.ts";
+export { checkLockLease, checkLockName, LIST_LOCKS_OPTIONS } from "./driver/named-lock-options.ts";
 export { type Relay, RelayedLocks } from "./driver/relayed-locks.ts";

@@ -6,7 +6,9 @@ export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
 export * from "./endpoint/endpoint-options.ts";
 export { loadEndpoint } from "./endpoint/load-endpoint.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";
-export { TermsExhaustedError } from "@holdfast/quorum";
+export * from "./lower-errors.ts";
+export { DeviceRolledBackError } from "./client/newest-seen.ts";
+export { WrongDigestError } from "./filling/failures.ts";
 export {
   type DatasetTreeEntry,
   datasetTreeEntry,
@@ -25,6 +27,7 @@ export {
 } from "@holdfast/volume";
 export { CloseTimeoutError } from "./leaving.ts";
 export * from "./member.ts";
+export { type FenceOptions, fenceOptionsOf, type TuneChange, tuneRequestOf } from "./operator-arguments.ts";
 export * from "./resting/read-only-member.ts";
 export * from "./resting/volume-at-rest.ts";
 export {

@@ -5,21 +5,17 @@ import {
   bigintIn,
   type BlockDevice,
   blockOffset,
+  type Cancellation,
   CancelledError,
-  checkBoolean,
-  checkFields,
-  checkOptions,
   checkRetiredOptions,
-  checkSignal,
   type FenceAgent,
   invariant,
   makeAborter,
   type MemberSockets,
   onAbort,
-  type OptionChecks,
   type Processes,
   type RetiredOptions,
-  textUpTo,
+  signalOf,
   U64_MAX,
   unlessAborted,
 } from "@holdfast/environment";
@@ -33,7 +29,6 @@ import {
   type CreateDatasetOptions,
   type DatasetInfo,
   type DatasetInfosOptions,
-  type DatasetCallOptions,
   type DestroyDatasetOptions,
   type RenameDatasetOptions,
   type VolumeChange,
@@ -42,13 +37,7 @@ import {
   type SnapshotOptions,
 } from "@holdfast/item-store";
 import type { SessionPorts } from "@holdfast/net-reliable";
-import type {
-  ObjectLimits,
-  ObjectStore,
-  ObjectStoreInfo,
-  ObjectStoreOptions,
-  WaitOptions,
-} from "@holdfast/object-store";
+import type { ObjectLimits, ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import { AwaitedServer } from "./awaited-server.ts";
 import type { BackupParts } from "./backup/backup-parts.ts";
 import type { BackupOptions } from "./backup/backup-types.ts";
@@ -70,12 +59,9 @@ import {
   VolumeStatfs,
   FenceReply,
   FenceRequest,
-  NAME_BYTES_MAX,
   Refusal,
   StatusReply,
   TuneOperation,
-  type TuneRequest,
-  checkVotes,
   checkTiming,
   DEFAULT_MEMBER_TIMING,
   type MemberTiming,
@@ -88,6 +74,7 @@ import type { ItemOwners } from "./client/item-owners.ts";
 import type { LockRelay } from "./locks/lock-relay.ts";
 import type { NamedLocks } from "./locks/named-locks.ts";
 import { type MemberParts, openParts } from "./member-parts.ts";
+import { type FenceOptions, fenceOptionsOf, type TuneChange, tuneRequestOf } from "./operator-arguments.ts";
 import type { Receiving } from "./receiving/receiving.ts";
 import type { ReceiveLimits } from "./receiving/types.ts";
 import { withDatasetNames } from "./served-names.ts";
@@ -138,39 +125,13 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly onLost?: (error: Error) => void;
 }
 
-/** How to fence a member. */
-export interface FenceOptions {
-  /** Fences the member even if it is connected. */
-  readonly isForced?: boolean;
-  /** The operator's name, for display; at most 128 bytes of UTF-8. */
-  readonly operator: string;
-  /** Cancels the wait. */
-  readonly signal?: AbortSignal;
-}
-
 /** How to close. */
 export interface CloseOptions {
   /** Cancels the wait. */
   readonly signal?: AbortSignal | undefined;
 }
 
-const FENCE_OPTIONS: OptionChecks<FenceOptions> = {
-  isForced: checkBoolean,
-  operator: textUpTo(NAME_BYTES_MAX),
-  signal: checkSignal,
-};
-
-const TUNE_REQUEST: OptionChecks<TuneRequest> = {
-  votes: (_name, value) => checkVotes(value as number),
-  isForced: checkBoolean,
-};
-
 const checkRid = bigintIn(0n, U64_MAX);
-
-/** @throws TypeError when the options are malformed. */
-function checkCloseOptions(options: unknown): void {
-  checkOptions<CloseOptions>("options", options, { signal: checkSignal });
-}
 
 /** The state of this member, for display. */
 export interface MemberReport {
@@ -278,8 +239,8 @@ export class Member {
   }
 
   /** An existing dataset; "main" always exists. @throws {@link DatasetError} */
-  dataset(name = "main", signal?: AbortSignal): Promise<Dataset> {
-    return this.#catalog.open(name, signal);
+  dataset(name = "main", options?: Cancellation): Promise<Dataset> {
+    return this.#catalog.open(name, options);
   }
 
   /** Creates a dataset. @throws {@link DatasetError} when it exists. */
@@ -288,15 +249,14 @@ export class Member {
   }
 
   /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */
-  datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
+  datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
     return this.#catalog.infos(options);
   }
 
   /** The size and the free space of the volume. It costs the server less than a status. */
-  async statfs(options: DatasetCallOptions = {}): Promise<VolumeStatfs> {
-    checkOptions<DatasetCallOptions>("options", options, { signal: checkSignal });
+  async statfs(options?: Cancellation): Promise<VolumeStatfs> {
     return VolumeStatfs.decode(
-      await this.#parts.link.request(DatasetCommand.statfs, EMPTY_BODY, options.signal),
+      await this.#parts.link.request(DatasetCommand.statfs, EMPTY_BODY, signalOf(options)),
     );
   }
 
@@ -316,25 +276,25 @@ export class Member {
   }
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
-  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, signal?: AbortSignal): Promise<T> {
-    return this.#catalog.transaction(run, signal);
+  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: Cancellation): Promise<T> {
+    return this.#catalog.transaction(run, options);
   }
 
   /** Makes changes in several datasets at once, or none of them. */
-  batch(changes: readonly VolumeChange[], signal?: AbortSignal): Promise<void> {
-    return this.#catalog.batch(changes, signal);
+  batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void> {
+    return this.#catalog.batch(changes, options);
   }
 
   /** Names of all datasets. */
-  datasets(signal?: AbortSignal): Promise<readonly string[]> {
-    return this.#catalog.list(signal);
+  datasets(options?: Cancellation): Promise<readonly string[]> {
+    return this.#catalog.list(options);
   }
 
   /** Takes snapshots of several datasets at one moment, all or none; see {@link Dataset.snapshot}. */
   snapshot(
     datasets: readonly string[],
     name: string,
-    options: SnapshotOptions = {},
+    options?: SnapshotOptions | AbortSignal,
   ): Promise<readonly SnapshotInfo[]> {
     const { past } = this.store;
     invariant(past !== undefined, "the store of a member has snapshots");
@@ -342,22 +302,22 @@ export class Member {
   }
 
   /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
-  async objects(name: string, options?: ObjectStoreOptions): Promise<ObjectStore> {
+  async objects(name: string, options?: ObjectStoreOptions | AbortSignal): Promise<ObjectStore> {
     return await (await this.#parts.objects()).open(name, options);
   }
 
   /** All object stores, in the order of their names. */
-  async objectStores(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]> {
+  async objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
     return await (await this.#parts.objects()).list(options);
   }
 
   /** Drops a store with all its objects, for good; false if there was none. Its space returns in the background. */
-  async dropObjectStore(name: string, options?: WaitOptions): Promise<boolean> {
+  async dropObjectStore(name: string, options?: Cancellation): Promise<boolean> {
     return await (await this.#parts.objects()).drop(name, options);
   }
 
   /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
-  async endpoint(options: EndpointOptions = {}): Promise<VolumeEndpoint> {
+  async endpoint(options?: EndpointOptions | AbortSignal): Promise<VolumeEndpoint> {
     const { clock, geometry } = this.#parts;
     const stores: EndpointParts["stores"] = async (signal) =>
       (await this.#parts.objects()).plainStores({ signal });
@@ -366,7 +326,7 @@ export class Member {
   }
 
   /** One moment of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers go on. @throws {@link BackupError} */
-  async *backup(options: BackupOptions = {}): AsyncGenerator<Uint8Array, void, void> {
+  async *backup(options?: BackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
     yield* (await loadBackup()).writeBackup(await this.backupParts(), options);
   }
 
@@ -389,13 +349,13 @@ export class Member {
   }
 
   /** What each dataset, snapshot and object store holds; the parts add up to the volume. */
-  space(options?: SpaceOptions): Promise<VolumeSpace> {
+  space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
     return this.#space.read(options);
   }
 
   /** Asks the server for the volume's status; waits until there is a server. @throws {@link CancelledError} when `signal` aborts. */
-  async status(signal?: AbortSignal): Promise<StatusReply> {
-    checkSignal("signal", signal);
+  async status(options?: Cancellation): Promise<StatusReply> {
+    const signal = signalOf(options);
     const status = StatusReply.decode(await this.#parts.link.request(Command.status, EMPTY_BODY, signal));
     return await withDatasetNames(status, this.#parts.directory, this.#parts.clock);
   }
@@ -404,15 +364,14 @@ export class Member {
    * Changes how many voters must agree before one campaigns. Members learn the number when they next search for a server.
    *
    * @param change.votes - 1 … 64. A majority of the voters keeps the two sides of a partition from electing servers in turn.
-   * @param change.isForced - Applies the change even if fewer voters are members.
+   * @param change.force - Applies the change even if fewer voters are members.
    * @throws {@link TooFewVotersError} `ERR_HOLDFAST_TOO_FEW_VOTERS`; {@link CancelledError} when `signal` aborts.
    * @throws RangeError when `votes` is out of range.
    */
-  async tune(change: TuneRequest, signal?: AbortSignal): Promise<void> {
-    checkFields<TuneRequest>("change", change, TUNE_REQUEST);
-    checkSignal("signal", signal);
+  async tune(change: TuneChange, options?: Cancellation): Promise<void> {
+    const { votes, isForced } = tuneRequestOf(change);
+    const signal = signalOf(options);
     try {
-      const { votes, isForced } = change;
       await this.#parts.link.operation(
         Command.tune,
         (operation) => TuneOperation.encode({ ...operation, votes, isForced }),
@@ -421,7 +380,7 @@ export class Member {
     } catch (error) {
       const isRefused =
         error instanceof OperationRefusedError && error.facts.refusal === Refusal.tooFewVoters;
-      throw isRefused ? new TooFewVotersError(change.votes, { cause: error }) : error;
+      throw isRefused ? new TooFewVotersError(votes, { cause: error }) : error;
     }
   }
 
@@ -430,9 +389,9 @@ export class Member {
    *
    * @throws {@link GrowRefusedError} when a member sees a shorter device; {@link OperationRefusedError} for a gain below 16 MiB.
    */
-  async grow(blockCount: bigint, signal?: AbortSignal): Promise<void> {
+  async grow(blockCount: bigint, options?: Cancellation): Promise<void> {
     bigintIn(0n, U64_MAX)("blockCount", blockCount);
-    checkSignal("signal", signal);
+    const signal = signalOf(options);
     const { growth, link } = this.#parts;
     await growth.request(blockCount, (command, body) => link.request(command, body, signal));
   }
@@ -440,13 +399,11 @@ export class Member {
   /**
    * Declares that a member can never write again. The server evicts it if necessary, and frees its blocks.
    *
-   * @throws {@link FenceRefusedError} when the member is connected (unless `isForced`), serves, or is unknown.
+   * @throws {@link FenceRefusedError} when the member is connected (unless `force`), serves, or is unknown.
    */
   async fence(rid: bigint, options: FenceOptions): Promise<FenceReply> {
     checkRid("rid", rid);
-    checkOptions<FenceOptions>("options", options, FENCE_OPTIONS);
-    const { isForced = false, operator, signal } = options;
-    FENCE_OPTIONS.operator("operator", operator);
+    const { isForced, operator, signal } = fenceOptionsOf(options);
     const body = FenceRequest.encode({ rid, isForced, operator });
     try {
       return FenceReply.decode(await this.#parts.link.request(Command.fence, body, signal));
@@ -466,14 +423,13 @@ export class Member {
    *   aborts. The member then leaves without a farewell, as in a crash.
    * @throws the error that ended the membership earlier.
    */
-  close(options: CloseOptions = {}): Promise<void> {
+  close(options?: CloseOptions | AbortSignal): Promise<void> {
     try {
-      checkCloseOptions(options);
+      const signal = signalOf(options);
+      return (this.#closing ??= this.#close({ signal }));
     } catch (error) {
       return Promise.reject(error);
     }
-    this.#closing ??= this.#close(options);
-    return this.#closing;
   }
 
   /** Leaves without a farewell, as in a crash. All pending calls fail. */

@@ -2,6 +2,7 @@ export { lazyOrigin } from "./lazy-origin.ts";
 export {
   directoryOrigin,
   type DirectoryOriginOptions,
+  HTTP_ORIGIN_OPTIONS,
   httpOrigin,
   type HttpOriginOptions,
   s3Origin,

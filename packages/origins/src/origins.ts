@@ -7,10 +7,11 @@ import { resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import {
   checkBoolean,
-  checkOptions,
   checkText,
   integerIn,
   objectWith,
+  type OptionChecks,
+  optionsOf,
   type Origin,
   outOfRange,
   PRIVATE_MARK,
@@ -36,6 +37,8 @@ export interface HttpOriginOptions {
 /** Settings of {@link directoryOrigin}. */
 export interface DirectoryOriginOptions {
   /** True: refuses files and folders that not every user of this host may read. */
+  readonly publicOnly?: boolean | undefined;
+  /** Another spelling of `publicOnly`. */
   readonly isPublicOnly?: boolean | undefined;
 }
 
@@ -54,6 +57,16 @@ export interface S3OriginOptions {
 
 const checkSilence = integerIn(1, 0x7fff_ffff);
 
+/** The checks of {@link HttpOriginOptions}. */
+export const HTTP_ORIGIN_OPTIONS: OptionChecks<HttpOriginOptions> = {
+  headers: checkHeaders,
+  caFile: checkText,
+  tokenServer: httpUrl,
+  silenceMs: checkSilence,
+  spoolBytes: integerIn(0, Infinity),
+  agent: objectWith("addRequest"),
+};
+
 /** These decide which bytes an answer holds. */
 const OWN_HEADERS = /^(?:range|if-.*|accept-encoding|content-length|transfer-encoding|connection|upgrade)$/i;
 
@@ -64,16 +77,9 @@ const OWN_HEADERS = /^(?:range|if-.*|accept-encoding|content-length|transfer-enc
  * @example
  * await volume.objects("models", { origin: httpOrigin("https://example.org/models/") });
  */
-export function httpOrigin(url: string, options: HttpOriginOptions = {}): Origin {
+export function httpOrigin(url: string, given?: HttpOriginOptions): Origin {
   const base = httpUrl("url", url);
-  checkOptions<HttpOriginOptions>("options", options, {
-    headers: checkHeaders,
-    caFile: checkText,
-    tokenServer: httpUrl,
-    silenceMs: checkSilence,
-    spoolBytes: integerIn(0, Infinity),
-    agent: objectWith("addRequest"),
-  });
+  const options = optionsOf(given, HTTP_ORIGIN_OPTIONS);
   if (!base.pathname.endsWith("/")) base.pathname += "/";
   const settings = { ...options, headers: { ...options.headers } };
   const isPlain =
@@ -87,9 +93,12 @@ export function httpOrigin(url: string, options: HttpOriginOptions = {}): Origin
 }
 
 /** The regular files below a directory, given as a path or a `file:` URL. No name and no link leads out of it. */
-export function directoryOrigin(path: string, options: DirectoryOriginOptions = {}): Origin {
+export function directoryOrigin(path: string, given?: DirectoryOriginOptions): Origin {
   checkText("path", path);
-  checkOptions<DirectoryOriginOptions>("options", options, { isPublicOnly: checkBoolean });
+  const options = optionsOf<DirectoryOriginOptions>(given, {
+    publicOnly: checkBoolean,
+    isPublicOnly: checkBoolean,
+  });
   const { isPublicOnly = false } = options;
   if (path === "" || path.includes("\0")) throw outOfRange("path", "the path of a directory", path);
   const root = resolve(path.startsWith("file://") ? fileURLToPath(path) : path.replace(/^file:/, ""));
@@ -101,9 +110,9 @@ export function directoryOrigin(path: string, options: DirectoryOriginOptions = 
 }
 
 /** The objects below `s3://BUCKET/FOLDER/`, optionally with `?endpoint=URL&region=NAME`. It needs the package `@aws-sdk/client-s3`. */
-export function s3Origin(url: string, options: S3OriginOptions = {}): Origin {
+export function s3Origin(url: string, given?: S3OriginOptions): Origin {
   checkText("url", url);
-  checkOptions<S3OriginOptions>("options", options, {
+  const options = optionsOf<S3OriginOptions>(given, {
     endpoint: httpUrl,
     region: checkText,
     credentials: checkCredentials,

@@ -176,3 +176,15 @@ export class NoSpaceError extends HoldfastError<NoSpaceErrorCode, { readonly blo
     super(code, "retry", `the volume has no ${missing} for ${what}: ${remedy}`, { blocks });
   }
 }
+
+/** The server replaces nodes faster than a check reads them. */
+export class CheckOutrunError extends HoldfastError<"ERR_HOLDFAST_CHECK_OUTRUN", Record<string, never>> {
+  constructor() {
+    super(
+      "ERR_HOLDFAST_CHECK_OUTRUN",
+      "retry",
+      "the server commits faster than this process reads the device: check on the server's host, or when less is written",
+      {},
+    );
+  }
+}

@@ -86,7 +86,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
   },
   connectToMember: {
     call: holdfast.connectToMember,
-    arguments: [url, argument("socket", "unix:/nowhere", "text")],
+    arguments: [url, argument("socket", "unix:/nowhere", "text"), options],
   },
   "Volume.dataset": { call: volume.dataset.bind(volume), arguments: [name, cancellation] },
   "Volume.createDataset": {
@@ -122,7 +122,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
     arguments: [argument("changes", [], "array"), cancellation],
   },
   "Volume.datasets": { call: volume.datasets.bind(volume), arguments: [cancellation] },
-  "Volume.status": { call: volume.status.bind(volume), arguments: [signal] },
+  "Volume.status": { call: volume.status.bind(volume), arguments: [cancellation] },
   "Volume.overview": { call: volume.overview.bind(volume), arguments: [options] },
   "Volume.space": { call: volume.space.bind(volume), arguments: [options] },
   "Volume.check": { call: volume.check.bind(volume), arguments: [options] },
@@ -133,7 +133,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
   },
   "Volume.tune": {
     call: volume.tune.bind(volume),
-    arguments: [argument("change", { votes: 1, isForced: true }, "object"), signal],
+    arguments: [argument("change", { votes: 1, isForced: true }, "object"), cancellation],
   },
   "Volume.lock": { call: volume.lock.bind(volume), arguments: [lockName, options] },
   "Volume.tryLock": { call: volume.tryLock.bind(volume), arguments: [lockName, options] },
@@ -259,6 +259,7 @@ testRefusals({
     argument("usesPageCache", true, "boolean", "undefined"),
     argument("keepsAlive", true, "boolean", "undefined"),
     argument("usesTelemetry", true, "boolean", "undefined"),
+    argument("readOnly", false, "boolean", "undefined"),
     argument("isReadOnly", false, "boolean", "undefined"),
     argument("pollMaxUs", 0, "count", "fraction", "undefined"),
     argument("openTimeoutMs", 60_000, "count", "fraction", "undefined"),
@@ -266,9 +267,10 @@ testRefusals({
     signal,
   ]),
   ...optionsOf("makeVolume", make, [
-    argument("sizeBytes", 1n, "bigint", "undefined"),
+    argument("sizeBytes", 1n, "count", "bigint", "undefined"),
     argument("label", "", "text", "undefined"),
     argument("votes", 1, "count", "undefined"),
+    argument("force", true, "boolean", "undefined"),
     argument("isForced", true, "boolean", "undefined"),
     argument("onProgress", () => undefined, "function", "undefined"),
   ]),
@@ -279,6 +281,7 @@ testRefusals({
   ]),
   ...optionsOf("Volume.fence", fence, [
     argument("operator", "test", "text"),
+    argument("force", true, "boolean", "undefined"),
     argument("isForced", true, "boolean", "undefined"),
     signal,
   ]),
@@ -292,7 +295,11 @@ testRefusals({
     argument("prefix", "", "text", "undefined"),
     signal,
   ]),
-  ...optionsOf("Volume.tune", tune, [argument("votes", 1, "count"), argument("isForced", true, "boolean")]),
+  ...optionsOf("Volume.tune", tune, [
+    argument("votes", 1, "count"),
+    argument("isForced", true, "boolean", "undefined"),
+    argument("force", true, "boolean", "undefined"),
+  ]),
   ...optionsOf("Dataset.put", (given) => dataset.put("key", "value", given), [
     argument("expiresMs", 1, "count", "fraction", "undefined"),
     argument("expiresAtMs", 1, "count", "fraction", "undefined"),
@@ -304,6 +311,7 @@ testRefusals({
     argument("to", "b", "text", "bytes", "undefined"),
     argument("prefix", "c", "text", "bytes", "undefined"),
     argument("limit", 1, "count", "undefined"),
+    argument("reverse", true, "boolean", "undefined"),
     argument("isReverse", true, "boolean", "undefined"),
     signal,
   ]),
@@ -320,6 +328,7 @@ testRefusals({
     signal,
   ]),
   ...optionsOf("Volume.space", (given) => volume.space(given), [
+    argument("exact", true, "boolean", "undefined"),
     argument("isExact", true, "boolean", "undefined"),
     signal,
   ]),

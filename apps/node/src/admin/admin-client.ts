@@ -3,24 +3,38 @@
  */
 import { isUtf8 } from "node:buffer";
 import {
+  bigintIn,
+  type Cancellation,
+  CancelledError,
+  checkLive,
   checkText,
   type ErrorCategory,
   HoldfastError,
   keepOutcome,
   type Logger,
+  objectWith,
   onAbort,
   ownBytes,
+  SIGNAL_OPTIONS,
+  signalOf,
+  strictOptionsOf,
+  U64_MAX,
+  unlessAborted,
   utf8,
 } from "@holdfast/environment";
+import { scanOptionsOf } from "@holdfast/item-store";
 import { LockList, NamesQuery } from "@holdfast/lock-protocol";
 import {
   type Change,
   DatasetError,
   type Entry,
+  fenceOptionsOf,
   StatusReply,
+  type TuneChange,
   TuneRequest,
   FenceReply,
   FenceRequest,
+  tuneRequestOf,
 } from "@holdfast/member";
 import {
   type ClientSession,
@@ -29,7 +43,7 @@ import {
   startClientSession,
 } from "@holdfast/net-reliable";
 import { nodePorts } from "@holdfast/platform-node";
-import type { CommandAccess, AccessScan } from "../access.ts";
+import type { AccessFence, CommandAccess, AccessScan } from "../access.ts";
 import { checkItem } from "../check-item.ts";
 import {
   ADMIN_FAILED,
@@ -71,6 +85,8 @@ export class MemberGoneError extends HoldfastError<"ERR_HOLDFAST_MEMBER_GONE", R
     );
   }
 }
+
+const ASKING = "the request to the local member";
 
 const NOTHING = new Uint8Array(0);
 
@@ -132,76 +148,100 @@ export class AdminClient implements CommandAccess {
     });
   }
 
-  async get(dataset: string, key: Uint8Array | string): Promise<Uint8Array | undefined> {
+  async get(
+    dataset: string,
+    key: Uint8Array | string,
+    options?: Cancellation,
+  ): Promise<Uint8Array | undefined> {
+    const signal = signalOf(options);
     checkDataset(dataset);
     const bytes = ownBytes("key", key);
     checkItem(bytes, undefined);
-    if (!isUtf8(bytes)) return this.#getByRange(dataset, bytes);
+    if (!isUtf8(bytes)) return this.#getByRange(dataset, bytes, signal);
     const request = AdminGet.encode({ dataset, key: utf8.decode(bytes) });
-    return AdminValue.decode(await this.#ask(AdminCommand.get, request)).value;
+    return AdminValue.decode(await this.#ask(AdminCommand.get, request, signal)).value;
   }
 
-  async batch(dataset: string, changes: readonly Change[]): Promise<void> {
+  async batch(dataset: string, changes: readonly Change[], options?: Cancellation): Promise<void> {
+    const signal = signalOf(options);
     checkDataset(dataset);
-    await this.#ask(AdminCommand.batch, AdminBatch.encode({ dataset, changes: ownChanges(changes) }));
+    await this.#ask(AdminCommand.batch, AdminBatch.encode({ dataset, changes: ownChanges(changes) }), signal);
   }
 
   pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void> {
     const first = keepOutcome(() => {
       checkDataset(dataset);
-      return firstRange("scan", scan);
+      const own = scanOptionsOf(scan, "scan");
+      return { range: firstRange("scan", own), signal: own.signal };
     });
-    return askPages(first, async (range) =>
-      AdminPage.decode(await this.#ask(AdminCommand.scan, AdminScan.encode({ dataset, range }))),
+    return askPages(
+      () => first().range,
+      async (range) =>
+        AdminPage.decode(
+          await this.#ask(AdminCommand.scan, AdminScan.encode({ dataset, range }), first().signal),
+        ),
     );
   }
 
-  async datasets(): Promise<readonly string[]> {
+  async datasets(options?: Cancellation): Promise<readonly string[]> {
+    const signal = signalOf(options);
     const all: string[] = [];
     for (;;) {
       const { names } = AdminNames.decode(
-        await this.#ask(AdminCommand.datasets, utf8.encode(all.at(-1) ?? "")),
+        await this.#ask(AdminCommand.datasets, utf8.encode(all.at(-1) ?? ""), signal),
       );
       all.push(...names);
       if (names.length < ADMIN_NAMES_MAX) return all;
     }
   }
 
-  async createDataset(name: string): Promise<void> {
+  async createDataset(name: string, options?: Cancellation): Promise<void> {
+    const signal = signalOf(options);
     checkText("name", name);
-    await this.#ask(AdminCommand.createDataset, utf8.encode(name));
+    await this.#ask(AdminCommand.createDataset, utf8.encode(name), signal);
   }
 
-  async renameDataset(name: string, newName: string): Promise<void> {
+  async renameDataset(name: string, newName: string, options?: Cancellation): Promise<void> {
+    const signal = signalOf(options);
     checkText("name", name);
     checkText("newName", newName);
     checkDataset(name);
-    await this.#ask(AdminCommand.renameDataset, AdminRename.encode({ name, newName }));
+    await this.#ask(AdminCommand.renameDataset, AdminRename.encode({ name, newName }), signal);
   }
 
-  async destroyDataset(name: string): Promise<void> {
+  async destroyDataset(name: string, options?: Cancellation): Promise<void> {
+    const { signal } = strictOptionsOf(options, SIGNAL_OPTIONS);
     checkText("name", name);
-    await this.#ask(AdminCommand.destroyDataset, utf8.encode(name));
+    await this.#ask(AdminCommand.destroyDataset, utf8.encode(name), signal);
   }
 
   async call<Request, Reply>(call: Call<Request, Reply>, request: Request): Promise<Reply> {
     return call.reply.decode(await this.#ask(call.command, call.request.encode(request)));
   }
 
-  async status(): Promise<StatusReply> {
-    return StatusReply.decode(await this.#ask(AdminCommand.status, NOTHING));
+  async status(options?: Cancellation): Promise<StatusReply> {
+    const signal = signalOf(options);
+    return StatusReply.decode(await this.#ask(AdminCommand.status, NOTHING, signal));
   }
 
-  async fence(request: FenceRequest): Promise<FenceReply> {
-    return FenceReply.decode(await this.#ask(AdminCommand.fence, FenceRequest.encode(request)));
+  async fence(request: AccessFence, options?: Cancellation): Promise<FenceReply> {
+    objectWith()("request", request);
+    const { rid, ...rest } = request;
+    bigintIn(0n, U64_MAX)("rid", rid);
+    const { isForced, operator, signal = signalOf(options) } = fenceOptionsOf(rest);
+    return FenceReply.decode(
+      await this.#ask(AdminCommand.fence, FenceRequest.encode({ rid, isForced, operator }), signal),
+    );
   }
 
-  async locks(prefix: string): Promise<LockList> {
-    return LockList.decode(await this.#ask(AdminCommand.locks, NamesQuery.encode({ prefix })));
+  async locks(prefix: string, options?: Cancellation): Promise<LockList> {
+    const signal = signalOf(options);
+    return LockList.decode(await this.#ask(AdminCommand.locks, NamesQuery.encode({ prefix }), signal));
   }
 
-  async tune(change: TuneRequest): Promise<void> {
-    await this.#ask(AdminCommand.tune, TuneRequest.encode(change));
+  async tune(change: TuneChange, options?: Cancellation): Promise<void> {
+    const signal = signalOf(options);
+    await this.#ask(AdminCommand.tune, TuneRequest.encode(tuneRequestOf(change)), signal);
   }
 
   close(): Promise<void> {
@@ -210,8 +250,13 @@ export class AdminClient implements CommandAccess {
   }
 
   /** The request for one value carries its key as text. */
-  async #getByRange(dataset: string, key: Uint8Array): Promise<Uint8Array | undefined> {
-    for await (const [entry] of this.pages(dataset, { from: key, to: key, limit: 1 })) return entry?.value;
+  async #getByRange(
+    dataset: string,
+    key: Uint8Array,
+    signal: AbortSignal | undefined,
+  ): Promise<Uint8Array | undefined> {
+    for await (const [entry] of this.pages(dataset, { from: key, to: key, limit: 1, signal }))
+      return entry?.value;
     return undefined;
   }
 
@@ -220,14 +265,20 @@ export class AdminClient implements CommandAccess {
     this.#session.close();
   }
 
-  async #ask(command: number, body: Uint8Array): Promise<Uint8Array> {
+  async #ask(command: number, body: Uint8Array, signal?: AbortSignal): Promise<Uint8Array> {
+    checkLive(signal, ASKING);
     if (this.#isLost) {
       // Who tries again and again would keep everything else in this process from its turn.
       await nodePorts.clock.yield();
       throw new MemberGoneError();
     }
     try {
-      return await this.#requests.request(command, body);
+      // The request itself runs to its end: the member keeps the parts of a long message until they are complete.
+      return await unlessAborted(
+        this.#requests.request(command, body),
+        signal,
+        () => new CancelledError(ASKING, { cause: signal?.reason }),
+      );
     } catch (error) {
       if (!(error instanceof RequestError)) throw error;
       if (error.facts.error === ADMIN_FAILED) throw new RemoteError(AdminFailure.decode(error.body));

@@ -10,7 +10,7 @@ import { nodeClock } from "@holdfast/platform-node";
  *
  * @throws {@link VolumeError} when it is no volume; {@link DeviceError}; {@link CancelledError}. Damage is in the report.
  */
-export async function checkVolume(url: string, options: CheckOptions = {}): Promise<CheckReport> {
+export async function checkVolume(url: string, options?: CheckOptions | AbortSignal): Promise<CheckReport> {
   const device = await openBlockDevice(url, { isReadOnly: true });
   try {
     return await checkOpenDevice(device, options);
@@ -20,7 +20,10 @@ export async function checkVolume(url: string, options: CheckOptions = {}): Prom
 }
 
 /** The same on a device that the caller closes. */
-export async function checkOpenDevice(device: BlockDevice, options: CheckOptions): Promise<CheckReport> {
+export async function checkOpenDevice(
+  device: BlockDevice,
+  options?: CheckOptions | AbortSignal,
+): Promise<CheckReport> {
   const [{ checkDevice }, { FileShelf }] = await Promise.all([
     import("@holdfast/check"),
     import("./file-shelf.ts"),

@@ -1,7 +1,7 @@
 /* The steps of a growth on this host: checks the wish, extends a file, and has the server commit the new size. */
 import { stat } from "node:fs/promises";
 import { devicePath, openBlockDevice, type OpenedBlockDevice } from "@holdfast/block-device";
-import { BLOCK_BYTES, blockOffset, checkLive, checkOptions, sleep } from "@holdfast/environment";
+import { BLOCK_BYTES, blockOffset, checkLive, optionsOf, sleep } from "@holdfast/environment";
 import {
   GrowRefusedError,
   GROWTH_BLOCKS_MIN,
@@ -29,8 +29,8 @@ export interface GrowTarget {
 const CLAIM_AGAIN_MS = 200;
 
 /** Grows a volume. Every wish that cannot be met is refused before the file changes. */
-export async function growDevice(target: GrowTarget, options: GrowOptions): Promise<GrowReport> {
-  checkOptions<GrowOptions>("options", options, GROW_OPTIONS);
+export async function growDevice(target: GrowTarget, given: GrowOptions): Promise<GrowReport> {
+  const options = optionsOf(given, GROW_OPTIONS);
   checkLive(options.signal, "growing the volume");
   const { url, identity } = target;
   const device = await openBlockDevice(url);

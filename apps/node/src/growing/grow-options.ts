@@ -1,5 +1,5 @@
 /* What a growth takes and gives. */
-import { bigintIn, checkFunction, checkSignal, integerIn, type OptionChecks } from "@holdfast/environment";
+import { checkFunction, checkSignal, type OptionChecks, sizeUpTo } from "@holdfast/environment";
 import type { ObjectProgress } from "@holdfast/object-store";
 
 /** How to grow a volume. */
@@ -20,10 +20,7 @@ export interface GrowReport {
 
 /** The checks of {@link GrowOptions}. */
 export const GROW_OPTIONS: OptionChecks<GrowOptions> = {
-  sizeBytes: (name, value) =>
-    (typeof value === "bigint"
-      ? bigintIn(0n, BigInt(Number.MAX_SAFE_INTEGER))
-      : integerIn(0, Number.MAX_SAFE_INTEGER))(name, value),
+  sizeBytes: sizeUpTo(BigInt(Number.MAX_SAFE_INTEGER)),
   onProgress: checkFunction,
   signal: checkSignal,
 };

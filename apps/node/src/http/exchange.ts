@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { type IncomingMessage, type OutgoingHttpHeaders, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { CancelledError, onAbort } from "@holdfast/environment";
-import type { CacheWait, RangeOptions } from "@holdfast/object-store";
+import type { CacheWait, FetchOptions, RangeOptions } from "@holdfast/object-store";
 import { isNotableWait } from "../objects/notable-wait.ts";
 import { reusedMemory } from "./chunk-memory.ts";
 import { Refusal } from "./refusal.ts";
@@ -29,7 +29,9 @@ const hangUps = new WeakMap<Socket, AbortSignal>();
 export class Exchange {
   readonly request: IncomingMessage;
   /** For each call of the store. */
-  readonly options: RangeOptions;
+  readonly options: FetchOptions;
+  /** The same for reading the bytes of an object. */
+  readonly streamOptions: RangeOptions;
   readonly #response: ServerResponse;
   readonly #patience: Patience;
   readonly #ending: AbortController = new AbortController();
@@ -55,7 +57,8 @@ export class Exchange {
     const allocate = reusedMemory(
       () => response.writableLength === 0 && response.write === ServerResponse.prototype.write,
     );
-    this.options = { signal: this.signal, onWait, allocate };
+    this.options = { signal: this.signal, onWait };
+    this.streamOptions = { ...this.options, allocate };
     this.#unwatch = onAbort(hangUpOf(request.socket), () =>
       this.#ending.abort(new CancelledError("the request")),
     );

@@ -3,12 +3,12 @@ import type { RequestListener } from "node:http";
 import {
   type Check,
   checkBoolean,
-  checkOptions,
   checkText,
   integerIn,
   numberIn,
   objectWith,
   type OptionChecks,
+  optionsOf,
   outOfRange,
   wrongType,
 } from "@holdfast/environment";
@@ -35,12 +35,9 @@ const OPTIONS: OptionChecks<ObjectHandlerOptions> = {
  * @example
  * createServer(createObjectHandler(volume, { stores: ["models"] })).listen(8080, "127.0.0.1");
  */
-export function createObjectHandler(
-  volume: StoreSource,
-  options: ObjectHandlerOptions = {},
-): RequestListener {
+export function createObjectHandler(volume: StoreSource, given?: ObjectHandlerOptions): RequestListener {
   objectWith("objects", "objectStores")("volume", volume);
-  checkOptions<ObjectHandlerOptions>("options", options, OPTIONS);
+  const options = optionsOf(given, OPTIONS);
   if (options.root !== undefined && options.stores !== undefined)
     throw new TypeError("options.root and options.stores exclude each other");
   const own = {

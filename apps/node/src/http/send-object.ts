@@ -11,7 +11,7 @@ import { type LinkMap, rewriteLinks } from "./rewrite-links.ts";
 
 /** Answers GET or HEAD. With `links` the content is rewritten, and so has no known length, digest or ranges. */
 export async function sendObject(exchange: Exchange, object: OpenObject, links?: LinkMap): Promise<void> {
-  const { request, options } = exchange;
+  const { request, streamOptions: options } = exchange;
   const { size, version, sha256 } = object;
   const validators = {
     entityTag: entityTagOf(links === undefined ? version : JSON.stringify([version, ...links])),
@@ -67,7 +67,7 @@ function sendParts(
   return exchange.stream(206, { ...headers, ...multipart }, async function* () {
     for (const range of ranges) {
       yield headOf(range);
-      yield* object.stream({ ...exchange.options, ...range });
+      yield* object.stream({ ...exchange.streamOptions, ...range });
     }
     yield tail;
   });

@@ -1,6 +1,6 @@
 /* The status page, metrics and probes for programs. The code that answers is loaded only when a handler is made. */
 import type { RequestListener } from "node:http";
-import { checkOptions, checkText, objectWith, type OptionChecks, outOfRange } from "@holdfast/environment";
+import { checkText, objectWith, type OptionChecks, optionsOf, outOfRange } from "@holdfast/environment";
 import { checkHostName, listOf } from "../http/object-handler.ts";
 import type { ShownVolume, StatusHandlerOptions } from "./status-site.ts";
 
@@ -23,10 +23,10 @@ const OPTIONS: OptionChecks<StatusHandlerOptions> = {
  */
 export function createStatusHandler(
   volume: ShownVolume | (() => ShownVolume | undefined),
-  options: StatusHandlerOptions = {},
+  given?: StatusHandlerOptions,
 ): RequestListener {
   if (typeof volume !== "function") objectWith("overview", "statfs")("volume", volume);
-  checkOptions<StatusHandlerOptions>("options", options, OPTIONS);
+  const options = optionsOf(given, OPTIONS);
   const own = { ...options, allowedHosts: structuredClone(options.allowedHosts) };
   const loading = import("./status-site.ts").then(({ StatusSite }) => {
     const site = new StatusSite(typeof volume === "function" ? volume : () => volume, own);

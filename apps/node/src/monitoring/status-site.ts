@@ -1,6 +1,13 @@
 /* Answers the requests of one status handler. Each answer comes in a bounded time, with a server or without. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { hexId, HoldfastError, type Logger, signalWithin, SILENT_LOGGER } from "@holdfast/environment";
+import {
+  hexId,
+  HoldfastError,
+  type Logger,
+  type SignalOptions,
+  signalWithin,
+  SILENT_LOGGER,
+} from "@holdfast/environment";
 import { checkHost } from "../http/host-check.ts";
 import { Refusal } from "../http/refusal.ts";
 import { targetOf } from "../http/request-target.ts";
@@ -12,7 +19,10 @@ import { prometheusText } from "./prometheus.ts";
 import { reused } from "./reused.ts";
 
 /** What a status handler needs of a volume. */
-export type ShownVolume = Pick<Volume, "fsid" | "hasEnded" | "overview" | "statfs">;
+export interface ShownVolume extends Pick<Volume, "fsid" | "hasEnded"> {
+  overview(options?: SignalOptions): ReturnType<Volume["overview"]>;
+  statfs(options?: SignalOptions): ReturnType<Volume["statfs"]>;
+}
 
 /** How to serve the status. */
 export interface StatusHandlerOptions {

@@ -42,10 +42,11 @@ export async function lastingStore(
     listFolder: (prefix, options = {}) =>
       listing(stores, options, (store, rest) => store.listFolder(prefix, rest)),
     open: (name, options = {}) => lastingObject(stores, name, options),
-    async *stream(name, options = {}) {
-      const object = await lastingObject(stores, name, options);
+    async *stream(name, { version, ...range } = {}) {
+      const { onWait, signal } = range;
+      const object = await lastingObject(stores, name, { version, onWait, signal });
       try {
-        yield* object.stream(options);
+        yield* object.stream(range);
       } finally {
         await object.close();
       }

@@ -8,12 +8,19 @@
 import {
   checkText,
   isSameOrigin,
-  objectWith,
+  optionsOf,
   type Origin,
   OriginError,
   PRIVATE_MARK,
 } from "@holdfast/environment";
-import { directoryOrigin, httpOrigin, type HttpOriginOptions, lazyOrigin, s3Origin } from "@holdfast/origins";
+import {
+  directoryOrigin,
+  HTTP_ORIGIN_OPTIONS,
+  httpOrigin,
+  type HttpOriginOptions,
+  lazyOrigin,
+  s3Origin,
+} from "@holdfast/origins";
 import { volumeOriginAt } from "./volume-origin.ts";
 
 const HTTP = /^https?:/i;
@@ -24,9 +31,9 @@ const HTTP = /^https?:/i;
  *
  * @throws RangeError when the address has none of these forms.
  */
-export function openOrigin(address: string, options: HttpOriginOptions = {}): Origin {
+export function openOrigin(address: string, given?: HttpOriginOptions): Origin {
   checkText("address", address);
-  objectWith()("options", options);
+  const options = optionsOf(given, HTTP_ORIGIN_OPTIONS);
   if (HTTP.test(address)) return httpOrigin(address, withEnvironment(address, options));
   if (options.caFile !== undefined || Object.keys(options.headers ?? {}).length > 0)
     throw new RangeError("headers and a CA file are for http:// and https:// origins only");

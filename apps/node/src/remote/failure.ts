@@ -33,7 +33,7 @@ export const Failure: MessageCodec<Failure> = message("Failure", {
 });
 
 /** An error of the volume, as a member has told it. */
-class MemberError extends HoldfastError {}
+export class MemberError extends HoldfastError {}
 
 /** False for an error that shows a fault of the member. Its text stays there. */
 export function isForClients(error: unknown): error is Error {

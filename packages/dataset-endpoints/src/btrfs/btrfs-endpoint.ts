@@ -10,14 +10,15 @@ import {
   checkBoolean,
   checkFunction,
   checkLive,
-  checkOptions,
   checkText,
   type DatasetReceiver,
   type DatasetSender,
   type DatasetState,
   type DatasetVersion,
   type EndpointTraits,
+  objectWith,
   type OptionChecks,
+  optionsOf,
   outOfRange,
   type StreamBypass,
   type TransferStep,
@@ -44,6 +45,8 @@ export interface BtrfsEndpointOptions {
    * True: data that is compressed on disk is sent as it is. That takes Linux 6.0 at the sender and btrfs-progs 5.18 on both sides; the
    * default is a stream that each version reads.
    */
+  readonly compressed?: boolean | undefined;
+  /** Another spelling of `compressed`. */
   readonly isCompressed?: boolean | undefined;
   /**
    * True: streams come from somebody who must not write outside of the root. Those that btrfs can't confine, because they are built on a
@@ -58,6 +61,7 @@ const OPTIONS: OptionChecks<BtrfsEndpointOptions> = {
     if (!value.startsWith("/")) throw outOfRange(name, "an absolute path", value);
   },
   run: checkFunction,
+  compressed: checkBoolean,
   isCompressed: checkBoolean,
   mustConfine: checkBoolean,
 };
@@ -71,8 +75,9 @@ const DESTROYED_AT_ONCE = 100;
  * @example
  * const backup = btrfsEndpoint({ root: "/mnt/backup/alpha" });
  */
-export function btrfsEndpoint(options: BtrfsEndpointOptions): DatasetSender & DatasetReceiver {
-  checkOptions<BtrfsEndpointOptions>("options", options, OPTIONS);
+export function btrfsEndpoint(given: BtrfsEndpointOptions): DatasetSender & DatasetReceiver {
+  objectWith()("options", given);
+  const options = optionsOf(given, OPTIONS);
   OPTIONS.root("options.root", options.root);
   return new BtrfsEndpoint(options);
 }

@@ -10,7 +10,6 @@
  *   4. Encrypted datasets leave their machine encrypted, unless somebody says otherwise.
  */
 import {
-  checkOptions,
   checkSignal,
   checkText,
   type DatasetReceiver,
@@ -18,6 +17,8 @@ import {
   type DatasetState,
   type DatasetVersion,
   type EndpointTraits,
+  objectWith,
+  optionsOf,
   type StreamBypass,
   type TransferStep,
   type TransferStream,
@@ -61,8 +62,9 @@ const FILE_SYSTEM_PROPERTIES: ReadonlySet<string> = new Set(["canmount", "mountp
  * const source = zfsEndpoint({ root: "tank/home" });
  * const target = zfsEndpoint({ root: "backup/home", run: (name, args) => spawn("sudo", ["-n", name, ...args]) });
  */
-export function zfsEndpoint(options: ZfsEndpointOptions): DatasetSender & DatasetReceiver {
-  checkOptions<ZfsEndpointOptions>("options", options, checkZfsOptions);
+export function zfsEndpoint(given: ZfsEndpointOptions): DatasetSender & DatasetReceiver {
+  objectWith()("options", given);
+  const options = optionsOf(given, checkZfsOptions);
   checkText("root", options.root);
   checkDatasetName(options.root);
   return new ZfsEndpoint(options);

@@ -3,7 +3,7 @@
  */
 import { spawnSync } from "node:child_process";
 import { writeFile } from "node:fs/promises";
-import { checkOptions, checkSignal, integerIn, onAbort, type OptionChecks } from "@holdfast/environment";
+import { checkSignal, integerIn, onAbort, type OptionChecks, optionsOf } from "@holdfast/environment";
 import { readRequests, type RequestReader } from "../kernel/request-reader.ts";
 import { type MountStatus, Session, type SessionOptions } from "../kernel/session.ts";
 import { MountError } from "../mount-error.ts";
@@ -87,8 +87,8 @@ export class LiveMount implements Mount {
     return this.#session.status();
   }
 
-  async unmount(options: UnmountOptions = {}): Promise<void> {
-    checkOptions("options", options, UNMOUNT_OPTIONS);
+  async unmount(given?: UnmountOptions | AbortSignal): Promise<void> {
+    const options = optionsOf(given, UNMOUNT_OPTIONS);
     // `ended` reports a failure, after the clean-up.
     await this.#detach().catch(() => this.#reader.stop());
     const cutOff = (): void => {

@@ -3,13 +3,13 @@
  */
 import {
   checkFunction,
-  checkOptions,
   checkSignal,
   HoldfastError,
   type Logger,
   objectWith,
   onAbort,
   type OptionChecks,
+  optionsOf,
   SILENT_LOGGER,
 } from "@holdfast/environment";
 import type { Backend } from "../backend.ts";
@@ -39,10 +39,10 @@ const SERVE_OPTIONS: OptionChecks<ServeOptions> = {
  */
 export async function serveMount(
   start: (options: CallOptions) => FileSystem | Promise<FileSystem>,
-  options: ServeOptions = {},
+  given?: ServeOptions | AbortSignal,
 ): Promise<void> {
   checkFunction("start", start);
-  checkOptions("options", options, SERVE_OPTIONS);
+  const options = optionsOf(given, SERVE_OPTIONS);
   const device = inheritedDevice();
   const ending = new AbortController();
   const { signal } = ending;

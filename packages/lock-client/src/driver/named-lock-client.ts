@@ -9,11 +9,11 @@ import {
   type Cancel,
   CancelledError,
   checkLive,
-  checkOptions,
   copyBytes,
   type Deferred,
   deferred,
   onAbort,
+  optionsOf,
   U64_MAX,
 } from "@holdfast/environment";
 import {
@@ -41,7 +41,7 @@ import {
   checkLockName,
   LEADER_OPTIONS,
   type LeaderOptions,
-  LIST_OPTIONS,
+  LIST_LOCKS_OPTIONS,
   type ListLocksOptions,
   LOCK_OPTIONS,
   type LockOptions,
@@ -120,9 +120,9 @@ export class NamedLockClient {
    *
    * @throws {@link LockTimeoutError}, {@link DeadlockError}, {@link CancelledError}, {@link LockError}.
    */
-  async lock(name: string, options: LockOptions = {}): Promise<Lock> {
+  async lock(name: string, given?: LockOptions | AbortSignal): Promise<Lock> {
     checkLockName(name);
-    checkOptions<LockOptions>("options", options, LOCK_OPTIONS);
+    const options = optionsOf(given, LOCK_OPTIONS);
     const lock = await this.#claim({ name, mayWait: options.timeoutMs !== 0 }, options);
     if (lock === undefined) throw new LockTimeoutError(name, 0, "it is taken");
     return lock;
@@ -133,15 +133,15 @@ export class NamedLockClient {
    *
    * @throws {@link LockTimeoutError} if no server decides within `timeoutMs`, two leases by default.
    */
-  async tryLock(name: string, options: TryLockOptions = {}): Promise<Lock | undefined> {
+  async tryLock(name: string, given?: TryLockOptions | AbortSignal): Promise<Lock | undefined> {
     checkLockName(name);
-    checkOptions<TryLockOptions>("options", options, TRY_OPTIONS);
+    const options = optionsOf(given, TRY_OPTIONS);
     return await this.#claim({ name, mayWait: false }, options);
   }
 
   /** Waits until the caller leads: it holds the exclusive lock `name`, until it releases it or `signal` aborts. */
-  async leader(name: string, options: LeaderOptions = {}): Promise<Lock> {
-    checkOptions<LeaderOptions>("options", options, LEADER_OPTIONS);
+  async leader(name: string, given?: LeaderOptions | AbortSignal): Promise<Lock> {
+    const options = optionsOf(given, LEADER_OPTIONS);
     const { signal } = options;
     const lock = await this.lock(name, options);
     const unwatch = onAbort(signal, () => void lock.release());
@@ -150,8 +150,8 @@ export class NamedLockClient {
   }
 
   /** Lists the holders and waiters of all clients. It waits for a server. */
-  async locks(options: ListLocksOptions = {}): Promise<LockList> {
-    checkOptions<ListLocksOptions>("options", options, LIST_OPTIONS);
+  async locks(given?: ListLocksOptions | AbortSignal): Promise<LockList> {
+    const options = optionsOf(given, LIST_LOCKS_OPTIONS);
     const { prefix = "", signal } = options;
     checkLive(signal, "listing the locks");
     if (this.#failure !== undefined) throw this.#failure;

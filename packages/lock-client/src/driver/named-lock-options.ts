@@ -103,7 +103,7 @@ export const LOCK_OPTIONS: OptionChecks<LockOptions> = {
 };
 
 /** Checks of {@link ListLocksOptions}. */
-export const LIST_OPTIONS: OptionChecks<ListLocksOptions> = {
+export const LIST_LOCKS_OPTIONS: OptionChecks<ListLocksOptions> = {
   prefix: textUpTo(NAMED_LOCK_LIMITS.nameBytes),
   signal: checkSignal,
 };

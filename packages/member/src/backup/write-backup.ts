@@ -1,12 +1,12 @@
 /* Writes a whole volume as one stream (docs/formats/backup.md). The last frame is written only if everything before it was read whole. */
 import {
   checkFunction,
-  checkOptions,
   checkSignal,
   copyBytes,
   hexId,
   HoldfastError,
   MIB,
+  optionsOf,
 } from "@holdfast/environment";
 import { cancellable } from "@holdfast/object-store";
 import { GONE } from "../endpoint/endpoint-parts.ts";
@@ -30,14 +30,13 @@ const OBJECT_OVERHEAD_BYTES = 96;
 /** See `Member.backup`. */
 export async function* writeBackup(
   parts: BackupParts,
-  options: BackupOptions,
+  options: BackupOptions | AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array, void, void> {
-  checkOptions<BackupOptions>("options", options, {
+  const { onBegin, onProgress, signal } = optionsOf<BackupOptions>(options, {
     onBegin: checkFunction,
     onProgress: checkFunction,
     signal: checkSignal,
   });
-  const { onBegin, onProgress, signal } = options;
   const moment = new VolumeMoment(parts);
   const taking = moment.take(signal);
   try {

@@ -3,9 +3,10 @@ import {
   CancelledError,
   checkBoolean,
   checkLive,
-  checkOptions,
   checkSignal,
   Mutex,
+  type OptionChecks,
+  optionsOf,
   unlessAborted,
 } from "@holdfast/environment";
 import type { DatasetCallOptions, ItemStore } from "@holdfast/item-store";
@@ -25,13 +26,22 @@ const WHAT = "measuring the space";
 /** Options of `space`. */
 export interface SpaceOptions extends DatasetCallOptions {
   /** Counts every row instead of sampling large datasets. It takes longer than a scan of them. Default: false. */
+  readonly exact?: boolean | undefined;
+  /** Another spelling of `exact`. */
   readonly isExact?: boolean | undefined;
 }
 
-/** @throws TypeError; {@link CancelledError} when the signal has aborted. */
-export function checkSpaceOptions(options: SpaceOptions): void {
-  checkOptions<SpaceOptions>("options", options, { signal: checkSignal, isExact: checkBoolean });
+const SPACE_OPTIONS: OptionChecks<SpaceOptions> = {
+  exact: checkBoolean,
+  isExact: checkBoolean,
+  signal: checkSignal,
+};
+
+/** The checked options of `space`. @throws {@link CancelledError} when the signal has aborted. */
+export function spaceOptionsOf(given: SpaceOptions | AbortSignal | undefined): SpaceOptions {
+  const options = optionsOf(given, SPACE_OPTIONS);
   checkLive(options.signal, WHAT);
+  return options;
 }
 
 /** Records the journal for an account. If that fails, the account marks the figures, and the store tells its writers why. */
@@ -51,9 +61,8 @@ export class SpaceReader {
     this.#link = link;
   }
 
-  async read(options: SpaceOptions = {}): Promise<VolumeSpace> {
-    checkSpaceOptions(options);
-    const { signal, isExact = false } = options;
+  async read(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
+    const { signal, isExact = false } = spaceOptionsOf(options);
     const fetched = this.#turn.run(async () => {
       checkLive(signal, WHAT);
       try {

@@ -16,6 +16,8 @@ export interface EndpointOptions {
   readonly frameBytes?: number | undefined;
   /** A larger object is received in parts of this size, and resumes behind the last whole part; 64 MiB by default. */
   readonly objectPartBytes?: number | undefined;
+  /** Cancels this call. Each call of the endpoint takes its own signal. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** What every volume can do. */

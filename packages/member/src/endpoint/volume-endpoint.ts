@@ -3,7 +3,8 @@
  * not listed.
  */
 import {
-  checkOptions,
+  checkLive,
+  checkSignal,
   checkText,
   type DatasetState,
   type DatasetVersion,
@@ -14,6 +15,7 @@ import {
   type LackingObjects,
   MIB,
   type ObjectsPage,
+  optionsOf,
   type PartialReceive,
   quoteForShell,
   type TransferStep,
@@ -51,14 +53,16 @@ const OBJECT_PART_BYTES = 64 * MIB;
 const LISTED_AT_ONCE = 16;
 
 /** Makes an endpoint. */
-export function volumeEndpoint(parts: EndpointParts, options: EndpointOptions): VolumeEndpoint {
-  checkOptions<EndpointOptions>("options", options, {
+export function volumeEndpoint(parts: EndpointParts, given?: EndpointOptions | AbortSignal): VolumeEndpoint {
+  const options = optionsOf<EndpointOptions>(given, {
     dataset: checkText,
     stores: checkStoreNames,
     url: checkText,
     frameBytes: integerIn(1, FRAME_BYTES_MAX),
     objectPartBytes: integerIn(MIB, Number.MAX_SAFE_INTEGER),
+    signal: checkSignal,
   });
+  checkLive(options.signal, "making the endpoint");
   if (options.dataset !== undefined) checkDatasetName("dataset", options.dataset);
   return new Endpoint({ ...parts, givenStores: options.stores && new Set(options.stores) }, options);
 }

@@ -1,7 +1,7 @@
 /*
  * The face that a store shows to programs. It checks and copies the arguments at the call, and hides the store's internals.
  */
-import { checkBytes, keepOutcome, ownBytes, wrongType } from "@holdfast/environment";
+import { checkBytes, checkLive, keepOutcome, optionsOf, ownBytes, wrongType } from "@holdfast/environment";
 import {
   checkNamePrefix,
   checkObjectName,
@@ -9,6 +9,7 @@ import {
   type ObjectStore,
   type OpenObject,
   type PutOptions,
+  type WaitOptions,
 } from "@holdfast/object-store";
 import {
   APPEND,
@@ -19,7 +20,6 @@ import {
   FOLDER,
   LIST,
   OPEN,
-  ownOptions,
   ownRange,
   PUT,
   RANGE,
@@ -33,27 +33,27 @@ export function checkedStore(store: ObjectStore): ObjectStore {
   return {
     name: store.name,
     put: async (name, source, options) =>
-      await store.put(named(name), ...ownSource(source, ownOptions(options, PUT))),
+      await store.put(named(name), ...ownSource(source, optionsOf(options, PUT))),
     append: async (name, source, options) =>
-      await store.append(named(name), ...ownSource(source, ownOptions(options, APPEND))),
-    stat: async (name, options) => await store.stat(named(name), ownOptions(options, FETCH)),
-    list: (options) => iterate(keepOutcome(() => store.list(ownOptions(options, LIST)))),
+      await store.append(named(name), ...ownSource(source, optionsOf(options, APPEND))),
+    stat: async (name, options) => await store.stat(named(name), optionsOf(options, FETCH)),
+    list: (options) => iterate(keepOutcome(() => store.list(optionsOf(options, LIST)))),
     listFolder: (prefix, options) =>
       iterate(
         keepOutcome(() => {
           checkNamePrefix("prefix", prefix);
-          return store.listFolder(prefix, ownOptions(options, FOLDER));
+          return store.listFolder(prefix, optionsOf(options, FOLDER));
         }),
       ),
-    canList: async (options) => await store.canList(ownOptions(options, FETCH)),
-    open: async (name, options) => checkedObject(await store.open(named(name), ownOptions(options, OPEN))),
+    canList: async (options) => await store.canList(live(optionsOf(options, FETCH))),
+    open: async (name, options) => checkedObject(await store.open(named(name), optionsOf(options, OPEN))),
     read: async (name, options) => await store.read(named(name), ownRange(options, READ)),
     stream: (name, options) => iterate(keepOutcome(() => store.stream(named(name), ownRange(options, READ)))),
-    delete: async (name, options) => await store.delete(named(name), ownOptions(options, DELETE)),
-    usage: async (options) => await store.usage(ownOptions(options, WAIT)),
+    delete: async (name, options) => await store.delete(named(name), optionsOf(options, DELETE)),
+    usage: async (options) => await store.usage(optionsOf(options, WAIT)),
     warm: async (name, options) => await store.warm(named(name), ownRange(options, WARM)),
-    fill: async (options) => await store.fill(ownOptions(options, FILL)),
-    cacheStatus: async (options) => await store.cacheStatus(ownOptions(options, WAIT)),
+    fill: async (options) => await store.fill(live(optionsOf(options, FILL))),
+    cacheStatus: async (options) => await store.cacheStatus(live(optionsOf(options, WAIT))),
   };
 }
 
@@ -63,12 +63,18 @@ function checkedObject(object: OpenObject): OpenObject {
     read: async (offset, into, options) => {
       checkOffset("offset", offset);
       checkBytes("into", into);
-      return await object.read(offset, into, ownOptions(options, FETCH));
+      return await object.read(offset, into, optionsOf(options, FETCH));
     },
     stream: (options) => iterate(keepOutcome(() => object.stream(ownRange(options, RANGE)))),
     close: () => object.close(),
     [Symbol.asyncDispose]: () => object.close(),
   };
+}
+
+/** For calls that a plain store answers without a request, which would notice the signal. */
+function live<T extends WaitOptions>(options: T): T {
+  checkLive(options.signal, "the call on the object store");
+  return options;
 }
 
 function named(name: string): string {

@@ -4,12 +4,15 @@
 import {
   type Aborter,
   type BlockDevice,
+  type Cancellation,
   type Clock,
   type Cryptography,
   type Logger,
   makeAborter,
   MIB,
+  optionsOf,
   type Random,
+  strictOptionsOf,
 } from "@holdfast/environment";
 import {
   BufferPool,
@@ -41,7 +44,7 @@ import { checkedStore } from "./checked-store.ts";
 import { ObjectClient, refusalError } from "./object-client.ts";
 import { storeInfo } from "./object-info.ts";
 import { ObjectKeep } from "./object-keep.ts";
-import { ownOptions, STORE, WAIT } from "./object-options.ts";
+import { STORE, WAIT } from "./object-options.ts";
 import { Pins } from "./pins.ts";
 import { PlainStore, type StoreParts } from "./plain-store.ts";
 import { Uploads } from "./uploads.ts";
@@ -101,9 +104,9 @@ export class MemberObjects {
   }
 
   /** Opens a store, and creates it if need be. */
-  async open(name: string, given?: ObjectStoreOptions): Promise<ObjectStore> {
+  async open(name: string, given?: ObjectStoreOptions | AbortSignal): Promise<ObjectStore> {
     checkStoreName("name", name);
-    const options = this.#filling.withOrigin(ownOptions(given, STORE));
+    const options = this.#filling.withOrigin(optionsOf(given, STORE));
     const state = await cancellable(this.#settle(name, options), options.signal, "opening the object store");
     return checkedStore(this.#filling.storeOf(new PlainStore(state, this.#parts), options));
   }
@@ -129,14 +132,14 @@ export class MemberObjects {
     );
   }
 
-  async list(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]> {
-    const { stores, roomBytes } = await this.#parts.client.stores({}, ownOptions(options, WAIT));
+  async list(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
+    const { stores, roomBytes } = await this.#parts.client.stores({}, optionsOf(options, WAIT));
     return stores.map((state) => storeInfo(state, roomBytes));
   }
 
-  async drop(name: string, options?: WaitOptions): Promise<boolean> {
+  async drop(name: string, options?: Cancellation): Promise<boolean> {
     checkStoreName("name", name);
-    const { signal } = ownOptions(options, WAIT);
+    const { signal } = strictOptionsOf(options, WAIT);
     return await cancellable(
       this.#parts.client.dropStore(name, { signal }),
       signal,

@@ -1,10 +1,8 @@
 /* The checks of the options of object stores. */
 import {
-  bigintIn,
   type Check,
   checkBoolean,
   checkFunction,
-  checkOptions,
   checkSignal,
   checkText,
   integerIn,
@@ -12,7 +10,9 @@ import {
   objectWith,
   oneOf,
   type OptionChecks,
+  optionsOf,
   outOfRange,
+  sizeUpTo,
 } from "@holdfast/environment";
 import {
   type AppendOptions,
@@ -32,12 +32,8 @@ import {
   type WarmOptions,
 } from "@holdfast/object-store";
 
-const checkNumber = integerIn(0, Number.MAX_SAFE_INTEGER);
-const checkBigint = bigintIn(0n, BigInt(Number.MAX_SAFE_INTEGER));
-
 /** Accepts a size or an offset. */
-export const checkOffset: Check = (name, value) =>
-  (typeof value === "bigint" ? checkBigint : checkNumber)(name, value);
+export const checkOffset: Check = sizeUpTo(BigInt(Number.MAX_SAFE_INTEGER));
 
 const checkBound: Check = (name, value) => {
   if (value !== Infinity) checkOffset(name, value);
@@ -95,18 +91,12 @@ export const STORE: OptionChecks<ObjectStoreOptions> = {
   fetch: checkBoolean,
 };
 
-/** A checked copy of the known options, so that later changes by the caller have no effect. */
-export function ownOptions<T extends object>(given: T | undefined, checks: OptionChecks<T>): Partial<T> {
-  const own: Partial<T> = {};
-  if (given === undefined) return own;
-  checkOptions<T>("options", given, checks);
-  for (const option in checks) if (given[option] !== undefined) own[option] = given[option];
-  return own;
-}
-
-/** Like {@link ownOptions}, and refuses a range that ends before its start. */
-export function ownRange<T extends RangeOptions>(given: T | undefined, checks: OptionChecks<T>): Partial<T> {
-  const own = ownOptions(given, checks);
+/** Like {@link optionsOf}, and refuses a range that ends before its start. */
+export function ownRange<T extends RangeOptions>(
+  given: T | AbortSignal | undefined,
+  checks: OptionChecks<T>,
+): T {
+  const own = optionsOf(given, checks);
   const { start = 0, end = Infinity }: RangeOptions = own;
   if (end < start) throw outOfRange("end", `at least start (${start})`, end);
   return own;

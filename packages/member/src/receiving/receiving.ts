@@ -3,20 +3,18 @@
  */
 import {
   BLOCK_BYTES,
+  type Cancellation,
   checkFields,
   checkLive,
-  checkOptions,
   checkSignal,
   integerIn,
   type OptionChecks,
+  optionsOf,
+  SIGNAL_OPTIONS,
+  signalOf,
+  strictOptionsOf,
 } from "@holdfast/environment";
-import {
-  checkDatasetName,
-  checkGuid,
-  checkSnapshotName,
-  type PastOptions,
-  userKeyBytes,
-} from "@holdfast/item-store";
+import { checkDatasetName, checkGuid, checkSnapshotName, userKeyBytes } from "@holdfast/item-store";
 import {
   BeginStreamRequest,
   DiscardRequest,
@@ -56,9 +54,9 @@ export class Receiving {
    *
    * @throws {@link ReceiveError} `ERR_HOLDFAST_RECEIVE_DIVERGED` when the dataset is not what the stream builds on.
    */
-  async begin(name: string, options: ReceiveOptions): Promise<Receiver> {
+  async begin(name: string, given: ReceiveOptions): Promise<Receiver> {
     checkDatasetName("name", name);
-    checkOptions<ReceiveOptions>("options", options, RECEIVE_OPTIONS);
+    const options = optionsOf(given, RECEIVE_OPTIONS);
     const { fromGuid, to, signal } = options;
     RECEIVE_OPTIONS.to("to", to);
     const { name: snapshot, guid, createdMs } = to;
@@ -78,8 +76,9 @@ export class Receiving {
   }
 
   /** The unfinished streams of all datasets. */
-  async partials(options: PastOptions = {}): Promise<readonly PartialStream[]> {
-    const signal = signalOf(options, "listing the streams");
+  async partials(options?: Cancellation): Promise<readonly PartialStream[]> {
+    const signal = signalOf(options);
+    checkLive(signal, "listing the streams");
     const all: PartialStream[] = [];
     for (;;) {
       const body = PartialsRequest.encode({ from: (all.at(-1)?.dataset ?? 0n) + 1n });
@@ -99,9 +98,10 @@ export class Receiving {
   }
 
   /** Gives up a dataset's unfinished stream, if it has one, and frees its space. */
-  async discard(name: string, options: PastOptions = {}): Promise<void> {
+  async discard(name: string, options?: Cancellation): Promise<void> {
     checkDatasetName("name", name);
-    const signal = signalOf(options, "discarding the stream");
+    const { signal } = strictOptionsOf(options, SIGNAL_OPTIONS);
+    checkLive(signal, "discarding the stream");
     const ask = (): Promise<Uint8Array> =>
       this.#ports.link.operation(
         ReceiveCommand.discard,
@@ -114,10 +114,4 @@ export class Receiving {
       snapshot: "",
     });
   }
-}
-
-function signalOf(options: PastOptions, what: string): AbortSignal | undefined {
-  checkOptions<PastOptions>("options", options, { signal: checkSignal });
-  checkLive(options.signal, what);
-  return options.signal;
 }

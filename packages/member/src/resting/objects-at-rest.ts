@@ -3,7 +3,7 @@
  *
  * A cache gives what it holds, and never asks its origin. Nothing is freed at rest, so pins are not kept.
  */
-import { checkLive, invariant, SILENT_LOGGER } from "@holdfast/environment";
+import { type Cancellation, checkLive, invariant, optionsOf, SILENT_LOGGER } from "@holdfast/environment";
 import {
   BufferPool,
   checkStoreName,
@@ -22,14 +22,13 @@ import {
   OpenObjectRequest,
   StoresReply,
   StoresRequest,
-  type WaitOptions,
 } from "@holdfast/object-store";
 import { listObjects, type VolumeTrees } from "@holdfast/server";
 import { EMPTY_BODY } from "@holdfast/volume";
 import { checkedStore } from "../objects/checked-store.ts";
 import { ObjectClient, refusalError } from "../objects/object-client.ts";
 import { storeInfo } from "../objects/object-info.ts";
-import { ownOptions, STORE, WAIT } from "../objects/object-options.ts";
+import { STORE, WAIT } from "../objects/object-options.ts";
 import { Pins } from "../objects/pins.ts";
 import { PlainStore, type StoreParts } from "../objects/plain-store.ts";
 import { refuseWrite } from "./store-at-rest.ts";
@@ -58,9 +57,9 @@ export class ObjectsAtRest {
   }
 
   /** Opens a store that exists. */
-  async open(name: string, given?: ObjectStoreOptions): Promise<ObjectStore> {
+  async open(name: string, given?: ObjectStoreOptions | AbortSignal): Promise<ObjectStore> {
     checkStoreName("name", name);
-    const { signal, create, limitBytes, origin } = ownOptions(given, STORE);
+    const { signal, create, limitBytes, origin } = optionsOf(given, STORE);
     checkLive(signal, "opening the object store");
     const [state] = (await this.#parts.client.stores({ name }, { signal })).stores;
     if (state === undefined && create === false)
@@ -69,8 +68,8 @@ export class ObjectsAtRest {
     return checkedStore(new PlainStore(state, this.#parts));
   }
 
-  async list(options?: WaitOptions): Promise<readonly ObjectStoreInfo[]> {
-    const { stores, roomBytes } = await this.#parts.client.stores({}, ownOptions(options, WAIT));
+  async list(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
+    const { stores, roomBytes } = await this.#parts.client.stores({}, optionsOf(options, WAIT));
     return stores.map((state) => storeInfo(state, roomBytes));
   }
 }

@@ -1,5 +1,13 @@
 /* The calls of a member, for a process that may only read the device. It is no member: nobody sees it, and it holds nothing. */
-import { BLOCK_BYTES, checkLive, checkSignal, makeAborter } from "@holdfast/environment";
+import {
+  BLOCK_BYTES,
+  type Cancellation,
+  checkLive,
+  makeAborter,
+  optionsOf,
+  signalOf,
+} from "@holdfast/environment";
+import { LIST_LOCKS_OPTIONS } from "@holdfast/lock-client";
 import { ClosedError, type SuperBlock } from "@holdfast/volume";
 import type { Member } from "../member.ts";
 import type { ObjectsAtRest } from "./objects-at-rest.ts";
@@ -63,9 +71,8 @@ export async function openReadOnly(superBlock: SuperBlock, ports: RestingPorts):
     (loading ??= import("./objects-at-rest.ts").then(
       (module) => new module.ObjectsAtRest(volume, ports, ending.signal),
     ));
-  const unlessAborted = (signal: AbortSignal | undefined): VolumeAtRest => {
-    checkSignal("signal", signal);
-    checkLive(signal, "the read");
+  const unlessAborted = (options: Cancellation | undefined): VolumeAtRest => {
+    checkLive(signalOf(options), "the read");
     return volume;
   };
   return {
@@ -77,17 +84,23 @@ export async function openReadOnly(superBlock: SuperBlock, ports: RestingPorts):
       lock: refuseWrite,
       tryLock: refuseWrite,
       leader: refuseWrite,
-      locks: () => volume.readTrees(async () => ({ locks: [], omittedCount: 0, cycles: [], recoveryMs: 0 })),
+      locks: async (options) =>
+        unlessAborted(optionsOf(options, LIST_LOCKS_OPTIONS).signal).readTrees(async () => ({
+          locks: [],
+          omittedCount: 0,
+          cycles: [],
+          recoveryMs: 0,
+        })),
     },
-    dataset: async (name, signal) => unlessAborted(signal).dataset(name),
-    datasets: async (signal) => unlessAborted(signal).datasets(),
+    dataset: async (name, options) => unlessAborted(options).dataset(name),
+    datasets: async (options) => unlessAborted(options).datasets(),
     datasetInfos: (options) => volume.datasetInfos(options),
     objects: async (name, options) => (await objects()).open(name, options),
     objectStores: async (options) => (await objects()).list(options),
     space: (options) => volume.space(options),
-    status: async (signal) => unlessAborted(signal).status(),
+    status: async (options) => unlessAborted(options).status(),
     statfs: async (options) =>
-      unlessAborted(options?.signal).readTrees(async ({ dataBlocks, free }) => ({
+      unlessAborted(options).readTrees(async ({ dataBlocks, free }) => ({
         blockBytes: BLOCK_BYTES,
         totalBlocks: BigInt(dataBlocks),
         freeBlocks: BigInt(free.freeBlocks),

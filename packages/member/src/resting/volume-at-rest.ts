@@ -48,7 +48,7 @@ import {
   VolumeState,
 } from "@holdfast/volume";
 import { accountFor, volumeStatusOf, VolumeTrees } from "@holdfast/server";
-import { checkSpaceOptions, type SpaceOptions } from "../client/space-reader.ts";
+import { type SpaceOptions, spaceOptionsOf } from "../client/space-reader.ts";
 import { directoryAtRest } from "./directory-at-rest.ts";
 import { replayInMemory } from "./memory-replay.ts";
 import { pastAtRest } from "./past-at-rest.ts";
@@ -159,7 +159,7 @@ export class VolumeAtRest {
   }
 
   /** The datasets with their properties. @throws {@link DatasetError} when `under` is unknown. */
-  async datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]> {
+  async datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
     return (await this.#openCatalog()).infos(options);
   }
 
@@ -188,9 +188,8 @@ export class VolumeAtRest {
   }
 
   /** What each dataset, snapshot and object store holds; the parts add up to the volume. */
-  async space(options: SpaceOptions = {}): Promise<VolumeSpace> {
-    checkSpaceOptions(options);
-    const { signal, isExact = false } = options;
+  async space(options?: SpaceOptions | AbortSignal): Promise<VolumeSpace> {
+    const { signal, isExact = false } = spaceOptionsOf(options);
     const { device, clock } = this.#ports;
     const trees = this.#trees();
     const pause = async (): Promise<void> => {

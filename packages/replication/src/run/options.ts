@@ -4,7 +4,6 @@
 import {
   checkBoolean,
   checkFunction,
-  checkOptions,
   checkSignal,
   type Clock,
   type DatasetReceiver,
@@ -15,6 +14,7 @@ import {
   numberIn,
   objectWith,
   oneOf,
+  optionsOf,
   outOfRange,
   textUpTo,
 } from "@holdfast/environment";
@@ -52,13 +52,15 @@ export interface ReplicationOptions {
   /** Between volumes: an object whose name is taken at the target is left out, and its dataset does not fail. */
   readonly skipsTakenObjects?: boolean;
   /** Plans only, and changes nothing on either side. */
+  readonly dryRun?: boolean;
+  /** Another spelling of `dryRun`. */
   readonly isDryRun?: boolean;
   /** Ends the run; both sides stay fit for the next one. */
   readonly signal?: AbortSignal;
 }
 
 /** The options with nothing left open. */
-export type SettledOptions = Required<ReplicationOptions>;
+export type SettledOptions = Required<Omit<ReplicationOptions, "dryRun">>;
 
 /** Longest name of a job: bookmarks and holds have it in their names, which ZFS limits. */
 const JOB_LENGTH_MAX = 64;
@@ -81,13 +83,15 @@ const checks = {
   stallMs: numberIn(1, Infinity),
   bytesPerSecond: numberIn(1, Infinity),
   skipsTakenObjects: checkBoolean,
+  dryRun: checkBoolean,
   isDryRun: checkBoolean,
   signal: checkSignal,
 };
 
 /** Checks the options and fills in what was left out. */
-export function settleOptions(options: ReplicationOptions): SettledOptions {
-  checkOptions<ReplicationOptions>("options", options, checks);
+export function settleOptions(given: ReplicationOptions): SettledOptions {
+  objectWith()("options", given);
+  const options = optionsOf<ReplicationOptions>(given, checks);
   for (const needed of ["source", "target", "job", "clock"] as const) checks[needed](needed, options[needed]);
   return {
     source: options.source,

@@ -2,13 +2,13 @@
 import { hostname } from "node:os";
 import {
   checkFunction,
-  checkOptions,
   checkSignal,
   integerIn,
   type Logger,
   numberIn,
   objectWith,
   type OptionChecks,
+  optionsOf,
   SILENT_LOGGER,
   textUpTo,
   wrongType,
@@ -54,14 +54,14 @@ const CHECKS: OptionChecks<ConnectOptions> = {
 };
 
 /** @throws TypeError or RangeError that names the wrong argument. */
-export function settingsOf(address: string | readonly string[], options: ConnectOptions): ConnectSettings {
+export function settingsOf(address: string | readonly string[], given: ConnectOptions): ConnectSettings {
   const addresses: unknown = typeof address === "string" ? address.trim().split(/\s*,\s*/) : address;
   if (!Array.isArray(addresses) || addresses.length === 0)
     throw wrongType("address", "tls://HOST:PORT, or a list of these", address);
   for (const each of addresses) checkClientAddress("each address", each);
   // That string is probably the key, which no message may quote.
-  if (typeof options === "string") throw new TypeError("options must be an object, like { key }");
-  checkOptions<ConnectOptions>("options", options, CHECKS);
+  if (typeof given === "string") throw new TypeError("options must be an object, like { key }");
+  const options = optionsOf(given, CHECKS);
   return {
     addresses: [...new Set<string>(addresses)],
     key: parseClientKey("options.key", options.key),

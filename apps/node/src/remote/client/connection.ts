@@ -105,6 +105,11 @@ export class Connection {
     return this.#closing;
   }
 
+  /** Makes a {@link close} that is under way stop waiting. */
+  abandon(): void {
+    this.#fail(new ClosedError());
+  }
+
   async #close(): Promise<void> {
     const error = new ClosedError();
     const written = this.calls.finish(error);

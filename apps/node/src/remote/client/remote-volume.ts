@@ -1,18 +1,21 @@
 /* A volume through its members. */
 import {
+  type Cancellation,
   checkBoolean,
   checkFunction,
-  checkOptions,
+  checkLive,
   checkSignal,
   checkText,
   objectWith,
+  onAbort,
+  optionsOf,
+  signalOf,
   textUpTo,
   wrongType,
 } from "@holdfast/environment";
 import {
   type Change,
   checkDatasetName,
-  type CreateDatasetOptions,
   DatasetError,
   type DatasetInfo,
   type DatasetInfosOptions,
@@ -22,13 +25,14 @@ import {
 import {
   checkLockName,
   type LeaderOptions,
+  LIST_LOCKS_OPTIONS,
   type ListLocksOptions,
   type Lock,
   type LockOptions,
   type RelayedLocks,
   type TryLockOptions,
 } from "@holdfast/lock-client";
-import { type LockList, NAMED_LOCK_LIMITS } from "@holdfast/lock-protocol";
+import type { LockList } from "@holdfast/lock-protocol";
 import type { StatusReply } from "@holdfast/member";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
 import { ADMIN_NAME_LENGTH_MAX } from "../../admin/admin-protocol.ts";
@@ -58,6 +62,9 @@ export interface RemoteTransaction {
   in(dataset: RemoteDataset): TransactionPart;
 }
 
+/** How a client creates a dataset. */
+type NewDatasetOptions = WaitOptions & { readonly parents?: boolean | undefined };
+
 /** The calls of a `Volume` that a client without the disk has, with the same arguments and results. Lists have what its key may read. */
 export class RemoteVolume implements AsyncDisposable {
   /** Identity of the volume. */
@@ -85,52 +92,54 @@ export class RemoteVolume implements AsyncDisposable {
     return this.#connection.rights.grants;
   }
 
-  async dataset(name: string = "main", signal?: AbortSignal): Promise<RemoteDataset> {
+  async dataset(name: string = "main", options?: Cancellation): Promise<RemoteDataset> {
+    const signal = signalOf(options);
     const [info] = isDatasetName(name) ? await this.#describe({ name, recursive: false }, signal) : [];
     if (info === undefined) throw new DatasetError("ERR_HOLDFAST_DATASET_UNKNOWN", name);
     return new RemoteDataset(this.#connection, { name, id: info.id });
   }
 
-  async createDataset(
-    name: string,
-    options: (WaitOptions & { readonly parents?: boolean | undefined }) | AbortSignal = {},
-  ): Promise<RemoteDataset> {
+  async createDataset(name: string, options?: NewDatasetOptions | AbortSignal): Promise<RemoteDataset> {
     checkDatasetName("name", name);
-    const given: unknown = options instanceof AbortSignal ? { signal: options } : options;
-    checkOptions<CreateDatasetOptions>("options", given, {
-      parents: checkBoolean,
-      signal: checkSignal,
-      properties: forMembers,
-    });
-    const { parents = false, signal } = given;
+    const { parents = false, signal } = optionsOf<NewDatasetOptions & { readonly properties?: never }>(
+      options,
+      {
+        parents: checkBoolean,
+        signal: checkSignal,
+        properties: forMembers,
+      },
+    );
     const changes = { isReadOnly: undefined, isPlaceholder: undefined, user: {} };
     await this.#connection.calls.ask(lent(createDataset), { name, parents, changes }, { signal });
     return await this.dataset(name, signal);
   }
 
-  async datasets(signal?: AbortSignal): Promise<readonly string[]> {
-    return (await this.datasetInfos({ signal })).map(({ name }) => name).toSorted();
+  async datasets(options?: Cancellation): Promise<readonly string[]> {
+    return (await this.datasetInfos(signalOf(options))).map(({ name }) => name).toSorted();
   }
 
-  async datasetInfos(options: DatasetInfosOptions = {}): Promise<readonly DatasetInfo[]> {
-    checkOptions<DatasetInfosOptions>("options", options, { under: checkText, signal: checkSignal });
-    return await this.#describe({ name: options.under, recursive: true }, options.signal);
+  async datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
+    const { under, signal } = optionsOf<DatasetInfosOptions>(options, {
+      under: checkText,
+      signal: checkSignal,
+    });
+    return await this.#describe({ name: under, recursive: true }, signal);
   }
 
   async transaction<T>(
     run: (transaction: RemoteTransaction) => Promise<T>,
-    signal?: AbortSignal,
+    options?: Cancellation,
   ): Promise<T> {
     checkFunction("run", run);
     const connection = this.#connection;
     return await transact(
       connection,
       (partOf) => run({ in: (dataset) => partOf(RemoteDataset.nameIn(connection, "dataset", dataset)) }),
-      signal,
+      signalOf(options),
     );
   }
 
-  async batch(changes: readonly RemoteChange[], signal?: AbortSignal): Promise<void> {
+  async batch(changes: readonly RemoteChange[], options?: Cancellation): Promise<void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
     const writes = Array.from(changes, (given: RemoteChange, index) => {
       const name = `changes[${index}]`;
@@ -144,16 +153,16 @@ export class RemoteVolume implements AsyncDisposable {
       };
     });
     checkWrites(writes);
-    await this.#connection.calls.ask(writeItems, { writes }, { signal });
+    await this.#connection.calls.ask(writeItems, { writes }, { signal: signalOf(options) });
   }
 
   /** Opens a store. By default a missing one is created if the key may write to it. */
   async objects(
     name: string,
-    options: Pick<ObjectStoreOptions, "create" | "signal"> = {},
+    given?: Pick<ObjectStoreOptions, "create" | "signal"> | AbortSignal,
   ): Promise<ObjectStore> {
     textUpTo(ADMIN_NAME_LENGTH_MAX)("name", name);
-    checkOptions<ObjectStoreOptions>("options", options, {
+    const options = optionsOf<ObjectStoreOptions>(given, {
       create: checkBoolean,
       signal: checkSignal,
       origin: forMembers,
@@ -168,41 +177,44 @@ export class RemoteVolume implements AsyncDisposable {
     return await remoteStore(this.#connection, name);
   }
 
-  async objectStores(options: WaitOptions = {}): Promise<readonly ObjectStoreInfo[]> {
-    checkOptions<WaitOptions>("options", options, { signal: checkSignal });
-    return (await this.#connection.calls.ask(listStores, {}, { signal: options.signal })).stores;
+  async objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {
+    return (await this.#connection.calls.ask(listStores, {}, { signal: signalOf(options) })).stores;
   }
 
   /** The lock stays held when the client turns to another member within its lease. */
-  async lock(name: string, options?: LockOptions): Promise<Lock> {
+  async lock(name: string, options?: LockOptions | AbortSignal): Promise<Lock> {
     return await this.#locksFor(name).lock(name, options);
   }
 
-  async tryLock(name: string, options?: TryLockOptions): Promise<Lock | undefined> {
+  async tryLock(name: string, options?: TryLockOptions | AbortSignal): Promise<Lock | undefined> {
     return await this.#locksFor(name).tryLock(name, options);
   }
 
-  async leader(name: string, options?: LeaderOptions): Promise<Lock> {
+  async leader(name: string, options?: LeaderOptions | AbortSignal): Promise<Lock> {
     return await this.#locksFor(name).leader(name, options);
   }
 
-  async locks(options: ListLocksOptions = {}): Promise<LockList> {
-    checkOptions<ListLocksOptions>("options", options, {
-      prefix: textUpTo(NAMED_LOCK_LIMITS.nameBytes),
-      signal: checkSignal,
-    });
-    const { prefix = "", signal } = options;
+  async locks(options?: ListLocksOptions | AbortSignal): Promise<LockList> {
+    const { prefix = "", signal } = optionsOf(options, LIST_LOCKS_OPTIONS);
     return await this.#connection.calls.ask(listLocks, { prefix }, { signal });
   }
 
   /** It needs the right to read "*". */
-  status(signal?: AbortSignal): Promise<StatusReply> {
-    return this.#connection.calls.ask(readStatus, {}, { signal });
+  async status(options?: Cancellation): Promise<StatusReply> {
+    return await this.#connection.calls.ask(readStatus, {}, { signal: signalOf(options) });
   }
 
-  /** Finishes the writes that were begun, then frees the locks and ends the ephemeral items. It is idempotent and never rejects. */
-  close(): Promise<void> {
-    return this.#connection.close();
+  /**
+   * Finishes the writes that were begun, then frees the locks and ends the ephemeral items. It is idempotent.
+   *
+   * @throws {@link CancelledError} when `signal` aborts. The client then leaves at once, and its locks end with their lease.
+   */
+  async close(options?: Cancellation): Promise<void> {
+    const signal = signalOf(options);
+    const closing = this.#connection.close();
+    const unwatch = onAbort(signal, () => this.#connection.abandon());
+    await closing.finally(unwatch);
+    checkLive(signal, "closing the client");
   }
 
   /** For `await using`. */

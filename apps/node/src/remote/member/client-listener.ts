@@ -2,11 +2,12 @@
 import { isDeepStrictEqual } from "node:util";
 import {
   type Cancel,
-  checkOptions,
+  checkLive,
   type Listener,
   type Logger,
   Mutex,
   onAbort,
+  optionsOf,
   SILENT_LOGGER,
 } from "@holdfast/environment";
 import { createNodeTransport } from "@holdfast/platform-node";
@@ -52,13 +53,14 @@ export class ClientListener implements ClientService {
 
   /** @throws TransportError if it cannot listen. */
   static async start(host: Host, options: ServeClientsOptions): Promise<ClientService> {
-    checkOptions<ServeClientsOptions>("options", options, SERVE_CHECKS);
-    const { listen, clients, log = SILENT_LOGGER } = options;
+    const { listen, clients, log = SILENT_LOGGER, signal } = optionsOf(options, SERVE_CHECKS);
+    checkLive(signal, "serving clients");
     SERVE_CHECKS.listen("options.listen", listen);
     const service = new ClientListener(host, log);
     try {
       await service.setClients(clients);
       await service.#listen(listen);
+      checkLive(signal, "serving clients");
       return service;
     } catch (error) {
       await service.close();

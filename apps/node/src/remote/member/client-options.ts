@@ -1,10 +1,11 @@
 /* What `volume.serveClients` takes and gives. */
 import {
-  checkOptions,
+  checkSignal,
   integerIn,
   type Logger,
   objectWith,
   type OptionChecks,
+  optionsOf,
   wrongType,
 } from "@holdfast/environment";
 import { checkClientAddress } from "../address.ts";
@@ -27,6 +28,8 @@ export interface ServeClientsOptions {
   readonly clients: readonly AllowedClient[];
   /** A pino logger, or anything shaped like one; silent by default. */
   readonly log?: Logger;
+  /** Cancels the start. It has no effect on a service that has started. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** A listener for clients. It ends with its volume at the latest. */
@@ -59,6 +62,7 @@ export const SERVE_CHECKS: OptionChecks<ServeClientsOptions> = {
   listen: checkClientAddress,
   clients: (_name, clients) => entriesOf(clients),
   log: objectWith("debug", "info", "warn", "error"),
+  signal: checkSignal,
 };
 
 /** The clients by their names. @throws TypeError or RangeError that names what is wrong. */
@@ -68,8 +72,8 @@ export function entriesOf(clients: unknown): ReadonlyMap<string, KeyEntry> {
     throw new TypeError("clients must be an array of objects, like [{ key, read, write }]");
   if (!Array.isArray(clients)) throw wrongType("clients", "an array", clients);
   const entries = new Map<string, KeyEntry>();
-  for (const [index, client] of clients.entries()) {
-    checkOptions<AllowedClient>(`clients[${index}]`, client, CLIENT_CHECKS);
+  for (const [index, given] of clients.entries()) {
+    const client = optionsOf<AllowedClient>(given, CLIENT_CHECKS, `clients[${index}]`);
     const { read = [], write = [], connections = CLIENTS_PER_KEY } = client;
     const key = parseClientKey(`clients[${index}].key`, client.key);
     if (entries.has(key.name)) throw new RangeError(`clients has two keys with the name "${key.name}"`);

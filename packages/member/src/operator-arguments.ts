@@ -1,0 +1,63 @@
+/*
+ * Checks the arguments of `fence` and `tune`, on every way to a volume.
+ */
+import {
+  checkBoolean,
+  checkSignal,
+  objectWith,
+  type OptionChecks,
+  optionsOf,
+  textUpTo,
+} from "@holdfast/environment";
+import { checkVotes, NAME_BYTES_MAX, type TuneRequest } from "@holdfast/volume";
+
+/** How to fence a member. */
+export interface FenceOptions {
+  /** Fences the member even if it is connected. */
+  readonly force?: boolean;
+  /** Another spelling of `force`. */
+  readonly isForced?: boolean;
+  /** The operator's name, for display; at most 128 bytes of UTF-8. */
+  readonly operator: string;
+  /** Cancels the wait. */
+  readonly signal?: AbortSignal;
+}
+
+/** A change of the votes that a volume asks for. */
+export interface TuneChange {
+  /** Voters that must agree before one campaigns, 1 … 64. */
+  readonly votes: number;
+  /** Applies the change even if fewer voters are members. */
+  readonly force?: boolean;
+  /** Another spelling of `force`. */
+  readonly isForced?: boolean;
+}
+
+const FENCE_OPTIONS: OptionChecks<FenceOptions> = {
+  force: checkBoolean,
+  isForced: checkBoolean,
+  operator: textUpTo(NAME_BYTES_MAX),
+  signal: checkSignal,
+};
+
+const TUNE_CHANGE: OptionChecks<TuneChange> = {
+  votes: (_name, value) => checkVotes(value as number),
+  force: checkBoolean,
+  isForced: checkBoolean,
+};
+
+/** The checked options of `fence`. */
+export function fenceOptionsOf(given: FenceOptions): FenceOptions & { readonly isForced: boolean } {
+  objectWith()("options", given);
+  const options = optionsOf(given, FENCE_OPTIONS);
+  FENCE_OPTIONS.operator("operator", options.operator);
+  return { isForced: false, ...options };
+}
+
+/** The request for the argument `change` of `tune`. */
+export function tuneRequestOf(change: TuneChange): TuneRequest {
+  objectWith()("change", change);
+  const { votes, isForced = false } = optionsOf(change, TUNE_CHANGE, "change");
+  checkVotes(votes);
+  return { votes, isForced };
+}

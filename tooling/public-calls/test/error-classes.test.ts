@@ -1,0 +1,53 @@
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import * as holdfast from "holdfast";
+import { expect, test } from "vitest";
+
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+
+/** Code that no call of the package `holdfast` runs: the command's, and that of packages with an interface of their own. */
+const ELSEWHERE =
+  /^(apps\/node\/src\/(cli|replication|shortcut|systemd|mount)|packages\/(dataset-endpoints|fuse|level|replication))\//;
+
+/** Classes that reach no caller, with the reason. */
+const NOT_THROWN: Readonly<Record<string, string>> = {
+  NbdProtocolError: "it is the cause of a DeviceError",
+  NbdServerError: "it is the cause of a DeviceError",
+  Objection: "the server answers with its number",
+  ProblemError: "the server answers with its number",
+  Refusal: "it becomes an HTTP status",
+  RefusedError: "the server answers with its number",
+  RelayedError: "it ends a merge, which no caller waits for",
+  ReopeningError: "only commands wait for another membership",
+  ReplacedError: "a client gets it as a MemberError",
+  ServedRange: "the scan catches it",
+  SocketDirectoryError: "only commands listen there",
+  StoppedSignal: "the voter catches it",
+};
+
+function errorClasses(): readonly string[] {
+  const folders = ["apps/node", ...readdirSync(join(ROOT, "packages")).map((name) => `packages/${name}`)];
+  return folders
+    .flatMap((folder) =>
+      readdirSync(join(ROOT, folder, "src"), { recursive: true, encoding: "utf8" }).map(
+        (file) => `${folder}/src/${file}`,
+      ),
+    )
+    .filter((path) => path.endsWith(".ts") && !ELSEWHERE.test(path))
+    .flatMap((path) => [
+      ...readFileSync(join(ROOT, path), "utf8").matchAll(/\bclass (\w+)\s+extends \w*Error\b/g),
+    ])
+    .map(([, name = ""]) => name);
+}
+
+test("holdfast exports each error class that its calls can throw, under the name that the error has", () => {
+  const thrown = errorClasses().filter((name) => !Object.hasOwn(NOT_THROWN, name));
+
+  expect(thrown).toContain("CancelledError");
+  expect(thrown.filter((name) => Reflect.get(holdfast, name)?.name !== name)).toEqual([]);
+});
+
+test("each class that is said to reach no caller exists", () => {
+  expect(errorClasses()).toEqual(expect.arrayContaining(Object.keys(NOT_THROWN)));
+});
