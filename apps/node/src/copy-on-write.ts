@@ -9,6 +9,7 @@ import { execFile } from "node:child_process";
 import { open, statfs } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { promisify } from "node:util";
+import { VOLUME_MODE } from "@holdfast/environment";
 
 const run = promisify(execFile);
 
@@ -30,7 +31,7 @@ const BTRFS_REMEDY =
 export async function makeWrittenInPlace(path: string): Promise<void> {
   try {
     if ((await statfs(dirname(path))).type !== BTRFS) return;
-    await (await open(path, "a")).close();
+    await (await open(path, "a", VOLUME_MODE)).close();
     await run("chattr", ["+C", resolve(path)]);
   } catch {
     // A volume is as correct without it.

@@ -9,6 +9,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type FileHandle, open, realpath, stat, unlink } from "node:fs/promises";
+import { OWNER_MODE } from "@holdfast/environment";
 
 /** Exit code of `flock` when somebody else has the lock. */
 const IS_LOCKED = 1;
@@ -22,15 +23,15 @@ export interface FileClaim {
 }
 
 /**
- * Claims a file, and makes it if it is absent; nothing is written to one that is there.
+ * Claims a file, and makes it with `mode` if it is absent; nothing is written to one that is there.
  *
  * @returns "taken" while another process makes a volume there; undefined when the file cannot be opened: whoever uses it says why.
  */
 export async function claimFile(
   path: string,
-  { isAbsent }: { readonly isAbsent: boolean },
+  { isAbsent, mode = OWNER_MODE }: { readonly isAbsent: boolean; readonly mode?: number },
 ): Promise<FileClaim | "taken" | undefined> {
-  const file = await openFile(path, isAbsent ? "a" : "r+");
+  const file = await openFile(path, isAbsent ? "a" : "r+", mode);
   if (file === undefined) return undefined;
   try {
     if ((await lock(file)) && (await isAt(path, file))) {
@@ -52,9 +53,9 @@ export async function claimFile(
   return "taken";
 }
 
-async function openFile(path: string, flags: "a" | "r+"): Promise<FileHandle | undefined> {
+async function openFile(path: string, flags: "a" | "r+", mode: number): Promise<FileHandle | undefined> {
   try {
-    return await open(path, flags);
+    return await open(path, flags, mode);
   } catch {
     // Told, with what to do, by whoever opens it next.
     return undefined;

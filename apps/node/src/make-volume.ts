@@ -25,6 +25,8 @@ import {
   sizeUpTo,
   strictOptionsOf,
   U64_MAX,
+  VOLUME_MODE,
+  withoutSecrets,
 } from "@holdfast/environment";
 import {
   checkVotes,
@@ -40,6 +42,7 @@ import {
 import { nodeClock, nodeRandom } from "@holdfast/platform-node";
 import { makeWrittenInPlace } from "./copy-on-write.ts";
 import { claimFile, type FileClaim } from "./file-claim.ts";
+import { narrowMode } from "./file-privacy.ts";
 
 /** What the volume is to be like. */
 export interface MakeVolumeOptions {
@@ -85,7 +88,7 @@ const HEAD_BYTES = 256 * 1024;
 const DEVICE_BYTES_MIN = 4096n;
 
 /**
- * Formats a file or a device.
+ * Formats a file or a device. A file is closed to users outside its group, also if it was there before.
  *
  * @throws {@link VolumeError} `ERR_HOLDFAST_VOLUME_EXISTS` when it holds anything and is not forced, a volume that a voter has
  *   open (to see that takes a second), or one that another process is making.
@@ -95,7 +98,7 @@ const DEVICE_BYTES_MIN = 4096n;
  * @throws RangeError when an option is out of range. After each of these errors but a cancelled one everything is as it was.
  */
 export function makeVolume(url: string, options?: MakeVolumeOptions | AbortSignal): Promise<SuperBlock> {
-  return makeVolumeBy(url, options, formatVolume);
+  return makeVolumeBy(url, options, { format: formatVolume, mode: VOLUME_MODE });
 }
 
 /** The checked options of making a volume. With `force` the call destroys what is there, so it refuses every unknown option. */
@@ -104,11 +107,11 @@ export function makeOptionsOf(given: MakeVolumeOptions | AbortSignal | undefined
   return (force === true || isForced === true ? strictOptionsOf : optionsOf)(given, MAKE_OPTIONS);
 }
 
-/** Like {@link makeVolume}, with another way to write the device. */
+/** Like {@link makeVolume}, with another way to write the device. `mode` has the most rights that a file gets or keeps. */
 export async function makeVolumeBy(
   url: string,
   given: MakeVolumeOptions | AbortSignal | undefined,
-  format: typeof formatVolume,
+  { format, mode }: { readonly format: typeof formatVolume; readonly mode: number },
 ): Promise<SuperBlock> {
   checkText("url", url);
   const options = makeOptionsOf(given);
@@ -119,7 +122,7 @@ export async function makeVolumeBy(
   const sizeBytes = await sizeToMake(url, place, options.sizeBytes);
   checkPossible(url, place, { sizeBytes, label });
   if (sizeBytes !== undefined) await refuseLarge(url, place, sizeBytes);
-  const claim = await claimPlace(url, place);
+  const claim = await claimPlace(url, place, mode);
   const report = (share: number): void => {
     checkLive(signal, MAKING);
     onProgress?.(share);
@@ -136,6 +139,7 @@ export async function makeVolumeBy(
     try {
       // Disks are claimed by being opened, and exports not at all.
       if (!isForced) await refuseContent(url, device);
+      if (claim !== undefined) await narrowMode(pathOf(url), mode);
       return await format(device, { label, votes, onProgress: report }, nodeRandom);
     } finally {
       await device.close();
@@ -155,9 +159,9 @@ async function refuseUnknown(url: string): Promise<void> {
   if (!isKnown) await openBlockDevice(url);
 }
 
-async function claimPlace(url: string, { type }: Place): Promise<FileClaim | undefined> {
+async function claimPlace(url: string, { type }: Place, mode: number): Promise<FileClaim | undefined> {
   if (type !== "nothing" && type !== "file") return undefined;
-  const claim = await claimFile(pathOf(url), { isAbsent: type === "nothing" });
+  const claim = await claimFile(pathOf(url), { isAbsent: type === "nothing", mode });
   if (claim !== "taken") return claim;
   throw new VolumeError(
     "ERR_HOLDFAST_VOLUME_EXISTS",
@@ -190,7 +194,7 @@ function checkPossible(
   if (sizeBytes !== undefined) {
     layoutFor(sizeBytes);
     if (place.type === "device" || place.type === "memory")
-      throw new RangeError(`${url} has the size it has: leave the size away`);
+      throw new RangeError(`${withoutSecrets(url)} has the size it has: leave the size away`);
     if (place.type === "file" && place.sizeBytes > sizeBytes)
       throw new RangeError(
         `${url} has ${place.sizeBytes} bytes, more than the size asked for: leave it away`,

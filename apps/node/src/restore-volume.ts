@@ -2,7 +2,14 @@
 import { stat } from "node:fs/promises";
 import { Readable } from "node:stream";
 import { devicePath } from "@holdfast/block-device";
-import { type Cancellation, checkText, signalOf, SILENT_LOGGER, wrongType } from "@holdfast/environment";
+import {
+  type Cancellation,
+  checkText,
+  OWNER_MODE,
+  signalOf,
+  SILENT_LOGGER,
+  wrongType,
+} from "@holdfast/environment";
 import { type BackupInfo, loadBackup } from "@holdfast/member";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
@@ -13,6 +20,7 @@ export type RestoreVolumeOptions = Omit<MakeVolumeOptions, "onProgress">;
 
 /**
  * Makes a volume from the bytes of `volume.backup()`. `url` holds no volume until all of them are verified and stored.
+ * Like a backup, the file is open to its owner alone.
  *
  * @example
  * await restoreVolume(createReadStream("monday.backup"), "./restored.hf");
@@ -40,7 +48,7 @@ export async function restoreVolume(
     await makeVolumeBy(
       url,
       { ...options, label, votes, ...(sizeBytes !== undefined && { sizeBytes }) },
-      (device, format) => restoreBackup(backup, format, { ...ports, device }),
+      { format: (device, format) => restoreBackup(backup, format, { ...ports, device }), mode: OWNER_MODE },
     );
   });
 }

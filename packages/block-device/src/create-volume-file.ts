@@ -11,6 +11,7 @@ import {
   optionsOf,
   sizeUpTo,
   U64_MAX,
+  VOLUME_MODE,
 } from "@holdfast/environment";
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
@@ -52,6 +53,7 @@ const SIZE_GRANULE_BYTES = 4096n;
 
 /**
  * Makes a file of `sizeBytes` zero bytes, or grows one that is shorter: what it holds stays. Durable when it resolves.
+ * A new file is closed to users outside its group.
  *
  * @param size - In bytes: a multiple of 4096, at least 4096. A file that is longer is left as it is.
  * @throws RangeError when the size is impossible.
@@ -89,11 +91,11 @@ export async function createVolumeFile(
 async function growFile(path: string, sizeBytes: number, options: CreateOptions): Promise<void> {
   const { O_CREAT, O_DIRECT, O_RDWR } = constants;
   try {
-    await growAndClose(await open(path, O_RDWR | O_CREAT | O_DIRECT), sizeBytes, options);
+    await growAndClose(await open(path, O_RDWR | O_CREAT | O_DIRECT, VOLUME_MODE), sizeBytes, options);
   } catch (error) {
     // The file system has no O_DIRECT, or the file ends within a sector.
     if (!refusesDirect(error)) throw error;
-    await growAndClose(await open(path, O_RDWR | O_CREAT), sizeBytes, options);
+    await growAndClose(await open(path, O_RDWR | O_CREAT, VOLUME_MODE), sizeBytes, options);
   }
 }
 

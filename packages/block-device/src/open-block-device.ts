@@ -4,14 +4,16 @@
 import { constants } from "node:fs";
 import { access as checkAccess, stat } from "node:fs/promises";
 import {
-  DeviceError,
-  optionsOf,
-  SILENT_LOGGER,
   checkBoolean,
   checkSignal,
   checkText,
+  DeviceError,
   objectWith,
   type OptionChecks,
+  optionsOf,
+  SILENT_LOGGER,
+  suggestedCommand,
+  withoutSecrets,
 } from "@holdfast/environment";
 import { AlignedPool } from "./aligned-pool.ts";
 import { identityOfDescriptor } from "./device-identity.ts";
@@ -82,8 +84,10 @@ export async function openBlockDevice(
     return (await import("./nbd/open-nbd-device.ts")).openNbdDevice(url, settings);
   }
   const path = devicePath(url);
-  if (path === undefined)
-    throw openError(url, `there is no driver for this kind of URL; if it is a file, write ./${url}`);
+  if (path === undefined) {
+    const asFile = suggestedCommand([`./${withoutSecrets(url)}`]);
+    throw openError(url, `there is no driver for this kind of URL; if it is a file, write ${asFile}`);
+  }
   try {
     return await openPath(url, path, options);
   } catch (cause) {

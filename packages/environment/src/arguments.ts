@@ -9,6 +9,7 @@
  */
 import { CancelledError } from "./holdfast-error.ts";
 import { isMisspelling } from "./option-names.ts";
+import { withoutSecrets } from "./secrets.ts";
 import { utf8 } from "./web-globals.ts";
 
 /** Throws if `value` is not valid for the argument called `name`. */
@@ -218,9 +219,7 @@ export function described(value: unknown): string {
     case "undefined":
       return "undefined";
     case "string":
-      return value.length > QUOTED_LENGTH_MAX
-        ? `${JSON.stringify(value.slice(0, QUOTED_LENGTH_MAX))}… (${value.length} characters)`
-        : JSON.stringify(value);
+      return describedText(value);
     case "number":
     case "boolean":
       return String(value);
@@ -233,6 +232,14 @@ export function described(value: unknown): string {
     case "object":
       return value === null ? "null" : describedObject(value);
   }
+}
+
+/** The text may be a key or an address in the wrong place. */
+function describedText(text: string): string {
+  const shown = withoutSecrets(text);
+  return shown.length > QUOTED_LENGTH_MAX
+    ? `${JSON.stringify(shown.slice(0, QUOTED_LENGTH_MAX))}… (${text.length} characters)`
+    : JSON.stringify(shown);
 }
 
 function describedObject(value: object): string {

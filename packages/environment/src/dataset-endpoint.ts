@@ -134,6 +134,8 @@ export interface VolumeFacts {
   /** Equal for two ways to one volume, different for a copy; undefined if the volume does not exist. */
   readonly identity?: string | undefined;
   readonly sizeBytes: number;
+  /** The permission bits of its file, if it is one and they are known. */
+  readonly mode?: number | undefined;
 }
 
 /** What a Holdfast volume offers beside its datasets. Each call does a bounded amount of work, except `create`. */

@@ -2,8 +2,9 @@
  * Errors that a correct program must expect.
  *
  * Each has a stable `code`, facts that a log can index, and a `category` that says what a caller may do: only
- * "retry" is ever retried by a library.
+ * "retry" is ever retried by a library. Errors reach logs and other processes, so the addresses in them lose their secrets.
  */
+import { withoutPasswords, withoutSecrets } from "./secrets.ts";
 
 /** Facts about one occurrence of an error, ready for a structured log. */
 export type Facts = Readonly<Record<string, string | number | bigint | boolean>>;
@@ -25,12 +26,30 @@ export abstract class HoldfastError<Code extends string = string, F extends Fact
   readonly facts: F;
 
   constructor(code: Code, category: ErrorCategory, message: string, facts: F, options?: ErrorOptions) {
-    super(message, options);
+    const shown = withoutSecretAddresses(message, facts);
+    super(shown.message, options);
     this.name = new.target.name;
     this.code = code;
     this.category = category;
-    this.facts = facts;
+    this.facts = shown.facts;
   }
+}
+
+/** Facts that hold an address as a user gave it. */
+const ADDRESS_FACTS = ["address", "device", "origin", "url"] as const;
+
+function withoutSecretAddresses<F extends Facts>(message: string, facts: F): { message: string; facts: F } {
+  const shown = { message, facts };
+  for (const name of ADDRESS_FACTS) {
+    // A subclass in JavaScript may give no facts, or no message.
+    const address = facts?.[name];
+    if (typeof address !== "string") continue;
+    const plain = withoutSecrets(address);
+    if (plain === address) continue;
+    shown.message = shown.message.split(address).join(plain);
+    shown.facts = { ...shown.facts, [name]: plain };
+  }
+  return { message: withoutPasswords(shown.message ?? ""), facts: shown.facts };
 }
 
 /** The message of the root cause in parentheses, after a space; empty without a cause. For errors that are shown without their causes. */

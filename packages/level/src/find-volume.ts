@@ -16,6 +16,9 @@ import type { HoldfastLevelOptions } from "./options.ts";
 const VOLUME_NAME = "volume.hf";
 const DRAFT_PREFIX = ".holdfast-draft-";
 
+/** That of a new volume, from the start: a file that was opened once stays open. */
+const DRAFT_MODE = 0o660;
+
 /** The smallest volume that takes values of the full length. */
 const DEFAULT_SIZE_BYTES = 256 * 1024 * 1024;
 
@@ -61,7 +64,7 @@ async function create(
 ): Promise<boolean> {
   const signal = volume?.signal;
   const draft = join(dirname(file), `${DRAFT_PREFIX}${Date.now()}-${randomUUID()}`);
-  await writeFile(draft, "");
+  await writeFile(draft, "", { mode: DRAFT_MODE });
   try {
     while (await isBehindAnother(draft)) await sleep(POLL_MS, undefined, { signal });
     if ((await statOf(file)) !== undefined) return false;

@@ -24,6 +24,14 @@ test("of several openings with errorIfExists, exactly one creates the database",
   ]);
 });
 
+test("a new volume is closed to other users", async () => {
+  const folder = await newFolder();
+
+  await closing(new HoldfastLevel(folder, { sizeBytes })).open();
+
+  expect((await stat(join(folder, "volume.hf"))).mode & 0o007).toBe(0);
+});
+
 test("the half-made volume of a killed process is removed", async () => {
   const folder = await newFolder();
   await writeFile(join(folder, ".holdfast-draft-0"), "half");

@@ -3,6 +3,7 @@
  *
  * An address or a header may hold a secret, so no message here quotes one.
  */
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import {
@@ -67,6 +68,9 @@ export const HTTP_ORIGIN_OPTIONS: OptionChecks<HttpOriginOptions> = {
   agent: objectWith("addRequest"),
 };
 
+/** A URL whose scheme is missing or mistyped: a login before the first folder, a query, or "://" further on. */
+const LIKE_A_URL = /^(?!file:|\.{0,2}\/(?!\/))(?:(?:[^/]*\/\/)?[^/@]+@|\/*[^/:]*:.*@|[^?]*\?.*=|.*:\/\/)/s;
+
 /** These decide which bytes an answer holds. */
 const OWN_HEADERS = /^(?:range|if-.*|accept-encoding|content-length|transfer-encoding|connection|upgrade)$/i;
 
@@ -101,6 +105,10 @@ export function directoryOrigin(path: string, given?: DirectoryOriginOptions): O
   });
   const { isPublicOnly = false } = options;
   if (path === "" || path.includes("\0")) throw outOfRange("path", "the path of a directory", path);
+  if (LIKE_A_URL.test(path) && !existsSync(path))
+    throw new RangeError(
+      'path looks like a URL with credentials, which would be stored: begin a URL with "https://", and a directory with "./"',
+    );
   const root = resolve(path.startsWith("file://") ? fileURLToPath(path) : path.replace(/^file:/, ""));
   const address = pathToFileURL(root).href.replace(/\/?$/, "/");
   return lazyOrigin(address, async () => {

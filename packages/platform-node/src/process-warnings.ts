@@ -1,4 +1,4 @@
-import type { Logger } from "@holdfast/environment";
+import { type Logger, visible } from "@holdfast/environment";
 
 /**
  * A logger for programs that have none: what somebody should look at becomes a warning of the process
@@ -9,7 +9,7 @@ export const processWarnings: Logger = { debug: drop, info: drop, warn, error: w
 function warn(facts: object, message: string): void {
   const { event, ...rest } = facts as { readonly event?: unknown };
   const words = Object.entries(rest).map(([name, value]) => `${name} ${textOf(value)}`);
-  process.emitWarning(words.length === 0 ? message : `${message}: ${words.join(", ")}`, {
+  process.emitWarning(visible(words.length === 0 ? message : `${message}: ${words.join(", ")}`), {
     type: "HoldfastWarning",
     code: String(event),
   });

@@ -1,9 +1,9 @@
 /* Progress of a transfer on stderr: one line that is rewritten on a terminal, else a line every few seconds. */
+import { visible } from "@holdfast/environment";
 import type { ObjectProgress } from "@holdfast/object-store";
 import { formatDuration } from "../replication/duration.ts";
 import { standardError, toJson } from "./output.ts";
 import { formatSize } from "./size.ts";
-import { visible } from "./text-table.ts";
 
 /** How progress is shown. */
 export interface ProgressStyle {

@@ -1,8 +1,8 @@
 /* Keys and values in lines for people. Bytes that are no text stand in base64, behind a mark. */
 import { isUtf8 } from "node:buffer";
+import { visible } from "@holdfast/environment";
 import type { Entry } from "@holdfast/member";
 import type { KeyEncoding } from "./key-encoding.ts";
-import { visible } from "./text-table.ts";
 
 const MARK = "base64:";
 

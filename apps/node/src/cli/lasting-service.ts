@@ -6,7 +6,6 @@ import { LogOutput } from "./log-output.ts";
 import { makeLog } from "./make-log.ts";
 import { textOf } from "./output.ts";
 import { useAndLeave } from "./reach.ts";
-import { visible } from "./text-table.ts";
 
 /** How a service takes part in the volume. */
 export interface ServiceCommand {
@@ -39,8 +38,7 @@ export function runService(
   const { url, listen, name, openTimeoutMs, logLevel, isJson } = command;
   const log = makeLog(logLevel);
   const output = new LogOutput(1);
-  const announce = (document: object, line: string): void =>
-    output.write(textOf(isJson, document, [visible(line)]));
+  const announce = (document: object, line: string): void => output.write(textOf(isJson, document, [line]));
   return withEnding(async (ending) => {
     const lost = new AbortController();
     const signal = AbortSignal.any([ending, lost.signal]);

@@ -1,7 +1,9 @@
 /*
  * The log of a process that runs for long: lines of JSON on standard error.
  */
+import { visibleJson } from "@holdfast/environment";
 import { type Logger, pino } from "pino";
+import { concealedJson } from "./call-secrets.ts";
 import { LogOutput } from "./log-output.ts";
 import { hex } from "./output.ts";
 
@@ -21,7 +23,8 @@ export function makeLog(level: string): Logger {
   const output = new LogOutput(2, (count) =>
     log.warn({ event: "log.lines-dropped", count }, "the log could not be written for a while"),
   );
-  const log = pino({ level, formatters: { log: readable } }, output);
+  const shown = { write: (line: string): void => output.write(visibleJson(concealedJson(line))) };
+  const log = pino({ level, formatters: { log: readable } }, shown);
   return log;
 }
 

@@ -1,7 +1,9 @@
 /*
  * Mistakes in a call that every command refuses alike: what is told twice, what is empty, and whatever the parser finds.
  */
+import { HIDDEN } from "@holdfast/environment";
 import type { Command, CommanderError } from "commander";
+import { treatAsData } from "./call-secrets.ts";
 import { UsageError } from "./exit-codes.ts";
 import { rawByteIn } from "./typed-words.ts";
 
@@ -24,6 +26,9 @@ const BYTES: ReadonlySet<string> = new Set([
   "--if-equals",
 ]);
 
+/** Arguments and options that are the user's data, or name it. None of them is an address. */
+const DATA = /^(?:keys?|value|names?|prefix|from|to|after|number|if-equals|if-version|label|property)$/;
+
 /** Words that other programs have for one thing. The parser only knows which commands are spelled alike: "get" for "set". */
 const SYNONYMS: readonly (readonly string[])[] = [
   ["put", "set", "write", "insert", "upload", "cas", "setnx", "expire"],
@@ -45,7 +50,9 @@ export function refuseMistakes(command: Command): void {
   });
   refuseRepeats(command);
   command.hook("preAction", (_, called) => {
-    if (called === command) refuseValues(command);
+    if (called !== command) return;
+    treatAsData(dataOf(command));
+    refuseValues(command);
   });
   for (const inner of command.commands) refuseMistakes(inner);
 }
@@ -68,6 +75,13 @@ function refuseRepeats(command: Command): void {
       given.add(option.name());
     });
   }
+}
+
+function dataOf(command: Command): readonly unknown[] {
+  return [
+    ...command.registeredArguments.map((one, index) => [one.name(), command.processedArgs[index]] as const),
+    ...command.options.map((one) => [one.name(), command.getOptionValue(one.attributeName())] as const),
+  ].flatMap(([name, value]): unknown => (DATA.test(name) ? value : []));
 }
 
 function refuseValues(command: Command): void {
@@ -103,13 +117,27 @@ function refuseRawBytes(name: string, value: unknown): void {
 function mistakeOf(error: CommanderError, command: Command): UsageError {
   const [word = ""] = command.args;
   const meant = error.code === "commander.unknownCommand" ? synonymOf(word, command) : undefined;
-  const message = (meant === undefined ? error.message : `unknown command '${word}' (Did you mean ${meant}?)`)
+  const message = (
+    meant === undefined ? withoutValue(error, command) : `unknown command '${word}' (Did you mean ${meant}?)`
+  )
     .replace(/^error: /, "")
     .replaceAll("\n", " ")
     .replace(/\.$/, "");
   const isGroup = command.commands.length > 0 && command.registeredArguments.length === 0;
   const hint = isGroup ? "lists the commands" : "shows what it takes";
   return new UsageError(`${message}; "${pathOf(command)} --help" ${hint}`, { cause: error });
+}
+
+/** The parser quotes an unknown option with the value that is joined to it, and that may be a password. */
+function withoutValue({ code, message }: CommanderError, command: Command): string {
+  const [, word] = /^error: unknown option '(.*)'(?:\n\(Did you mean .*)?$/s.exec(message) ?? [];
+  if (code !== "commander.unknownOption" || word === undefined) return message;
+  const [name = ""] = /^--?[\w-]*/.exec(word) ?? [];
+  const isLong = name.startsWith("--") || command.options.some(({ long }) => long === `-${name}`);
+  const kept = isLong ? name : word.slice(0, 2);
+  if (kept === word || /^-[\d.]+$/.test(word)) return message;
+  const shown = `${kept}${word[kept.length] === "=" ? "=" : ""}${HIDDEN}`;
+  return message.replace(`'${word}'`, () => `'${shown}'`);
 }
 
 function synonymOf(word: string, { commands }: Command): string | undefined {

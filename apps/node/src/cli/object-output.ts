@@ -6,7 +6,9 @@ import { randomBytes } from "node:crypto";
 import { constants, openSync, type Stats, statSync } from "node:fs";
 import { access, open, realpath, rename, rm } from "node:fs/promises";
 import { Socket } from "node:net";
-import { unlessAborted } from "@holdfast/environment";
+import { devicePath } from "@holdfast/block-device";
+import { OWNER_MODE, unlessAborted } from "@holdfast/environment";
+import { modeOfCopy } from "../file-privacy.ts";
 import { FileError } from "./exit-codes.ts";
 import { writeOut, writeTo } from "./output.ts";
 import { bytesOf } from "./typed-words.ts";
@@ -38,7 +40,8 @@ async function outputOf(path: string, volumeUrl: string): Promise<ObjectOutput> 
   const stats = statSync(target, { throwIfNoEntry: false });
   if (path.endsWith("/") || stats?.isDirectory() === true)
     throw new Error("it is a directory: name a file in it");
-  if (stats === undefined) return toFile(target, undefined);
+  const mode = modeOfCopy({ source: devicePath(volumeUrl), target: path });
+  if (stats === undefined) return toFile(target, undefined, mode);
   const volume = statSync(volumeUrl.replace(/^file:/, ""), { throwIfNoEntry: false });
   if (volume?.dev === stats.dev && volume.ino === stats.ino) throw new Error("it is the volume itself");
   if (stats.isFIFO()) {
@@ -48,7 +51,7 @@ async function outputOf(path: string, volumeUrl: string): Promise<ObjectOutput> 
   }
   if (!stats.isFile() || /^\/dev\/(?:fd\/|stderr$)/.test(path)) return inPlace(target);
   await access(target, constants.W_OK);
-  return toFile(await realpath(target, "buffer"), stats);
+  return toFile(await realpath(target, "buffer"), stats, mode);
 }
 
 function toPipe(write: (chunk: Uint8Array) => Promise<boolean>): ObjectOutput {
@@ -69,17 +72,18 @@ function inPlace(target: Buffer): ObjectOutput {
   };
 }
 
-async function toFile(target: Buffer, replaced: Stats | undefined): Promise<ObjectOutput> {
+async function toFile(target: Buffer, replaced: Stats | undefined, mode: number): Promise<ObjectOutput> {
   const beside = (name: string): Buffer =>
     Buffer.concat([target.subarray(0, target.lastIndexOf("/") + 1), Buffer.from(name)]);
   await access(beside("."), constants.W_OK);
   const part = beside(`.holdfast-${randomBytes(8).toString("hex")}.part`);
   return async (chunks, signal) => {
-    const file = await open(part, "wx", replaced === undefined ? 0o666 : 0o600);
+    const file = await open(part, "wx", replaced === undefined ? mode : OWNER_MODE);
     try {
       for await (const chunk of chunks) await file.writeFile(chunk);
       if (replaced !== undefined) {
-        await file.chmod(replaced.mode & 0o777);
+        // A program stays executable for those who may read it.
+        await file.chmod(replaced.mode & (mode | ((mode & 0o444) >> 2)));
         // Otherwise a loss of power could take both the old and the new content.
         await file.datasync();
       }

@@ -2,7 +2,7 @@
  * Why a command that becomes a member finds no server: the last of the warnings of its membership that says so. What its user should
  * know in any case is told at once.
  */
-import type { Logger } from "@holdfast/environment";
+import { type Logger, pathOperand, suggestedCommand } from "@holdfast/environment";
 import { upgradeNoticeOf } from "../upgrade-notice.ts";
 
 /** Events of which people are told although the command goes on. */
@@ -55,7 +55,7 @@ export class Obstacles implements Logger {
     >;
     switch (event) {
       case "election.short-of-votes":
-        return `${String(votes)} voters must agree before one serves, and ${String(missing)} was there, this command included: start more members, or lower the number with "holdfast tune ${this.#options.url} --votes 1 --offline"`;
+        return `${String(votes)} voters must agree before one serves, and ${String(missing)} was there, this command included: start more members, or lower the number with "holdfast tune ${suggestedCommand([pathOperand(this.#options.url)])} --votes 1 --offline"`;
       case "session.refused":
         if (isProven === true) return `the server does not let this command in now (${String(refusal)})`;
         return `whoever answers at the server's address refused this command (${String(refusal)}): it serves another volume, or the key on this device is not that of the server`;

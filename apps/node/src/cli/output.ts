@@ -1,8 +1,10 @@
 /*
  * Data goes to stdout, everything else to stderr; with --json, data and errors are JSON.
+ *
+ * Each line that is given here stays one line of plain text, whatever the names in it hold. Errors and warnings show no secret of the call.
  */
-import { HoldfastError } from "@holdfast/environment";
-import { visibleLines } from "./text-table.ts";
+import { HoldfastError, type Logger, visible, visibleJson } from "@holdfast/environment";
+import { concealed } from "./call-secrets.ts";
 
 /** Writes a document: JSON in one line with `--json`, else the lines for people. */
 export async function print(isJson: boolean, document: unknown, lines: readonly string[]): Promise<void> {
@@ -11,12 +13,14 @@ export async function print(isJson: boolean, document: unknown, lines: readonly 
 
 /** What {@link print} writes. */
 export function textOf(isJson: boolean, document: unknown, lines: readonly string[]): string {
-  return isJson ? `${toJson(document)}\n` : lines.map((line) => `${line}\n`).join("");
+  return isJson ? `${toJson(document)}\n` : lines.map((line) => `${visible(line)}\n`).join("");
 }
 
 /** JSON in which 64-bit integers are hexadecimal strings, as everywhere in this program's output. */
 export function toJson(document: unknown): string {
-  return JSON.stringify(document, (_key, value: unknown) => (typeof value === "bigint" ? hex(value) : value));
+  return visibleJson(
+    JSON.stringify(document, (_key, value: unknown) => (typeof value === "bigint" ? hex(value) : value)),
+  );
 }
 
 /** 16 hexadecimal digits. */
@@ -31,17 +35,30 @@ export function printError(isJson: boolean, error: unknown): void {
 
 /** What {@link printError} writes. */
 export function errorText(isJson: boolean, error: unknown): string {
-  const { code, message } = describe(error);
-  return isJson
-    ? `${toJson({ error: { code, message } })}\n`
-    : `holdfast: ${visibleLines(message)} (${code})\n`;
+  const { code, message: told } = describe(error);
+  const message = concealed(told);
+  const text = `holdfast: ${message} (${code})`;
+  // The lines of a stack stay, and those that another host has ended as a terminal does.
+  const isRemote = error instanceof Error && error.name === "RemoteError";
+  const lines =
+    code === "ERR_HOLDFAST_INTERNAL" ? text.split(/\n(?= +at )/) : isRemote ? text.split("\r\n") : [text];
+  return textOf(isJson, { error: { code, message } }, lines);
 }
 
 /** Tells what went well, but should not stay as it is. */
-export function printWarning(isJson: boolean, message: string): void {
-  standardError().write(
-    isJson ? `${toJson({ warning: { message } })}\n` : `holdfast: warning: ${visibleLines(message)}\n`,
-  );
+export function printWarning(isJson: boolean, warning: string): void {
+  const message = concealed(warning);
+  standardError().write(textOf(isJson, { warning: { message } }, [`holdfast: warning: ${message}`]));
+}
+
+/** A warning of a log as a sentence, with the command that mends its cause. */
+export function warningText(facts: object, message: string): string {
+  return "remedy" in facts ? `${message}: run \`${String(facts.remedy)}\`` : message;
+}
+
+/** Prints the warnings of a command that has no log. */
+export function printedWarnings(isJson: boolean): Pick<Logger, "warn"> {
+  return { warn: (facts, message) => printWarning(isJson, warningText(facts, message)) };
 }
 
 /**

@@ -3,6 +3,7 @@
  */
 import { RELEASE } from "@holdfast/environment";
 import { Command, CommanderError } from "commander";
+import { hideSecrets, inheritedWords } from "./call-secrets.ts";
 import { addClientCommands } from "./commands/client-options.ts";
 import { addBackupCommands } from "./commands/backup-options.ts";
 import { addCheckCommand } from "./commands/check-options.ts";
@@ -36,7 +37,7 @@ export async function runCommandLine(argv: readonly string[]): Promise<number> {
     code = result;
   });
   try {
-    await program.parseAsync(withConnect(program, typedWords(argv)), { from: "user" });
+    await program.parseAsync(withConnect(program, wordsOfCall(argv)), { from: "user" });
     return code;
   } catch (error) {
     // Help and version end by an error with code 0.
@@ -48,6 +49,17 @@ export async function runCommandLine(argv: readonly string[]): Promise<number> {
     // The help that was printed instead says it all.
     if (isJson) printError(isJson, new UsageError('no command was given; "holdfast --help" lists them'));
     return ExitCode.usage;
+  }
+}
+
+/** The typed bytes are read first, because hiding overwrites them. */
+function wordsOfCall(argv: readonly string[]): readonly string[] {
+  let words = argv;
+  try {
+    words = inheritedWords() ?? typedWords(argv);
+    return words;
+  } finally {
+    hideSecrets(words);
   }
 }
 

@@ -15,7 +15,7 @@ import { VolumeAccess } from "../volume-access.ts";
 import type { RemoteAccess } from "./clients/remote-access.ts";
 import { withEnding } from "./ending.ts";
 import { UnavailableError } from "./exit-codes.ts";
-import { printWarning } from "./output.ts";
+import { printedWarnings, printWarning } from "./output.ts";
 import { Obstacles } from "./obstacles.ts";
 import { PatientAccess } from "./patient-access.ts";
 import { readAlone } from "./read-alone.ts";
@@ -119,11 +119,20 @@ export function withReadAccess<T>(
 /** Connects to the members at `address`, as a client without the disk. */
 export async function reachRemote(
   address: string,
-  { waitMs, own }: Pick<JoinOptions, "waitMs" | "own">,
+  { waitMs, own, isJson }: Pick<JoinOptions, "waitMs" | "own" | "isJson">,
   ending: AbortSignal,
 ): Promise<RemoteAccess> {
   const remote = await import("./clients/remote-access.ts");
-  return await remote.RemoteAccess.connect(address, { ...own, connectTimeoutMs: waitMs }, ending);
+  return await remote.RemoteAccess.connect(
+    address,
+    { ...own, connectTimeoutMs: waitMs, keyWarnings: printedWarnings(isJson) },
+    ending,
+  );
+}
+
+/** Reads the super block, and prints what the driver warns of, such as an open key file. */
+export function superForCommand(url: string, { isJson }: Pick<ReachOptions, "isJson">): Promise<LocalSuper> {
+  return superOf(url, { ...SILENT_LOGGER, ...printedWarnings(isJson) });
 }
 
 async function findVolume(
@@ -135,7 +144,7 @@ async function findVolume(
     const remote = await reachRemote(url, options, ending);
     return [remote, remote.welcome];
   }
-  const found = await superOf(url);
+  const found = await superForCommand(url, options);
   for (const block of found.damagedCopies)
     printWarning(options.isJson, `super block ${block} of ${url} is damaged, its copy serves`);
   return [await reach(url, found, options, ending), found.superBlock];

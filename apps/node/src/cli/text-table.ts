@@ -1,6 +1,7 @@
 /*
  * Tables for people. Names may have any character: what a terminal would obey is shown by its number instead.
  */
+import { visible } from "@holdfast/environment";
 
 /** Lines with columns side by side; the last column may be long. */
 export function tableLines(rows: readonly (readonly string[])[]): readonly string[] {
@@ -14,19 +15,6 @@ export function tableLines(rows: readonly (readonly string[])[]): readonly strin
       .join("  ")
       .trimEnd(),
   );
-}
-
-/** Text in one line, without a character that moves the cursor, changes colours or turns the direction of writing. */
-export function visible(text: string): string {
-  return text.replaceAll(
-    /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu,
-    (character) => `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`,
-  );
-}
-
-/** The same for text of several lines. */
-export function visibleLines(text: string): string {
-  return text.split(/\r?\n/).map(visible).join("\n");
 }
 
 /** A time in UTC, to the second; "-" for 0, which stands for an unknown one. */

@@ -8,11 +8,17 @@ import { nodePorts } from "@holdfast/platform-node";
 import { type LastingObjects, openLastingObjects } from "../objects/lasting-objects.ts";
 import { isNotableWait } from "../objects/notable-wait.ts";
 import { isMemberAddress } from "../remote/address.ts";
-import { superOf } from "../super-of.ts";
 import { withEnding } from "./ending.ts";
 import { UnavailableError } from "./exit-codes.ts";
 import { printWarning } from "./output.ts";
-import { joinWith, type ReachOptions, reachRemote, unlessStuck, useAndLeave } from "./reach.ts";
+import {
+  joinWith,
+  type ReachOptions,
+  reachRemote,
+  superForCommand,
+  unlessStuck,
+  useAndLeave,
+} from "./reach.ts";
 
 /** The stores of a volume, through a membership or with `--connect`. */
 export type StoresVolume = Omit<LastingObjects, "ended">;
@@ -51,7 +57,7 @@ export function withStores<T>(
       ? await reachRemote(url, command, ending)
       : await joinWith(
           openLastingObjects,
-          { ...command, found: await superOf(url), purpose: "objects" },
+          { ...command, found: await superForCommand(url, command), purpose: "objects" },
           ending,
         );
     const stopping = new AbortController();

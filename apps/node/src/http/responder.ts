@@ -1,7 +1,6 @@
 /* Admits requests, and turns failures into answers. A response that fails after its head is cut off, so that no client takes it for whole. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { CancelledError, type Logger, SILENT_LOGGER } from "@holdfast/environment";
-import { visible } from "../cli/text-table.ts";
+import { CancelledError, type Logger, SILENT_LOGGER, visible } from "@holdfast/environment";
 import { prefersJson } from "./content-type.ts";
 import { Exchange, type Patience } from "./exchange.ts";
 import { checkHost } from "./host-check.ts";

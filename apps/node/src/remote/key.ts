@@ -3,7 +3,7 @@
  * quotes a key.
  */
 import { randomBytes } from "node:crypto";
-import { checkText } from "@holdfast/environment";
+import { checkText, withoutSecrets } from "@holdfast/environment";
 
 /** The parts of a key. */
 export interface ClientKey {
@@ -19,7 +19,7 @@ export function makeClientKey(name: string): string {
   checkText("name", name);
   if (!NAME.test(name))
     throw new RangeError(
-      `${JSON.stringify(name)} is no name of a client: use 1 to 64 letters, digits, dots, dashes and underscores, with no dot or dash first`,
+      `${JSON.stringify(withoutSecrets(name))} is no name of a client: use 1 to 64 letters, digits, dots, dashes and underscores, with no dot or dash first`,
     );
   return `${name}:${randomBytes(32).toString("base64url")}`;
 }

@@ -5,6 +5,7 @@
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { OWNER_MODE } from "@holdfast/environment";
 import type { OutcomeState } from "@holdfast/replication";
 import { FileError } from "../cli/exit-codes.ts";
 import { claimFile } from "../file-claim.ts";
@@ -90,7 +91,7 @@ export class JobStates {
     try {
       await mkdir(this.#folder, { recursive: true });
       // Says why, if it can't be made.
-      await writeFile(path, "", { flag: "a" });
+      await writeFile(path, "", { flag: "a", mode: OWNER_MODE });
     } catch (cause) {
       throw new FileError("write", path, cause);
     }
@@ -135,7 +136,7 @@ export class JobStates {
     // Only who has claimed the job writes, so one name is enough.
     const draft = `${path}.new`;
     try {
-      await writeFile(draft, `${JSON.stringify(known)}\n`, { flush: true });
+      await writeFile(draft, `${JSON.stringify(known)}\n`, { flush: true, mode: OWNER_MODE });
       await rename(draft, path);
     } catch (cause) {
       await rm(draft, { force: true });

@@ -19,6 +19,7 @@ import {
   type ReplicationEvent,
   withPatience,
 } from "@holdfast/replication";
+import { warningText } from "../cli/output.ts";
 import { chooseDatasets, type DatasetChoice } from "./dataset-rules.ts";
 import { DEFAULT_SNAPSHOT_PREFIX, type ReplicationJob, snapshotName } from "./job.ts";
 import { readKeyFile } from "./key-file.ts";
@@ -27,9 +28,10 @@ import { foreseePruning, pruneDataset, type Pruner, type SidePruning } from "./p
 import { type SideAddress, targetWithin } from "./side-address.ts";
 import {
   createTarget,
-  type LeftOutObjects,
   leftOutObjects,
+  type LeftOutObjects,
   objectWarnings,
+  opennessWarning,
   pairVolumes,
   type RunVolumes,
   sweepTarget,
@@ -47,6 +49,8 @@ export interface JobPorts {
 
 /** How to run a job this time. */
 export interface JobRunOptions {
+  /** Told at once what should not stay as it is. */
+  readonly warn?: (message: string) => void;
   /** Plans only, and changes nothing. */
   readonly isDryRun: boolean;
   /** False: a job that makes snapshots has just made them, and this run sends those. */
@@ -120,9 +124,10 @@ export async function runJob(
   const { signal } = options;
   const { keyFile, sshProgram, remoteCommand, listen } = job.reach;
   const patience = { clock: ports.clock, stallMs: job.stallMs ?? STALL_MS, signal };
+  const log = { warn: (facts: object, message: string): void => options.warn?.(warningText(facts, message)) };
   const reach = {
     // Read for each run: a key that was replaced counts from the next one on.
-    ...given("key", keyFile === undefined ? undefined : await readKeyFile(keyFile)),
+    ...given("key", keyFile === undefined ? undefined : await readKeyFile(keyFile, { log })),
     ...given("sshProgram", sshProgram),
     ...given("remoteCommand", remoteCommand),
     ...given("listen", listen),
@@ -140,6 +145,8 @@ export async function runJob(
     for (const opening of openings) if (opening.status === "rejected") throw opening.reason;
     const [source, target] = sides as [Side, Side];
     const volumes = await pairVolumes(job, { source, target }, patience);
+    const openness = volumes && opennessWarning(volumes);
+    if (openness !== undefined) options.warn?.(openness);
     return await new JobRun(job, patience, options, {
       source,
       target: volumes?.target.side ?? target,

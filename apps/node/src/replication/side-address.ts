@@ -10,6 +10,7 @@
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { devicePath, isNbdUrl } from "@holdfast/block-device";
+import { withoutSecrets } from "@holdfast/environment";
 import { isDatasetName } from "@holdfast/item-store";
 import { checkStoreName } from "@holdfast/object-store";
 import { UsageError } from "../cli/exit-codes.ts";
@@ -57,6 +58,7 @@ const EXAMPLES =
 
 /** Reads the name of a side. @throws UsageError with what would be right. */
 export function parseSideAddress(text: string): SideAddress {
+  refuseSecrets(text);
   const remote = /^(ssh|tls):\/\/([^/]+)(?:\/(.*))?$/s.exec(text);
   if (remote === null) return parseLocalSide(text);
   const [, type, authority = "", rest = ""] = remote;
@@ -86,6 +88,7 @@ export function parseSideAddress(text: string): SideAddress {
 
 /** Reads the name of a side on this host. */
 export function parseLocalSide(text: string): LocalSide {
+  refuseSecrets(text);
   const local = /^(zfs|btrfs):(.*)$/s.exec(text);
   if (local === null)
     return parseVolumeSide(text, (path) => existsSync(path) && !statSync(path).isDirectory());
@@ -117,6 +120,22 @@ export function withStores(side: LocalSide, stores: readonly string[] | undefine
     throw new UsageError(`${sideText(side)} is no volume, so it has no object stores`);
   for (const store of stores) checkStoreName("a store", store);
   return { ...side, stores };
+}
+
+/** No side takes a password. Its name reaches the state of its job, reports and the command line of ssh. */
+function refuseSecrets(text: string): void {
+  const shown = withoutSecrets(text);
+  if (shown === text || isLongUser(text) || (!text.includes("//") && existsSync(text.replace(/#[^#]*$/, ""))))
+    return;
+  throw new UsageError(
+    `"${shown}" has a password or a key, which no side takes: ssh uses its own keys, tls:// takes --key-file, and nbds:// takes tls-psk-file`,
+  );
+}
+
+/** A long name of a user or a client is hidden in errors as if it were a token, but it is allowed. */
+function isLongUser(text: string): boolean {
+  const rest = text.replace(/^(ssh|tls):\/\/[\w.-]+@/, "$1://");
+  return withoutSecrets(rest) === rest;
 }
 
 /** As in other URLs of ssh, a plain path is absolute unless it begins with "~/". The other end starts in the home folder. */

@@ -104,7 +104,7 @@ function watch(host: string, child: ChildProcess, fail: (error: SshError) => voi
   child.once("exit", (status, signal) => {
     // What it said last may still be on its way.
     setImmediate(() => {
-      const said = complaint.trim();
+      const said = complaint.trim().replaceAll(/\s+/g, " ");
       const reason = said === "" ? `ssh ended with ${signal ?? status}` : said;
       const hint =
         status === NOT_FOUND_STATUS

@@ -1,12 +1,16 @@
 /*
  * What a run between two volumes does before and after its transfers.
  */
-import type {
-  DatasetReceiver,
-  DatasetSender,
-  ObjectVersion,
-  VolumeCalls,
-  VolumeFacts,
+import { devicePath } from "@holdfast/block-device";
+import {
+  type DatasetReceiver,
+  type DatasetSender,
+  modeText,
+  type ObjectVersion,
+  pathOperand,
+  suggestedCommand,
+  type VolumeCalls,
+  type VolumeFacts,
 } from "@holdfast/environment";
 import {
   type DatasetOutcome,
@@ -79,6 +83,19 @@ export async function pairVolumes(
     target,
     copies: target.root.startsWith(above) ? target.root.slice(above.length) : undefined,
   };
+}
+
+/** A target that exists may have members and data of its own, so its mode is left to its owner. */
+export function opennessWarning({ source, target }: RunVolumes): string | undefined {
+  if (source.mode === undefined || target.mode === undefined) return undefined;
+  const surplus = target.mode & ~source.mode & 0o066;
+  if (surplus === 0) return undefined;
+  const command = suggestedCommand([
+    "chmod",
+    modeText(target.mode & ~surplus),
+    pathOperand(devicePath(target.url) ?? target.url),
+  ]);
+  return `${target.url} (mode ${modeText(target.mode)}) is open to more users than its source (mode ${modeText(source.mode)}): on its host, run \`${command}\``;
 }
 
 /** Makes the target as large as the source. */

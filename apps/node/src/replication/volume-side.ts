@@ -5,11 +5,11 @@
 import { stat } from "node:fs/promises";
 import { hostname } from "node:os";
 import { devicePath } from "@holdfast/block-device";
-import { hexId, quoteForShell, type VolumeFacts } from "@holdfast/environment";
-import { VOLUME_TRAITS, type VolumeEndpoint } from "@holdfast/member";
+import { hexId, OWNER_MODE, pathOperand, suggestedCommand, type VolumeFacts } from "@holdfast/environment";
+import { formatVolume, VOLUME_TRAITS, type VolumeEndpoint } from "@holdfast/member";
 import { NotFoundError } from "../cli/exit-codes.ts";
 import { volumeSizeOf } from "../growing/volume-size.ts";
-import { makeVolume } from "../make-volume.ts";
+import { makeVolumeBy } from "../make-volume.ts";
 import { superOf } from "../super-of.ts";
 import { sideText, type VolumeSide } from "./side-address.ts";
 import { type MembershipOptions, SideMembership } from "./side-membership.ts";
@@ -46,10 +46,14 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
       describe: () => describe(url),
       async create(sizeBytes, signal) {
         if (!(await isMissing(url))) return;
-        const command = quoteForShell(["holdfast", "mkfs", url, "--size", String(sizeBytes)]);
+        const command = suggestedCommand(["holdfast", "mkfs", pathOperand(url), "--size", String(sizeBytes)]);
         if (!mayCreate)
           throw new NotFoundError(`there is no volume ${url}. To make it, on its host: \`${command}\``);
-        await makeVolume(url, { sizeBytes: BigInt(sizeBytes), ...(signal === undefined ? {} : { signal }) });
+        await makeVolumeBy(
+          url,
+          { sizeBytes: BigInt(sizeBytes), ...(signal === undefined ? {} : { signal }) },
+          { format: formatVolume, mode: OWNER_MODE },
+        );
       },
       namedObjects: (...call) => membership.use(({ volume }) => volume.namedObjects(...call)),
       storedObjects: (...call) => membership.use(({ volume }) => volume.storedObjects(...call)),
@@ -62,11 +66,14 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
 async function describe(url: string): Promise<VolumeFacts> {
   if (await isMissing(url)) return { url, sizeBytes: 0 };
   const { superBlock, device } = await superOf(url);
+  const path = devicePath(url);
+  const file = path === undefined ? undefined : await stat(path);
   // A copy of a file has the same fsid.
   return {
     url,
     identity: `${hexId(superBlock.fsid)} ${hostname()} ${device}`,
     sizeBytes: Number(await volumeSizeOf(url, superBlock)),
+    ...(file?.isFile() === true && { mode: file.mode & 0o777 }),
   };
 }
 

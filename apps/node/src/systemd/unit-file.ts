@@ -2,6 +2,7 @@
 import { stat } from "node:fs/promises";
 import { isAbsolute, resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device";
+import { suggestedCommand, withoutSecrets } from "@holdfast/environment";
 import { Command } from "commander";
 import { addRunCommand, commandOf } from "../cli/commands/run-options.ts";
 import { ExitCode, FileError, UsageError } from "../cli/exit-codes.ts";
@@ -24,6 +25,8 @@ export async function unitFile({ url, words, user }: UnitSettings): Promise<stri
   const start = [process.execPath, process.argv[1] ?? "", ...run];
   if (start.some((word) => /\p{Cc}/u.test(word)))
     throw new UsageError("a unit cannot have control characters");
+  if (run.some((word) => withoutSecrets(word) !== word))
+    throw new UsageError("a unit cannot have a password or a key, because every user can read it");
   if (user !== undefined && !/^\w[\w.@-]*$/.test(user))
     throw new UsageError(`"${user}" is no name of a user`);
   checkCall(run);
@@ -69,7 +72,9 @@ function refuseRelativePaths(run: Command): void {
   for (const option of run.options) {
     const value: unknown = run.getOptionValue(option.attributeName());
     if (/<(?:path|file|directory)>/.test(option.flags) && typeof value === "string" && !isAbsolute(value))
-      throw new UsageError(`a service starts in "/": write ${option.long} ${resolve(value)}`);
+      throw new UsageError(
+        `a service starts in "/": write ${option.long} ${suggestedCommand([resolve(value)])}`,
+      );
   }
 }
 

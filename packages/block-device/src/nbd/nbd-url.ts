@@ -108,9 +108,9 @@ function parametersOf(url: string, search: string): ReadonlyMap<string, string> 
   for (const part of search.split("&")) {
     if (part === "") continue;
     const [name = "", ...rest] = part.split("=");
-    const value = decode(url, rest.join("="));
     if (!PARAMETERS.has(name))
       throw openError(url, `it has an unknown parameter "${name}"; known are ${[...PARAMETERS].join(", ")}`);
+    const value = decode(url, rest.join("="));
     if (parameters.has(name)) throw openError(url, `it has the parameter ${name} twice`);
     if (value === "") throw openError(url, `its parameter ${name} is empty`);
     parameters.set(name, value);
@@ -163,7 +163,7 @@ function tlsOf(url: string, parts: UrlParts, parameters: ReadonlyMap<string, str
   const isVerified = verificationOf(url, parameters.get("tls-verify-peer"));
   if (pskFile === undefined && isVerified && hostName === undefined)
     throw openError(url, "over a Unix socket, tls-hostname says whose certificate the server must show");
-  const user = parts.username === "" ? undefined : decode(url, parts.username);
+  const user = parts.username === "" ? undefined : decode(url, parts.username, "its user");
   if (user !== undefined && pskFile === undefined)
     throw openError(url, "a user is for tls-psk-file, which holds their keys; certificates know none");
   return { hostName, certificatesFolder, pskFile, user, isVerified };
@@ -191,10 +191,10 @@ function connectionsOf(url: string, text: string | undefined): number {
   return count;
 }
 
-function decode(url: string, text: string): string {
+function decode(url: string, text: string, shown: string = `"${text}"`): string {
   try {
     return decodeURIComponent(text);
   } catch (cause) {
-    throw openError(url, `"${text}" is not percent-encoded correctly`, cause);
+    throw openError(url, `${shown} is not percent-encoded correctly`, cause);
   }
 }

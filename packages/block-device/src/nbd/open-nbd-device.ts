@@ -64,7 +64,7 @@ export async function openNbdDevice(url: string, options: NbdOptions = {}): Prom
   checkText("url", url);
   checkOptions<NbdOptions>("options", options, NBD_OPTIONS);
   const address = parseNbdUrl(url);
-  const tls = address.tls === undefined ? undefined : await tlsOptions(url, address.tls);
+  const tls = address.tls === undefined ? undefined : await tlsOptions(url, address.tls, options.log);
   const isReadOnly = options.isReadOnly === true;
   const connectTimeoutMs = options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS;
   const connect = (

@@ -1,10 +1,11 @@
 /*
  * What Node.js's TLS needs to know, from the files that an NBD URL names.
  */
-import { readFile } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { isIP } from "node:net";
 import { join } from "node:path";
 import type { ConnectionOptions, PeerCertificate } from "node:tls";
+import { HIDDEN, type Logger, SILENT_LOGGER, warnOfOpenKey, withoutKey } from "@holdfast/environment";
 import { openError, reasonOf, systemCode } from "../device-request.ts";
 import type { NbdTlsAddress } from "./nbd-url.ts";
 
@@ -16,9 +17,17 @@ const PSK_CIPHERS = "TLS_AES_128_GCM_SHA256:TLS_CHACHA20_POLY1305_SHA256:PSK+AES
  *
  * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_OPEN` when a file is missing or malformed.
  */
-export async function tlsOptions(url: string, address: NbdTlsAddress): Promise<ConnectionOptions> {
+export async function tlsOptions(
+  url: string,
+  address: NbdTlsAddress,
+  log: Logger = SILENT_LOGGER,
+): Promise<ConnectionOptions> {
   const { pskFile, certificatesFolder, hostName, isVerified } = address;
-  if (pskFile !== undefined) return pskOptions(url, pskFile, address.user);
+  if (pskFile !== undefined) {
+    const options = await pskOptions(url, pskFile, address.user);
+    warnOfOpenKey(log, pskFile, await stat(pskFile));
+    return options;
+  }
   // An address is no name: it is compared as it is, but not sent along.
   const name = hostName === undefined || isIP(hostName) !== 0 ? {} : { servername: hostName };
   const base = {
@@ -42,6 +51,8 @@ export async function tlsOptions(url: string, address: NbdTlsAddress): Promise<C
     );
   if ((cert === undefined) !== (key === undefined))
     throw openError(url, `${certificatesFolder} has only one of client-cert.pem and client-key.pem`);
+  const keyFile = join(certificatesFolder, "client-key.pem");
+  if (key !== undefined) warnOfOpenKey(log, keyFile, await stat(keyFile));
   return { ...base, ...(ca === undefined ? {} : { ca }), ...(cert === undefined ? {} : { cert, key }) };
 }
 
@@ -51,7 +62,7 @@ async function pskOptions(
   user: string | undefined,
 ): Promise<ConnectionOptions> {
   const text = await readOptional(url, pskFile);
-  if (text === undefined) throw openError(url, `there is no key file ${pskFile}`);
+  if (text === undefined) throw openError(url, `there is no key file ${withoutKey(pskFile)}`);
   const lines = text
     .toString("utf8")
     .split("\n")
@@ -67,7 +78,12 @@ async function pskOptions(
     throw openError(url, `${pskFile} has ${keys.size} users: name one, as in nbds://USER@HOST`);
   const identity = user ?? [...keys.keys()][0] ?? "";
   const key = keys.get(identity);
-  if (key === undefined) throw openError(url, `${pskFile} has no key of the user "${identity}"`);
+  // The line of a key file, USER:KEY, may have been put into the URL.
+  const shown = identity.replace(
+    /:.*|^[^:]{32,}$/s,
+    (secret) => (secret.startsWith(":") ? ":" : "") + HIDDEN,
+  );
+  if (key === undefined) throw openError(url, `${pskFile} has no key of the user "${shown}"`);
   if (!/^([0-9a-f]{2}){16,}$/i.test(key))
     throw openError(url, `${pskFile} must hold lines of USER:KEY, keys of 16 bytes or more in hexadecimal`);
   const psk = Buffer.from(key, "hex");

@@ -20,9 +20,9 @@ import {
   objectWith,
   optionsOf,
   type StreamBypass,
+  suggestedCommand,
   type TransferStep,
   type TransferStream,
-  quoteForShell,
 } from "@holdfast/environment";
 
 import { commandLines, feedCommand, readCommand } from "../commands/run-command.ts";
@@ -152,7 +152,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     const name = versionName(dataset, held);
     throw new EndpointError(
       "ERR_HOLDFAST_ENDPOINT_BUSY",
-      `${found.length - free.length} snapshots of ${dataset} are held and stay, ${name} for example (zfs holds ${name} tells by whom)`,
+      `${found.length - free.length} snapshots of ${dataset} are held and stay, ${name} for example (${suggestedCommand(["zfs", "holds", name])} tells by whom)`,
       { dataset },
     );
   }
@@ -485,7 +485,7 @@ class ZfsEndpoint implements DatasetSender, DatasetReceiver {
     if (stdout.trimEnd().endsWith("\toff")) return;
     throw new EndpointError(
       "ERR_HOLDFAST_ENDPOINT_CONFLICT",
-      `${dataset} was made as an empty place for others, and can be mounted by now: it may have data (to let it be replaced: zfs set canmount=off ${quoteForShell([dataset])})`,
+      `${dataset} was made as an empty place for others, and can be mounted by now: it may have data (to let it be replaced: zfs set canmount=off ${suggestedCommand([dataset])})`,
       { dataset },
     );
   }

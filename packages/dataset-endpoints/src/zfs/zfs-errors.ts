@@ -3,7 +3,7 @@
  * 2010, which differ little.
  */
 import { CommandFailedError } from "../commands/running-command.ts";
-import { quoteForShell } from "@holdfast/environment";
+import { suggestedCommand } from "@holdfast/environment";
 import { EndpointError, type EndpointErrorCode } from "../endpoint-error.ts";
 
 interface Trouble {
@@ -110,8 +110,8 @@ export function saidError(
 ): EndpointError {
   const trouble = troubles.find(({ words }) => words.test(said));
   const advice = trouble?.advice?.(
-    quoteForShell([dataset]),
-    newest === undefined ? "SNAPSHOT" : quoteForShell([newest]),
+    suggestedCommand([dataset]),
+    newest === undefined ? "SNAPSHOT" : suggestedCommand([newest]),
   );
   return new EndpointError(
     trouble?.code ?? "ERR_HOLDFAST_ENDPOINT_REFUSED",

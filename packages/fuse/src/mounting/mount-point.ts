@@ -4,7 +4,7 @@
 import { readFileSync } from "node:fs";
 import { opendir, realpath } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
-import { type Logger, quoteForShell } from "@holdfast/environment";
+import { type Logger, suggestedCommand } from "@holdfast/environment";
 import { type Errno, errnoOf } from "../errno.ts";
 import { MountError } from "../mount-error.ts";
 import type { Mounter } from "./mounter.ts";
@@ -74,7 +74,7 @@ async function removeDeadMount(
   if (type === undefined || !type.startsWith("fuse")) return undefined;
   const detach = mounter.detach(directory);
   if (type !== `fuse.${name}` || !(await isDead(directory)))
-    return `${type} is mounted there; end its process, or run: ${quoteForShell(detach)}`;
+    return `${type} is mounted there; end its process, or run: ${suggestedCommand(detach)}`;
   const failure = await runProgram(detach);
   if (failure === undefined)
     log.warn({ event: "mount.stale-removed", directory }, "removed a mount whose process had died");

@@ -17,7 +17,8 @@ import {
   type ObjectsPage,
   optionsOf,
   type PartialReceive,
-  quoteForShell,
+  pathOperand,
+  suggestedCommand,
   type TransferStep,
   type TransferStream,
   type VolumeCalls,
@@ -285,7 +286,7 @@ class Endpoint implements VolumeEndpoint {
   #full(cause: Error): Error {
     return new VolumeEndpointError(
       "ERR_HOLDFAST_REPLICA_FULL",
-      `${this.#url} is full: destroy old snapshots there, or replicate to a larger volume. To see what takes its space: \`${quoteForShell(["holdfast", "df", this.#url])}\``,
+      `${this.#url} is full: destroy old snapshots there, or replicate to a larger volume. To see what takes its space: \`${suggestedCommand(["holdfast", "df", pathOperand(this.#url)])}\``,
       { cause },
     );
   }
@@ -296,10 +297,10 @@ class Endpoint implements VolumeEndpoint {
     const reset =
       newest === undefined
         ? ""
-        : ` To discard all changes after ${JSON.stringify(newest)} and go on: \`holdfast replicate reset ${quoteForShell([`${name}@${newest}`])}\`.`;
+        : ` To discard all changes after ${JSON.stringify(newest)} and go on: \`holdfast replicate reset ${suggestedCommand([pathOperand(`${name}@${newest}`)])}\`.`;
     return new VolumeEndpointError(
       "ERR_HOLDFAST_REPLICA_CONFLICT",
-      `${name} has diverged: it is no replica, or differs from its newest snapshot.${reset} To keep it and start anew: \`holdfast replicate set-aside ${quoteForShell([name])}\`.`,
+      `${name} has diverged: it is no replica, or differs from its newest snapshot.${reset} To keep it and start anew: \`holdfast replicate set-aside ${suggestedCommand([pathOperand(name)])}\`.`,
       { cause },
     );
   }

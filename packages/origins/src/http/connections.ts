@@ -6,7 +6,7 @@
  */
 import { readFile } from "node:fs/promises";
 import http, { type IncomingHttpHeaders, type IncomingMessage } from "node:http";
-import { onAbort, OriginError, RELEASE } from "@holdfast/environment";
+import { onAbort, OriginError, RELEASE, withoutKey, withoutSecrets } from "@holdfast/environment";
 import { type Call, discard, silence } from "../body.ts";
 import { codeOf } from "../failures.ts";
 import type { HttpOriginOptions } from "../origins.ts";
@@ -135,10 +135,10 @@ export function nextUrl(location: string | undefined, from: URL, { failures }: C
 }
 
 async function trustIn(caFile: string): Promise<object> {
-  const refusal = (why: string): Error =>
-    new OriginError("ERR_HOLDFAST_ORIGIN_DENIED", `the CA file ${caFile} ${why}`);
+  const refusal = (why: string, shown: string = caFile): Error =>
+    new OriginError("ERR_HOLDFAST_ORIGIN_DENIED", `the CA file ${shown} ${why}`);
   const pem = await readFile(caFile, "utf8").catch((error: unknown) => {
-    throw refusal(`cannot be read (${codeOf(error)})`);
+    throw refusal(`cannot be read (${codeOf(error)})`, withoutKey(withoutSecrets(caFile)));
   });
   if (!pem.includes("CERTIFICATE-----")) throw refusal("holds no certificate in PEM form");
   const { createSecureContext, rootCertificates } = await import("node:tls");

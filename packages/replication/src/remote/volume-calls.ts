@@ -19,9 +19,10 @@ export function remoteVolume(
 ): VolumeCalls {
   return {
     async describe(signal) {
-      const { url, identity, sizeBytes } = recordOf("the volume", await ask("describe", {}, signal));
+      const { url, identity, sizeBytes, mode } = recordOf("the volume", await ask("describe", {}, signal));
       if (typeof url !== "string") throw unexpected("url", "a string", url);
-      return { url, identity: optionalText("identity", identity), sizeBytes: sizeOf(sizeBytes) };
+      if (mode !== undefined && typeof mode !== "number") throw unexpected("mode", "a number", mode);
+      return { url, identity: optionalText("identity", identity), sizeBytes: sizeOf(sizeBytes), mode };
     },
     async create(sizeBytes, signal) {
       await ask("create", { sizeBytes }, signal);

@@ -6,7 +6,7 @@ import {
   type LackingObjects,
   type ObjectsPage,
   type ObjectVersion,
-  quoteForShell,
+  suggestedCommand,
   type TransferStep,
   type VolumeCalls,
   type WantedObject,
@@ -76,7 +76,7 @@ async function takenError(
   { store, name }: ObjectVersion,
 ): Promise<Error> {
   const { url } = await withPatience(options, "the target's answer", (end) => target.describe(end));
-  const command = quoteForShell(["holdfast", "object", "rm", "--", url, store, name]);
+  const command = suggestedCommand(["holdfast", "object", "rm", "--", url, store, name]);
   return new ReplicationError(
     "ERR_HOLDFAST_REPLICATION_OBJECT_TAKEN",
     `${url} has an object ${JSON.stringify(name)} of its own in the store ${JSON.stringify(store)}, or that store is a cache. To keep it and leave out the source's object, add --skip-taken-objects. To delete it: \`${command}\`.`,

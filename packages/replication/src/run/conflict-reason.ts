@@ -2,7 +2,7 @@
  * Says why a dataset was left as it is, and what people can do about it. Commands are ready to be typed: nothing here carries them
  * out.
  */
-import { type DatasetVersion, quoteForShell } from "@holdfast/environment";
+import { type DatasetVersion, pathOperand, suggestedCommand } from "@holdfast/environment";
 import type { DatasetPlan } from "../plan-dataset.ts";
 import type { SettledOptions } from "./options.ts";
 import type { DatasetPair, Survey } from "./survey.ts";
@@ -59,7 +59,7 @@ function described({ name }: DatasetVersion): string {
 function told(purpose: string, template: string | undefined, dataset: string, snapshot: string = ""): string {
   if (template === undefined) return "";
   const command = template.replaceAll(/\{(dataset|snapshot)\}([^\s]*)/g, (_, place: string, rest: string) =>
-    quoteForShell([(place === "dataset" ? dataset : snapshot) + rest]),
+    suggestedCommand([pathOperand((place === "dataset" ? dataset : snapshot) + rest)]),
   );
   return ` ${purpose}: \`${command}\`.`;
 }

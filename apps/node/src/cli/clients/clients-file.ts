@@ -11,7 +11,7 @@
  */
 import { readFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import { checkText } from "@holdfast/environment";
+import { checkText, type Logger } from "@holdfast/environment";
 import { parseClientKey } from "../../remote/key.ts";
 import { CLIENTS_PER_KEY } from "../../remote/limits.ts";
 import { type AllowedClient, CLIENT_CHECKS } from "../../remote/member/client-options.ts";
@@ -45,8 +45,11 @@ export function parseClients(path: string, text: string): readonly ListedClient[
 }
 
 /** An entry with its key. @throws FileError, UsageError or RangeError. */
-export async function withKey({ name, keyFile, ...rights }: ListedClient): Promise<AllowedClient> {
-  const key = await readKeyFile(keyFile, "holdfast client add");
+export async function withKey(
+  { name, keyFile, ...rights }: ListedClient,
+  log: Pick<Logger, "warn">,
+): Promise<AllowedClient> {
+  const key = await readKeyFile(keyFile, { log, maker: "holdfast client add" });
   const owner = parseClientKey(keyFile, key).name;
   if (owner !== name) throw new UsageError(`${keyFile} has the key of "${owner}", not that of "${name}"`);
   return { key, ...rights };

@@ -1,4 +1,5 @@
 /* How a command reaches a volume with `--connect`. The key comes from the environment, since other users can read a command line. */
+import type { Logger } from "@holdfast/environment";
 import type { LockList } from "@holdfast/lock-protocol";
 import type { Change, Entry, StatusReply } from "@holdfast/member";
 import type { AccessScan, CommandAccess } from "../../access.ts";
@@ -33,11 +34,11 @@ export class RemoteAccess implements CommandAccess, StoresVolume {
   /** @param ending - Its reason is thrown. */
   static async connect(
     address: string,
-    options: Omit<ConnectOptions, "key">,
+    { keyWarnings, ...options }: Omit<ConnectOptions, "key"> & { readonly keyWarnings: Pick<Logger, "warn"> },
     ending: AbortSignal,
   ): Promise<RemoteAccess> {
     const connection = new Connection(
-      settingsOf(address, { ...options, key: await environmentKey(), signal: ending }),
+      settingsOf(address, { ...options, key: await environmentKey(keyWarnings), signal: ending }),
     );
     const welcome = await connection.open().catch((error: unknown) => {
       throw ending.aborted ? ending.reason : error;
@@ -98,13 +99,13 @@ export class RemoteAccess implements CommandAccess, StoresVolume {
   }
 }
 
-async function environmentKey(): Promise<string | Uint8Array> {
+async function environmentKey(log: Pick<Logger, "warn">): Promise<string | Uint8Array> {
   const { HOLDFAST_KEY: text = "", HOLDFAST_KEY_FILE: path = "" } = process.env;
   if ((text === "") === (path === ""))
     throw new UsageError(
       "a client needs its key in exactly one of the variables HOLDFAST_KEY_FILE (a path) and HOLDFAST_KEY (the text)",
     );
-  const key = path === "" ? text : await readKeyFile(path, "holdfast client add");
+  const key = path === "" ? text : await readKeyFile(path, { log, maker: "holdfast client add" });
   parseClientKey(path === "" ? "HOLDFAST_KEY" : path, key);
   return key;
 }

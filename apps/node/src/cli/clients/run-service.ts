@@ -2,7 +2,7 @@
  * The clients of `holdfast run`. The service follows the file of clients and their key files, and begins again with each membership.
  */
 import { stat } from "node:fs/promises";
-import { CancelledError, sleep } from "@holdfast/environment";
+import { CancelledError, type Logger, sleep } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import type { AllowedClient } from "../../remote/member/client-options.ts";
 import type { RunningMember, RunService } from "../commands/run.ts";
@@ -26,7 +26,7 @@ export async function serveListedClients(
   { path, listen }: { readonly path: string; readonly listen: string },
   { membership, log }: RunningMember,
 ): Promise<RunService> {
-  let reading = await read(path);
+  let reading = await read(path, log);
   if (reading.errors.length > 0) throw reading.errors[0];
   let { volume } = membership;
   let service = await volume.serveClients({ listen, clients: reading.clients, log });
@@ -46,7 +46,7 @@ export async function serveListedClients(
   async function followFiles(): Promise<void> {
     const stamps = await Promise.all(reading.paths.map(stampOf));
     if (stamps.join() === reading.stamps.join()) return;
-    reading = await read(path);
+    reading = await read(path, log);
     await service.setClients(reading.clients);
     log.info(
       { event: "clients.reloaded", path, count: reading.clients.length },
@@ -82,14 +82,14 @@ export async function serveListedClients(
   }
 }
 
-async function read(path: string): Promise<Reading> {
+async function read(path: string, log: Logger): Promise<Reading> {
   const stamps = [await stampOf(path)];
   const listed = parseClients(path, await readClientsText(path));
   const clients: AllowedClient[] = [];
   const errors: unknown[] = [];
   for (const client of listed) {
     stamps.push(await stampOf(client.keyFile));
-    await withKey(client).then(
+    await withKey(client, log).then(
       (allowed) => clients.push(allowed),
       (error: unknown) => errors.push(error),
     );

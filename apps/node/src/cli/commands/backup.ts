@@ -2,7 +2,7 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device";
-import { DeviceError, invariant } from "@holdfast/environment";
+import { DeviceError, invariant, OWNER_MODE } from "@holdfast/environment";
 import { type BackupInfo, VolumeError } from "@holdfast/member";
 import { superOf } from "../../super-of.ts";
 import { VolumeAccess } from "../../volume-access.ts";
@@ -13,8 +13,8 @@ import { FileError, UsageError } from "../exit-codes.ts";
 import { isStandardOutput, type ObjectOutput, openOutput } from "../object-output.ts";
 import { print } from "../output.ts";
 import { PatientAccess } from "../patient-access.ts";
-import { joinVolume, type ReachOptions, useAndLeave } from "../reach.ts";
-import { timeText, visible } from "../text-table.ts";
+import { joinVolume, type ReachOptions, superForCommand, useAndLeave } from "../reach.ts";
+import { timeText } from "../text-table.ts";
 import { bytesOf } from "../typed-words.ts";
 import { writeWholeFile } from "../whole-file.ts";
 
@@ -26,9 +26,6 @@ export interface BackupCommand extends ReachOptions {
   readonly isQuiet: boolean;
 }
 
-/** A backup has all data of its volume, so only its owner may read it. */
-const FILE_MODE = 0o600;
-
 /** Writes the backup. */
 export async function runBackup(command: BackupCommand): Promise<void> {
   const { url, path, isJson } = command;
@@ -38,7 +35,7 @@ export async function runBackup(command: BackupCommand): Promise<void> {
   const [info, transfer] = await withEnding((ending) => save(command, output, ending));
   if (isStandardOutput(path)) return;
   await print(isJson, { url, path, ...info, ...transfer }, [
-    visible(`backed up ${url} to ${path}: ${backupText(info, transfer)}`),
+    `backed up ${url} to ${path}: ${backupText(info, transfer)}`,
   ]);
 }
 
@@ -78,7 +75,7 @@ async function outputFor({ url, path, isForced }: BackupCommand): Promise<Object
       "it is there already: give the name of a new file, or add --force to replace it",
     );
   return (chunks) =>
-    writeWholeFile({ path, mode: FILE_MODE, replaces: isForced }, async (write) => {
+    writeWholeFile({ path, mode: OWNER_MODE, replaces: isForced }, async (write) => {
       for await (const chunk of chunks) await write(chunk);
     });
 }
@@ -101,7 +98,12 @@ async function save(
   ending: AbortSignal,
 ): Promise<readonly [BackupInfo, Transfer]> {
   const { url, path, waitMs, isJson } = command;
-  const volume = await joinVolume(url, await superOf(url), { ...command, purpose: "any" }, ending);
+  const volume = await joinVolume(
+    url,
+    await superForCommand(url, command),
+    { ...command, purpose: "any" },
+    ending,
+  );
   const access = new PatientAccess(new VolumeAccess(volume), waitMs, ending);
   const seen: { info?: BackupInfo; isWhole?: true } = {};
   const [, transfer] = await useAndLeave(access, isJson, () =>

@@ -10,7 +10,7 @@ import { UsageError } from "../exit-codes.ts";
 import { withOrigin } from "../origin-flags.ts";
 import { print } from "../output.ts";
 import { formatSize, parseSize } from "../size.ts";
-import { tableLines, visible } from "../text-table.ts";
+import { tableLines } from "../text-table.ts";
 import { type StoreCommand, type StoresCommand, type StoresVolume, withStores } from "../with-stores.ts";
 import { deleteObjects } from "./object-names.ts";
 
@@ -37,9 +37,9 @@ export function runCacheCreate(command: StoreCommand, flags: CreateFlags): Promi
       const fetching = fillOnly ? { fetch: false } : { origin };
       const cache = await volume.objects(store, { ...fetching, limitBytes, maxAgeMs, signal });
       const status = await cache.cacheStatus({ signal });
-      const source = status.origin === undefined ? "for fillers" : `of ${visible(status.origin)}`;
+      const source = status.origin === undefined ? "for fillers" : `of ${status.origin}`;
       await print(isJson, { ...documentOf(store, status), isNew }, [
-        `${isNew ? "created" : "updated"} cache "${visible(store)}" ${source}`,
+        `${isNew ? "created" : "updated"} cache "${store}" ${source}`,
       ]);
     }),
   );
@@ -59,8 +59,12 @@ export function runCacheStatus(command: StoresCommand, store: string | undefined
     const shown = [];
     for (const { name, isCache } of await volume.objectStores({ signal }))
       if (isCache) shown.push(await show(name));
-    const text = shown.map(({ lines }) => lines.join("\n")).join("\n\n");
-    return print(command.isJson, { caches: shown.map(({ document }) => document) }, [text || "no caches"]);
+    const lines = shown.flatMap((cache) => ["", ...cache.lines]).slice(1);
+    return print(
+      command.isJson,
+      { caches: shown.map(({ document }) => document) },
+      lines.length === 0 ? ["no caches"] : lines,
+    );
   });
 }
 
@@ -72,7 +76,7 @@ export function runCacheDrop(command: StoreCommand, names: readonly string[]): P
     if (names.length > 0)
       return print(isJson, { store, ...(await deleteObjects(cache, names, { signal })) }, []);
     await volume.dropObjectStore(store, { signal });
-    return print(isJson, { store }, [`dropped cache "${visible(store)}"`]);
+    return print(isJson, { store }, [`dropped cache "${store}"`]);
   });
 }
 

@@ -9,7 +9,6 @@ import { needsDisk } from "../../remote/errors.ts";
 import { withEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { print } from "../output.ts";
-import { visible } from "../text-table.ts";
 
 /** Checks a volume, and returns the exit code. */
 export async function runCheck(url: string, style: ProgressStyle): Promise<number> {
@@ -33,7 +32,7 @@ export async function runCheck(url: string, style: ProgressStyle): Promise<numbe
   await print(
     style.isJson,
     { url, ...report, findings: report.findings.map(findingDocument), seconds: transfer.seconds },
-    lines.map((line) => visible(line)),
+    lines,
   );
   return report.isSound ? ExitCode.ok : ExitCode.damaged;
 }

@@ -2,15 +2,16 @@
 import { existsSync } from "node:fs";
 import { chown, open, realpath, rename, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
+import { OWNER_MODE, suggestedCommand, withoutSecrets } from "@holdfast/environment";
 import { type Document, isMap, parseDocument, YAMLMap } from "yaml";
 import { makeClientKey } from "../../remote/key.ts";
 import { CLIENTS_MAX } from "../../remote/limits.ts";
 import { checkRights, type Grants } from "../../remote/rights.ts";
 import { type ListedClient, parseClients, readClientsText, withKey } from "../clients/clients-file.ts";
 import { FileError, NotFoundError, UsageError } from "../exit-codes.ts";
-import { print } from "../output.ts";
+import { print, printedWarnings } from "../output.ts";
 import { parseCount } from "../size.ts";
-import { tableLines, visible } from "../text-table.ts";
+import { tableLines } from "../text-table.ts";
 
 /** The options of each command. */
 export interface ClientFlags {
@@ -54,9 +55,11 @@ export async function runClientAdd({ path, name }: Named, flags: AddFlags): Prom
       throw new UsageError(
         `${path} has a client "${name}" already: edit its rights there, or revoke it first`,
       );
-    await writeFile(keyFile, `${key}\n`, { flag: "wx", mode: 0o600, flush: true }).catch((cause: unknown) => {
-      throw new FileError("write", keyFile, cause);
-    });
+    await writeFile(keyFile, `${key}\n`, { flag: "wx", mode: OWNER_MODE, flush: true }).catch(
+      (cause: unknown) => {
+        throw new FileError("write", keyFile, cause);
+      },
+    );
     // After "sudo holdfast client add", a member that runs as the file's owner must be able to read the key.
     if (process.getuid?.() === 0 && existsSync(path)) {
       const { uid, gid } = await stat(path);
@@ -74,7 +77,7 @@ export async function runClientAdd({ path, name }: Named, flags: AddFlags): Prom
     );
   });
   await print(json, { name, keyFile, read, write }, [
-    `added "${name}"; give its program the key in ${visible(keyFile)}`,
+    `added "${name}"; give its program the key in ${keyFile}`,
   ]);
 }
 
@@ -82,20 +85,19 @@ export async function runClientAdd({ path, name }: Named, flags: AddFlags): Prom
 export async function runClientRevoke({ path, name }: Named, { json = false }: ClientFlags): Promise<void> {
   const { keyFile } = await edit(path, async ({ entries, listed }) => {
     const client = listed.find((each) => each.name === name);
-    if (client === undefined) throw new NotFoundError(`${path} has no client ${JSON.stringify(name)}`);
+    if (client === undefined)
+      throw new NotFoundError(`${path} has no client ${JSON.stringify(withoutSecrets(name))}`);
     entries.items.splice(listed.indexOf(client), 1);
     return client;
   });
   if (keyFile === keyFileOf({ path, name })) await rm(keyFile, { force: true });
-  await print(json, { name, revoked: true }, [
-    `revoked "${name}" for the members that read ${visible(path)}`,
-  ]);
+  await print(json, { name, revoked: true }, [`revoked "${name}" for the members that read ${path}`]);
 }
 
 /** Shows the clients. It fails where a member would. */
 export async function runClientList(path: string, { json = false }: ClientFlags): Promise<void> {
   const clients = parseClients(path, await readClientsText(path));
-  for (const client of clients) await withKey(client);
+  for (const client of clients) await withKey(client, printedWarnings(json));
   const rows = clients.map(({ name, read, write, connections }) => [
     name,
     read.join(" ") || "-",
@@ -121,7 +123,9 @@ async function edit<T>(path: string, change: (draft: Draft) => Promise<T>): Prom
     throw new FileError(
       "write",
       path,
-      existsSync(next) ? `another command is changing it; if none runs, remove ${next}` : cause,
+      existsSync(next)
+        ? `another command is changing it; if none runs, remove ${suggestedCommand([next])}`
+        : cause,
     );
   });
   try {

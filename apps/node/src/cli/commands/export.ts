@@ -1,4 +1,7 @@
 /* `holdfast export`: a dataset as the JSON lines that `import` reads. */
+import { devicePath } from "@holdfast/block-device";
+import { visibleJson } from "@holdfast/environment";
+import { modeOfCopy } from "../../file-privacy.ts";
 import { pinnedSource } from "../find-moments.ts";
 import { print, writeOut } from "../output.ts";
 import { type ReachOptions, withReadAccess } from "../reach.ts";
@@ -9,11 +12,12 @@ import type { ItemsTarget } from "./items.ts";
 /** Writes a new file, or standard output for `-`. */
 export async function runExport(target: ItemsTarget, path: string, reach: ReachOptions): Promise<void> {
   if (path === "-") {
-    await writeLines(target, reach, writeOut);
+    await writeLines(target, reach, (text) => writeOut(process.stdout.isTTY ? visibleJson(text) : text));
     return;
   }
+  const mode = modeOfCopy({ source: devicePath(target.url), target: path });
   // Half an export looks like a whole one.
-  const records = await writeWholeFile({ path, mode: 0o666, replaces: false }, (write) =>
+  const records = await writeWholeFile({ path, mode, replaces: false }, (write) =>
     writeLines(target, reach, (text) => write(text).then(() => true)),
   );
   const { dataset, isJson } = target;

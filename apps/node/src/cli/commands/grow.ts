@@ -1,12 +1,11 @@
 /* `holdfast grow`: gives a volume more space. It always becomes a member, after the growth: a full volume may admit none. */
 import { growDevice, type GrowTarget } from "../../growing/grow-device.ts";
 import { openGrown } from "../../open-volume.ts";
-import { superOf } from "../../super-of.ts";
 import { withByteProgress } from "../byte-progress.ts";
 import { withEnding } from "../ending.ts";
 import { UsageError } from "../exit-codes.ts";
 import { print } from "../output.ts";
-import { joinWith, type ReachOptions } from "../reach.ts";
+import { joinWith, type ReachOptions, superForCommand } from "../reach.ts";
 import { formatSize, parseSize } from "../size.ts";
 
 /** What `grow` is given. */
@@ -21,7 +20,7 @@ export interface GrowCommand {
 export async function runGrow({ url, size, isQuiet }: GrowCommand, reach: ReachOptions): Promise<void> {
   const { isJson } = reach;
   const sizeBytes = size === undefined ? undefined : parseSize(size);
-  const found = await superOf(url);
+  const found = await superForCommand(url, reach);
   const [report] = await withEnding((signal) => {
     const commit: GrowTarget["commit"] = async (blockCount, lacksVoters) => {
       const votes = (await lacksVoters()) ? { campaignVotes: 1 } : {};

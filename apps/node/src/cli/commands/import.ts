@@ -21,7 +21,7 @@ import { print, printWarning, standardError } from "../output.ts";
 import { type ReachOptions, withAccess, withReadAccess } from "../reach.ts";
 import { type ExportedRecord, toExported } from "../record-format.ts";
 import { textOf } from "../source-text.ts";
-import { tableLines, visible } from "../text-table.ts";
+import { tableLines } from "../text-table.ts";
 
 /** What to import, and how. */
 export interface ImportCommand extends SourceOptions {
@@ -90,9 +90,10 @@ class ImportRun {
   constructor(command: ImportCommand) {
     const { path, skippedPath, skipsInvalid, isDryRun } = command;
     this.#command = command;
-    this.#skipped = new SkippedRecords(
-      skippedPath ?? (skipsInvalid && !isDryRun ? skippedPathFor(path) : undefined),
-    );
+    this.#skipped = new SkippedRecords({
+      source: path,
+      path: skippedPath ?? (skipsInvalid && !isDryRun ? skippedPathFor(path) : undefined),
+    });
   }
 
   async store(text: AsyncIterable<string>, access: CommandAccess, signal: AbortSignal): Promise<void> {
@@ -161,7 +162,7 @@ class ImportRun {
       },
       [
         skipped.count === 0 ? outcome : `${outcome}; skipped ${skipped.count}`,
-        ...(readAs === undefined ? [] : [`read as ${visible(readAs)}`]),
+        ...(readAs === undefined ? [] : [`read as ${readAs}`]),
         ...tableLines(this.#sample.map(({ key, value }) => ["", shortened(key, 40), shortened(value, 200)])),
       ],
     );

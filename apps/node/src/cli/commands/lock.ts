@@ -5,11 +5,10 @@ import { checkLockName, type Lock } from "@holdfast/lock-client";
 import { LockTimeoutError, type NamedLockMode } from "@holdfast/lock-protocol";
 import type { Volume } from "../../open-volume.ts";
 import { isMemberAddress } from "../../remote/address.ts";
-import { superOf } from "../../super-of.ts";
 import { withEnding } from "../ending.ts";
 import { CommandStartError, runGuarded } from "../job/guarded-command.ts";
 import { hex, printError, printWarning } from "../output.ts";
-import { joinVolume, type ReachOptions, reachRemote } from "../reach.ts";
+import { joinVolume, type ReachOptions, reachRemote, superForCommand } from "../reach.ts";
 
 /** What to run under which lock. */
 export interface LockCommand {
@@ -42,7 +41,7 @@ export function runLock(command: LockCommand, reach: ReachOptions): Promise<numb
     const own = { lockLeaseMs: leaseMs, ...(member === undefined ? {} : { name: member }) };
     const volume = isMemberAddress(url)
       ? (await reachRemote(url, { ...reach, own }, ending)).volume
-      : await joinVolume(url, await superOf(url), { ...reach, purpose: "any", own }, ending);
+      : await joinVolume(url, await superForCommand(url, reach), { ...reach, purpose: "any", own }, ending);
     try {
       const lock = await volume
         .lock(name, { mode, timeoutMs, signal: ending, holding: enclosingTokens(volume) })

@@ -5,7 +5,7 @@ import { formatDuration } from "../../replication/duration.ts";
 import { UsageError } from "../exit-codes.ts";
 import { print } from "../output.ts";
 import { type ReachOptions, withReadAccess } from "../reach.ts";
-import { tableLines, visible } from "../text-table.ts";
+import { tableLines } from "../text-table.ts";
 import { rawByteIn } from "../typed-words.ts";
 
 /** Lists the locks whose names begin with `prefix`. */
@@ -43,6 +43,6 @@ function linesOf({ locks, cycles, omittedCount, recoveryMs }: LockList): readonl
       : [
           `the server is new, and waits up to ${Math.ceil(recoveryMs / 1000)} s for members that may hold more locks`,
         ]),
-    ...cycles.map(({ steps }) => `possible deadlock: ${visible(describeCycle(steps))}`),
+    ...cycles.map(({ steps }) => `possible deadlock: ${describeCycle(steps)}`),
   ];
 }

@@ -3,6 +3,7 @@
  */
 import { CancelledError, onAbort } from "@holdfast/environment";
 import { mountSupervised } from "@holdfast/fuse";
+import { wordsForChild } from "../call-secrets.ts";
 import { END_SIGNALS, withEnding } from "../ending.ts";
 import type { ServiceCommand } from "../lasting-service.ts";
 import { LogOutput } from "../log-output.ts";
@@ -76,5 +77,6 @@ function watchSignals(): { readonly first: AbortSignal; readonly second: AbortSi
 
 function servingArguments(): readonly string[] {
   const [, program = "", ...words] = process.argv;
-  return [...process.execArgv, program, "mount", "--serving", ...words.slice(words.indexOf("mount") + 1)];
+  const serving = wordsForChild(["mount", "--serving", ...words.slice(words.indexOf("mount") + 1)]);
+  return [...process.execArgv, program, ...serving];
 }

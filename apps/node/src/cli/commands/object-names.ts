@@ -1,4 +1,5 @@
 /* `holdfast object list`, `stat`, `rm` and `destroy`. */
+import { visible } from "@holdfast/environment";
 import {
   checkObjectName,
   type DeleteOptions,
@@ -10,7 +11,7 @@ import {
 import { UsageError } from "../exit-codes.ts";
 import { print, toJson, writeOut } from "../output.ts";
 import { formatSize, parseCount } from "../size.ts";
-import { tableLines, visible } from "../text-table.ts";
+import { tableLines } from "../text-table.ts";
 import { type StoreCommand, type StoresCommand, withStore, withStores } from "../with-stores.ts";
 
 /** The options of `list`. */

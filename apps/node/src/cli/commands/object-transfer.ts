@@ -8,7 +8,6 @@ import { UsageError } from "../exit-codes.ts";
 import { openInput } from "../object-input.ts";
 import { isStandardOutput, openOutput } from "../object-output.ts";
 import { print } from "../output.ts";
-import { visible } from "../text-table.ts";
 import { type StoreCommand, withStore, withStores } from "../with-stores.ts";
 
 /** An object and its file; no path stands for standard input or output. */
@@ -126,6 +125,6 @@ function summarize(
   }: { readonly verb: string; readonly object: ObjectInfo; readonly transfer: Transfer },
 ): Promise<void> {
   const { name, size, version, modifiedMs, contentType, sha256 } = object;
-  const lines = isQuiet ? [] : [`${verb} "${visible(name)}": ${transferText(transfer)}`];
+  const lines = isQuiet ? [] : [`${verb} "${name}": ${transferText(transfer)}`];
   return print(isJson, { store, name, size, version, modifiedMs, contentType, sha256, ...transfer }, lines);
 }

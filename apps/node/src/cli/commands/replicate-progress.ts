@@ -1,12 +1,12 @@
 /*
  * How far a replication is, on stderr: on a terminal a line for each dataset that is under way, else a line every few seconds.
  */
+import { visible } from "@holdfast/environment";
 import type { ReplicationEvent } from "@holdfast/replication";
 import { MultiBar, type SingleBar } from "cli-progress";
 import { formatDuration } from "../../replication/duration.ts";
 import { standardError } from "../output.ts";
 import { formatSize } from "../size.ts";
-import { visible } from "../text-table.ts";
 
 /** Shows what happens. */
 export interface ReplicationProgress {

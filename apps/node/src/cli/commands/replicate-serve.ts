@@ -14,16 +14,17 @@ import { print } from "../output.ts";
 /** Serves until a signal ends it. Resolves with the exit code. */
 export async function runReplicateServe(path: string, logLevel: string, isJson: boolean): Promise<number> {
   const { listen, clients } = await readClientsFile(path);
+  const log = makeLog(logLevel);
   const opened: Client[] = [];
   try {
     for (const { name, keyFile, side, rights } of clients)
       opened.push({
         name,
         rights,
-        key: await readKeyFile(keyFile),
+        key: await readKeyFile(keyFile, { log }),
         endpoint: await openLocalSide(side, "stranger"),
       });
-    const service = await serveClients(opened, listen, makeLog(logLevel));
+    const service = await serveClients(opened, listen, log);
     await print(isJson, { listening: service.address, clients: clients.map(({ name }) => name) }, [
       `serving ${clients.length} ${clients.length === 1 ? "client" : "clients"} at ${service.address}`,
     ]);

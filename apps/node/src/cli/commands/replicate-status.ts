@@ -6,7 +6,7 @@ import { JobStates, type KnownDataset, type KnownJob, stateFolder } from "../../
 import { checkJobName } from "../../replication/job.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { print } from "../output.ts";
-import { tableLines, visible } from "../text-table.ts";
+import { tableLines } from "../text-table.ts";
 import { wordOf } from "./replicate-report.ts";
 
 /** What is asked. */
@@ -99,9 +99,7 @@ function tellJob(job: KnownJob | string, maxAgeMs: number | undefined, nowMs: nu
   return {
     document: { ...job, health, datasets },
     lines: [
-      visible(
-        `${job.job}: ${health}; last run ${ago(job.startedMs)} (${end}), all in sync ${ago(job.succeededMs)}`,
-      ),
+      `${job.job}: ${health}; last run ${ago(job.startedMs)} (${end}), all in sync ${ago(job.succeededMs)}`,
       ...(datasets.length === 0
         ? []
         : tableLines([["  DATASET", "IN SYNC", "LAG", "LAST RESULT"], ...datasets.map(rowOf)])),

@@ -1,7 +1,14 @@
 /* `holdfast restore`. */
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { devicePath, openBlockDevice } from "@holdfast/block-device";
-import { DeviceError, HoldfastError, MIB } from "@holdfast/environment";
+import {
+  DeviceError,
+  HoldfastError,
+  MIB,
+  modeText,
+  pathOperand,
+  suggestedCommand,
+} from "@holdfast/environment";
 import { type BackupInfo, FORMAT_VERSION, NoRestError, VolumeError } from "@holdfast/member";
 import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
 import { openVolume, type Volume } from "../../open-volume.ts";
@@ -11,9 +18,8 @@ import { type ProgressStyle, type Transfer, withByteProgress } from "../byte-pro
 import { withEnding } from "../ending.ts";
 import { FileError, UsageError } from "../exit-codes.ts";
 import { type FileInput, openFileInput } from "../file-input.ts";
-import { print } from "../output.ts";
+import { print, printWarning } from "../output.ts";
 import { joinVolume, useAndLeave } from "../reach.ts";
-import { visible } from "../text-table.ts";
 import { backupText, checkDistinct } from "./backup.ts";
 
 /** The backup to read. */
@@ -47,6 +53,7 @@ export async function runRestore(
     throw new UsageError(
       `a pipe cannot be verified before --force destroys ${url}: save the backup to a file, or empty the volume with "holdfast mkfs --force"`,
     );
+  const formerMode = modeAt(url);
   const [info, transfer] = await interruptible(async (signal) => {
     const empty = given.isForced === true ? undefined : await emptyVolumeAt(url, source, signal);
     if (given.isForced === true) {
@@ -62,9 +69,22 @@ export async function runRestore(
     const isFull = error instanceof HoldfastError && error.code === "ERR_HOLDFAST_NO_SPACE";
     throw isFull ? tooSmall(url) : error;
   });
+  // The group could write, so members of other users may have relied on it.
+  if (formerMode !== undefined && (formerMode & 0o022) !== 0 && modeAt(url) !== formerMode) {
+    const command = suggestedCommand(["chmod", modeText(formerMode), pathOperand(devicePath(url) ?? url)]);
+    printWarning(
+      isJson,
+      `${url} is open to its owner alone, like a backup; to share it again, run \`${command}\``,
+    );
+  }
   await print(isJson, { url, path, ...info, ...transfer }, [
-    visible(`restored ${url}: ${backupText(info, transfer)}`),
+    `restored ${url}: ${backupText(info, transfer)}`,
   ]);
+}
+
+function modeAt(url: string): number | undefined {
+  const path = devicePath(url);
+  return path !== undefined && existsSync(path) ? statSync(path).mode : undefined;
 }
 
 function tooSmall(url: string): FileError {

@@ -3,14 +3,13 @@
  */
 import type { CloneOptions, Dataset } from "@holdfast/item-store";
 import { type Moment, parseMoment } from "../../moment-names.ts";
-import { superOf } from "../../super-of.ts";
 import { VolumeAccess } from "../../volume-access.ts";
 import { type Transfer, transferText, withByteProgress } from "../byte-progress.ts";
 import { withEnding } from "../ending.ts";
 import { UsageError } from "../exit-codes.ts";
 import { print } from "../output.ts";
 import { PatientAccess } from "../patient-access.ts";
-import { joinVolume, useAndLeave } from "../reach.ts";
+import { joinVolume, superForCommand, useAndLeave } from "../reach.ts";
 import type { DatasetCommand } from "./dataset.ts";
 
 /** What both commands are given. */
@@ -60,7 +59,12 @@ function copy(
 ): Promise<Copied> {
   const { url, reach, snapshot } = command;
   return withEnding(async (ending) => {
-    const volume = await joinVolume(url, await superOf(url), { ...reach, purpose: "any" }, ending);
+    const volume = await joinVolume(
+      url,
+      await superForCommand(url, reach),
+      { ...reach, purpose: "any" },
+      ending,
+    );
     const access = new PatientAccess(new VolumeAccess(volume), reach.waitMs, ending);
     let items = 0;
     const [, transfer] = await useAndLeave(access, reach.isJson, () =>

@@ -28,7 +28,7 @@ export function addSetupCommands(program: Command): void {
     .action(
       async (url: string, words: string[], { user, json = false }: { user?: string; json?: boolean }) => {
         const unit = await (await import("../../systemd/unit-file.ts")).unitFile({ url, words, user });
-        await print(json, { unit }, [unit]);
+        await (json ? print(true, { unit }, []) : writeOut(`${unit}\n`));
       },
     );
   program
@@ -39,7 +39,7 @@ export function addSetupCommands(program: Command): void {
     .addHelpText("after", COMPLETION_HELP)
     .action(async (shell: Shell, { json = false }: { json?: boolean }) => {
       const script = (await import("../manual/completion-scripts.ts")).COMPLETION_SCRIPTS[shell];
-      await print(json, { script }, [script]);
+      await (json ? print(true, { script }, []) : writeOut(`${script}\n`));
     });
   // Those scripts call it.
   program

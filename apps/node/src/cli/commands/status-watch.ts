@@ -1,5 +1,5 @@
 /* `holdfast status --watch`. Once it has shown the volume it outlasts the end of members and servers, and says when it gets no answer. */
-import { HoldfastError, sleep } from "@holdfast/environment";
+import { HoldfastError, sleep, visible } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import type { CommandAccess } from "../../access.ts";
 import { takeOverview } from "../../calls/monitoring-calls.ts";
@@ -10,7 +10,7 @@ import { overviewLines } from "../overview-text.ts";
 import { type ReachOptions, withReadAccess } from "../reach.ts";
 import { redrawn } from "../screen.ts";
 import { formatSize, parseCount } from "../size.ts";
-import { timeText, visible } from "../text-table.ts";
+import { timeText } from "../text-table.ts";
 
 /** One look: a line of JSON, or a screen. */
 type Frame =

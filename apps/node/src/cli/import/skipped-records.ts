@@ -1,6 +1,7 @@
 /* The records that `--skip-invalid` passes over: their count, and a file of JSON lines that is made for the first of them. */
 import { closeSync, existsSync, openSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
+import { modeOfCopy } from "../../file-privacy.ts";
 import { FileError } from "../exit-codes.ts";
 import { bytesOf } from "../typed-words.ts";
 import type { SourceRecord } from "./source-record.ts";
@@ -17,15 +18,17 @@ export function skippedPathFor(source: string): string {
 /** The skipped records of one import. */
 export class SkippedRecords {
   readonly #path: string | undefined;
+  readonly #source: string;
   #descriptor: number | undefined;
   #count = 0;
   #first = "";
 
   /** Without a path they are only counted. @throws {@link FileError} if the file exists. */
-  constructor(path: string | undefined) {
+  constructor({ path, source }: { readonly path: string | undefined; readonly source: string }) {
     if (path !== undefined && existsSync(bytesOf(path)))
       throw new FileError("write", path, "it is there already: give the name of a new file");
     this.#path = path;
+    this.#source = source;
   }
 
   get count(): number {
@@ -48,7 +51,11 @@ export class SkippedRecords {
     const written = row ?? (name === undefined ? text : `${name}:${text}`);
     if (this.#path !== undefined)
       try {
-        this.#descriptor ??= openSync(bytesOf(this.#path), "wx");
+        this.#descriptor ??= openSync(
+          bytesOf(this.#path),
+          "wx",
+          modeOfCopy({ source: this.#source === "-" ? undefined : this.#source, target: this.#path }),
+        );
         writeFileSync(
           this.#descriptor,
           `${JSON.stringify({ line, reason, text: written.replace(/\r?\n$|\r$/, "") })}\n`,

@@ -1,0 +1,52 @@
+/*
+ * A copy is never more open than its source.
+ *
+ * A copy gets the group of whoever makes it, and no access list of its source. So the rights of a group are not passed on: a copy is
+ * as open as its source if every user may read that, and its owner's alone otherwise.
+ */
+import { realpathSync, statSync } from "node:fs";
+import { chmod, stat } from "node:fs/promises";
+import { dirname, join, sep } from "node:path";
+import { modeText, OWNER_MODE } from "@holdfast/environment";
+import { processWarnings } from "@holdfast/platform-node";
+
+const READ_BY_ALL = 0o044;
+const ENTERED_BY_ALL = 0o011;
+
+/** The mode to create `target` with. A source that is no file of this host (undefined) counts as private. */
+export function modeOfCopy({
+  source,
+  target,
+}: {
+  readonly source: string | undefined;
+  readonly target: string;
+}): number {
+  if (source === undefined) return OWNER_MODE;
+  try {
+    const path = realpathSync(source);
+    const file = statSync(path);
+    if (!file.isFile() || (file.mode & READ_BY_ALL) !== READ_BY_ALL) return OWNER_MODE;
+    const place = join(realpathSync(dirname(target)), sep);
+    // A closed folder above both files protects both.
+    for (let folder = dirname(path); !place.startsWith(join(folder, sep)); folder = dirname(folder))
+      if ((statSync(folder).mode & ENTERED_BY_ALL) !== ENTERED_BY_ALL) return OWNER_MODE;
+    return (file.mode & 0o666) | OWNER_MODE;
+  } catch (error) {
+    // What cannot be judged is private. Opening the two files reports what is wrong with them.
+    if (error instanceof Error && "syscall" in error) return OWNER_MODE;
+    throw error;
+  }
+}
+
+/** Takes the rights beyond `mode` from the group and others. Warns where only the owner could, or the file system has no modes. */
+export async function narrowMode(path: string, mode: number): Promise<void> {
+  const former = (await stat(path)).mode & 0o777;
+  const narrow = former & (mode | 0o700);
+  if (narrow === former) return;
+  await chmod(path, narrow).catch((err: unknown) =>
+    processWarnings.warn(
+      { event: "volume.mode-kept", path, mode: modeText(former), err },
+      "the volume stays open to other users, because its mode cannot be changed",
+    ),
+  );
+}
