@@ -29,7 +29,7 @@ export interface Access {
   readonly via: "own membership" | "local member" | "volume at rest";
   get(dataset: string, key: Uint8Array | string, options?: Cancellation): Promise<Uint8Array | undefined>;
   batch(dataset: string, changes: readonly Change[], options?: Cancellation): Promise<void>;
-  /** Items in order, page by page. */
+  /** Items in order, page by page, as they were at one moment. */
   pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void>;
   datasets(options?: Cancellation): Promise<readonly string[]>;
   createDataset(name: string, options?: Cancellation): Promise<void>;
@@ -46,5 +46,7 @@ export interface Access {
 /** The same with the calls that only commands make. */
 export interface CommandAccess extends Omit<Access, "via"> {
   readonly via: Access["via"] | "remote member";
+  /** The number of items at one moment. `onProgress` gets the number so far, which starts again if the count does. */
+  count(dataset: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number>;
   call<Request, Reply>(call: Call<Request, Reply>, request: Request): Promise<Reply>;
 }

@@ -81,12 +81,10 @@ export function nameWithin({ sign, name }: Moment): string {
   return sign === "#" ? `#${name}` : name;
 }
 
-type Items = Pick<Dataset, "get" | "pages">;
-
 /** Opens DATASET, DATASET@SNAPSHOT or DATASET@SNAPSHOT@GUID for reading. */
-export function openItems(
+export function openItems<Items = Pick<Dataset, "get" | "pages">>(
   source: string,
-  open: (dataset: string) => Promise<Items & { at(...args: Parameters<Dataset["at"]>): Items }>,
+  open: (dataset: string) => Promise<NoInfer<Items & { at(...args: Parameters<Dataset["at"]>): Items }>>,
 ): Promise<Items> {
   const [dataset = "", snapshot, guid] = source.split("@");
   // No further step for a dataset: its reads keep their order with its writes.

@@ -19,6 +19,7 @@ import {
 import type { CommandAccess, AccessScan } from "./access.ts";
 import { type Call, isReading } from "./calls/call.ts";
 import { openItems } from "./moment-names.ts";
+import { countPages } from "./scans/count-pages.ts";
 
 /** How to read, and how to go on. */
 export interface RestingAccessOptions {
@@ -68,6 +69,14 @@ export class RestingAccess implements CommandAccess {
     const access = await this.#join();
     if (last === undefined) yield* access.pages(dataset, scan);
     else if (missing > 0) yield* pagesBehind(access, dataset, scan, { last, missing });
+  }
+
+  count(dataset: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number> {
+    return this.#read(
+      async (volume) =>
+        countPages((await openItems(dataset, (name) => volume.dataset(name))).pages(scan), onProgress),
+      (access) => access.count(dataset, scan, onProgress),
+    );
   }
 
   datasets(): Promise<readonly string[]> {

@@ -57,6 +57,10 @@ export class SuccessiveAccess implements CommandAccess {
     yield* (await this.#now()).pages(dataset, scan);
   }
 
+  async count(dataset: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number> {
+    return (await this.#now()).count(dataset, scan, onProgress);
+  }
+
   async datasets(): Promise<readonly string[]> {
     return (await this.#now()).datasets();
   }

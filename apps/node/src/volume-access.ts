@@ -12,6 +12,7 @@ import type { CommandAccess, AccessScan } from "./access.ts";
 import type { Volume } from "./open-volume.ts";
 import type { Call } from "./calls/call.ts";
 import { openItems, writableName } from "./moment-names.ts";
+import { countPages } from "./scans/count-pages.ts";
 
 /** Access to a volume that this process is a member of. */
 export class VolumeAccess implements CommandAccess {
@@ -34,6 +35,10 @@ export class VolumeAccess implements CommandAccess {
 
   async *pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void> {
     yield* (await openItems(dataset, (name) => this.#open(name))).pages(scan);
+  }
+
+  count(dataset: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number> {
+    return countPages(this.pages(dataset, scan), onProgress);
   }
 
   datasets(): Promise<readonly string[]> {

@@ -111,7 +111,7 @@ test("count and del cover a range of several stretches, and nothing beside it", 
   expect(await out("del", "--prefix", "m/", "--json", "--quiet")).toBe(
     '{"deleted":17000,"dataset":"main"}\n',
   );
-  expect(await out("count", "--from", "m", "--to", "m0")).toBe("2\n");
+  expect(await out("count", "--from", "m", "--to", "m0", "--quiet")).toBe("2\n");
   expect(await out("count", "--prefix", "m/", "--at", "full", "--quiet")).toBe("17000\n");
 });
 

@@ -58,11 +58,14 @@ import {
   AdminPage,
   AdminRename,
   AdminScan,
+  AdminScanHandle,
   AdminValue,
+  type PageRange,
 } from "./admin-protocol.ts";
 import { LongRequests } from "./long-messages.ts";
 import { ownChanges } from "./own-changes.ts";
-import { askPages, firstRange } from "./scan-pages.ts";
+import { AskedScans, type BegunScan, type ScanOrder } from "../scans/asked-scans.ts";
+import { firstRange } from "../scans/page-range.ts";
 import type { Call } from "../calls/call.ts";
 import { ADMIN_FORMAT_HASH } from "../calls/call-list.ts";
 
@@ -106,6 +109,8 @@ export class AdminClient implements CommandAccess {
   readonly via = "local member" as const;
   readonly #session: ClientSession;
   readonly #requests: LongRequests;
+  readonly #scans: AskedScans = new AskedScans();
+  #scanCount = 0;
   #isLost = false;
 
   private constructor(session: ClientSession) {
@@ -169,18 +174,11 @@ export class AdminClient implements CommandAccess {
   }
 
   pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void> {
-    const first = keepOutcome(() => {
-      checkDataset(dataset);
-      const own = scanOptionsOf(scan, "scan");
-      return { range: firstRange("scan", own), signal: own.signal };
-    });
-    return askPages(
-      () => first().range,
-      async (range) =>
-        AdminPage.decode(
-          await this.#ask(AdminCommand.scan, AdminScan.encode({ dataset, range }), first().signal),
-        ),
-    );
+    return this.#scans.pages(keepOutcome(() => this.#order(dataset, scan, { isCount: false })));
+  }
+
+  async count(dataset: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number> {
+    return await this.#scans.count(this.#order(dataset, scan, { isCount: true }), onProgress);
   }
 
   async datasets(options?: Cancellation): Promise<readonly string[]> {
@@ -258,6 +256,34 @@ export class AdminClient implements CommandAccess {
     for await (const [entry] of this.pages(dataset, { from: key, to: key, limit: 1, signal }))
       return entry?.value;
     return undefined;
+  }
+
+  #order(dataset: string, given: AccessScan, { isCount }: { readonly isCount: boolean }): ScanOrder {
+    checkDataset(dataset);
+    const scan = scanOptionsOf(given, "scan");
+    const { signal } = scan;
+    const begin = async (range: PageRange): Promise<BegunScan> => {
+      const handle = (this.#scanCount += 1);
+      const steps = this.#stepsOf(handle, signal);
+      try {
+        const request = AdminScan.encode({ dataset, range, isCount, handle });
+        return { first: AdminPage.decode(await this.#ask(AdminCommand.scan, request, signal)), ...steps };
+      } catch (error) {
+        // The member may have begun it.
+        if (!(error instanceof RemoteError)) steps.close();
+        throw error;
+      }
+    };
+    return { range: firstRange("scan", scan), signal, isFixed: false, begin };
+  }
+
+  #stepsOf(handle: number, signal: AbortSignal | undefined): Omit<BegunScan, "first"> {
+    const request = AdminScanHandle.encode({ handle });
+    return {
+      next: async () => AdminPage.decode(await this.#ask(AdminCommand.continueScan, request, signal)),
+      // It fails only with the session, and that closes the scan too.
+      close: () => void this.#ask(AdminCommand.closeScan, request).catch(() => {}),
+    };
   }
 
   #lose(): void {

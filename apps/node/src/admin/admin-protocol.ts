@@ -19,6 +19,7 @@ import {
   optional,
   string,
   uint,
+  uint53,
 } from "@holdfast/wire-format";
 import { anyNumber, leanMessage } from "./kinds.ts";
 
@@ -41,6 +42,8 @@ export const AdminCommand = {
   renameDataset: 20,
   destroyDataset: 21,
   locks: 11,
+  continueScan: 12,
+  closeScan: 13,
 } as const;
 
 /** Error field of an answer whose body is an {@link AdminFailure}. */
@@ -51,6 +54,12 @@ export const ADMIN_PAGE_BYTES: number = 512 * 1024;
 
 /** Changes and items in one message. */
 export const ADMIN_ITEMS_MAX = 8192;
+
+/** After how much a step of a count or a deletion ends, so that it takes a fraction of a second. */
+export const ADMIN_STEP: { readonly itemsMax: number; readonly bytesMax: number } = {
+  itemsMax: 16_384,
+  bytesMax: 32 * 1024 * 1024,
+};
 
 /** Longest name of a dataset or a snapshot that travels, in characters: longer than any that there can be. */
 export const ADMIN_NAME_LENGTH_MAX = 2048;
@@ -140,18 +149,18 @@ export const AdminBatch: MessageCodec<AdminBatch> = message("AdminBatch", {
   changes: array(AdminChange, ADMIN_ITEMS_MAX),
 });
 
-/** The rest of a scan. */
+/** The items of a scan. */
 export interface PageRange {
   readonly from: Uint8Array | undefined;
   readonly to: Uint8Array | undefined;
   readonly prefix: Uint8Array | undefined;
-  /** Last key of the page before: the next one starts behind it. */
+  /** The scan starts behind this key. */
   readonly after: Uint8Array | undefined;
   readonly limit: number;
   readonly isReverse: boolean;
 }
 
-/** Codec of the rest of a scan. */
+/** Codec of the items of a scan. */
 export const PageRange: MessageCodec<PageRange> = message("PageRange", {
   from: optional(binary(KEY_BYTES_MAX)),
   to: optional(binary(KEY_BYTES_MAX)),
@@ -161,16 +170,28 @@ export const PageRange: MessageCodec<PageRange> = message("PageRange", {
   isReverse: bool,
 });
 
-/** Asks for one page of items. */
-export interface AdminScan {
+/** Names a scan. The client chooses the number. */
+export interface AdminScanHandle {
+  readonly handle: number;
+}
+
+/** Codec of the handle of a scan. */
+export const AdminScanHandle: MessageCodec<AdminScanHandle> = message("AdminScanHandle", { handle: uint53 });
+
+/** Begins a scan, and asks for its first page. */
+export interface AdminScan extends AdminScanHandle {
   readonly dataset: string;
   readonly range: PageRange;
+  /** True if only the number of the items is wanted. */
+  readonly isCount: boolean;
 }
 
 /** Codec of a scan. */
 export const AdminScan: MessageCodec<AdminScan> = message("AdminScan", {
   dataset: string(ADMIN_NAME_LENGTH_MAX),
   range: PageRange,
+  isCount: bool,
+  handle: uint53,
 });
 
 /** One item. */
@@ -193,13 +214,16 @@ export const AdminEntry: MessageCodec<AdminEntry> = leanMessage<AdminEntry>(
 
 /** One page; the last one says so. */
 export interface AdminPage {
+  /** Empty for a count. */
   readonly entries: readonly AdminEntry[];
+  readonly count: number;
   readonly isLast: boolean;
 }
 
 /** Codec of a page. */
 export const AdminPage: MessageCodec<AdminPage> = message("AdminPage", {
   entries: array(AdminEntry, ADMIN_ITEMS_MAX),
+  count: uint,
   isLast: bool,
 });
 
@@ -234,6 +258,7 @@ export const ADMIN_FORMATS: readonly Format[] = [
   AdminValue,
   AdminBatch,
   AdminScan,
+  AdminScanHandle,
   AdminPage,
   AdminNames,
   AdminRename,

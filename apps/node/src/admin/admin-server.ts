@@ -4,12 +4,7 @@
 import { copyBytes, HoldfastError, type Logger, utf8 } from "@holdfast/environment";
 import { LockList, NamesQuery } from "@holdfast/lock-protocol";
 import { StatusReply, TuneRequest, FenceReply, FenceRequest } from "@holdfast/member";
-import {
-  type Respond,
-  type ServerSessions,
-  type SessionIdentity,
-  startServerSessions,
-} from "@holdfast/net-reliable";
+import { type Respond, type SessionIdentity, startServerSessions } from "@holdfast/net-reliable";
 import { nodePorts } from "@holdfast/platform-node";
 import type { CommandAccess } from "../access.ts";
 import {
@@ -18,6 +13,7 @@ import {
   ADMIN_NAMES_MAX,
   ADMIN_PAGE_BYTES,
   ADMIN_SESSION_TIMING,
+  ADMIN_STEP,
   AdminBatch,
   AdminCommand,
   AdminFailure,
@@ -26,10 +22,12 @@ import {
   AdminPage,
   AdminRename,
   AdminScan,
+  AdminScanHandle,
   AdminValue,
 } from "./admin-protocol.ts";
 import { LongMessages } from "./long-messages.ts";
-import { readPage } from "./scan-pages.ts";
+import { OpenScans, type ScanPool } from "../scans/open-scans.ts";
+import { pagesIn } from "../scans/page-range.ts";
 import { ADMIN_FORMAT_HASH, CALLS } from "../calls/call-list.ts";
 
 /** What an admin server needs. */
@@ -41,21 +39,35 @@ export interface AdminServerOptions {
   readonly log: Logger;
 }
 
+/** One socket that is served. */
+export interface AdminServer {
+  close(): Promise<void>;
+}
+
 /** Starts to serve; close what is returned to stop. */
-export function startAdminServer({
+export async function startAdminServer({
   access,
   identity,
   address,
   log,
-}: AdminServerOptions): Promise<ServerSessions> {
-  const handle = (_rid: bigint, command: number, body: Uint8Array, respond: Respond): void => {
-    answer(access, command, copyBytes(body)).then(
+}: AdminServerOptions): Promise<AdminServer> {
+  const pool: ScanPool = { count: 0 };
+  const clients = new Map<bigint, OpenScans>();
+  const handle = (rid: bigint, command: number, body: Uint8Array, respond: Respond): void => {
+    const scans = clients.get(rid) ?? new OpenScans(pool);
+    clients.set(rid, scans);
+    answer({ access, scans }, command, copyBytes(body)).then(
       (reply) => respond(0, reply),
       (error: unknown) => respond(ADMIN_FAILED, AdminFailure.encode(failureOf(error))),
     );
   };
   const long = new LongMessages(handle);
-  return startServerSessions(
+  const forget = (rid: bigint): void => {
+    long.forget(rid);
+    void clients.get(rid)?.closeAll();
+    clients.delete(rid);
+  };
+  const sessions = await startServerSessions(
     {
       identity: { ...identity, formatHash: ADMIN_FORMAT_HASH },
       listenAddress: address,
@@ -65,7 +77,7 @@ export function startAdminServer({
       admit: () => 0,
       handle: (rid, command, body, respond) => long.handle(rid, command, body, respond),
       onPeerUp: () => {},
-      onPeerDown: (rid) => long.forget(rid),
+      onPeerDown: forget,
     },
     {
       ...nodePorts,
@@ -78,9 +90,19 @@ export function startAdminServer({
       },
     },
   );
+  return {
+    async close() {
+      await sessions.close();
+      for (const rid of clients.keys()) forget(rid);
+    },
+  };
 }
 
-async function answer(access: CommandAccess, command: number, body: Uint8Array): Promise<Uint8Array> {
+async function answer(
+  { access, scans }: { readonly access: CommandAccess; readonly scans: OpenScans },
+  command: number,
+  body: Uint8Array,
+): Promise<Uint8Array> {
   const call = CALLS.find((other) => other.command === command);
   if (call !== undefined) return call.reply.encode(await access.call(call, call.request.decode(body)));
   switch (command) {
@@ -94,10 +116,16 @@ async function answer(access: CommandAccess, command: number, body: Uint8Array):
       return new Uint8Array(0);
     }
     case AdminCommand.scan: {
-      const { dataset, range } = AdminScan.decode(body);
-      const size = { itemsMax: ADMIN_ITEMS_MAX, bytesMax: ADMIN_PAGE_BYTES };
-      return AdminPage.encode(await readPage((scan) => access.pages(dataset, scan), range, size));
+      const { dataset, range, isCount, handle } = AdminScan.decode(body);
+      const size = isCount ? ADMIN_STEP : { itemsMax: ADMIN_ITEMS_MAX, bytesMax: ADMIN_PAGE_BYTES };
+      const pages = pagesIn((scan) => access.pages(dataset, scan), range);
+      return AdminPage.encode(await scans.open(handle, pages, { ...size, isCount }));
     }
+    case AdminCommand.continueScan:
+      return AdminPage.encode(await scans.next(AdminScanHandle.decode(body).handle));
+    case AdminCommand.closeScan:
+      await scans.close(AdminScanHandle.decode(body).handle);
+      return new Uint8Array(0);
     case AdminCommand.datasets: {
       const after = utf8.decode(body);
       const names = (await access.datasets()).filter((name) => name > after);

@@ -2,8 +2,7 @@
  * Serves commands at several sockets of one member, since a command may see only one of the places.
  */
 import { TransportError } from "@holdfast/environment";
-import type { ServerSessions } from "@holdfast/net-reliable";
-import { type AdminServerOptions, startAdminServer } from "./admin-server.ts";
+import { type AdminServer, type AdminServerOptions, startAdminServer } from "./admin-server.ts";
 import { removeSocket } from "./admin-socket.ts";
 
 /** Where commands are served. */
@@ -23,7 +22,7 @@ export async function startAdminServers({
   addresses,
   ...options
 }: Omit<AdminServerOptions, "address"> & { readonly addresses: readonly string[] }): Promise<AdminServers> {
-  const servers = new Map<string, ServerSessions>();
+  const servers = new Map<string, AdminServer>();
   let failure: TransportError | undefined;
   for (const address of addresses) {
     try {

@@ -1,10 +1,12 @@
-/* The calls behind `holdfast put`, `del`, `incr`, `ttl` and `count`. No access sends a call to a second member. */
+/* The calls behind `holdfast put`, `del`, `incr` and `ttl`. No access sends a call to a second member. */
 import { ITEM_VALUE_BYTES_MAX, type ItemLifetime, USER_KEY_BYTES_MAX } from "@holdfast/item-store";
 import type { Dataset } from "@holdfast/member";
 import { array, binary, bool, message, optional, uint53 } from "@holdfast/wire-format";
-import { ADMIN_ITEMS_MAX } from "../admin/admin-protocol.ts";
+import { ADMIN_ITEMS_MAX, ADMIN_STEP } from "../admin/admin-protocol.ts";
 import { anyNumber } from "../admin/kinds.ts";
-import { openItems, writableName } from "../moment-names.ts";
+import { writableName } from "../moment-names.ts";
+import { boundsOf } from "../scans/page-range.ts";
+import { firstStretch } from "../scans/stretch.ts";
 import { type Call, type ReadingCall, Word } from "./call.ts";
 
 interface Item {
@@ -25,31 +27,17 @@ interface Range {
   readonly prefix: Uint8Array | undefined;
 }
 
-interface Stretch {
+interface Deletion {
   readonly count: number;
-  /** The first key behind it; undefined at the end of the range. */
+  /** Where the next stretch begins; undefined at the end of the range. */
   readonly next: Uint8Array | undefined;
 }
-
-/** Works on the first stretch of a range. */
-export type StretchCall = Call<Range, Stretch>;
-
-/** A stretch ends at either limit, so that a call takes a fraction of a second. */
-const STRETCH_ITEMS = 16_384;
-const STRETCH_BYTES = 32 * 1024 * 1024;
 
 /** Values that a deletion has in memory at a time. */
 const READ_KEYS = 32;
 
 const Key = binary(USER_KEY_BYTES_MAX);
 const Value = optional(binary(ITEM_VALUE_BYTES_MAX));
-const RangeRequest = message<Range>("ItemRange", {
-  dataset: Word,
-  from: optional(Key),
-  to: optional(Key),
-  prefix: optional(Key),
-});
-const StretchReply = message<Stretch>("Stretch", { count: uint53, next: optional(Key) });
 
 /** How long an item will live. */
 export const readLifetime: ReadingCall<Item, { lifetime: ItemLifetime | undefined }> = {
@@ -108,16 +96,6 @@ export const increment: Call<Item & { by: number; expiresMs: number | undefined 
   },
 };
 
-/** Counts the items of a stretch, also in a snapshot. */
-export const countRange: ReadingCall<Range, Stretch> = {
-  command: 90,
-  isReading: true,
-  request: RangeRequest,
-  reply: StretchReply,
-  run: async (volume, range) =>
-    firstStretch(await openItems(range.dataset, (name) => volume.dataset(name)), range),
-};
-
 /** Deletes keys at once, and counts those that existed. */
 export const deleteKeys: Call<{ dataset: string; keys: readonly Uint8Array[] }, { deleted: number }> = {
   command: 91,
@@ -139,17 +117,24 @@ export const deleteKeys: Call<{ dataset: string; keys: readonly Uint8Array[] }, 
   },
 };
 
-/** Deletes the items of a stretch. */
-export const deleteRange: StretchCall = {
+/** Deletes the first stretch of a range. */
+export const deleteRange: Call<Range, Deletion> = {
   command: 92,
-  request: RangeRequest,
-  reply: StretchReply,
+  request: message("ItemRange", {
+    dataset: Word,
+    from: optional(Key),
+    to: optional(Key),
+    prefix: optional(Key),
+  }),
+  reply: message("Stretch", { count: uint53, next: optional(Key) }),
   async run(volume, range) {
     const items = await volume.dataset(writableName(range.dataset));
-    const { final, next } = await firstStretch(items, range);
+    const stretch = await firstStretch(() => items.pages(boundsOf(range)), ADMIN_STEP);
+    if (stretch === undefined) return { count: 0, next: undefined };
+    const { final, isLast } = stretch;
     return {
-      count: final === undefined ? 0 : await items.deleteRange(boundsOf({ ...range, to: final })),
-      next,
+      count: await items.deleteRange(boundsOf({ ...range, to: final })),
+      next: isLast ? undefined : final,
     };
   },
 };
@@ -159,25 +144,4 @@ async function countPresent(items: Pick<Dataset, "getMany">, keys: readonly Uint
   for (let start = 0; start < keys.length; start += READ_KEYS)
     count += (await items.getMany(keys.slice(start, start + READ_KEYS))).filter(Boolean).length;
   return count;
-}
-
-async function firstStretch(
-  items: Pick<Dataset, "pages">,
-  range: Range,
-): Promise<Stretch & { readonly final: Uint8Array | undefined }> {
-  let [count, bytes] = [0, 0];
-  let final: Uint8Array | undefined;
-  for await (const page of items.pages(boundsOf(range))) {
-    for (const { key, value } of page) {
-      if (count === STRETCH_ITEMS || bytes >= STRETCH_BYTES) return { count, final, next: key };
-      count += 1;
-      bytes += key.length + value.length;
-      final = key;
-    }
-  }
-  return { count, final, next: undefined };
-}
-
-function boundsOf({ from, to, prefix }: Range): Partial<Record<"from" | "to" | "prefix", Uint8Array>> {
-  return { ...(from && { from }), ...(to && { to }), ...(prefix && { prefix }) };
 }

@@ -53,6 +53,18 @@ export class PatientAccess implements CommandAccess {
     }
   }
 
+  /** Each step has the whole time. */
+  count(dataset: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number> {
+    return this.#waitForSteps(
+      (stepped) =>
+        this.#inner.count(dataset, scan, (count) => {
+          stepped();
+          onProgress(count);
+        }),
+      this.#signal,
+    );
+  }
+
   datasets(): Promise<readonly string[]> {
     return this.#wait(this.#inner.datasets(), this.#signal);
   }
@@ -117,9 +129,15 @@ export class PatientAccess implements CommandAccess {
   }
 
   #wait<T>(work: Promise<T>, signal?: AbortSignal): Promise<T> {
+    return this.#waitForSteps(() => work, signal);
+  }
+
+  #waitForSteps<T>(work: (stepped: () => void) => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
     const patient = new Promise<T>((resolve, reject) => {
       const timer = setTimeout(() => reject(new UnavailableError(this.#waitMs)), this.#waitMs);
-      work.then(resolve, reject).finally(() => clearTimeout(timer));
+      work(() => void timer.refresh())
+        .then(resolve, reject)
+        .finally(() => clearTimeout(timer));
     });
     return unlessAborted(patient, signal, () => signal?.reason);
   }

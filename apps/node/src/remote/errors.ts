@@ -7,6 +7,7 @@ export type ClientErrorCode =
   | "ERR_HOLDFAST_CLIENT_DENIED"
   | "ERR_HOLDFAST_CLIENT_LIMIT"
   | "ERR_HOLDFAST_CLIENT_UNREACHABLE"
+  | "ERR_HOLDFAST_SCAN_INTERRUPTED"
   | "ERR_HOLDFAST_OUTCOME_UNKNOWN";
 
 const CATEGORIES: Readonly<Record<ClientErrorCode, ErrorCategory>> = {
@@ -14,6 +15,7 @@ const CATEGORIES: Readonly<Record<ClientErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_CLIENT_DENIED: "usage",
   ERR_HOLDFAST_CLIENT_LIMIT: "retry",
   ERR_HOLDFAST_CLIENT_UNREACHABLE: "retry",
+  ERR_HOLDFAST_SCAN_INTERRUPTED: "retry",
   // Not "retry": a repeated increment might count twice.
   ERR_HOLDFAST_OUTCOME_UNKNOWN: "io",
 };
@@ -46,6 +48,12 @@ export function overLimit(limit: number, what: string): ClientError {
 export function outcomeUnknown(address: string, options?: ErrorOptions): ClientError {
   const message = `the session with ${address} ended before a write was answered: it may or may not take effect`;
   return new ClientError("ERR_HOLDFAST_OUTCOME_UNKNOWN", message, { address }, options);
+}
+
+/** The member that kept the moment of a scan is out of reach. */
+export function scanInterrupted(address: string, options: ErrorOptions): ClientError {
+  const message = `the session with ${address} ended during a scan, and no other has its moment: scan again, or scan a snapshot`;
+  return new ClientError("ERR_HOLDFAST_SCAN_INTERRUPTED", message, { address }, options);
 }
 
 /** The refusal of what only members may do. */

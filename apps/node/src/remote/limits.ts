@@ -28,6 +28,15 @@ export const LOCK_REQUESTS_MAX = 640;
 /** Open transactions of one client. Their commits may wait for each other, so they must leave room for other requests. */
 export const TRANSACTIONS_MAX = 32;
 
+/** Scans of one client that need more than one answer. Each keeps a page and the buffers of its segments, about 1 MiB. */
+export const SCANS_MAX = 256;
+
+/** The same for all clients of a member, beside one for each. */
+export const MEMBER_SCANS_MAX = 1024;
+
+/** How long a further scan waits for a place while no open scan of its client goes on. */
+export const SCAN_PATIENCE_MS = 5000;
+
 /** Open objects of one client. */
 export const OPEN_OBJECTS_MAX = 256;
 

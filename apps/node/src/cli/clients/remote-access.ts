@@ -10,6 +10,7 @@ import type { Welcome } from "../../remote/calls/volume-calls.ts";
 import { type ConnectOptions, settingsOf } from "../../remote/client/connect-options.ts";
 import { Connection } from "../../remote/client/connection.ts";
 import type { RemoteDataset } from "../../remote/client/remote-dataset.ts";
+import type { RemoteItems } from "../../remote/client/remote-items.ts";
 import { RemoteVolume } from "../../remote/client/remote-volume.ts";
 import { needsDisk } from "../../remote/errors.ts";
 import { parseClientKey } from "../../remote/key.ts";
@@ -57,6 +58,11 @@ export class RemoteAccess implements CommandAccess, StoresVolume {
 
   async *pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void> {
     yield* (await openItems(dataset, (name) => this.#open(name))).pages(scan);
+  }
+
+  async count(dataset: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number> {
+    const items = await openItems<Pick<RemoteItems, "count">>(dataset, (name) => this.#open(name));
+    return await items.count({ ...scan, onProgress });
   }
 
   datasets(): Promise<readonly string[]> {

@@ -1,6 +1,6 @@
-/* `holdfast count`, and `del` of a range. The member does one stretch for each call, so the work ends with the command. */
+/* `holdfast count`, and `del` of a range. The member does one step for each request, so the work ends with the command. */
 import type { CommandAccess } from "../../access.ts";
-import { countRange, deleteRange, type StretchCall } from "../../calls/item-calls.ts";
+import { deleteRange } from "../../calls/item-calls.ts";
 import { checkItem } from "../../check-item.ts";
 import { pinnedSource } from "../find-moments.ts";
 import type { Bounds } from "../item-flags.ts";
@@ -18,9 +18,9 @@ const PROGRESS_EVERY_MS = 5000;
 export function runCount(command: RangeCommand, bounds: Bounds, reach: ReachOptions): Promise<void> {
   const { url, dataset, isJson } = command;
   return withReadAccess(url, reach, async (access) => {
-    const range = { ...command, ...bounds, dataset: await pinnedSource(access, dataset) };
-    let count = 0;
-    for await (const total of totals(access, countRange, range)) count = total;
+    checkBounds(bounds);
+    const source = await pinnedSource(access, dataset);
+    const count = await access.count(source, bounds, progressOf(command));
     await print(isJson, { count, dataset }, [String(count)]);
   });
 }
@@ -31,7 +31,7 @@ export function runDeleteRange(command: RangeCommand, bounds: Bounds, reach: Rea
   return withAccess(url, reach, async (access) => {
     let deleted = 0;
     try {
-      for await (const total of totals(access, deleteRange, { ...command, ...bounds })) deleted = total;
+      for await (const total of deletions(access, { ...command, ...bounds })) deleted = total;
     } catch (error) {
       if (deleted > 0)
         printWarning(isJson, `at least ${deleted} items are deleted; repeat the command for the rest`);
@@ -41,23 +41,34 @@ export function runDeleteRange(command: RangeCommand, bounds: Bounds, reach: Rea
   });
 }
 
-/** Makes the call for each stretch, and gives the number of items so far. */
-async function* totals(
+/** Deletes stretch after stretch, and gives the number of items so far. */
+async function* deletions(
   access: CommandAccess,
-  call: StretchCall,
   range: RangeCommand & Bounds,
 ): AsyncGenerator<number, void, void> {
-  const { dataset, to, prefix, isJson, isQuiet } = range;
+  const { dataset, to, prefix } = range;
   let { from } = range;
-  for (const bound of [from, to, prefix])
-    if (bound !== undefined && bound.length > 0) checkItem(bound, undefined);
-  let [items, toldMs] = [0, performance.now()];
+  checkBounds(range);
+  const tell = progressOf(range);
+  let items = 0;
   do {
-    const { count, next } = await access.call(call, { dataset, from, to, prefix });
+    const { count, next } = await access.call(deleteRange, { dataset, from, to, prefix });
     [items, from] = [items + count, next];
     yield items;
-    if (isQuiet || performance.now() < toldMs + PROGRESS_EVERY_MS) continue;
+    tell(items);
+  } while (from !== undefined);
+}
+
+function checkBounds({ from, to, prefix }: Bounds): void {
+  for (const bound of [from, to, prefix])
+    if (bound !== undefined && bound.length > 0) checkItem(bound, undefined);
+}
+
+function progressOf({ isJson, isQuiet }: RangeCommand): (items: number) => void {
+  let toldMs = performance.now();
+  return (items) => {
+    if (isQuiet || performance.now() < toldMs + PROGRESS_EVERY_MS) return;
     toldMs = performance.now();
     standardError().write(textOf(isJson, { progress: { items } }, [`${items} items so far`]));
-  } while (from !== undefined);
+  };
 }

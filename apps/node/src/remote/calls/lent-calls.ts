@@ -4,14 +4,7 @@
  */
 import type { Call } from "../../calls/call.ts";
 import { createDataset, describeDatasets, measureSpace } from "../../calls/dataset-calls.ts";
-import {
-  countRange,
-  deleteKeys,
-  deleteRange,
-  increment,
-  putItem,
-  readLifetime,
-} from "../../calls/item-calls.ts";
+import { deleteKeys, deleteRange, increment, putItem, readLifetime } from "../../calls/item-calls.ts";
 import { takeOverview } from "../../calls/monitoring-calls.ts";
 import { listBookmarks, listSnapshots, readChanges, takeSnapshots } from "../../calls/snapshot-calls.ts";
 import { readWatched } from "../../calls/watch-calls.ts";
@@ -51,7 +44,6 @@ export const LENT_CALLS: readonly ClientCall<unknown, unknown>[] = [
   }),
   lend(takeOverview, "read", () => [toRead("dataset", "*"), toRead("store", "*"), toRead("lock", "*")]),
   lend(readLifetime, "read", reading),
-  lend(countRange, "read", reading),
   lend(putItem, "write", writing),
   lend(increment, "write", writing),
   lend(deleteKeys, "write", writing),

@@ -1,76 +1,75 @@
-/* The calls on ranges of keys. Each does a bounded step, and the member keeps nothing between two of them. */
+/* The calls on ranges of keys. Each does a bounded step. */
+import { onAbort } from "@holdfast/environment";
 import type { WatchPage } from "@holdfast/item-store";
-import { message, optional, uint } from "@holdfast/wire-format";
+import { bool, message, optional, uint } from "@holdfast/wire-format";
 import { AdminPage, PageRange } from "../../admin/admin-protocol.ts";
-import { type PageSize, readPage } from "../../admin/scan-pages.ts";
 import { pollWatcher, readWatched } from "../../calls/watch-calls.ts";
+import { pagesIn } from "../../scans/page-range.ts";
+import { firstStretch } from "../../scans/stretch.ts";
 import { PAGE_BYTES, PAGE_ITEMS_MAX } from "../limits.ts";
+import { Handle } from "../protocol.ts";
 import { toRead, toWrite } from "../rights.ts";
-import type { ClientCall, Execution } from "./client-call.ts";
+import type { ClientCall } from "./client-call.ts";
 import { DatasetName, ItemKey, Name, Source } from "./item-messages.ts";
 
-/** Counts or deletes the next items of a range. `after` is undefined at its end. */
-export type StepCall = ClientCall<
-  { dataset: DatasetName; range: PageRange },
-  { count: number; after: Uint8Array | undefined }
->;
-
-const SENT: PageSize = { itemsMax: PAGE_ITEMS_MAX, bytesMax: PAGE_BYTES };
+const SENT = { itemsMax: PAGE_ITEMS_MAX, bytesMax: PAGE_BYTES };
 
 /** Items that do not travel cost less. */
-const VISITED: PageSize = { itemsMax: 4 * PAGE_ITEMS_MAX, bytesMax: 4 * PAGE_BYTES };
+const VISITED = { itemsMax: 4 * PAGE_ITEMS_MAX, bytesMax: 4 * PAGE_BYTES };
 
-const StepRequest: StepCall["request"] = message("RangeStep", { dataset: DatasetName, range: PageRange });
-const StepReply: StepCall["reply"] = message("RangeStepped", { count: uint, after: optional(ItemKey) });
-
-/** Reads the next items. */
-export const scanItems: ClientCall<{ source: Source; range: PageRange }, AdminPage> = {
+/** Reads or counts the first items. Unless these are all, it leaves the handle of a scan. */
+export const beginScan: ClientCall<{ source: Source; range: PageRange; isCount: boolean }, AdminPage> = {
   command: 211,
   kind: "read",
   isBulk: true,
-  request: message("ScanItems", { source: Source, range: PageRange }),
+  request: message("BeginScan", { source: Source, range: PageRange, isCount: bool }),
   reply: AdminPage,
   needs: ({ source }) => [toRead("dataset", source.dataset.name)],
-  run: (request, execution) => pageOf(request, execution, SENT),
-};
-
-/** Counts the next items. */
-export const countItems: StepCall = {
-  command: 212,
-  kind: "read",
-  isBulk: true,
-  request: StepRequest,
-  reply: StepReply,
-  needs: ({ dataset }) => [toRead("dataset", dataset.name)],
-  async run({ dataset, range }, execution) {
-    const { entries, isLast } = await pageOf(
-      { source: { dataset, snapshot: undefined }, range },
-      execution,
-      VISITED,
-    );
-    return { count: entries.length, after: isLast ? undefined : entries.at(-1)?.key };
+  async run({ source, range, isCount }, { client, signal, handle }) {
+    const items = await client.openings.items(source);
+    const pages = pagesIn((scan) => items.pages({ ...scan, signal }), range);
+    const first = await client.scans.open(handle, pages, { ...(isCount ? VISITED : SENT), isCount });
+    if (!first.isLast) onAbort(signal, () => void client.scans.close(handle));
+    return first;
   },
 };
 
-/** Deletes the next items. */
-export const deleteItems: StepCall = {
+/** Reads or counts the next items of a scan. */
+export const continueScan: ClientCall<Handle, AdminPage> = {
+  command: 212,
+  kind: "read",
+  isBulk: true,
+  request: Handle,
+  reply: AdminPage,
+  needs: () => [],
+  run: ({ handle }, { client }) => client.scans.next(handle),
+};
+
+/** Deletes the next items of a range. `after` is undefined at its end. */
+export const deleteItems: ClientCall<
+  { dataset: DatasetName; range: PageRange },
+  { count: number; after: Uint8Array | undefined }
+> = {
   command: 213,
   kind: "write",
   isBulk: true,
-  request: StepRequest,
-  reply: StepReply,
+  request: message("RangeStep", { dataset: DatasetName, range: PageRange }),
+  reply: message("RangeStepped", { count: uint, after: optional(ItemKey) }),
   needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
-  async run({ dataset, range }, execution) {
-    const { client, signal } = execution;
-    const { entries, isLast } = await pageOf(
-      { source: { dataset, snapshot: undefined }, range },
-      execution,
+  async run({ dataset, range }, { client, signal }) {
+    const items = await client.openings.dataset(dataset);
+    // One more shows whether the range goes on.
+    const step = { ...range, limit: Math.min(range.limit, VISITED.itemsMax + 1) };
+    const stretch = await firstStretch(
+      () => pagesIn((scan) => items.pages({ ...scan, signal }), step),
       VISITED,
     );
-    const [from, to] = [entries[0]?.key, entries.at(-1)?.key];
-    if (from === undefined || to === undefined) return { count: 0, after: undefined };
-    const count = await (await client.openings.dataset(dataset)).deleteRange({ from, to, signal });
-    return { count, after: isLast ? undefined : to };
+    if (stretch === undefined) return { count: 0, after: undefined };
+    const { first, final, isLast } = stretch;
+    const { limit, isReverse } = range;
+    const bounds = isReverse ? { from: final, to: first } : { from: first, to: final };
+    const count = await items.deleteRange({ ...bounds, limit, isReverse, signal });
+    return { count, after: isLast ? undefined : final };
   },
 };
 
@@ -92,12 +91,3 @@ export const watchItems: ClientCall<
   run: async ({ dataset, prefix, from, waitMs }, { client, signal }) =>
     await pollWatcher((await client.openings.dataset(dataset)).watch({ prefix, from, signal }), waitMs),
 };
-
-async function pageOf(
-  { source, range }: { readonly source: Source; readonly range: PageRange },
-  { client, signal }: Execution,
-  size: PageSize,
-): Promise<AdminPage> {
-  const items = await client.openings.items(source);
-  return await readPage((scan) => items.pages({ ...scan, signal }), range, size);
-}

@@ -15,6 +15,7 @@ import {
 import { RelayedLocks } from "@holdfast/lock-client";
 import { ClosedError } from "@holdfast/member";
 import { nodeClock, nodeRandom } from "@holdfast/platform-node";
+import { AskedScans } from "../../scans/asked-scans.ts";
 import { introduce, type Welcome } from "../calls/volume-calls.ts";
 import { ClientError, SessionEndedError } from "../errors.ts";
 import {
@@ -48,6 +49,7 @@ export class Connection {
   readonly calls: CallQueue;
   readonly locks: RelayedLocks;
   readonly transactions: Places = new Places(TRANSACTIONS_MAX);
+  readonly scans: AskedScans = new AskedScans();
   readonly uploads: Places = new Places(UPLOADS_MAX);
   readonly watches: Quota = new Quota(WATCHES_MAX, "watches of one client");
   readonly openObjects: Quota = new Quota(OPEN_OBJECTS_MAX, "open objects of one client");

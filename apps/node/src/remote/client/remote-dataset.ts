@@ -26,7 +26,6 @@ import {
   type Entry,
   type IdentityOptions,
   type ItemLifetime,
-  itemRangeOf,
   type ItemRangeOptions,
   SnapshotError,
   type SnapshotInfo,
@@ -39,14 +38,14 @@ import {
 } from "@holdfast/item-store";
 import type { AdminChange } from "../../admin/admin-protocol.ts";
 import { ownChanges, ownLifetime } from "../../admin/own-changes.ts";
-import { firstRange } from "../../admin/scan-pages.ts";
 import { listSnapshots, takeSnapshots } from "../../calls/snapshot-calls.ts";
 import { watchThrough } from "../../calls/watch-calls.ts";
 import { checkItem } from "../../check-item.ts";
+import { firstRange } from "../../scans/page-range.ts";
 import { compareAndSet, getLifetime, increment, writeItems } from "../calls/item-calls.ts";
 import { checkWrites, type DatasetName } from "../calls/item-messages.ts";
 import { lent } from "../calls/lent-calls.ts";
-import { countItems, deleteItems, type StepCall, watchItems } from "../calls/range-calls.ts";
+import { deleteItems, watchItems } from "../calls/range-calls.ts";
 import { forMembers } from "../errors.ts";
 import type { Connection } from "./connection.ts";
 import { ownDeletion, ownKey, ownPut } from "./item-arguments.ts";
@@ -67,7 +66,7 @@ export class RemoteDataset implements ByteItems {
     this.name = dataset.name;
     this.#connection = connection;
     this.#dataset = dataset;
-    this.#items = new RemoteItems(connection.calls, { dataset, snapshot: undefined });
+    this.#items = new RemoteItems(connection, { dataset, snapshot: undefined });
   }
 
   /** What the argument `what` is called in requests. @throws TypeError unless it is a dataset of this client. */
@@ -91,7 +90,11 @@ export class RemoteDataset implements ByteItems {
     return this.#items.getMany(keys, options);
   }
 
-  /** Items in key order. Each page of up to 512 items is a scan of its own; for one moment, scan a snapshot. */
+  /**
+   * Items in key order, as they were at one moment.
+   *
+   * @throws {@link ClientError} `ERR_HOLDFAST_SCAN_INTERRUPTED` if the session ends after the first items.
+   */
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
     return this.#items.scan(options);
   }
@@ -151,12 +154,21 @@ export class RemoteDataset implements ByteItems {
     return (await this.#connection.calls.ask(increment, request, { signal: given.signal })).sum;
   }
 
-  async count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
-    return await this.#stepThrough(countItems, itemRangeOf(options));
+  count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
+    return this.#items.count(options);
   }
 
   async deleteRange(options: ItemRangeOptions): Promise<number> {
-    return await this.#stepThrough(deleteItems, deletedRangeOf(options));
+    const { signal, onProgress, ...scan } = deletedRangeOf(options);
+    let total = 0;
+    for (let range = firstRange("options", scan); ;) {
+      const request = { dataset: this.#dataset, range };
+      const { count, after } = await this.#connection.calls.ask(deleteItems, request, { signal });
+      total += count;
+      onProgress?.(total);
+      if (after === undefined) return total;
+      range = { ...range, after, limit: range.limit - count };
+    }
   }
 
   /** `run` may run several times, also because the session has changed. */
@@ -213,7 +225,7 @@ export class RemoteDataset implements ByteItems {
     checkSnapshotName("snapshot", name);
     const own = optionsOf<IdentityOptions>(options, { guid: checkGuid, signal: checkSignal });
     checkLive(own.signal, "the read");
-    return new RemoteItems(this.#connection.calls, async (signal) => {
+    return new RemoteItems(this.#connection, async (signal) => {
       const guid =
         own.guid ?? (await this.snapshots({ signal })).find((snapshot) => snapshot.name === name)?.guid;
       if (guid === undefined)
@@ -226,20 +238,5 @@ export class RemoteDataset implements ByteItems {
     const writes = [{ dataset: this.#dataset, changes }];
     checkWrites(writes);
     return this.#connection.calls.ask(writeItems, { writes }, { signal });
-  }
-
-  async #stepThrough(call: StepCall, { signal, onProgress, ...scan }: ItemRangeOptions): Promise<number> {
-    let total = 0;
-    for (let range = firstRange("options", scan); ;) {
-      const { count, after } = await this.#connection.calls.ask(
-        call,
-        { dataset: this.#dataset, range },
-        { signal },
-      );
-      total += count;
-      onProgress?.(total);
-      if (after === undefined) return total;
-      range = { ...range, after, limit: range.limit - count };
-    }
   }
 }

@@ -1,24 +1,35 @@
 /* The reads of a dataset or a snapshot through a member. */
 import { type Cancellation, checkLive, keepOutcome, signalOf } from "@holdfast/environment";
-import { scanOptionsOf } from "@holdfast/item-store";
+import { itemRangeOf, type ItemRangeOptions, scanOptionsOf } from "@holdfast/item-store";
 import type { Bytes, Entry, ScanOptions } from "@holdfast/member";
-import { askPages, firstRange } from "../../admin/scan-pages.ts";
+import type { PageRange } from "../../admin/admin-protocol.ts";
+import type { AskedScans, BegunScan, ScanOrder } from "../../scans/asked-scans.ts";
+import { firstRange } from "../../scans/page-range.ts";
 import { getValue, getValues } from "../calls/item-calls.ts";
 import type { Source, Values } from "../calls/item-messages.ts";
-import { scanItems } from "../calls/range-calls.ts";
+import { beginScan, continueScan } from "../calls/range-calls.ts";
+import { scanInterrupted, SessionEndedError } from "../errors.ts";
 import { PAGE_ITEMS_MAX } from "../limits.ts";
-import type { CallQueue } from "./call-queue.ts";
+import type { Answered, CallQueue } from "./call-queue.ts";
+import type { Connection } from "./connection.ts";
 import { ownKey, ownKeys } from "./item-arguments.ts";
 
 /** The calls of a `Snapshot` that read items. */
 export class RemoteItems {
   readonly #calls: CallQueue;
+  readonly #scans: AskedScans;
+  readonly #isSnapshot: boolean;
   readonly #find: (signal: AbortSignal | undefined) => Promise<Source>;
   #source: Source | undefined;
 
-  /** @param source - A function is asked by the first read. */
-  constructor(calls: CallQueue, source: Source | ((signal: AbortSignal | undefined) => Promise<Source>)) {
+  /** @param source - A function finds a snapshot, at the first read. */
+  constructor(
+    { calls, scans }: Connection,
+    source: Source | ((signal: AbortSignal | undefined) => Promise<Source>),
+  ) {
     this.#calls = calls;
+    this.#scans = scans;
+    this.#isSnapshot = typeof source === "function";
     this.#find = typeof source === "function" ? source : async () => source;
     this.#source = typeof source === "function" ? undefined : source;
   }
@@ -38,22 +49,27 @@ export class RemoteItems {
   }
 
   pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
-    const given = keepOutcome(() => {
-      const scan = scanOptionsOf(options);
-      return { range: firstRange("options", scan), signal: scan.signal };
-    });
-    return askPages(
-      () => given().range,
-      async (range) => {
-        const { signal } = given();
-        const source = (this.#source ??= await this.#find(signal));
-        return await this.#calls.ask(scanItems, { source, range }, { signal });
-      },
-    );
+    return this.#scans.pages(keepOutcome(() => this.#order(scanOptionsOf(options), { isCount: false })));
   }
 
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
     return entriesOf(this.pages(options));
+  }
+
+  /** The number of items that a scan would find. */
+  async count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
+    const { onProgress, ...scan } = itemRangeOf(options);
+    return await this.#scans.count(this.#order(scan, { isCount: true }), onProgress);
+  }
+
+  #order(scan: ScanOptions, { isCount }: { readonly isCount: boolean }): ScanOrder {
+    const { signal } = scan;
+    const begin = async (range: PageRange): Promise<BegunScan> => {
+      const source = (this.#source ??= await this.#find(signal));
+      const { reply, ...place } = await this.#calls.open(beginScan, { source, range, isCount }, { signal });
+      return { first: reply, ...stepsOf(this.#calls, place, signal) };
+    };
+    return { range: firstRange("options", scan), signal, isFixed: this.#isSnapshot, begin };
   }
 }
 
@@ -66,6 +82,20 @@ export async function askValues(
   while (all.length < keys.length)
     all.push(...(await ask(keys.slice(all.length, all.length + PAGE_ITEMS_MAX))).values);
   return all;
+}
+
+function stepsOf(
+  calls: CallQueue,
+  { link, handle }: Omit<Answered<unknown>, "reply">,
+  signal: AbortSignal | undefined,
+): Omit<BegunScan, "first"> {
+  return {
+    next: () =>
+      calls.ask(continueScan, { handle }, { link, signal }).catch((cause: unknown) => {
+        throw cause instanceof SessionEndedError ? scanInterrupted(link.address, { cause }) : cause;
+      }),
+    close: () => link.drop(handle),
+  };
 }
 
 async function* entriesOf(pages: AsyncIterable<readonly Entry[]>): AsyncGenerator<Entry, void, void> {

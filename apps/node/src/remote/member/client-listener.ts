@@ -45,6 +45,7 @@ export class ClientListener implements ClientService {
       log,
       pools,
       turns: new Turns(),
+      scans: { count: 0 },
       clients: new KnownClients(),
       sessionsCount: 0,
       uploadsCount: 0,

@@ -6,6 +6,7 @@ import type { ItemOwner } from "@holdfast/item-store";
 import type { Member } from "@holdfast/member";
 import type { OpenObject } from "@holdfast/object-store";
 import type { Volume } from "../../open-volume.ts";
+import type { OpenScans } from "../../scans/open-scans.ts";
 import type { ClientCall, Execution } from "../calls/client-call.ts";
 import { overLimit } from "../errors.ts";
 import { OPEN_OBJECTS_MAX, TRANSACTIONS_MAX } from "../limits.ts";
@@ -23,6 +24,7 @@ export interface Host {
 /** What a client has of its session. */
 interface SessionParts {
   readonly transactionBytes: Allowance;
+  readonly scans: OpenScans;
   readonly onIntroduced: (lessee: bigint, session: number) => void;
 }
 
@@ -65,19 +67,25 @@ export class ServedClient implements Host {
   readonly owner: ItemOwner;
   readonly transactions: Handles<ServedTransaction> = new Handles(TRANSACTIONS_MAX, "open transactions");
   readonly transactionBytes: Allowance;
+  readonly scans: OpenScans;
   readonly objects: Handles<OpenObject> = new Handles(OPEN_OBJECTS_MAX, "open objects");
   /** Its number for named locks; undefined before it has introduced itself. */
   lessee: bigint | undefined;
   readonly #onIntroduced: (lessee: bigint, session: number) => void;
   #lastPrepared: Promise<unknown> = Promise.resolve();
 
-  constructor({ volume, member }: Host, rights: Rights, { transactionBytes, onIntroduced }: SessionParts) {
+  constructor(
+    { volume, member }: Host,
+    rights: Rights,
+    { transactionBytes, scans, onIntroduced }: SessionParts,
+  ) {
     this.volume = volume;
     this.member = member;
     this.rights = rights;
     this.openings = new Openings(volume);
     this.owner = volume.itemOwner();
     this.transactionBytes = transactionBytes;
+    this.scans = scans;
     this.#onIntroduced = onIntroduced;
   }
 
@@ -109,6 +117,6 @@ export class ServedClient implements Host {
 
   /** True if the call with this number has left something open. */
   keeps(handle: number): boolean {
-    return this.transactions.has(handle) || this.objects.has(handle);
+    return this.transactions.has(handle) || this.objects.has(handle) || this.scans.has(handle);
   }
 }

@@ -6,6 +6,7 @@
  */
 import { checkLive, copyBytes, type Logger } from "@holdfast/environment";
 import type { Respond, ServerSessions, StreamMessage, StreamRequest } from "@holdfast/net-reliable";
+import { OpenScans, type ScanPool } from "../../scans/open-scans.ts";
 import { CLIENT_CALLS } from "../calls/call-list.ts";
 import type { CallKind, ClientCall } from "../calls/client-call.ts";
 import { putObject } from "../calls/object-calls.ts";
@@ -32,6 +33,7 @@ export interface Commons {
   readonly log: Logger;
   readonly turns: Turns;
   readonly pools: Readonly<Record<"requests" | "answers" | "transactions", Pool>>;
+  readonly scans: ScanPool;
   readonly clients: KnownClients;
   /** Also those that have not named their clients yet. */
   sessionsCount: number;
@@ -89,6 +91,7 @@ export class ServedSession implements TurnTaker {
     this.#peer = peer;
     this.#client = new ServedClient(host, rights, {
       transactionBytes: new Allowance(pools.transactions),
+      scans: new OpenScans(commons.scans),
       onIntroduced: (lessee, number) => {
         const known = { number, end: peer.end };
         this.#leaveClients = () => clients.leave(lessee, known);
