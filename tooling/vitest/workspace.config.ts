@@ -9,6 +9,7 @@ import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config
 import { ClosingLine } from "./closing-line.ts";
 import { COMPILED, compiledSources } from "./compiled-sources.ts";
 import { FileOrder } from "./file-order.ts";
+import { PATIENCE } from "./patience.ts";
 
 /** These stand among the tests of real processes, but only compute, on volumes in memory. */
 const IN_MEMORY = ["packages/level/test/{abstract-suite,model,write-order}.test.ts"];
@@ -122,9 +123,7 @@ function project(test: TestProjectInlineConfiguration["test"]): TestProjectInlin
       // One worker for each processor: each further one would optimise the same code again.
       maxWorkers: availableParallelism(),
       sequence: { groupOrder: 2 },
-      testTimeout: 60_000,
-      hookTimeout: 60_000,
-      setupFiles: ["tooling/vitest/before-each-file.ts"],
+      ...PATIENCE,
       // Node.js loads these itself. Transformed by Vitest, each use of an imported name would be the call of a getter.
       server: { deps: { external: [COMPILED] } },
       ...test,

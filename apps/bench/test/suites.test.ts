@@ -81,21 +81,17 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
 /** Without a file system that keeps snapshots there is nothing to replicate. */
 const MEASURED = SUITE_NAMES.filter((name) => name !== "replication" || PEERS.replication.length > 0);
 
-test.each(MEASURED)(
-  "the suite %s measures every row and every peer",
-  async (name) => {
-    const rows = await SUITES[name](TINY);
+test.each(MEASURED)("the suite %s measures every row and every peer", async (name) => {
+  const rows = await SUITES[name](TINY);
 
-    expect(rows.length).toBeGreaterThan(2);
-    for (const row of rows) expectShape(row);
-    expect(
-      rows.filter(({ unit, ours }) => (unit === "requests" || unit === "processes") && ours > 0),
-    ).toEqual([]);
-    const peers = new Set(rows.flatMap((row) => Object.keys(row.peers)));
-    expect([...peers]).toEqual(PEERS[name]);
-  },
-  120_000,
-);
+  expect(rows.length).toBeGreaterThan(2);
+  for (const row of rows) expectShape(row);
+  expect(rows.filter(({ unit, ours }) => (unit === "requests" || unit === "processes") && ours > 0)).toEqual(
+    [],
+  );
+  const peers = new Set(rows.flatMap((row) => Object.keys(row.peers)));
+  expect([...peers]).toEqual(PEERS[name]);
+});
 
 /** Figures are greater than 0, but what memory a few connections take may drown in what was collected meanwhile. */
 const LEAST: Readonly<Record<string, number>> = {

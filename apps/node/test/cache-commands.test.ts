@@ -2,6 +2,7 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { startTestOrigin, type TestOrigin } from "@holdfast/test-origin";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { openVolume, type Volume } from "../src/index.ts";
+import { withGrowingWait } from "./growing-wait.ts";
 import { errorOf, MemberProcess, useWorkplace } from "./holdfast-process.ts";
 import { runHere } from "./run-here.ts";
 
@@ -47,7 +48,7 @@ test("a directory is warmed by prefix, and stays when its cache is dropped", asy
   for (const name of ["inner/a", "inner/b", "outer"]) await writeFile(place.path(`tree/${name}`), name);
   await runHere(["cache", "create", url, "tree", "--origin", place.path("tree")]);
 
-  expect((await runHere(["cache", "warm", url, "tree", "--prefix", "in", "--wait", "10"])).stdout).toMatch(
+  expect((await runHere(["cache", "warm", url, "tree", "--prefix", "in", "--wait", "100"])).stdout).toMatch(
     /^warmed 2 objects/,
   );
   expect(await runHere(["cache", "drop", url, "tree"])).toMatchObject({ code: 0 });
@@ -59,7 +60,9 @@ test("a directory is warmed by prefix, and stays when its cache is dropped", asy
 test("--wait gives up on an origin that fails, and says why", async () => {
   (await createCache("failing")).behave = () => ({ status: 503 });
 
-  const result = await runHere(["object", "get", url, "failing", "a", "--wait", "1"]);
+  const result = await withGrowingWait(1, "503", (seconds) =>
+    runHere(["object", "get", url, "failing", "a", "--wait", seconds]),
+  );
 
   expect(result).toMatchObject({ code: 4, stderr: expect.stringContaining("503") });
 });
@@ -100,7 +103,9 @@ test("fill refuses to run without an origin that it can use", async () => {
 test("an origin that is merely slow causes no warning", async () => {
   (await createCache("slow")).behave = () => ({ hangs: true });
 
-  const result = await runHere(["object", "get", url, "slow", "a", "--wait", "2"]);
+  const result = await withGrowingWait(2, "no origin", (seconds) =>
+    runHere(["object", "get", url, "slow", "a", "--wait", seconds]),
+  );
 
-  expect(result.stderr).toMatch(/^holdfast: no origin answered within 2 s.*\n$/);
+  expect(result.stderr).toMatch(/^holdfast: no origin answered within \d+ s.*\n$/);
 });

@@ -58,7 +58,7 @@ test("a copy gets the blocks back that members of the original hold, while those
       const { members, quarantinedBlocks } = await copied.status();
       expect({ members: members.length, quarantinedBlocks }).toEqual({ members: 1, quarantinedBlocks: 0n });
     },
-    { timeout: 20_000, interval: 100 },
+    { interval: 100 },
   );
   expect(await place.succeed(["get", url, "k"])).toBe("original");
   for (const member of [first, second]) expect(await member.end("SIGTERM")).toMatchObject({ code: 0 });

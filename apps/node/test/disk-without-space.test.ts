@@ -22,7 +22,7 @@ describe.skipIf(!isInstalled)(`a disk without space for a while${why}`, () => {
     const refuse = ["error-pwrite=ENOSPC", "error-pwrite-rate=100%", `error-file=${place.path("full")}`];
     const options = ["--foreground", "--unix", socket, "--filter=error", "memory", "64M", ...refuse];
     disk = spawn("nbdkit", options, { stdio: "ignore" });
-    await vi.waitFor(() => stat(socket), { timeout: 10_000, interval: 20 });
+    await vi.waitFor(() => stat(socket), { interval: 20 });
     await place.succeed(["mkfs", url]);
   });
   afterAll(async () => {

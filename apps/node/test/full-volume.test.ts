@@ -7,9 +7,6 @@ import { afterEach, expect, test } from "vitest";
 
 const VALUE = new Uint8Array(16_384).fill(7);
 
-/** These write tens of megabytes. */
-const TIMEOUT_MS = 120_000;
-
 const ends: (() => Promise<void>)[] = [];
 
 afterEach(async () => {
@@ -81,80 +78,63 @@ test.each([16, 32, 64])(
     expect(first).toBeGreaterThan(0);
     expect(second).toBeGreaterThan(first / 2);
   },
-  TIMEOUT_MS,
 );
 
-test(
-  "a small volume that is filled and emptied without a pause takes no less each time",
-  async () => {
-    const [dataset] = (await members(await inMemory(16), 1)) as [Dataset];
-    const counts: number[] = [];
+test("a small volume that is filled and emptied without a pause takes no less each time", async () => {
+  const [dataset] = (await members(await inMemory(16), 1)) as [Dataset];
+  const counts: number[] = [];
 
-    for (let round = 0; round < 16; round += 1) {
-      const count = await fill(dataset, "a");
-      // One by one, so that little is free in a row.
-      for (let index = 0; index < count; index += 1) await dataset.delete(`a${index}`);
-      counts.push(count);
-    }
+  for (let round = 0; round < 16; round += 1) {
+    const count = await fill(dataset, "a");
+    // One by one, so that little is free in a row.
+    for (let index = 0; index < count; index += 1) await dataset.delete(`a${index}`);
+    counts.push(count);
+  }
 
-    expect(Math.max(...counts.slice(-4))).toBeGreaterThan((counts[0] ?? 0) / 2);
-  },
-  TIMEOUT_MS,
-);
+  expect(Math.max(...counts.slice(-4))).toBeGreaterThan((counts[0] ?? 0) / 2);
+});
 
-test(
-  "the same items written again and again never fill a volume",
-  async () => {
-    const [dataset] = (await members(await inMemory(32), 1)) as [Dataset];
-    const changes = Array.from({ length: 32 }, (_, index) => ({ key: `k${index}`, value: VALUE }));
+test("the same items written again and again never fill a volume", async () => {
+  const [dataset] = (await members(await inMemory(32), 1)) as [Dataset];
+  const changes = Array.from({ length: 32 }, (_, index) => ({ key: `k${index}`, value: VALUE }));
 
-    for (let round = 0; round < 120; round += 1) await dataset.batch(changes);
+  for (let round = 0; round < 120; round += 1) await dataset.batch(changes);
 
-    expect(await dataset.get("k31")).toEqual(VALUE);
-  },
-  TIMEOUT_MS,
-);
+  expect(await dataset.get("k31")).toEqual(VALUE);
+});
 
-test(
-  "what one member deletes on a full volume another one can write at once",
-  async () => {
-    const [one, two] = (await members(await inFile(64), 2)) as [Dataset, Dataset];
-    const count = await fill(one, "a");
+test("what one member deletes on a full volume another one can write at once", async () => {
+  const [one, two] = (await members(await inFile(64), 2)) as [Dataset, Dataset];
+  const count = await fill(one, "a");
 
-    await empty(two, "a", Math.floor(count / 8));
-    for (let index = 0; index < 16; index += 1) await one.put(`b${index}`, VALUE);
+  await empty(two, "a", Math.floor(count / 8));
+  for (let index = 0; index < 16; index += 1) await one.put(`b${index}`, VALUE);
 
-    expect(count).toBeGreaterThan(64);
-  },
-  TIMEOUT_MS,
-);
+  expect(count).toBeGreaterThan(64);
+});
 
-test(
-  "a small volume that was full of small items is not full for ever once they are deleted",
-  async () => {
-    const [dataset] = (await members(await inMemory(16), 1)) as [Dataset];
-    const part = (from: number, value?: string): { key: string; value?: string }[] =>
-      Array.from({ length: 2000 }, (_, index) => ({
-        key: `${from + index}`,
-        ...(value === undefined ? {} : { value }),
-      }));
-    const counts: number[] = [];
-    for (let round = 0; round < 3; round += 1) {
-      let count = 0;
-      for (let isFull = false; !isFull; count += isFull ? 0 : 2000)
-        isFull = await isRefused(dataset.batch(part(count, "x")));
-      for (let from = 0; from < count; from += 2000) await dataset.batch(part(from));
-      counts.push(count);
-      // Deletions free blocks behind their call, and on the smallest volume there is little room to do it in.
-      const deadline = Date.now() + 60_000;
-      while (Date.now() < deadline && (await isRefused(dataset.batch(part(0, "x")))))
-        await new Promise((resolve) => setTimeout(resolve, 100));
-    }
+test("a small volume that was full of small items is not full for ever once they are deleted", async () => {
+  const [dataset] = (await members(await inMemory(16), 1)) as [Dataset];
+  const part = (from: number, value?: string): { key: string; value?: string }[] =>
+    Array.from({ length: 2000 }, (_, index) => ({
+      key: `${from + index}`,
+      ...(value === undefined ? {} : { value }),
+    }));
+  const counts: number[] = [];
+  for (let round = 0; round < 3; round += 1) {
+    let count = 0;
+    for (let isFull = false; !isFull; count += isFull ? 0 : 2000)
+      isFull = await isRefused(dataset.batch(part(count, "x")));
+    for (let from = 0; from < count; from += 2000) await dataset.batch(part(from));
+    counts.push(count);
+    // Deletions free blocks behind their call, and on the smallest volume there is little room to do it in.
+    const deadline = Date.now() + 60_000;
+    while (Date.now() < deadline && (await isRefused(dataset.batch(part(0, "x")))))
+      await new Promise((resolve) => setTimeout(resolve, 100));
+  }
 
-    expect(Math.min(...counts)).toBeGreaterThan((counts[0] ?? 0) / 2);
-  },
-  TIMEOUT_MS,
-);
+  expect(Math.min(...counts)).toBeGreaterThan((counts[0] ?? 0) / 2);
+});
 
 test("who is refused although blocks are free is told what they are kept for, and what helps", async () => {
   const [dataset] = (await members(await inFile(16), 3)) as [Dataset];

@@ -35,4 +35,4 @@ test("a stream goes on after an eviction, and never with another version", async
   await expect(replaced.read(0, new Uint8Array(3))).rejects.toMatchObject({
     code: "ERR_HOLDFAST_OBJECT_GONE",
   });
-}, 30_000);
+});

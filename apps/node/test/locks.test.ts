@@ -9,14 +9,14 @@ let volume: Volume;
 
 beforeAll(async () => {
   url = await workplace.volume("locks.hf");
-  volume = await openVolume(url, { name: "tester" });
+  volume = await openVolume(url, { name: "tester", lockLeaseMs: 600_000 });
 });
 
 afterAll(() => volume.close());
 
 /** Runs a script under a lock, and resolves at its first output. `closed` comes when no process has that output open any more. */
 async function holding(name: string, script: string) {
-  const child = workplace.spawn(["lock", url, name, "--lease", "2", "--", "sh", "-c", script]);
+  const child = workplace.spawn(["lock", url, name, "--lease", "20", "--", "sh", "-c", script]);
   const closed = once(child, "close");
   child.stderr?.resume();
   const [output] = await once(child.stdout ?? child, "data");

@@ -51,13 +51,10 @@ describe.skipIf(!isLinux)("a pipe whose reader has stopped", () => {
 
     for (let line = 0; line < linesCount; line += 1) output.write(`${line}`.padEnd(999, ".") + "\n");
     let text = "";
-    await vi.waitFor(
-      () => {
-        text += readAll(reading);
-        expect(text).toContain("missing");
-      },
-      { timeout: 20_000 },
-    );
+    await vi.waitFor(() => {
+      text += readAll(reading);
+      expect(text).toContain("missing");
+    });
     output.write("later\n");
 
     const lines = (text + readAll(reading)).trim().split("\n");

@@ -41,7 +41,7 @@ describe.skipIf(!isInstalled)(`a volume on an NBD server${why}`, () => {
         probe.destroy();
       }
     };
-    await vi.waitFor(connected, { timeout: 10_000, interval: 20 });
+    await vi.waitFor(connected, { interval: 20 });
   }
 
   async function endServer(disk = "disk"): Promise<void> {

@@ -191,12 +191,13 @@ test("a put that loses its server gives up after --wait, also when it leaves", a
   const pair = place.path("pair.hf");
   await runHere(["mkfs", pair, "--size", "32M", "--votes", "2"]);
   const voters = await Promise.all([place.member(pair), place.member(pair)]);
-  const put = place.spawn(["object", "put", pair, "files", "name", "--wait", "2"]);
+  // It must join within this time, too.
+  const put = place.spawn(["object", "put", pair, "files", "name", "--wait", "10"]);
   const [exit, stderr] = [once(put, "exit"), put.stderr?.toArray()];
   await new Promise((resolve) => put.stdin?.write(CONTENT, resolve));
 
   for (const { child } of voters) child.kill("SIGKILL");
 
   expect(await exit).toEqual([4, null]);
-  expect(String(await stderr)).toMatch(/cannot leave in order: .*within 2 s/);
+  expect(String(await stderr)).toMatch(/cannot leave in order: .*within 10 s/);
 });

@@ -51,11 +51,9 @@ test("a member says that it is ready, alive and stopping", async ({ skip }) => {
 
   const member = await place.member(await place.volume("v.hf"), [], { env });
 
-  await expect
-    .poll(() => messages, { timeout: 20_000 })
-    .toMatch(/^\nREADY=1\nSTATUS=member \w{16} serves\n.*WATCHDOG=1/s);
+  await expect.poll(() => messages).toMatch(/^\nREADY=1\nSTATUS=member \w{16} serves\n.*WATCHDOG=1/s);
   expect(await member.end("SIGTERM")).toMatchObject({ code: 0 });
-  await expect.poll(() => messages, { timeout: 20_000 }).toContain("STOPPING=1");
+  await expect.poll(() => messages).toContain("STOPPING=1");
 });
 
 test("a member that lacks systemd-notify says so, and goes on", async () => {

@@ -5,6 +5,7 @@ import { openBlockDevice, createVolumeFile } from "@holdfast/block-device";
 import { formatVolume } from "@holdfast/member";
 import { nodeRandom } from "@holdfast/platform-node";
 import { expect, test } from "vitest";
+import { withGrowingWait } from "./growing-wait.ts";
 import { errorOf, useWorkplace } from "./holdfast-process.ts";
 
 const place = useWorkplace();
@@ -34,7 +35,7 @@ test("a volume goes on for ever when one command after the other writes to it", 
 
 test(
   "commands that all find the terms used up at once lose nothing, though some are killed",
-  { timeout: 240_000 },
+  { timeout: 900_000 },
   async () => {
     const url = await volumeOf("crowd.hf", 4);
     const acknowledged = new Map<string, string>();
@@ -46,7 +47,7 @@ test(
         const isVictim = index === round;
         // Some are killed anywhere, in a renewal too.
         const within = isVictim ? ["timeout", "-s", "KILL", String(0.5 + 0.7 * round)] : [];
-        const command = ["put", url, key, value, "--wait", "60"];
+        const command = ["put", url, key, value, "--wait", "300"];
         let { code, stderr } = await place.run(command, { within });
         // Where nobody is left who may serve, those who had joined already are told so, and begin anew.
         for (let again = 0; again < 3 && stderr.includes("ERR_HOLDFAST_TERMS_EXHAUSTED"); again += 1)
@@ -73,7 +74,9 @@ test.concurrent("where somebody may still have it open the error names who, and 
   member.child.kill("SIGSTOP");
   await place.run(["put", url, "a", "1"]);
 
-  const refused = await place.run(["put", url, "b", "2", "--json"]);
+  const refused = await withGrowingWait(15, "TERMS_EXHAUSTED", (seconds) =>
+    place.run(["put", url, "b", "2", "--wait", seconds, "--json"]),
+  );
   await member.end("SIGKILL");
   await place.succeed(["put", url, "c", "3"]);
 
@@ -92,8 +95,12 @@ test.concurrent("an opening with a time limit says who keeps the terms from star
   await place.run(["put", url, "a", "1"]);
 
   const [run, put] = [
-    await place.run(["run", url, "--wait", "7", "--json"]),
-    await place.run(["put", url, "b", "2", "--wait", "7", "--json"]),
+    await withGrowingWait(7, "terms.renewal-waits", (seconds) =>
+      place.run(["run", url, "--wait", seconds, "--json"]),
+    ),
+    await withGrowingWait(7, rid, (seconds) =>
+      place.run(["put", url, "b", "2", "--wait", seconds, "--json"]),
+    ),
   ];
   await member.end("SIGKILL");
 

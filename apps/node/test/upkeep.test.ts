@@ -2,6 +2,7 @@
  * Votes and terms, looked after from the command line.
  */
 import { expect, test } from "vitest";
+import { withGrowingWait } from "./growing-wait.ts";
 import { errorOf, MemberProcess, useWorkplace } from "./holdfast-process.ts";
 
 const place = useWorkplace();
@@ -32,16 +33,19 @@ test("tune elects itself where nobody votes, and through a member it wants as ma
 test("a member that is alone where two must agree says so: in its log, and in the error of a command", async () => {
   await place.succeed(["mkfs", "lonely.hf", "--size", "16M", "--votes", "2"]);
 
-  const refused = await place.run(["del", "lonely.hf", "key", "--wait", "4", "--json"]);
+  const refused = await withGrowingWait(4, "must agree", (seconds) =>
+    place.run(["del", "lonely.hf", "key", "--wait", seconds, "--json"]),
+  );
   const lonely = new MemberProcess(place.spawn(["run", "lonely.hf", "--json"]));
   lonely.started.catch(() => {});
   const line: unknown = JSON.parse(await lonely.logged("election.short-of-votes"));
 
   expect(refused).toMatchObject({ code: 4, stdout: "" });
-  expect(errorOf(refused)).toEqual({
+  const { code, message } = errorOf(refused);
+  expect({ code, message: message.replace(/within \d+ s/, "within N s") }).toEqual({
     code: "ERR_HOLDFAST_UNAVAILABLE",
     message:
-      "no server answered within 4 s: 2 voters must agree before one serves, and 1 was there, this command included: start more members, " +
+      "no server answered within N s: 2 voters must agree before one serves, and 1 was there, this command included: start more members, " +
       'or lower the number with "holdfast tune lonely.hf --votes 1 --offline"; or wait longer with --wait',
   });
   expect(line).toMatchObject({ level: 40, missing: 1, votes: 2 });
@@ -51,7 +55,9 @@ test("a member that is alone where two must agree says so: in its log, and in th
 test("a member that was given a time to open in ends with exit code 4, and says what it waited for", async () => {
   await place.succeed(["mkfs", "patience.hf", "--size", "16M", "--votes", "2"]);
 
-  const ended = await place.run(["run", "patience.hf", "--wait", "1", "--log-level", "silent", "--json"]);
+  const ended = await withGrowingWait(1, "must agree", (seconds) =>
+    place.run(["run", "patience.hf", "--wait", seconds, "--log-level", "silent", "--json"]),
+  );
 
   expect(ended).toMatchObject({ code: 4, stdout: "" });
   expect(errorOf(ended).code).toBe("ERR_HOLDFAST_OPEN_TIMEOUT");

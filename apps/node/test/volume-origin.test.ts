@@ -40,7 +40,7 @@ test("an origin joins its volume by address, and again after an eviction", async
   const other = (await volume.status()).members.find(({ rid }) => rid !== volume.rid);
   await volume.fence(other?.rid ?? 0n, { operator: "test", isForced: true });
 
-  await expect.poll(() => origin.describe("a", signal), { timeout: 30_000 }).toMatchObject({ version });
+  await expect.poll(() => origin.describe("a", signal)).toMatchObject({ version });
 });
 
 test("a store that is dropped and made again is found again", async () => {
@@ -52,7 +52,7 @@ test("a store that is dropped and made again is found again", async () => {
   await volume.dropObjectStore("again");
   await (await volume.objects("again")).put("a", "newer");
 
-  await expect.poll(() => origin.describe("a", signal), { timeout: 30_000 }).toMatchObject({ size: 5 });
+  await expect.poll(() => origin.describe("a", signal)).toMatchObject({ size: 5 });
 });
 
 test("the address is absolute, and a host without that volume leaves the work to others", async () => {

@@ -23,7 +23,7 @@ test("members in worker threads work; one that is terminated in the middle of wr
     const { members, quarantinedBlocks } = await volume.status();
     return { names: members.map(({ name }) => name), quarantinedBlocks };
   };
-  await expect.poll(left, { timeout: 20_000 }).toEqual({ names: ["main"], quarantinedBlocks: 0n });
+  await expect.poll(left).toEqual({ names: ["main"], quarantinedBlocks: 0n });
   expect(await (await volume.dataset()).get("a")).toBeDefined();
   await volume.close();
 });

@@ -107,7 +107,7 @@ test("whatever is written and compacted, in any order and several jobs at once, 
     }),
     { numRuns: 25 },
   );
-}, 30_000);
+});
 
 test("while compaction keeps up, every level stays within its limit", async () => {
   const store = new Store();

@@ -10,7 +10,7 @@ import type { Logger } from "@holdfast/environment";
 import { beforeEach, onTestFinished, vi } from "vitest";
 import { type FileSystem, type Mount, mount, type MountOptions, whyNoMounts } from "../src/index.ts";
 
-const LIMIT_MS = 20_000;
+const LIMIT_MS = 120_000;
 
 /** A running script of bash. */
 export interface Script {

@@ -42,7 +42,7 @@ test("after SIGKILL the next process takes over unanswered reads, open files, li
 
 test("a process that stands still is replaced", async () => {
   const rig = new MountRig();
-  const mounted = await supervise(rig, { silenceMs: 300 });
+  const mounted = await supervise(rig, { silenceMs: 3000 });
 
   process.kill(Number(mounted.servingPid), "SIGSTOP");
 

@@ -45,7 +45,7 @@ test("processes create one database at once, and outlast a standstill, a kill an
   expect(await main.snapshots()).toHaveLength(1);
   await second.ask("put k4 d");
   second.child.kill("SIGKILL");
-  await expect.poll(() => main.snapshots(), { timeout: 20_000 }).toEqual([]);
+  await expect.poll(() => main.snapshots()).toEqual([]);
 
   first.child.stdin.end();
   expect(await first.exited).toEqual([0, null]);

@@ -273,55 +273,51 @@ async function heldBytes(): Promise<number> {
   return heapUsed + external;
 }
 
-test(
-  "scenario 59: whatever peers do at once, a server and a member hold no more than their limits say, and give it back",
-  { timeout: 60_000 },
-  async () => {
-    const warm = await World.open();
-    await warm.load(0.1);
-    await warm.recover();
-    const world = await World.open();
-    const startBytes = await heldBytes();
+test("scenario 59: whatever peers do at once, a server and a member hold no more than their limits say, and give it back", async () => {
+  const warm = await World.open();
+  await warm.load(0.1);
+  await warm.recover();
+  const world = await World.open();
+  const startBytes = await heldBytes();
 
-    await world.load();
-    const peakBytes = await heldBytes();
-    expect(peakBytes - startBytes).toBeLessThan(bytesMax());
-    // The load was there: every limit has been reached.
-    expect(world.server.stats()).toMatchObject({
-      greetingCount: GREETING_CONNECTIONS_MAX,
-      sessionsCount: MEMBERS.length + 1,
-      streams: { activeCount: STREAMS_PER_PEER_MAX },
-      cut: { sequence: 1, limit: 1 },
-    });
-    expect(world.server.stats().ended.crowded).toBeGreaterThan(0);
-    expect(world.server.stats().droppedAnswersCount).toBeGreaterThan(0);
-    expect(world.server.stats().waitingBytes).toBeGreaterThan(MEMBERS.length * (LIMITS.inboxBytesMax - MIB));
-    expect(world.client.stats()).toMatchObject({
-      pendingCount: OWN_LIMITS.requestsInFlightMax,
-      waitingCount: WAITING_REQUESTS_MAX,
-      streams: { activeCount: STREAMS_PER_PEER_MAX },
-    });
-    expect(world.refusedCalls).toBeGreaterThanOrEqual(MEMBERS.length);
-    expect(world.refusedRequests).toBe(REFUSED_COUNT);
-    const { requestBytesMax, outboxBusyBytes, inboxBytesMax } = LIMITS;
-    const fullBytes = requestBytesMax + outboxBusyBytes + inboxBytesMax - 2 * MIB;
-    expect(peakBytes - startBytes).toBeGreaterThan(MEMBERS.length * fullBytes);
+  await world.load();
+  const peakBytes = await heldBytes();
+  expect(peakBytes - startBytes).toBeLessThan(bytesMax());
+  // The load was there: every limit has been reached.
+  expect(world.server.stats()).toMatchObject({
+    greetingCount: GREETING_CONNECTIONS_MAX,
+    sessionsCount: MEMBERS.length + 1,
+    streams: { activeCount: STREAMS_PER_PEER_MAX },
+    cut: { sequence: 1, limit: 1 },
+  });
+  expect(world.server.stats().ended.crowded).toBeGreaterThan(0);
+  expect(world.server.stats().droppedAnswersCount).toBeGreaterThan(0);
+  expect(world.server.stats().waitingBytes).toBeGreaterThan(MEMBERS.length * (LIMITS.inboxBytesMax - MIB));
+  expect(world.client.stats()).toMatchObject({
+    pendingCount: OWN_LIMITS.requestsInFlightMax,
+    waitingCount: WAITING_REQUESTS_MAX,
+    streams: { activeCount: STREAMS_PER_PEER_MAX },
+  });
+  expect(world.refusedCalls).toBeGreaterThanOrEqual(MEMBERS.length);
+  expect(world.refusedRequests).toBe(REFUSED_COUNT);
+  const { requestBytesMax, outboxBusyBytes, inboxBytesMax } = LIMITS;
+  const fullBytes = requestBytesMax + outboxBusyBytes + inboxBytesMax - 2 * MIB;
+  expect(peakBytes - startBytes).toBeGreaterThan(MEMBERS.length * fullBytes);
 
-    await world.recover();
-    const endBytes = await heldBytes();
+  await world.recover();
+  const endBytes = await heldBytes();
 
-    expect(world.server.stats()).toMatchObject({
-      greetingCount: 0,
-      sessionsCount: 1,
-      waitingBytes: 0,
-      streams: { activeCount: 0 },
-    });
-    expect(world.client.stats()).toMatchObject({
-      pendingCount: 0,
-      waitingCount: 0,
-      streams: { activeCount: 0 },
-    });
-    expect(world.client.isConnected).toBe(true);
-    expect(endBytes - startBytes).toBeLessThan(REST_BYTES_MAX);
-  },
-);
+  expect(world.server.stats()).toMatchObject({
+    greetingCount: 0,
+    sessionsCount: 1,
+    waitingBytes: 0,
+    streams: { activeCount: 0 },
+  });
+  expect(world.client.stats()).toMatchObject({
+    pendingCount: 0,
+    waitingCount: 0,
+    streams: { activeCount: 0 },
+  });
+  expect(world.client.isConnected).toBe(true);
+  expect(endBytes - startBytes).toBeLessThan(REST_BYTES_MAX);
+});

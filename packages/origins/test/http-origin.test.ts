@@ -285,13 +285,13 @@ describe("failures", () => {
   });
 
   test("a slow consumer holds the server back, and is not taken for a silent server", async () => {
-    const { server, origin } = await start({}, { silenceMs: 1000 });
+    const { server, origin } = await start({}, { silenceMs: 5000 });
     server.put("a", { length: 2 ** 40, subarray: (from, to) => new Uint8Array(to - from) });
     const { version, size } = await origin.describe("a", signal);
     const reading = origin.read("a", version, 2 ** 39, size, signal)[Symbol.asyncIterator]();
     await reading.next();
 
-    await sleep(1100);
+    await sleep(5100);
 
     expect(await reading.next()).toHaveProperty("done", false);
     expect(server.sentBytes).toBeLessThan(64 * MIB);

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { chmod, mkdtemp, open, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { type FenceTarget, UNKNOWN_PROCESS } from "@holdfast/environment";
 import { executableFenceAgent, parseProcessStat } from "../src/index.ts";
 
@@ -60,9 +60,9 @@ test.each([
 });
 
 test("an agent that answered 0 is believed although a child that it left behind holds its output open", async () => {
-  const path = await agent("echo detached; sleep 20 & echo fenced 123 $!");
+  const path = await agent("echo detached; sleep 200 & echo fenced 123 $!");
 
-  const { rid, isConfirmed, detail } = await executableFenceAgent(path, 10_000).fence(TARGET).answer;
+  const { rid, isConfirmed, detail } = await executableFenceAgent(path, 100_000).fence(TARGET).answer;
 
   const left = Number(detail.split(" ").at(-1));
   expect(runs(left)).toBe(true);
@@ -73,7 +73,7 @@ test("an agent that answered 0 is believed although a child that it left behind 
 test("whom an agent names counts although a child that it left behind holds its output open", async () => {
   const path = await agent("sleep 5 & echo fenced 123");
 
-  expect(await executableFenceAgent(path, 10_000).fence(TARGET).answer).toMatchObject({ rid: 0x123n });
+  expect(await executableFenceAgent(path, 100_000).fence(TARGET).answer).toMatchObject({ rid: 0x123n });
 });
 
 test("an agent that cannot be run confirms nothing", async () => {
@@ -110,10 +110,15 @@ test("an agent that hangs is killed with all it started", async () => {
   const pids = join(folder, "pids");
   const path = await agent(`sleep 100 & echo $! > ${pids}; wait`);
 
-  const answer = await executableFenceAgent(path, 300).fence(TARGET).answer;
+  // On a busy machine it may be killed before it has started anything.
+  const { answer, pid } = await vi.waitFor(async () => {
+    const answer = await executableFenceAgent(path, 300).fence(TARGET).answer;
+    const pid = Number(await readFile(pids, "utf8"));
+    expect(pid).toBeGreaterThan(0);
+    return { answer, pid };
+  });
 
   expect(answer).toMatchObject({ isConfirmed: false, detail: "it did not answer within 0.3 s" });
-  const pid = Number(await readFile(pids, "utf8"));
   await expect.poll(() => runs(pid)).toBe(false);
 });
 

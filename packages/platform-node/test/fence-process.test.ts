@@ -63,14 +63,16 @@ test.each([
 
 test("a dead process that its parent has not buried is gone when no thread of it is left", async () => {
   // What follows `exec` does not wait for its child.
-  const parent = spawn("sh", ["-c", "sleep 0.1 & echo $!; exec sleep 60"], {
+  const parent = spawn("sh", ["-c", "sleep 600 & echo $!; exec sleep 600"], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   const [line]: unknown[] = await once(parent.stdout, "data");
   const pid = Number(String(line));
   const stat = (): ProcessStat => parseProcessStat(readFileSync(`/proc/${pid}/stat`, "utf8"));
   const { startTime } = stat();
+  await expect.poll(() => readFileSync(`/proc/${parent.pid}/comm`, "utf8")).toBe("sleep\n");
 
+  process.kill(pid, "SIGKILL");
   await expect.poll(() => stat().state).toBe("Z");
 
   expect(await nodeProcesses.isGone({ ...own, pid, startTime })).toBe(true);

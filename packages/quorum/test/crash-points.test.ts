@@ -118,7 +118,6 @@ describe.each(PLACES)("a crash of a server whose term stands %s,", (_place, serv
         }
       }
     },
-    20_000,
   );
 
   test("never acknowledges a record whose writes did not both come back", () => {
@@ -223,7 +222,7 @@ describe("a write that the device sends to another block", () => {
         expect(termOf(next)).toBeGreaterThan(termOf(victim));
       }
     }
-  }, 20_000);
+  });
 
   test("counts as touched where it lands on a splitter: the term is passed over", () => {
     const { disk, acknowledged } = newDisk();

@@ -48,7 +48,7 @@ describe("whatever is paused, torn, late or crashed", () => {
     // A search in which one of these never happens shows nothing.
     const rare = Object.entries(total).filter(([, count]) => count <= 20);
     expect(rare).toEqual([]);
-  }, 30_000);
+  });
 });
 
 describe("the search notices each rule that is left out", () => {

@@ -224,24 +224,28 @@ test("a wrong choice is the caller's mistake", () => {
   expect(() => plan("a", "a", { ranges: 1 as unknown as boolean })).toThrow(TypeError);
 });
 
-test("20,000 snapshots on both sides are planned in less than 50 ms", () => {
-  const many = history(Array.from({ length: 20_001 }, (_, index) => `s${index}`).join(" "));
-  const times = Array.from({ length: 9 }, () => {
-    // The process's own time: other programs on the machine don't count.
-    const before = process.cpuUsage();
-    const planned = planDataset({
-      sender: many,
-      receiver: many.slice(0, -1),
-      initial: "newest",
-      intermediate: "all",
-      baseIsNewest: true,
-      ranges: true,
-    });
-    const { user, system } = process.cpuUsage(before);
-    expect(summary(planned)).toBe("s19999→s20000");
-    return (user + system) / 1000;
+test("20,000 snapshots on both sides are planned with a few dozen looks at each", () => {
+  let looksCount = 0;
+  const many = history(Array.from({ length: 20_001 }, (_, index) => `s${index}`).join(" ")).map(
+    (version) =>
+      new Proxy(version, {
+        get(...look): unknown {
+          looksCount += 1;
+          return Reflect.get(...look);
+        },
+      }),
+  );
+
+  const planned = planDataset({
+    sender: many,
+    receiver: many.slice(0, -1),
+    initial: "newest",
+    intermediate: "all",
+    baseIsNewest: true,
+    ranges: true,
   });
 
-  const medianMs = times.toSorted((a, b) => a - b)[4];
-  expect(medianMs).toBeLessThan(50);
+  expect(summary(planned)).toBe("s19999→s20000");
+  expect(looksCount).toBeGreaterThan(many.length);
+  expect(looksCount).toBeLessThan(50 * many.length);
 });

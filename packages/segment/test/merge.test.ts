@@ -89,7 +89,7 @@ test("a merge of any sources shows what a map of the newest versions holds, seq 
     ),
     { numRuns: 100 },
   );
-}, 60_000);
+});
 
 test("steps need no promise while the data blocks are in the cache", async () => {
   const device = new SparseDevice(64);

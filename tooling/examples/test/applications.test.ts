@@ -176,4 +176,4 @@ describe.concurrent("the examples", () => {
     expect(await start(command, ["restore", join(backups, newest), join(folder, "new.hf")]).ended()).toBe(0);
     expect(await itemsOf(join(folder, "new.hf"), "a")).toEqual({ ada: "1815" });
   });
-}, 60_000);
+});

@@ -75,7 +75,7 @@ describe("programs that share a file", () => {
     await old.printed(/resigned/);
     expect(await tokenOf(next)).toBeGreaterThan(token);
   });
-}, 30_000);
+});
 
 test("the README of quorum shows the very program that runs here, and it has 15 lines", () => {
   const program = read("../leader.mjs");

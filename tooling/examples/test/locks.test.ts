@@ -46,7 +46,7 @@ describe.concurrent("programs with named locks", () => {
 
     expect(await client.ended()).toBe(0);
   });
-}, 30_000);
+});
 
 test.each(["client", "server"])("the README of lock-%s shows the program that runs here", (side) => {
   const program = readFileSync(join(EXAMPLES, `locks-${side}.mjs`), "utf8");

@@ -17,4 +17,4 @@ test("the program in the manual of objects stores a file and prints it", async (
   expect(await child.ended()).toBe(0);
   expect(child.output).toBe(readFileSync(path, "utf8"));
   expect(readFileSync(join(EXAMPLES, "../../docs/operations/objects.md"), "utf8")).toContain(child.output);
-}, 30_000);
+});

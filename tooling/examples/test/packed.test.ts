@@ -15,7 +15,7 @@ beforeAll(() => {
   vi.stubEnv("SESSION_KEY", "any sixteen bytes or more");
   for (const name of ["net-reliable", "quorum"] as const)
     for (const { file, code } of programsOf(name)) stranger.write(file, code);
-}, 60_000);
+});
 
 afterAll(() => void vi.unstubAllEnvs());
 
@@ -85,7 +85,6 @@ test.each(["nodenext", "bundler"] as const)(
     expect(files.length).toBeGreaterThanOrEqual(11);
     expect(stranger.complaints(files, moduleResolution)).toBe("");
   },
-  60_000,
 );
 
 describe("the programs of the READMEs run from what is published", () => {
@@ -105,7 +104,7 @@ describe("the programs of the READMEs run from what is published", () => {
     const reader = start("streams-client.mjs", streams, join(stranger.folder, "package.json"));
     expect(await reader.ended()).toBe(0);
     expect(reader.output).toBe('{ "type": "module" }');
-  }, 30_000);
+  });
 
   test("that of quorum: a leader, and its successor", async () => {
     const path = join(stranger.folder, "election");
@@ -117,7 +116,7 @@ describe("the programs of the READMEs run from what is published", () => {
     first.process.kill("SIGKILL");
 
     expect((await second.printed(/leading with token (\d+)/))[1]).toBe("3");
-  }, 30_000);
+  });
 
   test("the first of block-device: a file that is made, written and read", async () => {
     const [code = ""] = fencesOf("block-device", "ts");
@@ -130,5 +129,5 @@ describe("the programs of the READMEs run from what is published", () => {
     expect(await program.ended()).toBe(0);
     expect(program.output).toBe("4096 1048576n\n");
     rmSync(path);
-  }, 30_000);
+  });
 });

@@ -51,7 +51,7 @@ test("two programs talk on while the server is killed and started again, and the
       `process ${second.process.pid} heard three\n`,
     ].join(""),
   );
-}, 60_000);
+});
 
 test("a program and its child talk on over standard streams while the child is killed and started again", async () => {
   const parent = new Child("sessions-parent.mjs", [EXAMPLES + "sessions-child.mjs"]);
@@ -70,7 +70,7 @@ test("a program and its child talk on over standard streams while the child is k
       .map((said) => `process ${said}\n`)
       .join(""),
   );
-}, 60_000);
+});
 
 test("a program streams a file from another one, whichever of them is started first", async () => {
   const path = join(folder, "file");
@@ -82,7 +82,7 @@ test("a program streams a file from another one, whichever of them is started fi
   await client.printed(/the last one\n$/);
   expect(await client.ended()).toBe(0);
   expect(client.output).toBe(text);
-}, 60_000);
+});
 
 test("the README of net-reliable shows these programs as they are, the first two in 20 lines", () => {
   const readme = read("../../../packages/net-reliable/README.md");

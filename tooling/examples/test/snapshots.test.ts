@@ -18,4 +18,4 @@ test("the program in the manual of snapshots prints what the manual shows", asyn
   const manual = readFileSync(join(EXAMPLES, "../../docs/operations/snapshots.md"), "utf8");
   expect(manual).toContain(readFileSync(join(EXAMPLES, "snapshots.mjs"), "utf8"));
   expect(manual).toContain(`text\n${child.output}\`\`\``);
-}, 30_000);
+});

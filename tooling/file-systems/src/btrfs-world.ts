@@ -23,7 +23,7 @@ import { promisify } from "node:util";
 const MEBIBYTES_MIN = 128;
 
 /** Time for the namespace to be there, in milliseconds, on a machine that has other things to do. */
-const START_MS = 30_000;
+const START_MS = 120_000;
 
 /** What keeps btrfs from running here, for the name of a skipped test; undefined if nothing does. */
 export function obstacleToBtrfs(): string | undefined {

@@ -23,10 +23,10 @@ import { promisify } from "node:util";
 const POOL_MEBIBYTES_MIN = 64;
 
 /** Time for the daemon to answer, in milliseconds, on a machine that has other things to do. */
-const START_MS = 30_000;
+const START_MS = 120_000;
 
 /** Time for a dataset to become free after its last file was closed, in milliseconds. */
-const BUSY_MS = 10_000;
+const BUSY_MS = 60_000;
 
 /** What keeps ZFS from running here, for the name of a skipped test; undefined if nothing does. */
 export function obstacleToZfs(): string | undefined {

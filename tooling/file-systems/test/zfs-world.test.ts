@@ -24,5 +24,4 @@ test.skipIf(obstacle !== undefined)(
       await Promise.all(worlds.map((world) => world.close()));
     }
   },
-  60_000,
 );

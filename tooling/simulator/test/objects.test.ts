@@ -13,8 +13,6 @@ import {
 } from "../src/index.ts";
 
 const MEMBERS = { membersMin: 3, membersMax: 3 };
-const A_WHILE = { timeout: 60_000 };
-
 test.each([
   ["a put and its appends", [0, 2, 3], /^right$/],
   ["two puts", [0, 1], /misplaced/],
@@ -71,7 +69,7 @@ test("a broken rule runs without objects unless they are asked for", () => {
   expect(() => parseSimulateArguments(["--objects", "all"])).toThrow("none, store, cache, both");
 });
 
-test("stores and caches stay right while members crash", A_WHILE, async () => {
+test("stores and caches stay right while members crash", async () => {
   const wishes = { ...MEMBERS, objects: "both", faults: ["crash"], chaosMs: 1200 } as const;
 
   const { violations, counters } = await runScenario({ ...wishes, seed: 2n, cluster: new MemberCluster() });
@@ -82,7 +80,7 @@ test("stores and caches stay right while members crash", A_WHILE, async () => {
   );
 });
 
-test("a deletion under a reader survives the server's death at each of its writes", A_WHILE, async () => {
+test("a deletion under a reader survives the server's death at each of its writes", async () => {
   const { crashCount, last } = await sweepCrashes({
     seed: 1n,
     operation: "drop",

@@ -26,21 +26,19 @@ function simulate(...args: readonly string[]): Promise<SeedsResult> {
 }
 
 const ITEMS_ONLY = ["--objects", "none", "--snapshots", "none"];
-const A_WHILE = { timeout: 60_000 };
-
 test.each([
   ["a member whose joining was recorded but never answered does not stall the recovery of locks", "34"],
   ["locks of a member that is marked as evicted do not go on before its journal is replayed", "113"],
   ["a write that waits for its lock when the member leaves is refused, not lost", "126"],
   // Longer faults halt this volume, and the run then only watches it.
   ["a member that is evicted twice at once goes into quarantine once", "322", "--chaos", "6000"],
-])("%s (seed %s)", A_WHILE, async (_title, seed, ...more) => {
+])("%s (seed %s)", async (_title, seed, ...more) => {
   const { last } = await simulate("--seed", seed, ...ITEMS_ONLY, ...more);
 
   expect(last?.violations).toEqual([]);
 });
 
-test("a run tells a history that an outside checker can judge, and what it met", A_WHILE, async () => {
+test("a run tells a history that an outside checker can judge, and what it met", async () => {
   const { last, counters } = await simulate("--seed", "2", "--chaos", "4000", ...ITEMS_ONLY);
   if (last?.history === undefined) throw new Error("the run has no history");
 
@@ -49,7 +47,7 @@ test("a run tells a history that an outside checker can judge, and what it met",
   expect(checkHistory(parseHistory(formatHistory(last.history)))).toEqual([]);
 });
 
-test("one seed gives one run, whoever runs it and in whatever company", A_WHILE, async () => {
+test("one seed gives one run, whoever runs it and in whatever company", async () => {
   const args = ["--seeds", "2", "--seed", "7", "--chaos", "2500"];
   const alone = await simulate(...args);
 

@@ -11,8 +11,6 @@ import {
 import { fileURLToPath } from "node:url";
 
 const PLANS_FOLDER = fileURLToPath(new URL("../plans", import.meta.url));
-const A_WHILE = { timeout: 120_000 };
-
 function crashes(count: number): readonly Fault[] {
   return Array.from({ length: count }, (_, index) => ({
     id: `crash-${index + 1}`,
@@ -59,7 +57,6 @@ test("when the runs are used up the smallest plan so far is good enough", async 
 
 test.each(readPlans(PLANS_FOLDER).map(({ name, plan }) => [name, plan] as const))(
   "the kept plan %s finds nothing",
-  A_WHILE,
   async (_name, plan) => {
     const { violations } = await runPlan(plan, {
       cluster: new MemberCluster(),

@@ -70,7 +70,7 @@ test("each run that is mainly about snapshots has both loads, and kills a member
   }
 });
 
-test("snapshots and copies stay right while a member and the server crash", { timeout: 60_000 }, async () => {
+test("snapshots and copies stay right while a member and the server crash", async () => {
   const { violations, counters } = await runScenario({
     seed: 2n,
     membersMin: 3,

@@ -17,7 +17,7 @@ test.each([
   expect(complaints[0]).toBe(complaint);
 });
 
-test("watchers miss nothing while servers crash", { timeout: 60_000 }, async () => {
+test("watchers miss nothing while servers crash", async () => {
   const plan = planRun(1n, {
     membersMin: 3,
     membersMax: 3,

@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { CHROMIUM, findingsOf, launchBrowser } from "../src/browser.ts";
 
 const MARKUP = `"><img src=x onerror=alert(1)></title>&amp;`;
-const PATIENT = { timeout: 30_000, interval: 250 };
+const PATIENT = { interval: 250 };
 
 describe.skipIf(!existsSync(CHROMIUM))("the status page (needs Chromium)", () => {
   let volume: Volume;
@@ -43,7 +43,7 @@ describe.skipIf(!existsSync(CHROMIUM))("the status page (needs Chromium)", () =>
       server.close();
       await volume.close();
     };
-  }, 60_000);
+  });
 
   test("shows a new waiter by itself, keeps names as text, and loads nothing else", async () => {
     const waiting = volume.lock(MARKUP);

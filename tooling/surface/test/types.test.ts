@@ -147,7 +147,7 @@ beforeAll(() => {
   }
   writeFileSync(join(folder, "record.d.ts"), recordTypes(join(folder, "release")));
   findings = brokenTypes(join(folder, "record.d.ts"), join(folder, "today"));
-}, 300_000);
+});
 
 afterAll(() => rmSync(folder, { recursive: true }));
 

@@ -21,7 +21,7 @@ async function serveCache(objects: Parameters<typeof startTestOrigin>[0], option
 }
 
 test("a download begins before the origin has sent everything, and is cut off if the rest never comes", async () => {
-  const { origin, site } = await serveCache({ large: generatedContent(8 << 20) }, { waitMs: 2000 });
+  const { origin, site } = await serveCache({ large: generatedContent(8 << 20) }, { waitMs: 10_000 });
   origin.behave = ({ headers }) => ({
     hangsAfterBytes: Math.max(0, (5 << 20) - Number(/\d+/.exec(headers.range ?? "0"))),
   });

@@ -27,8 +27,7 @@ test("run --http answers probes while it waits for a server, and status --watch 
   const watch = workplace.spawn(["status", url, "--watch"]);
   const lines: string[] = [];
   if (watch.stdout !== null) createInterface({ input: watch.stdout }).on("line", (line) => lines.push(line));
-  const shown = (pattern: RegExp): Promise<void> =>
-    expect.poll(() => lines.join("\n"), { timeout: 30_000 }).toMatch(pattern);
+  const shown = (pattern: RegExp): Promise<void> => expect.poll(() => lines.join("\n")).toMatch(pattern);
   await shown(/^red\\u\{1b\}\[31m +server +connected +0 +0/m);
   expect(await member.end("SIGTERM")).toMatchObject({ code: 0 });
   await server.end("SIGTERM");
@@ -45,8 +44,7 @@ test("status --watch --json does not keep a volume open that its program has clo
   const frames: object[] = [];
   if (watch.stdout !== null)
     createInterface({ input: watch.stdout }).on("line", (line) => frames.push(JSON.parse(line)));
-  const shown = (frame: object): Promise<void> =>
-    expect.poll(() => frames.at(-1), { timeout: 30_000 }).toMatchObject(frame);
+  const shown = (frame: object): Promise<void> => expect.poll(() => frames.at(-1)).toMatchObject(frame);
 
   await shown({ state: "served", server: { name: "program" } }).finally(() => volume.close());
 

@@ -21,7 +21,7 @@ import { volumePair } from "../replication/volume-pair.ts";
 type Ask = (path: string, options?: RequestOptions) => Promise<[status: number, text: string]>;
 
 const workplace = useWorkplace();
-const PATIENT = { timeout: 30_000, interval: 300 };
+const PATIENT = { interval: 300 };
 const hasPromtool = spawnSync("sh", ["-c", "command -v promtool"]).status === 0;
 
 async function serve(...args: Parameters<typeof createStatusHandler>): Promise<Ask> {

@@ -31,7 +31,7 @@ test("a mount shows a store, outlasts a SIGKILL of its serving process, and ends
   const { servingPid } = JSON.parse(await mount.logged("mount.serving"));
 
   const read = await workplace.shell(
-    `timeout 30 sh -c 'exec 3<m/llama/weights; kill -9 ${servingPid}; uniq -c <&3; find m -type f -printf "%p %s "; df -m --output=source,size m' | xargs`,
+    `timeout 200 sh -c 'exec 3<m/llama/weights; kill -9 ${servingPid}; uniq -c <&3; find m -type f -printf "%p %s "; df -m --output=source,size m' | xargs`,
   );
 
   expect(read).toMatchObject({
@@ -103,7 +103,7 @@ describe("in a mount namespace with its own /dev", () => {
       within: [...withDev("mknod -m 666 /dev/fuse c 10 229"), ...asNobody],
     });
     const read = await workplace.shell(
-      `timeout 30 nsenter -m -t ${mount.child.pid} ${asNobody.join(" ")} cat "$PWD/m/a"`,
+      `timeout 200 nsenter -m -t ${mount.child.pid} ${asNobody.join(" ")} cat "$PWD/m/a"`,
     );
 
     expect(read).toMatchObject({ stdout: "mine", stderr: "" });

@@ -76,7 +76,7 @@ test("with --every the backup follows the source, both are pruned, and it takes 
     vi.waitFor(async () => {
       const nights = await Promise.all((await copy.snapshots()).map(({ name }) => contentOf(copy.at(name))));
       expect(nights).toEqual(years.map((ada) => ({ ada })));
-    }, 10_000);
+    });
   try {
     await arrival(["1815"]);
     for (const years of [
@@ -198,7 +198,7 @@ test("a job of a file pushes over TLS, objects included; a client cannot make th
   }
 });
 
-test("a volume is pushed through a program that acts like ssh", { timeout: 60_000 }, async () => {
+test("a volume is pushed through a program that acts like ssh", async () => {
   const script = `#!/bin/sh\nfor last; do :; done\nexec "${process.execPath}" "${inject("command")}" \${last#holdfast}\n`;
   await writeFile(join(folder, "ssh"), script, { mode: 0o700 });
 

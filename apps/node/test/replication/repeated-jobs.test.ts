@@ -29,7 +29,7 @@ test("a target in trouble is tried again with the snapshots that were made for i
   await vi.waitFor(async () => {
     await clock.advance(1000);
     expect(await snapshotsCount(world.backup)).toBe(1);
-  }, 10_000);
+  });
   process.emit("SIGTERM", "SIGTERM");
 
   expect(await running).toBe(0);

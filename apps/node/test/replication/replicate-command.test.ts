@@ -9,8 +9,6 @@ import { join } from "node:path";
 import { type BtrfsWorld, obstacleToBtrfs, startBtrfsWorld } from "@holdfast/file-systems";
 import { afterAll, beforeAll, describe, expect, inject, test, vi } from "vitest";
 
-vi.setConfig({ testTimeout: 60_000, hookTimeout: 60_000 });
-
 const COMMAND = inject("command");
 const obstacle = obstacleToBtrfs();
 
@@ -123,9 +121,9 @@ describe.skipIf(obstacle !== undefined)(
       const lines = textOf(child.stdout);
       const runsCount = (): number => lines().split("\n").length - 1;
 
-      await vi.waitFor(() => expect(runsCount()).toBe(1), { timeout: 30_000 });
+      await vi.waitFor(() => expect(runsCount()).toBe(1));
       child.kill("SIGUSR2");
-      await vi.waitFor(() => expect(runsCount()).toBe(2), { timeout: 30_000 });
+      await vi.waitFor(() => expect(runsCount()).toBe(2));
       child.kill("SIGTERM");
       await once(child, "close");
 
@@ -139,7 +137,7 @@ describe.skipIf(obstacle !== undefined)(
 
       const child = start(...job, "--rate", "100K");
       const stderr = textOf(child.stderr);
-      await vi.waitFor(() => expect(stderr()).toContain("KiB/s"), { timeout: 30_000 });
+      await vi.waitFor(() => expect(stderr()).toContain("KiB/s"));
       child.kill("SIGINT");
       await once(child, "close");
 

@@ -65,7 +65,7 @@ test("the table has each field of a job", () => {
 
 const obstacle = obstacleToBtrfs();
 
-test.skipIf(obstacle !== undefined)("sessions go as the page shows them", { timeout: 120_000 }, async () => {
+test.skipIf(obstacle !== undefined)("sessions go as the page shows them", async () => {
   const world = await startBtrfsWorld();
   try {
     const [data, backup] = [await world.mount("data"), await world.mount("backup")];

@@ -11,7 +11,7 @@ import { expect, inject, test } from "vitest";
 
 const COMMAND = inject("command");
 /** Each list takes seconds where other work runs. */
-const TIME_MS = 300_000;
+const TIME_MS = 1_800_000;
 const page = await readFile(new URL("../../../../docs/operations/restoring.md", import.meta.url), "utf8");
 
 /** A list of the page, and what it is for. */

@@ -16,7 +16,6 @@ const obstacle =
 
 describe.skipIf(obstacle !== undefined)(
   `sides behind ssh${obstacle === undefined ? "" : ` (skipped: ${obstacle})`}`,
-  { timeout: 60_000 },
   () => {
     let world: BtrfsWorld;
     let folder: string;
@@ -34,7 +33,7 @@ describe.skipIf(obstacle !== undefined)(
       await writeFile(world.outside(join(source, "my home/file")), "sent by ssh");
       folder = await mkdtemp(join(tmpdir(), "holdfast-ssh-"));
       port = await startServer();
-    }, 60_000);
+    });
 
     afterAll(async () => {
       server?.kill();

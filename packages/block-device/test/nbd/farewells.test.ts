@@ -35,7 +35,7 @@ test("an export that cannot be used is left with a goodbye", async () => {
 test("a handshake that is given up is aborted, not cut", async () => {
   const { server, url } = await startScripted(obey, () => ({ ...SCRIPTED_EXPORT, isSilent: true }));
 
-  await expect(openNbdDevice(url, { connectTimeoutMs: 50 })).rejects.toMatchObject({
+  await expect(openNbdDevice(url, { connectTimeoutMs: 2000 })).rejects.toMatchObject({
     code: "ERR_HOLDFAST_DEVICE_OPEN",
   });
 

@@ -4,7 +4,6 @@
 import { once } from "node:events";
 import { readFile, rm, truncate, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
-import { setTimeout } from "node:timers/promises";
 import {
   type BlockDeviceFixture,
   blockDeviceSuite,
@@ -156,13 +155,22 @@ describeWith(["nbdkit", "qemu-nbd"], "a server that is replaced", () => {
   test("may carry out what it had not answered when its successor serves already, so that write fails", async () => {
     await place.clear();
     // qemu-nbd closes its connections before the disk behind it is done.
-    await place.nbdkit("slow-disk", ["--filter=delay", "file", place.image, "delay-write=700ms"]);
+    const [control, log] = [place.path("slow-control"), place.path("slow-log")];
+    const filters = ["--filter=log", "--filter=pause"];
+    await place.nbdkit("slow-disk", [
+      ...filters,
+      "file",
+      place.image,
+      `logfile=${log}`,
+      `pause-control=${control}`,
+    ]);
     const first = await place.qemu("replaced", [], `nbd+unix:///?socket=${place.path("slow-disk")}`);
     const device = await openBlockDevice(unixUrl("replaced"));
     const [older, newer, read] = [pattern(4096, 8), pattern(4096, 9), new Uint8Array(4096)];
 
+    await tell(control, "p");
     const unanswered = device.write(0n, older, { isDurable: true }).catch((error: unknown) => error);
-    await setTimeout(100);
+    await expect.poll(() => readFile(log, "utf8")).toContain(" Write ");
     first.signal("SIGTERM");
     expect(await unanswered).toMatchObject({
       code: "ERR_HOLDFAST_DEVICE_WRITE",
@@ -170,6 +178,7 @@ describeWith(["nbdkit", "qemu-nbd"], "a server that is replaced", () => {
     });
     await place.qemu("replaced", []);
     await device.write(0n, newer, { isDurable: true });
+    await tell(control, "r");
 
     // Who was told that the first write failed did not write there again; this is why.
     await vi.waitFor(
@@ -177,7 +186,7 @@ describeWith(["nbdkit", "qemu-nbd"], "a server that is replaced", () => {
         await device.read(0n, read);
         expect(sameBytes(read, older)).toBe(true);
       },
-      { timeout: 10_000, interval: 50 },
+      { interval: 50 },
     );
     await device.close();
   });

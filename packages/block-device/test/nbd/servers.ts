@@ -177,6 +177,6 @@ async function listening(target: { readonly path: string } | { readonly port: nu
         socket.destroy();
       }
     },
-    { timeout: 10_000, interval: 20 },
+    { interval: 20 },
   );
 }

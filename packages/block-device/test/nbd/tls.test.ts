@@ -48,7 +48,7 @@ describeWith(["nbdkit", "certtool"], "certificates", () => {
     await place.nbdkit("x509", [...args, "file", place.image]);
     await place.nbdkit("plain", ["file", place.image]);
     await place.nbdkit("anybody", ["--tls=require", `--tls-certificates=${pki}`, "file", place.image]);
-  }, 30_000);
+  });
 
   test("of both sides are shown and verified", async () => {
     expect(await outcomeOf(urlOf("x509", both))).toBe("usable");
@@ -102,7 +102,7 @@ describeWith(["qemu-nbd", "certtool"], "certificates of qemu-nbd", () => {
     makeCertificates(place);
     const credentials = `tls-creds-x509,id=t,endpoint=server,dir=${pki},verify-peer=yes`;
     await place.qemu("qemu-tls", ["--export-name", "disk", "--object", credentials, "--tls-creds", "t"]);
-  }, 30_000);
+  });
 
   test("of both sides are shown and verified", async () => {
     expect(await outcomeOf(urlOf("qemu-tls", `tls-certificates=${pki}&tls-hostname=disks`, "disk"))).toBe(
@@ -120,7 +120,7 @@ describeWith(["nbd-server", "certtool"], "certificates of nbd-server", () => {
     const files = { keyfile: "server-key", certfile: "server-cert", cacertfile: "ca-cert" };
     const lines = Object.entries(files).map(([name, file]) => `${name} = ${place.path(`${file}.pem`)}`);
     await place.nbdServer(port, ["flush = true", "fua = true"], [...lines, "force_tls = true"]);
-  }, 30_000);
+  });
 
   test("of both sides are shown and verified, over TCP", async () => {
     const query = `tls-certificates=${pki}&tls-hostname=disks`;

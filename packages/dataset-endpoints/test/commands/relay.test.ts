@@ -82,7 +82,15 @@ test("the last words of a relay are not counted as bytes of the stream", async (
 
 test("what goes past this process is told while it goes", async () => {
   const piece = "head -c 6000000 /dev/zero";
-  const moving = move(`${piece}; sleep 0.5; ${piece}; sleep 0.5; ${piece}`, "cat >/dev/null");
+  const folder = mkdtempSync(join(tmpdir(), "holdfast-relay-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const after = (gate: string): string => `until [ -e ${folder}/${gate} ]; do sleep 0.05; done`;
+  const moving = move(`${piece}; ${after("a")}; ${piece}; ${after("b")}; ${piece}`, "cat >/dev/null");
+  for (const gate of ["a", "b"]) {
+    const toldCount = moving.movedBytes.length;
+    await expect.poll(() => moving.movedBytes.length).toBeGreaterThan(toldCount);
+    writeFileSync(join(folder, gate), "");
+  }
   await moving.result;
 
   expect(moving.movedBytes.length).toBeGreaterThanOrEqual(3);

@@ -14,7 +14,7 @@ describe.skipIf(obstacle !== undefined)(
     beforeAll(async () => {
       world = await startZfsWorld();
       await Promise.all([world.createPool("near"), world.createPool("far")]);
-    }, 60_000);
+    });
 
     afterAll(() => world.close());
 
@@ -41,5 +41,4 @@ describe.skipIf(obstacle !== undefined)(
 
     datasetEndpointSuite("ZFS", makeFixture);
   },
-  60_000,
 );

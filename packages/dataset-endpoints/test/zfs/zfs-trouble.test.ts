@@ -21,7 +21,7 @@ describe.skipIf(obstacle !== undefined)(
       await Promise.all([world.createPool("near"), world.createPool("far")]);
       source = zfsEndpoint({ root: "near", run: world.run });
       target = zfsEndpoint({ root: "far", run: world.run });
-    }, 60_000);
+    });
 
     afterAll(() => world.close());
 
@@ -157,7 +157,6 @@ describe.skipIf(obstacle !== undefined)(
       await target.receive("killed", next, source.send("killed", next));
     });
   },
-  60_000,
 );
 
 test("20,000 snapshots are listed at once", async () => {

@@ -41,7 +41,7 @@ async function itemsOf(world: MemberWorld, { member }: TestMember, dataset?: str
 
 test(
   "a volume of the first release opens with every item, and is upgraded by the first member that serves it",
-  { timeout: 60_000 },
+  { timeout: 600_000 },
   async () => {
     const world = MemberWorld.of(image);
     const before = await readSuper(world.device, VOLUME_FORMAT_HASH);
@@ -86,7 +86,7 @@ const rounds = process.env["HOLDFAST_ALL_CRASHES"] === "1" ? FATES.length : 1;
 
 test.each(FATES.slice(0, rounds).map((_, round) => round))(
   "the power may fail at any write of an upgrade: the next member finds everything, and ends it (%i)",
-  { timeout: 120_000 },
+  { timeout: 600_000 },
   async (round) => {
     let tried = 0;
     for (let write = 1; ; write += 1) {

@@ -65,7 +65,7 @@ test("nobody leaves when the server behind the device is replaced, again and aga
   const found = new Map<string, string | undefined>();
   for (const key of expected.keys()) found.set(key, await read(after, world, key));
   expect(found).toEqual(expected);
-}, 120_000);
+});
 
 test("a process that served when the server behind the device was replaced serves again", async () => {
   const world = await MemberWorld.format();

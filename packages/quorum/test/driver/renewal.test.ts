@@ -183,7 +183,6 @@ describe("a renewal", () => {
 
       expect([...met].sort()).toEqual(["generation 0", "generation 1", "interrupted"]);
     },
-    20_000,
   );
 
   test("whose power fails again while it is run again loses nothing either", async () => {
@@ -212,7 +211,7 @@ describe("a renewal", () => {
         expect(await elect(disk, region)).toMatchObject({ type: "elected", adopted: { term: 10n } });
       }
     }
-  }, 20_000);
+  });
 
   test("that is run again although its terms are in use brings back no older state: the header that knew it was done is lost", async () => {
     const before = await usedUp({ term: 3n, seq: 1n });

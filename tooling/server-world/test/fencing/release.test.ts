@@ -302,4 +302,4 @@ test("whatever the history of grants, deaths, fences and successions, every bloc
     }),
     { numRuns: 25 },
   );
-}, 30_000);
+});
