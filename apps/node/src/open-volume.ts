@@ -25,6 +25,7 @@ import {
   signalWithin,
   SILENT_LOGGER,
   U64_MAX,
+  visible,
 } from "@holdfast/environment";
 import { CACHE_BYTES_MIN } from "@holdfast/item-store";
 import {
@@ -496,7 +497,7 @@ async function join(url: string, options: JoinOptions): Promise<Volume> {
 }
 
 function warnProcess(message: string): void {
-  process.emitWarning(message, { type: "HoldfastWarning", code: "volume.upgraded" });
+  process.emitWarning(visible(message), { type: "HoldfastWarning", code: "volume.upgraded" });
 }
 
 /** When an opening is given up. */
