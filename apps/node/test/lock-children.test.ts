@@ -57,7 +57,7 @@ function start(script: string, { flags = [] as string[], terminal = false } = {}
     appeared,
     endWorker,
     output: () => output,
-    code: () => (terminal ? Number(/code (\d+)/.exec(output)?.[1]) : child.exitCode),
+    code: () => (terminal ? Number.parseInt(readFileSync(path("code"), "utf8"), 10) : child.exitCode),
     signal: (signal: NodeJS.Signals) => process.kill(pidOf("holdfast"), signal),
     runs: (kind: "pid" | "holdfast") => isRunning(pidOf(kind)),
     gone: (kind: "pid" | "holdfast") => expect.poll(() => isRunning(pidOf(kind)), PATIENTLY).toBe(false),
@@ -70,10 +70,18 @@ function start(script: string, { flags = [] as string[], terminal = false } = {}
 /** The shell stays as the leader of the terminal's session, like that of a user. */
 function inTerminal(words: readonly string[], name: string): ChildProcess {
   const line = [process.execPath, inject("command"), ...words].map((word) => `'${word}'`).join(" ");
-  const child = spawn("script", ["-qec", `trap : INT; ${line}; echo "code $?"; read -r _`, "/dev/null"], {
-    cwd: workplace.directory,
-    env: { ...process.env, JOB: name, SHELL: "/bin/sh", XDG_RUNTIME_DIR: workplace.directory },
-  });
+  const child = spawn(
+    "script",
+    [
+      "-qec",
+      `trap : INT HUP; ${line}; code=$?; echo $code > $JOB.code; echo "code $code"; read -r _`,
+      "/dev/null",
+    ],
+    {
+      cwd: workplace.directory,
+      env: { ...process.env, JOB: name, SHELL: "/bin/sh", XDG_RUNTIME_DIR: workplace.directory },
+    },
+  );
   onTestFinished(() => void child.kill("SIGKILL"));
   return child;
 }
@@ -196,7 +204,7 @@ describe.runIf(HAS_TERMINALS)("in a terminal", () => {
   });
 
   test("--ignore-hangup keeps the lock and the command when the terminal goes away", async () => {
-    const job = start("exec sh worker.sh $JOB", { terminal: true, flags: ["--ignore-hangup"] });
+    const job = start("exec sh worker.sh $JOB 2> /dev/null", { terminal: true, flags: ["--ignore-hangup"] });
     await job.appeared("pid");
 
     job.child.kill("SIGKILL");
@@ -207,7 +215,7 @@ describe.runIf(HAS_TERMINALS)("in a terminal", () => {
 
     expect([await job.isHeld(), job.runs("pid")]).toEqual([true, true]);
     job.endWorker();
-    await job.gone("holdfast");
+    await expect.poll(job.code, PATIENTLY).toBe(0);
     expect(await job.isHeld()).toBe(false);
   });
 });

@@ -3,6 +3,8 @@
  *
  * Each line that is given here stays one line of plain text, whatever the names in it hold. Errors and warnings show no secret of the call.
  */
+import { closeSync, fstatSync } from "node:fs";
+import { isatty } from "node:tty";
 import { HoldfastError, type Logger, visible, visibleJson } from "@holdfast/environment";
 import { concealed } from "./call-secrets.ts";
 
@@ -87,9 +89,18 @@ const LAST_WORDS_MS = 1000;
  * a command that was told to end, or has only an error to tell, does not.
  */
 export function endProcess(code: number): void {
-  const end = (): never => process.exit(code);
+  const end = (): never => {
+    closeDeadTerminals();
+    process.exit(code);
+  };
   if (code !== 0) setTimeout(end, LAST_WORDS_MS);
   standardOutput().write("", () => standardError().write("", end));
+}
+
+/** At its exit Node.js restores the settings of its terminal, and aborts if that has hung up. It skips a closed descriptor. */
+function closeDeadTerminals(): void {
+  for (const descriptor of [0, 1, 2])
+    if (fstatSync(descriptor).isCharacterDevice() && !isatty(descriptor)) closeSync(descriptor);
 }
 
 /** Errors are told to who writes, by {@link writeOut}; without a listener they would end the process at once. */
