@@ -1,13 +1,22 @@
 /* A client that begins a new session while its former member still keeps the old one. */
+import { readFile } from "node:fs/promises";
 import { deferred, SILENT_LOGGER } from "@holdfast/environment";
 import { expect, onTestFinished, test } from "vitest";
-import { type ConnectOptions, openVolume, type RemoteDataset } from "../../src/index.ts";
+import {
+  type ConnectOptions,
+  DEFAULT_MEMBER_TIMING,
+  openVolume,
+  type RemoteDataset,
+} from "../../src/index.ts";
 import { claimOwner } from "../../src/remote/calls/volume-calls.ts";
 import { SessionOwners } from "../../src/remote/client/session-owners.ts";
+import { useWorkplace } from "../holdfast-process.ts";
+import { runHere } from "../run-here.ts";
 import { clientOf, codeOf, linkTo, PATIENTLY, serve, volumeOfFile, wireTo } from "./stage.ts";
 
 const { url, volume } = await volumeOfFile("remote-coming-back");
 const local = (await volume.dataset()).as("text");
+const place = useWorkplace();
 const EPHEMERAL = { ephemeral: true };
 
 async function twoMembers(options: Partial<ConnectOptions> = {}) {
@@ -104,4 +113,31 @@ test("a client whose lease ran out while it was cut off takes its lock again", a
   wire.strand();
 
   expect((await client.leader("lapsed")).token).toBeGreaterThan(lost.token);
+});
+
+test("a paused member that is not evicted for long does not stop the client, which is told again when its items have ended", async () => {
+  const [path, file] = [await place.volume("v.hf"), place.path("clients.yaml")];
+  await runHere(["client", "add", file, "app", "--write", "main"]);
+  const key = await readFile(place.path("app.key"), "utf8");
+  const server = await openVolume(path, { timing: { ...DEFAULT_MEMBER_TIMING, memberTimeoutMs: 120_000 } });
+  onTestFinished(() => server.close());
+  const member = await place.member(path, ["--clients", file, "--clients-listen", "tls://127.0.0.1:0"]);
+  const address = String(Reflect.get(await member.started, "clientsAddress"));
+  const events: unknown[] = [];
+  const client = await clientOf([{ address }, await serve(server, [{ key, write: ["main"] }])], {
+    key,
+    log: { ...SILENT_LOGGER, warn: (facts) => void events.push(Reflect.get(facts, "event")) },
+    onNewSession: () => events.push("new"),
+  });
+  const main = await client.dataset();
+  await main.put("name", "", EPHEMERAL);
+
+  member.child.kill("SIGSTOP");
+  await expect.poll(() => events, PATIENTLY).toContain("client.session-ended");
+  expect(await client.datasets()).toEqual(["main"]);
+  expect(events.slice(-2)).toEqual(["client.former-items-stay", "new"]);
+  await member.end("SIGKILL");
+
+  await expect.poll(() => events.slice(-2), PATIENTLY).toEqual(["new", "new"]);
+  expect(await main.compareAndSet("name", undefined, "", EPHEMERAL)).toBe(true);
 });

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { deferred, SILENT_LOGGER } from "@holdfast/environment";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { TURN_MS_MAX } from "../../src/remote/client/dial-turns.ts";
 import { getValue } from "../../src/remote/calls/item-calls.ts";
 import { watchItems } from "../../src/remote/calls/range-calls.ts";
@@ -12,6 +12,7 @@ import { CallQueue } from "../../src/remote/client/call-queue.ts";
 import { SessionOwners } from "../../src/remote/client/session-owners.ts";
 import {
   CLIENT_BYTES_MAX,
+  CLIENT_TIMING,
   MEMBER_BYTES_MAX,
   OPEN_OBJECTS_MAX,
   QUEUED_CALLS_MAX,
@@ -173,13 +174,23 @@ test("clients of one process that connect at once are not cut off as a flood", a
   const log = { ...SILENT_LOGGER, warn };
   const service = await volume.serveClients({ listen: "tls://127.0.0.1:0", clients: [EVERYTHING], log });
   onTestFinished(() => service.close());
-  // More than 64 dial at once only on a machine so slow that two turns run out. Without turns they do from the start.
-  const slowMs = performance.now() + 2 * TURN_MS_MAX - 2;
+  // Otherwise the first handshakes end before the last ones begin.
+  const wire = await wireTo(service, 700);
+  // On a slow machine turns run out, which the next test is about. Here they last as long as their dials.
+  const startTimer = setTimeout;
+  vi.stubGlobal("setTimeout", (action: () => void, ms?: number, ...rest: []) =>
+    startTimer(action, ms === TURN_MS_MAX ? 60_000 : ms, ...rest),
+  );
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const startMs = performance.now();
   await sleep(2);
 
-  await Promise.all(Array.from({ length: 80 }, () => clientOf([service], { connectTimeoutMs: Infinity })));
+  await Promise.all(Array.from({ length: 80 }, () => clientOf([wire], { connectTimeoutMs: Infinity })));
 
-  expect(warnings.filter(({ atMs }) => atMs < slowMs)).toEqual([]);
+  // A client may give up a handshake that takes too long, and dial again.
+  const isGivenUp = ({ facts, atMs }: (typeof warnings)[number]): boolean =>
+    atMs - startMs >= CLIENT_TIMING.greetingTimeoutMs && !JSON.stringify(facts).includes("at a time");
+  expect(warnings.filter((warning) => !isGivenUp(warning))).toEqual([]);
   await expect.poll(() => service.clientsCount, PATIENTLY).toBe(80);
 });
 

@@ -106,11 +106,14 @@ export interface Wire {
   end(): void;
 }
 
-export async function wireTo(target: Wire["target"]): Promise<Wire> {
+/** @param delayMs - How long the first bytes of a client are on their way. */
+export async function wireTo(target: Wire["target"], delayMs = 0): Promise<Wire> {
   const pairs: (readonly [Socket, Socket])[] = [];
   const server = createServer({ noDelay: true }, (near) => {
     const far = dial({ host: "127.0.0.1", port: Number(new URL(wire.target.address).port), noDelay: true });
-    near.on("error", () => far.destroy()).pipe(far);
+    near.on("error", () => far.destroy());
+    if (delayMs === 0) near.pipe(far);
+    else setTimeout(() => near.pipe(far), delayMs);
     far.on("error", () => near.destroy()).pipe(near);
     pairs.push([near, far]);
   });
