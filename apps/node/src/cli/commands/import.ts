@@ -186,10 +186,12 @@ class ImportRun {
     }
     // Numbers never repeat.
     if (rule.type !== "number") this.#repeats.look(change.key, record.where);
-    if (change.leftOut !== undefined) this.#shortened.count(change.leftOut, record.where);
     this.#expired.look(change.expiresAtMs, record.where);
     this.#count += 1;
-    return change;
+    if (change.leftOut === undefined) return change;
+    const { leftOut, ...item } = change;
+    this.#shortened.count(leftOut, record.where);
+    return item;
   }
 }
 
