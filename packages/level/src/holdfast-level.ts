@@ -3,7 +3,7 @@
  */
 import { AbstractLevel } from "abstract-level";
 import { type Bytes, type Change, ClosedError, Dataset, Volume } from "holdfast";
-import { clearRange } from "./clear-range.ts";
+import { checkClearOptions, clearRange } from "./clear-range.ts";
 import { borrowed, type Connection } from "./connection.ts";
 import { Cursor, type CursorOptions } from "./cursor.ts";
 import { LevelLocationError } from "./errors.ts";
@@ -153,6 +153,7 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
 
   /** @internal */
   _clear(options: RangeOptions & Pick<CursorOptions, "limit"> & ReadOptions): Promise<void> {
+    checkClearOptions(options);
     const { rounds, order } = this.#whileOpen;
     const extent = { range: Range.of(options), limit: options.limit };
     const snapshot = this.#snapshotOf(options);

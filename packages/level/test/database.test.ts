@@ -24,6 +24,16 @@ test("the entries are the items of the dataset, which stays open", async () => {
   ).toEqual(["1815", "\uFFFD"]);
 });
 
+test("a clear with a bound or a mode that Level lacks deletes nothing", async () => {
+  const { db } = await opened();
+  await db.put("k", "kept");
+
+  for (const options of [{ prefix: "log/" }, { ...K, dryRun: true }])
+    await expect(db.clear(options as object)).rejects.toThrow("options has no");
+
+  expect(await db.get("k")).toBe("kept");
+});
+
 test("a buffer may be changed as soon as the call has returned", async () => {
   const { db } = await opened();
   const buffer = Buffer.from("k");
