@@ -91,6 +91,7 @@ test("fields beside key and value are not lost without a word", async () => {
       '2 records have more fields than \\"key\\" and \\"value\\", which were not imported, first \\"ttl\\" in line 2: \\"--key key\\" imports whole records',
     ),
   });
+  expect(result.stderr).not.toContain("option.unknown");
   expect(JSON.parse(result.stdout)).toMatchObject({ records: 3, shortenedRecords: 2 });
   expect(await scan("shortened")).toBe("a\t1\nb\t2\nc\t3\n");
   expect(await importInto("whole", source, "--key", "key")).toMatchObject({ code: 0, stderr: "" });
