@@ -15,6 +15,10 @@
  * behind each allocation and wraps at the end: free blocks are used again as late as possible, so that readers of older
  * roots seldom meet a block that was used again.
  *
+ * Spared blocks. A reader may still need blocks that are free. They are handed out only if the other blocks have no run as long as
+ * wanted. They are known in memory alone, so each commit leaves the cursor at the longest run without them, and a successor allocates
+ * there until it knows them.
+ *
  * Chunks. With `chunkBlocks`, runs start and end at multiples of it, and a shorter one is handed out only when no whole chunk
  * is left. So a hole is long enough for any item again as soon as its chunk is free, whoever had parts of it.
  *
@@ -26,6 +30,7 @@ import { invariant, integerIn } from "@holdfast/environment";
 import { type StructCodec, struct, u53, u64 } from "@holdfast/wire-format";
 import { ExtentError, FreeSpaceCorruptError } from "./errors.ts";
 import { type Extent, checkExtent, extentBetween, extentCovers, extentEnd, wholeChunks } from "./extent.ts";
+import { ExtentSet } from "./extent-set.ts";
 import {
   LAST_BLOCK,
   NO_VALUE,
@@ -84,6 +89,10 @@ export class FreeSpace {
   #counters: FreeSpaceCounters;
   /** Blocks of whole free chunks; undefined until somebody asks. */
   #wholeBlocks: number | undefined;
+  #spared: ExtentSet = new ExtentSet();
+  /** False while an allocation looks among the spared blocks too. */
+  #isSparing = true;
+  #isAwaitingSpared = false;
   #isBusy = false;
 
   /**
@@ -109,6 +118,23 @@ export class FreeSpace {
   manage(bounds: Extent): void {
     checkExtent(bounds);
     this.#bounds = bounds;
+  }
+
+  /** Replaces the blocks that are handed out last. They need not be free. */
+  spare(blocks: ExtentSet): void {
+    this.#spared = blocks.clone();
+  }
+
+  /** Says whether blocks that a predecessor has spared may still be unknown. Allocations then stay at the cursor. */
+  awaitSpared(isAwaiting: boolean): void {
+    this.#isAwaitingSpared = isAwaiting;
+  }
+
+  /** Moves the cursor to where a successor meets no spared block. Call it before the {@link counters} go into a record. */
+  async aimCursor(): Promise<void> {
+    if (this.#spared.blockCount === 0 || this.#isAwaitingSpared) return;
+    const longest = await this.#find(this.#bounds.lengthBlocks + 1, this.#chunkBlocks);
+    if (longest !== undefined) this.#counters = { ...this.#counters, cursor: longest.run.start };
   }
 
   /** Free blocks, the unsettled included. */
@@ -150,14 +176,12 @@ export class FreeSpace {
     checkBlocks("blocks", blocks);
     checkKeptRun("keptRunBlocks", keptRunBlocks);
     return await this.#atomically(async () => {
-      const chunk = this.#chunkBlocks;
-      const wanted = Math.ceil(blocks / chunk) * chunk;
-      const first =
-        (await this.#find(wanted, chunk)) ?? (chunk > 1 ? await this.#find(blocks, 1) : undefined);
-      if (first === undefined) return undefined;
-      const found = (await this.#isLastLong(first.extent, wanted, keptRunBlocks))
-        ? await this.#beside(first, wanted, keptRunBlocks)
-        : first;
+      const wanted = Math.ceil(blocks / this.#chunkBlocks) * this.#chunkBlocks;
+      const choose = (): Promise<Candidate | undefined> => this.#choose({ blocks, wanted, keptRunBlocks });
+      let found = await choose();
+      if (this.#spared.blockCount > 0 && (found?.run.lengthBlocks ?? 0) < wanted)
+        found = longer(found, await this.#amongSpared(choose));
+      if (found === undefined) return undefined;
       const run = { start: found.run.start, lengthBlocks: Math.min(found.run.lengthBlocks, wanted) };
       await this.#cut(found.extent, run);
       const end = extentEnd(run);
@@ -232,7 +256,7 @@ export class FreeSpace {
         extent.start > start ? extent.start : start,
         extentEnd(extent) < end ? extentEnd(extent) : end,
       );
-      for (const run of this.#unsettled.gapsIn(part)) best = longer(best, { extent, run });
+      for (const run of this.#runsIn(part)) best = longer(best, { extent, run });
     }
     return best?.run;
   }
@@ -357,6 +381,46 @@ export class FreeSpace {
     }
   }
 
+  /** @param wish - `wanted` is `blocks` in whole chunks. */
+  async #choose(
+    wish: Readonly<Record<"blocks" | "wanted" | "keptRunBlocks", number>>,
+  ): Promise<Candidate | undefined> {
+    const { blocks, wanted, keptRunBlocks } = wish;
+    const chunk = this.#chunkBlocks;
+    const first =
+      (this.#isAwaitingSpared ? await this.#atCursor(wanted) : undefined) ??
+      (await this.#find(wanted, chunk)) ??
+      (chunk > 1 ? await this.#find(blocks, 1) : undefined);
+    if (first === undefined || !(await this.#isLastLong(first.extent, wanted, keptRunBlocks))) return first;
+    return await this.#beside(first, wanted, keptRunBlocks);
+  }
+
+  async #amongSpared<T>(search: () => Promise<T>): Promise<T> {
+    this.#isSparing = false;
+    try {
+      return await search();
+    } finally {
+      this.#isSparing = true;
+    }
+  }
+
+  /** The parts of a free extent that may be handed out, in order. */
+  #runsIn(extent: Extent): readonly Extent[] {
+    const settled = this.#unsettled.gapsIn(extent);
+    if (!this.#isSparing || this.#spared.blockCount === 0) return settled;
+    return settled.flatMap((run) => this.#spared.gapsIn(run));
+  }
+
+  /** A run of `blocks` from the cursor on, in the extent that the cursor is in. */
+  async #atCursor(blocks: number): Promise<Candidate | undefined> {
+    const { cursor } = this.#counters;
+    const extent = extentByStart(await this.#tree.floor(startKey(cursor)));
+    const found = this.#candidate(extent, blocks, this.#chunkBlocks);
+    return found !== undefined && found.run.start >= cursor && found.run.lengthBlocks >= blocks
+      ? found
+      : undefined;
+  }
+
   /** The smallest extent with a settled run of `blocks`; else the longest settled run. */
   async #find(blocks: number, chunk: number): Promise<Candidate | undefined> {
     let best: Candidate | undefined;
@@ -401,7 +465,7 @@ export class FreeSpace {
     const { extent } = last;
     const chunk = this.#chunkBlocks;
     const end = extentEnd(extent) - BigInt(keptBlocks);
-    const [gap] = this.#unsettled.gapsIn(extent);
+    const [gap] = this.#runsIn(extent);
     const surplus =
       gap !== undefined && end > gap.start ? wholeChunks(extentBetween(gap.start, end), chunk) : undefined;
     const isSettled = gap !== undefined && surplus !== undefined && extentCovers(gap, surplus);
@@ -428,7 +492,7 @@ export class FreeSpace {
     if (extent === undefined) return undefined;
     const { cursor } = this.#counters;
     let best: Extent | undefined;
-    for (const gap of this.#unsettled.gapsIn(extent)) {
+    for (const gap of this.#runsIn(extent)) {
       const run = wholeChunks(gap, chunk);
       if (run === undefined) continue;
       const end = extentEnd(run);

@@ -6,6 +6,7 @@ export {
   type FreeSpaceCorruptFacts,
   GrantExhaustedError,
 } from "./errors.ts";
+export { coveringExtents } from "./covering-extents.ts";
 export * from "./extent.ts";
 export { ExtentSet } from "./extent-set.ts";
 export { FreeSpace, FreeSpaceCounters, type FreeSpaceSnapshot, NO_FREE_SPACE } from "./free-space.ts";

@@ -11,7 +11,7 @@ import {
   type OptionChecks,
   wrongType,
 } from "@holdfast/environment";
-import { checkKey, type Key } from "@holdfast/wire-format";
+import { checkKey, copyRange, type Key } from "@holdfast/wire-format";
 import { TransactionTooLargeError, ValueTooLongError } from "./errors.ts";
 import { CACHE_BYTES_MIN } from "./cache-budget.ts";
 import type { Operation } from "./group-commit.ts";
@@ -19,8 +19,8 @@ import type { ItemStoreOptions } from "./item-store.ts";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "./journal.ts";
 import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "./journal-format.ts";
-import type { ScanOptions } from "./scan.ts";
-import type { Transaction } from "./transactions.ts";
+import type { ScanOptions } from "./scans/scan.ts";
+import type { LivingTransaction } from "./transactions/transaction.ts";
 
 const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   isReverse: checkBoolean,
@@ -116,12 +116,17 @@ export function ownScanOptions(options: unknown): ScanOptions {
 }
 
 /** Wraps a transaction for its body. Arguments and results are copied, so that the body cannot alter recorded reads. */
-export function guardedTransaction(inner: Transaction, valueBytesMax: number): Transaction {
+export function guardedTransaction(inner: LivingTransaction, valueBytesMax: number): LivingTransaction {
   return {
     async get(key) {
       const value = await inner.get(ownKey("key", key));
       return value && copyBytes(value);
     },
+    async getLiving(key) {
+      const value = await inner.getLiving(ownKey("key", key));
+      return value && copyBytes(value);
+    },
+    scanLiving: (scan) => inner.scanLiving({ ...scan, range: copyRange("range", scan.range) }),
     put: (key, value) => inner.put(ownKey("key", key), ownValue("value", value, valueBytesMax)),
     del: (key) => inner.del(ownKey("key", key)),
   };

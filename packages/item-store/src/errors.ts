@@ -81,6 +81,19 @@ export class ConflictError extends HoldfastError<"ERR_HOLDFAST_CONFLICT", { read
   }
 }
 
+/** The volume needed the space in which a long scan's moment stood. */
+export class ScanExpiredError extends HoldfastError<"ERR_HOLDFAST_SCAN_EXPIRED", Record<string, never>> {
+  constructor(options?: ErrorOptions) {
+    super(
+      "ERR_HOLDFAST_SCAN_EXPIRED",
+      "retry",
+      "the volume needed the space of items that were replaced since this scan began: scan again, scan a snapshot, or grow the volume",
+      {},
+      options,
+    );
+  }
+}
+
 /** A journal write failed: whether the transactions in it survive is unknown. The store is at its end. */
 export class JournalWriteError extends HoldfastError<
   "ERR_HOLDFAST_JOURNAL_WRITE",

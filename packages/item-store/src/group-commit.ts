@@ -60,7 +60,7 @@ export interface GroupCommitOptions {
   /** The newest cut that the member knows. */
   cut(): number;
   /** Told of each item with a lifetime that enters the memtable. */
-  onLifetime(): void;
+  onLifetime(stored: Uint8Array): void;
   /** Told once when a group failed. */
   failed(error: unknown): void;
 }
@@ -220,7 +220,7 @@ export class GroupCommit {
     for (const { items } of group)
       items.operations.forEach(({ key, value }, index) => {
         memtables.active.put(key, items.seqs[index] ?? 0n, value);
-        if (hasLifetime(value)) this.#options.onLifetime();
+        if (hasLifetime(value)) this.#options.onLifetime(value);
       });
     this.#group = [];
     memtables.applied();

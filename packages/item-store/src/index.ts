@@ -35,7 +35,12 @@ export {
   LockRanges,
   lockRangeOf,
 } from "./lock-ranges.ts";
-export { checkLifetime, refuseMisnamedLifetime, writeOptionsOf } from "./lifetimes/lifetime-arguments.ts";
+export {
+  checkLifetime,
+  putOptionsOf,
+  refuseMisnamedLifetime,
+  writeOptionsOf,
+} from "./lifetimes/lifetime-arguments.ts";
 export { storedValueOf, userValueOf } from "./lifetimes/stored-value.ts";
 export type * from "./lifetimes/types.ts";
 export { type Codec, DecodingError, type Encoding } from "./values/codecs.ts";
@@ -49,7 +54,7 @@ export {
   type ItemRangeOptions,
 } from "./values/ranges.ts";
 export { MEMTABLE_BYTES_MAX } from "./memtables.ts";
-export type { ScanItem } from "./page.ts";
+export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, type ScanItem } from "./page.ts";
 export { checkGuid, checkSnapshotName, SNAPSHOT_NAME_LENGTH_MAX, unknownBase } from "./past/arguments.ts";
 export * from "./past/errors.ts";
 export type { Past } from "./past/past.ts";
@@ -76,7 +81,7 @@ export {
   UNKNOWN,
 } from "./read-cache.ts";
 export { type JournalReplay, type ReplayedJournal, replayJournal, verifyJournal } from "./replay.ts";
-export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, SCAN_PREFETCH_MAX, type ScanOptions } from "./scan.ts";
+export { SCAN_PREFETCH_MAX, type ScanOptions } from "./scans/scan.ts";
 export type { OperationCaller, OperationExecutor } from "./served/executor.ts";
 export {
   OFFERED_PARTS_MAX,
@@ -98,7 +103,13 @@ export {
   SHORTAGE_PAUSE_MS_MIN,
 } from "./shortage.ts";
 export { TableCursor, type TableRows } from "./table-cursor.ts";
-export { TRANSACTION_ATTEMPTS_MAX, TRANSACTION_READS_MAX, type Transaction } from "./transactions.ts";
+export type { TransactionCursor } from "./transactions/range-cursor.ts";
+export { TRANSACTION_ATTEMPTS_MAX } from "./transactions/run-transaction.ts";
+export {
+  type LivingTransaction,
+  TRANSACTION_READS_MAX,
+  type Transaction,
+} from "./transactions/transaction.ts";
 export {
   DATASET_ZONE,
   DatasetKeys,
@@ -133,7 +144,8 @@ export * from "./datasets/item-catalog.ts";
 export type { VolumeChange } from "./datasets/changes.ts";
 export { DatasetDestroyedError } from "./datasets/life.ts";
 export { deleteRemains } from "./datasets/remains.ts";
-export type { TransactionPart, VolumeTransaction } from "./datasets/volume-transaction.ts";
+export { openCursor, type TransactionPart } from "./datasets/transaction-part.ts";
+export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
 export { refuseForeignBounds, refuseMisnamedValue } from "./datasets/misnamed-fields.ts";
 export { scanOptionsOf } from "./datasets/scan-options.ts";
 export {

@@ -19,6 +19,7 @@ import {
   wrongType,
 } from "@holdfast/environment";
 import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol";
+import { readLifetime } from "@holdfast/segment";
 import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-format";
 import { checkStoreOptions, guardedTransaction, ownOperations, ownScanOptions } from "./arguments.ts";
 import { DatasetGates } from "./datasets/gates.ts";
@@ -27,6 +28,7 @@ import { StoreClosedError } from "./errors.ts";
 import { COMMIT_QUEUE_BYTES_MAX, GroupCommit, type Operation } from "./group-commit.ts";
 import { Journal, type JournalRegion } from "./journal.ts";
 import { JournalSize } from "./journal-size.ts";
+import { Deadlines } from "./lifetimes/deadlines.ts";
 import { Lifetimes } from "./lifetimes/lifetimes.ts";
 import { Reaper } from "./lifetimes/reaper.ts";
 import { type CachedRange, LockRanges } from "./lock-ranges.ts";
@@ -39,16 +41,17 @@ import { PastItems } from "./past/past-items.ts";
 import type { StorePorts } from "./ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
 import { Reads } from "./reads.ts";
-import { type ScanOptions, scanPages, type ScanSources } from "./scan.ts";
 import { ScanPace } from "./scan-pace.ts";
+import { type Scan, type ScanOptions, scanPages, type ScanSources, stepwisePages } from "./scans/scan.ts";
+import { SparedSegments } from "./scans/spared-segments.ts";
 import { SegmentLookup } from "./segment-lookup.ts";
 import { Executor } from "./served/executor.ts";
 import { Router } from "./served/router.ts";
-import { routedPages } from "./served/served-scan.ts";
 import { Shipping } from "./served/shipping.ts";
 import { WriteOrder } from "./served/write-order.ts";
 import { acquireAll, checkedSizeBytes, type HeldLocks, submit, want } from "./submit.ts";
-import { type Transaction, runTransaction, type TransactionSources } from "./transactions.ts";
+import { runTransaction } from "./transactions/run-transaction.ts";
+import type { LivingTransaction, TransactionSources } from "./transactions/transaction.ts";
 import { Turns } from "./turns.ts";
 import { Watches } from "./watches.ts";
 import { LogReader } from "./watch/log-reader.ts";
@@ -125,7 +128,11 @@ export class ItemStore {
   readonly #renewal: ManifestRenewal;
   readonly #memtables: Memtables;
   readonly #commits: GroupCommit;
+  readonly #deadlines: Deadlines;
+  readonly #spared: SparedSegments;
   readonly #reads: Reads;
+  /** What scans and transactions work with. */
+  readonly #sources: TransactionSources;
   readonly #watches: Watches = new Watches();
   readonly #logs: LogWriter;
   readonly #turns: Turns;
@@ -142,6 +149,7 @@ export class ItemStore {
   #closing: Promise<void> | undefined;
   #isClosed = false;
   #warmReadCount = 0;
+  #hasOwnedRows = false;
 
   /** @throws RangeError when the journal's halves are too small or too great. */
   constructor(ports: StorePorts, options: ItemStoreOptions) {
@@ -233,10 +241,22 @@ export class ItemStore {
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
       checkCommitted: () => ports.checkCommitted(),
       cut: () => ports.cut?.() ?? 0,
-      onLifetime: () => this.reaper?.wake(),
+      onLifetime: (stored) => {
+        this.#hasOwnedRows ||= readLifetime(stored).owner !== undefined;
+        this.reaper?.wake();
+      },
       failed,
     });
-    this.#reads = new Reads(ports, this.#memtables, cache, this.#segments);
+    const deadlines = new Deadlines({ clock: ports.clock, lifetimes, commits: this.#commits });
+    this.#deadlines = deadlines;
+    this.#spared = new SparedSegments(ports);
+    this.#reads = new Reads({
+      ports,
+      memtables: this.#memtables,
+      cache,
+      segments: this.#segments,
+      deadlines,
+    });
     this.#shipping = new Shipping({
       ports,
       ranges: this.#ranges,
@@ -249,12 +269,17 @@ export class ItemStore {
     this.logReader = ports.watch && new LogReader(ports.watch, () => this.#check());
     this.#router = new Router(ports, this.#shipping, this.#logs);
     this.#order = new WriteOrder(this.#router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX);
-    const unleased = { ...ports, lease: { isValid: true, valid: () => Promise.resolve() } };
+    this.#sources = this.#makeSources();
+    const unleased: ScanSources = {
+      ...this.#sources,
+      ports: { ...ports, lease: { isValid: true, valid: () => Promise.resolve() } },
+      route: async ({ wanted, signal }) => ({ held: await this.#router.insist(wanted, signal) }),
+    };
     this.#executor = new Executor({
-      ...this.#transactionSources(() => this.#check()),
+      ...this.#sources,
+      unleased,
       known: (key) => this.#known(key),
-      scan: (range, given) =>
-        scanPages({ ...this.#scanSources(given), ports: unleased }, range, this.#ranges.within(range), given),
+      scan: (range, signal) => stepwisePages(unleased, range, signal),
       onWrite: () => {
         this.#servingEpoch = this.#journal.epoch;
       },
@@ -378,14 +403,13 @@ export class ItemStore {
    * @throws {@link ConflictError} `ERR_HOLDFAST_CONFLICT` when others were faster in every attempt; otherwise as
    *   {@link transact}, and whatever `run` throws.
    */
-  async transaction<T>(run: (tx: Transaction) => Promise<T>, signal?: AbortSignal): Promise<T> {
+  async transaction<T>(run: (tx: LivingTransaction) => Promise<T>, signal?: AbortSignal): Promise<T> {
     checkFunction("run", run);
-    const check = this.#checkWith(signal, "the transaction");
     checkLive(signal, "the transaction");
     if (this.#isOver) await this.#refuse();
     this.#warmReadCount += 1;
     if (this.#warmReadCount % WARM_READS_PER_TURN === 0) await this.#ports.clock.yield();
-    const sources = this.#transactionSources(check);
+    const sources = this.#sourcesWith(signal, "the transaction");
     const beganMs = this.#meter.begin();
     const running = runTransaction(
       sources,
@@ -405,7 +429,7 @@ export class ItemStore {
     this.#valueBytesMax = valueBytesMax;
   }
 
-  #transactionSources(check: () => void): TransactionSources {
+  #makeSources(): TransactionSources {
     return {
       router: this.#router,
       ports: this.#ports,
@@ -415,43 +439,57 @@ export class ItemStore {
       watches: this.#watches,
       logs: this.#logs,
       turns: this.#turns,
-      itemsBytesMax: () => this.#itemsBytesMax,
-      check,
-    };
-  }
-
-  /**
-   * The items of a range in key order, page by page. Items that share their first 11 bytes are seen as of one moment.
-   *
-   * @throws RangeError when the range leaves one dataset.
-   */
-  scan(range: KeyRange, options: ScanOptions = {}): AsyncGenerator<readonly ScanItem[]> {
-    return this.#scan(
-      keepOutcome(() => ({ range: copyRange("range", range), options: ownScanOptions(options) })),
-    );
-  }
-
-  async *#scan(
-    given: () => { readonly range: KeyRange; readonly options: ScanOptions },
-  ): AsyncGenerator<readonly ScanItem[]> {
-    const { range, options } = given();
-    checkLive(options.signal, "the scan");
-    if (this.#isOver) await this.#refuse();
-    const [sources, ranges] = [this.#scanSources(options), this.#ranges.within(range)];
-    if (this.#ports.server === undefined) yield* scanPages(sources, range, ranges, options);
-    else yield* this.#meter.timeScan(routedPages({ sources, router: this.#router, range }, ranges, options));
-  }
-
-  #scanSources({ signal }: ScanOptions): ScanSources {
-    return {
-      ports: this.#ports,
       memtables: this.#memtables,
       cache: this.#cache,
       segments: this.#segments,
       pace: this.#scanPace,
       renewal: this.#renewal,
-      check: this.#checkWith(signal, "the scan"),
+      lifetimes: this.lifetimes,
+      deadlines: this.#deadlines,
+      spared: this.#spared,
+      route: (call) => this.#router.route(call),
+      hasOwnedRows: () => this.#hasOwnedRows,
+      itemsBytesMax: () => this.#itemsBytesMax,
+      check: () => this.#check(),
     };
+  }
+
+  /**
+   * The items of a range in key order, page by page, all as of the moment of the first step.
+   *
+   * @throws RangeError when the range leaves one dataset; {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED`.
+   */
+  scan(range: KeyRange, options: ScanOptions = {}): AsyncGenerator<readonly ScanItem[]> {
+    return this.#scan(
+      keepOutcome(() => {
+        const [own, given] = [copyRange("range", range), ownScanOptions(options)];
+        return { ...given, range: own, isReverse: given.isReverse === true, isLiving: false };
+      }),
+    );
+  }
+
+  /** Like {@link scan}, without the items that users do not see; for {@link Dataset}, which has checked the arguments. */
+  scanLiving({
+    range,
+    limit,
+    isReverse,
+    signal,
+    onKeyless,
+  }: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]> {
+    return this.#scan(() => ({ range, limit, isReverse, signal, onKeyless, isLiving: true }));
+  }
+
+  /** All rows of a range, each page as of its own moment. It cannot expire, so it suits work that frees space. */
+  scanStepwise(range: KeyRange, signal?: AbortSignal): AsyncGenerator<readonly ScanItem[]> {
+    return stepwisePages(this.#sourcesWith(signal, "the scan"), copyRange("range", range), signal);
+  }
+
+  async *#scan(given: () => Scan): AsyncGenerator<readonly ScanItem[]> {
+    const scan = given();
+    checkLive(scan.signal, "the scan");
+    if (this.#isOver) await this.#refuse();
+    const pages = scanPages(this.#sourcesWith(scan.signal, "the scan"), scan);
+    yield* this.#ports.server === undefined ? pages : this.#meter.timeScan(pages);
   }
 
   /**
@@ -542,6 +580,7 @@ export class ItemStore {
 
   async #close(): Promise<void> {
     this.reaper?.stop();
+    this.#spared.close();
     this.#executor.close();
     this.#commits.close(new StoreClosedError());
     await this.#shipping.settled();
@@ -564,16 +603,19 @@ export class ItemStore {
     this.#failure = error;
     this.#executor.close();
     this.reaper?.stop();
+    this.#spared.close();
     this.#commits.fail(error);
     this.#memtables.ended();
   }
 
-  /** A check for a call that goes on for a while: of the store, and of the caller's signal. */
-  #checkWith(signal: AbortSignal | undefined, what: string): () => void {
-    return () => {
+  /** The sources for a call that goes on for a while, and so checks the caller's signal too. */
+  #sourcesWith(signal: AbortSignal | undefined, what: string): TransactionSources {
+    if (signal === undefined) return this.#sources;
+    const check = (): void => {
       checkLive(signal, what);
       this.#check();
     };
+    return { ...this.#sources, check };
   }
 
   /** True when calls are refused from now on. */

@@ -233,7 +233,13 @@ export class ItemTable {
     return new TableCursor(this, this.#order.runs(this, this.#count), this.#rowsView, range, isReverse);
   }
 
-  /** The same for the whole table, or for one of its {@link layers}, in one run, for writing it out. */
+  /** Makes cursors, at any later time, over the items as they are now. */
+  snapshot(): (range: KeyRange, isReverse: boolean) => TableCursor {
+    const [runs, rows] = [this.#order.runs(this, this.#count), this.#rowsView];
+    return (range, isReverse) => new TableCursor(this, runs, rows, range, isReverse);
+  }
+
+  /** The same as {@link cursor} for the whole table, or for one of its {@link layers}, in one run, for writing it out. */
   wholeCursor(range: KeyRange, layer?: Layer): TableCursor {
     const run = this.#order.settle(this, this.#count);
     return new TableCursor(

@@ -10,12 +10,12 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 import { CacheBudget } from "./cache-budget.ts";
 import { ManifestDamagedError } from "./errors.ts";
 import { Lifetimes } from "./lifetimes/lifetimes.ts";
-import type { ScanItem } from "./page.ts";
+import { readPage, type ScanItem } from "./page.ts";
 import { Past } from "./past/past.ts";
 import { PastItems } from "./past/past-items.ts";
 import type { PastPorts } from "./past/ports.ts";
 import type { StoreManifestView } from "./ports.ts";
-import { readPage, type ScanOptions } from "./scan.ts";
+import type { ScanOptions } from "./scans/scan.ts";
 import { ScanPace } from "./scan-pace.ts";
 import { SegmentLookup } from "./segment-lookup.ts";
 

@@ -3,7 +3,7 @@
  * everything else that a scan does.
  */
 import { copyBytes } from "@holdfast/environment";
-import type { ItemPosition } from "@holdfast/segment";
+import type { ItemPosition, PositionedCursor } from "@holdfast/segment";
 import { KEY_BYTES, type Key } from "@holdfast/wire-format";
 
 /** An item that a scan found: the caller's own, though the items of a page share memory. */
@@ -11,6 +11,15 @@ export interface ScanItem {
   readonly key: Key;
   readonly value: Uint8Array;
 }
+
+/** Items in a page unless the options say less. */
+export const SCAN_PAGE_ITEMS_MAX = 1024;
+
+/** Bytes of keys and values after which a page is full, 256 KiB; one item may exceed it. */
+export const SCAN_PAGE_BYTES_MAX = 262_144;
+
+/** Rows that are left out before a page ends, so that other events get a turn. */
+const OMITTED_ROWS_MAX = 8192;
 
 /** Bytes of a buffer; a value longer than a quarter of it gets one of its own. */
 const BUFFER_BYTES = 65_536;
@@ -29,6 +38,8 @@ export class Page {
   readonly items: ScanItem[] = [];
   /** Bytes of their keys and values. */
   sizeBytes = 0;
+  /** Rows that were left out. */
+  omittedCount = 0;
   /** True if nothing follows. */
   isLast = false;
   readonly #bufferBytes: number;
@@ -86,6 +97,26 @@ export class Page {
     this.#end += length;
     return start;
   }
+}
+
+/** The next page of a cursor that leaves deletions out. @param shows - False for a row to leave out too. */
+export async function readPage(
+  cursor: PositionedCursor,
+  itemsMax: number,
+  shows?: (position: ItemPosition) => boolean | Promise<boolean>,
+): Promise<Page> {
+  const countMax = Math.min(itemsMax, SCAN_PAGE_ITEMS_MAX);
+  const page = new Page(countMax);
+  while (page.items.length < countMax && page.sizeBytes < SCAN_PAGE_BYTES_MAX) {
+    if (!(cursor.nextSync() ?? (await cursor.next()))) {
+      page.isLast = true;
+      break;
+    }
+    const isShown = shows?.(cursor.position) ?? true;
+    if (isShown === true || (isShown !== false && (await isShown))) page.add(cursor.position);
+    else if ((page.omittedCount += 1) === OMITTED_ROWS_MAX) break;
+  }
+  return page;
 }
 
 function viewOf(source: DataView, offset: number, length: number): Uint8Array {

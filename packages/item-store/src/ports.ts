@@ -131,6 +131,11 @@ export interface StorePorts extends RetiredOptions {
   /** Fetches the newest committed manifest from the server. */
   refreshManifest(): Promise<void>;
   /**
+   * Asks the server to hand out these blocks last, in place of those of the call before. Resolves when {@link manifest} lacks all segments
+   * whose blocks it may have handed out earlier. Without it a long scan fails as soon as the space of a segment is used again.
+   */
+  spareBlocks?(extents: readonly StoreExtent[]): Promise<void>;
+  /**
    * The read half of announce-then-read after a journal write: resolves if this member was not evicted before the
    * write was done; waits through a fail-over. A rejection ends the store.
    */

@@ -6,6 +6,8 @@
  * they are seen in one of them. After the await of a segment's read, memory is asked again, since a local commit may
  * have come in between.
  *
+ * Z10: a key that an overdue commit writes is not known until that commit is applied.
+ *
  * A stale segment means that the manifest is older than the reuse of its space: it is fetched again and the read starts
  * over. The same version twice is damage.
  */
@@ -13,6 +15,7 @@ import { StaleSegmentError } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
 import { ManifestDamagedError } from "./errors.ts";
 import { hashKey } from "./item-table.ts";
+import type { Deadlines } from "./lifetimes/deadlines.ts";
 import type { CachedRange } from "./lock-ranges.ts";
 import type { Memtables } from "./memtables.ts";
 import type { StorePorts } from "./ports.ts";
@@ -22,14 +25,25 @@ import type { SegmentLookup } from "./segment-lookup.ts";
 /** Manifests that one read goes through before it gives up and lets its caller try again. */
 const STALE_READS_MAX = 32;
 
+/** What reads work with. */
+export interface ReadSources {
+  readonly ports: StorePorts;
+  readonly memtables: Memtables;
+  readonly cache: ReadCache;
+  readonly segments: SegmentLookup;
+  readonly deadlines: Deadlines;
+}
+
 /** Reads keys. */
 export class Reads {
   readonly #ports: StorePorts;
   readonly #memtables: Memtables;
   readonly #cache: ReadCache;
   readonly #segments: SegmentLookup;
+  readonly #deadlines: Deadlines;
 
-  constructor(ports: StorePorts, memtables: Memtables, cache: ReadCache, segments: SegmentLookup) {
+  constructor({ ports, memtables, cache, segments, deadlines }: ReadSources) {
+    this.#deadlines = deadlines;
     this.#ports = ports;
     this.#memtables = memtables;
     this.#cache = cache;
@@ -38,11 +52,7 @@ export class Reads {
 
   /** Looks `key` up in memory, including cached blocks of segments. */
   tryGet(key: Key, range: CachedRange): Lookup {
-    const known = this.#remembered(key, range);
-    if (known !== UNKNOWN) return known;
-    const value = this.#segments.tryGet(key, this.#ports.manifest().view.sourcesFor(key));
-    if (value !== UNKNOWN) this.#cache.add(key, value, range, this.#cache.stamp);
-    return value;
+    return this.#deadlines.overdueAt(key) === undefined ? this.#inMemory(key, range) : UNKNOWN;
   }
 
   /**
@@ -51,9 +61,11 @@ export class Reads {
    * @throws {@link ManifestDamagedError} `ERR_HOLDFAST_MANIFEST_DAMAGED`; {@link DeviceError}.
    */
   async get(key: Key, range: CachedRange): Promise<Uint8Array | undefined> {
+    const overdue = this.#deadlines.overdueAt(key);
+    if (overdue !== undefined) await overdue;
     const retry = new StaleRetry(this.#ports, this.#segments);
     for (;;) {
-      const known = this.tryGet(key, range);
+      const known = this.#inMemory(key, range);
       if (known !== UNKNOWN) return known;
       const stamp = this.#cache.stamp;
       const { version, view } = this.#ports.manifest();
@@ -67,6 +79,14 @@ export class Reads {
         await retry.after(error, version);
       }
     }
+  }
+
+  #inMemory(key: Key, range: CachedRange): Lookup {
+    const known = this.#remembered(key, range);
+    if (known !== UNKNOWN) return known;
+    const value = this.#segments.tryGet(key, this.#ports.manifest().view.sourcesFor(key));
+    if (value !== UNKNOWN) this.#cache.add(key, value, range, this.#cache.stamp);
+    return value;
   }
 
   #remembered(key: Key, range: CachedRange): Lookup {

@@ -14,8 +14,13 @@ export class ScanPace {
   #workBytes = 0;
 
   /** Called once for each page; true when other events should have a turn. */
-  isDueAfter(page: { readonly sizeBytes: number; readonly items: readonly unknown[] }): boolean {
-    this.#workBytes += PAGE_BYTES + page.items.length * ITEM_BYTES + page.sizeBytes;
+  isDueAfter(page: {
+    readonly sizeBytes: number;
+    readonly items: readonly unknown[];
+    readonly omittedCount?: number;
+  }): boolean {
+    const rowCount = page.items.length + (page.omittedCount ?? 0);
+    this.#workBytes += PAGE_BYTES + rowCount * ITEM_BYTES + page.sizeBytes;
     if (this.#workBytes < BYTES_PER_TURN) return false;
     this.#workBytes = 0;
     return true;

@@ -13,6 +13,7 @@
  * differ in trailing zeros alone the shorter comes first by its length. The mark exceeds every length.
  */
 import { bigintIn, checkBytes, ownBytes, U64_MAX } from "@holdfast/environment";
+import type { ItemPosition } from "@holdfast/segment";
 import {
   checkKey,
   KEY_BYTES,
@@ -131,6 +132,12 @@ export function hasUserKey(key: Key): boolean {
   const length = key[LENGTH_OFFSET] as number;
   const isUsers = key[0] === DATASET_ZONE && key[USER_KEY_OFFSET - 1] === USER_ITEM_TYPE;
   return isUsers && (key.length > KEY_BYTES || (length >= 1 && length <= HEAD_BYTES));
+}
+
+/** {@link hasUserKey} for the row at a cursor, whose key lies in {@link datasetRange}. */
+export function hasUserKeyAt({ row, rowOffset, tailLength = 0 }: ItemPosition): boolean {
+  const length = row.getUint8(rowOffset + LENGTH_OFFSET);
+  return tailLength > 0 || (length >= 1 && length <= HEAD_BYTES);
 }
 
 /** Identity of the dataset that a key belongs to. */

@@ -1,22 +1,24 @@
 /*
- * Detects local conflicts. An optimistic transaction watches the keys that it has read. A local commit that touches one of them marks the
+ * Detects local conflicts. An optimistic transaction watches the keys that it has read, and its ranges while it validates them. A local commit that touches one of them marks the
  * transaction as overtaken as soon as the commit is submitted.
  *
  * Without watchers this costs nothing. Commits of other members need no watch: they need the lock, and are detected when the values are
  * compared under it.
  */
-import type { Key } from "@holdfast/wire-format";
+import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format";
 import type { Operation } from "./group-commit.ts";
+import { LOCK_PREFIX_BYTES } from "./lock-ranges.ts";
 
 /** A transaction that watches keys. */
 export interface Watcher {
-  /** Names the watched key that was committed to last; undefined: none was. */
+  /** Names the watched key or range that was committed to last; undefined: none was. */
   overtakenAt: string | undefined;
 }
 
 /** Watched keys of one store. */
 export class Watches {
   readonly #byKey: Map<string, Set<Watcher>> = new Map();
+  readonly #ranges: Map<Watcher, readonly KeyRange[]> = new Map();
 
   /** Tells `watcher` of commits to the key that `name` names, from now on. */
   watch(name: string, watcher: Watcher): void {
@@ -34,14 +36,38 @@ export class Watches {
     }
   }
 
+  /** Tells `watcher` of commits to these ranges, from now on. */
+  watchRanges(ranges: readonly KeyRange[], watcher: Watcher): void {
+    this.#ranges.set(watcher, ranges);
+  }
+
+  /** Ends what {@link watchRanges} began. */
+  unwatchRanges(watcher: Watcher): void {
+    this.#ranges.delete(watcher);
+  }
+
   /** Marks the watchers of these operations' keys as overtaken. */
   touched(operations: readonly Operation[]): void {
+    for (const [watcher, ranges] of this.#ranges) {
+      const range = watcher.overtakenAt === undefined ? findWritten(ranges, operations) : undefined;
+      if (range !== undefined) watcher.overtakenAt = rangeName(range);
+    }
     if (this.#byKey.size === 0) return;
     for (const { key } of operations) {
       const name = keyName(key);
       for (const watcher of this.#byKey.get(name) ?? []) watcher.overtakenAt = name;
     }
   }
+}
+
+/** The first of `ranges` in which one of the operations writes. */
+export function findWritten(ranges: readonly KeyRange[], writes: readonly Operation[]): KeyRange | undefined {
+  return ranges.find((range) => writes.some(({ key }) => rangeHas(range, key)));
+}
+
+/** Names the lock range in which a range begins. No key has such a name. */
+export function rangeName({ start }: Pick<KeyRange, "start">): string {
+  return keyName(start.subarray(0, LOCK_PREFIX_BYTES));
 }
 
 /** A key as text that can key a map. */

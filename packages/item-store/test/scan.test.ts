@@ -97,23 +97,36 @@ test("a scan holds no lock while its consumer has a page", async () => {
     await two.store.transact([{ key: key("b1"), value: text("2") }]);
   }
 
-  expect(seen).toEqual(["1", "2"]);
+  expect(seen).toEqual(["1", "1"]);
+  expect(await one.store.get(key("b1"))).toEqual(text("2"));
 });
 
-test("a slow scan goes on where it was when the space of its segments is used again", async () => {
-  const server = new Server();
+/** Scans 400 keys, and has their segment merged after the second page. */
+async function scanBesideMerge(server: Server, seen: string[]): Promise<readonly string[]> {
   const { store } = openMember(server, 11n, { readCacheBytesMax: 0, blockCacheBytesMax: 0 });
   const names = Array.from({ length: 400 }, (_, n) => `k${1000 + n}`);
   await store.transact(names.map((name) => ({ key: key(name), value: new Uint8Array(500) })));
   await store.flush();
-
-  const seen: string[] = [];
   for await (const page of store.scan(WHOLE, { pageItemsMax: 50 })) {
     if (seen.length === 100) await server.compact();
     seen.push(...page.map((item) => new TextDecoder().decode(item.key.subarray(10, 15))));
   }
+  return names;
+}
+
+test("a slow scan goes on where it was when its segments are merged", async () => {
+  const seen: string[] = [];
+
+  const names = await scanBesideMerge(new Server(), seen);
 
   expect(seen).toEqual(names);
+});
+
+test("a slow scan fails, and mixes no moments, when the volume needs the space of its segments", async () => {
+  const server = new Server();
+  server.isSparing = false;
+
+  await expect(scanBesideMerge(server, [])).rejects.toMatchObject({ code: "ERR_HOLDFAST_SCAN_EXPIRED" });
 });
 
 test("after a scan the absence of keys in its lock ranges is known without a read", async () => {

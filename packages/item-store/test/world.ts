@@ -50,6 +50,10 @@ interface Manifest {
 
 /** The server: manifest, space, segment ids, recorded epochs, evictions. */
 export class Server {
+  /** The extents that the long scans of each member read. */
+  readonly spared: Map<bigint, readonly StoreExtent[]> = new Map();
+  /** False: the volume needs that space. */
+  isSparing = true;
   readonly device: MemoryDevice;
   readonly clock: Clock = new WaitingClock();
   manifest: Manifest = { version: 1n, refs: [], view: ManifestView.EMPTY };
@@ -140,7 +144,9 @@ export class Server {
       if (writer.unused !== undefined) this.put(writer.unused);
     }
     this.#publish(outputs);
+    const spared = this.isSparing ? [...this.spared.values()].flat() : [];
     for (const { extent } of refs) {
+      if (spared.some(({ start }) => start === extent.start)) continue;
       const offset = Number(blockOffset(extent.start));
       this.device.bytes.fill(0xee, offset, offset + extent.lengthBlocks * BLOCK_BYTES);
       this.put(extent);
@@ -257,6 +263,10 @@ export function openMember(
     async refreshManifest() {
       await Promise.resolve();
       member.refreshCount += 1;
+      known = server.manifest;
+    },
+    async spareBlocks(extents) {
+      server.spared.set(rid, extents);
       known = server.manifest;
     },
     async checkCommitted() {

@@ -47,6 +47,7 @@ export {
   type ItemOwner,
   type ItemRangeOptions,
   type LifetimeOptions,
+  type PutOptions as ItemPutOptions,
   type WriteOptions,
   Dataset,
   DatasetDestroyedError,

@@ -52,6 +52,7 @@ import { MemberSpace } from "./client/member-space.ts";
 import { Monitoring } from "./client/monitoring.ts";
 import { ServerDirectory } from "./client/server-directory.ts";
 import { ServerLink } from "./client/server-link.ts";
+import { SparedBlocks } from "./client/spared-blocks.ts";
 import { TermStatusReader } from "./client/term-status-reader.ts";
 import { watchLink } from "./client/watch-link.ts";
 import { WriteWatch } from "./client/write-watch.ts";
@@ -176,6 +177,7 @@ export class MemberParts {
   readonly #newestSeen: NewestSeen = new NewestSeen();
   readonly #recordedServer: RecordedServer = new RecordedServer();
   readonly #manifest: ManifestFollower;
+  readonly #spared: SparedBlocks;
   readonly #locks: LockClientDriver;
   readonly #operations: OperationLink;
   /** The newest server, by its term. */
@@ -236,6 +238,7 @@ export class MemberParts {
     this.itemOwners = new ItemOwners(rid, this.link, log);
     this.lockRelay = new LockRelay(this.link.call, this.superBlock.key, options.cryptography);
     this.#manifest = new ManifestFollower(options, fsid, this.link);
+    this.#spared = new SparedBlocks(this.link, this.#manifest);
     this.#sizes = this.geometry.sizes;
     const pool = new MemberPool(this.#sizes.pool);
     const onGrown = (): void => {
@@ -320,6 +323,7 @@ export class MemberParts {
         cut: () => link.cut,
         manifest: () => this.#manifest.current,
         refreshManifest: () => this.#manifest.refresh(),
+        spareBlocks: (extents) => this.#spared.replace(extents),
         checkCommitted: () => this.#checkCommitted(),
         moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
         resizeJournal: (half, lengthBlocks) => journal.resize(half, lengthBlocks),
@@ -459,6 +463,7 @@ export class MemberParts {
         handle: (_server, command, body, respond) => this.#handle(command, body, respond),
         serverRelease: () => this.#serverRelease,
         scopeReport: () => this.itemOwners.report(),
+        sparedReport: () => this.#spared.report(),
         onServer: (term) => {
           this.namedLocks.meet(term);
           this.monitoring.meet({ term, rid: this.#serverAt?.rid ?? 0n });

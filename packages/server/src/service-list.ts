@@ -17,6 +17,7 @@ import { type Service, type ServiceContext, Services } from "./service.ts";
 import { SnapshotService } from "./snapshots/snapshot-service.ts";
 import { GrowthService } from "./space/growth-service.ts";
 import { SpaceService } from "./space/space-service.ts";
+import { SparingService } from "./space/sparing-service.ts";
 import { WatchService } from "./watches/watch-service.ts";
 
 /** Add a new service here. Hooks are called in this order. */
@@ -25,6 +26,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   NamedLockService,
   ItemOwnerService,
   SpaceService,
+  SparingService,
   GrowthService,
   AccountService,
   ActivityService,

@@ -51,6 +51,7 @@ import { DATASET_TREE_FORMATS } from "./datasets/dataset-records.ts";
 import { GrowReply, Growth } from "./growth-messages.ts";
 import { TicketMark } from "./renewal-ticket.ts";
 import { SNAPSHOT_MESSAGE_FORMATS } from "./snapshot-messages.ts";
+import { SPARED_BLOCKS_FORMATS } from "./spared-blocks-messages.ts";
 import { SuperBlock } from "./super-block.ts";
 import { VolumeState } from "./volume-state.ts";
 import { SpacePart, SpaceRequest, VolumeSpace } from "./volume-space.ts";
@@ -119,6 +120,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   DropSegmentsRequest,
   DropSegmentsReply,
   ...ITEM_OWNER_FORMATS,
+  ...SPARED_BLOCKS_FORMATS,
   LIFETIME_FORMAT,
   ...DATASET_MESSAGE_FORMATS,
   CompactedRequest,

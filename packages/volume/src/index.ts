@@ -42,5 +42,6 @@ export * from "./volume-space.ts";
 export * from "./volume-state.ts";
 export * from "./respond.ts";
 export * from "./snapshot-messages.ts";
+export * from "./spared-blocks-messages.ts";
 export * from "./receives/receive-messages.ts";
 export * from "./receives/receive-table.ts";

@@ -7,13 +7,14 @@ import {
   type Format,
   message,
   type MessageCodec,
+  optional,
   uint,
   uint53,
   uint64,
 } from "@holdfast/wire-format";
 
 /** Command numbers. */
-export const ItemOwnerCommand = { report: 125, findEnded: 126 } as const;
+export const ItemOwnerCommand = { report: 125, findEnded: 126, census: 127 } as const;
 
 /** The scope of the items that end only with their member. */
 export const MEMBER_SCOPE = 0;
@@ -66,5 +67,41 @@ export const FindEndedReply: MessageCodec<FindEndedReply> = message("FindEndedRe
   haveEnded: array(bool, OWNERS_PER_MESSAGE),
 });
 
+/** Members and open scopes in one census, together; they fit a frame. */
+export const CENSUS_ENTRIES_MAX = 32_768;
+
+/** One member in a census. */
+export interface CountedMember {
+  readonly rid: bigint;
+  /** Undefined: ask for each owner. The member has not reported yet, or has too many. */
+  readonly scopes: ScopeReport | undefined;
+}
+
+/** All owners that live at one moment. The owners of other members have ended. */
+export interface OwnerCensus {
+  readonly members: readonly CountedMember[];
+}
+
+/** Codec of a census. */
+export const OwnerCensus: MessageCodec<OwnerCensus> = message("OwnerCensus", {
+  members: array(
+    message<CountedMember>("CountedMember", { rid: uint64, scopes: optional(ScopeReport) }),
+    CENSUS_ENTRIES_MAX,
+  ),
+});
+
+/** True if a scope has ended, by the report of its living member. */
+export function hasScopeEnded(
+  scope: number,
+  { lastScope, open }: { readonly lastScope: number; readonly open: ReadonlySet<number> },
+): boolean {
+  return scope !== MEMBER_SCOPE && scope <= lastScope && !open.has(scope);
+}
+
 /** The formats of these messages. */
-export const ITEM_OWNER_FORMATS: readonly Format[] = [ScopeReport, FindEndedRequest, FindEndedReply];
+export const ITEM_OWNER_FORMATS: readonly Format[] = [
+  ScopeReport,
+  FindEndedRequest,
+  FindEndedReply,
+  OwnerCensus,
+];

@@ -17,8 +17,8 @@ export const LIFETIME_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${LIFETIMES}/lifetimes.ts`,
-        text: "endMs <= this.#options.clock.wallMs()",
-        replacement: "false",
+        text: "owner === undefined && this.nowMs < endMs",
+        replacement: "owner === undefined",
       },
     ],
   },

@@ -6,14 +6,21 @@
  * Arrays are copied on the way in, before a call returns, and on the way out. The store does that; here only text becomes
  * bytes.
  */
-import { DatasetKeys, datasetRange, hasUserKey, prefixRange, userKeyBytes } from "../user-key.ts";
+import { DatasetKeys } from "../user-key.ts";
 import type { ItemStore } from "../item-store.ts";
 import type { Operation } from "../group-commit.ts";
-import { writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
-import { type Ends, entryOf, Lifetimes } from "../lifetimes/lifetimes.ts";
-import type { EntryLifetime, ItemLifetime, LifetimeOptions, WriteOptions } from "../lifetimes/types.ts";
+import { ScanExpiredError } from "../errors.ts";
+import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
+import { Lifetimes } from "../lifetimes/lifetimes.ts";
+import { storedEntryOf, userValueOf } from "../lifetimes/stored-value.ts";
+import type {
+  EntryLifetime,
+  ItemLifetime,
+  LifetimeOptions,
+  PutOptions,
+  WriteOptions,
+} from "../lifetimes/types.ts";
 import { isSameValue } from "../one-moment.ts";
-import type { ScanItem } from "../page.ts";
 import type { DatasetPast } from "../past/past.ts";
 import type { Snapshot } from "../past/snapshot.ts";
 import type {
@@ -28,7 +35,8 @@ import type {
 } from "../past/types.ts";
 import type { CloneOptions, RollbackOptions } from "../restoring/types.ts";
 import type { Codec, Encoding } from "../values/codecs.ts";
-import { increment } from "../values/counters.ts";
+import { unchangingPages } from "../scans/unchanging-scan.ts";
+import { checkStep, increment } from "../values/counters.ts";
 import { EncodedDataset } from "../values/encoded-dataset.ts";
 import { countRange, deleteRange, type ItemRangeOptions } from "../values/ranges.ts";
 import {
@@ -45,8 +53,8 @@ import {
   SILENT_LOGGER,
   wrongType,
 } from "@holdfast/environment";
-import { hasLifetime } from "@holdfast/segment";
-import { compareBytes, type Key, type KeyRange, keyAfter, keyBefore } from "@holdfast/wire-format";
+import { hasLifetime, readLifetime } from "@holdfast/segment";
+import type { Key } from "@holdfast/wire-format";
 import { type Binding, BINDINGS } from "./binding.ts";
 import { bytesOf, operationOf, writeDuring } from "./changes.ts";
 import { IDS_PER_CALL_MAX, propertiesOf } from "./dataset-arguments.ts";
@@ -54,8 +62,9 @@ import type { DatasetCallOptions, DatasetInfo, DatasetProperties } from "./datas
 import type { DatasetDirectory, OpenedDataset } from "./directory.ts";
 import { getMany } from "./get-many.ts";
 import { DatasetDestroyedError, type Life, lifeOf } from "./life.ts";
-import { scanOptionsOf } from "./scan-options.ts";
-import { transactAcross, type TransactionPart } from "./volume-transaction.ts";
+import { type ScanPlan, scanPlanOf } from "./scan-options.ts";
+import type { TransactionPart } from "./transaction-part.ts";
+import { transactAcross } from "./volume-transaction.ts";
 import type { Watcher, WatchOptions } from "../watch/types.ts";
 import { watchDataset } from "../watch/watch-dataset.ts";
 
@@ -117,23 +126,9 @@ export class DatasetError extends HoldfastError<
   }
 }
 
-const checkStep = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
-
-/** Items that a short scan fetches at a time once it has met ended ones. */
-const SKIPPING_PAGE_ITEMS = 64;
-
-/** What a dataset needs of a store. One that is only read has no gates. */
+/** What a dataset needs of a store. One that is only read has no gates, and no `scanLiving`: its rows never change. */
 export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction"> &
-  Partial<Pick<ItemStore, "gates" | "lifetimes" | "past" | "directory" | "logReader">>;
-
-/** The request for a scan, in keys of the store. */
-interface ScanPlan {
-  /** Undefined: no key can be in it. */
-  readonly range: KeyRange | undefined;
-  readonly limit: number;
-  readonly isReverse: boolean;
-  readonly signal: AbortSignal | undefined;
-}
+  Partial<Pick<ItemStore, "scanLiving" | "gates" | "lifetimes" | "past" | "directory" | "logReader">>;
 
 /**
  * A named map of items.
@@ -246,19 +241,23 @@ export class Dataset {
 
   /** The result of {@link get} if it is available at once from the cache; otherwise undefined. */
   tryGet(key: Bytes): { readonly value: Uint8Array | undefined } | undefined {
-    const known = this.#store.tryGet(this.#keys.key(key));
-    if (this.#binding.life?.isCertain === false) return undefined;
+    const { life, lifetimes, store } = this.#binding;
+    const own = this.#keys.key(key);
+    const known = store.tryGet(own);
+    if (life?.isCertain === false) return undefined;
     if (!hasLifetime(known?.value)) return known;
-    const opened = this.#binding.lifetimes.tryOpen(known.value);
-    return opened && { value: copyOf(opened.value) };
+    const { endMs, owner } = readLifetime(known.value);
+    // Z12: the second look finds a renewal that is under way.
+    if (endMs <= lifetimes.nowMs) return store.tryGet(own) && { value: undefined };
+    return owner === undefined ? { value: copyBytes(userValueOf(known.value)) } : undefined;
   }
 
   /** How long an item will live; undefined if there is none. */
   async lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
     const signal = signalOf(options);
-    const stored = await this.#store.get(this.#keys.key(key), signal);
-    await this.#binding.life?.confirm(signal);
-    return await this.#binding.lifetimes.describe(stored, signal);
+    const own = this.#keys.key(key);
+    const stored = await this.#living(own, await this.#store.get(own, signal), signal);
+    return stored && this.#binding.lifetimes.remaining(stored);
   }
 
   /** A view of the same items with text keys, and values in this encoding. */
@@ -268,9 +267,13 @@ export class Dataset {
     return new EncodedDataset(this, encoding);
   }
 
-  /** Puts one value; resolves when it is durable and no fail-over can lose it. The item has the lifetime of this call, or none. */
-  async put(key: Bytes, value: Bytes, options?: WriteOptions | AbortSignal): Promise<void> {
-    const given = writeOptionsOf(options);
+  /** Puts one value; resolves when it is durable and no fail-over can lose it. The item has the lifetime of this call or none, unless it keeps its own. */
+  async put(key: Bytes, value: Bytes, options?: PutOptions | AbortSignal): Promise<void> {
+    const given = putOptionsOf(options);
+    if (given.keepLifetime === true) {
+      const [ownKey, ownValue] = [ownBytes("key", key), ownBytes("value", value)];
+      return await this.transaction(async (part) => part.put(ownKey, ownValue, given), given.signal);
+    }
     const operation = {
       key: this.#keys.key(key),
       value: this.#binding.lifetimes.wrap(bytesOf("value", value), given),
@@ -283,9 +286,9 @@ export class Dataset {
     key: Bytes,
     expected: Bytes | undefined,
     value: Bytes | undefined,
-    options?: WriteOptions | AbortSignal,
+    options?: PutOptions | AbortSignal,
   ): Promise<boolean> {
-    const [own, given] = [ownBytes("key", key), writeOptionsOf(options)];
+    const [own, given] = [ownBytes("key", key), putOptionsOf(options)];
     const before = expected === undefined ? undefined : ownBytes("expected", expected);
     const after = value === undefined ? undefined : ownBytes("value", value);
     return await this.transaction(async (transaction) => {
@@ -354,10 +357,14 @@ export class Dataset {
    * larger buffers. They are the caller's own, but do not transfer `value.buffer`, and copy a value that is kept for long.
    */
   pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
-    return this.#pages(keepOutcome(() => this.#plan(options)));
+    return this.#pages(keepOutcome(() => scanPlanOf(this.#binding, options)));
   }
 
-  /** Items in key order. */
+  /**
+   * Items in key order, all as of the moment of the first step. However slow it is, a scan stops no writer.
+   *
+   * @throws {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED` when the volume needs the space of items that were replaced since.
+   */
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
     return entriesOf(this.pages(options));
   }
@@ -468,49 +475,27 @@ export class Dataset {
 
   async *#pages(plan: () => ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
     const { range, limit, isReverse, signal } = plan();
-    const { life, lifetimes } = this.#binding;
-    let [left, missing] = [range, limit];
-    // The store counts omitted items against its limit. If the last page comes out short, it is read again without a limit.
-    for (const reach of [
-      { limit },
-      { limit: Infinity, pageItemsMax: Math.max(limit, SKIPPING_PAGE_ITEMS) },
-    ]) {
-      if (left === undefined || missing === 0) break;
-      const asked = left;
-      let fetchedCount = 0;
-      for await (const page of this.#store.scan(asked, { ...reach, isReverse, signal })) {
+    const { life, store } = this.#binding;
+    const scan = range && {
+      range,
+      limit,
+      isReverse,
+      signal,
+      onKeyless: (bytes: number) => this.#warn(bytes),
+    };
+    const pages = scan && (store.scanLiving?.(scan) ?? unchangingPages(this.#binding, scan));
+    try {
+      for await (const page of pages ?? []) {
         if (life?.isCertain === false) await life.confirm(signal);
-        const ends = lifetimes.endsOf(page, signal);
-        const entries = this.#entries(page, ends && (await ends), missing);
-        fetchedCount += page.length;
-        if (fetchedCount >= reach.limit && entries.length < missing) break;
-        missing -= entries.length;
-        // Computed before the page is yielded: the consumer may change its keys.
-        left = behind(asked, page.at(-1)?.key, isReverse);
-        if (entries.length > 0) yield entries;
-        if (missing === 0) break;
+        yield page.map(storedEntryOf);
       }
-      if (fetchedCount < reach.limit) break;
+    } catch (error) {
+      // The destruction of a dataset frees its segments too, and explains more.
+      if (error instanceof ScanExpiredError) await life?.confirm(signal);
+      throw error;
     }
     // A scan must not seem complete because the rest of its items was removed.
     if (life?.isCertain === false) await life.confirm(signal);
-  }
-
-  /**
-   * Converts items to entries. Release 0.1.0 accepted a number as a key and wrote an item that no user key names. Such an item is omitted,
-   * since it would make the whole scan fail.
-   */
-  #entries(page: readonly ScanItem[], ends: Ends | undefined, countMax: number): readonly Entry[] {
-    const entries: Entry[] = [];
-    for (const { key, value } of page) {
-      if (!hasUserKey(key)) {
-        this.#warn(value.length);
-        continue;
-      }
-      const entry = entryOf(userKeyBytes(key), value, ends);
-      if (entry !== undefined && entries.push(entry) === countMax) break;
-    }
-    return entries;
   }
 
   #callWith(
@@ -523,6 +508,7 @@ export class Dataset {
     return { directory, opened: { id: this.#id, name: this.name }, signal };
   }
 
+  /** Release 0.1.0 accepted a number as a key and wrote an item that no user key names. It would make a whole scan fail. */
   #warn(valueBytes: number): void {
     if (this.#hasWarned) return;
     this.#hasWarned = true;
@@ -548,34 +534,24 @@ export class Dataset {
     signal: AbortSignal | undefined,
   ): Promise<T> {
     const { life, lifetimes } = this.#binding;
-    const checked = (value: Uint8Array | undefined): T | Promise<T> => {
-      if (life?.isCertain !== false) return lifetimes.open(value, read, signal);
-      const kept = copyOf(value);
-      return life.confirm(signal).then(() => lifetimes.open(kept, read, signal));
-    };
+    const checked = (stored: Uint8Array | undefined): T | Promise<T> =>
+      life?.isCertain !== false && lifetimes.isPlain(stored)
+        ? read(stored && userValueOf(stored))
+        : this.#living(key, copyOf(stored), signal).then((row) => read(row && userValueOf(row)));
     // A promise that resolves with a promise takes on its result.
     return this.#store.view(key, checked, signal) as Promise<T>;
   }
 
-  #plan(given: ScanOptions | AbortSignal | undefined): ScanPlan {
-    const options = scanOptionsOf(given);
-    const { limit = Infinity, isReverse = false, signal } = options;
-    return { range: this.#range(options), limit, isReverse, signal };
-  }
-
-  #range({ from, to, prefix }: ScanOptions): KeyRange | undefined {
-    let { start, end } = datasetRange(this.#id);
-    const narrow = (low: Key | undefined, high: Key | undefined): void => {
-      if (low !== undefined && compareBytes(low, start) > 0) start = low;
-      if (high !== undefined && compareBytes(high, end) < 0) end = high;
-    };
-    if (prefix !== undefined) {
-      const named = prefixRange(this.#id, ownBytes("prefix", prefix));
-      narrow(named.start, named.end);
-    }
-    if (from !== undefined) narrow(this.#keys.key(from, "from"), undefined);
-    if (to !== undefined) narrow(undefined, this.#keys.key(to, "to"));
-    return compareBytes(start, end) <= 0 ? { start, end } : undefined;
+  /** Judges a row that was just fetched. The result counts only if the dataset still exists. */
+  async #living(
+    key: Key,
+    stored: Uint8Array | undefined,
+    signal: AbortSignal | undefined,
+  ): Promise<Uint8Array | undefined> {
+    const { life, lifetimes, store } = this.#binding;
+    const row = await lifetimes.living(stored, { fetch: () => store.get(key, signal), signal });
+    await life?.confirm(signal);
+    return row;
   }
 }
 
@@ -590,12 +566,4 @@ async function* begun<T>(steps: () => AsyncGenerator<T, void, void>): AsyncGener
 
 function copyOf(value: Uint8Array | undefined): Uint8Array | undefined {
   return value && copyBytes(value);
-}
-
-/** The rest of a range after a key. */
-function behind({ start, end }: KeyRange, key: Key | undefined, isReverse: boolean): KeyRange | undefined {
-  if (key === undefined) return undefined;
-  const next = isReverse ? keyBefore(key) : keyAfter(key);
-  if (next === undefined || compareBytes(start, next) > 0 || compareBytes(next, end) > 0) return undefined;
-  return isReverse ? { start, end: next } : { start: next, end };
 }

@@ -10,13 +10,13 @@ export const BATCH_KEY_BYTES = 16_384;
 
 /** Deletes all items in the ranges. */
 export async function deleteRemains(
-  store: Pick<ItemStore, "scan" | "transact">,
+  store: Pick<ItemStore, "scan" | "transact"> & Partial<Pick<ItemStore, "scanStepwise">>,
   ranges: readonly KeyRange[],
   signal: AbortSignal,
 ): Promise<void> {
   let [batch, keyBytes] = [[] as { key: Uint8Array }[], 0];
   async function* pages(): AsyncGenerator<readonly { readonly key: Uint8Array }[]> {
-    for (const range of ranges) yield* store.scan(range, { signal });
+    for (const range of ranges) yield* store.scanStepwise?.(range, signal) ?? store.scan(range, { signal });
   }
   for await (const page of pages()) {
     for (const { key } of page) {

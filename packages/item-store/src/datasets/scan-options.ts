@@ -1,5 +1,5 @@
 /*
- * Checks the options of a scan, on every way to a volume.
+ * Checks the options of a scan, on every way to a volume, and turns them into keys of the store.
  */
 import {
   checkBoolean,
@@ -9,6 +9,8 @@ import {
   optionsOf,
   ownBytes,
 } from "@holdfast/environment";
+import { compareBytes, type KeyRange } from "@holdfast/wire-format";
+import { type DatasetKeys, datasetRange, prefixRange } from "../user-key.ts";
 import type { ScanOptions } from "./dataset.ts";
 
 const checkBound = (name: string, value: unknown): void => void ownBytes(name, value);
@@ -29,4 +31,27 @@ export function scanOptionsOf(
   name: string = "options",
 ): ScanOptions {
   return optionsOf(given, SCAN_OPTIONS, name);
+}
+
+/** The request for a scan, in keys of the store. */
+export interface ScanPlan {
+  /** Undefined: no key can be in it. */
+  readonly range: KeyRange | undefined;
+  readonly limit: number;
+  readonly isReverse: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** The checked request for a scan of a dataset. */
+export function scanPlanOf(
+  { id, keys }: { readonly id: bigint; readonly keys: DatasetKeys },
+  given: ScanOptions | AbortSignal | undefined,
+): ScanPlan {
+  const { from, to, prefix, limit = Infinity, isReverse = false, signal } = scanOptionsOf(given);
+  let { start, end } = prefix === undefined ? datasetRange(id) : prefixRange(id, ownBytes("prefix", prefix));
+  const first = from === undefined ? start : keys.key(from, "from");
+  const last = to === undefined ? end : keys.key(to, "to");
+  if (compareBytes(first, start) > 0) start = first;
+  if (compareBytes(last, end) < 0) end = last;
+  return { range: compareBytes(start, end) <= 0 ? { start, end } : undefined, limit, isReverse, signal };
 }

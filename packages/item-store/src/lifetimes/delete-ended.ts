@@ -11,7 +11,7 @@ import { READS_AT_ONCE_MAX } from "../datasets/get-many.ts";
 import type { Life } from "../datasets/life.ts";
 import { BATCH_KEY_BYTES } from "../datasets/remains.ts";
 import { SHIPPED_BYTES_MAX } from "../served/messages.ts";
-import type { Transaction } from "../transactions.ts";
+import type { Transaction } from "../transactions/transaction.ts";
 import { type Ends, hasEnded } from "./lifetimes.ts";
 
 /** Bytes of values that one transaction reads, so that it can go to the server. */

@@ -2,6 +2,7 @@
  * Checks the options that give an item a lifetime.
  */
 import {
+  checkBoolean,
   checkOptions,
   checkSignal,
   checkUnknownFields,
@@ -11,7 +12,7 @@ import {
   wrongType,
 } from "@holdfast/environment";
 import { isDeletionType } from "../datasets/misnamed-fields.ts";
-import type { LifetimeOptions, WriteOptions } from "./types.ts";
+import type { LifetimeOptions, PutOptions, WriteOptions } from "./types.ts";
 
 /** The last time that a `Date` can hold. */
 export const TIME_MS_MAX = 8.64e15;
@@ -26,6 +27,8 @@ const WRITE_OPTIONS: OptionChecks<WriteOptions> = {
   signal: checkSignal,
 };
 
+const PUT_OPTIONS: OptionChecks<PutOptions> = { ...WRITE_OPTIONS, keepLifetime: checkBoolean };
+
 const { signal: _signal, ...LIFETIME_OPTIONS } = WRITE_OPTIONS;
 
 const CHANGE_FIELDS: object = { key: true, value: true, dataset: true, ...LIFETIME_OPTIONS };
@@ -36,6 +39,14 @@ const NO_OPTIONS: WriteOptions = {};
 export function writeOptionsOf(given: WriteOptions | AbortSignal | undefined): WriteOptions {
   if (given === undefined) return NO_OPTIONS;
   const options = optionsOf(given, WRITE_OPTIONS);
+  refuseTwoEnds("options", options);
+  return options;
+}
+
+/** The same for a put. */
+export function putOptionsOf(given: PutOptions | AbortSignal | undefined): PutOptions {
+  if (given === undefined) return NO_OPTIONS;
+  const options = optionsOf(given, PUT_OPTIONS);
   refuseTwoEnds("options", options);
   return options;
 }

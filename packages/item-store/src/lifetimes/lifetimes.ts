@@ -1,16 +1,19 @@
 /*
  * Gives items their lifetimes, and decides whether they have ended (docs/protocols/lifetimes.md).
  *
- * Z2: each read judges an item after fetching it. So an ended item is absent at once, however late the reaper deletes it.
+ * Z2: each read judges the item that it has fetched. So an ended item is absent at once, however late the reaper deletes it.
+ *
+ * Z12: an item that lives after the fetch has lived at the fetch. An item that has ended afterwards may have been renewed in between, so its
+ * end counts only for a row that was fetched after the end was known.
  */
-import { type Clock, copyBytes } from "@holdfast/environment";
+import { type Clock } from "@holdfast/environment";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment";
 import { ValueTooLongError } from "../errors.ts";
 import { ITEM_VALUE_BYTES_MAX } from "../item-table.ts";
 import type { ScanItem } from "../page.ts";
 import { isPermanent, TIME_MS_MAX } from "./lifetime-arguments.ts";
 import { fieldsOf, storedValueOf, userValueOf } from "./stored-value.ts";
-import type { EntryLifetime, ItemLifetime, LifetimeOptions, Owners } from "./types.ts";
+import type { Census, EntryLifetime, ItemLifetime, LifetimeOptions, Owners } from "./types.ts";
 
 /** What had ended at one moment. */
 export interface Ends {
@@ -54,6 +57,11 @@ export class Lifetimes {
     this.#options = options;
   }
 
+  /** The time by which items end. */
+  get nowMs(): number {
+    return this.#options.clock.wallMs();
+  }
+
   /** The lifetime that checked options ask for. */
   begin(options: LifetimeOptions): Lifetime | undefined {
     if (isPermanent(options)) return undefined;
@@ -76,38 +84,50 @@ export class Lifetimes {
     return storedValueOf(value, this.begin(options));
   }
 
-  /** The user's part of a stored value, which is absent if the item has ended. Undefined if that depends on an owner. */
-  tryOpen(stored: Uint8Array | undefined): { readonly value: Uint8Array | undefined } | undefined {
-    if (!hasLifetime(stored)) return { value: stored };
+  /** True if a row that was just fetched needs no further look: it is absent, permanent, or lives by its time alone. */
+  isPlain(stored: Uint8Array | undefined): boolean {
+    if (!hasLifetime(stored)) return true;
     const { endMs, owner } = readLifetime(stored);
-    if (endMs <= this.#options.clock.wallMs()) return { value: undefined };
-    return owner === undefined ? { value: userValueOf(stored) } : undefined;
+    return owner === undefined && this.nowMs < endMs;
   }
 
-  /** Lends the user's part of a lent value to `read`; undefined if the item has ended. */
-  open<T>(
+  /**
+   * Judges a row that was just fetched; undefined if the item is absent.
+   *
+   * @param stored - The caller's own, as is the result of `fetch`.
+   * @param fetch - Reads the row again.
+   */
+  async living(
     stored: Uint8Array | undefined,
-    read: (value: Uint8Array | undefined) => T,
-    signal: Signal,
-  ): T | Promise<T> {
-    if (!hasLifetime(stored)) return read(stored);
-    const known = this.tryOpen(stored);
-    if (known !== undefined) return read(known.value);
-    const kept = copyBytes(userValueOf(stored));
-    return this.describe(stored, signal).then((lifetime) => read(lifetime && kept));
+    { fetch, signal }: { readonly fetch: () => Promise<Uint8Array | undefined>; readonly signal: Signal },
+  ): Promise<Uint8Array | undefined> {
+    let row = stored;
+    let known: Ends | undefined;
+    while (hasLifetime(row)) {
+      const lifetime = readLifetime(row);
+      if (known !== undefined && hasEnded(lifetime, known)) return undefined;
+      const ends = await this.ends(new Set(lifetime.owner === undefined ? [] : [lifetime.owner]), signal);
+      // The time stays that of the first look, or renewals that are shorter than a read would keep this loop going.
+      known = { nowMs: known?.nowMs ?? ends.nowMs, owners: ends.owners };
+      if (!hasEnded(lifetime, known)) break;
+      row = await fetch();
+    }
+    return row;
   }
 
-  /** What remains of an item's life; undefined if it is absent or has ended. The value is read before the call returns. */
-  async describe(stored: Uint8Array | undefined, signal: Signal): Promise<ItemLifetime | undefined> {
-    if (!hasLifetime(stored)) return stored && { ephemeral: false };
-    const lifetime = readLifetime(stored);
-    const { endMs, owner } = lifetime;
-    const ends = await this.ends(new Set(owner === undefined ? [] : [owner]), signal);
-    if (hasEnded(lifetime, ends)) return undefined;
+  /** What remains of the life of an item that was found alive. */
+  remaining(stored: Uint8Array): ItemLifetime {
+    if (!hasLifetime(stored)) return { ephemeral: false };
+    const { endMs, owner } = readLifetime(stored);
     const ephemeral = owner !== undefined;
-    return endMs === Infinity
-      ? { ephemeral }
-      : { expiresMs: Math.ceil(endMs - ends.nowMs), expiresAtMs: endMs, ephemeral };
+    if (endMs === Infinity) return { ephemeral };
+    return { expiresMs: Math.max(1, Math.ceil(endMs - this.nowMs)), expiresAtMs: endMs, ephemeral };
+  }
+
+  /** The owners of a moment during the call. */
+  async census(signal: Signal): Promise<Census> {
+    const { owners } = this.#options;
+    return (await owners?.census?.(signal)) ?? { hasEnded: () => (owners === undefined ? true : undefined) };
   }
 
   /** The ends that concern a page; undefined if none of its items has a lifetime. */

@@ -6,14 +6,7 @@
  */
 import { type Aborter, type Cancel, checkLive, makeAborter, onAbort } from "@holdfast/environment";
 import { StaleSegmentError } from "@holdfast/segment";
-import {
-  compareBytes,
-  equalBytes,
-  FIRST_KEY,
-  type Key,
-  type KeyRange,
-  LAST_KEY,
-} from "@holdfast/wire-format";
+import { compareBytes, equalBytes, type Key } from "@holdfast/wire-format";
 import type { DatasetStore } from "../datasets/dataset.ts";
 import { DatasetReadOnlyError, writeBanOf } from "../datasets/dataset-errors.ts";
 import { MAIN_DATASET } from "../datasets/dataset-names.ts";
@@ -21,6 +14,7 @@ import { DatasetDestroyedError, lifeOf } from "../datasets/life.ts";
 import type { ItemTable } from "../item-table.ts";
 import type { OpenSegments } from "../open-segments.ts";
 import type { StorePorts } from "../ports.ts";
+import { ALL_KEYS } from "../scans/key-ranges.ts";
 import { datasetOf, hasUserKey, USER_KEY_OFFSET } from "../user-key.ts";
 import { SegmentAgenda, TableAgenda } from "./agendas.ts";
 import { deleteEnded } from "./delete-ended.ts";
@@ -41,8 +35,6 @@ const KEPT_KEYS = { total: 131_072, min: 16, max: 4096 };
 
 /** Remembered keys that one round takes. Beyond it the segments are read, one in each round. */
 const ROUND_KEYS = 8192;
-
-const ALL_KEYS: KeyRange = { start: FIRST_KEY, end: LAST_KEY };
 
 /** What a reaper works with. */
 export interface ReaperSources {

@@ -1,7 +1,9 @@
 /*
  * Converts between the values of users and those of the store, which may begin with a lifetime.
  */
-import { hasLifetime, type Lifetime, LIFETIME_BYTES, withLifetime } from "@holdfast/segment";
+import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime, withLifetime } from "@holdfast/segment";
+import type { ScanItem } from "../page.ts";
+import { userKeyBytes } from "../user-key.ts";
 import type { EntryLifetime } from "./types.ts";
 
 const PERMANENT: Lifetime = { endMs: Infinity, owner: undefined };
@@ -15,6 +17,12 @@ export function storedValueOf(value: Uint8Array, lifetime: Lifetime | undefined)
 /** The user's part of a stored value, as a view, whether or not the item has ended. */
 export function userValueOf(stored: Uint8Array): Uint8Array {
   return hasLifetime(stored) ? stored.subarray(LIFETIME_BYTES) : stored;
+}
+
+/** A living item as users see it. Its value is a view. */
+export function storedEntryOf({ key, value }: ScanItem): ScanItem & EntryLifetime {
+  if (!hasLifetime(value)) return { key: userKeyBytes(key), value };
+  return { key: userKeyBytes(key), value: userValueOf(value), ...fieldsOf(readLifetime(value)) };
 }
 
 /** The fields with which an entry shows a lifetime. */

@@ -24,6 +24,12 @@ export interface WriteOptions extends LifetimeOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** Options of a put. */
+export interface PutOptions extends WriteOptions {
+  /** An existing item keeps its lifetime. The other options then count only if the put creates the key. */
+  readonly keepLifetime?: boolean | undefined;
+}
+
 /** What a listed item says of its lifetime. A permanent item has neither field. */
 export interface EntryLifetime {
   /** When it ends, in milliseconds since 1970. */
@@ -38,12 +44,20 @@ export interface ItemLifetime extends EntryLifetime {
   readonly ephemeral: boolean;
 }
 
+/** The owners that lived at one moment. */
+export interface Census {
+  /** Undefined if the census cannot tell. */
+  hasEnded(owner: bigint): boolean | undefined;
+}
+
 /** Knows the owners of ephemeral items. */
 export interface Owners {
   /** The number of this member, or of one of its owners, for a write that follows. @throws TypeError for a closed or foreign owner. */
   claim(owner: true | ItemOwner): bigint;
   /** Those of `owners` that have ended. An end is final. */
   findEnded(owners: ReadonlySet<bigint>, signal: AbortSignal | undefined): Promise<ReadonlySet<bigint>>;
+  /** The owners of a moment during the call. */
+  census?(signal: AbortSignal | undefined): Promise<Census>;
 }
 
 /** What lifetimes need of a member. */

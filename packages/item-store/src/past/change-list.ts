@@ -4,7 +4,7 @@
 import { copyBytes, objectWith, ownBytes } from "@holdfast/environment";
 import { compareBytes, type KeyRange } from "@holdfast/wire-format";
 import { entryOf } from "../lifetimes/lifetimes.ts";
-import { rest } from "../scan.ts";
+import { rest } from "../scans/key-ranges.ts";
 import { DatasetKeys, hasUserKey, prefixRange, userKeyBytes } from "../user-key.ts";
 import { CHANGES_OPTIONS, ownOptions, wantedBase, wantedSnapshot } from "./arguments.ts";
 import { pastPages } from "./past-pages.ts";

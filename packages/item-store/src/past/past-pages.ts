@@ -3,8 +3,9 @@
  */
 import { type PositionedCursor, StaleSegmentError } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
-import { Page, type ScanItem } from "../page.ts";
-import { rest, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, type ScanOptions } from "../scan.ts";
+import { Page, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, type ScanItem } from "../page.ts";
+import { rest } from "../scans/key-ranges.ts";
+import type { ScanOptions } from "../scans/scan.ts";
 import type { CheckedView, Reading } from "./reading.ts";
 
 /** Items in the order of the walk. */

@@ -9,14 +9,16 @@ import { HoldfastError } from "@holdfast/environment";
 import type { LockMode } from "@holdfast/lock-protocol";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Operation } from "../group-commit.ts";
-import type { CachedRange } from "../lock-ranges.ts";
+import type { SeenAlive } from "../lifetimes/seen-alive.ts";
+import { type CachedRange, LOCK_PREFIX_BYTES } from "../lock-ranges.ts";
 import { isSameValue, readAtOneMoment } from "../one-moment.ts";
 import type { ScanItem } from "../page.ts";
-import type { StorePorts } from "../ports.ts";
 import { type Lookup, UNKNOWN } from "../read-cache.ts";
-import { SCAN_PAGE_ITEMS_MAX, type ScanOptions } from "../scan.ts";
+import { MomentTaker } from "../scans/moment-taker.ts";
+import { firstPage, type ScanSources } from "../scans/scan.ts";
+import { holdAt, type RangeRead, spansOf } from "../transactions/range-reads.ts";
 import { acquireAll, checkedSizeBytes, releaseAll, want } from "../submit.ts";
-import { keyName } from "../watches.ts";
+import { keyName, rangeName } from "../watches.ts";
 import { KeptKeys } from "./kept-keys.ts";
 import {
   DECLINED,
@@ -73,11 +75,12 @@ export interface OperationExecutor {
 
 /** What an executor works with. */
 export interface ExecutorSources extends RoundSources {
-  readonly ports: StorePorts;
   /** Looks a key up in memory, if its lock is cached and the lease is valid. */
   known(key: Key): Lookup;
-  /** Scans under locks, without a look at the lease. */
-  scan(range: KeyRange, options: ScanOptions): AsyncIterable<readonly ScanItem[]>;
+  /** All rows of a range, under locks and without a look at the lease. Each page is a moment of its own. */
+  scan(range: KeyRange, signal?: AbortSignal): AsyncIterable<readonly ScanItem[]>;
+  /** The sources of such a scan. */
+  readonly unleased: ScanSources;
   /** Called for each shipped write. */
   onWrite(): void;
 }
@@ -85,6 +88,8 @@ export interface ExecutorSources extends RoundSources {
 interface Work {
   readonly caller: OperationCaller;
   readonly reads: readonly NamedItem[];
+  readonly ranges: readonly RangeRead[];
+  readonly alive: SeenAlive | undefined;
   readonly writes: readonly NamedItem[];
   readonly failureCount: number | undefined;
 }
@@ -118,7 +123,7 @@ export class Executor implements OperationExecutor {
   }
 
   async execute(
-    { reads, writes, scan, failureCount, turn }: Shipment,
+    { reads, ranges = [], alive, writes, scan, failureCount, turn }: Shipment,
     caller: OperationCaller,
     slot?: Pick<OperateRequest, "slot" | "sequence">,
   ): Promise<ShipmentResult> {
@@ -127,12 +132,18 @@ export class Executor implements OperationExecutor {
     if (scan !== undefined) return (await this.#confirmed(this.#scan(scan, caller), caller)) ?? DECLINED;
     const recorded =
       slot === undefined || writes.length === 0 ? writes : [...writes, slotItem(caller.rid, slot)];
-    const work = { caller, reads: reads.map(named), writes: recorded.map(named), failureCount };
-    const names = [
-      ...new Set([...work.reads, ...work.writes.slice(0, writes.length)].map(({ name }) => name)),
-    ];
+    const work = {
+      caller,
+      reads: reads.map(named),
+      ranges,
+      alive,
+      writes: recorded.map(named),
+      failureCount,
+    };
+    const names = this.#namesOf(work, work.writes.slice(0, writes.length));
     const place = this.#kept.resume(turn, caller.rid);
-    return await (writes.length > 0 ? this.#write(work, names, place) : this.#read(work, names, place));
+    if (writes.length > 0) return await this.#write(work, names, place);
+    return await (ranges.length > 0 ? this.#confirmRanges(work, place) : this.#read(work, names, place));
   }
 
   drain(): void {
@@ -144,7 +155,7 @@ export class Executor implements OperationExecutor {
     const list = async (): Promise<readonly Key[]> => {
       await commits.settled(commits.position);
       const keys: Key[] = [];
-      for await (const page of this.#sources.scan(SLOT_RANGE, { signal: caller.signal }))
+      for await (const page of this.#sources.scan(SLOT_RANGE, caller.signal))
         keys.push(...page.map(({ key }) => key));
       return keys;
     };
@@ -163,6 +174,24 @@ export class Executor implements OperationExecutor {
   /** D9: a lock from a later server must not serve an operation of an earlier one, whose caller may have found its slot unchanged. */
   #isLive({ term, signal }: OperationCaller): boolean {
     return this.#isOpen && !signal.aborted && this.#sources.ports.term() === term;
+  }
+
+  /**
+   * The queues that an operation passes: those of its keys, and those of the lock ranges in which it has read a range. A transaction that
+   * keeps failing on a range also holds back the plain writes there.
+   */
+  #namesOf({ reads, ranges, failureCount = 0 }: Work, writes: readonly NamedItem[]): readonly string[] {
+    const names = new Set([...reads, ...writes].map(({ name }) => name));
+    for (const read of ranges)
+      for (const { range } of this.#sources.ranges.within(read)) {
+        names.add(rangeName(range));
+        if (failureCount >= EXACT_FROM_FAILURES) names.add(writersOf(rangeName(range)));
+      }
+    for (const { name } of writes) {
+      const writers = writersOf(name.slice(0, LOCK_PREFIX_BYTES));
+      if (this.#kept.queues.has(writers)) names.add(writers);
+    }
+    return [...names];
   }
 
   async #write(
@@ -214,12 +243,12 @@ export class Executor implements OperationExecutor {
     return write === undefined ? "declined" : await this.#rounds.commit(write);
   }
 
-  async #lock({ caller, reads, writes }: Work): Promise<LockedWrite> {
+  async #lock(work: Work): Promise<LockedWrite> {
+    const { caller, reads, writes } = work;
     const { ports, ranges, logs, itemsBytesMax } = this.#sources;
     const itemsBytes = checkedSizeBytes(writes, itemsBytesMax());
-    const wanted = new Map<CachedRange, LockMode>();
+    const wanted = this.#readLocksOf(work);
     const written = writes.map(({ key }) => ranges.of(key));
-    for (const { key } of reads) want(wanted, ranges.of(key), "read");
     for (const range of written) want(wanted, range, "write");
     const items = await acquireAll(ports.locks, wanted, caller.signal);
     const isLogged = logs.isLogged(wanted);
@@ -229,6 +258,8 @@ export class Executor implements OperationExecutor {
     return {
       rid,
       reads,
+      ranges: work.ranges,
+      alive: work.alive,
       writes,
       seqs,
       itemsBytes,
@@ -237,6 +268,32 @@ export class Executor implements OperationExecutor {
       onError,
       isLive: () => this.#isLive(caller),
     };
+  }
+
+  #readLocksOf({ reads, ranges: spans }: Work): Map<CachedRange, LockMode> {
+    const { ranges } = this.#sources;
+    const wanted = new Map<CachedRange, LockMode>();
+    for (const { key } of reads) want(wanted, ranges.of(key), "read");
+    for (const span of spans) for (const range of ranges.within(span)) want(wanted, range, "read");
+    return wanted;
+  }
+
+  /** Tells a transaction that has only read whether its keys and ranges hold at one moment. It gets no turn. */
+  async #confirmRanges(work: Work, turn: Place<bigint> | undefined): Promise<ShipmentResult> {
+    const { caller } = work;
+    const holdTogether = async (): Promise<boolean> => {
+      const held = await acquireAll(this.#sources.ports.locks, this.#readLocksOf(work), caller.signal);
+      try {
+        const taker = new MomentTaker(this.#sources, caller.signal);
+        return await taker.read(spansOf(work), (moment) => holdAt(moment, work));
+      } finally {
+        releaseAll(held);
+      }
+    };
+    const isValid = await this.#confirmed(holdTogether(), caller);
+    if (turn !== undefined) this.#kept.queues.leave(turn);
+    if (isValid === undefined) return DECLINED;
+    return { outcome: isValid ? OperateOutcome.done : OperateOutcome.conflict, items: [] };
   }
 
   async #read(
@@ -257,8 +314,12 @@ export class Executor implements OperationExecutor {
   }
 
   /** Answers a conflict when `place` is at the heads, with the values that the next run should find. */
-  async #giveTurn({ caller, reads, failureCount }: Work, place: Place<bigint>): Promise<ShipmentResult> {
+  async #giveTurn(work: Work, place: Place<bigint>): Promise<ShipmentResult> {
+    const { caller, reads, failureCount } = work;
     if (place.blockedCount > 0) await place.ready?.promise;
+    // The next run scans committed items, so the writes that were admitted before its turn must be among them.
+    if (work.ranges.length > 0)
+      await Promise.allSettled(new Set(Array.from(this.#tentative.values(), ({ verdict }) => verdict)));
     if ((failureCount ?? Infinity) >= EXACT_FROM_FAILURES) await this.#awaitTentative(reads);
     const tentative = reads.map(({ name }) => this.#tentative.get(name));
     const committed = await attempt(this.#atOneMoment(reads, caller), caller);
@@ -309,16 +370,19 @@ export class Executor implements OperationExecutor {
   }
 
   async #scan(
-    { start, end, limit, isReverse }: ShippedScan,
+    { start, end, limit, isReverse, isLiving = false }: ShippedScan,
     { signal }: OperationCaller,
   ): Promise<ShipmentResult> {
-    const items: ScanItem[] = [];
-    for await (const page of this.#sources.scan({ start, end }, { limit, isReverse, signal })) {
-      items.push(...page);
-      if (items.length > SCAN_PAGE_ITEMS_MAX || shippedBytes(items) > SHIPPED_BYTES_MAX) return DECLINED;
-    }
+    const scan = { range: { start, end }, limit, isReverse, isLiving, signal };
+    const { items, walk } = await firstPage(this.#sources.unleased, scan, "single");
+    if (walk !== undefined || shippedBytes(items) > SHIPPED_BYTES_MAX) return DECLINED;
     return { outcome: OperateOutcome.done, items };
   }
+}
+
+/** The queue of the plain writes to the lock range of this name. */
+function writersOf(lockName: string): string {
+  return `${lockName}w`;
 }
 
 function named({ key, value }: Operation): NamedItem {

@@ -5,17 +5,22 @@ import {
   array,
   binary,
   bool,
+  HASH128_BYTES,
   type Key,
   KEY_BYTES_MAX,
   keyKind,
   type KeyRange,
+  type Kind,
   message,
   type MessageCodec,
   optional,
   uint,
+  uint53,
   uint64,
 } from "@holdfast/wire-format";
 import type { Operation } from "../group-commit.ts";
+import type { SeenAlive } from "../lifetimes/seen-alive.ts";
+import type { RangeRead } from "../transactions/range-reads.ts";
 
 /** Most bytes of items in one operation or answer. Larger work amortizes the hand-over of a lock. */
 export const SHIPPED_BYTES_MAX = 262_144;
@@ -29,16 +34,24 @@ const ITEMS_MAX = SHIPPED_BYTES_MAX / (2 * ITEM_OVERHEAD_BYTES);
 /** Failures after which a transaction goes to the server even if none of its ranges is served. */
 export const STARVING_FAILURES = 5;
 
-/** A scan within one lock range. */
+/** A scan within one dataset. */
 export interface ShippedScan extends KeyRange {
   readonly limit: number;
   readonly isReverse: boolean;
+  /** True: only the items that users see, judged by the server. */
+  readonly isLiving?: boolean | undefined;
+  /** The lock ranges, from the scan's beginning, that it needs at least; 1 by default. */
+  readonly lockCount?: number | undefined;
 }
 
 /** What the server is asked to do: a scan, or reads and writes. */
 export interface Shipment {
   /** Keys with the values that the caller saw. Writes happen only if these still hold. */
   readonly reads: readonly Operation[];
+  /** Ranges with what the caller saw there, likewise. Without writes, the server only tells whether all reads hold at one moment. */
+  readonly ranges?: readonly RangeRead[] | undefined;
+  /** Writes happen only while the items that the caller saw are alive. */
+  readonly alive?: SeenAlive | undefined;
   readonly writes: readonly Operation[];
   readonly scan?: ShippedScan | undefined;
   /** Failed runs of the transaction so far. Undefined: the caller wants no turn after a conflict. */
@@ -108,15 +121,46 @@ const items = array(
   ITEMS_MAX,
 );
 
+const rangeRead = message<RangeRead>("RangeRead", {
+  start: keyKind,
+  end: keyKind,
+  isReverse: bool,
+  itemCount: uint,
+  hash: binary(HASH128_BYTES),
+});
+
+const ownerParts = message<{ rid: bigint; scope: number }>("Owner", { rid: uint64, scope: uint });
+
+/** An owner has 96 bits. */
+const owner: Kind<bigint> = {
+  kind: ownerParts.kind,
+  pack: (whole) => ownerParts.pack({ rid: whole >> 32n, scope: Number(BigInt.asUintN(32, whole)) }),
+  unpack(packed) {
+    const { rid, scope } = ownerParts.unpack(packed);
+    return (rid << 32n) | BigInt(scope);
+  },
+};
+
 /** Codec of an operation. */
 export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequest", {
   term: uint64,
   slot: uint,
   sequence: uint64,
   reads: items,
+  ranges: optional(array(rangeRead, ITEMS_MAX)),
+  alive: optional(
+    message<SeenAlive>("SeenAlive", { untilMs: optional(uint53), owners: array(owner, ITEMS_MAX) }),
+  ),
   writes: items,
   scan: optional(
-    message<ShippedScan>("ShippedScan", { start: keyKind, end: keyKind, limit: uint, isReverse: bool }),
+    message<ShippedScan>("ShippedScan", {
+      start: keyKind,
+      end: keyKind,
+      limit: uint,
+      isReverse: bool,
+      isLiving: optional(bool),
+      lockCount: optional(uint),
+    }),
   ),
   failureCount: optional(uint),
   turn: optional(uint64),
@@ -138,6 +182,15 @@ export const OperateReply: MessageCodec<OperateReply> = message("OperateReply", 
     OFFERED_PARTS_MAX,
   ),
 });
+
+/** True if the server should be asked to do this. The items of a range do not travel, but the server reads them while other writes wait. */
+export function isShippable({ reads, writes, ranges = [], alive }: Shipment): boolean {
+  let sizeBytes = shippedBytes(reads) + shippedBytes(writes);
+  sizeBytes += 2 * ITEM_OVERHEAD_BYTES * (alive?.owners.length ?? 0);
+  for (const { start, end, itemCount } of ranges)
+    sizeBytes += start.length + end.length + ITEM_OVERHEAD_BYTES * (1 + itemCount);
+  return sizeBytes <= SHIPPED_BYTES_MAX;
+}
 
 /** Bytes that items count against {@link SHIPPED_BYTES_MAX}. */
 export function shippedBytes(list: readonly Operation[]): number {

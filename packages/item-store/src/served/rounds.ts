@@ -7,11 +7,15 @@
 import { type Deferred, deferred } from "@holdfast/environment";
 import { CommitQueueFullError, StoreClosedError, ValueTooLongError } from "../errors.ts";
 import { GROUP_BYTES_MAX, type Operation } from "../group-commit.ts";
+import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
+import type { SeenAlive } from "../lifetimes/seen-alive.ts";
 import { isSameValue } from "../one-moment.ts";
+import { MomentTaker } from "../scans/moment-taker.ts";
 import { isShortOfSpace } from "../shortage.ts";
 import { type HeldLocks, releaseAll, submit } from "../submit.ts";
-import type { TransactionSources } from "../transactions.ts";
-import type { Watcher } from "../watches.ts";
+import { findChanged, type RangeRead } from "../transactions/range-reads.ts";
+import type { TransactionSources } from "../transactions/transaction.ts";
+import { findWritten, type Watcher } from "../watches.ts";
 import { SHIPPED_BYTES_MAX } from "./messages.ts";
 import type { RoundPace } from "./round-pace.ts";
 
@@ -24,6 +28,8 @@ export interface NamedItem extends Operation {
 export interface LockedWrite {
   readonly rid: bigint;
   readonly reads: readonly NamedItem[];
+  readonly ranges: readonly RangeRead[];
+  readonly alive: SeenAlive | undefined;
   /** Its slot is among them. */
   readonly writes: readonly NamedItem[];
   readonly seqs: readonly bigint[];
@@ -41,14 +47,13 @@ export interface LockedWrite {
 export type Verdict = "done" | "conflict" | "declined";
 
 /** What rounds work with. */
-export type RoundSources = Pick<
-  TransactionSources,
-  "ranges" | "reads" | "commits" | "watches" | "logs" | "itemsBytesMax"
->;
+export type RoundSources = TransactionSources;
 
 interface Entry extends Watcher {
   readonly write: LockedWrite;
   readonly verdict: Deferred<Verdict>;
+  /** Set if its ranges or owners have decided against it. */
+  objection?: Exclude<Verdict, "done">;
 }
 
 /** With its rows, a write takes less than so many times its own bytes. */
@@ -129,10 +134,14 @@ export class Rounds {
   async #play(round: readonly Entry[]): Promise<void> {
     const { commits, watches } = this.#sources;
     const values: Values = new Map();
-    const readers = round.filter(({ write }) => write.reads.length > 0);
-    for (const entry of readers) for (const { name } of entry.write.reads) watches.watch(name, entry);
+    const readers = round.filter(({ write }) => write.reads.length + write.ranges.length > 0);
+    for (const entry of readers) this.#watch(entry);
     if (readers.length > 0) await commits.settled(commits.position);
-    for (const { write } of readers) await this.#load(write, values);
+    for (const entry of readers) {
+      await this.#load(entry.write, values);
+      if (entry.write.ranges.length > 0) await this.#validateRanges(entry);
+    }
+    const check = readers.length > 0 ? await this.#checkDeadlines(readers) : undefined;
     const accepted: Entry[] = [];
     for (const entry of round) {
       const { reads, writes } = entry.write;
@@ -140,7 +149,8 @@ export class Rounds {
         reads.map(({ name }) => name),
         entry,
       );
-      const verdict = verdictOf(entry, values);
+      watches.unwatchRanges(entry);
+      const verdict = verdictOf(entry, { values, accepted, check });
       if (verdict !== "done") {
         entry.verdict.resolve(verdict);
         continue;
@@ -148,9 +158,42 @@ export class Rounds {
       accepted.push(entry);
       for (const { name, value } of writes) values.set(name, value);
     }
-    if (accepted.length === 0) return;
-    const verdict = await this.#submit(accepted.map(({ write }) => write));
+    const submitted = accepted.length === 0 ? "done" : this.#submit(accepted.map(({ write }) => write));
+    check?.end();
+    const verdict = await submitted;
     for (const entry of accepted) entry.verdict.resolve(verdict);
+  }
+
+  #watch(entry: Entry): void {
+    const { watches } = this.#sources;
+    const { reads, ranges } = entry.write;
+    for (const { name } of reads) watches.watch(name, entry);
+    if (ranges.length > 0) watches.watchRanges(ranges, entry);
+  }
+
+  async #validateRanges(entry: Entry): Promise<void> {
+    const { ranges } = entry.write;
+    try {
+      const taker = new MomentTaker(this.#sources, undefined);
+      if (await taker.read(ranges, (moment) => findChanged(moment, ranges))) entry.objection = "conflict";
+    } catch (error) {
+      entry.objection = "declined";
+      entry.write.onError(error);
+    }
+  }
+
+  /** Undefined if the owners could not be asked about. The writes that depend on a lifetime are then declined. */
+  async #checkDeadlines(readers: readonly Entry[]): Promise<DeadlineCheck | undefined> {
+    const writes = readers.map(({ write }) => write);
+    try {
+      return await this.#sources.deadlines.check(writes, undefined);
+    } catch (error) {
+      for (const entry of readers.filter(({ write }) => write.alive !== undefined)) {
+        entry.objection = "declined";
+        entry.write.onError(error);
+      }
+      return undefined;
+    }
   }
 
   async #load(write: LockedWrite, values: Values): Promise<void> {
@@ -188,8 +231,21 @@ export class Rounds {
   }
 }
 
-function verdictOf({ write, overtakenAt }: Entry, values: Values): Verdict {
+/** What a write of a round is validated against. */
+interface Before {
+  readonly values: Values;
+  /** The writes of the round so far. */
+  readonly accepted: readonly Entry[];
+  readonly check: DeadlineCheck | undefined;
+}
+
+function verdictOf({ write, overtakenAt, objection }: Entry, { values, accepted, check }: Before): Verdict {
   if (!write.isLive() || write.reads.some(({ name }) => !values.has(name))) return "declined";
+  if (objection !== undefined) return objection;
+  if (check?.holds(write.alive) === false) return "conflict";
+  const { ranges } = write;
+  if (ranges.length > 0 && accepted.some((earlier) => findWritten(ranges, earlier.write.writes)))
+    return "conflict";
   const isValid = write.reads.every(({ name, value }) => isSameValue(value, values.get(name)));
   return isValid && overtakenAt === undefined ? "done" : "conflict";
 }

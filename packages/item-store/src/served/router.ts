@@ -7,17 +7,17 @@
  */
 import { CancelledError, unlessAborted } from "@holdfast/environment";
 import { type LockMode, type LockRange, lockIdOf } from "@holdfast/lock-protocol";
-import type { Key } from "@holdfast/wire-format";
+import { type Key, rangesOverlap } from "@holdfast/wire-format";
 import type { CachedRange } from "../lock-ranges.ts";
 import type { StoreLockHold, StorePorts, StoreServer } from "../ports.ts";
+import { overlapOf } from "../scans/key-ranges.ts";
 import { acquireAll, type HeldLocks, inKeyOrder, releaseAll } from "../submit.ts";
 import {
+  isShippable,
   OperateOutcome,
   type OperateReply,
   type Shipment,
   type ShipmentResult,
-  SHIPPED_BYTES_MAX,
-  shippedBytes,
   STARVING_FAILURES,
 } from "./messages.ts";
 import { LastWrites } from "./last-writes.ts";
@@ -92,7 +92,7 @@ export class Router {
     if (this.needsServer(call)) return undefined;
     const held = new Map<CachedRange, StoreLockHold>();
     for (const [range, mode] of call.wanted) {
-      const hold = this.tryFor(range.range, mode, () => keysOf(call.shipment));
+      const hold = this.tryFor(range.range, mode, () => keysOf(call.shipment, range.range));
       if (hold === undefined) {
         releaseAll(held);
         return undefined;
@@ -116,16 +116,25 @@ export class Router {
   async route(call: Call): Promise<Route> {
     const cached = this.tryAcquire(call);
     if (cached !== undefined) return { held: cached };
-    if (call.wanted.size >= ASK_AHEAD_MIN && !this.#lacksServed(call)) this.#askAhead(call);
     const { server, locks } = this.#ports;
-    const { reads, writes } = call.shipment;
-    const isShippable =
-      server !== undefined && shippedBytes(reads) + shippedBytes(writes) <= SHIPPED_BYTES_MAX;
-    const route = isShippable ? await this.#followAdvice(server, call) : undefined;
+    const { wanted, shipment, signal } = call;
+    const readsRanges = (shipment.scan ?? shipment.ranges) !== undefined;
+    if (wanted.size >= (readsRanges ? 2 : ASK_AHEAD_MIN) && !this.#lacksServed(call)) {
+      if (readsRanges) await this.#fetch(call);
+      else this.#askAhead(call);
+    }
+    const mayShip = server !== undefined && isShippable(shipment);
+    const route = mayShip ? await this.#followAdvice(server, call) : undefined;
     if (route?.result !== undefined) return route;
-    const { wanted, signal } = call;
-    const held = route?.held ?? (await acquireAll(locks, wanted, signal));
+    const held =
+      route?.held ?? (await (readsRanges ? this.insist(wanted, signal) : acquireAll(locks, wanted, signal)));
     return { held: this.#logs.isLogged(wanted) ? await this.#logs.lock(wanted, held, signal) : held };
+  }
+
+  /** Takes the locks of ranges that are read, also where they are served. */
+  async insist(wanted: Call["wanted"], signal: AbortSignal | undefined): Promise<HeldLocks> {
+    if (wanted.size > 1) await this.#fetch({ wanted, shipment: undefined, signal });
+    return await acquireAll(this.#ports.locks, wanted, signal);
   }
 
   /** The lock, or undefined if the range is served. */
@@ -163,6 +172,26 @@ export class Router {
     }
   }
 
+  /**
+   * Fetches the locks that are neither cached nor served, all at once, and holds none meanwhile. A reader of many ranges that waited for them
+   * one by one would keep the writers of the first range waiting for a paused holder of the last.
+   */
+  async #fetch(
+    call: Pick<Call, "wanted" | "signal"> & { readonly shipment: Shipment | undefined },
+  ): Promise<void> {
+    const { wanted, shipment, signal } = call;
+    const fetching: Promise<void>[] = [];
+    for (const [{ range }, mode] of wanted) {
+      const cached =
+        shipment === undefined
+          ? this.#ports.locks.tryAcquire(range, mode)
+          : this.tryFor(range, mode, () => keysOf(shipment, range));
+      if (cached !== undefined) cached.release();
+      else fetching.push(this.acquireUnlessServed(range, mode, signal).then((hold) => hold?.release()));
+    }
+    await Promise.all(fetching);
+  }
+
   async #followAdvice(server: StoreServer, call: Call): Promise<Route | undefined> {
     for (let round = 1; round <= ROUNDS_MAX; round += 1) {
       const held = this.needsServer(call) || this.#lacksServed(call) ? undefined : await this.#ask(call);
@@ -193,7 +222,7 @@ export class Router {
   #lacksServed(call: Call): boolean {
     for (const [range, mode] of call.wanted) {
       if (!this.#advice.has(range.range.id)) continue;
-      const hold = this.tryFor(range.range, mode, () => keysOf(call.shipment));
+      const hold = this.tryFor(range.range, mode, () => keysOf(call.shipment, range.range));
       if (hold === undefined) return true;
       hold.release();
     }
@@ -206,7 +235,7 @@ export class Router {
     try {
       for (const [range, mode] of inKeyOrder(call.wanted)) {
         const hold =
-          this.tryFor(range.range, mode, () => keysOf(call.shipment)) ??
+          this.tryFor(range.range, mode, () => keysOf(call.shipment, range.range)) ??
           (await this.acquireUnlessServed(range.range, mode, call.signal));
         if (hold === undefined) return undefined;
         held.set(range, hold);
@@ -233,6 +262,13 @@ export class Router {
   }
 }
 
-function keysOf({ reads, writes, scan }: Shipment): readonly Key[] {
-  return scan === undefined ? [...reads, ...writes].map(({ key }) => key) : [scan.start, scan.end];
+/** The keys of a shipment, with the ends of what its ranges have within `lock`. */
+function keysOf({ reads, writes, scan, ranges = [] }: Shipment, lock: LockRange): readonly Key[] {
+  const keys = [...reads, ...writes].map(({ key }) => key);
+  for (const range of scan === undefined ? ranges : [scan]) {
+    if (!rangesOverlap(range, lock)) continue;
+    const { start, end } = overlapOf(range, lock);
+    keys.push(start, end);
+  }
+  return keys;
 }

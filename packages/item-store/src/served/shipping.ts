@@ -10,7 +10,7 @@ import type { Key } from "@holdfast/wire-format";
 import { OutcomeUnknownError } from "../errors.ts";
 import { isSameValue } from "../one-moment.ts";
 import type { StoreServer } from "../ports.ts";
-import type { TransactionSources } from "../transactions.ts";
+import type { TransactionSources } from "../transactions/transaction.ts";
 import { OperateOutcome, type OperateReply, type OperateRequest, type Shipment } from "./messages.ts";
 import { slotItem } from "./slots.ts";
 import { Window } from "./window.ts";
@@ -63,10 +63,12 @@ export class Shipping {
       this.#sources.check();
       checkLive(signal, "the operation");
       this.#sequence += 1n;
-      const { reads, writes, scan, failureCount, turn } = gather?.() ?? shipment;
+      const { reads, ranges, alive, writes, scan, failureCount, turn } = gather?.() ?? shipment;
       const term = this.#sources.ports.term();
       const request = {
         reads,
+        ranges,
+        alive,
         writes,
         scan,
         failureCount,

@@ -6,9 +6,11 @@
  */
 import {
   CancelledError,
+  type Check,
   type Deferred,
   deferred,
   HoldfastError,
+  integerIn,
   unlessAborted,
   utf8,
 } from "@holdfast/environment";
@@ -16,8 +18,8 @@ import { hasLifetime, type Lifetime, readLifetime } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
 import type { Binding } from "../datasets/binding.ts";
 import type { DatasetStore } from "../datasets/dataset.ts";
-import { storedValueOf } from "../lifetimes/stored-value.ts";
-import type { Transaction } from "../transactions.ts";
+import { storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
+import type { LivingTransaction } from "../transactions/transaction.ts";
 import { userKeyBytes } from "../user-key.ts";
 import { keyName } from "../watches.ts";
 import { shownKey } from "./shown-key.ts";
@@ -54,6 +56,23 @@ const TEXT_BYTES_MAX = 32;
 /** The steps that wait at each counter with a transaction under way. */
 const QUEUES = new WeakMap<DatasetStore, Map<string, Waiting[]>>();
 
+/** Checks what an increment adds. */
+export const checkStep: Check = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
+
+/** The number in the stored value of a living item. @throws {@link CounterError} `ERR_HOLDFAST_NOT_A_COUNTER`. */
+export function countOf(key: Key, stored: Uint8Array | undefined): number | undefined {
+  const count = numberOf(stored && userValueOf(stored));
+  if (count === undefined || Number.isSafeInteger(count)) return count;
+  throw new CounterError("ERR_HOLDFAST_NOT_A_COUNTER", shownKey(userKeyBytes(key)));
+}
+
+/** The number after an increment, or the error that refuses it. */
+export function sumOf(key: Key, count: number | undefined, by: number): number | CounterError {
+  const sum = (count ?? 0) + by;
+  if (Number.isSafeInteger(sum)) return sum;
+  return new CounterError("ERR_HOLDFAST_COUNTER_OVERFLOW", shownKey(userKeyBytes(key)));
+}
+
 /** Adds to a counter, and resolves with its new number. */
 export function increment(binding: Binding, key: Key, step: Step): Promise<number> {
   const queues = QUEUES.get(binding.store) ?? new Map<string, Waiting[]>();
@@ -75,7 +94,7 @@ export function increment(binding: Binding, key: Key, step: Step): Promise<numbe
 async function commit(binding: Binding, key: Key, steps: readonly Waiting[]): Promise<void> {
   const { store, life } = binding;
   const run = (): Promise<ReadonlyMap<Waiting, number | Error>> =>
-    store.transaction((transaction) => apply(transaction, { binding, key }, steps));
+    store.transaction((transaction) => apply(transaction, key, steps));
   try {
     for (const [{ result }, outcome] of await (life?.during(run, undefined) ?? run()))
       if (typeof outcome === "number") result.resolve(outcome);
@@ -86,24 +105,20 @@ async function commit(binding: Binding, key: Key, steps: readonly Waiting[]): Pr
 }
 
 async function apply(
-  transaction: Transaction,
-  { binding, key }: { readonly binding: Binding; readonly key: Key },
+  transaction: LivingTransaction,
+  key: Key,
   steps: readonly Waiting[],
 ): Promise<ReadonlyMap<Waiting, number | Error>> {
-  const refusal = (code: CounterError["code"]): Error => new CounterError(code, shownKey(userKeyBytes(key)));
-  const stored = await transaction.get(key);
-  const before = await binding.lifetimes.open(stored, numberOf, undefined);
-  if (before !== undefined && !Number.isSafeInteger(before)) throw refusal("ERR_HOLDFAST_NOT_A_COUNTER");
+  const stored = await transaction.getLiving(key);
+  const before = countOf(key, stored);
   let [count, lifetime] = [before, hasLifetime(stored) ? readLifetime(stored) : undefined];
   const outcomes = new Map<Waiting, number | Error>();
   for (const step of steps) {
-    const sum = (count ?? 0) + step.by;
-    if (step.signal?.aborted === true) outcomes.set(step, cancelled(step));
-    else if (Number.isSafeInteger(sum)) {
-      if (count === undefined) ({ lifetime } = step);
-      count = sum;
-      outcomes.set(step, sum);
-    } else outcomes.set(step, refusal("ERR_HOLDFAST_COUNTER_OVERFLOW"));
+    const outcome = step.signal?.aborted === true ? cancelled(step) : sumOf(key, count, step.by);
+    outcomes.set(step, outcome);
+    if (typeof outcome !== "number") continue;
+    if (count === undefined) ({ lifetime } = step);
+    count = outcome;
   }
   if (count !== before) transaction.put(key, storedValueOf(utf8.encode(String(count)), lifetime));
   return outcomes;

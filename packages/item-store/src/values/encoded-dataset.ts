@@ -3,7 +3,14 @@
  */
 import { type Cancellation, checkFunction, objectWith, utf8, wrongType } from "@holdfast/environment";
 import type { Bytes, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
-import type { EntryLifetime, ItemLifetime, LifetimeOptions, WriteOptions } from "../lifetimes/types.ts";
+import type { TransactionPart } from "../datasets/transaction-part.ts";
+import type {
+  EntryLifetime,
+  ItemLifetime,
+  LifetimeOptions,
+  PutOptions,
+  WriteOptions,
+} from "../lifetimes/types.ts";
 import { DecodedWatcher } from "../watch/decoded-watcher.ts";
 import type { Watcher, WatchEvent, WatchOptions } from "../watch/types.ts";
 import { type Codec, codecOf, DecodingError, type Encoding } from "./codecs.ts";
@@ -39,18 +46,38 @@ export interface EncodedChange<T> extends LifetimeOptions {
   readonly value?: T | undefined;
 }
 
-/** What a transaction of a view may do. */
+/** What a transaction of a view may do: the calls of a `TransactionPart`. */
 export interface EncodedTransaction<T> {
   get(key: string): Promise<T | undefined>;
   getMany(keys: readonly string[]): Promise<(T | undefined)[]>;
-  put(key: string, value: T, options?: LifetimeOptions): void;
+  put(key: string, value: T, options?: PutOptions): void;
   delete(key: string): void;
+  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<EncodedEntry<T>, void, void>;
+  count(options?: ItemRangeOptions | AbortSignal): Promise<number>;
+  deleteRange(options: ItemRangeOptions): Promise<number>;
+  increment(key: string, by?: number, options?: WriteOptions | AbortSignal): Promise<number>;
+  lifetime(key: string): Promise<ItemLifetime | undefined>;
 }
+
+/** A view within a transaction. @param partOf - Gives the transaction's part for the items that the view wraps. */
+export function partOfView<T>(
+  view: EncodedDataset<T>,
+  partOf: (items: unknown) => TransactionPart,
+): EncodedTransaction<T> {
+  return within(view, partOf);
+}
+
+/** Only code within the class can reach a view's items and codec. */
+let within: typeof partOfView;
 
 /** The calls of {@link Dataset} for values of one encoding. A read of another value rejects with `ERR_HOLDFAST_DECODING`. */
 export class EncodedDataset<T> {
   readonly #items: ByteItems;
   readonly #codec: Codec<T>;
+
+  static {
+    within = (view, partOf) => view.#within(partOf(view.#items));
+  }
 
   constructor(items: ByteItems, encoding: Encoding<T>) {
     this.#items = items;
@@ -65,7 +92,7 @@ export class EncodedDataset<T> {
     return this.#allFound(keys, await this.#items.getMany(keys, options));
   }
 
-  async put(key: string, value: T, options?: WriteOptions | AbortSignal): Promise<void> {
+  async put(key: string, value: T, options?: PutOptions | AbortSignal): Promise<void> {
     await this.#items.put(key, this.#encode(value), options);
   }
 
@@ -87,7 +114,7 @@ export class EncodedDataset<T> {
     key: string,
     expected: T | undefined,
     value: T | undefined,
-    options?: WriteOptions | AbortSignal,
+    options?: PutOptions | AbortSignal,
   ): Promise<boolean> {
     return await this.#items.compareAndSet(key, this.#given(expected), this.#given(value), options);
   }
@@ -127,16 +154,21 @@ export class EncodedDataset<T> {
   ): Promise<R> {
     checkFunction("run", run);
     if (this.#items.transaction === undefined) throw new TypeError("these items have no transactions");
-    return await this.#items.transaction(
-      (inner) =>
-        run({
-          get: async (key) => this.#found(key, await inner.get(key)),
-          getMany: async (keys) => this.#allFound(keys, await inner.getMany(keys)),
-          put: (key, value, options) => inner.put(key, this.#encode(value), options),
-          delete: (key) => inner.delete(key),
-        }),
-      options,
-    );
+    return await this.#items.transaction((inner) => run(this.#within(inner)), options);
+  }
+
+  #within(inner: TransactionPart): EncodedTransaction<T> {
+    return {
+      get: async (key) => this.#found(key, await inner.get(key)),
+      getMany: async (keys) => this.#allFound(keys, await inner.getMany(keys)),
+      put: (key, value, options) => inner.put(key, this.#encode(value), options),
+      delete: (key) => inner.delete(key),
+      scan: (options) => this.#entries(inner.scan(options)),
+      count: (options) => inner.count(options),
+      deleteRange: (options) => inner.deleteRange(options),
+      increment: (key, by, options) => inner.increment(key, by, options),
+      lifetime: (key) => inner.lifetime(key),
+    };
   }
 
   async *#entries(entries: AsyncIterable<Entry>): AsyncGenerator<EncodedEntry<T>, void, void> {

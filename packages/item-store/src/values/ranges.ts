@@ -6,6 +6,7 @@ import { KEY_BYTES } from "@holdfast/wire-format";
 import type { Change, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
 import { SCAN_OPTIONS } from "../datasets/scan-options.ts";
 import { BATCH_KEY_BYTES } from "../datasets/remains.ts";
+import { ScanExpiredError } from "../errors.ts";
 
 /** The items that a call counts or deletes. */
 export interface ItemRangeOptions extends ScanOptions {
@@ -59,12 +60,19 @@ export async function deleteRange(
 ): Promise<number> {
   const { onProgress, ...scan } = deletedRangeOf(options);
   let count = 0;
-  for await (const page of items.pages(scan)) {
-    await Promise.all(Array.from(deletionsOf(page), (changes) => items.batch(changes, scan.signal)));
-    count += page.length;
-    onProgress?.(count);
+  for (;;) {
+    try {
+      for await (const page of items.pages({ ...scan, limit: (scan.limit ?? Infinity) - count })) {
+        await Promise.all(Array.from(deletionsOf(page), (changes) => items.batch(changes, scan.signal)));
+        count += page.length;
+        onProgress?.(count);
+      }
+      return count;
+    } catch (error) {
+      // On a full volume the deletions themselves use the space of the scan's moment. The next scan finds what is left.
+      if (!(error instanceof ScanExpiredError)) throw error;
+    }
   }
-  return count;
 }
 
 function* deletionsOf(page: readonly Entry[]): Generator<readonly Change[]> {

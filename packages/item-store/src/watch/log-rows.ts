@@ -61,7 +61,7 @@ export class LogRows {
   }
 
   #scan({ dataset, after, last = PLACE_MAX }: LogSpan): AsyncIterable<readonly ScanItem[]> {
-    return this.#sources.scan({ start: logKey(dataset, after + 1n), end: logKey(dataset, last) }, {});
+    return this.#sources.scan({ start: logKey(dataset, after + 1n), end: logKey(dataset, last) });
   }
 
   async #delete(dataset: bigint, places: readonly bigint[]): Promise<void> {

@@ -1,16 +1,19 @@
 /*
  * The owners of ephemeral items at one member: the member itself, and scopes that end earlier (Z5 to Z7 in docs/protocols/lifetimes.md).
  */
-import { type Logger, Mutex } from "@holdfast/environment";
-import type { ItemOwner, Owners } from "@holdfast/item-store";
+import { CancelledError, type Logger, Mutex, unlessAborted } from "@holdfast/environment";
+import type { Census, ItemOwner, Owners } from "@holdfast/item-store";
 import {
   ClosedError,
+  EMPTY_BODY,
   FindEndedReply,
   FindEndedRequest,
+  hasScopeEnded,
   ItemOwnerCommand,
   MEMBER_SCOPE,
   type MemberScope,
   OPEN_SCOPES_MAX,
+  OwnerCensus,
   OWNERS_PER_MESSAGE,
   ScopeReport,
 } from "@holdfast/volume";
@@ -29,6 +32,8 @@ export class ItemOwners implements Owners {
   /** The owners that are not closed. Each gets its scope at its first write. */
   readonly #owners: WeakMap<ItemOwner, { scope?: number }> = new WeakMap();
   readonly #open: Set<number> = new Set();
+  /** Scopes that are closed here, while the server may still call them alive. */
+  readonly #closing: Set<number> = new Set();
   readonly #turn: Mutex = new Mutex();
   #lastScope: number = MEMBER_SCOPE;
   #version = 0;
@@ -77,6 +82,11 @@ export class ItemOwners implements Owners {
       if (rid !== this.#rid) foreign.push(owner);
       else if (!this.#open.has(scope)) ended.add(owner);
     }
+    // Z5: no call learns of an end before the server, whose word validates transactions.
+    for (const owner of ended) {
+      const { scope } = scopeOf(owner);
+      if (this.#closing.has(scope)) await unlessAborted(this.#close(scope), signal, () => cancelled(signal));
+    }
     while (foreign.length > 0) {
       const asked = foreign.splice(0, OWNERS_PER_MESSAGE);
       const body = FindEndedRequest.encode({ owners: asked.map(scopeOf) });
@@ -100,10 +110,22 @@ export class ItemOwners implements Owners {
   ): Promise<readonly boolean[]> {
     const owners = scopes.map(({ rid, scope }) => (rid << 32n) | BigInt(scope));
     const ended = await this.findEnded(new Set(owners), signal);
-    // The others learn of an own scope's end only by its report.
-    for (const { rid, scope } of Array.from(ended, scopeOf))
-      if (rid === this.#rid && !this.#open.has(scope)) await this.#close(scope);
     return owners.map((owner) => ended.has(owner));
+  }
+
+  async census(signal: AbortSignal | undefined): Promise<Census> {
+    const census = OwnerCensus.decode(await this.#link.request(ItemOwnerCommand.census, EMPTY_BODY, signal));
+    const members = new Map(
+      census.members.map(({ rid, scopes }) => [rid, scopes && { ...scopes, open: new Set(scopes.open) }]),
+    );
+    return {
+      hasEnded(owner) {
+        const { rid, scope } = scopeOf(owner);
+        if (!members.has(rid)) return true;
+        const scopes = members.get(rid);
+        return scopes && hasScopeEnded(scope, scopes);
+      },
+    };
   }
 
   /** The report for a new server; undefined if this member has never written an ephemeral item. */
@@ -141,9 +163,11 @@ export class ItemOwners implements Owners {
   async #close(scope: number): Promise<void> {
     if (this.#open.delete(scope)) this.#version += 1;
     const version = this.#version;
+    this.#closing.add(scope);
     await this.#turn.run(async () => {
       if (this.#answeredVersion < version) await this.#send();
     });
+    this.#closing.delete(scope);
   }
 
   async #send(): Promise<void> {
@@ -156,6 +180,10 @@ export class ItemOwners implements Owners {
     }
     this.#answeredVersion = Math.max(this.#answeredVersion, version);
   }
+}
+
+function cancelled(signal: AbortSignal | undefined): Error {
+  return new CancelledError("the wait for the end of an owner", { cause: signal?.reason });
 }
 
 function scopeOf(owner: bigint): MemberScope {

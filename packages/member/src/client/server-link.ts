@@ -41,6 +41,7 @@ import {
   type MemberTiming,
   type SuperBlock,
   NoSpaceError,
+  SPARE_BLOCKS_COMMAND,
 } from "@holdfast/volume";
 import type { LockClientDriver } from "../locks/locking.ts";
 import { Lease } from "./lease.ts";
@@ -67,6 +68,8 @@ export interface ServerLinkOptions {
   readonly onServer?: (term: bigint) => void;
   /** What a new server must know of the owners of ephemeral items before it counts this member in. */
   readonly scopeReport?: () => Uint8Array | undefined;
+  /** The blocks that it must spare for running scans. */
+  readonly sparedReport?: () => Uint8Array | undefined;
   /** Runs before each attempt to join. Its error ends the opening. */
   readonly beforeJoin?:
     | ((ask: (command: number, body: Uint8Array) => Promise<Uint8Array>) => Promise<void>)
@@ -332,6 +335,8 @@ export class ServerLink {
 
   /** Reports this member's locks. Resolves with the time of the last request. */
   async #report(ask: (command: number, body: Uint8Array) => Promise<Uint8Array>): Promise<number> {
+    const spared = this.#options.sparedReport?.();
+    if (spared !== undefined) await ask(SPARE_BLOCKS_COMMAND, spared);
     const scopes = this.#options.scopeReport?.();
     if (scopes !== undefined) await ask(ItemOwnerCommand.report, scopes);
     const reports = this.#locks().report();

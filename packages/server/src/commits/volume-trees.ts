@@ -509,6 +509,7 @@ export class VolumeTrees {
    */
   async flush(): Promise<VolumeState> {
     await this.#grantAhead();
+    await this.free.aimCursor();
     await this.datasets.bans.commitStarted();
     await this.datasets.watched.commitStarted();
     const { device, fsid, rid, term } = this.#options;

@@ -4,12 +4,15 @@
  */
 import { type Deferred, deferred } from "@holdfast/environment";
 import {
+  CENSUS_ENTRIES_MAX,
   EMPTY_BODY,
   FindEndedReply,
   FindEndedRequest,
+  hasScopeEnded,
   ItemOwnerCommand,
   MEMBER_SCOPE,
   type MemberScope,
+  OwnerCensus,
   ScopeReport,
 } from "@holdfast/volume";
 import type { Handler, Service } from "../service.ts";
@@ -25,6 +28,7 @@ export class ItemOwnerService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [ItemOwnerCommand.report, async (rid, body) => this.#note(rid, ScopeReport.decode(body))],
     [ItemOwnerCommand.findEnded, (_rid, body) => this.#findEnded(FindEndedRequest.decode(body))],
+    [ItemOwnerCommand.census, async () => OwnerCensus.encode(this.#census())],
   ]);
   /** Z6: the report precedes that of locks, so its sender is not present yet. */
   readonly openCommands: ReadonlySet<number> = new Set([ItemOwnerCommand.report]);
@@ -74,7 +78,16 @@ export class ItemOwnerService implements Service {
 
   #hasEnded({ rid, scope }: MemberScope): boolean {
     const scopes = this.#members.get(rid);
-    if (scopes === undefined) return true;
-    return scope !== MEMBER_SCOPE && scope <= scopes.lastScope && !scopes.open.has(scope);
+    return scopes === undefined || hasScopeEnded(scope, scopes);
+  }
+
+  #census(): OwnerCensus {
+    let roomCount = CENSUS_ENTRIES_MAX - this.#members.size;
+    const members = Array.from(this.#members, ([rid, scopes]) => {
+      if (this.#awaited.has(rid) || scopes.open.size > roomCount) return { rid, scopes: undefined };
+      roomCount -= scopes.open.size;
+      return { rid, scopes: { ...scopes, open: [...scopes.open] } };
+    });
+    return { members };
   }
 }

@@ -2,6 +2,7 @@
  * Tells members where to do their work: it refuses the locks of served ranges, and decides whether an operation is executed here.
  */
 import {
+  type CachedRange,
   datasetOf,
   datasetOfItemLock,
   LOCK_PREFIX_BYTES,
@@ -20,7 +21,7 @@ import {
   SERVED_RANGES_MAX,
   type ServedRangeStatus,
 } from "@holdfast/volume";
-import { equalBytes, type Key } from "@holdfast/wire-format";
+import { compareBytes, equalBytes, type Key, type KeyRange } from "@holdfast/wire-format";
 import type { ServiceContext } from "../service.ts";
 import { type HandOver, HandOvers } from "./hand-overs.ts";
 import { RangePolicy, type RangeUse } from "./range-policy.ts";
@@ -176,7 +177,7 @@ export class Advice {
     return handOver;
   }
 
-  #usesOf({ reads, writes, scan }: Shipment): readonly RangeUse[] {
+  #usesOf({ reads, ranges = [], writes, scan }: Shipment): readonly RangeUse[] {
     const uses = new Map<string, RangeUse>();
     const add = (key: Key, access: "read" | "write"): void => {
       const { range } = this.#ranges.of(key);
@@ -187,7 +188,17 @@ export class Advice {
         isWrite: access === "write",
       });
     };
-    for (const key of scan === undefined ? [] : [scan.start, scan.end]) add(key, "read");
+    const addRange = (read: KeyRange, locks: readonly CachedRange[]): void => {
+      for (const { range } of locks) {
+        add(compareBytes(read.start, range.start) > 0 ? read.start : range.start, "read");
+        add(compareBytes(read.end, range.end) < 0 ? read.end : range.end, "read");
+      }
+    };
+    if (scan !== undefined) {
+      const [locks, { lockCount = 1 }] = [this.#ranges.within(scan), scan];
+      addRange(scan, scan.isReverse ? locks.slice(-lockCount) : locks.slice(0, lockCount));
+    }
+    for (const read of ranges) addRange(read, this.#ranges.within(read));
     for (const { key } of reads) add(key, "read");
     for (const { key } of writes) add(key, "write");
     return [...uses.values()];

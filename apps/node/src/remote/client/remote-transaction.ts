@@ -77,6 +77,11 @@ class Run {
       getMany: async (keys) => await this.#read(dataset, ownKeys(keys)),
       put: (key, value, options) => this.#write(dataset, ownPut(key, value, writeOptionsOf(options))),
       delete: (key) => this.#write(dataset, ownDeletion(key)),
+      scan: refuse,
+      count: refuse,
+      deleteRange: refuse,
+      increment: refuse,
+      lifetime: refuse,
     };
   }
 
@@ -122,6 +127,10 @@ class Run {
 
 function valueOf({ value, expiresAtMs = Infinity }: AdminChange): Uint8Array | undefined {
   return value === undefined || expiresAtMs <= Date.now() ? undefined : copyBytes(value);
+}
+
+function refuse(): never {
+  throw new TypeError("this call of a transaction needs a member of the volume");
 }
 
 function nameOf(key: Uint8Array): string {

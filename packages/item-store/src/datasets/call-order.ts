@@ -1,0 +1,57 @@
+/*
+ * Keeps the calls of one run of a transaction in their order. Some calls write after they have read. A body need not await them one by one:
+ * two increments of one key add up, and a get after a put sees that put.
+ */
+import { Mutex } from "@holdfast/environment";
+
+/** The order of one run. While no call waits to write, it costs nothing. */
+export class CallOrder {
+  #turn: Mutex | undefined;
+  #waitingCount = 0;
+  #failure: { readonly error: unknown } | undefined;
+
+  /** True if all earlier calls have made their writes. */
+  get isIdle(): boolean {
+    return this.#waitingCount === 0;
+  }
+
+  /** Begins a read after the earlier writes. Later calls do not wait for its result. */
+  async after<T>(read: () => Promise<T>): Promise<T> {
+    if (this.isIdle) return await read();
+    return await (
+      await this.alone(async () => ({ result: read() }))
+    ).result;
+  }
+
+  /** Runs a call that reads and then writes. Later calls wait for it. */
+  alone<T>(call: () => Promise<T>): Promise<T> {
+    this.#waitingCount += 1;
+    return (this.#turn ??= new Mutex()).run(async () => {
+      try {
+        return await call();
+      } finally {
+        this.#waitingCount -= 1;
+      }
+    });
+  }
+
+  /** Makes a write after the earlier ones. */
+  write(write: () => void): void {
+    if (this.isIdle) write();
+    else this.writeAfterReading(async () => write());
+  }
+
+  /** Like {@link alone} for a call that returns nothing. Its error fails the run. */
+  writeAfterReading(call: () => Promise<void>): void {
+    this.alone(call).catch((error: unknown) => (this.#failure ??= { error }));
+  }
+
+  /** Resolves when all writes are made. @throws the first error of a call that returns nothing. */
+  async finish(): Promise<void> {
+    // Also when idle: the error of the last call may still be on its way.
+    if (this.#turn !== undefined)
+      do await this.#turn.run(async () => {});
+      while (!this.isIdle);
+    if (this.#failure !== undefined) throw this.#failure.error;
+  }
+}

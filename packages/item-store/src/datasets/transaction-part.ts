@@ -1,0 +1,229 @@
+/*
+ * The calls of a transaction on one dataset: users' keys and values, over the transaction of the store.
+ */
+import { checkLive, copyBytes, invariant, keepOutcome, ownBytes, utf8 } from "@holdfast/environment";
+import { hasLifetime, readLifetime } from "@holdfast/segment";
+import type { Key } from "@holdfast/wire-format";
+import { TransactionTooLargeError } from "../errors.ts";
+import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "../journal-format.ts";
+import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
+import { storedEntryOf, storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
+import type { ItemLifetime, PutOptions, WriteOptions } from "../lifetimes/types.ts";
+import type { ScanItem } from "../page.ts";
+import type { TransactionCursor } from "../transactions/range-cursor.ts";
+import type { LivingTransaction } from "../transactions/transaction.ts";
+import { checkStep, countOf, sumOf } from "../values/counters.ts";
+import { deletedRangeOf, type ItemRangeOptions, itemRangeOf } from "../values/ranges.ts";
+import type { Binding } from "./binding.ts";
+import type { CallOrder } from "./call-order.ts";
+import { bytesOf } from "./changes.ts";
+import type { Bytes, DatasetTransaction, Entry, ScanOptions } from "./dataset.ts";
+import { getMany } from "./get-many.ts";
+import { scanPlanOf, type ScanPlan } from "./scan-options.ts";
+
+/** The part of a transaction that concerns one dataset. Its calls take effect in their order, and each sees the writes before it. */
+export interface TransactionPart extends DatasetTransaction {
+  /** The values of several keys in their order, read concurrently. Await it before writing one of these keys. */
+  getMany(keys: readonly Bytes[]): Promise<(Uint8Array | undefined)[]>;
+  put(key: Bytes, value: Bytes, options?: PutOptions): void;
+  /**
+   * Items in key order, under the writes that were made before the first step. The transaction depends on the range up to the last item that
+   * it has taken, or on all of it if the loop reaches the end: no other item appears there before the commit.
+   */
+  scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void>;
+  /** The number of items that a scan would find. */
+  count(options?: ItemRangeOptions | AbortSignal): Promise<number>;
+  /** Deletes the items that a scan would find, and resolves with their number. */
+  deleteRange(options: ItemRangeOptions): Promise<number>;
+  /** Like `Dataset.increment`. */
+  increment(key: Bytes, by?: number, options?: WriteOptions | AbortSignal): Promise<number>;
+  /** How long an item will live; undefined if there is none. */
+  lifetime(key: Bytes): Promise<ItemLifetime | undefined>;
+}
+
+/** What the parts of one run share. */
+export interface Run {
+  readonly inner: LivingTransaction;
+  readonly order: CallOrder;
+  readonly signal: AbortSignal | undefined;
+}
+
+const CURSORS: unique symbol = Symbol("cursors");
+
+interface OwnPart extends TransactionPart {
+  [CURSORS](options: ScanOptions): TransactionCursor<Entry>;
+}
+
+/** A scan of a member's own transaction by pages, for a body that runs elsewhere. The caller must not write to the entries. */
+export function openCursor(part: TransactionPart, options: ScanOptions): TransactionCursor<Entry> {
+  invariant(CURSORS in part, "cursors are opened in a member's own transaction");
+  // Only `partOf` makes objects with this symbol.
+  return (part as OwnPart)[CURSORS](options);
+}
+
+/** The calls are functions of their own, so a body may take them apart. */
+export function partOf(run: Run, binding: Binding): TransactionPart {
+  const { inner, order } = run;
+  const { keys, lifetimes } = binding;
+  const calls = new Calls(run, binding);
+  const get = async (key: Key): Promise<Uint8Array | undefined> => {
+    const stored = await order.after(() => calls.read(key));
+    return hasLifetime(stored) ? copyBytes(userValueOf(stored)) : stored;
+  };
+  const part: OwnPart = {
+    get: async (key) => await get(keys.key(key)),
+    getMany: (userKeys) => getMany(keys, userKeys, get),
+    put: (key, value, options) => calls.put(keys.key(key), bytesOf("value", value), putOptionsOf(options)),
+    delete(key) {
+      const own = keys.key(key);
+      order.write(() => inner.del(own));
+    },
+    async lifetime(key) {
+      const own = keys.key(key);
+      const stored = await order.after(() => calls.read(own));
+      return stored && lifetimes.remaining(stored);
+    },
+    async increment(key, by = 1, options) {
+      const [own, given] = [keys.key(key), writeOptionsOf(options)];
+      checkStep("by", by);
+      return await order.alone(() => calls.increment(own, by, given));
+    },
+    scan: (options) => entriesOf(keepOutcome(() => calls.entries(scanPlanOf(binding, options)))),
+    async count(options) {
+      const { onProgress, ...scan } = itemRangeOf(options);
+      const plan = scanPlanOf(binding, scan);
+      return await order.after(() => calls.visit(plan, (_page, count) => onProgress?.(count)));
+    },
+    async deleteRange(options) {
+      const { onProgress, ...scan } = deletedRangeOf(options);
+      const plan = scanPlanOf(binding, scan);
+      return await order.alone(() => calls.deleteRange(plan, onProgress));
+    },
+    [CURSORS]: (options) => calls.entries(scanPlanOf(binding, options)),
+  };
+  return part;
+}
+
+/** The work of the calls, on checked arguments. */
+class Calls {
+  readonly #run: Run;
+  readonly #binding: Binding;
+
+  constructor(run: Run, binding: Binding) {
+    this.#run = run;
+    this.#binding = binding;
+  }
+
+  /** The stored value of a living item. */
+  async read(key: Key): Promise<Uint8Array | undefined> {
+    const { life } = this.#binding;
+    const stored = await this.#run.inner.getLiving(key);
+    if (life?.isCertain === false) await life.confirm(this.#run.signal);
+    return stored;
+  }
+
+  put(key: Key, value: Uint8Array, options: PutOptions): void {
+    const { inner, order } = this.#run;
+    const { lifetimes } = this.#binding;
+    const stored = lifetimes.wrap(value, options);
+    if (options.keepLifetime !== true && order.isIdle) return inner.put(key, stored);
+    const own = ownBytes("value", stored);
+    if (options.keepLifetime !== true) return order.write(() => inner.put(key, own));
+    order.writeAfterReading(async () => {
+      const before = await this.read(key);
+      const kept = hasLifetime(before) ? readLifetime(before) : undefined;
+      inner.put(key, before === undefined ? own : storedValueOf(userValueOf(own), kept));
+    });
+  }
+
+  async increment(key: Key, by: number, options: WriteOptions): Promise<number> {
+    checkLive(options.signal, "the increment");
+    const stored = await this.read(key);
+    const before = countOf(key, stored);
+    const sum = sumOf(key, before, by);
+    if (typeof sum !== "number") throw sum;
+    const kept = hasLifetime(stored) ? readLifetime(stored) : undefined;
+    const lifetime = stored === undefined ? this.#binding.lifetimes.begin(options) : kept;
+    if (sum !== before) this.#run.inner.put(key, storedValueOf(utf8.encode(String(sum)), lifetime));
+    return sum;
+  }
+
+  async deleteRange(plan: ScanPlan, onProgress: ItemRangeOptions["onProgress"]): Promise<number> {
+    const keys: Key[] = [];
+    let sizeBytes = 0;
+    await this.visit(plan, (page, count) => {
+      for (const { key } of page) {
+        keys.push(copyBytes(key));
+        sizeBytes += itemSizeBytes(undefined, key);
+      }
+      if (sizeBytes > JOURNAL_ENTRY_BYTES_MAX)
+        throw new TransactionTooLargeError(sizeBytes, JOURNAL_ENTRY_BYTES_MAX);
+      onProgress?.(count);
+    });
+    // Only now, so that a call that fails has deleted nothing.
+    for (const key of keys) this.#run.inner.del(key);
+    return keys.length;
+  }
+
+  /** Passes each page to `see`, with the number of items so far, and resolves with that number. */
+  async visit(plan: ScanPlan, see: (page: readonly ScanItem[], count: number) => void): Promise<number> {
+    const cursor = this.#open(plan);
+    let count = 0;
+    try {
+      for (
+        let page = await this.#next(cursor, plan);
+        page.length > 0;
+        page = await this.#next(cursor, plan)
+      ) {
+        cursor?.take(page.length);
+        count += page.length;
+        see(page, count);
+      }
+      return count;
+    } finally {
+      await cursor?.close();
+    }
+  }
+
+  /** A cursor that begins at its first read. */
+  entries(plan: ScanPlan): TransactionCursor<Entry> {
+    let cursor: TransactionCursor<ScanItem> | undefined;
+    const first = (): Promise<readonly ScanItem[]> => this.#next((cursor = this.#open(plan)), plan);
+    return {
+      read: async () =>
+        (await (cursor === undefined ? this.#run.order.after(first) : this.#next(cursor, plan))).map(
+          storedEntryOf,
+        ),
+      take: (count) => cursor?.take(count),
+      close: async () => await cursor?.close(),
+    };
+  }
+
+  #open({ range, ...rest }: ScanPlan): TransactionCursor<ScanItem> | undefined {
+    return range && this.#run.inner.scanLiving({ range, ...rest });
+  }
+
+  async #next(
+    cursor: TransactionCursor<ScanItem> | undefined,
+    { signal }: ScanPlan,
+  ): Promise<readonly ScanItem[]> {
+    const { life } = this.#binding;
+    checkLive(signal, "the scan");
+    const page = (await cursor?.read()) ?? [];
+    if (life?.isCertain === false) await life.confirm(signal ?? this.#run.signal);
+    return page;
+  }
+}
+
+async function* entriesOf(open: () => TransactionCursor<Entry>): AsyncGenerator<Entry, void, void> {
+  const cursor = open();
+  try {
+    for (let page = await cursor.read(); page.length > 0; page = await cursor.read())
+      for (const [index, entry] of page.entries()) {
+        cursor.take(index + 1);
+        yield { ...entry, value: copyBytes(entry.value) };
+      }
+  } finally {
+    await cursor.close();
+  }
+}

@@ -1,0 +1,145 @@
+/*
+ * The commits under way whose transactions saw an item alive (Z9 and Z10 in docs/protocols/lifetimes.md).
+ *
+ * Such a transaction stands before the item's end in the serial order. So once the end may have come, no reader may find the keys that it
+ * writes unwritten: reads of these keys wait for it. Other members wait anyway, for its locks.
+ */
+import { type Cancel, type Clock, type Deferred, deferred } from "@holdfast/environment";
+import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format";
+import type { GroupCommit, Operation } from "../group-commit.ts";
+import { keyName } from "../watches.ts";
+import type { Lifetimes } from "./lifetimes.ts";
+import type { SeenAlive } from "./seen-alive.ts";
+
+/** A transaction that holds its locks and is about to be submitted. */
+export interface Committing {
+  readonly writes: readonly Operation[];
+  readonly alive: SeenAlive | undefined;
+}
+
+/** What {@link Deadlines.check} has found. */
+export interface DeadlineCheck {
+  /** True if all that a transaction saw alive still lives. No await may lie between this call and the submission. */
+  holds(alive: SeenAlive | undefined): boolean;
+  /** Call it once, after the submission or in place of it. */
+  end: Cancel;
+}
+
+interface Pending {
+  readonly writes: readonly Operation[];
+  /** On the wall clock. An owner may end at any time, so a commit that depends on one is always overdue. */
+  readonly dueMs: number;
+  readonly done: Deferred<void>;
+}
+
+/** What {@link Deadlines} works with. */
+export interface DeadlineSources {
+  readonly clock: Pick<Clock, "wallMs">;
+  readonly lifetimes: Pick<Lifetimes, "ends">;
+  readonly commits: Pick<GroupCommit, "position" | "settled">;
+}
+
+const NO_DEADLINES: DeadlineCheck = { holds: () => true, end: () => {} };
+
+const NO_OWNERS: ReadonlySet<bigint> = new Set();
+
+/** The deadlines of one store. */
+export class Deadlines {
+  readonly #sources: DeadlineSources;
+  readonly #pending: Set<Pending> = new Set();
+  readonly #byKey: Map<string, Set<Pending>> = new Map();
+  readonly #pauses: Set<Promise<void>> = new Set();
+
+  constructor(sources: DeadlineSources) {
+    this.#sources = sources;
+  }
+
+  /** Makes readers wait for these transactions, then asks about their owners. A promise only if there are owners. */
+  check(all: readonly Committing[], signal: AbortSignal | undefined): DeadlineCheck | Promise<DeadlineCheck> {
+    const bound = all.filter(({ alive }) => alive !== undefined);
+    if (bound.length === 0) return NO_DEADLINES;
+    const owners = new Set(bound.flatMap(({ alive }) => alive?.owners ?? []));
+    return owners.size === 0
+      ? this.#checkOf(this.#enter(bound), NO_OWNERS)
+      : this.#ask(bound, owners, signal);
+  }
+
+  /** Resolves when the overdue commits that write `key` are applied or given up; undefined if there is none. */
+  overdueAt(key: Key): Promise<unknown> | undefined {
+    if (this.#byKey.size === 0) return undefined;
+    const pending = this.#byKey.get(keyName(key));
+    return pending && allDone([...pending].filter(isDueAt(this.#sources.clock.wallMs())));
+  }
+
+  /** The same for the keys of ranges, at this time of the wall clock. */
+  overdueIn(ranges: readonly KeyRange[], nowMs: number): Promise<unknown> | undefined {
+    if (this.#pending.size === 0) return undefined;
+    const isInside = ({ key }: Operation): boolean => ranges.some((range) => rangeHas(range, key));
+    return allDone([...this.#pending].filter(isDueAt(nowMs)).filter(({ writes }) => writes.some(isInside)));
+  }
+
+  /** Holds back further commits that depend on owners. They could overlap without end, and a scan needs a moment without one. */
+  pause(): Cancel {
+    const over = deferred<void>();
+    this.#pauses.add(over.promise);
+    return () => {
+      this.#pauses.delete(over.promise);
+      over.resolve();
+    };
+  }
+
+  async #ask(
+    bound: readonly Committing[],
+    owners: ReadonlySet<bigint>,
+    signal: AbortSignal | undefined,
+  ): Promise<DeadlineCheck> {
+    while (this.#pauses.size > 0) await Promise.all(this.#pauses);
+    const leave = this.#enter(bound);
+    try {
+      return this.#checkOf(leave, (await this.#sources.lifetimes.ends(owners, signal)).owners);
+    } catch (error) {
+      leave();
+      throw error;
+    }
+  }
+
+  #checkOf(leave: Cancel, ended: ReadonlySet<bigint>): DeadlineCheck {
+    const { clock, commits } = this.#sources;
+    return {
+      holds: (alive) =>
+        alive === undefined ||
+        (clock.wallMs() < (alive.untilMs ?? Infinity) && !alive.owners.some((owner) => ended.has(owner))),
+      end: () => void commits.settled(commits.position).then(leave),
+    };
+  }
+
+  #enter(bound: readonly Committing[]): Cancel {
+    const done = deferred<void>();
+    const entries: (readonly [string, Pending])[] = [];
+    const all = bound.map(({ writes, alive }) => {
+      const dueMs = alive === undefined || alive.owners.length > 0 ? -Infinity : (alive.untilMs ?? Infinity);
+      const pending = { writes, dueMs, done };
+      this.#pending.add(pending);
+      for (const { key } of writes) entries.push([keyName(key), pending]);
+      return pending;
+    });
+    for (const [name, pending] of entries)
+      this.#byKey.set(name, (this.#byKey.get(name) ?? new Set()).add(pending));
+    return () => {
+      for (const pending of all) this.#pending.delete(pending);
+      for (const [name, pending] of entries) {
+        const others = this.#byKey.get(name);
+        if (others?.delete(pending) === true && others.size === 0) this.#byKey.delete(name);
+      }
+      done.resolve();
+    };
+  }
+}
+
+function isDueAt(nowMs: number): (pending: Pending) => boolean {
+  return ({ dueMs }) => dueMs <= nowMs;
+}
+
+function allDone(overdue: readonly Pending[]): Promise<unknown> | undefined {
+  return overdue.length === 0 ? undefined : Promise.all(overdue.map(({ done }) => done.promise));
+}

@@ -1,0 +1,116 @@
+/*
+ * The items of a store at one moment: its memtables and its manifest, captured without an await in between, and the time. What they
+ * consist of never changes, so a moment needs no lock. It is true for the lock ranges that were held at the capture (W6).
+ */
+import type { Clock } from "@holdfast/environment";
+import { type Lifetime, mergeCursors, OWNED_END_MS, type PositionedCursor } from "@holdfast/segment";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { ItemTable } from "../item-table.ts";
+import type { Deadlines } from "../lifetimes/deadlines.ts";
+import type { Lifetimes } from "../lifetimes/lifetimes.ts";
+import type { Census } from "../lifetimes/types.ts";
+import type { LockRanges } from "../lock-ranges.ts";
+import type { ManifestRenewal } from "../manifest-renewal.ts";
+import type { Memtables } from "../memtables.ts";
+import type { StoreManifestView, StorePorts } from "../ports.ts";
+import type { ReadCache } from "../read-cache.ts";
+import type { ScanPace } from "../scan-pace.ts";
+import type { SegmentLookup } from "../segment-lookup.ts";
+import type { SparedSegments } from "./spared-segments.ts";
+
+/** What moments are made of and read with. */
+export interface MomentSources {
+  readonly ports: StorePorts;
+  readonly ranges: LockRanges;
+  readonly memtables: Memtables;
+  readonly cache: ReadCache;
+  readonly segments: SegmentLookup;
+  readonly renewal: ManifestRenewal;
+  readonly pace: ScanPace;
+  readonly lifetimes: Lifetimes;
+  readonly deadlines: Deadlines;
+  readonly spared: SparedSegments;
+  /** False if this store has never written an ephemeral item. */
+  hasOwnedRows(): boolean;
+  /** Throws if the store has ended or the call is cancelled. */
+  check(): void;
+}
+
+/** When a moment is, as far as items that end are concerned. */
+export interface MomentEnds {
+  readonly nowMs: ReturnType<Clock["wallMs"]>;
+  /** Without it each owner is taken for alive, which {@link Moment.isExact} verifies. */
+  readonly census: Census | undefined;
+}
+
+/** One moment of a store. */
+export class Moment {
+  readonly sources: MomentSources;
+  readonly signal: AbortSignal | undefined;
+  readonly view: StoreManifestView;
+  readonly version: bigint;
+  /** Of the read cache. */
+  readonly stamp: number;
+  readonly ends: MomentEnds;
+  readonly #tables: readonly ReturnType<ItemTable["snapshot"]>[];
+  #assumed: Set<bigint> | undefined;
+  /** The owners that the census left open. Each is judged once, so that all its items agree. */
+  #asked: Map<bigint, boolean> | undefined;
+
+  constructor(sources: MomentSources, ends: MomentEnds, signal: AbortSignal | undefined) {
+    this.sources = sources;
+    this.signal = signal;
+    this.ends = ends;
+    this.#tables = sources.memtables.tables.map((table) => table.snapshot());
+    ({ view: this.view, version: this.version } = sources.ports.manifest());
+    this.stamp = sources.cache.stamp;
+  }
+
+  /** A cursor over the rows of `range`, without deletions. */
+  cursor(range: KeyRange, isReverse: boolean): PositionedCursor {
+    const { segments, renewal } = this.sources;
+    const tables = this.#tables.map((cursorOf) => cursorOf(range, isReverse));
+    const stored = segments.cursors(this.view, { range, isReverse, reached: (ref) => renewal.walked([ref]) });
+    return mergeCursors([...tables, ...stored], { dropTombstones: true, isReverse, isByAge: true });
+  }
+
+  /** The stored value of a key. */
+  async get(key: Key): Promise<Uint8Array | undefined> {
+    for (const cursorOf of this.#tables) {
+      const cursor = cursorOf({ start: key, end: key }, false);
+      if (cursor.nextSync()) return cursor.value;
+    }
+    return await this.sources.segments.get(key, this.view.sourcesFor(key));
+  }
+
+  /** Z11: true if an item with this lifetime lived at this moment. */
+  isAlive({ endMs, owner }: Lifetime): boolean | Promise<boolean> {
+    const { nowMs, census } = this.ends;
+    if (endMs <= nowMs) return false;
+    if (owner === undefined) return true;
+    if (census === undefined) (this.#assumed ??= new Set()).add(owner);
+    const hasEnded = census === undefined ? false : (census.hasEnded(owner) ?? this.#asked?.get(owner));
+    return hasEnded === undefined ? this.#ask(owner) : !hasEnded;
+  }
+
+  /** True if all owners that were taken for alive still live, and so lived at this moment. */
+  isExact(): true | Promise<boolean> {
+    if (this.#assumed === undefined) return true;
+    return this.sources.lifetimes.ends(this.#assumed, this.signal).then(({ owners }) => owners.size === 0);
+  }
+
+  /** False if no item of `range` is ephemeral. */
+  mayHaveOwners(range: KeyRange): boolean {
+    return (
+      this.sources.hasOwnedRows() ||
+      this.view.sourcesIn(range).some(({ firstEndMs }) => firstEndMs === OWNED_END_MS)
+    );
+  }
+
+  async #ask(owner: bigint): Promise<boolean> {
+    const { owners } = await this.sources.lifetimes.ends(new Set([owner]), this.signal);
+    this.#asked ??= new Map();
+    if (!this.#asked.has(owner)) this.#asked.set(owner, owners.has(owner));
+    return this.#asked.get(owner) === false;
+  }
+}

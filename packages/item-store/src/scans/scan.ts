@@ -1,0 +1,170 @@
+/*
+ * A scan: the items of a range as of one moment, page by page (docs/protocols/scans.md).
+ *
+ * W6: the READ locks of the range are held together, for as long as the capture takes. A scan with a small limit first tries with the
+ * locks at its beginning only. No lock is held while a page is read or consumed, so a slow scan stops no writer.
+ *
+ * Nothing is given to the caller until the first page is known to count. Up to then the scan may start over. A scan that ends with its
+ * first page needs nothing else; a longer one has its segments spared (W8), and never changes its moment (W7).
+ */
+import type { Cancel } from "@holdfast/environment";
+import type { LockMode } from "@holdfast/lock-protocol";
+import type { KeyRange } from "@holdfast/wire-format";
+import type { CachedRange } from "../lock-ranges.ts";
+import { SCAN_PAGE_ITEMS_MAX, type ScanItem } from "../page.ts";
+import type { Call, Route } from "../served/router.ts";
+import { releaseAll } from "../submit.ts";
+import { hullOf, overlapOf, rest } from "./key-ranges.ts";
+import type { Moment, MomentSources } from "./moment.ts";
+import { MomentTaker } from "./moment-taker.ts";
+import { Walk, type WalkOptions } from "./walk.ts";
+
+/** @deprecated A scan asks for all the locks that it lacks at once. */
+export const SCAN_PREFETCH_MAX = 8;
+
+/** How a scan goes. */
+export interface ScanOptions {
+  /** True: from the greatest key down. */
+  readonly isReverse?: boolean | undefined;
+  /** Ends after so many items. */
+  readonly limit?: number | undefined;
+  /** Items in a page, 1 … {@link SCAN_PAGE_ITEMS_MAX}. */
+  readonly pageItemsMax?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** A scan with all its settings. */
+export interface Scan extends ScanOptions, WalkOptions {
+  readonly range: KeyRange;
+  readonly isReverse: boolean;
+}
+
+/** What a scan works with. */
+export interface ScanSources extends MomentSources {
+  /** Takes the locks of a call, or has the server execute it. */
+  route(call: Call): Route | Promise<Route>;
+}
+
+/** The beginning of a scan. */
+export interface FirstPage {
+  readonly items: readonly ScanItem[];
+  /** Undefined if the scan has no further item. */
+  readonly walk?: Walk;
+  /** Ends the sparing of the walk's segments. */
+  readonly release?: Cancel;
+}
+
+/** Pages of the items of a scan, in order. */
+export async function* scanPages(sources: ScanSources, scan: Scan): AsyncGenerator<readonly ScanItem[]> {
+  const { limit = Infinity, pageItemsMax = Infinity } = scan;
+  const { items, walk, release } = await firstPage(sources, scan, "lasting");
+  try {
+    const missing = limit - items.length;
+    // The server's answer is one page, whatever the caller's size.
+    if (items.length > pageItemsMax)
+      for (let from = 0; from < items.length; from += pageItemsMax) {
+        sources.check();
+        yield items.slice(from, from + pageItemsMax);
+      }
+    else if (items.length > 0) yield items;
+    if (walk !== undefined) yield* walk.pages(missing, pageItemsMax);
+  } finally {
+    release?.();
+  }
+}
+
+/** All rows of a range, each page as of its own moment. For upkeep, which frees space and must not have any spared. */
+export async function* stepwisePages(
+  sources: ScanSources,
+  range: KeyRange,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<readonly ScanItem[]> {
+  for (let left: KeyRange | undefined = range; left !== undefined;) {
+    const scan: Scan = { range: left, isReverse: false, isLiving: false, signal };
+    const { items, walk } = await firstPage(sources, scan, "single");
+    left = walk && rest(left, items.at(-1)?.key, false);
+    if (items.length > 0) yield items;
+  }
+}
+
+/** @param use - "single": the caller reads no further page from this moment. */
+export async function firstPage(
+  sources: ScanSources,
+  scan: Scan,
+  use: "lasting" | "single",
+): Promise<FirstPage> {
+  const { range, isReverse, signal, limit = Infinity, pageItemsMax = Infinity } = scan;
+  const inKeyOrder = sources.ranges.within(range);
+  if (inKeyOrder.length === 0 || limit === 0) return { items: [] };
+  const locks = isReverse ? inKeyOrder.toReversed() : inKeyOrder;
+  const itemsMax = Math.min(limit, pageItemsMax, SCAN_PAGE_ITEMS_MAX);
+  const taker = new MomentTaker(sources, signal);
+  let lockCount = limit <= itemsMax ? 1 : locks.length;
+  for (;;) {
+    sources.check();
+    const locked = locks.slice(0, lockCount);
+    const { held, result } = await sources.route(callOf(scan, locked));
+    if (held === undefined) return { items: result.items.filter(isItem) };
+    const reach = overlapOf(range, hullOf(locked[0]?.range ?? range, locked.at(-1)?.range ?? range));
+    let moment: Moment;
+    try {
+      moment = await taker.take([reach]);
+    } finally {
+      releaseAll(held);
+    }
+    // W5. The moment cannot change, so a later pause does no harm.
+    if (!sources.ports.lease.isValid) {
+      await sources.ports.lease.valid(signal);
+      continue;
+    }
+    try {
+      const walk = new Walk(moment, reach, scan);
+      const items = await walk.next(itemsMax);
+      const hasAllLocks = lockCount >= locks.length;
+      if (items.length >= limit || (hasAllLocks && walk.isOver)) {
+        if (await taker.isExact(moment)) return { items };
+      } else if (!hasAllLocks) lockCount = walk.isOver ? widened(sources, locks, lockCount) : locks.length;
+      else if (use === "single") return { items, walk };
+      else if (!scan.isLiving || taker.knowsOwners(moment, range)) {
+        const release = await taker.spare(moment, range);
+        if (release !== undefined) return { items, walk, release };
+      }
+    } catch (error) {
+      await taker.after(error, moment);
+    }
+  }
+}
+
+function callOf(
+  { range, limit = Infinity, isReverse, isLiving, signal }: Scan,
+  locked: readonly CachedRange[],
+): Call {
+  const wanted = new Map<CachedRange, LockMode>();
+  for (const lock of locked) wanted.set(lock, "read");
+  const scan = {
+    start: range.start,
+    end: range.end,
+    // One item more than an answer takes, so that a longer range is declined rather than cut.
+    limit: Math.min(limit, SCAN_PAGE_ITEMS_MAX + 1),
+    isReverse,
+    isLiving,
+    lockCount: locked.length,
+  };
+  return { wanted, shipment: { reads: [], writes: [], scan }, signal };
+}
+
+/** Twice the locks, since each may be taken from a writer. A scan that has already left two behind also takes the cached ones that follow. */
+function widened({ ports }: ScanSources, locks: readonly CachedRange[], lockCount: number): number {
+  let count = 2 * lockCount;
+  for (const { range } of lockCount === 1 ? [] : locks.slice(count)) {
+    const hold = ports.locks.tryAcquire(range, "read");
+    if (hold === undefined) break;
+    hold.release();
+    count += 1;
+  }
+  return count;
+}
+
+function isItem(item: { readonly value?: Uint8Array | undefined }): item is ScanItem {
+  return item.value !== undefined;
+}

@@ -1,0 +1,126 @@
+/*
+ * The segments that the long scans of one store read. The server is told all of them whenever they change (W8 in docs/protocols/scans.md).
+ */
+import { type Cancel, CancelledError, unlessAborted } from "@holdfast/environment";
+import type { SegmentRef } from "@holdfast/segment";
+import { compareBytes, type KeyRange, rangesOverlap } from "@holdfast/wire-format";
+import type { StoreManifestView, StorePorts } from "../ports.ts";
+import { hullOf } from "./key-ranges.ts";
+
+/** Segments stay spared for this time after their last scan, so that a series of scans costs one message. */
+const LINGER_MS = 1000;
+
+/** Segments that are spared until `release` is called. */
+export interface SparedHold {
+  /** False if the space of one of them may have been handed out before. */
+  readonly isWhole: boolean;
+  readonly release: Cancel;
+}
+
+interface Entry {
+  readonly view: StoreManifestView;
+  readonly range: KeyRange;
+  readonly refs: readonly SegmentRef[];
+  isWhole: Promise<boolean>;
+  userCount: number;
+}
+
+type Ports = Pick<StorePorts, "clock" | "manifest" | "spareBlocks">;
+
+/** A generator that is dropped unfinished never runs its `finally`. */
+const ABANDONED = new FinalizationRegistry<Cancel>((release) => release());
+
+/** The spared segments of one store. */
+export class SparedSegments {
+  readonly #ports: Ports;
+  readonly #entries: Set<Entry> = new Set();
+  #cancelSweep: Cancel | undefined;
+  #isClosed = false;
+
+  constructor(ports: Ports) {
+    this.#ports = ports;
+  }
+
+  /** Has the segments that `reader.view` lists in `range` spared, until they are released or the reader is collected. */
+  async hold(
+    reader: { readonly view: StoreManifestView },
+    range: KeyRange,
+    signal: AbortSignal | undefined,
+  ): Promise<SparedHold> {
+    const entry = this.#entryFor(reader.view, range);
+    const release = this.#use(entry);
+    ABANDONED.register(reader, release);
+    try {
+      const cancelled = (): Error => new CancelledError("the scan", { cause: signal?.reason });
+      return { isWhole: await unlessAborted(entry.isWhole, signal, cancelled), release };
+    } catch (error) {
+      release();
+      throw error;
+    }
+  }
+
+  /** Sends nothing more. The server forgets the segments with the member. */
+  close(): void {
+    this.#isClosed = true;
+    this.#cancelSweep?.();
+  }
+
+  #entryFor(view: StoreManifestView, wanted: KeyRange): Entry {
+    let range = wanted;
+    for (const entry of this.#entries) {
+      if (entry.view !== view || !rangesOverlap(entry.range, wanted)) continue;
+      const { start, end } = entry.range;
+      if (compareBytes(start, wanted.start) <= 0 && compareBytes(wanted.end, end) <= 0) return entry;
+      // Scans from ever other keys thus soon find an entry.
+      range = hullOf(range, entry.range);
+    }
+    const entry = { view, range, refs: view.sourcesIn(range), isWhole: Promise.resolve(true), userCount: 0 };
+    this.#entries.add(entry);
+    if (entry.refs.length > 0) entry.isWhole = this.#announce(entry);
+    return entry;
+  }
+
+  async #announce(entry: Entry): Promise<boolean> {
+    try {
+      await this.#send();
+    } catch (error) {
+      this.#entries.delete(entry);
+      throw error;
+    }
+    const { view } = this.#ports.manifest();
+    if (view === entry.view) return true;
+    const listed = new Set(view.sourcesIn(entry.range).map(({ id }) => id));
+    return entry.refs.every(({ id }) => listed.has(id));
+  }
+
+  async #send(): Promise<void> {
+    const refs = new Set([...this.#entries].flatMap((entry) => entry.refs));
+    await this.#ports.spareBlocks?.(Array.from(refs, ({ extent }) => extent));
+  }
+
+  /** The result is idempotent. It must not refer to the reader, which could then never be collected. */
+  #use(entry: Entry): Cancel {
+    let used: Entry | undefined = entry;
+    entry.userCount += 1;
+    return () => {
+      if (used === undefined) return;
+      used.userCount -= 1;
+      used = undefined;
+      this.#sweepSoon();
+    };
+  }
+
+  #sweepSoon(): void {
+    const { clock } = this.#ports;
+    if (!this.#isClosed) this.#cancelSweep ??= clock.at(clock.now() + LINGER_MS, () => this.#sweep());
+  }
+
+  #sweep(): void {
+    this.#cancelSweep = undefined;
+    const unused = [...this.#entries].filter(({ userCount }) => userCount === 0);
+    for (const entry of unused) this.#entries.delete(entry);
+    if (unused.every(({ refs }) => refs.length === 0)) return;
+    // The membership has ended, or the manifest cannot be read. The next call that needs either gets the error.
+    this.#send().catch(() => {});
+  }
+}

@@ -1,0 +1,202 @@
+/*
+ * One run of a transaction's body: it gathers what the body reads and writes. No lock is kept, and nothing is validated here.
+ */
+import { copyBytes } from "@holdfast/environment";
+import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment";
+import type { Key } from "@holdfast/wire-format";
+import type { Operation } from "../group-commit.ts";
+import { hasEnded } from "../lifetimes/lifetimes.ts";
+import { AliveTally } from "../lifetimes/seen-alive.ts";
+import type { CachedRange } from "../lock-ranges.ts";
+import type { PastRead } from "../one-moment.ts";
+import type { ScanItem } from "../page.ts";
+import { scanPages } from "../scans/scan.ts";
+import { inSameMoment, Walk } from "../scans/walk.ts";
+import { keyName, type Watcher } from "../watches.ts";
+import type { LastingMoment } from "./lasting-moment.ts";
+import { RangeCursor, type TransactionCursor } from "./range-cursor.ts";
+import type { RangeRead } from "./range-reads.ts";
+import {
+  type LivingTransaction,
+  TRANSACTION_READS_MAX,
+  type TransactionScan,
+  type TransactionSources,
+} from "./transaction.ts";
+import { WriteSet } from "./write-set.ts";
+
+/** What a run reads from before it turns to the store. */
+export interface Given {
+  readonly values: ReadonlyMap<string, PastRead>;
+  /** True if all of it held together at one moment during this transaction. Otherwise it is a guess. */
+  readonly isOfOneMoment: boolean;
+  readonly lasting?: LastingMoment | undefined;
+}
+
+/** One run. */
+export class Body implements LivingTransaction, Watcher {
+  overtakenAt: string | undefined;
+  readonly reads: Map<string, PastRead> = new Map();
+  readonly writes: WriteSet = new WriteSet();
+  readonly alive: AliveTally = new AliveTally();
+  /** The lock ranges that its scans could have reached. */
+  readonly scanned: Set<CachedRange> = new Set();
+  /** The writes up to this position of the commit were submitted before the last read of a key began. */
+  readPosition = 0;
+  /** True while all reads were served from what was given. */
+  isOfOneMoment: boolean;
+  readonly #sources: TransactionSources;
+  readonly #given: Given;
+  readonly #signal: AbortSignal | undefined;
+  readonly #watched: Set<string> = new Set();
+  readonly #cursors: RangeCursor[] = [];
+  /** Each lifetime is judged once, so that two reads of one key agree. */
+  #judged: Map<string, Promise<boolean>> | undefined;
+  #isEnded = false;
+
+  constructor(sources: TransactionSources, given: Given, signal: AbortSignal | undefined) {
+    this.#sources = sources;
+    this.#given = given;
+    this.#signal = signal;
+    this.isOfOneMoment = given.isOfOneMoment;
+  }
+
+  /** True if a read of a key has met a lifetime. */
+  get hasJudged(): boolean {
+    return this.#judged !== undefined;
+  }
+
+  /** The ranges that the body has read. Ask before {@link alive}, to which their items add. */
+  rangeReads(): readonly RangeRead[] {
+    return this.#cursors.flatMap(({ dependency }) => dependency ?? []);
+  }
+
+  async get(key: Key): Promise<Uint8Array | undefined> {
+    this.#checkOpen();
+    const { watches, ranges, commits } = this.#sources;
+    const name = keyName(key);
+    const known = this.writes.get(name) ?? this.reads.get(name);
+    if (known !== undefined) return known.value;
+    this.#checkRoom();
+    const ownKey = copyBytes(key);
+    this.#watched.add(name);
+    watches.watch(name, this);
+    this.readPosition = commits.position;
+    const given = this.#given.values.get(name);
+    if (given !== undefined) {
+      this.reads.set(name, given);
+      return given.value;
+    }
+    const range = ranges.of(ownKey);
+    try {
+      const value = await this.#load(ownKey, range);
+      // Concurrent reads of one key must agree, because only one value is validated.
+      const read = this.reads.get(name) ?? { key: ownKey, range, value };
+      this.reads.set(name, read);
+      return read.value;
+    } finally {
+      // If the body ended without awaiting this read, the watch must be removed here.
+      if (this.#isEnded) watches.unwatch([name], this);
+    }
+  }
+
+  async getLiving(key: Key): Promise<Uint8Array | undefined> {
+    const isOwn = this.writes.get(keyName(key)) !== undefined;
+    const stored = await this.get(key);
+    if (!hasLifetime(stored)) return stored;
+    if (isOwn) return this.#ownWrite({ key, value: stored }).value;
+    const [header, lifetime] = [keyName(stored.subarray(0, LIFETIME_BYTES)), readLifetime(stored)];
+    this.#judged ??= new Map();
+    if (!this.#judged.has(header)) this.#judged.set(header, this.#judge(lifetime));
+    return (await this.#judged.get(header)) === true ? stored : undefined;
+  }
+
+  scanLiving(scan: TransactionScan): TransactionCursor<ScanItem> {
+    this.#checkOpen();
+    this.#checkRoom();
+    const cursor = new RangeCursor({
+      ...scan,
+      writes: this.writes.within(scan.range).map((write) => this.#ownWrite(write)),
+      scan: (limit) => this.#committedPages({ ...scan, limit }),
+      alive: this.alive,
+      check: () => this.#checkOpen(),
+    });
+    this.#cursors.push(cursor);
+    return cursor;
+  }
+
+  put(key: Key, value: Uint8Array): void {
+    this.#checkOpen();
+    this.writes.set({ key, value });
+  }
+
+  del(key: Key): void {
+    this.#checkOpen();
+    this.writes.set({ key });
+  }
+
+  /** Ends the watches and the scans; reads and writes fail from now on. Idempotent. */
+  end(): void {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.#sources.watches.unwatch(this.#watched, this);
+    this.#sources.watches.unwatchRanges(this);
+    // Closing only gives up spared segments, and cannot fail.
+    for (const cursor of this.#cursors) void cursor.close();
+  }
+
+  async #load(key: Key, range: CachedRange): Promise<Uint8Array | undefined> {
+    const { router, reads } = this.#sources;
+    const moment = this.#given.lasting?.covering([range]);
+    if (moment !== undefined) return await inSameMoment(moment, () => moment.get(key));
+    this.isOfOneMoment = false;
+    const hold = router.tryRead(key, range) ?? (await router.read(key, range, this.#signal));
+    if ("value" in hold) return hold.value;
+    try {
+      return await reads.get(key, range);
+    } finally {
+      hold.release();
+    }
+  }
+
+  #committedPages(scan: TransactionScan): AsyncGenerator<readonly ScanItem[]> {
+    const { range, isReverse, limit, signal = this.#signal } = scan;
+    const locks = this.#sources.ranges.within(range);
+    for (const lock of locks) this.scanned.add(lock);
+    const moment = this.#given.lasting?.covering(locks);
+    if (moment !== undefined)
+      return new Walk(moment, range, { isReverse, isLiving: true }).pages(limit, Infinity);
+    this.isOfOneMoment = false;
+    return scanPages(this.#sources, { range, isReverse, limit, signal, isLiving: true });
+  }
+
+  async #judge(lifetime: Lifetime): Promise<boolean> {
+    const moment = this.isOfOneMoment ? this.#given.lasting?.moment : undefined;
+    const isAlive = await (moment?.isAlive(lifetime) ?? this.#livesNow(lifetime));
+    if (isAlive) this.alive.add(lifetime);
+    return isAlive;
+  }
+
+  async #livesNow(lifetime: Lifetime): Promise<boolean> {
+    const owners = new Set(lifetime.owner === undefined ? [] : [lifetime.owner]);
+    const isAlive = !hasEnded(lifetime, await this.#sources.lifetimes.ends(owners, this.#signal));
+    // Z12: the item may have been renewed in time since the given moment.
+    if (!isAlive) this.isOfOneMoment = false;
+    return isAlive;
+  }
+
+  /** An own write whose time is over counts as a deletion. The commit does not depend on that time. */
+  #ownWrite(write: Operation): Operation {
+    const { key, value } = write;
+    return hasLifetime(value) && readLifetime(value).endMs <= this.#sources.lifetimes.nowMs ? { key } : write;
+  }
+
+  #checkRoom(): void {
+    if (this.#watched.size + this.#cursors.length >= TRANSACTION_READS_MAX)
+      throw new RangeError(`a transaction reads at most ${TRANSACTION_READS_MAX} keys and ranges`);
+  }
+
+  #checkOpen(): void {
+    if (this.#isEnded) throw new TypeError("the transaction has ended");
+    this.#sources.check();
+  }
+}

@@ -1,0 +1,225 @@
+/*
+ * Validates one run of a transaction, and commits its writes.
+ *
+ * The commit takes all locks in key order: WRITE for written keys, READ for keys and ranges that were only read. Then:
+ *
+ *   1. It waits until all writes that were submitted before the transaction's last read are applied (settled).
+ *   2. It repeats the reads and compares the results.
+ *   3. It asks whether the owners of the ephemeral items that it saw still live.
+ *   4. If all holds, no local commit has touched a watched key or range, and no item that it saw has expired, it submits the writes, with no
+ *      await after that check.
+ *
+ * All reads and writes thus take effect at one position, so the transaction is serializable. The locks exclude other members; steps 1 and 4
+ * exclude local transactions. If a range is served, the server validates and commits instead (served/rounds.ts).
+ *
+ * A run that only reads needs results that held together at one moment between call and answer. It is valid if its reads equal those of one
+ * moment under the locks, regardless of changes in between. If they differ, the next run is given one moment to read from.
+ */
+import type { LockMode } from "@holdfast/lock-protocol";
+import type { Operation } from "../group-commit.ts";
+import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
+import type { SeenAlive } from "../lifetimes/seen-alive.ts";
+import type { CachedRange } from "../lock-ranges.ts";
+import { isSameValue, type PastRead, readAtOneMoment } from "../one-moment.ts";
+import { MomentTaker } from "../scans/moment-taker.ts";
+import { OperateOutcome, type ShipmentResult } from "../served/messages.ts";
+import type { Call } from "../served/router.ts";
+import { checkedSizeBytes, type HeldLocks, releaseAll, submit, want } from "../submit.ts";
+import { keyName, rangeName } from "../watches.ts";
+import type { Body, Given } from "./body.ts";
+import { findChanged, holdAt, type RangeRead, spansOf } from "./range-reads.ts";
+import type { TransactionSources } from "./transaction.ts";
+
+/** What a failed run leaves to the next. */
+export interface Found extends Given {
+  /** The turn that the server keeps. */
+  readonly turn?: bigint | undefined;
+  /** The next run should read these lock ranges from one moment. */
+  readonly locks?: readonly CachedRange[] | undefined;
+}
+
+/** A run leaves nothing. */
+export const NOTHING_FOUND: Found = { values: new Map(), isOfOneMoment: true };
+
+/** Where a run stands among those of its transaction. */
+export interface CommitOptions {
+  /** Earlier runs; undefined if no turn is wanted. */
+  readonly failureCount: number | undefined;
+  readonly turn: bigint | undefined;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** The end of one run. Its calls resolve with false if the reads no longer hold. */
+export class Commit {
+  found: Found = NOTHING_FOUND;
+  readonly #sources: TransactionSources;
+  readonly #body: Body;
+  readonly #options: CommitOptions;
+  readonly #ranges: readonly RangeRead[];
+  readonly #alive: SeenAlive | undefined;
+
+  constructor(sources: TransactionSources, body: Body, options: CommitOptions) {
+    sources.check();
+    this.#sources = sources;
+    this.#body = body;
+    this.#options = options;
+    this.#ranges = body.rangeReads();
+    this.#alive = body.alive.seen;
+  }
+
+  /** Commits the writes if the reads hold. */
+  async write(operations: readonly Operation[]): Promise<boolean> {
+    const { ranges, ports, commits, watches, logs, router, itemsBytesMax } = this.#sources;
+    const { failureCount, turn, signal } = this.#options;
+    const call = this.#callFor(operations, failureCount);
+    if (this.#isOvertaken && !router.needsServer(call)) return false;
+    const itemsBytes = checkedSizeBytes(operations, itemsBytesMax());
+    const { held, result } = await router.route(call);
+    if (result?.outcome === OperateOutcome.done && turn !== undefined)
+      router.lastWrites.remember(this.#byName(operations));
+    if (held === undefined) return this.#isDone(result);
+    const check = await this.#validate(held, operations);
+    // Another run may have committed while this one was coming back from its await: look once more.
+    if (check?.holds(this.#alive) !== true || this.#isOvertaken) {
+      check?.end();
+      releaseAll(held);
+      // Without a lease the next run might read the same old values.
+      await ports.lease.valid(signal);
+      return false;
+    }
+    this.#body.end();
+    const seqs = operations.map(({ key }) => held.get(ranges.of(key))?.writeSeq ?? 0n);
+    let committed: Promise<void>;
+    try {
+      committed = submit(commits, logs.withRows({ operations, seqs, itemsBytes, held }), signal);
+      watches.touched(operations);
+    } finally {
+      check.end();
+    }
+    await committed;
+    return true;
+  }
+
+  /** True if all that was read held at one moment. */
+  async confirm(): Promise<boolean> {
+    const { reads, isOfOneMoment, hasJudged } = this.#body;
+    const { failureCount } = this.#options;
+    // A scan is one moment by itself.
+    if (isOfOneMoment || reads.size + this.#ranges.length === 0) return true;
+    if (reads.size === 0 && this.#ranges.length === 1) return true;
+    const needsMoment = this.#ranges.length > 0 || (hasJudged && failureCount !== 0);
+    // A reader needs no turn for its second run, unless that run reads other keys.
+    const call = this.#callFor([], failureCount === 0 || needsMoment ? undefined : failureCount);
+    // A single key has the moment of its read, at which it was alive.
+    const isSingle = reads.size === 1 && this.#ranges.length === 0;
+    if ((await this.#holdTogether(call)) && (isSingle || (await this.#stillLive()))) return true;
+    if (needsMoment) this.found = { ...NOTHING_FOUND, locks: [...call.wanted.keys(), ...this.#body.scanned] };
+    return false;
+  }
+
+  get #isOvertaken(): boolean {
+    return this.#body.overtakenAt !== undefined;
+  }
+
+  #callFor(writes: readonly Operation[], failureCount: number | undefined): Call {
+    const { ranges } = this.#sources;
+    const { turn, signal } = this.#options;
+    const reads = [...this.#body.reads.values()];
+    const wanted = new Map<CachedRange, LockMode>();
+    for (const { range } of reads) want(wanted, range, "read");
+    for (const read of this.#ranges) for (const range of ranges.within(read)) want(wanted, range, "read");
+    for (const { key } of writes) want(wanted, ranges.of(key), "write");
+    const alive = writes.length === 0 ? undefined : this.#alive;
+    const rangeReads = this.#ranges.length === 0 ? undefined : this.#ranges;
+    return { wanted, shipment: { reads, ranges: rangeReads, alive, writes, failureCount, turn }, signal };
+  }
+
+  /** False after a conflict at the server, whose values and turn go to the next run. */
+  #isDone({ outcome, items, turn }: ShipmentResult): boolean {
+    if (outcome === OperateOutcome.done) return true;
+    this.found = { values: this.#byName(items), isOfOneMoment: false, turn };
+    return false;
+  }
+
+  #byName(items: readonly Operation[]): ReadonlyMap<string, PastRead> {
+    const { ranges } = this.#sources;
+    return new Map(items.map(({ key, value }) => [keyName(key), { key, range: ranges.of(key), value }]));
+  }
+
+  /** True if the reads equal the values of one moment. Otherwise the next run gets these. */
+  #agreesWith(now: ReadonlyMap<string, PastRead>): boolean {
+    const { reads } = this.#body;
+    const isSame = [...now].every(([name, { value }]) => isSameValue(value, reads.get(name)?.value));
+    if (!isSame) this.found = { values: now, isOfOneMoment: true };
+    return isSame;
+  }
+
+  async #holdTogether(call: Call): Promise<boolean> {
+    const { ports, reads, router } = this.#sources;
+    const { held, result } = await router.route(call);
+    if (held === undefined) return this.#isDone(result) && this.#agreesWith(this.#byName(result.items));
+    try {
+      // Renew first: a slow body could outlive the lease in every run, whereas repeating the reads is quick.
+      await ports.lease.valid(call.signal);
+      const now = this.#ranges.length === 0 ? await readAtOneMoment(this.#body.reads, reads) : undefined;
+      const isValid = now !== undefined || (await this.#holdAtAMoment());
+      this.#sources.check();
+      // A read-only transaction has no commit check, so it relies on the lease.
+      if (!isValid || !ports.lease.isValid) return false;
+      return now === undefined || this.#agreesWith(now);
+    } finally {
+      releaseAll(held);
+    }
+  }
+
+  #holdAtAMoment(): Promise<boolean> {
+    const all = { reads: [...this.#body.reads.values()], ranges: this.#ranges };
+    const taker = new MomentTaker(this.#sources, this.#options.signal);
+    return taker.read(spansOf(all), (moment) => holdAt(moment, all));
+  }
+
+  /** What lives after the moment of the validation has lived at that moment. */
+  async #stillLive(): Promise<boolean> {
+    if (this.#alive === undefined) return true;
+    const { untilMs = Infinity, owners } = this.#alive;
+    const ends = await this.#sources.lifetimes.ends(new Set(owners), this.#options.signal);
+    return ends.nowMs < untilMs && ends.owners.size === 0;
+  }
+
+  /** Steps 1 to 3. Undefined if a read has changed. After an error no lock is held. */
+  async #validate(held: HeldLocks, writes: readonly Operation[]): Promise<DeadlineCheck | undefined> {
+    const { deadlines } = this.#sources;
+    try {
+      const isUnchanged = (await this.#areKeysUnchanged()) && (await this.#areRangesUnchanged());
+      this.#sources.check();
+      if (!isUnchanged) return undefined;
+      return await deadlines.check([{ writes, alive: this.#alive }], this.#options.signal);
+    } catch (error) {
+      releaseAll(held);
+      throw error;
+    }
+  }
+
+  async #areKeysUnchanged(): Promise<boolean> {
+    await this.#sources.commits.settled(this.#body.readPosition);
+    for (const [name, { key, range, value }] of this.#body.reads) {
+      if (this.#isOvertaken) return false;
+      if (isSameValue(value, await this.#sources.reads.get(key, range))) continue;
+      this.#body.overtakenAt = name;
+      return false;
+    }
+    return !this.#isOvertaken;
+  }
+
+  async #areRangesUnchanged(): Promise<boolean> {
+    if (this.#ranges.length === 0) return true;
+    const { watches, commits } = this.#sources;
+    watches.watchRanges(this.#ranges, this.#body);
+    await commits.settled(commits.position);
+    if (this.#isOvertaken) return false;
+    const taker = new MomentTaker(this.#sources, this.#options.signal);
+    const changed = await taker.read(this.#ranges, (moment) => findChanged(moment, this.#ranges));
+    if (changed !== undefined) this.#body.overtakenAt = rangeName(changed);
+    return !this.#isOvertaken;
+  }
+}

@@ -1,0 +1,145 @@
+/*
+ * A scan within a transaction: the committed items, under the writes that the transaction had made when the scan began.
+ *
+ * The transaction depends on the range from its beginning to the last item that the body has taken, and on all of it once the body has met
+ * its end. Items that were only fetched ahead do not count.
+ */
+import { hasLifetime, readLifetime } from "@holdfast/segment";
+import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format";
+import type { Operation } from "../group-commit.ts";
+import type { AliveTally } from "../lifetimes/seen-alive.ts";
+import { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, type ScanItem } from "../page.ts";
+import { passed } from "../scans/key-ranges.ts";
+import { ItemsHash, type RangeRead } from "./range-reads.ts";
+
+/** Reads a range in a transaction, a page at a time. One call at a time. */
+export interface TransactionCursor<T> {
+  /** The next page, which the caller does not write to; empty at the end. All items of the page before count as taken. */
+  read(): Promise<readonly T[]>;
+  /** The body has seen the first `count` items of the present page. */
+  take(count: number): void;
+  close(): Promise<void>;
+}
+
+/** What a cursor reads. */
+export interface RangeCursorOptions {
+  readonly range: KeyRange;
+  readonly isReverse: boolean;
+  readonly limit: number;
+  /** The transaction's writes to the range, in key order. */
+  readonly writes: readonly Operation[];
+  /** Scans the living committed items, up to a limit. */
+  readonly scan: (limit: number) => AsyncGenerator<readonly ScanItem[]>;
+  readonly alive: AliveTally;
+  /** Throws if the run has ended. */
+  readonly check: () => void;
+}
+
+/** One cursor. */
+export class RangeCursor implements TransactionCursor<ScanItem> {
+  readonly #options: RangeCursorOptions;
+  readonly #pages: AsyncGenerator<readonly ScanItem[]>;
+  /** The writes that are still to come, the next one last. */
+  readonly #writes: Operation[];
+  /** The present page of committed items; undefined at their end. */
+  #committed: readonly ScanItem[] | undefined = [];
+  #mergedCount = 0;
+  /** The committed items that were merged, shown or not, and that the body has not passed yet. */
+  #unhashed: ScanItem[] = [];
+  readonly #hash: ItemsHash = new ItemsHash();
+  #page: readonly ScanItem[] = [];
+  #missing: number;
+  #lastTaken: Key | undefined;
+  #hasMetEnd = false;
+
+  constructor(options: RangeCursorOptions) {
+    const { writes, isReverse, limit } = options;
+    this.#options = options;
+    this.#writes = isReverse ? [...writes] : writes.toReversed();
+    this.#missing = limit;
+    this.#pages = options.scan(limit + writes.filter(({ value }) => value === undefined).length);
+  }
+
+  /** What the transaction depends on; undefined if the body has seen nothing. */
+  get dependency(): RangeRead | undefined {
+    const { range, isReverse } = this.#options;
+    this.#hashTaken();
+    const read = this.#hasMetEnd ? range : this.#lastTaken && passed(range, this.#lastTaken, isReverse);
+    const { itemCount, hash } = this.#hash;
+    return read && { start: read.start, end: read.end, isReverse, itemCount, hash };
+  }
+
+  async read(): Promise<readonly ScanItem[]> {
+    this.#options.check();
+    this.take(this.#page.length);
+    this.#hashTaken();
+    this.#page = [];
+    if (this.#missing === 0) return this.#page;
+    let page = this.#merge();
+    while (page.length === 0 && this.#committed !== undefined) {
+      const { done, value } = await this.#pages.next();
+      this.#options.check();
+      [this.#committed, this.#mergedCount] = [done === true ? undefined : value, 0];
+      page = this.#merge();
+    }
+    this.#page = page;
+    this.#missing -= page.length;
+    this.#hasMetEnd = page.length === 0;
+    return page;
+  }
+
+  take(count: number): void {
+    const key = this.#page[Math.min(count, this.#page.length) - 1]?.key;
+    if (key === undefined) return;
+    if (this.#lastTaken === undefined || this.#order(this.#lastTaken, key) < 0) this.#lastTaken = key;
+  }
+
+  async close(): Promise<void> {
+    await this.#pages.return(undefined);
+  }
+
+  /** Merges as far as the committed items are known. */
+  #merge(): readonly ScanItem[] {
+    const page: ScanItem[] = [];
+    const countMax = Math.min(this.#missing, SCAN_PAGE_ITEMS_MAX);
+    for (let sizeBytes = 0; page.length < countMax && sizeBytes < SCAN_PAGE_BYTES_MAX;) {
+      const next = this.#step();
+      if (next === undefined) break;
+      const { key, value } = next;
+      if (value === undefined) continue;
+      page.push({ key, value });
+      sizeBytes += key.length + value.length;
+    }
+    return page;
+  }
+
+  /** The next key, with the transaction's own write if it has one. */
+  #step(): Operation | undefined {
+    if (this.#committed === undefined) return this.#writes.pop();
+    const [item, write] = [this.#committed[this.#mergedCount], this.#writes.at(-1)];
+    if (item === undefined) return undefined;
+    const order = write === undefined ? 1 : this.#order(write.key, item.key);
+    if (order >= 0) {
+      this.#unhashed.push(item);
+      this.#mergedCount += 1;
+    }
+    return order <= 0 ? this.#writes.pop() : item;
+  }
+
+  #hashTaken(): void {
+    const last = this.#lastTaken;
+    let count = 0;
+    for (const item of this.#unhashed) {
+      if (!this.#hasMetEnd && (last === undefined || this.#order(item.key, last) > 0)) break;
+      this.#hash.add(item);
+      if (hasLifetime(item.value)) this.#options.alive.add(readLifetime(item.value));
+      count += 1;
+    }
+    this.#unhashed = this.#unhashed.slice(count);
+  }
+
+  /** Negative if the scan meets `a` first. */
+  #order(a: Key, b: Key): number {
+    return this.#options.isReverse ? compareBytes(b, a) : compareBytes(a, b);
+  }
+}

@@ -1,0 +1,76 @@
+/*
+ * What a transaction remembers of a range that it has read, and how that is validated (W10 in docs/protocols/scans.md).
+ *
+ * It keeps a hash in place of the items, so a count of a million needs no memory and a message stays short.
+ */
+import { equalBytes, hash128, HASH128_BYTES, type KeyRange } from "@holdfast/wire-format";
+import type { Operation } from "../group-commit.ts";
+import { isSameValue } from "../one-moment.ts";
+import type { ScanItem } from "../page.ts";
+import type { Moment } from "../scans/moment.ts";
+import { Walk } from "../scans/walk.ts";
+
+/** The living items that a range had. */
+export interface RangeRead extends KeyRange {
+  /** The order in which they were hashed. */
+  readonly isReverse: boolean;
+  readonly itemCount: number;
+  readonly hash: Uint8Array;
+}
+
+/** The hash so far, and the length of the key. */
+const PREFIX_BYTES = HASH128_BYTES + 2;
+
+/** Most items fit this. A longer one gets memory of its own. */
+const SCRATCH = new Uint8Array(4096);
+
+/** The hash of a series of items. */
+export class ItemsHash {
+  itemCount = 0;
+  hash: Uint8Array = new Uint8Array(HASH128_BYTES);
+
+  add({ key, value }: ScanItem): void {
+    const length = PREFIX_BYTES + key.length + value.length;
+    const bytes = length <= SCRATCH.length ? SCRATCH.subarray(0, length) : new Uint8Array(length);
+    bytes.set(this.hash);
+    bytes[HASH128_BYTES] = key.length & 0xff;
+    bytes[HASH128_BYTES + 1] = key.length >>> 8;
+    bytes.set(key, PREFIX_BYTES);
+    bytes.set(value, PREFIX_BYTES + key.length);
+    this.hash = hash128(bytes);
+    this.itemCount += 1;
+  }
+}
+
+/** The first of `reads` whose range has other items at this moment; undefined if all hold. */
+export async function findChanged(
+  moment: Moment,
+  reads: readonly RangeRead[],
+): Promise<RangeRead | undefined> {
+  for (const read of reads) {
+    const { isReverse, itemCount, hash } = read;
+    const [walk, now] = [new Walk(moment, read, { isReverse, isLiving: true }), new ItemsHash()];
+    // One item more shows a change, however much the range has grown.
+    while (!walk.isOver && now.itemCount <= itemCount)
+      for (const item of await walk.next(itemCount + 1 - now.itemCount)) now.add(item);
+    if (now.itemCount !== itemCount || !equalBytes(now.hash, hash)) return read;
+  }
+  return undefined;
+}
+
+/** The keys and ranges that a transaction has read. */
+export interface AllReads {
+  readonly reads: readonly Operation[];
+  readonly ranges: readonly RangeRead[];
+}
+
+/** The keys that a moment must have for {@link holdAt}. */
+export function spansOf({ reads, ranges }: AllReads): readonly KeyRange[] {
+  return [...ranges, ...reads.map(({ key }) => ({ start: key, end: key }))];
+}
+
+/** True if all reads give the same at this moment. */
+export async function holdAt(moment: Moment, { reads, ranges }: AllReads): Promise<boolean> {
+  for (const { key, value } of reads) if (!isSameValue(value, await moment.get(key))) return false;
+  return (await findChanged(moment, ranges)) === undefined;
+}

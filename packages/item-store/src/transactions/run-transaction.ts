@@ -1,0 +1,99 @@
+/*
+ * Optimistic transactions: read without keeping locks, write into a buffer (body.ts), validate and commit under locks (commit.ts), and run
+ * again after a conflict.
+ *
+ * Local transactions that were repeatedly overtaken at one key or range take turns (turns.ts), or most of them would run out of attempts.
+ * A transaction that only reads ends at its second run with any number of writers, unless that run reads other keys.
+ *
+ * After a conflict in a served range, the server keeps the keys for the next run (served/kept-keys.ts). A transaction that keeps failing
+ * goes there in any case, because only the server can hold other writers back.
+ */
+import { doublingPause, sleep } from "@holdfast/environment";
+import { ConflictError } from "../errors.ts";
+import type { CachedRange } from "../lock-ranges.ts";
+import { KEPT_MS_MAX } from "../served/kept-keys.ts";
+import { Body } from "./body.ts";
+import { Commit, type Found, NOTHING_FOUND } from "./commit.ts";
+import { takeLastingMoment } from "./lasting-moment.ts";
+import type { LivingTransaction, TransactionSources } from "./transaction.ts";
+
+/** Attempts before a transaction gives up. */
+export const TRANSACTION_ATTEMPTS_MAX = 32;
+
+/** Attempts without a pause between them; most conflicts are over by then. */
+const EAGER_ATTEMPTS = 3;
+
+/** Attempts after which turns at the server have their full length. */
+const PATIENT_ATTEMPTS = 6;
+
+/** Longest pause between two attempts, in milliseconds; the pauses are random below a bound that doubles up to it. */
+const PAUSE_MS_MAX = 32;
+
+/**
+ * Runs `run` until its reads hold at commit.
+ *
+ * @throws {@link ConflictError} `ERR_HOLDFAST_CONFLICT` after {@link TRANSACTION_ATTEMPTS_MAX} attempts; what `run` throws
+ *   if what it had read was true.
+ */
+export async function runTransaction<T>(
+  sources: TransactionSources,
+  run: (transaction: LivingTransaction) => Promise<T>,
+  signal: AbortSignal | undefined,
+): Promise<T> {
+  const { ports, commits, turns } = sources;
+  const guess = sources.router.lastWrites.take();
+  let found: Found = guess === undefined ? NOTHING_FOUND : { values: guess, isOfOneMoment: false };
+  // They add up, so that a body whose keys depend on what it reads finds them all in the end.
+  let momentLocks: readonly CachedRange[] = [];
+  let isSlow = false;
+  let endTurn: (() => void) | undefined;
+  try {
+    for (let attemptCount = 1; attemptCount <= TRANSACTION_ATTEMPTS_MAX; attemptCount += 1) {
+      if (found.locks !== undefined) momentLocks = [...new Set([...momentLocks, ...found.locks])];
+      const lasting = found.locks && (await takeLastingMoment(sources, momentLocks, signal));
+      const body = new Body(sources, lasting === undefined ? found : { ...found, lasting }, signal);
+      try {
+        const begunMs = ports.clock.now();
+        const outcome = await settle(run(body));
+        // A body that outlasts every turn would hold others up in vain. Waits for locks and servers slow down early runs too.
+        isSlow ||= attemptCount > PATIENT_ATTEMPTS && ports.clock.now() - begunMs >= KEPT_MS_MAX;
+        const failureCount = isSlow ? undefined : attemptCount - 1;
+        const commit: Commit = new Commit(sources, body, { failureCount, turn: found.turn, signal });
+        const writes = outcome.isDone ? body.writes.all : [];
+        if (await (writes.length > 0 ? commit.write(writes) : commit.confirm())) {
+          if (outcome.isDone) return outcome.value;
+          throw outcome.error;
+        }
+        ({ found } = commit);
+      } finally {
+        body.end();
+        lasting?.release();
+      }
+      if (found !== NOTHING_FOUND) continue;
+      await commits.settled(commits.position);
+      if (attemptCount < EAGER_ATTEMPTS) continue;
+      if (endTurn === undefined && body.overtakenAt !== undefined) {
+        endTurn = await turns.take(body.overtakenAt, signal);
+        continue;
+      }
+      const boundMs = doublingPause(attemptCount - EAGER_ATTEMPTS + 1, 1, PAUSE_MS_MAX);
+      await sleep(ports.clock, (ports.random.u32() / 2 ** 32) * boundMs, signal);
+    }
+    throw new ConflictError(TRANSACTION_ATTEMPTS_MAX);
+  } finally {
+    endTurn?.();
+  }
+}
+
+type Outcome<T> =
+  | { readonly isDone: true; readonly value: T }
+  | { readonly isDone: false; readonly error: unknown };
+
+/** Captures the outcome of the body. An error counts only if the reads were valid, so it is kept until that is known. */
+async function settle<T>(running: Promise<T>): Promise<Outcome<T>> {
+  try {
+    return { isDone: true, value: await running };
+  } catch (error) {
+    return { isDone: false, error };
+  }
+}

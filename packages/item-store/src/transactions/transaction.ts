@@ -1,0 +1,50 @@
+/* A transaction of a store as its body sees it, and what it works with. */
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { GroupCommit } from "../group-commit.ts";
+import type { ScanItem } from "../page.ts";
+import type { Reads } from "../reads.ts";
+import type { Scan, ScanSources } from "../scans/scan.ts";
+import type { Router } from "../served/router.ts";
+import type { Turns } from "../turns.ts";
+import type { LogWriter } from "../watch/log-writer.ts";
+import type { Watches } from "../watches.ts";
+import type { TransactionCursor } from "./range-cursor.ts";
+
+/** Keys and ranges that one transaction may read. */
+export const TRANSACTION_READS_MAX = 65_536;
+
+/** What the body of a transaction may do. It may run several times, so it should do nothing else. */
+export interface Transaction {
+  /** The value of `key`, own writes included; undefined if absent. */
+  get(key: Key): Promise<Uint8Array | undefined>;
+  /** Writes at commit. */
+  put(key: Key, value: Uint8Array): void;
+  /** Deletes at commit. */
+  del(key: Key): void;
+}
+
+/** A transaction with the reads that judge lifetimes. It commits only while the items that these reads have shown are alive. */
+export interface LivingTransaction extends Transaction {
+  /** Like {@link Transaction.get}, but undefined for an item that has ended. */
+  getLiving(key: Key): Promise<Uint8Array | undefined>;
+  /** The living items of a range within one dataset, own writes so far included. */
+  scanLiving(scan: TransactionScan): TransactionCursor<ScanItem>;
+}
+
+/** A scan within a transaction. */
+export interface TransactionScan extends Pick<Scan, "isReverse" | "signal"> {
+  readonly range: KeyRange;
+  readonly limit: number;
+}
+
+/** What transactions work with. */
+export interface TransactionSources extends ScanSources {
+  readonly reads: Reads;
+  readonly commits: GroupCommit;
+  readonly watches: Watches;
+  readonly logs: LogWriter;
+  readonly turns: Turns;
+  readonly router: Router;
+  /** Bytes of items that one entry of the journal takes. */
+  readonly itemsBytesMax: () => number;
+}

@@ -1,0 +1,53 @@
+/* The writes of one run of a transaction. */
+import type { KeyRange } from "@holdfast/wire-format";
+import type { Operation } from "../group-commit.ts";
+import { keyName } from "../watches.ts";
+
+/** The last write of each key. Keys are sorted only when a scan needs that. */
+export class WriteSet {
+  readonly #byName: Map<string, Operation> = new Map();
+  /** Names sort as their keys do. */
+  #sorted: string[] = [];
+  #unsorted: string[] = [];
+
+  /** In the order of each key's first write. */
+  get all(): readonly Operation[] {
+    return [...this.#byName.values()];
+  }
+
+  get(name: string): Operation | undefined {
+    return this.#byName.get(name);
+  }
+
+  set(write: Operation): void {
+    const name = keyName(write.key);
+    if (!this.#byName.has(name)) this.#unsorted.push(name);
+    this.#byName.set(name, write);
+  }
+
+  /** The writes to a range, in key order. */
+  within({ start, end }: KeyRange): readonly Operation[] {
+    this.#sort();
+    const [from, to] = [this.#placeOf(keyName(start)), this.#placeOf(`${keyName(end)}\0`)];
+    return this.#sorted.slice(from, to).flatMap((name) => this.#byName.get(name) ?? []);
+  }
+
+  /** A body may scan after each write, or after a million. */
+  #sort(): void {
+    if (this.#unsorted.length > Math.log2(this.#sorted.length))
+      this.#sorted = this.#sorted.concat(this.#unsorted).sort();
+    else for (const name of this.#unsorted) this.#sorted.splice(this.#placeOf(name), 0, name);
+    this.#unsorted = [];
+  }
+
+  /** The number of sorted names below `name`. */
+  #placeOf(name: string): number {
+    let [low, high] = [0, this.#sorted.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#sorted[middle] ?? name) < name) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}

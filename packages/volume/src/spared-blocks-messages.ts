@@ -1,0 +1,37 @@
+/*
+ * A member tells the server which blocks its long scans still read (docs/protocols/scans.md).
+ */
+import { array, type Format, message, type MessageCodec, uint53, uint64 } from "@holdfast/wire-format";
+import { ExtentMessage } from "./protocol.ts";
+
+/** Command number. */
+export const SPARE_BLOCKS_COMMAND = 128;
+
+/** Extents in one request, which fit a frame. A member with more names the gaps between them too. */
+export const SPARED_EXTENTS_MAX = 16_384;
+
+/** All blocks that the server should spare for this member. It replaces the request before. */
+export interface SpareBlocksRequest {
+  /** Rises, because an old request may be repeated after a newer one. */
+  readonly version: number;
+  readonly extents: readonly ExtentMessage[];
+}
+
+/** Codec of that request. */
+export const SpareBlocksRequest: MessageCodec<SpareBlocksRequest> = message("SpareBlocksRequest", {
+  version: uint53,
+  extents: array(ExtentMessage, SPARED_EXTENTS_MAX),
+});
+
+/** The answer: the blocks of the segments in this version of the manifest were not handed out before the request. */
+export interface SpareBlocksReply {
+  readonly manifestVersion: bigint;
+}
+
+/** Codec of that answer. */
+export const SpareBlocksReply: MessageCodec<SpareBlocksReply> = message("SpareBlocksReply", {
+  manifestVersion: uint64,
+});
+
+/** The formats of these messages. */
+export const SPARED_BLOCKS_FORMATS: readonly Format[] = [SpareBlocksRequest, SpareBlocksReply];
