@@ -215,11 +215,19 @@ describe.each(["0.2.0-dev"])("what release %s wrote", async (release) => {
       /data\.hf#web\/sessions .* ago +none +replicated/,
     );
     expect(await workplace.run([...status, "--max-age", "25h"], settings)).toMatchObject({ code: 1 });
-    const run = await workplace.succeed(
+    const {
+      code,
+      stdout: run,
+      stderr,
+    } = await workplace.run(
       ["replicate", "data.hf", "replica.hf", "--snapshot", "--job", "nightly"],
       settings,
     );
 
+    expect({ code, stderr }).toEqual({
+      code: 0,
+      stderr: expect.stringContaining("data.hf was upgraded from format 2"),
+    });
     expect(run).toMatch(/#main +replicated 1 snapshot/);
     expect(run).toMatch(/#links +replicated 1 snapshot, \d+ B/);
     await workplace.succeed([...status, "--max-age", "25h"], settings);

@@ -124,7 +124,7 @@ export {
 } from "./user-key.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./write-segments.ts";
 export * from "./watch/errors.ts";
-export { LOG_ZONE, logKey, LogRow, type PlacedRow } from "./watch/log-format.ts";
+export { isPlaceIn, LOG_ZONE, logKey, LogRow, type PlacedRow } from "./watch/log-format.ts";
 export type { LogSpan } from "./watch/log-rows.ts";
 export * from "./watch/paged-watcher.ts";
 export * from "./watch/ports.ts";

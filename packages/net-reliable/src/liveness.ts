@@ -1,4 +1,4 @@
-import type { SessionTiming } from "./timing.ts";
+import type { SessionPace, SessionTiming } from "./timing.ts";
 
 /** What a connection needs now: nothing, a heartbeat, or to be cut. */
 export type LivenessVerdict = "quiet" | "beat" | "dead";
@@ -33,8 +33,7 @@ export class Liveness {
   }
 
   /** Asks what to do; a `beat` counts as sent. */
-  tick(now: number): LivenessVerdict {
-    const { heartbeatMs, peerTimeoutMs } = this.#timing;
+  tick(now: number, { heartbeatMs, peerTimeoutMs }: SessionPace = this.#timing): LivenessVerdict {
     if (now - this.#tickedAt > peerTimeoutMs / 2)
       this.#heardAt = Math.max(this.#heardAt, now - peerTimeoutMs + 2 * heartbeatMs);
     this.#tickedAt = now;

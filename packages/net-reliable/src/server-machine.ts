@@ -48,7 +48,7 @@ import type { Respond } from "./session-events.ts";
 import { Session } from "./session.ts";
 import { StreamGreeting } from "./streams/stream-greeting-layouts.ts";
 import { judgeStreamGreeting, streamWelcomeFrame } from "./streams/stream-greeting.ts";
-import type { SessionTiming } from "./timing.ts";
+import { commonPace, type SessionPace, type SessionTiming } from "./timing.ts";
 
 /** What a server is. */
 export interface ServerMachineConfig extends RetiredOptions {
@@ -56,6 +56,8 @@ export interface ServerMachineConfig extends RetiredOptions {
   /** Term of this server, at least 1. */
   readonly term: bigint;
   readonly timing: SessionTiming;
+  /** The pace of a member, if it is known and may differ from `timing`. */
+  readonly paceOf?: (rid: bigint) => SessionPace | undefined;
   readonly cryptography: Cryptography;
   readonly sessionsMax?: number;
   readonly greetingConnectionsMax?: number;
@@ -225,7 +227,15 @@ export class ServerMachine {
     this.#events.down(peer.rid);
   }
 
-  /** To be called every `heartbeatMs`: ends what is dead, slow or overflowed, and returns who needs a heartbeat. */
+  /** The time from one {@link tick} to the next: the shortest heartbeat of this server and its members. */
+  get tickMs(): number {
+    let { heartbeatMs } = this.#config.timing;
+    for (const rid of this.#peers.keys())
+      heartbeatMs = Math.min(heartbeatMs, this.#paceWith(rid).heartbeatMs);
+    return heartbeatMs;
+  }
+
+  /** To be called every {@link tickMs}: ends what is dead, slow or overflowed, and returns who needs a heartbeat. */
   tick(now: number): readonly ServerConnection[] {
     const { greetingTimeoutMs, forgetMs } = this.#config.timing;
     for (const connection of this.#greeting.keys()) {
@@ -241,7 +251,7 @@ export class ServerMachine {
         peer.isExpired = true;
         this.#events.expired(peer.rid);
       } else {
-        const verdict = connection.liveness.tick(now);
+        const verdict = connection.liveness.tick(now, this.#paceWith(peer.rid));
         if (verdict === "beat") beating.push(connection);
         if (verdict !== "dead") continue;
         this.#events.end(connection, "silent");
@@ -310,6 +320,10 @@ export class ServerMachine {
     if (!isHostCrowded && !isCrowded) return;
     const [oldest] = isHostCrowded ? sameHost : this.#greeting.keys();
     if (oldest !== undefined) this.#end(oldest, "crowded");
+  }
+
+  #paceWith(rid: bigint): SessionPace {
+    return commonPace(this.#config.timing, this.#config.paceOf?.(rid));
   }
 
   #end(connection: ServerConnection, reason: EndReason): void {

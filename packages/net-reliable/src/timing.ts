@@ -16,6 +16,17 @@ export interface SessionTiming {
   readonly forgetMs: number;
 }
 
+/** The times by which one side of a connection speaks and waits. */
+export type SessionPace = Pick<SessionTiming, "heartbeatMs" | "peerTimeoutMs">;
+
+/** The pace that suits both sides: the shorter heartbeat and the longer patience. */
+export function commonPace(own: SessionPace, peer: SessionPace = own): SessionPace {
+  return {
+    heartbeatMs: Math.min(own.heartbeatMs, peer.heartbeatMs),
+    peerTimeoutMs: Math.max(own.peerTimeoutMs, peer.peerTimeoutMs),
+  };
+}
+
 /** The times a member uses unless told otherwise. */
 export const DEFAULT_SESSION_TIMING: SessionTiming = {
   heartbeatMs: 100,

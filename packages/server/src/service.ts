@@ -1,7 +1,14 @@
 /*
  * The interface of a server's services. A service is a folder with its commands and its state, and one line in service-list.ts.
  */
-import { type BlockDevice, type Clock, invariant, type Logger, type Processes } from "@holdfast/environment";
+import {
+  type BlockDevice,
+  type Clock,
+  invariant,
+  type Logger,
+  type Processes,
+  type Random,
+} from "@holdfast/environment";
 import type { ServerSessions } from "@holdfast/net-reliable";
 import type { Leadership } from "@holdfast/quorum";
 import {
@@ -51,6 +58,7 @@ export interface ServiceContext {
   readonly process: ProcessRecord;
   readonly processes: Processes | undefined;
   readonly clock: Clock;
+  readonly random: Random;
   readonly log: Logger;
   /** Ends the reign. Call it when background work fails. */
   readonly onFatal: (error: unknown) => void;

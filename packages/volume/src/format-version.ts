@@ -11,7 +11,7 @@ export { RELEASE } from "@holdfast/environment";
 export const RELEASE_BYTES_MAX = 30;
 
 /** The format version that this code writes. */
-export const FORMAT_VERSION = 2;
+export const FORMAT_VERSION = 3;
 
 /** The first format version: its volumes name neither a version in their state nor a release. */
 export const FIRST_FORMAT_VERSION = 1;
@@ -21,3 +21,9 @@ export const FIRST_RELEASE = "0.1.0";
 
 /** The format hash in the super block of a volume of {@link FIRST_FORMAT_VERSION}. */
 export const FIRST_FORMAT_HASH = 0xd173_e2b0_a9e4_e252n;
+
+/** The format version of release 0.2: its volumes have no epoch of tokens, and no times of members. */
+export const SECOND_FORMAT_VERSION = 2;
+
+/** The format hash in the super block of a volume of {@link SECOND_FORMAT_VERSION}. */
+export const SECOND_FORMAT_HASH = 0x7071_7680_5cc6_1ff2n;

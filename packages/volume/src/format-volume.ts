@@ -42,6 +42,8 @@ export interface FormatOptions {
   readonly votes: number;
   /** Term slots, at least 2 and few enough to leave room for data; by the size of the volume when absent. */
   readonly termsMax?: number;
+  /** Tokens of named locks will be above those of this epoch: for a volume that takes the place of another one. */
+  readonly tokenEpoch?: bigint;
   /** Called now and then with the share done, 0 … 1. */
   readonly onProgress?: (share: number) => void;
 }
@@ -87,6 +89,7 @@ export async function formatVolume(
   const state = {
     ...(await writeFreeSpace(device, layout, superBlock.fsid)),
     votes: options.votes,
+    tokenEpoch: options.tokenEpoch ?? 0n,
   };
   const region = quorumRegionOf(superBlock, layout);
   await writeBlocks(device, formatQuorum(region, VolumeState.encode(state), firstLimits(region, 0n)), {

@@ -44,6 +44,7 @@ import { ReceiveRecord } from "./receives/receive-table.ts";
 import { LeaseRecord } from "./records/lease-record.ts";
 import { OwnerRecord } from "./records/owner-record.ts";
 import { MemberRecord } from "./records/member-records.ts";
+import { MemberTimes } from "./records/member-times.ts";
 import { ConfirmReignRequest, DropSegmentsReply, DropSegmentsRequest } from "./datasets/sweep-messages.ts";
 import { ITEM_OWNER_FORMATS } from "./item-owner-messages.ts";
 import { DATASET_MESSAGE_FORMATS } from "./datasets/dataset-messages.ts";
@@ -64,6 +65,7 @@ export const VOLUME_FORMATS: readonly Format[] = [
   SuperBlock,
   VolumeState,
   MemberRecord,
+  MemberTimes,
   OwnerRecord,
   LeaseRecord,
   TicketMark,

@@ -10,6 +10,7 @@ import { SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";
 import type { BlockExtent } from "@holdfast/environment";
 import { RELEASE_BYTES_MAX } from "./format-version.ts";
 import { ProcessMessage, type ProcessRecord } from "./process-record.ts";
+import { MemberTimes } from "./records/member-times.ts";
 import { SERVED_RANGES_MAX, ServedRangeStatus } from "./served-status.ts";
 import {
   array,
@@ -112,6 +113,8 @@ export interface JoinRequest {
   readonly name: string;
   /** Where it runs. */
   readonly process: ProcessRecord;
+  /** How long servers must wait for it. Without them each server applies its own. */
+  readonly times?: MemberTimes | undefined;
 }
 
 /** Codec of a join. */
@@ -120,6 +123,7 @@ export const JoinRequest: MessageCodec<JoinRequest> = message("JoinRequest", {
   address: string(255),
   name: string(NAME_BYTES_MAX),
   process: ProcessMessage,
+  times: optional(MemberTimes),
 });
 
 /** The answer to a join. */

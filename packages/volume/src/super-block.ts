@@ -37,6 +37,8 @@ import {
   FORMAT_VERSION,
   RELEASE,
   RELEASE_BYTES_MAX,
+  SECOND_FORMAT_HASH,
+  SECOND_FORMAT_VERSION,
 } from "./format-version.ts";
 import { ProcessRecord } from "./process-record.ts";
 
@@ -123,6 +125,12 @@ export class VolumeError extends HoldfastError<VolumeErrorCode, { readonly devic
 const NOT_OURS: ReadonlySet<BlockErrorCode> = new Set([
   "ERR_HOLDFAST_BLOCK_SIZE",
   "ERR_HOLDFAST_BLOCK_MAGIC",
+]);
+
+/** The format hashes of earlier releases, by format version. */
+const EARLIER_FORMAT_HASHES: ReadonlyMap<number, bigint> = new Map([
+  [FIRST_FORMAT_VERSION, FIRST_FORMAT_HASH],
+  [SECOND_FORMAT_VERSION, SECOND_FORMAT_HASH],
 ]);
 
 /** A super block, and which of its copies were damaged. */
@@ -307,7 +315,7 @@ function unusable(device: BlockDevice, reasons: readonly (SuperBlock | Error)[])
 
 function check(superBlock: SuperBlock, device: BlockDevice, formatHash: bigint, expectedFsid?: bigint): void {
   const { formatVersion } = superBlock;
-  const expectedHash = formatVersion === FIRST_FORMAT_VERSION ? FIRST_FORMAT_HASH : formatHash;
+  const expectedHash = EARLIER_FORMAT_HASHES.get(formatVersion) ?? formatHash;
   if (superBlock.formatHash !== expectedHash) {
     throw new VolumeError(
       "ERR_HOLDFAST_FORMAT_HASH",

@@ -3,6 +3,7 @@
  *
  * Only the leases carry a promise, and it is one of freshness, never of the safety of writes: a member reads under
  * cached locks only while its lease runs, and no server breaks a silent member's locks before that lease is over.
+ * Members may differ in their times: a server waits for each member at least as long as that member's own times say.
  */
 import { checkFields, numberIn, objectWith, type OptionChecks } from "@holdfast/environment";
 import { checkSessionTiming, DEFAULT_SESSION_TIMING, type SessionTiming } from "@holdfast/net-reliable";
@@ -12,11 +13,11 @@ import { checkQuorumTiming, DEFAULT_QUORUM_TIMING, type QuorumTiming } from "@ho
 export interface MemberTiming {
   readonly session: SessionTiming;
   readonly quorum: QuorumTiming;
-  /** How long a new server waits for members to report their locks. It waits longer while reports keep arriving. */
+  /** How long a new server waits for this member's report of locks, and this server at least for others'. Reports that keep arriving prolong it. */
   readonly recoveryMs: number;
   /** The limit of that wait; 30 times `recoveryMs` unless given. */
   readonly recoveryMaxMs?: number;
-  /** How long a server waits for a member whose connection broke. */
+  /** How long a server waits for this member after its connection broke, and this server at least for others. */
   readonly memberTimeoutMs: number;
   /** How much longer such a member stays while nothing that it holds is needed; an hour unless given, 0 for no courtesy. */
   readonly courtesyMs?: number;

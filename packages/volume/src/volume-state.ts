@@ -28,6 +28,7 @@ import {
   FORMAT_VERSION,
   RELEASE,
   RELEASE_BYTES_MAX,
+  SECOND_FORMAT_VERSION,
 } from "./format-version.ts";
 import { NO_PROCESS, ProcessRecord } from "./process-record.ts";
 
@@ -69,7 +70,13 @@ export const SPARES_MAX = 16;
 export const ORPHANS_MAX = 64;
 
 /** The state of a volume after a commit. */
-export interface VolumeState extends FirstVolumeState {
+export interface VolumeState extends SecondVolumeState {
+  /** All tokens of named locks so far belong to this epoch or an earlier one (token-epochs.ts). Absent before format 3. */
+  readonly tokenEpoch?: bigint;
+}
+
+/** The fields that the state has since format 2. */
+interface SecondVolumeState extends FirstVolumeState {
   /** Format version of this record and of all that it names: {@link FORMAT_VERSION}, or an older one before the upgrade. */
   readonly formatVersion: number;
   /** Release of the server that wrote this record. */
@@ -147,7 +154,7 @@ const FIRST_LAYOUT: { readonly [K in keyof FirstVolumeState]: Field<FirstVolumeS
 /** Layout of the state on volumes of {@link FIRST_FORMAT_VERSION}. */
 export const FirstVolumeState: StructCodec<FirstVolumeState> = struct("VolumeState", FIRST_LAYOUT);
 
-const newest: StructCodec<VolumeState> = struct("VolumeState", {
+const SECOND_LAYOUT: { readonly [K in keyof SecondVolumeState]: Field<SecondVolumeState[K]> } = {
   ...FIRST_LAYOUT,
   formatVersion: u32,
   release: text(RELEASE_BYTES_MAX),
@@ -156,13 +163,22 @@ const newest: StructCodec<VolumeState> = struct("VolumeState", {
   objectsRoot: BlockRef,
   hasItemCatalog: flag,
   addedBlocks: u64,
+};
+
+const second: StructCodec<SecondVolumeState> = struct("VolumeState", SECOND_LAYOUT);
+
+const newest: StructCodec<Required<VolumeState>> = struct("VolumeState", {
+  ...SECOND_LAYOUT,
+  tokenEpoch: u64,
 });
 
 /** Layout of the state. Writes each state in the layout of its format version, and reads older and later ones. */
 export const VolumeState: StructCodec<VolumeState> = { ...newest, encode: encodeState, decode: decodeState };
 
 function encodeState(state: VolumeState): Uint8Array {
-  return state.formatVersion === FIRST_FORMAT_VERSION ? FirstVolumeState.encode(state) : newest.encode(state);
+  if (state.formatVersion === FIRST_FORMAT_VERSION) return FirstVolumeState.encode(state);
+  if (state.formatVersion === SECOND_FORMAT_VERSION) return second.encode(state);
+  return newest.encode({ tokenEpoch: 0n, ...state });
 }
 
 function decodeState(payload: Uint8Array): VolumeState {
@@ -177,6 +193,7 @@ function decodeState(payload: Uint8Array): VolumeState {
       hasItemCatalog: true,
       addedBlocks: 0n,
     };
+  if (payload.length === second.sizeBytes) return second.decode(payload);
   return newest.decode(payload.subarray(0, newest.sizeBytes));
 }
 
@@ -206,6 +223,7 @@ export const EMPTY_STATE: VolumeState = {
   objectsRoot: NO_BLOCK,
   hasItemCatalog: false,
   addedBlocks: 0n,
+  tokenEpoch: 0n,
 };
 
 const CUT_OFFSET = FirstVolumeState.sizeBytes + u32.sizeBytes + text(RELEASE_BYTES_MAX).sizeBytes;

@@ -15,6 +15,7 @@ import { SERVED_MUTATIONS } from "./served-mutations.ts";
 import { SNAPSHOT_MUTATIONS } from "./snapshot-mutations.ts";
 import { LIFETIME_MUTATIONS } from "./lifetime-mutations.ts";
 import { NAMED_LOCK_MUTATIONS } from "./named-lock-mutations.ts";
+import { TIME_MUTATIONS } from "./time-mutations.ts";
 import { WATCH_MUTATIONS } from "./watch-mutations.ts";
 
 /** All mutations, grouped by package. */
@@ -298,8 +299,13 @@ export const MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/server/src/membership/roster.ts",
-        text: "(rid, timing.memberTimeoutMs)",
+        text: "(rid, this.#timeoutMsOf(rid))",
         replacement: "(rid, 1)",
+      },
+      {
+        file: "packages/server/src/membership/grace-period.ts",
+        text: "this.#ownEndMs(rid) <= dueMs",
+        replacement: "true",
       },
       {
         file: "packages/server/src/membership/grace-period.ts",
@@ -313,6 +319,7 @@ export const MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  ...TIME_MUTATIONS,
   ...COURTESY_MUTATIONS,
   ...LIFETIME_MUTATIONS,
   {

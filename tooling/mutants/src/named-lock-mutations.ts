@@ -20,8 +20,30 @@ export const NAMED_LOCK_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/lock-server/src/named/name-table.ts",
-        text: "writeSeqOf(this.#term,",
-        replacement: "writeSeqOf(1n,",
+        text: "= [first, end]",
+        replacement: "= [1n, end]",
+      },
+    ],
+  },
+  {
+    rule: "token-epoch-is-recorded",
+    omission: "a server takes the epoch of its tokens from its wall clock alone",
+    edits: [
+      {
+        file: "packages/server/src/named-locks/named-lock-service.ts",
+        text: "trees.amend({ tokenEpoch });",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "tokens-follow-the-clock",
+    omission: "a server counts the epochs of its tokens on from the recorded one, whatever the time is",
+    edits: [
+      {
+        file: "packages/server/src/named-locks/named-lock-service.ts",
+        text: "clock.wallMs()",
+        replacement: "0",
       },
     ],
   },

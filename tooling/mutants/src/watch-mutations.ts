@@ -62,6 +62,16 @@ export const WATCH_MUTATIONS: readonly Mutation[] = [
     edits: [{ file: LOG, text: "place < this.#record.floor", replacement: "false" }],
   },
   {
+    rule: "position-is-in-log",
+    omission: "a watch begins at any place below the head of its log",
+    edits: [{ file: LOG, text: "await this.#has(from.place)", replacement: "from.place <= this.tail.head" }],
+  },
+  {
+    rule: "places-differ-by-history",
+    omission: "each member counts its places from 0",
+    edits: [{ file: WRITER, text: "ports.watch?.countOrigin ?? 0n", replacement: "0n" }],
+  },
+  {
     rule: "run-ends-log",
     omission: "watchers are not told of a rollback",
     edits: [

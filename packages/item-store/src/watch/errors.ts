@@ -6,7 +6,7 @@ export type WatchExpiry = "trimmed" | "ended" | "too-large";
 const REASONS: Readonly<Record<WatchExpiry, string>> = {
   trimmed: "the changes behind its position are no longer kept",
   ended:
-    "its position is from before a rollback, a receive or a long time without watchers, or from another dataset",
+    "its position is from before a rollback, a receive, a restore or a long time without watchers, or from another dataset or copy",
   "too-large": "changes were too large to be kept, for the journal or for a full volume",
 };
 

@@ -8,7 +8,8 @@
  *       11    16  the place of its last change, big-endian
  *       27     5  zeros
  *
- * A place is the token of the log's WRITE lock times 2^64, plus a counter of the writer. Places rise, with gaps between rows.
+ * A place is the token of the log's WRITE lock times 2^64, plus a counter of the writer, which begins at random. Places rise, with gaps
+ * between rows.
  */
 import {
   array,
@@ -79,6 +80,12 @@ export function logKey(dataset: bigint, place: bigint): Key {
 export function placeOfKey(key: Key): bigint {
   const view = new DataView(key.buffer, key.byteOffset + LOCK_PREFIX_BYTES);
   return (view.getBigUint64(0) << 64n) | view.getBigUint64(8);
+}
+
+/** True if the place is that of a row or of one of its changes. */
+export function isPlaceIn(row: PlacedRow, place: bigint): boolean {
+  if (place >= row.place) return place === row.place;
+  return row.place - place < BigInt(LogRow.decode(row.bytes).changes.length);
 }
 
 /** Packs changes into rows, in their order. */

@@ -35,6 +35,12 @@ export class LogPage {
     return log === this.after.log && place >= this.after.place && place < this.last;
   }
 
+  /** True if it continues a position that this log has given. One from another history may lie between two changes (J9). */
+  knows(position: LogPosition): boolean {
+    if (!this.continues(position)) return false;
+    return position.place === this.after.place || this.changes.some(({ place }) => place === position.place);
+  }
+
   /** Takes the next rows. */
   add(rows: readonly PlacedRow[]): void {
     for (const row of rows) if (!this.isBeforeGap) this.#add(row);

@@ -79,7 +79,10 @@ export class LogReader {
 
   #isKnown(dataset: bigint, position: LogPosition): boolean {
     const feed = this.#feeds.get(position.log);
-    return feed?.dataset === dataset && (feed.head === position.place || this.#find(position) !== undefined);
+    return (
+      feed?.dataset === dataset &&
+      (feed.head === position.place || this.#pages.some((page) => page.knows(position)))
+    );
   }
 
   /** The feed of a log that reaches at least to this position. */

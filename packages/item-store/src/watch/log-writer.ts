@@ -31,10 +31,11 @@ export class LogWriter {
   readonly #ports: Pick<StorePorts, "locks" | "watch">;
   readonly #ranges: LockRanges;
   readonly #itemsBytesMax: () => number;
-  #count = 0n;
+  #count: bigint;
 
   constructor(ports: Pick<StorePorts, "locks" | "watch">, ranges: LockRanges, itemsBytesMax: () => number) {
     this.#ports = ports;
+    this.#count = ports.watch?.countOrigin ?? 0n;
     this.#ranges = ranges;
     this.#itemsBytesMax = itemsBytesMax;
   }

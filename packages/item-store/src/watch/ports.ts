@@ -18,6 +18,8 @@ export interface LogAnswer {
 
 /** The logs at the server. Calls are repeated at later servers until one answers. */
 export interface WatchPorts {
+  /** Where this member's counter of places begins: a random number below 2^63, so that no other history has its places (J9). */
+  readonly countOrigin?: bigint;
   /** The datasets with a log, as of a manifest that is no older than any granted lock (J1). */
   watched(): ReadonlySet<bigint>;
   /** Checks a position; without one, starts the log if there is none. */

@@ -79,6 +79,18 @@ export class LockLease {
     this.reportAgain();
   }
 
+  /**
+   * Turns to a server of an earlier term, unless a lease runs. A volume that was put back from a copy has such terms. A superseded server
+   * does no harm here: it confirms no lease (K4).
+   */
+  meetEarlier(term: bigint): boolean {
+    this.check();
+    if (this.#lapseMs !== Infinity) return false;
+    this.#term = term;
+    this.reportAgain();
+    return true;
+  }
+
   /** Abandons the unanswered requests, and reports what is held. */
   reportAgain(): void {
     this.check();

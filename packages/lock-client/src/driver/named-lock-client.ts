@@ -110,6 +110,12 @@ export class NamedLockClient {
     this.#lease.meet(term);
   }
 
+  /** Like {@link meet}, for a server whose terms may have begun anew. While a lease runs it does nothing, and returns false. */
+  meetEarlier(term: bigint): boolean {
+    checkTerm("term", term);
+    return this.#lease.meetEarlier(term);
+  }
+
   /** Call it when requests to the present server may have been lost. Up to 500 held locks stay held; waiting calls queue again. */
   reportAgain(): void {
     this.#lease.reportAgain();

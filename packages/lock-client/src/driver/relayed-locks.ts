@@ -16,7 +16,7 @@ export type Relay = (request: RoutedRequest, done: (reply: RelayedReply) => void
 /** A client of named locks and its way to the server. */
 export class RelayedLocks {
   /** Its calls wait until there is a relay. Lists of locks do not travel this way. */
-  readonly client: Omit<NamedLockClient, "locks" | "meet">;
+  readonly client: Omit<NamedLockClient, "locks" | "meet" | "meetEarlier">;
   readonly #client: NamedLockClient;
   #relay: Relay | undefined;
   #route = 0;
@@ -48,6 +48,8 @@ export class RelayedLocks {
         this.#client.meet(reply.term);
       }
       const isSuperseded = reply.term > 0n && reply.term < this.#term;
+      // A client outlives a restore of the volume, which lowers the terms. The turn cancels this request.
+      if (isWanted && isSuperseded && this.#client.meetEarlier(reply.term)) this.#term = reply.term;
       if (isWanted) done(isSuperseded ? SESSION_ERRORS_MIN : reply.error, reply.body);
     });
     return () => {

@@ -10,7 +10,7 @@ import {
   type OptionChecks,
   U64_MAX,
 } from "@holdfast/environment";
-import { LOCK_LEASE_MAX_MS } from "@holdfast/lock-protocol";
+import { LOCK_LEASE_MAX_MS, type TokenRange } from "@holdfast/lock-protocol";
 
 /** A client that may hold locks. */
 export interface RecordedLease {
@@ -43,9 +43,14 @@ export interface NamedLockServerOptions {
   readonly store?: LeaseStore;
   /** Resolves if no later server existed when it was called. Required if two servers can run at the same time. */
   readonly check?: () => Promise<void>;
+  /**
+   * Resolves with tokens above all that any server has reserved, once no later server can reserve them; with undefined if it cannot now.
+   * Without it a token is term × 2^40 + counter.
+   */
+  readonly reserveTokens?: () => Promise<TokenRange | undefined>;
   /** Holders and waiters together; 1,048,576 by default. Reported locks are taken beyond it. */
   readonly claimsMax?: number;
-  /** Called when `store` or `check` has failed and the server has stopped. Without it the error is an unhandled rejection. */
+  /** Called when `store`, `check` or `reserveTokens` has failed and the server has stopped. Without it the error is an unhandled rejection. */
   readonly onFatal?: (error: unknown) => void;
 }
 
@@ -56,6 +61,7 @@ const OPTIONS: OptionChecks<NamedLockServerOptions> = {
   leaseMaxMs: integerIn(1, LOCK_LEASE_MAX_MS),
   store: objectWith("list", "put", "remove"),
   check: checkFunction,
+  reserveTokens: checkFunction,
   claimsMax: integerIn(1, Infinity),
   onFatal: checkFunction,
 };

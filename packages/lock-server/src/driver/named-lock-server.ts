@@ -22,6 +22,8 @@ import {
   RelayedRequest,
   WaitCycle,
   wireDuration,
+  WRITE_SEQ_COUNTER_BITS,
+  writeSeqOf,
 } from "@holdfast/lock-protocol";
 import { MessageError } from "@holdfast/wire-format";
 import type { Claim } from "../named/claim.ts";
@@ -69,7 +71,7 @@ const EMPTY = new Uint8Array(0);
 export class NamedLockServer {
   readonly #options: NamedLockServerOptions;
   readonly #leaseMaxMs: number;
-  readonly #table: NameTable<ServedClaim>;
+  readonly #table: NameTable<ServedClaim> = new NameTable();
   readonly #lessees: Map<bigint, Lessee> = new Map();
   /** Lessees whose report is missing or incomplete. */
   readonly #awaited: Set<Lessee> = new Set();
@@ -81,6 +83,8 @@ export class NamedLockServer {
     atMs: -Infinity,
     cycles: [],
   };
+  /** The reservation of tokens that is under way. */
+  #reservation: Promise<unknown> | undefined;
   #claimCount = 0;
   #isClosed = false;
 
@@ -88,7 +92,12 @@ export class NamedLockServer {
     checkServerOptions(options);
     this.#options = options;
     this.#leaseMaxMs = options.leaseMaxMs ?? DEFAULT_LOCK_LEASE_MS;
-    this.#table = new NameTable(options.term);
+    const { term, clock, reserveTokens } = options;
+    if (reserveTokens === undefined)
+      this.#table.supply(
+        { first: writeSeqOf(term, 1n), end: (term + 1n) << WRITE_SEQ_COUNTER_BITS },
+        clock.now(),
+      );
     this.#after(options.store?.list() ?? Promise.resolve([]), (leases) => this.#begin(leases));
   }
 
@@ -118,6 +127,14 @@ export class NamedLockServer {
     this.#release(lessee, lessee.claims.keys());
     this.#options.store?.remove(rid).catch((error: unknown) => this.#fail(error));
     this.#openIfRecovered();
+  }
+
+  /** Takes all further tokens from a call of `reserveTokens` that begins after this one. Without that option it does nothing. */
+  renewTokens(): void {
+    if (this.#options.reserveTokens === undefined || this.#isClosed) return;
+    this.#table.discardTokens();
+    this.#reservation = undefined;
+    this.#reserveIfNeeded();
   }
 
   /** Stops answering. The clients keep their locks if they find the next server within their leases. */
@@ -229,6 +246,8 @@ export class NamedLockServer {
     this.#awaited.delete(lessee);
     lessee.untilMs = this.#endOf(lessee.leaseMs);
     this.#openIfRecovered();
+    // Together with the lease, so that a store needs one write for both.
+    this.#reserveIfNeeded();
     const lease = { rid, member, leaseMs, ...(route !== undefined && { isRelayed: true }) };
     this.#after(store?.put(lease) ?? Promise.resolve(true), (isRecorded) => {
       if (isRecorded) this.#renew(lessee, respond);
@@ -254,6 +273,8 @@ export class NamedLockServer {
 
   #renew(lessee: Lessee, respond: Respond): void {
     lessee.untilMs = this.#endOf(lessee.leaseMs);
+    // A reservation that has failed is tried again here.
+    this.#reserveIfNeeded();
     const confirm = (): void => {
       if (this.#lessees.get(lessee.rid) !== lessee) return respond(NAMED_LOCK_REFUSALS.noLease, EMPTY);
       const cycle = this.#cycles(SEARCH_INTERVAL_MS).find(({ steps }) =>
@@ -339,6 +360,21 @@ export class NamedLockServer {
           claim.respond?.(NAMED_LOCK_REFUSALS.deadlock, WaitCycle.encode(decision));
       }
     }
+    this.#reserveIfNeeded();
+  }
+
+  /** A server without lessees reserves nothing, so a volume whose members take no locks pays nothing for them. */
+  #reserveIfNeeded(): void {
+    const { reserveTokens, clock } = this.#options;
+    if (reserveTokens === undefined || this.#reservation !== undefined) return;
+    if (this.#table.hasTokens || this.#lessees.size === 0) return;
+    const reservation = reserveTokens();
+    this.#reservation = reservation;
+    this.#after(reservation, (tokens) => {
+      if (this.#reservation !== reservation) return;
+      this.#reservation = undefined;
+      if (tokens !== undefined) this.#answer(this.#table.supply(tokens, clock.now()));
+    });
   }
 
   #keep(claim: ServedClaim): ServedClaim {

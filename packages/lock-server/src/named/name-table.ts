@@ -2,9 +2,9 @@
  * The named locks of one term: holders, queues and tokens. It is pure: each change returns the decisions that follow from it.
  *
  * K1: the claims for a name are granted in order, each when it conflicts with no holder. K2: each grant has a greater token than all before.
- * The table decides nothing before `open`, because locks of earlier terms may still be unreported.
+ * The table decides nothing before `open`, because locks of earlier terms may still be unreported. Nor does it while it has no token.
  */
-import { type WaitStep, writeSeqOf } from "@holdfast/lock-protocol";
+import type { TokenRange, WaitStep } from "@holdfast/lock-protocol";
 import type { Claim, NameEntry } from "./claim.ts";
 import { Deadlocks } from "./deadlocks.ts";
 
@@ -16,20 +16,21 @@ export type Decision<C> =
 
 /** The table of named locks. */
 export class NameTable<C extends Claim> {
-  readonly #term: bigint;
   readonly #entries: Map<string, NameEntry<C>> = new Map();
   readonly #contended: Set<NameEntry<C>> = new Set();
   readonly #deadlocks: Deadlocks = new Deadlocks(this.#entries);
   #isOpen = false;
-  #grantCount = 0n;
+  #nextToken = 0n;
+  #tokensEnd = 0n;
 
-  constructor(term: bigint) {
-    this.#term = term;
-  }
-
-  /** True once it grants. */
+  /** True once all locks of earlier terms are known. */
   get isOpen(): boolean {
     return this.#isOpen;
+  }
+
+  /** False while claims have to wait for {@link supply}. */
+  get hasTokens(): boolean {
+    return this.#nextToken < this.#tokensEnd;
   }
 
   /** The locks that have waiters. */
@@ -50,16 +51,27 @@ export class NameTable<C extends Claim> {
 
   /** Decides the claims that have arrived so far. */
   open(now: number): readonly Decision<C>[] {
-    const early = [...this.#contended].flatMap(({ waiters }) => [...waiters]);
-    this.remove(early, now);
+    const waiting = this.#takeWaiters(now);
     this.#isOpen = true;
-    return early.flatMap((claim) => this.add(claim, now));
+    return waiting.flatMap((claim) => this.add(claim, now));
+  }
+
+  /** Takes tokens above all earlier ones when it has none, and decides the claims that have waited for them. */
+  supply({ first, end }: TokenRange, now: number): readonly Decision<C>[] {
+    const waiting = this.#takeWaiters(now);
+    [this.#nextToken, this.#tokensEnd] = [first, end];
+    return waiting.flatMap((claim) => this.add(claim, now));
+  }
+
+  /** Gives up the tokens that it has not granted. */
+  discardTokens(): void {
+    this.#nextToken = this.#tokensEnd;
   }
 
   /** Takes a new claim. */
   add(claim: C, now: number): readonly Decision<C>[] {
     const entry = this.#entryOf(claim.name);
-    if (this.#isOpen) {
+    if (this.#isDeciding) {
       if (entry.waiters.size === 0 && admits(entry, claim)) return [this.#grant(entry, claim, now)];
       if (!claim.mayWait) return [{ type: "refuse", claim }];
       const steps = this.#deadlocks.closedBy(claim);
@@ -82,13 +94,24 @@ export class NameTable<C extends Claim> {
     const decisions: Decision<C>[] = [];
     for (const entry of entries) {
       for (const next of entry.waiters) {
-        if (!this.#isOpen || !admits(entry, next)) break;
+        if (!this.#isDeciding || !admits(entry, next)) break;
         this.#dequeue(entry, next);
         decisions.push(this.#grant(entry, next, now));
       }
       if (entry.holders.size === 0 && entry.waiters.size === 0) this.#entries.delete(entry.name);
     }
     return decisions;
+  }
+
+  get #isDeciding(): boolean {
+    return this.#isOpen && this.hasTokens;
+  }
+
+  /** Empties the queues of a table that is not deciding. */
+  #takeWaiters(now: number): readonly C[] {
+    const waiting = [...this.#contended].flatMap(({ waiters }) => [...waiters]);
+    this.remove(waiting, now);
+    return waiting;
   }
 
   #entryOf(name: string): NameEntry<C> {
@@ -107,8 +130,8 @@ export class NameTable<C extends Claim> {
   }
 
   #grant(entry: NameEntry<C>, claim: C, now: number): Decision<C> {
-    this.#grantCount += 1n;
-    const token = writeSeqOf(this.#term, this.#grantCount);
+    const token = this.#nextToken;
+    this.#nextToken += 1n;
     claim.token = token;
     claim.sinceMs = now;
     hold(entry, claim);

@@ -24,7 +24,9 @@ export async function restoreBackup(
 ): Promise<SuperBlock> {
   const supers = new Map<bigint, Uint8Array>();
   const device = withholding(ports.device, supers);
-  const superBlock = await formatVolume(device, format, ports.random);
+  // K11: this host's clock may be behind the one that the original's tokens came from.
+  const tokenEpoch = BigInt(backup.info.createdMs);
+  const superBlock = await formatVolume(device, { ...format, tokenEpoch }, ports.random);
   const member = await openMember({ ...ports, device, votes: 1 });
   try {
     await fill(await member.backupParts(), backup);

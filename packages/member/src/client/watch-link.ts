@@ -14,9 +14,11 @@ const PAUSE_MS_MAX = 1000;
 export function watchLink(
   link: Pick<ServerLink, "request">,
   manifest: Pick<ManifestFollower, "watched">,
-  clock: Clock,
+  { clock, rid }: { readonly clock: Clock; readonly rid: bigint },
 ): WatchPorts {
   return {
+    // A rid has 64 bits, and is random.
+    countOrigin: rid >> 1n,
     watched: () => manifest.watched,
     open: (dataset, after) => ask(WatchCommand.open, { dataset, after }),
     read: (dataset, after) => ask(WatchCommand.read, { dataset, after }),

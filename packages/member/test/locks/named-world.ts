@@ -46,6 +46,14 @@ export class NamedWorld {
     this.electWithoutStore({ store, ...options });
   }
 
+  /** The volume is put back from a copy that was made before its first server. */
+  putBack(): void {
+    this.#server?.close();
+    this.leases.clear();
+    this.#term = 0n;
+    this.elect();
+  }
+
   electWithoutStore(options: Partial<NamedLockServerOptions> = {}): void {
     this.#term += 1n;
     const term = this.#term;

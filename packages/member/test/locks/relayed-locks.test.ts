@@ -36,6 +36,19 @@ test("K9: the signal of a client that is cut off aborts before another caller ge
   expect(await world.after(200, wanted)).toMatchObject({ isHeld: true });
 });
 
+test("a client that outlives a restore of the volume loses its lock, and gets locks from the server of an earlier term", async () => {
+  const world = new NamedWorld();
+  world.elect();
+  const guest = new Guest(world, 101n);
+  const former = await guest.locks.lock("x");
+
+  world.putBack();
+  guest.move();
+
+  expect(await world.after(1500, guest.locks.lock("y"))).toMatchObject({ isHeld: true });
+  expect(former.isHeld).toBe(false);
+});
+
 test("a client has a limited number of locks", async () => {
   const { locks } = new Guest(new NamedWorld(), 101n);
 

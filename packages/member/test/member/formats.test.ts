@@ -6,7 +6,9 @@ import type { WriteOptions } from "@holdfast/environment";
 import { formatHash } from "@holdfast/wire-format";
 import { readFileSync } from "node:fs";
 import { brotliDecompressSync } from "node:zlib";
+import { writeSeqOf } from "@holdfast/lock-protocol";
 import { DeviceImage } from "@holdfast/memory-ports";
+import { SECOND_FORMAT_VERSION } from "@holdfast/volume";
 import { expect, test } from "vitest";
 import {
   FIRST_FORMAT_VERSION,
@@ -24,9 +26,13 @@ import {
 import { itemsAfter, ROUNDS } from "../fixtures/items.mjs";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
-const image = new DeviceImage(
-  brotliDecompressSync(readFileSync(new URL("../fixtures/format-1.br", import.meta.url))),
-);
+const EARLIER = [
+  { formatVersion: FIRST_FORMAT_VERSION, release: "0.1.0" },
+  { formatVersion: SECOND_FORMAT_VERSION, release: "0.2.0-dev" },
+].map((made) => {
+  const packed = readFileSync(new URL(`../fixtures/format-${made.formatVersion}.br`, import.meta.url));
+  return { ...made, image: new DeviceImage(brotliDecompressSync(packed)) };
+});
 const ITEMS = itemsAfter(ROUNDS + 2);
 
 async function itemsOf(world: MemberWorld, { member }: TestMember, dataset?: string): Promise<unknown> {
@@ -39,16 +45,16 @@ async function itemsOf(world: MemberWorld, { member }: TestMember, dataset?: str
   return world.finish(read());
 }
 
-test(
-  "a volume of the first release opens with every item, and is upgraded by the first member that serves it",
+test.each(EARLIER)(
+  "a volume of release $release opens with every item, and is upgraded by the first member that serves it",
   { timeout: 600_000 },
-  async () => {
+  async ({ image, ...made }) => {
     const world = MemberWorld.of(image);
     const before = await readSuper(world.device, VOLUME_FORMAT_HASH);
 
     const first = await world.open();
 
-    expect(before.superBlock).toMatchObject({ formatVersion: FIRST_FORMAT_VERSION, release: "0.1.0" });
+    expect(before.superBlock).toMatchObject(made);
     expect(await itemsOf(world, first)).toEqual(ITEMS);
     expect(await itemsOf(world, first, "others")).toEqual([["other", "dataset"]]);
     expect(await world.finish(first.member.status())).toMatchObject({
@@ -79,15 +85,28 @@ test(
   },
 );
 
+test.each(EARLIER)(
+  "tokens exceed those of release $release, also where the wall clock shows 1970",
+  { timeout: 600_000 },
+  async ({ image }) => {
+    const world = MemberWorld.of(image);
+    const { member } = await world.open();
+
+    const { token } = await world.finish(member.namedLocks.lock("job"));
+
+    expect(token).toBeGreaterThan(writeSeqOf(member.report().term, 1n));
+  },
+);
+
 const FATES = ["lost", "torn", "lands"] as const;
 
 /** By default each write is tried with one fate in turn; HOLDFAST_ALL_CRASHES=1 tries all of them. */
 const rounds = process.env["HOLDFAST_ALL_CRASHES"] === "1" ? FATES.length : 1;
 
-test.each(FATES.slice(0, rounds).map((_, round) => round))(
-  "the power may fail at any write of an upgrade: the next member finds everything, and ends it (%i)",
+test.each(EARLIER.flatMap((earlier) => FATES.slice(0, rounds).map((_, round) => ({ ...earlier, round }))))(
+  "the power may fail at any write of an upgrade from format $formatVersion: the next member finds everything, and ends it ($round)",
   { timeout: 600_000 },
-  async (round) => {
+  async ({ image, round }) => {
     let tried = 0;
     for (let write = 1; ; write += 1) {
       const world = MemberWorld.of(image);
@@ -128,8 +147,8 @@ test("an earlier release cannot take the state of an upgraded volume for one of 
 
 test("what stands on a volume does not change without a new format version", () => {
   expect({ formatVersion: FORMAT_VERSION, hash: formatHash(VOLUME_FORMATS).toString(16) }).toEqual({
-    formatVersion: 2,
-    hash: "707176805cc61ff2",
+    formatVersion: 3,
+    hash: "fbc4009c217ec6e4",
   });
 });
 

@@ -6,7 +6,7 @@ import type { SessionLimits } from "../limits.ts";
 import type { Done } from "../pending-requests.ts";
 import type { EndReason, PeerGreeting, ServerMachineCounts } from "../server-machine.ts";
 import type { StreamLimits } from "../streams/stream-limits.ts";
-import type { SessionTiming } from "../timing.ts";
+import type { SessionPace, SessionTiming } from "../timing.ts";
 import type { RequestHandler } from "./client-options.ts";
 import type { ReceivedStream, StreamHandler, StreamRequestOptions, StreamStats } from "./stream-ports.ts";
 
@@ -23,6 +23,8 @@ export interface ServerSessionsOptions extends RetiredOptions {
   readonly term?: bigint;
   /** `DEFAULT_SESSION_TIMING` unless given. */
   readonly timing?: SessionTiming;
+  /** The pace of a member whose times may differ. The server then keeps the shorter heartbeat and the longer patience with it. */
+  paceOf?(rid: bigint): SessionPace | undefined;
   /** `DEFAULT_SESSION_LIMITS` where not given. */
   readonly limits?: Partial<SessionLimits>;
   /**
@@ -73,6 +75,8 @@ export interface ServerSessions {
    * returns: with the answer, `CALL_ABORTED` (forgotten, evicted, closed), `CALL_NO_SESSION` or `CALL_OVERLOADED`.
    */
   call(rid: bigint, command: number, body: Uint8Array, done: Done): Cancel;
+  /** Call it when `paceOf` has learnt of a member, whose next heartbeat may be due before the server's own. */
+  reviewPace(rid: bigint): void;
   /**
    * The same as a promise.
    *

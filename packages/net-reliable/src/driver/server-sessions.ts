@@ -32,7 +32,7 @@ import { NONCE_BYTES, completeIdentity } from "../greeting.ts";
 import type { Done } from "../pending-requests.ts";
 import type { ServerConnection, StreamVisit } from "../server-connection.ts";
 import { type EndReason, ServerMachine } from "../server-machine.ts";
-import { DEFAULT_SESSION_TIMING, type SessionTiming, checkSessionTiming } from "../timing.ts";
+import { DEFAULT_SESSION_TIMING, checkSessionTiming } from "../timing.ts";
 import { LogLimit } from "./log-limit.ts";
 import { Requests } from "./requests.ts";
 import type { ServerSessions, ServerSessionsOptions, ServerSessionsStats } from "./server-options.ts";
@@ -45,6 +45,7 @@ const OPTIONS: OptionChecks<ServerSessionsOptions> = {
   listenAddress: checkText,
   term: bigintIn(0n, U64_MAX),
   timing: objectWith(),
+  paceOf: checkFunction,
   limits: objectWith(),
   brokenRules: checkNoBrokenRules,
   leaveBeacon: checkFunction,
@@ -93,7 +94,6 @@ interface Wire {
 class ServerDriver implements ServerSessions {
   readonly term: bigint;
   readonly #options: ServerSessionsOptions;
-  readonly #timing: SessionTiming;
   readonly #ports: Required<SessionPorts>;
   /** Strangers cause the first kind; they must not drown the second. */
   readonly #refusalWarnings: LogLimit;
@@ -105,6 +105,7 @@ class ServerDriver implements ServerSessions {
   #isFlushDue = false;
   #isClosed = false;
   #listener: Listener | undefined;
+  #tickMs = 0;
   #cancelTick: Cancel = () => {};
   readonly #refused: Record<string, number> = {};
   readonly #cut: CutCounts = cutCounts();
@@ -125,7 +126,6 @@ class ServerDriver implements ServerSessions {
     this.#options = options;
     // How long others take to recover is theirs to say (`checkSessionTiming` with their time).
     checkSessionTiming(timing, Number.POSITIVE_INFINITY);
-    this.#timing = timing;
     this.#ports = withLog(ports);
     this.#refusalWarnings = new LogLimit(ports.clock, this.#ports.log);
     this.#memberWarnings = new LogLimit(ports.clock, this.#ports.log);
@@ -139,6 +139,7 @@ class ServerDriver implements ServerSessions {
         identity: completeIdentity(options.identity),
         term,
         timing,
+        paceOf: (rid) => options.paceOf?.(rid),
         cryptography: ports.cryptography,
         ...(limits === undefined ? {} : { limits }),
       },
@@ -197,6 +198,12 @@ class ServerDriver implements ServerSessions {
 
   isConnected(rid: bigint): boolean {
     return this.#machine.isConnected(rid);
+  }
+
+  reviewPace(rid: bigint): void {
+    if (this.#isClosed || (this.#options.paceOf?.(rid)?.heartbeatMs ?? Infinity) >= this.#tickMs) return;
+    this.#cancelTick();
+    this.#armTick();
   }
 
   forget(rid: bigint): void {
@@ -363,7 +370,8 @@ class ServerDriver implements ServerSessions {
 
   #armTick(): void {
     const { clock } = this.#ports;
-    this.#cancelTick = clock.at(clock.now() + this.#timing.heartbeatMs, () => this.#tick());
+    this.#tickMs = this.#machine.tickMs;
+    this.#cancelTick = clock.at(clock.now() + this.#tickMs, () => this.#tick());
   }
 
   #tick(): void {

@@ -159,7 +159,7 @@ export class CatalogService implements Service {
   }
 
   async #promote(rid: bigint, request: PromoteRequest): Promise<Uint8Array> {
-    const outcome = await this.#once(rid, request, ({ datasets }) => promote(datasets, request));
+    const outcome = await this.#once(rid, request, (trees) => promote(trees, request));
     this.#context.hooks().datasetPromoted();
     return outcome;
   }

@@ -8,6 +8,7 @@ import {
   type DatasetTree,
   type NamedDataset,
   type PropertyChanges,
+  tokenEpochAtLeast,
   userPropertiesOf,
 } from "@holdfast/volume";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
@@ -47,8 +48,12 @@ export async function setProperties(
 }
 
 /** Makes a replica or a placeholder an ordinary dataset. */
-export async function promote(tree: DatasetTree, opened: OpenedDataset): Promise<void> {
+export async function promote(trees: VolumeTrees, opened: OpenedDataset): Promise<void> {
+  const tree = trees.datasets;
   const dataset = await livingDataset(tree, opened);
+  // K11: received snapshots have the times of the source's clock, which may be ahead of this one.
+  for (const { createdMs } of dataset.isReceiving ? await tree.bases.of(dataset.id) : [])
+    trees.amend({ tokenEpoch: tokenEpochAtLeast(trees.state, createdMs) });
   const nextId = dataset.nextId + (dataset.isReceiving ? PROMOTION_GAP : 0n);
   await tree.put({
     ...dataset,

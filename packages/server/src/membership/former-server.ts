@@ -11,7 +11,7 @@ import { leaseIsOverMs } from "@holdfast/volume";
 /** Options of {@link FormerServer}. */
 export interface FormerServerOptions {
   readonly clock: Clock;
-  /** Length of the former server's lease, in milliseconds: an upper bound on the time that remains of it. */
+  /** The lease that is assumed of a former server whose times are not recorded, in milliseconds. */
   readonly ownLeaseMs: number;
   /** True if the former server is absent, and is the only member that keeps locks from being granted. */
   readonly isBlocking: () => boolean;
@@ -22,7 +22,7 @@ export interface FormerServerOptions {
 /** The wait for a former server. */
 export class FormerServer {
   readonly #options: FormerServerOptions;
-  readonly #leaseEndsMs: number;
+  readonly #adoptedMs: number;
   #cancelTimer: Cancel = () => {};
   #isLeaseOver = false;
   #hasWaitingRequest = false;
@@ -30,14 +30,13 @@ export class FormerServer {
 
   /** Must not be called before the former server's last record is adopted. */
   constructor(options: FormerServerOptions) {
-    const { clock, ownLeaseMs } = options;
     this.#options = options;
-    this.#leaseEndsMs = clock.now() + leaseIsOverMs(ownLeaseMs);
+    this.#adoptedMs = options.clock.now();
   }
 
-  /** Starts the wait. */
-  await(): void {
-    this.#cancelTimer = this.#options.clock.at(this.#leaseEndsMs, () => {
+  /** Starts the wait. `ownLeaseMs` is the length of the former server's lease: an upper bound on the time that remains of it. */
+  await(ownLeaseMs: number = this.#options.ownLeaseMs): void {
+    this.#cancelTimer = this.#options.clock.at(this.#adoptedMs + leaseIsOverMs(ownLeaseMs), () => {
       this.#isLeaseOver = true;
       this.look();
     });

@@ -1,9 +1,11 @@
 /*
  * The time in which the recorded members report their locks to a new server (Y7 and Y8 in docs/protocols/recovery.md).
  *
- * It lasts `recoveryMs`, which outlasts every lease of an earlier server. Beyond that it lasts while reports keep arriving: a member that
+ * It lasts `recoveryMs`. Beyond that it lasts while reports keep arriving: a member that
  * is still missing then may only be queued behind the others. The more members are missing, the longer the pause between reports may be,
  * because all of them search for the server on one device. The period never exceeds `recoveryMaxMs`, and it ends when no member is missing.
+ *
+ * G5: no member is given up before its own `recoveryMs` has passed, which outlasts its lease from an earlier server.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 import { type MemberTiming, recoveryMaxMsOf } from "@holdfast/volume";
@@ -18,6 +20,8 @@ const MEMBER_SHARE = 0.01;
 export interface GracePeriodOptions {
   readonly clock: Clock;
   readonly timing: Pick<MemberTiming, "recoveryMs" | "recoveryMaxMs">;
+  /** A member's own `recoveryMs`, which holds beyond the server's limit too. */
+  readonly recoveryMsOf?: (rid: bigint) => number;
   /** Called for each member that is still missing at the end. */
   readonly onMissed: (rid: bigint) => void;
 }
@@ -27,6 +31,7 @@ export class GracePeriod {
   readonly #options: GracePeriodOptions;
   readonly #extensionMs: number;
   #missing: Set<bigint> = new Set();
+  #beganMs = 0;
   #heardMs = 0;
   #latestEndMs = 0;
   #cancelTimer: Cancel = () => {};
@@ -45,7 +50,8 @@ export class GracePeriod {
   begin(members: readonly bigint[]): void {
     const { clock, timing } = this.#options;
     this.#missing = new Set(members);
-    this.#heardMs = clock.now();
+    this.#beganMs = clock.now();
+    this.#heardMs = this.#beganMs;
     this.#latestEndMs = clock.now() + recoveryMaxMsOf(timing);
     if (members.length > 0) this.#lookAt(clock.now() + timing.recoveryMs);
   }
@@ -72,6 +78,10 @@ export class GracePeriod {
     return Math.min(this.#heardMs + this.#extensionMs + crowdMs, this.#latestEndMs);
   }
 
+  #ownEndMs(rid: bigint): number {
+    return this.#beganMs + (this.#options.recoveryMsOf?.(rid) ?? 0);
+  }
+
   #lookAt(dueMs: number): void {
     const { clock, onMissed } = this.#options;
     this.#cancelTimer = clock.at(dueMs, () => {
@@ -80,8 +90,10 @@ export class GracePeriod {
       if (now - dueMs > this.#extensionMs / 2) this.#heardMs = now;
       // In steps, because the end comes nearer when fewer members are missing.
       if (this.#endMs > dueMs) return this.#lookAt(Math.min(this.#endMs, now + this.#extensionMs));
-      const missed = [...this.#missing];
-      this.#missing.clear();
+      const missed = [...this.#missing].filter((rid) => this.#ownEndMs(rid) <= dueMs);
+      for (const rid of missed) this.#missing.delete(rid);
+      if (this.#missing.size > 0)
+        this.#lookAt(Math.min(...Array.from(this.#missing, (rid) => this.#ownEndMs(rid))));
       for (const rid of missed) onMissed(rid);
     });
   }

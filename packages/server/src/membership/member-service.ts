@@ -206,6 +206,7 @@ export class MemberService implements Service {
       process: request.process,
     };
     await trees.members.put(rid, record);
+    if (request.times !== undefined) await trees.members.putTimes(rid, request.times);
     this.#countMax += 1;
     return record;
   }

@@ -9,7 +9,14 @@
  * has drained, so its locks are released at once, even while its farewell is held.
  */
 import { copyBytes, type Deferred, deferred } from "@holdfast/environment";
-import { Command, EMPTY_BODY, FarewellRequest, Refusal, type MemberRecord } from "@holdfast/volume";
+import {
+  Command,
+  EMPTY_BODY,
+  FarewellRequest,
+  JoinRequest,
+  Refusal,
+  type MemberRecord,
+} from "@holdfast/volume";
 import { Courtesy } from "./courtesy.ts";
 import { Evictions } from "./evictions.ts";
 import { Farewells } from "./farewells.ts";
@@ -23,7 +30,7 @@ import type { Roster } from "./roster.ts";
 
 /** Options of {@link Membership}. */
 export interface MembershipOptions
-  extends ServiceContext, Omit<FencingServiceOptions, "roster" | "onLooked"> {
+  extends Omit<ServiceContext, "random">, Omit<FencingServiceOptions, "roster" | "onLooked"> {
   /** The server's own member. */
   readonly own: bigint;
   /** True if the server's term is the last one before a renewal. */
@@ -173,7 +180,8 @@ export class Membership implements Service {
     // Members under eviction are awaited too: their locks are released only when the eviction is complete.
     services.opened([...members.keys()]);
     this.roster.expect([...members.keys()].filter((rid) => !this.roster.isBarred(rid)));
-    if (this.roster.isAwaited(former) && !isBehindOutage) this.#formerServer.await();
+    if (this.roster.isAwaited(former) && !isBehindOutage)
+      this.#formerServer.await(this.roster.timesOf(former)?.ownLeaseMs);
     return evicted;
   }
 
@@ -213,8 +221,10 @@ export class Membership implements Service {
   /** Admits a new member. */
   async join(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     this.#assertNotBarred(rid);
+    const { times } = JoinRequest.decode(body);
     const reply = await this.#admit(rid, copyBytes(body));
     this.#assertNotBarred(rid);
+    if (times !== undefined) this.roster.learnTimes(rid, times);
     // A joining member holds no locks, even if a former server recorded it, so it has nothing to report.
     this.#enter(rid);
     // A new voter may allow a held voter to leave.
@@ -318,6 +328,7 @@ export class Membership implements Service {
 
   #enter(rid: bigint): void {
     this.roster.enter(rid);
+    this.#options.sessions.reviewPace(rid);
     this.#options.services.memberEntered(rid);
     if (rid === this.#options.own) {
       this.#hasOwnArrived = true;

@@ -5,6 +5,8 @@
  * broke the protocol is barred: it is refused at once, but counts as silent only at its deadline, because its lease must expire before
  * others get its locks. A silent member that is not evicted is away: it is still present, has no lease, and is no longer awaited.
  *
+ * G5: a deadline is the later one of those that the server's times and the member's own times give.
+ *
  * Bars last only for this reign. That is sufficient in each case:
  *   - The member is marked as evicted: the next server bars it again.
  *   - Its eviction is complete: the next server finds no record and refuses its report.
@@ -12,7 +14,7 @@
  *   - It was barred but not marked: it has lost no lock or block, and remains a member.
  */
 import type { Clock, Logger } from "@holdfast/environment";
-import type { MemberTiming } from "@holdfast/volume";
+import type { MemberTimes, MemberTiming } from "@holdfast/volume";
 import { Deadlines } from "./deadlines.ts";
 import { GracePeriod } from "./grace-period.ts";
 
@@ -44,6 +46,7 @@ export class Roster {
   readonly #connected: Set<bigint> = new Set();
   readonly #barred: Set<bigint> = new Set();
   readonly #away: Set<bigint> = new Set();
+  readonly #times: Map<bigint, MemberTimes> = new Map();
   readonly #deadlines: Deadlines;
   readonly #grace: GracePeriod;
   #listener: RosterListener = {};
@@ -53,7 +56,11 @@ export class Roster {
     this.#options = options;
     const onSilent = (rid: bigint): void => this.#listener.onSilent?.(rid);
     this.#deadlines = new Deadlines(options.clock, onSilent);
-    this.#grace = new GracePeriod({ ...options, onMissed: onSilent });
+    this.#grace = new GracePeriod({
+      ...options,
+      recoveryMsOf: (rid) => this.timesOf(rid)?.recoveryMs ?? 0,
+      onMissed: onSilent,
+    });
   }
 
   /** Sets the listener. */
@@ -84,6 +91,16 @@ export class Roster {
   /** The members that have a connection. */
   connectedMembers(): readonly bigint[] {
     return [...this.#connected];
+  }
+
+  /** Takes the times of a member, before any wait for it begins. */
+  learnTimes(rid: bigint, times: MemberTimes): void {
+    this.#times.set(rid, times);
+  }
+
+  /** The times of a member, if it has stated them. */
+  timesOf(rid: bigint): MemberTimes | undefined {
+    return this.#times.get(rid);
   }
 
   /** Begins the grace period, in which these recorded members are to report. */
@@ -154,6 +171,7 @@ export class Roster {
   /** Removes a member. */
   leave(rid: bigint): void {
     this.#present.delete(rid);
+    this.#times.delete(rid);
     this.#away.delete(rid);
     this.#deadlines.disarm(rid);
     this.#grace.remove(rid);
@@ -168,7 +186,7 @@ export class Roster {
   /** Bars a member that may hold locks: it is silent once its lease must be over. False if it was barred already. */
   condemn(rid: bigint): boolean {
     if (this.#barred.has(rid)) return false;
-    const leaseEndsInMs = this.#away.has(rid) ? 0 : this.#options.timing.memberTimeoutMs;
+    const leaseEndsInMs = this.#away.has(rid) ? 0 : this.#timeoutMsOf(rid);
     this.bar(rid);
     this.#await(rid, leaseEndsInMs);
     return true;
@@ -202,8 +220,11 @@ export class Roster {
   }
 
   #awaitReturn(rid: bigint): void {
-    const { own, timing } = this.#options;
-    if (rid !== own && !this.#away.has(rid)) this.#await(rid, timing.memberTimeoutMs);
+    if (rid !== this.#options.own && !this.#away.has(rid)) this.#await(rid, this.#timeoutMsOf(rid));
+  }
+
+  #timeoutMsOf(rid: bigint): number {
+    return Math.max(this.#options.timing.memberTimeoutMs, this.timesOf(rid)?.memberTimeoutMs ?? 0);
   }
 
   #await(rid: bigint, ms: number): void {

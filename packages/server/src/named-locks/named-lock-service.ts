@@ -4,9 +4,20 @@
  * K7: only a farewell or the exit of the process ends a lease early. An eviction does not, nor does the word of a fence agent or an
  * operator. They keep a process from writing to the volume, but named locks protect things elsewhere.
  */
-import { LOCK_LEASE_MAX_MS, NAMED_LOCK_COMMANDS, RELAY_NAMES_COMMAND } from "@holdfast/lock-protocol";
+import {
+  LOCK_LEASE_MAX_MS,
+  NAMED_LOCK_COMMANDS,
+  RELAY_NAMES_COMMAND,
+  type TokenRange,
+} from "@holdfast/lock-protocol";
 import { NamedLockServer, type RecordedLease } from "@holdfast/lock-server";
-import { NO_PROCESS, NoSpaceError, type ProcessRecord } from "@holdfast/volume";
+import {
+  nextTokenEpoch,
+  NO_PROCESS,
+  NoSpaceError,
+  type ProcessRecord,
+  tokensOfEpoch,
+} from "@holdfast/volume";
 import { ProcessWatch } from "../membership/fencing/process-watch.ts";
 import type { DirectHandler, Handler, Removal, Service, ServiceContext } from "../service.ts";
 
@@ -53,6 +64,7 @@ export class NamedLockService implements Service {
         remove: (rid) => this.#remove(rid),
       },
       check: () => leadership.check(),
+      reserveTokens: () => this.#reserveTokens(),
       onFatal,
     });
   }
@@ -66,9 +78,28 @@ export class NamedLockService implements Service {
     else this.memberGone(rid);
   }
 
+  /** K11: the replica's source may have taken an epoch after this server did. */
+  datasetPromoted(): void {
+    this.#server?.renewTokens();
+  }
+
   close(): void {
     this.#watch.close();
     this.#server?.close();
+  }
+
+  async #reserveTokens(): Promise<TokenRange | undefined> {
+    const { committer, clock } = this.#context;
+    try {
+      return await committer.mutate((trees) => {
+        const tokenEpoch = nextTokenEpoch(trees.state, clock.wallMs());
+        trees.amend({ tokenEpoch });
+        return Promise.resolve(tokensOfEpoch(tokenEpoch));
+      });
+    } catch (error) {
+      if (error instanceof NoSpaceError) return undefined;
+      throw error;
+    }
   }
 
   async #list(): Promise<readonly RecordedLease[]> {

@@ -105,6 +105,7 @@ export class ServerParts {
       operationHost: options.operationHost,
       sessions,
       clock,
+      random: options.random,
       log,
       onFatal,
     };

@@ -134,6 +134,7 @@ export class ServerRole {
         listenAddress,
         term: leadership.term,
         timing: timing.session,
+        paceOf: (rid) => (role === undefined ? undefined : role.#parts.roster.timesOf(rid)),
         // The key and this address do not prove a shared device: every copy of the device has them too.
         leaveBeacon: () =>
           new Promise((resolve, reject) => {
@@ -215,7 +216,9 @@ export class ServerRole {
     await committer.read((trees) => trees.datasets.bans.load());
     await committer.read((trees) => trees.datasets.watched.load());
     const away = await committer.read((trees) => trees.members.away());
+    const times = await committer.read((trees) => trees.members.times());
     if (this.#isEnded) return;
+    for (const [rid, stated] of times) this.#parts.roster.learnTimes(rid, stated);
     const evicted = this.#parts.membership.open(members, away);
     log.info(
       {

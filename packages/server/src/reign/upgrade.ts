@@ -11,7 +11,15 @@
  */
 import { type BlockDevice, blockOffset, type Logger } from "@holdfast/environment";
 import { firstLimits, type Leadership, type QuorumRegion } from "@holdfast/quorum";
-import { VOLUME_FORMAT_HASH, FORMAT_VERSION, RELEASE, readSuperToRenew, sealSuper } from "@holdfast/volume";
+import {
+  FIRST_FORMAT_VERSION,
+  FORMAT_VERSION,
+  RELEASE,
+  readSuperToRenew,
+  sealSuper,
+  tokenEpochOfTerm,
+  VOLUME_FORMAT_HASH,
+} from "@holdfast/volume";
 import type { Committer } from "../commits/committer.ts";
 
 /** What an upgrade needs. */
@@ -41,8 +49,10 @@ export async function upgradeVolume(options: UpgradeOptions): Promise<void> {
       await device.write(blockOffset(address), block, { isDurable: true });
   }
   await committer.mutate((trees) => {
-    trees.amend({ formatVersion: FORMAT_VERSION, release: RELEASE });
-    leadership.limit(firstLimits(region, leadership.term));
+    const tokenEpoch = tokenEpochOfTerm(leadership.term);
+    trees.amend({ formatVersion: FORMAT_VERSION, release: RELEASE, tokenEpoch });
+    // Later formats have limits already, and their terms may be laps ahead.
+    if (formatVersion === FIRST_FORMAT_VERSION) leadership.limit(firstLimits(region, leadership.term));
     return Promise.resolve();
   });
   log.warn(

@@ -2,9 +2,11 @@
  * The log of one dataset at the server: answers watchers, trims the log, and ends it (docs/protocols/watches.md).
  *
  * J5: a position is checked after its rows were read. J7: a floor is committed before the rows below it are deleted.
+ * J9: a watch begins only at a place that this log has. A copy of the volume that was put back lacks the places of the lost history.
  */
 import { Mutex } from "@holdfast/environment";
 import {
+  isPlaceIn,
   type LogAnswer,
   type LogPosition,
   type LogProblem,
@@ -78,7 +80,9 @@ export class ChangeLog {
   /** Tells whether a watch can begin at a position. */
   async check(from: LogPosition): Promise<LogAnswer> {
     await this.#reach(from);
-    return from.place > this.tail.head ? refusal("ended") : this.#answer(from, []);
+    const isKnown = this.#problemAt(from) === undefined && (await this.#has(from.place));
+    const answer = this.#answer(from, []);
+    return isKnown || answer.problem !== undefined ? answer : refusal("ended");
   }
 
   /** The rows behind a position. At the head it waits until the tail is woken, so there may be none. */
@@ -112,6 +116,13 @@ export class ChangeLog {
     await this.tail.catchUp();
   }
 
+  async #has(place: bigint): Promise<boolean> {
+    if (place >= this.tail.head) return place === this.tail.head;
+    const [row] = place === this.#record.floor ? [] : await this.tail.pageAfter(place - 1n);
+    // The floor may have risen to this place during the read.
+    return place === this.#record.floor || (row !== undefined && isPlaceIn(row, place));
+  }
+
   #problemAt({ log, place }: LogPosition): LogProblem | undefined {
     if (!this.#isOn || log !== this.#record.log) return "ended";
     return place < this.#record.floor ? "trimmed" : undefined;
@@ -122,18 +133,15 @@ export class ChangeLog {
   }
 
   async #start(): Promise<LogProblem | undefined> {
-    const { committer, datasets, fsid, log } = this.#context;
+    const { committer, datasets, random, log } = this.#context;
     const dataset = this.#dataset;
     if (this.#isOn) return undefined;
     const start = async (trees: VolumeTrees): Promise<LogProblem | undefined> => {
       if ((await trees.datasets.get(dataset)) === undefined) return "destroyed";
       if ((await trees.datasets.watched.count()) >= WATCHED_DATASETS_MAX) return "too-many";
-      // Before the commit, so that the former log's positions never count in the new one.
-      this.#record = {
-        ...this.#record,
-        log: fsid ^ (await startLogging(trees, dataset)),
-        usedMs: this.#usedMs,
-      };
+      await startLogging(trees, dataset);
+      // Before the commit, so that the former log's positions never count in the new one. Random, because copies repeat every counter.
+      this.#record = { ...this.#record, log: random.u64(), usedMs: this.#usedMs };
       await trees.datasets.logs.put([dataset], LogRecord.encode(this.#record));
       return undefined;
     };

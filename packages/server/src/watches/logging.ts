@@ -4,10 +4,10 @@
  */
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 
-/** Resolves with a number that no other start on this volume has. */
-export async function startLogging(trees: VolumeTrees, dataset: bigint): Promise<bigint> {
+/** Writes to the dataset are logged from this commit on. */
+export async function startLogging(trees: VolumeTrees, dataset: bigint): Promise<void> {
   await trees.datasets.watched.add(dataset);
-  return raiseVersion(trees);
+  raiseVersion(trees);
 }
 
 /** All positions in the dataset expire. */
@@ -15,7 +15,6 @@ export async function endLogging(trees: VolumeTrees, dataset: bigint): Promise<v
   if (await trees.datasets.watched.delete(dataset)) raiseVersion(trees);
 }
 
-function raiseVersion(trees: VolumeTrees): bigint {
+function raiseVersion(trees: VolumeTrees): void {
   trees.amend({ manifestVersion: trees.state.manifestVersion + 1n });
-  return trees.state.manifestVersion;
 }

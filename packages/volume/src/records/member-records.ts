@@ -6,8 +6,10 @@
  *   rid, 2, operation       the result of a mutating operation, until the member has seen it
  *   rid, 3                  the owner record, until `rid` has no blocks in quarantine
  *   rid, 4                  its lease on named locks, until that is over
+ *   rid, 5                  a note that it is away
+ *   rid, 6                  its times
  *
- * One scan finds all entries of a member. They are removed together, the member's record last. Only the last two kinds outlive the
+ * One scan finds all entries of a member. They are removed together, the member's record last. Only the kinds 3 and 4 outlive the
  * membership, because a former member may still act.
  */
 import { JournalRegion } from "@holdfast/item-store";
@@ -18,6 +20,7 @@ import { NAME_BYTES_MAX } from "../protocol.ts";
 import { ProcessRecord } from "../process-record.ts";
 import type { StoredExtent } from "../volume-state.ts";
 import { LeaseRecord } from "./lease-record.ts";
+import { MemberTimes } from "./member-times.ts";
 import { OwnerRecord } from "./owner-record.ts";
 
 /** The committed record of one member. */
@@ -79,6 +82,7 @@ const RESULT = 2;
 const OWNER = 3;
 const LEASE = 4;
 const AWAY = 5;
+const TIMES = 6;
 
 /** Reads and writes the members tree; changes belong to the commit that is being made. */
 export class MemberRecords {
@@ -112,6 +116,20 @@ export class MemberRecords {
       if (key[8] === RECORD) members.set(wordAt(key, 0), MemberRecord.decode(value));
     }
     return members;
+  }
+
+  /** Records the times of a member. */
+  putTimes(rid: bigint, times: MemberTimes): Promise<void> {
+    return this.#tree.put(keyOf(rid, TIMES), MemberTimes.encode(times));
+  }
+
+  /** The times of members, by rid. A member that joined in an earlier format has none. */
+  async times(): Promise<ReadonlyMap<bigint, MemberTimes>> {
+    const times = new Map<bigint, MemberTimes>();
+    for await (const { key, value } of this.#tree.scan()) {
+      if (key[8] === TIMES) times.set(wordAt(key, 0), MemberTimes.decode(value));
+    }
+    return times;
   }
 
   /** Notes that a member is away and has no lease. */
@@ -237,6 +255,7 @@ export class MemberRecords {
   async remove(rid: bigint): Promise<void> {
     await this.#deleteRange(keyOf(rid, GRANT, 0n), keyOf(rid, RESULT, LAST_WORD));
     await this.clearAway(rid);
+    await this.#tree.delete(keyOf(rid, TIMES));
     await this.#tree.delete(keyOf(rid, RECORD));
   }
 

@@ -178,9 +178,9 @@ function firstRecord(state: Uint8Array): Uint8Array {
 
 function superBlock(): Uint8Array {
   const content = {
-    formatVersion: 2,
+    formatVersion: 3,
     formatHash: 2n,
-    release: "0.2.0",
+    release: "0.3.0",
     fsid: FSID,
     blockCount: 1000n,
     termsMax: 64,

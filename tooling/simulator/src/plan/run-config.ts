@@ -98,6 +98,8 @@ export interface RunConfig {
   readonly sessions: SessionsConfig;
   /** Clocks run so much faster or slower than the world, at most. */
   readonly driftPpmMax: number;
+  /** True: members differ in their leases, time-outs and heartbeats. */
+  readonly hasMixedTimes: boolean;
   /** Tasks in each member that take named locks. */
   readonly lockerCount: number;
   /** True: each member watches a dataset that all of them write. */
@@ -162,6 +164,7 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
     },
     sessions: drawSessions(random.fork("sessions")),
     driftPpmMax: drift.chance(RARE) ? 1000 : 200,
+    hasMixedTimes: random.fork("times").chance(RARE),
     lockerCount: random.fork("lockers").pick([0, 0, 1, 2]) ?? 0,
     isWatched: random.fork("watchers").chance(RARE) && volume.sizeMiB === USUAL_MIB && damage !== "anything",
     objects: NO_OBJECTS,

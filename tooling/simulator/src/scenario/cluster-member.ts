@@ -55,6 +55,7 @@ import type {
   OpenOptions,
 } from "./cluster.ts";
 import { DatasetLoad } from "./dataset-load.ts";
+import { timingOf } from "./member-timing.ts";
 import { RecordWatch } from "./record-watch.ts";
 
 // Nothing may be loaded while virtual time runs.
@@ -209,7 +210,7 @@ export class MemberCluster implements Cluster {
       ...(listenAddress === undefined ? {} : { listenAddress }),
       name: process.name,
       lockLeaseMs: this.#lockLoad?.leaseOf(process),
-      ...(this.#world && objectOptionsOf(this.#world.config)),
+      ...(this.#world && objectOptionsOf(this.#world.config, timingOf(this.#world.config, process))),
       receiveLimits: RECEIVE_LIMITS,
       storeLimits: {
         memtableBytesMax: volume?.memtableBytes,

@@ -113,6 +113,7 @@ function quietPlan({ seed, operation }: Sweep): RunPlan {
     ...drawn,
     voterCount: 3,
     contenderCount: 0,
+    hasMixedTimes: false,
     lockerCount: 0,
     snapshots: { cutClientCount: operation === "cut" ? 1 : 0, copyClientCount: isCopy ? 1 : 0 },
     damage: "none",

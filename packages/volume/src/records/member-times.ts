@@ -1,0 +1,41 @@
+/*
+ * The times that every server grants a member, whatever its own are (G5 in ARCHITECTURE.md).
+ *
+ * `checkTiming` has made sure that the member's lease is over within its `memberTimeoutMs` and its `recoveryMs`.
+ */
+import type { SessionPace } from "@holdfast/net-reliable";
+import { message, type MessageCodec, uint53 } from "@holdfast/wire-format";
+import type { MemberTiming } from "../timing.ts";
+
+/** The part of a member's timing that servers need, in whole milliseconds. */
+export interface MemberTimes
+  extends Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "ownLeaseMs">, SessionPace {}
+
+/** Codec of the times, in a join and in the members tree. */
+export const MemberTimes: MessageCodec<MemberTimes> = message("MemberTimes", {
+  memberTimeoutMs: uint53,
+  recoveryMs: uint53,
+  ownLeaseMs: uint53,
+  heartbeatMs: uint53,
+  peerTimeoutMs: uint53,
+});
+
+/** The times of a member with this timing. They are rounded up, so no wait is too short. */
+export function memberTimesOf({
+  memberTimeoutMs,
+  recoveryMs,
+  ownLeaseMs,
+  session,
+}: MemberTiming): MemberTimes {
+  return {
+    memberTimeoutMs: wholeMs(memberTimeoutMs),
+    recoveryMs: wholeMs(recoveryMs),
+    ownLeaseMs: wholeMs(ownLeaseMs),
+    heartbeatMs: wholeMs(session.heartbeatMs),
+    peerTimeoutMs: wholeMs(session.peerTimeoutMs),
+  };
+}
+
+function wholeMs(ms: number): number {
+  return Math.min(Math.ceil(ms), Number.MAX_SAFE_INTEGER);
+}
