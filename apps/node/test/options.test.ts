@@ -92,8 +92,8 @@ const ACCESS: Rows = {
 /** These refuse every unknown option. */
 const FINAL = /^(deleteRange|destroy|drop|rollback)/;
 
-/** These wait for nothing, or end their handle; `call` is for commands. */
-const WITHOUT_ROW = new Set(["as", "call", "close", "constructor", "itemOwner", "report", "tryGet"]);
+/** These wait for nothing, or end their handle. */
+const WITHOUT_ROW = new Set(["as", "close", "constructor", "itemOwner", "report", "tryGet"]);
 
 const place = useWorkplace();
 let url = "";
@@ -195,7 +195,10 @@ describe.each([
 });
 
 test("so does each call through a local member", async () => {
-  expect(await faultsOf(access, ACCESS)).toEqual([]);
+  // These are for commands, and no part of `Access`.
+  const methods = methodsOf(access).filter((name) => name !== "call" && name !== "count");
+
+  expect(await faultsOf(access, ACCESS, methods)).toEqual([]);
 });
 
 test("so does each read of a read-only volume", async () => {
