@@ -21,7 +21,6 @@ const NOT_THROWN: Readonly<Record<string, string>> = {
   RelayedError: "it ends a merge, which no caller waits for",
   ReopeningError: "only commands wait for another membership",
   ReplacedError: "a client gets it as a MemberError",
-  ServedRange: "the scan catches it",
   SocketDirectoryError: "only commands listen there",
   StoppedSignal: "the voter catches it",
 };
