@@ -179,7 +179,7 @@ describe("net-reliable", () => {
     calls,
     `
     Backoff ClientMachine Liveness ServerConnection ServerMachine Session callErrorName
-    challengeFrame checkSessionTiming completeIdentity cutCounts cutReason decodeGreetingPart
+    challengeFrame checkSessionTiming commonPace completeIdentity cutCounts cutReason decodeGreetingPart
     greetingFrame isFinalRefusal isGreetingProven isPeersFault isWelcomeProven outOfRange
     overLimit refusalName unexpectedCommand welcomeFrame
   `,
@@ -273,7 +273,7 @@ describe("alloc-extent", () => {
     allocExtent,
     calls,
     `
-    FreeSpace MetadataGrant extentBetween extentCovers extentEnd extentsOverlap
+    FreeSpace MetadataGrant coveringExtents extentBetween extentCovers extentEnd extentsOverlap
     isQuarantineAlarming quarantineEntry quarantineKey quarantineRange quarantineValue
     quarantineWith quarantineWithout wholeChunks
   `,
@@ -416,6 +416,7 @@ describe("item-store", async () => {
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
     createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf
+    isPlaceIn openCursor partOfView putOptionsOf
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
     parseJournalHalf replayJournal verifyJournal visitItems writeSegments PastItems unknownBase
