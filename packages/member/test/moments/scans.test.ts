@@ -1,0 +1,161 @@
+import { MIB } from "@holdfast/environment";
+import { expect, test } from "vitest";
+import type { Dataset, Entry } from "../../src/index.ts";
+import { gather } from "../served/crowd.ts";
+import { listed, sleep, withPast, write } from "../snapshots/past-rig.ts";
+import { MemberWorld, textOf } from "../world/member-world.ts";
+import { gatherIn, numbered, STATES } from "./ranges.ts";
+
+const KEYS = ["a", "m", "z"].flatMap((prefix) => numbered(prefix, 700));
+
+/** Without caches, each page of a scan is read from the device. */
+const UNCACHED = { storeLimits: { readCacheBytesMax: 0, blockCacheBytesMax: 0 } };
+
+function rewrite(items: Dataset, generation: number, keys = KEYS): Promise<void> {
+  return items.batch(keys.map((key) => ({ key, value: `${generation} `.padEnd(500, "x") })));
+}
+
+async function generationsOf(entries: AsyncIterable<Entry>): Promise<Record<string, number>> {
+  const counts: Record<string, number> = {};
+  for await (const { value } of entries) {
+    const [generation = ""] = textOf(value)?.split(" ") ?? [];
+    counts[generation] = (counts[generation] ?? 0) + 1;
+  }
+  return counts;
+}
+
+test.each(STATES)(
+  "W6: a count never misses an item that moves between first bytes, in a %s range",
+  async (state) => {
+    const { crowd, server, one, other } = await gatherIn(state);
+    await crowd.finish(write(one.items, ["s/1=", "s/2="]));
+    const total = await crowd.finish(one.items.count());
+    const movers = [server, other].map(({ items }, index) =>
+      crowd.repeat(300, (step) => {
+        const [from, to] = step % 2 === 0 ? ["s", "d"] : ["d", "s"];
+        return write(items, [`${from}/${index + 1}`, `${to}/${index + 1}=`]);
+      }),
+    );
+    const counts = new Set<number>();
+
+    const counting = crowd.repeat(
+      300,
+      async (step) =>
+        counts.add(await one.items.count({ reverse: step % 2 === 0, limit: step % 3 === 0 ? 99 : Infinity })),
+      1,
+    );
+    await crowd.finish(Promise.all([counting, ...movers]));
+
+    expect(counts).toEqual(new Set([total]));
+  },
+);
+
+test("W8: a slow scan keeps its moment while writers use the whole volume several times", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 64 * MIB });
+  const [writer, reader] = [await world.open(), await world.open(UNCACHED)];
+  const [written, read] = await world.finish(Promise.all([writer.member.dataset(), reader.member.dataset()]));
+  await world.finish(rewrite(written, 0));
+  const scan = read.scan();
+  await world.finish(scan.next());
+
+  for (let generation = 1; generation <= 120; generation += 1)
+    await world.finish(rewrite(written, generation).then(() => writer.member.store.flush()));
+
+  expect(await world.finish(generationsOf(scan))).toEqual({ 0: KEYS.length - 1 });
+});
+
+test("W9: a slow scan keeps its moment through fail-overs", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 128 * MIB });
+  let writer = await world.open();
+  const reader = await world.open({ ...UNCACHED, listenAddress: undefined });
+  const rewriteOften = async (): Promise<void> => {
+    const items = await writer.member.dataset();
+    for (let round = 0; round < 8; round += 1)
+      await rewrite(items, 1).then(() => writer.member.store.flush());
+    await rewrite(items, 2);
+  };
+  await world.finish(writer.member.dataset().then((items) => rewrite(items, 0)));
+  const scan = (await reader.member.dataset()).scan();
+  await world.finish(scan.next());
+
+  for (let count = 0; count < 3; count += 1) {
+    await world.finish(rewriteOften());
+    const next = await world.open();
+    writer.host.kill();
+    writer = next;
+  }
+  await world.finish(rewriteOften());
+
+  expect(await world.finish(generationsOf(scan))).toEqual({ 0: KEYS.length - 1 });
+});
+
+test("W7: when the volume needs the space of a scan's moment, the writers get it and the scan says so", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 32 * MIB });
+  const { member } = await world.open(UNCACHED);
+  const items = await member.dataset();
+  const fill = async (generation: number): Promise<void> => {
+    for (let part = 0; part < 100; part += 1) await rewrite(items, generation, numbered(`k${part}/`, 250));
+    await member.store.flush();
+  };
+  await world.finish(fill(0));
+  const scan = items.scan();
+  await world.finish(scan.next());
+
+  for (const generation of [1, 2, 3]) await world.finish(fill(generation));
+
+  const seen = new Set<string | undefined>();
+  const rest = async (): Promise<void> => {
+    for await (const { value } of scan) seen.add(textOf(value)?.charAt(0));
+  };
+  await expect(world.finish(rest())).rejects.toMatchObject({ code: "ERR_HOLDFAST_SCAN_EXPIRED" });
+  expect(seen).toEqual(new Set(["0"]));
+  expect(await world.finish(generationsOf(items.scan()))).toEqual({ 3: 25_000 });
+});
+
+test("a short scan with cached locks needs no server", async () => {
+  const { crowd, server, one } = await gather();
+  await crowd.finish(rewrite(one.items, 0).then(() => one.member.store.flush()));
+  const scanShortly = (): Promise<string[]> => listed(one.items.scan({ from: "a00690", limit: 20 }));
+  await crowd.finish(scanShortly());
+  server.loop.block();
+  const sinceMs = crowd.world.clock.now();
+
+  expect(await crowd.finish(scanShortly())).toHaveLength(20);
+  expect(crowd.world.clock.now() - sinceMs).toBeLessThan(20);
+});
+
+test("a scan that waits for a paused writer keeps no other writer waiting", async () => {
+  const { crowd, server, one, other } = await gather();
+  await crowd.finish(Promise.all([server.items.put("a", "0"), other.items.put("z", "0")]));
+  other.loop.block();
+  const counting = one.items.count();
+  await crowd.finish(crowd.sleep(100));
+  const sinceMs = crowd.world.clock.now();
+
+  await crowd.finish(server.items.put("a", "1"));
+
+  expect(crowd.world.clock.now() - sinceMs).toBeLessThan(100);
+  expect(await crowd.finish(counting)).toBe(2);
+});
+
+test("Z11: a slow scan shows the items that lived at its moment, and only those", () =>
+  withPast(async ({ world, server, here, there }) => {
+    const [early, late] = [server.member.itemOwner(), server.member.itemOwner()];
+    await here.batch([
+      ...numbered("a", 1100).map((key) => ({ key, value: "" })),
+      { key: "z ended before", value: "", expiresMs: 1 },
+      { key: "z ends later", value: "", expiresMs: 2000 },
+      { key: "z owner closed before", value: "", ephemeral: early },
+      { key: "z owner closes later", value: "", ephemeral: late },
+    ]);
+    await here.setProperties({ readOnly: true });
+    await Promise.all([early.close(), sleep(world, 5)]);
+    const scans = [here.scan(), there.scan()];
+    for (const scan of scans) await scan.next();
+
+    await Promise.all([late.close(), sleep(world, 2000)]);
+
+    for (const scan of scans)
+      expect((await listed(scan)).slice(1099)).toEqual(["z ends later=", "z owner closes later="]);
+    expect(await there.count({ prefix: "z" })).toBe(0);
+  }));
