@@ -44,7 +44,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     before: 'const models = await volume.objects("models", { origin: "http://127.0.0.1:8000/models/" });',
   },
   "datasets.md": {
-    given: `${VOLUME}\nfor name in orders waiting done; do holdfast dataset create volume.hf $name; done`,
+    given: `${VOLUME}\nholdfast dataset create volume.hf orders`,
     before: 'const orders = await volume.dataset("orders");',
   },
   "fencing.md": {
@@ -76,6 +76,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   },
   "replication.md": { test: "apps/node/test/replication/replication-page.test.ts" },
   "restoring.md": { test: "apps/node/test/replication/restoring.test.ts" },
+  "scans.md": { given: "holdfast mkfs scans.hf --size 64M" },
   "scripts.md": { given: VOLUME },
   "serving.md": {
     given: ORIGIN,
@@ -90,6 +91,9 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     given: VOLUME,
     args: "volume.hf",
     before: 'const [prices, index] = [await volume.dataset("prices"), await volume.createDataset("index")];',
+  },
+  "transactions.md": {
+    given: `holdfast mkfs seats.hf --size 64M\n${VOLUME}\nfor name in waiting done; do holdfast dataset create volume.hf $name; done`,
   },
   "values.md": { given: "holdfast mkfs values.hf --size 256M" },
 };
