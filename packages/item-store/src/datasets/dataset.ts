@@ -549,7 +549,7 @@ export class Dataset {
     signal: AbortSignal | undefined,
   ): Promise<Uint8Array | undefined> {
     const { life, lifetimes, store } = this.#binding;
-    const row = await lifetimes.living(stored, { fetch: () => store.get(key, signal), signal });
+    const row = await lifetimes.living(stored, { readAgain: () => store.get(key, signal), signal });
     await life?.confirm(signal);
     return row;
   }

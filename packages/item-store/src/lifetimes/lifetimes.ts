@@ -6,7 +6,7 @@
  * Z12: an item that lives after the fetch has lived at the fetch. An item that has ended afterwards may have been renewed in between, so its
  * end counts only for a row that was fetched after the end was known.
  */
-import { type Clock } from "@holdfast/environment";
+import { type Clock, copyBytes } from "@holdfast/environment";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment";
 import { ValueTooLongError } from "../errors.ts";
 import { ITEM_VALUE_BYTES_MAX } from "../item-table.ts";
@@ -94,12 +94,14 @@ export class Lifetimes {
   /**
    * Judges a row that was just fetched; undefined if the item is absent.
    *
-   * @param stored - The caller's own, as is the result of `fetch`.
-   * @param fetch - Reads the row again.
+   * @param stored - The caller's own, as is the result of `readAgain`.
    */
   async living(
     stored: Uint8Array | undefined,
-    { fetch, signal }: { readonly fetch: () => Promise<Uint8Array | undefined>; readonly signal: Signal },
+    {
+      readAgain,
+      signal,
+    }: { readonly readAgain: () => Promise<Uint8Array | undefined>; readonly signal: Signal },
   ): Promise<Uint8Array | undefined> {
     let row = stored;
     let known: Ends | undefined;
@@ -110,7 +112,7 @@ export class Lifetimes {
       // The time stays that of the first look, or renewals that are shorter than a read would keep this loop going.
       known = { nowMs: known?.nowMs ?? ends.nowMs, owners: ends.owners };
       if (!hasEnded(lifetime, known)) break;
-      row = await fetch();
+      row = await readAgain();
     }
     return row;
   }
@@ -122,6 +124,33 @@ export class Lifetimes {
     const ephemeral = owner !== undefined;
     if (endMs === Infinity) return { ephemeral };
     return { expiresMs: Math.max(1, Math.ceil(endMs - this.nowMs)), expiresAtMs: endMs, ephemeral };
+  }
+
+  /** @deprecated It cannot tell a renewal in time from an end. Use {@link living}. */
+  tryOpen(stored: Uint8Array | undefined): { readonly value: Uint8Array | undefined } | undefined {
+    if (hasLifetime(stored) && readLifetime(stored).endMs <= this.nowMs) return { value: undefined };
+    return hasLifetime(stored) && readLifetime(stored).owner !== undefined
+      ? undefined
+      : { value: stored && userValueOf(stored) };
+  }
+
+  /** @deprecated As {@link tryOpen}. */
+  open<T>(
+    stored: Uint8Array | undefined,
+    read: (value: Uint8Array | undefined) => T,
+    signal: Signal,
+  ): T | Promise<T> {
+    const known = this.tryOpen(stored);
+    if (known !== undefined) return read(known.value);
+    const kept = stored && copyBytes(userValueOf(stored));
+    return this.describe(stored, signal).then((lifetime) => read(lifetime && kept));
+  }
+
+  /** @deprecated As {@link tryOpen}. */
+  async describe(stored: Uint8Array | undefined, signal: Signal): Promise<ItemLifetime | undefined> {
+    const own = stored && copyBytes(stored.subarray(0, LIFETIME_BYTES));
+    const row = await this.living(own, { readAgain: async () => own, signal });
+    return row && this.remaining(row);
   }
 
   /** The owners of a moment during the call. */

@@ -120,7 +120,7 @@ export class Router {
     const { wanted, shipment, signal } = call;
     const readsRanges = (shipment.scan ?? shipment.ranges) !== undefined;
     if (wanted.size >= (readsRanges ? 2 : ASK_AHEAD_MIN) && !this.#lacksServed(call)) {
-      if (readsRanges) await this.#fetch(call);
+      if (readsRanges) await this.#gatherLocks(call);
       else this.#askAhead(call);
     }
     const mayShip = server !== undefined && isShippable(shipment);
@@ -133,7 +133,7 @@ export class Router {
 
   /** Takes the locks of ranges that are read, also where they are served. */
   async insist(wanted: Call["wanted"], signal: AbortSignal | undefined): Promise<HeldLocks> {
-    if (wanted.size > 1) await this.#fetch({ wanted, shipment: undefined, signal });
+    if (wanted.size > 1) await this.#gatherLocks({ wanted, shipment: undefined, signal });
     return await acquireAll(this.#ports.locks, wanted, signal);
   }
 
@@ -176,7 +176,7 @@ export class Router {
    * Fetches the locks that are neither cached nor served, all at once, and holds none meanwhile. A reader of many ranges that waited for them
    * one by one would keep the writers of the first range waiting for a paused holder of the last.
    */
-  async #fetch(
+  async #gatherLocks(
     call: Pick<Call, "wanted" | "signal"> & { readonly shipment: Shipment | undefined },
   ): Promise<void> {
     const { wanted, shipment, signal } = call;
