@@ -7,13 +7,22 @@ interface Image {
   readonly value: Uint8Array | undefined;
 }
 
+interface KeptImage extends Image {
+  /** The number of images that were kept before it. */
+  readonly number: number;
+}
+
 /** About what the objects of one image take. It also bounds their number, and so the cost of an insertion. */
 const IMAGE_OVERHEAD_BYTES = 512;
 
 /** The first values of keys that were written since some moment, in key order. */
 export class BeforeImages {
   sizeBytes = 0;
-  readonly #images: Image[] = [];
+  readonly #images: KeptImage[] = [];
+
+  get count(): number {
+    return this.#images.length;
+  }
 
   /** Keeps an image, unless its key has an earlier one. */
   add(image: Image): void {
@@ -21,13 +30,15 @@ export class BeforeImages {
     const next = this.#images[place];
     if (next !== undefined && Buffer.compare(next.key, image.key) === 0) return;
     // A copy: a key in Node's pool of buffers would keep 8 KiB alive.
-    this.#images.splice(place, 0, { key: new Uint8Array(image.key), value: image.value });
+    this.#images.splice(place, 0, { key: new Uint8Array(image.key), value: image.value, number: this.count });
     this.sizeBytes += IMAGE_OVERHEAD_BYTES + image.key.length + (image.value?.length ?? 0);
   }
 
-  /** Turns all present entries of a range into those of that moment. */
-  undo(range: Range, entries: readonly Entry[]): readonly Entry[] {
-    const images = this.#images.slice(this.#placeOf(range.low), this.#placeOf(range.high));
+  /** Undoes the writes of the first `count` images in all entries that a scan has found in a range. */
+  undo(range: Range, entries: readonly Entry[], count: number): readonly Entry[] {
+    const images = this.#images
+      .slice(this.#placeOf(range.low), this.#placeOf(range.high))
+      .filter(({ number }) => number < count);
     if (images.length === 0) return entries;
     // The sort is stable, so an image comes before the entry that it replaces.
     const sorted = [...images, ...entries].sort((a, b) => Buffer.compare(a.key, b.key));

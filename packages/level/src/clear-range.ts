@@ -24,7 +24,7 @@ export async function clearRange(
   options: CursorOptions,
   snapshot: SharedSnapshot | undefined,
 ): Promise<void> {
-  const cursor = new Cursor(rounds, options, snapshot);
+  const cursor = new Cursor(rounds, { ...options, mayResume: true }, snapshot);
   try {
     for (let left = options.limit < 0 ? Infinity : options.limit; left > 0;) {
       const deletions = (await cursor.take(Math.min(left, STEP_ENTRIES))).map(({ key }) => ({ key }));

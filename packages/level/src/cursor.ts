@@ -1,14 +1,16 @@
 /*
  * Reads a range page by page, from an explicit snapshot or through a view of the live dataset.
+ *
+ * A scan of the live dataset that fails after its first page is not continued, because no other scan has its moment.
  */
 import type { Bytes, Dataset, Entry, Snapshot } from "holdfast";
-import { throwIfAborted } from "./errors.ts";
+import { hasCode, isFenced, throwIfAborted } from "./errors.ts";
 import type { Range } from "./range.ts";
 import type { Rounds } from "./rounds.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
 import type { View } from "./views.ts";
 
-/** Entries that are read at the start and after a seek, where callers often want only a few. */
+/** Entries of a snapshot that are read at the start and after a seek, where callers often want only a few. */
 const FIRST_ENTRIES = 16;
 
 /** A call for many entries reads no further page once it has so many bytes of values. */
@@ -20,11 +22,20 @@ export interface CursorOptions {
   /** −1: none. */
   readonly limit: number;
   readonly signal?: AbortSignal | null | undefined;
+  /** True if the entries need not be of one moment. */
+  readonly mayResume?: boolean;
 }
 
+type Step = IteratorResult<readonly Entry[], void>;
+
 interface Scan {
-  readonly source: Dataset | Snapshot;
   readonly pages: AsyncIterator<readonly Entry[], void>;
+  /** False if it reads a snapshot. */
+  readonly isLive: boolean;
+  /** The images that were kept until its first page was read. Later ones hide writes that it does not show. */
+  readonly imagesCount: number;
+  /** The next step, if it has been asked for. A failed one stays, since the scan would seem complete afterwards. */
+  step: Promise<Step> | undefined;
   /** Entries until its limit. */
   leftCount: number;
 }
@@ -37,9 +48,10 @@ export class Cursor {
   readonly #view: View | undefined;
   readonly #signal: AbortSignal | undefined;
   readonly #limit: number;
+  readonly #mayResume: boolean;
   /** Undefined at the end. */
   #unread: Range | undefined;
-  #scan: Scan | undefined;
+  #scan: Promise<Scan> | undefined;
   #isFirstScan = true;
   #entries: Entry[] = [];
   #place = 0;
@@ -52,6 +64,8 @@ export class Cursor {
     this.#signal = options.signal ?? undefined;
     this.#limit = options.limit < 0 ? Infinity : options.limit;
     this.#view = explicit === undefined ? rounds.view(this.#range) : undefined;
+    this.#mayResume = options.mayResume === true;
+    if (this.#view !== undefined) this.#view.begin = () => this.#beginEarly();
   }
 
   /** The next entry, if it has been read already. */
@@ -69,7 +83,7 @@ export class Cursor {
 
   seek(target: Bytes): void {
     this.#unread = this.#range.from(target);
-    this.#scan = undefined;
+    void this.#endScan();
     this.#isFirstScan = true;
     this.#entries = [];
     this.#place = 0;
@@ -81,6 +95,8 @@ export class Cursor {
   }
 
   async close(): Promise<void> {
+    this.#unread = undefined;
+    await this.#endScan();
     if (this.#view !== undefined) await this.#rounds.views.close(this.#view);
   }
 
@@ -91,10 +107,7 @@ export class Cursor {
       await this.#view?.ready;
       let sizeBytes = 0;
       while (this.#unread !== undefined && this.#entries.length < count && sizeBytes < BUFFER_BYTES_MAX) {
-        const unread = this.#unread;
-        for (const entry of await this.#rounds.connection.read((dataset) =>
-          this.#page(dataset, unread, count),
-        )) {
+        for (const entry of await this.#page(this.#unread, count)) {
           this.#entries.push(entry);
           sizeBytes += entry.value.length;
         }
@@ -111,44 +124,79 @@ export class Cursor {
   }
 
   /** Reads on. The result may be empty before the end. */
-  async #page(dataset: Dataset, unread: Range, count: number): Promise<readonly Entry[]> {
-    const snapshot = this.#snapshot;
-    const source = snapshot === undefined ? dataset : await snapshot.items;
-    const scan = this.#scan?.source === source ? this.#scan : this.#begin(source, unread, count);
-    // A scan that has thrown would seem complete at the next call.
-    this.#scan = undefined;
-    const step = await scan.pages.next();
-    // The view has moved meanwhile, so this page may show writes that have no images.
-    if (snapshot !== this.#snapshot) return [];
+  async #page(unread: Range, count: number): Promise<readonly Entry[]> {
+    const scan = await (this.#scan ??= this.#begin(unread, count)).catch((error: unknown) => {
+      this.#scan = undefined;
+      throw error;
+    });
+    let step: Step;
+    try {
+      step = await this.#rounds.connection.read(() => (scan.step ??= scan.pages.next()));
+    } catch (error) {
+      if (this.#mayResume || !scan.isLive) this.#scan = undefined;
+      if (this.#mayResume && (isFenced(error) || hasCode(error, "ERR_HOLDFAST_SCAN_EXPIRED"))) return [];
+      throw error;
+    }
+    scan.step = undefined;
+    const undo = (range: Range, entries: readonly Entry[]): readonly Entry[] =>
+      this.#view?.images.undo(range, entries, scan.imagesCount) ?? entries;
     if (step.done === true) {
       this.#unread = undefined;
-      return this.#undo(unread, []);
+      return undo(unread, []);
     }
     scan.leftCount -= step.value.length;
-    if (scan.leftCount > 0) this.#scan = scan;
+    if (scan.leftCount === 0) await this.#endScan();
     const finalIndex = step.value.length - 1;
     const page = step.value.filter(({ key }, index) => (index > 0 && index < finalIndex) || unread.has(key));
     const final = page.at(-1);
     if (final === undefined) return [];
     const [covered, rest] = unread.splitAfter(final.key);
     this.#unread = rest;
-    return this.#undo(covered, page);
+    return undo(covered, page);
   }
 
-  #undo(range: Range, entries: readonly Entry[]): readonly Entry[] {
-    return this.#view?.images.undo(range, entries) ?? entries;
+  /** An error goes to the next read. */
+  async #beginEarly(): Promise<void> {
+    if (this.#unread !== undefined) await Promise.allSettled([(this.#scan ??= this.#begin(this.#unread, 1))]);
   }
 
-  #begin(source: Scan["source"], range: Range, count: number): Scan {
-    const wanted = this.#limit === Infinity ? Math.max(count, FIRST_ENTRIES) : this.#limit;
-    // One more, for a key at the bound that is left out.
-    const limit = this.#isFirstScan && wanted < Number.MAX_SAFE_INTEGER ? wanted + 1 : Infinity;
+  /** Reads the first page of a scan. */
+  #begin(range: Range, count: number): Promise<Scan> {
+    const isFirst = this.#isFirstScan;
     this.#isFirstScan = false;
-    const signal = this.#signal;
-    return {
-      source,
-      leftCount: limit,
-      pages: source.pages({ ...range.scan, limit, ...(signal === undefined ? {} : { signal }) }),
-    };
+    return this.#rounds.connection.read(async (dataset) => {
+      for (;;) {
+        const snapshot = this.#snapshot;
+        const source: Dataset | Snapshot = snapshot === undefined ? dataset : await snapshot.items;
+        const limit = isFirst ? this.#firstLimit(range, count) : Infinity;
+        const pages = source.pages({ ...range.scan, limit, signal: this.#signal });
+        const step = pages.next();
+        await step;
+        const imagesCount = this.#view?.images.count ?? 0;
+        if (snapshot === this.#snapshot)
+          return { pages, step, imagesCount, isLive: snapshot === undefined, leftCount: limit };
+        // The view has moved meanwhile, so this page may show writes that have no images.
+        await pages.return();
+      }
+    });
+  }
+
+  /** A scan of the live dataset has a limit only if no second scan can follow it. */
+  #firstLimit(range: Range, count: number): number {
+    const isUntouched = range === this.#range && this.#view?.images.count === 0;
+    let wanted = isUntouched ? this.#limit : Infinity;
+    if (this.#snapshot !== undefined)
+      wanted = this.#limit === Infinity ? Math.max(count, FIRST_ENTRIES) : this.#limit;
+    // One more, for a key at the bound that is left out.
+    return wanted < Number.MAX_SAFE_INTEGER ? wanted + 1 : Infinity;
+  }
+
+  /** Frees the moment of the scan. One that failed to begin has none. */
+  async #endScan(): Promise<void> {
+    const beginning = this.#scan;
+    if (beginning === undefined) return;
+    this.#scan = undefined;
+    const [begun] = await Promise.allSettled([beginning]);
+    if (begun.status === "fulfilled") await begun.value.pages.return?.();
   }
 }

@@ -1,8 +1,10 @@
 /*
- * Implicit snapshots. An iterator reads the live dataset, and undoes the later writes of its own database with their before-images.
+ * Implicit snapshots. An iterator is one scan of the live dataset, which shows one moment. The scan begins at the first read, or before its own
+ * database writes in the range.
  *
- * An image is kept before its write is sent, and applied after a page is read. So each such write that a page shows has its image.
- * When the images take too much memory, the views move to a snapshot of the volume, and need no more of them.
+ * A seek needs a new scan, which undoes the later writes of its own database with their before-images. An image is kept before its write is sent,
+ * and counted after the scan's first page is read. So each such write that a scan shows has its image. When the images take too much memory,
+ * the views move to a snapshot of the volume, and need no more of them.
  */
 import type { Change } from "holdfast";
 import { BeforeImages } from "./before-images.ts";
@@ -26,6 +28,8 @@ export interface View {
   readonly images: BeforeImages;
   /** Resolves when the writes that it includes have ended. */
   readonly ready: Promise<void> | undefined;
+  /** Resolves when its first scan has its moment, or has failed. */
+  begin?: () => Promise<unknown>;
 }
 
 /** The views of one database. */
@@ -58,6 +62,8 @@ export class Views {
     const keys = changes
       .map(({ key }) => Buffer.from(key))
       .filter((key) => canExist(key) && views.some(({ range }) => range.has(key)));
+    const concerned = views.filter((view) => this.#live.has(view) && keys.some((key) => view.range.has(key)));
+    await Promise.all(concerned.flatMap((view) => view.begin?.() ?? []));
     for (let from = 0; from < keys.length; from += IMAGES_PER_READ) {
       if (isCrowded(views)) return await this.#moveToSnapshot(views);
       const some = keys.slice(from, from + IMAGES_PER_READ);
