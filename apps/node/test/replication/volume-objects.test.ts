@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { Readable } from "node:stream";
 import type { Clock } from "@holdfast/environment";
-import { Dataset } from "@holdfast/item-store";
+import { Dataset, ScanExpiredError } from "@holdfast/item-store";
 import { nodeClock } from "@holdfast/platform-node";
 import { replicate } from "@holdfast/replication";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -226,6 +226,33 @@ test("a run does not fail when another job destroys a snapshot that its sweep is
   await run(job);
   expect(await target.objectStores()).toMatchObject([{ objectsCount: 0 }]);
 });
+
+test.each([
+  { expiredCount: 1, objectsCount: 0 },
+  { expiredCount: Infinity, objectsCount: 1 },
+])(
+  "a run does not fail when $expiredCount scans of its sweep expire",
+  async ({ expiredCount, objectsCount }) => {
+    const { source, target, run } = await volumePair();
+    await putNamed(source, "old", "x");
+    await run();
+    await (await source.dataset()).delete("old");
+    await target.createDataset("other");
+    const pages = Reflect.get(Dataset.prototype, "pages");
+    let leftCount = expiredCount;
+    const reading = vi.spyOn(Dataset.prototype, "pages").mockImplementation(async function* (
+      this: Dataset,
+      options,
+    ) {
+      if (this.name === "other" && leftCount-- > 0) throw new ScanExpiredError();
+      yield* pages.call(this, options);
+    });
+    onTestFinished(() => reading.mockRestore());
+
+    expect((await run({ source: "a.hf#main", target: "b.hf#main", keep: "last:1" })).isGood).toBe(true);
+    expect(await target.objectStores()).toMatchObject([{ objectsCount }]);
+  },
+);
 
 test("a full target is named, and takes the transfer once it has room", async () => {
   const { source, target, run } = await volumePair();

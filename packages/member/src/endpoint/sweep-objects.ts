@@ -4,8 +4,8 @@
  * Objects arrive before the items that name them. So a transfer holds a named lock as shared from its first question about objects until its
  * snapshot is accepted, and a sweep holds it exclusively. The objects of an interrupted transfer stay while it has a partial receive.
  */
-import type { ObjectVersion } from "@holdfast/environment";
-import type { ChangedEntry } from "@holdfast/item-store";
+import { HoldfastError, type ObjectVersion } from "@holdfast/environment";
+import type { ChangedEntry, Dataset } from "@holdfast/item-store";
 import { parseObjectReference } from "@holdfast/object-store";
 import type { Member } from "../member.ts";
 import type { PlainStore } from "../objects/plain-store.ts";
@@ -24,6 +24,11 @@ const CANDIDATES_MAX = 200_000;
 /** Deletions that share a commit. */
 const DELETED_AT_ONCE = 64;
 
+/** Scans of one dataset in a sweep. On a full and busy volume each may expire. */
+const SCANS_MAX = 3;
+
+const EXPIRED: readonly string[] = ["ERR_HOLDFAST_SCAN_EXPIRED"];
+
 /** Sweeps the objects that came for replicas from `root` on. It does nothing while a transfer with objects is under way. */
 export async function sweepObjects(parts: EndpointParts, root: string, signal: AbortSignal): Promise<void> {
   const { member } = parts;
@@ -36,8 +41,8 @@ export async function sweepObjects(parts: EndpointParts, root: string, signal: A
     const replicas = new Set(await replicaIds(parts, root, signal));
     for (const { dataset } of await member.receiving.partials({ signal })) replicas.delete(dataset);
     for await (const candidates of receivedFor(replicas, stores.values(), signal)) {
-      // Another job may prune meanwhile. A reading with a gap proves nothing, so the objects stay until the next sweep.
-      const unnamed = await tolerating(GONE, withoutNamed(member, candidates, signal));
+      // Another job may prune meanwhile, or scans may keep expiring. A reading with a gap proves nothing, so the objects stay until the next sweep.
+      const unnamed = await tolerating([...GONE, ...EXPIRED], withoutNamed(member, candidates, signal));
       if (unnamed === undefined) return;
       // After a promotion the objects belong to the dataset's users.
       const current = await replicaIds(parts, root, signal);
@@ -90,11 +95,23 @@ async function withoutNamed(
 async function* everyVersion(member: Member, signal: AbortSignal): AsyncGenerator<readonly ChangedEntry[]> {
   for (const name of await member.datasets(signal)) {
     const dataset = await member.dataset(name, signal);
-    yield* dataset.pages({ signal });
+    yield* presentOf(dataset, signal);
     let from: string | undefined;
     for (const snapshot of await dataset.snapshots({ signal })) {
       yield* dataset.changePages({ from, to: snapshot.name, signal });
       from = snapshot.name;
+    }
+  }
+}
+
+/** An expired scan starts over. Going on behind its last key would miss a value that has moved to an earlier one. */
+async function* presentOf(dataset: Dataset, signal: AbortSignal): AsyncGenerator<readonly ChangedEntry[]> {
+  for (let count = 1; ; count += 1) {
+    try {
+      return yield* dataset.pages({ signal });
+    } catch (error) {
+      if (count === SCANS_MAX || !(error instanceof HoldfastError && EXPIRED.includes(error.code)))
+        throw error;
     }
   }
 }
