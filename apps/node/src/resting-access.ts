@@ -1,10 +1,11 @@
 /*
  * Access for who only reads a volume that nobody has open: no election, and no right to write is needed.
  *
- * When somebody begins to serve meanwhile, or something is to be changed after all, it goes on as a member, from where it was.
+ * When somebody begins to serve meanwhile, or something is to be changed after all, it goes on as a member. A scan that has given items keeps
+ * its moment.
  */
 import { copyBytes } from "@holdfast/environment";
-import { compareBytes } from "@holdfast/wire-format";
+import { ScanExpiredError } from "@holdfast/item-store";
 import type { LockList } from "@holdfast/lock-protocol";
 import {
   type Change,
@@ -20,6 +21,9 @@ import type { CommandAccess, AccessScan } from "./access.ts";
 import { type Call, isReading } from "./calls/call.ts";
 import { openItems } from "./moment-names.ts";
 import { countPages } from "./scans/count-pages.ts";
+import { firstRange, pagesIn } from "./scans/page-range.ts";
+import { restingPages } from "./scans/resting-scan.ts";
+import type { VolumeAccess } from "./volume-access.ts";
 
 /** How to read, and how to go on. */
 export interface RestingAccessOptions {
@@ -27,13 +31,13 @@ export interface RestingAccessOptions {
   /** Closes the device that `volume` reads from. */
   readonly close: () => Promise<void>;
   /** Ordinary access to the same volume. */
-  readonly join: () => Promise<CommandAccess>;
+  readonly join: () => Promise<VolumeAccess>;
 }
 
 /** Reads a volume at rest, as long as it is. */
 export class RestingAccess implements CommandAccess {
   readonly #options: RestingAccessOptions;
-  #joined: Promise<CommandAccess> | undefined;
+  #joined: Promise<VolumeAccess> | undefined;
 
   constructor(options: RestingAccessOptions) {
     this.#options = options;
@@ -51,14 +55,11 @@ export class RestingAccess implements CommandAccess {
   }
 
   async *pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void> {
-    let last: Uint8Array | undefined;
-    let missing = scan.limit ?? Infinity;
+    let range = firstRange("scan", scan);
     try {
       if (this.#joined === undefined) {
-        const items = await openItems(dataset, (name) => this.#options.volume.dataset(name));
-        for await (const page of items.pages(scan)) {
-          last = copyOf(page.at(-1)?.key);
-          missing -= page.length;
+        for await (const page of await this.#pagesAtRest(dataset, scan)) {
+          range = { ...range, after: copyOf(page.at(-1)?.key), limit: range.limit - page.length };
           yield page;
         }
         return;
@@ -66,17 +67,20 @@ export class RestingAccess implements CommandAccess {
     } catch (error) {
       if (!(error instanceof NoRestError)) throw error;
     }
+    // Nothing was given yet, or it is a snapshot.
     const access = await this.#join();
-    if (last === undefined) yield* access.pages(dataset, scan);
-    else if (missing > 0) yield* pagesBehind(access, dataset, scan, { last, missing });
+    yield* pagesIn((rest) => access.pages(dataset, { ...rest, signal: scan.signal }), range);
   }
 
-  count(dataset: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number> {
-    return this.#read(
-      async (volume) =>
-        countPages((await openItems(dataset, (name) => volume.dataset(name))).pages(scan), onProgress),
-      (access) => access.count(dataset, scan, onProgress),
-    );
+  async count(dataset: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number> {
+    if (this.#joined === undefined) {
+      try {
+        return await countPages(this.pages(dataset, scan), onProgress);
+      } catch (error) {
+        if (!(error instanceof ScanExpiredError)) throw error;
+      }
+    }
+    return await (await this.#join()).count(dataset, scan, onProgress);
   }
 
   datasets(): Promise<readonly string[]> {
@@ -141,6 +145,17 @@ export class RestingAccess implements CommandAccess {
     }
   }
 
+  async #pagesAtRest(source: string, scan: AccessScan): Promise<AsyncIterable<readonly Entry[]>> {
+    const { volume } = this.#options;
+    if (source.includes("@")) return (await openItems(source, (name) => volume.dataset(name))).pages(scan);
+    const dataset = await volume.dataset(source);
+    return restingPages({
+      pages: dataset.pages(scan),
+      confirm: () => volume.readTrees(() => Promise.resolve()),
+      spare: async () => (await this.#join()).spare(dataset),
+    });
+  }
+
   async #read<T>(
     atRest: (volume: VolumeAtRest) => Promise<T>,
     asMember: (access: CommandAccess) => Promise<T>,
@@ -155,7 +170,7 @@ export class RestingAccess implements CommandAccess {
     return await asMember(await this.#join());
   }
 
-  #join(): Promise<CommandAccess> {
+  #join(): Promise<VolumeAccess> {
     this.#joined ??= this.#options.join();
     return this.#joined;
   }
@@ -163,20 +178,4 @@ export class RestingAccess implements CommandAccess {
 
 function copyOf(key: Uint8Array | undefined): Uint8Array | undefined {
   return key && copyBytes(key);
-}
-
-/** The rest of a scan whose last item was `last`. Bounds include their key, so that one is asked for again and left out. */
-async function* pagesBehind(
-  access: CommandAccess,
-  dataset: string,
-  scan: AccessScan,
-  { last, missing }: { readonly last: Uint8Array; readonly missing: number },
-): AsyncGenerator<readonly Entry[], void, void> {
-  const bound = scan.isReverse === true ? { to: last } : { from: last };
-  let left = missing;
-  for await (const page of access.pages(dataset, { ...scan, ...bound, limit: missing + 1 })) {
-    const fresh = page.filter(({ key }) => compareBytes(key, last) !== 0).slice(0, left);
-    left -= fresh.length;
-    if (fresh.length > 0) yield fresh;
-  }
 }

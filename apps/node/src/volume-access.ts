@@ -1,3 +1,5 @@
+import type { Cancel } from "@holdfast/environment";
+import { spareMoment } from "@holdfast/item-store";
 import type { LockList } from "@holdfast/lock-protocol";
 import type {
   Change,
@@ -39,6 +41,11 @@ export class VolumeAccess implements CommandAccess {
 
   count(dataset: string, scan: AccessScan, onProgress: (count: number) => void): Promise<number> {
     return countPages(this.pages(dataset, scan), onProgress);
+  }
+
+  /** Has the server spare what a scan of the volume at rest still reads, until the result is called. */
+  async spare(resting: Dataset): Promise<Cancel> {
+    return await spareMoment({ resting, member: await this.#volume.dataset() });
   }
 
   datasets(): Promise<readonly string[]> {

@@ -17,6 +17,7 @@ import {
   keepOutcome,
   Mutex,
   wrongType,
+  type Cancel,
 } from "@holdfast/environment";
 import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol";
 import { readLifetime } from "@holdfast/segment";
@@ -38,7 +39,7 @@ import { CallMeter } from "./metering/call-meter.ts";
 import type { ScanItem } from "./page.ts";
 import { Past } from "./past/past.ts";
 import { PastItems } from "./past/past-items.ts";
-import type { StorePorts } from "./ports.ts";
+import type { StoreManifestView, StorePorts } from "./ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
 import { Reads } from "./reads.ts";
 import { ScanPace } from "./scan-pace.ts";
@@ -417,6 +418,12 @@ export class ItemStore {
       signal,
     );
     return await this.#meter.time("transaction", beganMs, running);
+  }
+
+  /** Has the segments that another reader's manifest lists in `range` spared, until the result is called or `manifest` is collected. */
+  async spare(manifest: { readonly view: StoreManifestView }, range: KeyRange): Promise<Cancel> {
+    this.#check();
+    return (await this.#spared.hold(manifest, range, undefined)).release;
   }
 
   /** Takes the higher limits of a volume that has grown. */

@@ -2,15 +2,15 @@
  * Reads the items of a store that no member has open, through its last manifest and without locks, journals or leases.
  *
  * A writer may start at any moment. The owner therefore checks the device after each read, before the result is returned. If no writer had
- * started by then, the result is valid.
+ * started by then, the result is valid. A scan needs that only for its first page: its moment then stands, and segments verify themselves.
  */
-import { type BlockDevice, type Clock, checkLive, copyBytes } from "@holdfast/environment";
+import { type BlockDevice, type Clock, checkLive, copyBytes, HoldfastError } from "@holdfast/environment";
 import { mergeCursors, StaleSegmentError } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { CacheBudget } from "./cache-budget.ts";
-import { ManifestDamagedError } from "./errors.ts";
+import { ManifestDamagedError, ScanExpiredError } from "./errors.ts";
 import { Lifetimes } from "./lifetimes/lifetimes.ts";
-import { readPage, type ScanItem } from "./page.ts";
+import { type Page, readPage, type ScanItem } from "./page.ts";
 import { Past } from "./past/past.ts";
 import { PastItems } from "./past/past-items.ts";
 import type { PastPorts } from "./past/ports.ts";
@@ -37,12 +37,15 @@ export class ItemsAtRest {
   readonly past: Past | undefined;
   /** No member has the volume open, so all ephemeral items have ended. */
   readonly lifetimes: Lifetimes;
+  /** The one manifest that is read. */
+  readonly fixedManifest: ItemsAtRestOptions["manifest"];
   readonly #options: ItemsAtRestOptions;
   readonly #pace: ScanPace = new ScanPace();
   readonly #segments: SegmentLookup;
 
   constructor(options: ItemsAtRestOptions) {
     this.#options = options;
+    this.fixedManifest = options.manifest;
     this.#segments = new SegmentLookup({
       device: options.device,
       fsid: options.fsid,
@@ -68,18 +71,31 @@ export class ItemsAtRest {
     return value && copyBytes(value);
   }
 
-  /** The items of a range in order, page by page. */
+  /** The items of a range in order, page by page. @throws {@link ScanExpiredError} if a new writer has used their space again. */
   async *scan(range: KeyRange, options: ScanOptions = {}): AsyncGenerator<readonly ScanItem[]> {
     const { isReverse = false, limit = Infinity, pageItemsMax = Infinity, signal } = options;
     const cursors = this.#segments.cursors(this.#options.manifest.view, { range, isReverse });
     const cursor = mergeCursors(cursors, { dropTombstones: true, isReverse, isByAge: true });
-    for (let missing = limit; missing > 0;) {
+    for (let [missing, isFirst] = [limit, true]; missing > 0; isFirst = false) {
       checkLive(signal, "the scan");
-      const page = await this.#confirmed(() => readPage(cursor, Math.min(missing, pageItemsMax)));
+      const read = (): Promise<Page> => readPage(cursor, Math.min(missing, pageItemsMax));
+      const page = await (isFirst ? this.#confirmed(read) : this.#inSameMoment(read));
       if (this.#pace.isDueAfter(page)) await this.#options.clock.yield();
       missing -= page.items.length;
       if (page.items.length > 0) yield page.items;
       if (page.isLast) return;
+    }
+  }
+
+  async #inSameMoment(read: () => Promise<Page>): Promise<Page> {
+    try {
+      return await read();
+    } catch (cause) {
+      return await this.#confirmed(() => Promise.reject(cause)).catch((error: unknown) => {
+        const hasWriter = error instanceof HoldfastError && error.code === "ERR_HOLDFAST_NO_REST";
+        if (!hasWriter) throw error;
+        throw cause instanceof StaleSegmentError ? new ScanExpiredError({ cause }) : cause;
+      });
     }
   }
 

@@ -10,12 +10,13 @@ import { nodePorts } from "@holdfast/platform-node";
 import type { CommandAccess } from "../access.ts";
 import { RestingAccess } from "../resting-access.ts";
 import type { LocalSuper } from "../super-of.ts";
+import type { VolumeAccess } from "../volume-access.ts";
 
 /** The volume as it stands there, if nobody has it open. */
 export async function openAtRest(
   url: string,
   { superBlock, device: identity }: LocalSuper,
-  join: () => Promise<CommandAccess>,
+  join: () => Promise<VolumeAccess>,
 ): Promise<CommandAccess | undefined> {
   const device = await openBlockDevice(url, { isReadOnly: true });
   let volume: VolumeAtRest | undefined;

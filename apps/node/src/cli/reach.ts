@@ -161,7 +161,7 @@ async function reach(
       ? await reachLocalMember(url, found, options, ending)
       : undefined;
   if (local !== undefined) return local;
-  const join = async (): Promise<CommandAccess> =>
+  const join = async (): Promise<VolumeAccess> =>
     new VolumeAccess(await joinVolume(url, found, options, ending));
   if (options.purpose !== "reading") return await join();
   const { openAtRest } = await import("./open-at-rest.ts");

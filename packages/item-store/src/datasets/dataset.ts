@@ -8,6 +8,7 @@
  */
 import { DatasetKeys } from "../user-key.ts";
 import type { ItemStore } from "../item-store.ts";
+import type { ItemsAtRest } from "../items-at-rest.ts";
 import type { Operation } from "../group-commit.ts";
 import { ScanExpiredError } from "../errors.ts";
 import { putOptionsOf, writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
@@ -128,7 +129,10 @@ export class DatasetError extends HoldfastError<
 
 /** What a dataset needs of a store. One that is only read has no gates, and no `scanLiving`: its rows never change. */
 export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction"> &
-  Partial<Pick<ItemStore, "scanLiving" | "gates" | "lifetimes" | "past" | "directory" | "logReader">>;
+  Partial<
+    Pick<ItemStore, "scanLiving" | "spare" | "gates" | "lifetimes" | "past" | "directory" | "logReader">
+  > &
+  Partial<Pick<ItemsAtRest, "fixedManifest">>;
 
 /**
  * A named map of items.

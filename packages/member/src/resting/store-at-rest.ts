@@ -28,11 +28,13 @@ export class ReadOnlyError extends HoldfastError<"ERR_HOLDFAST_READ_ONLY", Recor
 export class StoreAtRest implements DatasetStore {
   readonly past: Past | undefined;
   readonly lifetimes: ItemsAtRest["lifetimes"];
+  readonly fixedManifest: ItemsAtRest["fixedManifest"];
   directory: DatasetDirectory | undefined;
   readonly #items: ItemsAtRest;
 
   constructor(items: ItemsAtRest) {
     this.#items = items;
+    this.fixedManifest = items.fixedManifest;
     this.past = items.past;
     this.lifetimes = items.lifetimes;
   }

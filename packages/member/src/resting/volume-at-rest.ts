@@ -74,7 +74,10 @@ export interface RestingPorts {
   readonly clock: Clock;
 }
 
-/** Reads a volume at rest. Every call rejects with {@link NoRestError} once a process has begun to serve the volume; an open snapshot within a second. */
+/**
+ * Reads a volume at rest. Every call rejects with {@link NoRestError} once a process has begun to serve the volume; an open snapshot within a
+ * second. A scan of a dataset that has given items goes on in its moment.
+ */
 export class VolumeAtRest {
   readonly #ports: RestingPorts;
   readonly #layout: VolumeLayout;

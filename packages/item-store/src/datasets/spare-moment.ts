@@ -1,0 +1,22 @@
+/* Lets a scan that began on a volume at rest outlast the writers that have come since. */
+import { type Cancel, invariant } from "@holdfast/environment";
+import { datasetRange } from "../user-key.ts";
+import { findBinding } from "./binding.ts";
+import type { Dataset } from "./dataset.ts";
+
+/**
+ * Has the server spare the segments that `resting` reads, until the result is called. Those whose space was used again before stay lost.
+ *
+ * @param resting - A dataset of a volume at rest.
+ * @param member - Any dataset of a member of the same volume.
+ */
+export async function spareMoment({
+  resting,
+  member,
+}: Readonly<Record<"resting" | "member", Dataset>>): Promise<Cancel> {
+  const [reader, store] = [findBinding(resting), findBinding(member)?.store];
+  const manifest = reader?.store.fixedManifest;
+  invariant(reader !== undefined && manifest !== undefined, "only a volume at rest has a fixed manifest");
+  invariant(store?.spare !== undefined, "only a member has segments spared");
+  return await store.spare(manifest, datasetRange(reader.id));
+}
