@@ -8,7 +8,16 @@ import type { AccessScan } from "../src/access.ts";
 import { adminIdentity } from "../src/admin/admin-identity.ts";
 import { type AdminServers, startAdminServers } from "../src/admin/admin-servers.ts";
 import { newSocketAddresses } from "../src/admin/admin-socket.ts";
-import { connectToMember, type Entry, makeClientKey, openVolume, type Volume } from "../src/index.ts";
+import {
+  connect,
+  connectToMember,
+  Dataset,
+  type Entry,
+  makeClientKey,
+  ScanExpiredError,
+  openVolume,
+  type Volume,
+} from "../src/index.ts";
 import { superOf } from "../src/super-of.ts";
 import { VolumeAccess } from "../src/volume-access.ts";
 import { errorOf, useWorkplace } from "./holdfast-process.ts";
@@ -112,15 +121,43 @@ test("count through a local member has an item once that moves behind it meanwhi
   const items = await volume.dataset();
   for (let part = 0; part < 3; part += 1)
     await items.batch(Array.from({ length: 5000 }, (_, index) => ({ key: `m/${part}/${index}`, value: "" })));
-  await items.put("m~waiting", "job");
+  await items.put("~waiting", "job");
   const { access } = await served(url, volume);
-  access.afterFirstPage = () => items.batch([{ key: "m~waiting" }, { key: "m!done", value: "job" }]);
+  access.afterFirstPage = () => items.batch([{ key: "~waiting" }, { key: "!done", value: "job" }]);
 
   expect(await runHere(["count", url, "--quiet"])).toMatchObject({
     code: 0,
     stdout: `${KEYS_COUNT + 15_001}\n`,
   });
-  expect(await items.get("m~waiting")).toBeUndefined();
+  expect(await items.get("~waiting")).toBeUndefined();
+});
+
+test("del of a range and a client's deleteRange go on when their scans expire", async () => {
+  const { url, volume } = await filled("deleting.hf");
+  await served(url, volume);
+  const key = makeClientKey("writer");
+  const service = await volume.serveClients({
+    listen: "tls://127.0.0.1:0",
+    clients: [{ key, write: ["main"] }],
+  });
+  onTestFinished(() => service.close());
+  await using client = await connect(service.address, { key });
+  const pages = Reflect.get(Dataset.prototype, "pages");
+  const reading = vi.spyOn(Dataset.prototype, "pages").mockImplementation(async function* (
+    this: Dataset,
+    options,
+  ) {
+    for await (const page of pages.call(this, options)) {
+      yield page;
+      throw new ScanExpiredError();
+    }
+  });
+  onTestFinished(() => reading.mockRestore());
+
+  const byClient = await (await client.dataset()).deleteRange({ to: "m" });
+  const byCommand = await runHere(["del", url, "--from", "m", "--json", "--quiet"]);
+
+  expect([byClient, JSON.parse(byCommand.stdout).deleted]).toEqual([1390, KEYS_COUNT - 1390]);
 });
 
 test("an export whose member ends half way fails, and leaves no file", async () => {
@@ -143,7 +180,7 @@ test("a local member frees a scan that is whole, left, cancelled or forgotten, o
     vi.waitFor(() => expect(access.openCount).toBe(0), { timeout: 20_000 });
   const scans = [{}, { signal: ending.signal }, {}].map((options) => client.pages("main", options));
 
-  await client.pages("main", { prefix: "ka" }).next();
+  await client.pages("main", { prefix: "a" }).next();
   expect(access.openCount).toBe(0);
   expect(await tally(client.pages("main", {}))).toEqual({ old: KEYS_COUNT });
   expect(access.openCount).toBe(0);

@@ -9,7 +9,7 @@ export const KEYS_COUNT = 3000;
 /** One batch that gives all keys a value of this generation. The keys have many first bytes. */
 export function generation(name: string): readonly Change[] {
   return Array.from({ length: KEYS_COUNT }, (_, index) => ({
-    key: `k${String.fromCodePoint(97 + (index % 26))}/${index}`,
+    key: `${String.fromCodePoint(97 + (index % 26))}/${index}`,
     value: name.padEnd(400),
   }));
 }

@@ -36,6 +36,8 @@ const ABANDONED = new FinalizationRegistry<() => void>((close) => close());
 /** The scans of one client. */
 export class AskedScans {
   readonly #line: Places = new Places(1);
+  /** Open scans that wait for the member. They go on, however long its queue is. */
+  #askingCount = 0;
   /** Since when scans wait for a place while no open one goes on. */
   #stalledMs: number | undefined;
 
@@ -86,8 +88,10 @@ export class AskedScans {
         this.#stalledMs = undefined;
         yield answer;
         checkLive(order.signal, "the scan");
-        answer = await scan.next();
+        this.#askingCount += 1;
+        answer = await scan.next().finally(() => (this.#askingCount -= 1));
       }
+      this.#stalledMs = undefined;
       close();
       yield answer;
     } finally {
@@ -101,6 +105,7 @@ export class AskedScans {
     const attempt = (): Promise<BegunScan | undefined> =>
       begin(range).catch((error: unknown) => {
         if (!hasCode(error, "ERR_HOLDFAST_CLIENT_LIMIT")) throw error;
+        if (this.#askingCount > 0) this.#stalledMs = undefined;
         this.#stalledMs ??= nodeClock.now();
         if (nodeClock.now() - this.#stalledMs >= SCAN_PATIENCE_MS) throw error;
         return undefined;

@@ -40,13 +40,13 @@ test.each([false, true])(
 
 test("a client's count has an item once that moves behind it meanwhile", async () => {
   const jobs = await volume.createDataset("jobs");
-  await jobs.batch([...generation("log"), { key: "k~waiting", value: "job" }]);
+  await jobs.batch([...generation("log"), { key: "~waiting", value: "job" }]);
   const items = await (await clientOf([await serve(volume)])).dataset("jobs");
   let moving: Promise<void> | undefined;
 
   // The write leaves before the request for the next step.
   const count = await items.count({
-    onProgress: () => (moving ??= items.batch([{ key: "k~waiting" }, { key: "k!done", value: "job" }])),
+    onProgress: () => (moving ??= items.batch([{ key: "~waiting" }, { key: "!done", value: "job" }])),
   });
   await moving;
 
