@@ -128,13 +128,20 @@ export const AdminLifetime: MessageCodec<AdminLifetime> = leanMessage<AdminLifet
 export interface AdminChange extends AdminLifetime {
   readonly key: Uint8Array;
   readonly value: Uint8Array | undefined;
+  /** Not in a batch, which reads nothing. */
+  readonly keepLifetime?: boolean | undefined;
 }
 
 /** Codec of a change. */
 export const AdminChange: MessageCodec<AdminChange> = leanMessage<AdminChange>(
   "AdminChange",
-  { key: binary(KEY_BYTES_MAX), value: optional(binary(VALUE_BYTES_MAX)), ...LIFETIME },
-  LIFETIME_FIELDS,
+  {
+    key: binary(KEY_BYTES_MAX),
+    value: optional(binary(VALUE_BYTES_MAX)),
+    ...LIFETIME,
+    keepLifetime: optional(bool),
+  },
+  [...LIFETIME_FIELDS, "keepLifetime"],
 );
 
 /** Changes to make at once. */

@@ -34,20 +34,22 @@ export function boundsOf({
   return { ...(from && { from }), ...(to && { to }), ...(prefix && { prefix }) };
 }
 
-/** The items of a range, from one scan. No page is empty. */
-export async function* pagesIn(
-  pages: Pages,
-  { from, to, prefix, after, limit, isReverse }: PageRange,
-): AsyncGenerator<readonly Entry[], void, void> {
-  const scan = {
+/** The options of the scan that a range asks for. */
+export function scanOf({ from, to, prefix, after, limit, isReverse }: PageRange): AccessScan {
+  return {
     ...boundsOf({ from, to, prefix }),
     ...(after && (isReverse ? { to: after } : { from: after })),
     // Bounds include their key, so `after` may come again.
     limit: limit >= ITEMS_MAX ? Infinity : limit + (after === undefined ? 0 : 1),
     isReverse,
   };
+}
+
+/** The items of a range, from one scan. No page is empty. */
+export async function* pagesIn(pages: Pages, range: PageRange): AsyncGenerator<readonly Entry[], void, void> {
+  const { after, limit } = range;
   let missing = limit;
-  for await (const page of pages(scan)) {
+  for await (const page of pages(scanOf(range))) {
     const [first] = page;
     const start =
       after !== undefined && first !== undefined && Buffer.compare(first.key, after) === 0 ? 1 : 0;

@@ -121,7 +121,7 @@ test("a full queue refuses new calls, and not the next step of a watch, a transa
   const outcomes = [
     queue.ask(readStatus, {}),
     queue.ask(watchItems, watch),
-    queue.ask(confirmReads, { handle: 1 }, { link }),
+    queue.ask(confirmReads, { handle: 1, marks: [] }, { link }),
     queue.ask(readStatus, {}, { isContinued: true }),
   ].map(codeOf);
   queue.fail(new SyntaxError("they have waited"));

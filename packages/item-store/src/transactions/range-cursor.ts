@@ -79,6 +79,8 @@ export class RangeCursor implements TransactionCursor<ScanItem> {
     while (page.length === 0 && this.#committed !== undefined) {
       const { done, value } = await this.#pages.next();
       this.#options.check();
+      // It was closed meanwhile, which is not the end of the range.
+      if (this.#missing === 0) return page;
       [this.#committed, this.#mergedCount] = [done === true ? undefined : value, 0];
       page = this.#merge();
     }
@@ -94,7 +96,11 @@ export class RangeCursor implements TransactionCursor<ScanItem> {
     if (this.#lastTaken === undefined || this.#order(this.#lastTaken, key) < 0) this.#lastTaken = key;
   }
 
+  /** The run keeps the cursor for its dependency, so the pages are dropped here. */
   async close(): Promise<void> {
+    this.#hashTaken();
+    [this.#page, this.#unhashed, this.#committed, this.#missing] = [[], [], [], 0];
+    this.#writes.length = 0;
     await this.#pages.return(undefined);
   }
 

@@ -73,6 +73,22 @@ export const writeItems: ClientCall<{ writes: readonly Write[] }, object> = {
   },
 };
 
+/** Puts a value, and leaves an existing item its lifetime. */
+export const putKeepingLifetime: ClientCall<{ dataset: DatasetName; change: AdminChange }, object> = {
+  command: 229,
+  kind: "write",
+  request: message("PutKeepingLifetime", { dataset: DatasetName, change: AdminChange }),
+  reply: Nothing,
+  isEphemeral: ({ change }) => change.ephemeral === true,
+  needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
+  async run({ dataset, change: { key, value, ...lifetime } }, { client, signal }) {
+    if (value === undefined) throw new TypeError("a put needs a value");
+    const items = await client.inOrder(client.openings.dataset(dataset));
+    await items.put(key, value, { ...ownedBy(client, lifetime), keepLifetime: true, signal });
+    return {};
+  },
+};
+
 /** Makes a change if the key has the expected value. */
 export const compareAndSet: ClientCall<
   { dataset: DatasetName; expected: Uint8Array | undefined; change: AdminChange },

@@ -8,6 +8,7 @@ import {
   message,
   optional,
   string,
+  uint53,
   uint64,
 } from "@holdfast/wire-format";
 import { ADMIN_NAME_LENGTH_MAX, AdminChange } from "../../admin/admin-protocol.ts";
@@ -64,6 +65,19 @@ export interface Write {
 export const Writes: Kind<readonly Write[]> = array(
   message<Write>("Write", { dataset: DatasetName, changes: array(AdminChange, CHANGES_MAX) }),
   CHANGES_MAX,
+);
+
+/** How far the body of a transaction has come in one of its scans. */
+export interface CursorMark {
+  readonly cursor: number;
+  /** Counted from the scan's first item. */
+  readonly takenCount: number;
+}
+
+/** Marks of scans. Each scan takes some of its client's bytes, which bounds them long before this. */
+export const CursorMarks: Kind<readonly CursorMark[]> = array(
+  message<CursorMark>("CursorMark", { cursor: uint53, takenCount: uint53 }),
+  1 << 17,
 );
 
 /** @throws RangeError if the writes have too many changes for one turn. */

@@ -1,9 +1,12 @@
 /* Checks and copies the arguments of calls on items. */
-import { ownBytes, wrongType } from "@holdfast/environment";
-import type { Bytes, LifetimeOptions } from "@holdfast/item-store";
-import type { AdminChange } from "../../admin/admin-protocol.ts";
+import { type Check, integerIn, ownBytes, wrongType } from "@holdfast/environment";
+import type { Bytes, ItemLifetime, PutOptions } from "@holdfast/item-store";
+import type { AdminChange, AdminLifetime } from "../../admin/admin-protocol.ts";
 import { ownLifetime } from "../../admin/own-changes.ts";
 import { checkItem } from "../../check-item.ts";
+
+/** The argument `by` of an increment. */
+export const checkStep: Check = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 
 /** A key. */
 export function ownKey(key: Bytes, name = "key"): Uint8Array {
@@ -19,13 +22,22 @@ export function ownKeys(keys: readonly Bytes[]): readonly Uint8Array[] {
 }
 
 /** The change that puts a value. */
-export function ownPut(key: Bytes, value: Bytes, lifetime: LifetimeOptions): AdminChange {
-  const change = { key: ownBytes("key", key), value: ownBytes("value", value), ...ownLifetime(lifetime) };
+export function ownPut(key: Bytes, value: Bytes, options: PutOptions): AdminChange {
+  const change = { key: ownBytes("key", key), value: ownBytes("value", value), ...ownLifetime(options) };
   checkItem(change.key, change.value);
-  return change;
+  return options.keepLifetime === true ? { ...change, keepLifetime: true } : change;
 }
 
 /** The change that deletes a key. */
 export function ownDeletion(key: Bytes): AdminChange {
   return { key: ownKey(key), value: undefined };
+}
+
+/** The result of `lifetime`, from its reply. */
+export function lifetimeOf({
+  lifetime,
+}: {
+  readonly lifetime: AdminLifetime | undefined;
+}): ItemLifetime | undefined {
+  return lifetime && { ...lifetime, ephemeral: lifetime.ephemeral === true };
 }

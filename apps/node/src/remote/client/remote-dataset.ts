@@ -5,7 +5,6 @@ import {
   checkFunction,
   checkLive,
   checkSignal,
-  integerIn,
   invariant,
   optionsOf,
   ownBytes,
@@ -27,6 +26,8 @@ import {
   type IdentityOptions,
   type ItemLifetime,
   type ItemRangeOptions,
+  type PutOptions,
+  putOptionsOf,
   SnapshotError,
   type SnapshotInfo,
   type SnapshotOptions,
@@ -42,17 +43,21 @@ import { listSnapshots, takeSnapshots } from "../../calls/snapshot-calls.ts";
 import { watchThrough } from "../../calls/watch-calls.ts";
 import { checkItem } from "../../check-item.ts";
 import { firstRange } from "../../scans/page-range.ts";
-import { compareAndSet, getLifetime, increment, writeItems } from "../calls/item-calls.ts";
+import {
+  compareAndSet,
+  getLifetime,
+  increment,
+  putKeepingLifetime,
+  writeItems,
+} from "../calls/item-calls.ts";
 import { checkWrites, type DatasetName } from "../calls/item-messages.ts";
 import { lent } from "../calls/lent-calls.ts";
 import { deleteItems, watchItems } from "../calls/range-calls.ts";
 import { forMembers } from "../errors.ts";
 import type { Connection } from "./connection.ts";
-import { ownDeletion, ownKey, ownPut } from "./item-arguments.ts";
+import { checkStep, lifetimeOf, ownDeletion, ownKey, ownPut } from "./item-arguments.ts";
 import { RemoteItems } from "./remote-items.ts";
 import { transact } from "./remote-transaction.ts";
-
-const checkStep = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
 
 /** The calls of a `Dataset` that a client has, with the same arguments and results. An ephemeral item ends with the client's session. */
 export class RemoteDataset implements ByteItems {
@@ -105,15 +110,14 @@ export class RemoteDataset implements ByteItems {
 
   async lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
     const request = { dataset: this.#dataset, key: ownKey(key) };
-    const { lifetime } = await this.#connection.calls.ask(getLifetime, request, {
-      signal: signalOf(options),
-    });
-    return lifetime && { ...lifetime, ephemeral: lifetime.ephemeral === true };
+    return lifetimeOf(await this.#connection.calls.ask(getLifetime, request, { signal: signalOf(options) }));
   }
 
-  async put(key: Bytes, value: Bytes, options?: WriteOptions | AbortSignal): Promise<void> {
-    const given = writeOptionsOf(options);
-    await this.#write([ownPut(key, value, given)], given.signal);
+  async put(key: Bytes, value: Bytes, options?: PutOptions | AbortSignal): Promise<void> {
+    const { signal, ...given } = putOptionsOf(options);
+    const change = ownPut(key, value, given);
+    if (change.keepLifetime !== true) await this.#write([change], signal);
+    else await this.#connection.calls.ask(putKeepingLifetime, { dataset: this.#dataset, change }, { signal });
   }
 
   async delete(key: Bytes, options?: Cancellation): Promise<void> {
@@ -137,9 +141,9 @@ export class RemoteDataset implements ByteItems {
     key: Bytes,
     expected: Bytes | undefined,
     value: Bytes | undefined,
-    options?: WriteOptions | AbortSignal,
+    options?: PutOptions | AbortSignal,
   ): Promise<boolean> {
-    const given = writeOptionsOf(options);
+    const given = putOptionsOf(options);
     const change = value === undefined ? ownDeletion(key) : ownPut(key, value, given);
     const before = expected === undefined ? undefined : ownBytes("expected", expected);
     checkItem(change.key, before);

@@ -19,7 +19,10 @@ import {
   DatasetError,
   type DatasetInfo,
   type DatasetInfosOptions,
+  EncodedDataset,
+  type EncodedTransaction,
   isDatasetName,
+  partOfView,
   type TransactionPart,
 } from "@holdfast/item-store";
 import {
@@ -59,6 +62,7 @@ export interface RemoteChange extends Change {
 
 /** A transaction over any datasets of one client. */
 export interface RemoteTransaction {
+  in<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
   in(dataset: RemoteDataset): TransactionPart;
 }
 
@@ -134,7 +138,8 @@ export class RemoteVolume implements AsyncDisposable {
     const connection = this.#connection;
     return await transact(
       connection,
-      (partOf) => run({ in: (dataset) => partOf(RemoteDataset.nameIn(connection, "dataset", dataset)) }),
+      (partOf) =>
+        run(transactionOf((dataset) => partOf(RemoteDataset.nameIn(connection, "dataset", dataset)))),
       signalOf(options),
     );
   }
@@ -235,4 +240,13 @@ export class RemoteVolume implements AsyncDisposable {
     this.#connection.rights.check([toWrite("lock", name)]);
     return this.#connection.locks.client;
   }
+}
+
+function transactionOf(partOf: (dataset: unknown) => TransactionPart): RemoteTransaction {
+  function within<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
+  function within(dataset: RemoteDataset): TransactionPart;
+  function within<T>(items: RemoteDataset | EncodedDataset<T>): TransactionPart | EncodedTransaction<T> {
+    return items instanceof EncodedDataset ? partOfView(items, partOf) : partOf(items);
+  }
+  return { in: within };
 }

@@ -107,7 +107,7 @@ export class ServedClient implements Host {
     return call.reply.encode(await call.run(request, { client: this, signal, handle, stream }));
   }
 
-  /** Resolves after the preparations of earlier writes. A long one would otherwise let a later write reach the store first. */
+  /** Resolves after the preparations of earlier writes and steps of transactions. A long one would otherwise let a later call reach the store first. */
   inOrder<T>(preparing: Promise<T>): Promise<T> {
     const prepared = Promise.allSettled([this.#lastPrepared, preparing]).then(() => preparing);
     // Without the result, which may have megabytes.
