@@ -212,3 +212,14 @@ test("a server that leaves in the middle of a release leaves in order", async ()
   await place.world.clock.advance(1000);
   expect(await status(place, last)).toMatchObject({ quarantinedBlocks: 0n, quarantine: [] });
 });
+
+test("a server that closes does not run its fence agent against itself", async () => {
+  const place = await host();
+  const fenceAgent = new TestAgent();
+  const server = await place.open({ fenceAgent });
+  await put(place, server, "k");
+
+  await place.world.close(server);
+
+  expect(fenceAgent.asked).toEqual([]);
+});

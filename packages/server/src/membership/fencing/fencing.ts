@@ -38,6 +38,8 @@ import { type ReleaseStep, releaseSome } from "./release.ts";
 
 /** What fencing needs. */
 export interface FencingOptions {
+  /** The server's own member. */
+  readonly own?: bigint;
   /** Display name of the server's own member. */
   readonly name: string;
   readonly process: ProcessRecord;
@@ -167,6 +169,8 @@ export class Fencing {
       // For a member under eviction, the search starts when the eviction is complete.
       if (owner === undefined || this.#isClosed) return;
       if (owner.evidence.kind !== "none") return await this.#release(rid);
+      // A server outlives the farewell of its own member. An agent would switch off this very process.
+      if (rid === this.#options.own) return;
       const kind = await this.#find(rid, owner);
       if (this.#isClosed) return;
       if (kind === "none") this.#searchLater(rid, owner);
