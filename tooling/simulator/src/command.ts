@@ -243,6 +243,7 @@ function argumentsFor(seed: bigint, parsed: SimulateArguments): string {
     ...(objects === undefined ? [] : [`--objects ${objects}`]),
     ...(parsed.snapshots === undefined ? [] : [`--snapshots ${parsed.snapshots}`]),
     ...(parsed.isForWatchers ? ["--watchers"] : []),
+    ...(parsed.hasMixedTimes ? ["--mixed-times"] : []),
     ...(chaosMs === undefined ? [] : [`--chaos ${chaosMs}`]),
     ...(eventsMax === undefined ? [] : [`--events ${eventsMax}`]),
   ].join(" ");

@@ -116,6 +116,8 @@ export interface ConfigWishes {
   readonly membersMin: number;
   readonly membersMax: number;
   readonly chaosMs?: number | undefined;
+  /** True: members differ in their times, whatever the seed draws. */
+  readonly hasMixedTimes?: boolean | undefined;
 }
 
 /** A rare size or feature is on in so many seeds. */
@@ -164,7 +166,7 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
     },
     sessions: drawSessions(random.fork("sessions")),
     driftPpmMax: drift.chance(RARE) ? 1000 : 200,
-    hasMixedTimes: random.fork("times").chance(RARE),
+    hasMixedTimes: wishes.hasMixedTimes === true || random.fork("times").chance(RARE),
     lockerCount: random.fork("lockers").pick([0, 0, 1, 2]) ?? 0,
     isWatched: random.fork("watchers").chance(RARE) && volume.sizeMiB === USUAL_MIB && damage !== "anything",
     objects: NO_OBJECTS,

@@ -31,6 +31,7 @@ export interface SimulateArguments {
   readonly objects: ObjectLoadKind | undefined;
   readonly snapshots: SnapshotLoadKind | undefined;
   readonly isForWatchers: boolean;
+  readonly hasMixedTimes: boolean;
   /** Runs this instead of what seeds draw; the caller read it from {@link planPath}. */
   readonly plan?: RunPlan | undefined;
   readonly planPath: string | undefined;
@@ -70,6 +71,7 @@ export const USAGE: string = `simulate [options]
   --objects LOAD    none, or mainly objects: store, cache, both (drawn by the seed; none with --break)
   --snapshots LOAD  none, cuts, copies, both, or mainly: both and little else (drawn by the seed; none with --break)
   --watchers        watchers in every run, and little else
+  --mixed-times     members with different times in every run (drawn by the seed)
   --chaos MS        length of the chaos in virtual milliseconds (drawn by the seed)
   --plan FILE       run the plan in FILE instead of what seeds draw
   --kept-plans DIR  run the plans in DIR before many seeds (the simulator's own)
@@ -117,6 +119,7 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
     historyPath: values.history,
     isJson: values.json === true,
     isForWatchers: values.watchers === true,
+    hasMixedTimes: values["mixed-times"] === true,
     isVerbose: values.verbose === true,
     eventsMax: values.events === undefined ? undefined : parseCount("--events", values.events, 1),
     planPath: values.plan,
@@ -160,6 +163,7 @@ interface OptionValues {
   readonly "require-coverage"?: boolean | undefined;
   readonly json?: boolean | undefined;
   readonly watchers?: boolean | undefined;
+  readonly "mixed-times"?: boolean | undefined;
   readonly verbose?: boolean | undefined;
   readonly help?: boolean | undefined;
 }
@@ -190,6 +194,7 @@ function readOptions(args: readonly string[]): OptionValues {
         "require-coverage": { type: "boolean" },
         json: { type: "boolean" },
         watchers: { type: "boolean" },
+        "mixed-times": { type: "boolean" },
         verbose: { type: "boolean" },
         help: { type: "boolean", short: "h" },
       },
