@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { chmod, mkdir, writeFile } from "node:fs/promises";
 import { expect, inject, test } from "vitest";
 import { useWorkplace } from "./holdfast-process.ts";
+import { withoutProgress } from "./without-progress.ts";
 
 const place = useWorkplace();
 const COMMAND = inject("command");
@@ -76,7 +77,9 @@ test("the first five minutes go as the page shows them", async () => {
     encoding: "utf8",
   });
 
-  const printed = stdout.split(MARK).map((output) => output.trim());
+  const printed = withoutProgress(stdout)
+    .split(MARK)
+    .map((output) => output.trim());
   expect(steps.length).toBeGreaterThan(20);
   for (const [index, { command, output }] of steps.entries())
     expect({ command, output: comparable(printed[index] ?? "") }).toEqual({

@@ -12,6 +12,7 @@ import { createVolumeFile } from "@holdfast/block-device";
 import { afterAll, beforeAll, beforeEach, expect, inject } from "vitest";
 import { makeVolume } from "../src/index.ts";
 import { type Result, runInReusedProcess } from "./reused-process.ts";
+import { withoutProgress } from "./without-progress.ts";
 
 export type { Result };
 
@@ -89,12 +90,17 @@ export class Workplace {
     return child;
   }
 
-  /** Runs a command to its end. */
+  /** Runs a command to its end. Its lines of progress are left out. */
   async run(args: readonly string[], settings: RunSettings = {}): Promise<Result> {
     const { input = "", env, ...ofProcess } = settings;
     const { cwd, env: surroundings } = this.#surroundings;
-    if (Object.keys(ofProcess).length === 0 && !NEED_OWN_PROCESS.has(args[0] ?? ""))
-      return runInReusedProcess({ args, input, cwd, env: { ...surroundings, ...env } }, this.#children);
+    if (Object.keys(ofProcess).length === 0 && !NEED_OWN_PROCESS.has(args[0] ?? "")) {
+      const result = await runInReusedProcess(
+        { args, input, cwd, env: { ...surroundings, ...env } },
+        this.#children,
+      );
+      return { ...result, stderr: withoutProgress(result.stderr) };
+    }
     const child = this.spawn(args, settings);
     child.stdin?.end(input);
     return ended(child);
@@ -223,7 +229,12 @@ async function kill(children: readonly ChildProcess[]): Promise<void> {
 async function ended(child: ChildProcess): Promise<Result> {
   const [stdout, stderr] = [collect(child.stdout), collect(child.stderr)];
   await once(child, "close");
-  return { code: child.exitCode, signal: child.signalCode, stdout: stdout(), stderr: stderr() };
+  return {
+    code: child.exitCode,
+    signal: child.signalCode,
+    stdout: stdout(),
+    stderr: withoutProgress(stderr()),
+  };
 }
 
 function collect(stream: NodeJS.ReadableStream | null): () => string {

@@ -2,11 +2,12 @@
 import { type MockInstance, vi } from "vitest";
 import { runCommandLine } from "../src/cli/program.ts";
 import type { Result } from "./holdfast-process.ts";
+import { withoutProgress } from "./without-progress.ts";
 
-/** Runs a command to its end. */
+/** Runs a command to its end. Its lines of progress are left out. */
 export async function runHere(args: readonly string[]): Promise<Result> {
-  const { result, ...output } = await captureOutput(() => runCommandLine(args));
-  return { code: result, signal: null, ...output };
+  const { result, stdout, stderr } = await captureOutput(() => runCommandLine(args));
+  return { code: result, signal: null, stdout, stderr: withoutProgress(stderr) };
 }
 
 /** Collects what `work` prints. */

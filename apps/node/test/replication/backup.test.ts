@@ -213,13 +213,10 @@ async function putPhoto(dataset: string): Promise<void> {
   ).put("photo", objectReference("files", await (await live.objects("files")).put("photo", "pixels")));
 }
 
-/** Runs a line as a shell in the test's folder would. Progress, which only a slow run prints, is left out. */
-async function type(line: string): Promise<Result> {
+/** Runs a line as a shell in the test's folder would. */
+function type(line: string): Promise<Result> {
   const words = [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
-  const result = await runHere(
-    words.slice(1).map((word) => (/^\w[\w/]*\.hf/.test(word) ? join(folder, word) : word)),
-  );
-  return { ...result, stderr: result.stderr.replaceAll(/^.*B\/s\b.*\n/gm, "") };
+  return runHere(words.slice(1).map((word) => (/^\w[\w/]*\.hf/.test(word) ? join(folder, word) : word)));
 }
 
 /** Resolves with the output of the last line. */
