@@ -7,7 +7,7 @@ import { openVolume, type Volume } from "../src/index.ts";
 import { useWorkplace } from "./holdfast-process.ts";
 
 const workplace = useWorkplace();
-const PATIENTLY = { interval: 20, timeout: 40_000 };
+const PATIENTLY = { interval: 20 };
 const HAS_TERMINALS = spawnSync("script", ["--version"]).status === 0;
 let url = "";
 let volume: Volume;

@@ -176,8 +176,7 @@ test("a local member frees a scan that is whole, left, cancelled or forgotten, o
   const { access, admin } = await served(url, volume);
   const client = await connectToMember(url, admin.address);
   const ending = new AbortController();
-  const isFreed = (): Promise<void> =>
-    vi.waitFor(() => expect(access.openCount).toBe(0), { timeout: 20_000 });
+  const isFreed = (): Promise<void> => vi.waitFor(() => expect(access.openCount).toBe(0));
   const scans = [{}, { signal: ending.signal }, {}].map((options) => client.pages("main", options));
 
   await client.pages("main", { prefix: "a" }).next();

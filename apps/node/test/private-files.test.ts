@@ -37,7 +37,7 @@ test("a new volume is closed to others from the start, and its group gets what t
 
   expect(new Set(await Promise.all(seen))).toEqual(new Set(["640"]));
   expect([await modeOf("shared.hf"), await modeOf("ready.hf")]).toEqual(["660", "660"]);
-}, 60_000);
+});
 
 test("a file that mkfs refuses keeps its mode", async () => {
   await writeFile(place.path("letter"), "Dear Ada");
@@ -65,7 +65,7 @@ test("no file that is written from a private volume is open to other users", asy
   for (const name of ["object", "exported", "backup", "restored.hf", "replica.hf", "skipped", ...states])
     expect([name, await modeOf(name)]).toEqual([name, "600"]);
   expect(await modeOf("replaced")).toBe("700");
-}, 120_000);
+});
 
 test("an export is public only if every user can read its volume", async () => {
   await mkdir(place.path("closed"), { mode: 0o700 });
@@ -76,7 +76,7 @@ test("an export is public only if every user can read its volume", async () => {
   await openly("holdfast export public.hf a; holdfast export group.hf b; holdfast export closed/inner.hf c");
 
   expect(await Promise.all(["a", "b", "c"].map(modeOf))).toEqual(["644", "600", "600"]);
-}, 60_000);
+});
 
 test("a restore closes a volume that was there, and says how to share it again", async () => {
   await volumeWithMode("saved.hf", 0o600);
@@ -89,7 +89,7 @@ test("a restore closes a volume that was there, and says how to share it again",
 
   expect([await modeOf("prepared.hf"), await modeOf("by-program.hf")]).toEqual(["600", "600"]);
   expect(warning).toContain("run `chmod 660 prepared.hf`");
-}, 60_000);
+});
 
 test("a replica that is made through ssh is private", async () => {
   await volumeWithMode("near.hf", 0o600);
@@ -103,7 +103,7 @@ test("a replica that is made through ssh is private", async () => {
   );
 
   expect(await modeOf("far.hf")).toBe("600");
-}, 60_000);
+});
 
 test("over TLS a pulled replica is private; an open target and open key files are warned about", async () => {
   await volumeWithMode("sent.hf", 0o600);
@@ -125,7 +125,7 @@ test("over TLS a pulled replica is private; an open target and open key files ar
   expect(pushing).toMatch(/served\.hf \(mode 644\) is open to more users than its source \(mode 600\)/);
   expect(pulling).not.toContain("is open");
   expect(await modeOf("pulled.hf")).toBe("600");
-}, 120_000);
+});
 
 test("the open key file of a client is warned about by the member, the list and the client", async () => {
   await place.succeed(["client", "add", "clients.yaml", "shop", "--read", "main"]);
@@ -151,7 +151,7 @@ test("the open key file of a client is warned about by the member, the list and 
     0,
     "a key file is open to other users: run `chmod 600 shop.key`",
   ]);
-}, 60_000);
+});
 
 test("the open key file of an NBD export is warned about", async () => {
   await writeFile(place.path("keys.psk"), `ada:${"ab".repeat(16)}\n`);

@@ -7,6 +7,7 @@ import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { brotliDecompress } from "node:zlib";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
 import {
   checkVolume,
@@ -141,7 +142,7 @@ describe.each(["0.2.0-dev"])("what release %s wrote", async (release) => {
 
   test("its holds hold, its bookmarks list changes, and its snapshots can be returned to", async () => {
     const path = await unpack("data.hf", "history.hf");
-    await using volume = await openVolume(path);
+    await using volume = await openVolume(path, { log: SILENT_LOGGER });
     const main = await volume.dataset();
 
     await expect(main.destroySnapshot("monday")).rejects.toMatchObject({
@@ -241,7 +242,7 @@ describe.each(["0.2.0-dev"])("what release %s wrote", async (release) => {
 });
 
 async function withVolume(path: string, work: (volume: Volume) => Promise<void>): Promise<void> {
-  await using volume = await openVolume(path);
+  await using volume = await openVolume(path, { log: SILENT_LOGGER });
   await work(volume);
 }
 

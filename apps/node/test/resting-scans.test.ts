@@ -71,7 +71,7 @@ test("a command's scan keeps its moment beside a busy writer that comes while it
 
   const seen = await tally(access.pages("main", {}), async () => {
     const volume = await writer(url);
-    await vi.waitUntil(() => isSpared, { timeout: 60_000 });
+    await vi.waitUntil(() => isSpared);
     await churn(volume);
   });
 

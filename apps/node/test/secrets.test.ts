@@ -44,7 +44,7 @@ test("fill keeps its password, query and header out of the list of processes, an
   );
   expect(await place.succeed(["object", "get", "v.hf", "filled", "a", "--quiet"])).toBe("content");
   expect(JSON.stringify(await fill.end("SIGTERM"))).not.toContain("sesame");
-}, 60_000);
+});
 
 test("neither process of a mount shows the password", async ({ skip }) => {
   skip(whyNoMounts() !== undefined, whyNoMounts());
@@ -59,7 +59,7 @@ test("neither process of a mount shows the password", async ({ skip }) => {
 
   expect(lines.join()).not.toContain("sesame");
   expect(stdout).toBe("content");
-}, 60_000);
+});
 
 const MISTAKES = [
   ["status", NBD],
@@ -92,19 +92,15 @@ const MISTAKES = [
   ["http://ada:sesame@127.0.0.1:1/"],
 ];
 
-test.each(MISTAKES.map((words) => [words]))(
-  "the error of %j shows no secret",
-  async (words) => {
-    const env = { XDG_STATE_HOME: place.path("state"), HOLDFAST_KEY: KEY };
+test.each(MISTAKES.map((words) => [words]))("the error of %j shows no secret", async (words) => {
+  const env = { XDG_STATE_HOME: place.path("state"), HOLDFAST_KEY: KEY };
 
-    const { code, stdout, stderr } = await place.run(words, { env });
+  const { code, stdout, stderr } = await place.run(words, { env });
 
-    expect([code === 1 || code === 2, stderr]).toEqual([true, expect.stringContaining("ERR_HOLDFAST_")]);
-    expect(stdout + stderr).not.toContain("sesame");
-    expect((await place.shell("grep -rs sesame state")).stdout).toBe("");
-  },
-  30_000,
-);
+  expect([code === 1 || code === 2, stderr]).toEqual([true, expect.stringContaining("ERR_HOLDFAST_")]);
+  expect(stdout + stderr).not.toContain("sesame");
+  expect((await place.shell("grep -rs sesame state")).stdout).toBe("");
+});
 
 test("a key in HOLDFAST_KEY_FILE is not repeated, and a mistyped path is", async () => {
   const errorWith = async (path: string): Promise<string> =>

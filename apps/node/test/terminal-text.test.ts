@@ -36,7 +36,7 @@ test("labels, names and paths are shown as text by every command, in errors and 
   expect(text).toContain(`"${SHOWN}" on ${place.path(SHOWN)}`);
   expect(json).not.toMatch(OBEYED);
   expect(JSON.parse(json)).toMatchObject({ label: NAME });
-}, 60_000);
+});
 
 test("a log has no control character of a name", async () => {
   const member = await place.member(await place.volume("logged.hf"), [
