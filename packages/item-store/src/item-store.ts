@@ -479,11 +479,12 @@ export class ItemStore {
   scanLiving({
     range,
     limit,
+    expectedItems,
     isReverse,
     signal,
     onKeyless,
   }: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]> {
-    return this.#scan(() => ({ range, limit, isReverse, signal, onKeyless, isLiving: true }));
+    return this.#scan(() => ({ range, limit, expectedItems, isReverse, signal, onKeyless, isLiving: true }));
   }
 
   /** All rows of a range, each page as of its own moment. It cannot expire, so it suits work that frees space. */

@@ -10,7 +10,7 @@ import type { Rounds } from "./rounds.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
 import type { View } from "./views.ts";
 
-/** Entries of a snapshot that are read at the start and after a seek, where callers often want only a few. */
+/** Entries that are read at the start and after a seek, where callers often want only a few. */
 const FIRST_ENTRIES = 16;
 
 /** A call for many entries reads no further page once it has so many bytes of values. */
@@ -169,7 +169,9 @@ export class Cursor {
         const snapshot = this.#snapshot;
         const source: Dataset | Snapshot = snapshot === undefined ? dataset : await snapshot.items;
         const limit = isFirst ? this.#firstLimit(range, count) : Infinity;
-        const pages = source.pages({ ...range.scan, limit, signal: this.#signal });
+        // A scan that ends with its first page is the cheapest, so a known limit goes before the hint.
+        const expectedItems = Math.max(count + 1, limit === Infinity ? FIRST_ENTRIES : limit);
+        const pages = source.pages({ ...range.scan, limit, expectedItems, signal: this.#signal });
         const step = pages.next();
         await step;
         const imagesCount = this.#view?.images.count ?? 0;

@@ -22,14 +22,15 @@ async function pair(): Promise<{ db: HoldfastLevel; other: HoldfastLevel; datase
 }
 
 /** Lets the next `count` scans expire after their first page, and counts the open ones. */
-function observe(dataset: Dataset, count = 0): { openCount: number } {
+function observe(dataset: Dataset, count = 0): { openCount: number; readCount: number } {
   const pages = dataset.pages.bind(dataset);
-  const scans = { openCount: 0, expiringCount: count };
+  const scans = { openCount: 0, readCount: 0, expiringCount: count };
   Object.assign(dataset, {
     async *pages(...call: Parameters<typeof pages>) {
       scans.openCount += 1;
       try {
         for await (const page of pages(...call)) {
+          scans.readCount += page.length;
           yield page;
           if (scans.expiringCount-- > 0) throw new ScanExpiredError();
         }
@@ -99,6 +100,18 @@ test("clear goes on when its scans expire", async () => {
   await db.clear();
 
   expect(await dataset.count()).toBe(0);
+});
+
+test("an iterator that gives one entry reads a short page, also after a seek", async () => {
+  const { db, dataset } = await pair();
+  const scans = observe(dataset);
+  const iterator = db.keys();
+
+  await iterator.next();
+  iterator.seek("m");
+  await iterator.next();
+
+  expect(scans.readCount).toBe(32);
 });
 
 test("an iterator frees its scan when it seeks or closes", async () => {

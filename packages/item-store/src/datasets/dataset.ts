@@ -95,6 +95,8 @@ export interface ScanOptions {
   readonly prefix?: Bytes;
   /** At most so many items; none by default, as with `Infinity`. */
   readonly limit?: number;
+  /** A hint that the caller may stop after so many items: the scan need not read more at its first step. */
+  readonly expectedItems?: number;
   /** From the greatest key down. */
   readonly reverse?: boolean;
   /** Another spelling of `reverse`. */
@@ -478,11 +480,12 @@ export class Dataset {
   }
 
   async *#pages(plan: () => ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
-    const { range, limit, isReverse, signal } = plan();
+    const { range, limit, expectedItems, isReverse, signal } = plan();
     const { life, store } = this.#binding;
     const scan = range && {
       range,
       limit,
+      expectedItems,
       isReverse,
       signal,
       onKeyless: (bytes: number) => this.#warn(bytes),

@@ -20,6 +20,7 @@ export const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   to: checkBound,
   prefix: checkBound,
   limit: integerIn(0, Infinity),
+  expectedItems: integerIn(1, Infinity),
   reverse: checkBoolean,
   isReverse: checkBoolean,
   signal: checkSignal,
@@ -38,6 +39,7 @@ export interface ScanPlan {
   /** Undefined: no key can be in it. */
   readonly range: KeyRange | undefined;
   readonly limit: number;
+  readonly expectedItems: number | undefined;
   readonly isReverse: boolean;
   readonly signal: AbortSignal | undefined;
 }
@@ -47,11 +49,25 @@ export function scanPlanOf(
   { id, keys }: { readonly id: bigint; readonly keys: DatasetKeys },
   given: ScanOptions | AbortSignal | undefined,
 ): ScanPlan {
-  const { from, to, prefix, limit = Infinity, isReverse = false, signal } = scanOptionsOf(given);
+  const {
+    from,
+    to,
+    prefix,
+    limit = Infinity,
+    expectedItems,
+    isReverse = false,
+    signal,
+  } = scanOptionsOf(given);
   let { start, end } = prefix === undefined ? datasetRange(id) : prefixRange(id, ownBytes("prefix", prefix));
   const first = from === undefined ? start : keys.key(from, "from");
   const last = to === undefined ? end : keys.key(to, "to");
   if (compareBytes(first, start) > 0) start = first;
   if (compareBytes(last, end) < 0) end = last;
-  return { range: compareBytes(start, end) <= 0 ? { start, end } : undefined, limit, isReverse, signal };
+  return {
+    range: compareBytes(start, end) <= 0 ? { start, end } : undefined,
+    limit,
+    expectedItems,
+    isReverse,
+    signal,
+  };
 }

@@ -37,6 +37,8 @@ export interface ScanOptions {
 export interface Scan extends ScanOptions, WalkOptions {
   readonly range: KeyRange;
   readonly isReverse: boolean;
+  /** Items in the first page, if that is read here. */
+  readonly expectedItems?: number | undefined;
 }
 
 /** What a scan works with. */
@@ -97,7 +99,7 @@ export async function firstPage(
   const inKeyOrder = sources.ranges.within(range);
   if (inKeyOrder.length === 0 || limit === 0) return { items: [] };
   const locks = isReverse ? inKeyOrder.toReversed() : inKeyOrder;
-  const itemsMax = Math.min(limit, pageItemsMax, SCAN_PAGE_ITEMS_MAX);
+  const itemsMax = Math.min(limit, pageItemsMax, scan.expectedItems ?? Infinity, SCAN_PAGE_ITEMS_MAX);
   const taker = new MomentTaker(sources, signal);
   let lockCount = limit <= itemsMax ? 1 : locks.length;
   for (;;) {
