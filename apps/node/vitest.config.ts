@@ -1,4 +1,5 @@
 import { defineConfig } from "vitest/config";
+// @boundaries-ignore The settings of tests are no code of this package.
 import { PATIENCE } from "../../tooling/vitest/patience.ts";
 
 export default defineConfig({

@@ -1,10 +1,13 @@
 // Holdfast 0.2.0-dev, commit 15a42f4a: the types of documented names. Made by `npm run surface`.
 import { RequestListener as RequestListener } from "node:http";
 import { MessagePort as MessagePort$2 } from "node:worker_threads";
+// @boundaries-ignore A dependency of the recorded package.
 import { AbstractLevel as AbstractLevel } from "abstract-level";
+// @boundaries-ignore A dependency of the recorded package.
 import { AbstractDatabaseOptions as AbstractDatabaseOptions } from "abstract-level";
 import { Readable as Readable } from "node:stream";
 import { Writable as Writable } from "node:stream";
+// @boundaries-ignore A dependency of the recorded package.
 import { AbstractSnapshot as AbstractSnapshot } from "abstract-level";
 type Bytes = Uint8Array | string;
 interface Change extends LifetimeOptions {

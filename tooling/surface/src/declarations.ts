@@ -16,6 +16,9 @@ import {
 
 const { factory } = ts;
 
+/** Stands before the import of a package, for `turbo boundaries`. */
+const NOT_OUR_DEPENDENCY = "// @boundaries-ignore A dependency of the recorded package.\n";
+
 /** Reads the packages of a build. */
 export function recordTypes(root: string): string {
   const packages = publishedPackages(root);
@@ -106,7 +109,7 @@ class Bundle {
     const [specifier] = symbol.declarations ?? [];
     if (specifier === undefined || !ts.isImportSpecifier(specifier)) return node;
     const from = specifier.parent.parent.parent.moduleSpecifier.getText();
-    const line = `import { ${(specifier.propertyName ?? specifier.name).text} as % } from ${from};`;
+    const line = `${from.startsWith('"node:') ? "" : NOT_OUR_DEPENDENCY}import { ${(specifier.propertyName ?? specifier.name).text} as % } from ${from};`;
     const name = this.#imports.get(line) ?? this.#unique(node.text);
     this.#imports.set(line, name);
     return factory.createIdentifier(name);
