@@ -9,7 +9,9 @@ import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { OBJECT_MUTATIONS } from "./object-mutations.ts";
+import { SCAN_MUTATIONS } from "./scan-mutations.ts";
 import { SEGMENT_MUTATIONS } from "./segment-mutations.ts";
+import { TRANSACTION_MUTATIONS } from "./transaction-mutations.ts";
 import { UPKEEP_MUTATIONS } from "./upkeep-mutations.ts";
 import { SERVED_MUTATIONS } from "./served-mutations.ts";
 import { SNAPSHOT_MUTATIONS } from "./snapshot-mutations.ts";
@@ -322,6 +324,8 @@ export const MUTATIONS: readonly Mutation[] = [
   ...TIME_MUTATIONS,
   ...COURTESY_MUTATIONS,
   ...LIFETIME_MUTATIONS,
+  ...TRANSACTION_MUTATIONS,
+  ...SCAN_MUTATIONS,
   {
     rule: "mark-before-replay",
     omission: "a journal is replayed before its member is marked as evicted",

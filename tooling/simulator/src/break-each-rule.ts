@@ -58,8 +58,13 @@ async function lastRun(
 ): Promise<ScenarioResult | undefined> {
   const simulator = await loadSimulator(broken);
   const { last } = await simulator.runSeeds({
-    // As with --break, only the aim of a rule brings objects or snapshots in.
-    arguments: parseSimulateArguments(["--objects", "none", "--snapshots", "none", ...words]),
+    // As with --break, only the aim of a rule brings these loads in.
+    arguments: parseSimulateArguments([
+      "--objects=none",
+      "--snapshots=none",
+      "--transactions=none",
+      ...words,
+    ]),
     makeCluster: () => new simulator.MemberCluster(),
     onProgress: () => {},
   });

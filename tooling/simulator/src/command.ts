@@ -242,6 +242,7 @@ function argumentsFor(seed: bigint, parsed: SimulateArguments): string {
     ...(faults === undefined ? [] : [`--faults ${faults.join(",")}`]),
     ...(objects === undefined ? [] : [`--objects ${objects}`]),
     ...(parsed.snapshots === undefined ? [] : [`--snapshots ${parsed.snapshots}`]),
+    ...(parsed.transactions === undefined ? [] : [`--transactions ${parsed.transactions}`]),
     ...(parsed.isForWatchers ? ["--watchers"] : []),
     ...(parsed.hasMixedTimes ? ["--mixed-times"] : []),
     ...(chaosMs === undefined ? [] : [`--chaos ${chaosMs}`]),

@@ -46,7 +46,7 @@ test("a bad seed is told with its protocol log, its violations, and the argument
 
   expect([found.code, repeated.code]).toEqual([1, 1]);
   expect(again).toMatch(
-    /^--seed \d+ --members 2\.\.5 --break metadata-outside-grant --objects none --snapshots none$/,
+    /^--seed \d+ --members 2\.\.5 --break metadata-outside-grant --objects none --snapshots none --transactions none$/,
   );
   const [log, logAgain] = [protocolOf(found), protocolOf(repeated)];
   expect(log.length).toBeGreaterThan(10);

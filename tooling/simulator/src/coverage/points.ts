@@ -7,6 +7,7 @@
 import { OBJECT_POINTS } from "./object-points.ts";
 import { SERVED_POINTS } from "./served-points.ts";
 import { SNAPSHOT_POINTS } from "./snapshot-points.ts";
+import { TRANSACTION_POINTS } from "./transaction-points.ts";
 
 /** How often a point is met. */
 export type Frequency = "common" | "rare" | "seldom";
@@ -110,6 +111,7 @@ export const COVERAGE_POINTS: readonly CoveragePoint[] = [
   ...SERVED_POINTS,
   ...OBJECT_POINTS,
   ...SNAPSHOT_POINTS,
+  ...TRANSACTION_POINTS,
   // Storage.
   rare("node-torn", "a tree node was cut short", ["trap tree-node torn"]),
   rare("journal-torn", "a journal entry was cut short", ["trap journal torn"]),

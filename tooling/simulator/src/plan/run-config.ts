@@ -8,6 +8,7 @@
 import type { RandomStream } from "../world/random-stream.ts";
 import { NO_OBJECTS, type ObjectsConfig } from "./objects-config.ts";
 import { NO_SNAPSHOTS, type SnapshotsConfig } from "./snapshots-config.ts";
+import { NO_TRANSACTIONS, type TransactionsConfig } from "./transactions-config.ts";
 
 /** What of the device may be damaged in a run, beside what every device does. */
 export type DamageScope =
@@ -106,6 +107,7 @@ export interface RunConfig {
   readonly isWatched: boolean;
   readonly objects: ObjectsConfig;
   readonly snapshots: SnapshotsConfig;
+  readonly transactions: TransactionsConfig;
   readonly damage: DamageScope;
   /** Length of the chaos, milliseconds. */
   readonly chaosMs: number;
@@ -141,7 +143,7 @@ const SMALL_MIB = 40;
 const CHAOS_MIN_MS = 2500;
 const CHAOS_MAX_MS = 5000;
 
-/** Draws the shape of one run, without objects and snapshots. */
+/** Draws the shape of one run, without objects, snapshots and transactions. */
 export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfig {
   const { membersMin, membersMax } = wishes;
   const hostCount = random.fork("hosts").between(membersMin, membersMax);
@@ -171,6 +173,7 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
     isWatched: random.fork("watchers").chance(RARE) && volume.sizeMiB === USUAL_MIB && damage !== "anything",
     objects: NO_OBJECTS,
     snapshots: NO_SNAPSHOTS,
+    transactions: NO_TRANSACTIONS,
     damage,
     chaosMs: wishes.chaosMs ?? Math.round(random.fork("chaos").range(CHAOS_MIN_MS, CHAOS_MAX_MS)),
   };
@@ -178,10 +181,9 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
 
 /** False if no client writes items. */
 export function hasItems(config: RunConfig): boolean {
-  const { load, contenderCount } = config;
-  return (
-    load.clientCount + load.visitorCount + contenderCount > 0 || config.isWatched || hasSnapshots(config)
-  );
+  const { load, contenderCount, transactions } = config;
+  const writerCount = load.clientCount + load.visitorCount + contenderCount + transactions.clientCount;
+  return writerCount > 0 || config.isWatched || hasSnapshots(config);
 }
 
 /** False if no client takes snapshots. */

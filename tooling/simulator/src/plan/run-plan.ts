@@ -11,6 +11,7 @@ import { drawObjects, type ObjectLoadKind } from "./objects-config.ts";
 import { type ConfigWishes, drawConfig, USUAL_MIB, type RunConfig } from "./run-config.ts";
 import { aroundSnapshots } from "./snapshots-plan.ts";
 import { drawSnapshots, type SnapshotLoadKind } from "./snapshots-config.ts";
+import { drawTransactions, movesWallClock, type TransactionLoadKind } from "./transactions-config.ts";
 
 /** Everything that decides a run. */
 export interface RunPlan {
@@ -29,6 +30,8 @@ export interface PlanWishes extends ConfigWishes {
   readonly objects?: ObjectLoadKind | undefined;
   /** The load of snapshots. With "copies" or "mainly" the other loads are kept small; without a wish the seed draws. */
   readonly snapshots?: SnapshotLoadKind | undefined;
+  /** The load of transactions. If one is named, the run has little else; without a wish the seed draws. */
+  readonly transactions?: TransactionLoadKind | undefined;
   /** True: the run has watchers, and little else. */
   readonly isForWatchers?: boolean | undefined;
 }
@@ -46,16 +49,25 @@ const OUTLASTING_THINK_MS = 400;
 /** So long it may go on before everything is healed. */
 const BEHIND_LONG_PAUSE_MS = 1500;
 
+/** The share of the runs without contending clients that have the load of transactions. */
+const TRANSACTIONS_SHARE = 0.4;
+
+/** Few, so that such a run costs little more than others. */
+const CLIENTS_BESIDE_TRANSACTIONS = 2;
+
 /** The run of a seed. */
 export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const random = new RandomStream(seed, "plan");
   const drawn = drawConfig(random.fork("config"), wishes);
   if (wishes.isForWatchers === true) return { seed, ...aroundWatchers(drawn, random, wishes) };
   if (wishes.snapshots === "mainly") return { seed, ...aroundSnapshots(drawn, random, wishes) };
+  if ((wishes.transactions ?? "none") !== "none")
+    return { seed, ...aroundTransactions(drawn, random, wishes) };
   const objects = drawObjects(random.fork("objects"), wishes.objects);
   const isForObjects = (wishes.objects ?? "none") !== "none";
+  const hasFewItems = isForObjects || wishes.snapshots === "copies";
   const config = {
-    ...(isForObjects || wishes.snapshots === "copies" ? withFewItems(drawn, random.fork("items")) : drawn),
+    ...(hasFewItems ? withFewItems(drawn, random.fork("items")) : drawn),
     objects,
     snapshots: drawSnapshots(
       random.fork("snapshots"),
@@ -66,7 +78,17 @@ export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const faults = drawFaults(random.fork("faults"), { chaosMs, damage, kinds: wishes.faults });
   const isShaped = wishes.faults !== undefined || wishes.chaosMs !== undefined;
   const outlasting = random.fork("outlasting");
-  if (isShaped || !outlasting.chance(1 / OUTLASTING_ONE_IN)) return { seed, config, faults };
+  if (isShaped || !outlasting.chance(1 / OUTLASTING_ONE_IN)) {
+    const own = random.fork("transactions");
+    const isPossible = wishes.transactions === undefined && !hasFewItems && config.contenderCount === 0;
+    if (!isPossible || !own.chance(TRANSACTIONS_SHARE)) return { seed, config, faults };
+    const load = { ...config.load, clientCount: CLIENTS_BESIDE_TRANSACTIONS };
+    return {
+      seed,
+      config: { ...config, load, transactions: drawTransactions(own, faults, undefined) },
+      faults,
+    };
+  }
   const long = drawLongPause(outlasting, chaosMs);
   const untilMs = long.atMs + long.lastsMs + BEHIND_LONG_PAUSE_MS;
   return {
@@ -92,6 +114,21 @@ function aroundWatchers(drawn: RunConfig, random: RandomStream, wishes: PlanWish
   };
   const { chaosMs, damage } = config;
   return { config, faults: drawFaults(random.fork("faults"), { chaosMs, damage, kinds: wishes.faults }) };
+}
+
+/** Wall clocks stay equal, so that items can expire. */
+function aroundTransactions(
+  drawn: RunConfig,
+  random: RandomStream,
+  wishes: PlanWishes,
+): Omit<RunPlan, "seed"> {
+  const { chaosMs } = drawn;
+  const faults = drawFaults(random.fork("faults"), { chaosMs, damage: "none", kinds: wishes.faults }).filter(
+    (fault) => !movesWallClock(fault),
+  );
+  const few = withFewItems(drawn, random.fork("items"));
+  const transactions = drawTransactions(random.fork("transactions"), faults, wishes.transactions);
+  return { config: { ...few, load: { ...few.load, scanShare: 0 }, transactions, damage: "none" }, faults };
 }
 
 /** Half of such runs have no items at all, which shows whether members return their blocks. */

@@ -137,6 +137,10 @@ const CHANGES: readonly ((config: RunConfig) => RunConfig | undefined)[] = [
           ? undefined
           : { ...rest, snapshots: { ...snapshots, [name]: snapshots[name] >> 1 } },
   ),
+  ({ transactions, ...rest }) =>
+    transactions.clientCount === 0
+      ? undefined
+      : { ...rest, transactions: { ...transactions, clientCount: transactions.clientCount >> 1 } },
   (config) => fewer(config, "clientCount"),
   (config) => fewer(config, "groupCount"),
   (config) => fewer(config, "keyCount"),

@@ -6,6 +6,7 @@ import { BREAKABLE_RULES } from "./broken-rules.ts";
 import { FAULT_KINDS, type FaultKind, faultKindOf } from "../plan/fault-kinds.ts";
 import { OBJECT_LOADS, type ObjectLoadKind } from "../plan/objects-config.ts";
 import { SNAPSHOT_LOADS, type SnapshotLoadKind } from "../plan/snapshots-config.ts";
+import { TRANSACTION_LOADS, type TransactionLoadKind } from "../plan/transactions-config.ts";
 import type { RunPlan } from "../plan/run-plan.ts";
 
 /** What the command was asked to do. */
@@ -30,6 +31,7 @@ export interface SimulateArguments {
   readonly faults: readonly FaultKind[] | undefined;
   readonly objects: ObjectLoadKind | undefined;
   readonly snapshots: SnapshotLoadKind | undefined;
+  readonly transactions: TransactionLoadKind | undefined;
   readonly isForWatchers: boolean;
   readonly hasMixedTimes: boolean;
   /** Runs this instead of what seeds draw; the caller read it from {@link planPath}. */
@@ -70,6 +72,7 @@ export const USAGE: string = `simulate [options]
   --faults KINDS    use these kinds of fault instead of what the seed draws, e.g. crash-server,pause
   --objects LOAD    none, or mainly objects: store, cache, both (drawn by the seed; none with --break)
   --snapshots LOAD  none, cuts, copies, both, or mainly: both and little else (drawn by the seed; none with --break)
+  --transactions LOAD  none, or little else: mainly, cached, served, split, scans (drawn by the seed; none with --break)
   --watchers        watchers in every run, and little else
   --mixed-times     members with different times in every run (drawn by the seed)
   --chaos MS        length of the chaos in virtual milliseconds (drawn by the seed)
@@ -138,6 +141,11 @@ export function parseSimulateArguments(args: readonly string[]): SimulateArgumen
       SNAPSHOT_LOADS,
       values.snapshots ?? (broken.length > 0 ? "none" : undefined),
     ),
+    transactions: knownLoad(
+      "transactions",
+      TRANSACTION_LOADS,
+      values.transactions ?? (broken.length > 0 ? "none" : undefined),
+    ),
     jobCount: values.jobs === undefined ? undefined : parseCount("--jobs", values.jobs, 1),
   };
 }
@@ -150,6 +158,7 @@ interface OptionValues {
   readonly faults?: string | undefined;
   readonly objects?: string | undefined;
   readonly snapshots?: string | undefined;
+  readonly transactions?: string | undefined;
   readonly chaos?: string | undefined;
   readonly events?: string | undefined;
   readonly jobs?: string | undefined;
@@ -181,6 +190,7 @@ function readOptions(args: readonly string[]): OptionValues {
         faults: { type: "string" },
         objects: { type: "string" },
         snapshots: { type: "string" },
+        transactions: { type: "string" },
         chaos: { type: "string" },
         events: { type: "string" },
         jobs: { type: "string" },

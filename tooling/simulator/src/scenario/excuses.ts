@@ -22,6 +22,7 @@ export function isExcused({ type }: Violation, atlas: FaultAtlas): boolean {
     case "unexpected-error":
       return atlas.isCorruptionAllowed;
     case "not-linearizable":
+    case "not-serializable":
     case "not-atomic":
     case "landing":
     case "inspection":

@@ -17,6 +17,7 @@ import { ObjectLoad } from "../objects/object-load.ts";
 import { hasSnapshots } from "../plan/run-config.ts";
 import { planRun, type PlanWishes, type RunPlan } from "../plan/run-plan.ts";
 import { SnapshotLoad } from "../snapshots/snapshot-load.ts";
+import { TransactionLoad } from "../transactions/transaction-load.ts";
 import { SimulatedDisk } from "../world/disk.ts";
 import { SimulatedNetwork } from "../world/network.ts";
 import { portsOf, type LogLine, type SimulatedPorts } from "../world/ports.ts";
@@ -37,6 +38,7 @@ export interface ScriptStage extends FieldOptions {
   readonly cluster: Cluster;
   readonly objects: ObjectLoad;
   readonly snapshots: SnapshotLoad;
+  readonly transactions: TransactionLoad;
 }
 
 /** What a plan is run with. */
@@ -112,6 +114,7 @@ class Scenario {
   readonly #sessions: SessionLoad;
   readonly #objects: ObjectLoad;
   readonly #snapshots: SnapshotLoad;
+  readonly #transactions: TransactionLoad;
   readonly #stage: ScriptStage;
   readonly #counters = new Counters();
   readonly #violations: Violation[] = [];
@@ -160,7 +163,11 @@ class Scenario {
     const base = { world, network, disk, counters, atlas };
     const { visitorCount } = load;
     const crew = { hostCount, voterCount, visitorCount };
-    const fleet = new Fleet({ ...base, ...crew, cluster, onLog, onViolation });
+    const hear = (line: LogLine): void => {
+      this.#transactions.calls.ranges.heard(line.facts);
+      onLog?.(line);
+    };
+    const fleet = new Fleet({ ...base, ...crew, cluster, onLog: hear, onViolation });
     this.#recorder = new Recorder(world, `seed ${seed}, ${hostCount} members`);
     const keys = new KeySpace(load);
     this.#workload = new Workload({
@@ -193,7 +200,9 @@ class Scenario {
       recorder: this.#recorder,
       config: config.snapshots,
     });
-    this.#stage = { ...base, fleet, cluster, objects: this.#objects, snapshots: this.#snapshots };
+    this.#transactions = new TransactionLoad({ world, fleet, counters, onViolation, config });
+    const loads = { objects: this.#objects, snapshots: this.#snapshots, transactions: this.#transactions };
+    this.#stage = { ...base, fleet, cluster, ...loads };
     this.#world = world;
     this.#network = network;
     this.#disk = disk;
@@ -253,6 +262,7 @@ class Scenario {
     this.#sessions.start();
     this.#objects.start();
     this.#snapshots.start();
+    this.#transactions.start();
     await this.#runUntil(this.#plan.config.chaosMs, () => this.#isWrong());
   }
 
@@ -264,11 +274,12 @@ class Scenario {
     this.#sessions.stop();
     this.#objects.stop();
     this.#snapshots.stop();
+    this.#transactions.stop();
     const comeToRest = (): Promise<boolean> =>
       this.#runUntil(
         this.#livenessMs(),
         () =>
-          [this.#workload, this.#objects, this.#snapshots, this.#sessions].every(
+          [this.#workload, this.#objects, this.#snapshots, this.#transactions, this.#sessions].every(
             ({ runningCount }) => runningCount === 0,
           ) && this.#fleet.up().length === hosts.length,
       );
@@ -279,7 +290,8 @@ class Scenario {
       const message =
         `${this.#livenessMs()} ms after the last fault ${this.#recorder.openCount} calls are open ` +
         `(${this.#fleet.openCalls()}), ${this.#sessions.runningCount} callers wait, ` +
-        `${this.#objects.runningCount} clients of objects and ${this.#snapshots.runningCount} of snapshots wait, ` +
+        `${this.#objects.runningCount} clients of objects, ${this.#snapshots.runningCount} of snapshots ` +
+        `and ${this.#transactions.runningCount} of transactions wait, ` +
         `${upCount} of ${hosts.length} members are up`;
       this.#found({ type: "no-progress", message });
       return false;
@@ -323,6 +335,7 @@ class Scenario {
     const isRead = await this.#outside(async () => {
       for (const [index, host] of hosts.entries()) await this.#workload.readAll(host, 10_000 + index);
       await this.#objects.readAll(hosts);
+      await this.#transactions.readAll(hosts);
       await this.#snapshots.dismantle(hosts);
     });
     if (!isRead) {
@@ -388,6 +401,7 @@ class Scenario {
     }
     for (const violation of [...this.#objects.violations(), ...this.#snapshots.violations(history)])
       this.#found(violation);
+    for (const violation of this.#transactions.violations()) this.#found(violation);
     return {
       seed: this.#plan.seed,
       plan: this.#plan,

@@ -62,7 +62,7 @@ function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
     options.arguments;
   const run = { cluster: options.makeCluster(), onLog: options.onLog, eventsMax, traceLinesMax };
   if (plan !== undefined) return runPlan(plan, run);
-  const { isForWatchers, hasMixedTimes } = options.arguments;
+  const { isForWatchers, hasMixedTimes, transactions } = options.arguments;
   return runScenario({
     ...run,
     seed,
@@ -73,6 +73,7 @@ function runOnce(seed: bigint, options: SeedOptions): Promise<ScenarioResult> {
     faults,
     objects,
     snapshots,
+    transactions,
     chaosMs,
   });
 }

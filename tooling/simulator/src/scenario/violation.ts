@@ -4,6 +4,8 @@ import type { KeyComplaint } from "../judge/linearizability.ts";
 export type ViolationType =
   /** The history of a key has no order: an acknowledged write was lost, or a read was stale. */
   | "not-linearizable"
+  /** No one order of all transactions, scans and ends of items explains what they found. */
+  | "not-serializable"
   /** The search for an order was given up: nobody knows. */
   | "history-undecided"
   /** A write landed where its writer was not entitled to write. */

@@ -1,4 +1,4 @@
-import type { Member } from "@holdfast/member";
+import type { Dataset, Member } from "@holdfast/member";
 import { hasCode } from "../objects/store-access.ts";
 
 /** The dataset of contending clients and pacers, in runs that take snapshots of it. */
@@ -6,9 +6,13 @@ export const SIDE_DATASET = "side";
 
 /** Creates that dataset unless another member has, and returns its number. */
 export async function makeSideDataset(member: Member): Promise<bigint> {
-  const dataset = await member.createDataset(SIDE_DATASET).catch((error: unknown) => {
+  return (await (await openOrCreate(member, SIDE_DATASET)).info()).id;
+}
+
+/** Creates a dataset, or opens the one that another member has created. */
+export function openOrCreate(member: Member, name: string): Promise<Dataset> {
+  return member.createDataset(name).catch((error: unknown) => {
     if (!hasCode(error, "DATASET_EXISTS")) throw error;
-    return member.dataset(SIDE_DATASET);
+    return member.dataset(name);
   });
-  return (await dataset.info()).id;
 }

@@ -14,7 +14,8 @@ const YIELD_MS = 0.005;
 /** Covers the rounding between a process's time and the world's, so that no timer is early. */
 const ROUNDING_MS = 1e-6;
 
-const WALL_ORIGIN_MS = 1_790_000_000_000;
+/** What every wall clock shows when the world begins. */
+export const WALL_ORIGIN_MS = 1_790_000_000_000;
 
 /** Time as one process sees it. */
 export class SimulatedClock implements Clock {

@@ -1,0 +1,83 @@
+import type { Edit, Mutation } from "./mutation.ts";
+
+const SCANS = "packages/item-store/src/scans";
+
+const UNSPARED: Edit = {
+  file: "packages/server/src/space/sparing-service.ts",
+  text: "request?.extents ?? []",
+  replacement: "[]",
+};
+
+/** The rules that make a scan one moment, broken. */
+export const SCAN_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: "scan-locks-together",
+    omission: "a scan gives up each further lock before it takes its moment",
+    edits: [
+      {
+        file: `${SCANS}/scan.ts`,
+        text: "const { held, result } = await sources.route(callOf(scan, locked));",
+        replacement: `for (const lock of locked.slice(1)) releaseAll((await sources.route(callOf(scan, [lock]))).held ?? new Map());
+          const { held, result } = await sources.route(callOf(scan, locked.slice(0, 1)));`,
+      },
+    ],
+  },
+  {
+    rule: "scan-keeps-time",
+    omission: "a scan judges each item by the time at which it comes to it",
+    edits: [
+      {
+        file: `${SCANS}/moment.ts`,
+        text: "endMs <= nowMs",
+        replacement: "endMs <= this.sources.lifetimes.nowMs",
+      },
+    ],
+  },
+  {
+    rule: "scan-keeps-owners",
+    omission: "a scan asks about an owner when it comes to the owner's item",
+    edits: [{ file: `${SCANS}/moment.ts`, text: "census.hasEnded(owner)", replacement: "undefined" }],
+  },
+  {
+    rule: "long-scan-knows-owners",
+    omission: "a scan of several pages takes every owner for alive",
+    edits: [{ file: `${SCANS}/moment-taker.ts`, text: "!moment.mayHaveOwners(range)", replacement: "true" }],
+  },
+  {
+    rule: "scan-keeps-moment",
+    omission: "a scan goes on in a later moment after its segments have lost their space",
+    edits: [
+      {
+        file: `${SCANS}/scan.ts`,
+        text: "if (walk !== undefined) yield* walk.pages(missing, pageItemsMax);",
+        replacement: `let left = rest(scan.range, items.at(-1)?.key, scan.isReverse);
+          try {
+            for await (const page of walk?.pages(missing, pageItemsMax) ?? []) {
+              left = rest(scan.range, page.at(-1)?.key, scan.isReverse);
+              yield page;
+            }
+          } catch {
+            yield* scanPages(sources, { ...scan, range: left });
+          }`,
+      },
+      // Otherwise only a full volume would lead there.
+      UNSPARED,
+    ],
+  },
+  {
+    rule: "scan-is-spared",
+    omission: "the server hands out the blocks of a running scan like any others",
+    edits: [UNSPARED],
+  },
+  {
+    rule: "spared-is-reported",
+    omission: "a new server does not learn which blocks a running scan reads",
+    edits: [
+      {
+        file: "packages/member/src/client/server-link.ts",
+        text: "spared !== undefined",
+        replacement: "false",
+      },
+    ],
+  },
+];
