@@ -15,8 +15,8 @@
  * behind each allocation and wraps at the end: free blocks are used again as late as possible, so that readers of older
  * roots seldom meet a block that was used again.
  *
- * Spared blocks. A reader may still need blocks that are free. They are handed out only if the other blocks have no run as long as
- * wanted. They are known in memory alone, so each commit leaves the cursor at the longest run without them, and a successor allocates
+ * Spared blocks. A reader may still need blocks that are free. They are handed out only if the other blocks have no run that the caller can
+ * use. They are known in memory alone, so each commit leaves the cursor at the longest run without them, and a successor allocates
  * there until it knows them.
  *
  * Chunks. With `chunkBlocks`, runs start and end at multiples of it, and a shorter one is handed out only when no whole chunk
@@ -137,6 +137,11 @@ export class FreeSpace {
     if (longest !== undefined) this.#counters = { ...this.#counters, cursor: longest.run.start };
   }
 
+  /** Spared blocks, whether or not they are free. */
+  get sparedBlocks(): number {
+    return this.#spared.blockCount;
+  }
+
   /** Free blocks, the unsettled included. */
   get freeBlocks(): number {
     return this.#counters.freeBlocks;
@@ -168,18 +173,20 @@ export class FreeSpace {
    *
    * @param blocks - How many are wanted, at least 1.
    * @param keptRunBlocks - The last free extent of so many blocks is not made shorter while there are others.
+   * @param runBlocks - A run of so many blocks is preferred to a longer one with spared blocks.
    * @returns An extent of at most that length, in whole chunks: callers use the length they got. Undefined when nothing is
    * settled and free; then a commit may help.
    * @throws RangeError when `blocks` is no positive integer; whatever reading the tree throws.
    */
-  async allocate(blocks: number, keptRunBlocks = 0): Promise<Extent | undefined> {
+  async allocate(blocks: number, keptRunBlocks = 0, runBlocks: number = blocks): Promise<Extent | undefined> {
     checkBlocks("blocks", blocks);
     checkKeptRun("keptRunBlocks", keptRunBlocks);
     return await this.#atomically(async () => {
       const wanted = Math.ceil(blocks / this.#chunkBlocks) * this.#chunkBlocks;
       const choose = (): Promise<Candidate | undefined> => this.#choose({ blocks, wanted, keptRunBlocks });
       let found = await choose();
-      if (this.#spared.blockCount > 0 && (found?.run.lengthBlocks ?? 0) < wanted)
+      const enoughBlocks = Math.min(wanted, Math.max(runBlocks, this.#chunkBlocks));
+      if (this.#spared.blockCount > 0 && (found?.run.lengthBlocks ?? 0) < enoughBlocks)
         found = longer(found, await this.#amongSpared(choose));
       if (found === undefined) return undefined;
       const run = { start: found.run.start, lengthBlocks: Math.min(found.run.lengthBlocks, wanted) };

@@ -30,6 +30,12 @@ test("spared blocks are handed out only when the others have no run as long", as
   expect(await space.allocate(20)).toEqual(extent(200, 20));
 });
 
+test("a caller that can use a shorter run gets that in place of spared blocks", async () => {
+  const { space } = await sparing();
+
+  expect(await space.allocate(100, 0, 90)).toEqual(extent(410, 90));
+});
+
 test("blocks that are no longer spared are handed out as before", async () => {
   const { space } = await sparing();
 

@@ -239,6 +239,8 @@ export interface TakeExtentRequest extends Operation {
   readonly isOptional: boolean;
   /** True if only one run of all the blocks is of use. */
   readonly isWhole: boolean;
+  /** A run of this length will do, if a longer one would take blocks that a scan still reads. By default all `blocks`. */
+  readonly runBlocks?: number | undefined;
 }
 
 /** Codec of a request for blocks. */
@@ -249,6 +251,7 @@ export const TakeExtentRequest: MessageCodec<TakeExtentRequest> = message("TakeE
   leastBlocks: uint,
   isOptional: bool,
   isWhole: bool,
+  runBlocks: optional(uint),
 });
 
 /** Gives blocks back. */

@@ -227,8 +227,9 @@ export class MemberSpace {
   async #fillUp(blocks: number): Promise<void> {
     while (this.freeBlocks < blocks) {
       const missing = blocks - this.freeBlocks;
-      const extent = await this.#request(this.#askedFor(blocks));
+      const extent = await this.#ask({ blocks: this.#askedFor(blocks), runBlocks: USEFUL_BLOCKS });
       if (extent === undefined) throw new NoSpaceError(missing, "this member", this.#shortage);
+      this.#pool.put(extent);
     }
   }
 
@@ -246,10 +247,10 @@ export class MemberSpace {
   }
 
   async #ask(wanted: Wanted): Promise<Extent | undefined> {
-    const { blocks, leastBlocks = 0, isOptional = false, isWhole = false } = wanted;
+    const { blocks, leastBlocks = 0, isOptional = false, isWhole = false, runBlocks } = wanted;
     try {
       const reply = await this.#link.operation(Command.takeExtent, (operation) =>
-        TakeExtentRequest.encode({ ...operation, blocks, leastBlocks, isOptional, isWhole }),
+        TakeExtentRequest.encode({ ...operation, blocks, leastBlocks, isOptional, isWhole, runBlocks }),
       );
       return ExtentMessage.decode(reply);
     } catch (error) {

@@ -10,15 +10,15 @@ interface Reservation {
   end(): Promise<void>;
 }
 
-const KINDS: Readonly<Record<string, (crowd: Crowd, holder: Contender) => Reservation>> = {
-  expiring({ world: { clock } }) {
+const KINDS = {
+  expiring({ world: { clock } }: Crowd): Reservation {
     const endMs = clock.now() + 150;
     return {
       lifetime: { expiresAtMs: clock.wallMs() + 150 },
       end: () => new Promise((resolve) => void clock.at(endMs, resolve)),
     };
   },
-  ephemeral(_crowd, { member }) {
+  ephemeral(_crowd: Crowd, { member }: Contender): Reservation {
     const owner = member.itemOwner();
     return { lifetime: { ephemeral: owner }, end: () => owner.close() };
   },
@@ -115,7 +115,7 @@ test.each(
 
 test("Z10: a reader that has seen an end finds the other writes of a transaction that came before it", async () => {
   const { crowd, one, other } = await gatherIn("cached");
-  const reservation = (KINDS["expiring"] ?? expect.unreachable())(crowd, other);
+  const reservation = KINDS.expiring(crowd);
   await crowd.finish(write(one.items, reservation.lifetime));
   await crowd.read(other, "reserved");
 
@@ -168,6 +168,6 @@ test("a slow reader of items that end one after the other gets an answer of one 
     }),
   );
 
-  expect(lives).toEqual(lives.toSorted());
+  expect(lives.lastIndexOf(false)).toBeLessThan(lives.indexOf(true));
   expect(lives.at(-1)).toBe(true);
 });

@@ -248,10 +248,11 @@ export class VolumeTrees {
   /**
    * Takes free blocks for `what`; the extent may be shorter than asked.
    *
+   * @param runBlocks - A run of this length will do in place of spared blocks.
    * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE` when nothing is free.
    */
-  async take(blocks: number, what: string): Promise<Extent> {
-    const extent = await this.free.allocate(blocks, this.#options.sizes.keptRunBlocks);
+  async take(blocks: number, what: string, runBlocks?: number): Promise<Extent> {
+    const extent = await this.free.allocate(blocks, this.#options.sizes.keptRunBlocks, runBlocks);
     if (extent === undefined) throw new NoSpaceError(blocks, what);
     return extent;
   }
@@ -278,7 +279,7 @@ export class VolumeTrees {
    * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE` when only those reserves are free; `ERR_HOLDFAST_SPACE_QUARANTINED` instead when
    *   so much is in quarantine that fencing would help.
    */
-  async takeFor(use: BlockUse, blocks: number, what: string): Promise<Extent> {
+  async takeFor(use: BlockUse, blocks: number, what: string, runBlocks?: number): Promise<Extent> {
     const roomBlocks = await this.roomFor(use);
     if (roomBlocks < 1) {
       // Deletions that cannot be written out would keep the volume full.
@@ -287,7 +288,7 @@ export class VolumeTrees {
       if (splinter !== undefined) return splinter;
       throw this.noSpace(blocks, what);
     }
-    return await this.take(Math.min(blocks, roomBlocks), what);
+    return await this.take(Math.min(blocks, roomBlocks), what, runBlocks);
   }
 
   /**

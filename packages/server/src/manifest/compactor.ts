@@ -561,7 +561,8 @@ export class Compactor {
   async #rewrite(view: ManifestView, worker: bigint): Promise<Start> {
     const { committer, sizes } = this.#options;
     const { forData, forRewrite } = await committer.read(async (trees) => ({
-      forData: await trees.roomFor("data"),
+      // Hidden items should make room before a scan loses its blocks.
+      forData: (await trees.roomFor("data")) - trees.free.sparedBlocks,
       forRewrite: await trees.roomFor("rewrite"),
     }));
     const isWanted = this.#wantedCount > 0;

@@ -36,7 +36,7 @@ export async function grantJob(
   const runEndBlocks = runEndBlocksOf([...plan.upper, ...plan.lower]);
   for (const blocks of [...plan.outputBlocks, ...(past?.asideBlocks ?? [])]) {
     for (let missing = blocks; missing > 0;) {
-      const extent = await trees.takeFor(use, missing, "a compaction");
+      const extent = await trees.takeFor(use, missing, "a compaction", 2 * (runEndBlocks + RUN_END_BLOCKS));
       const isWhole = extent.lengthBlocks >= missing;
       if (
         outputs.length === JOB_OUTPUTS_MAX ||

@@ -49,7 +49,7 @@ export class ObjectSpace {
     const roomBlocks = await this.roomBlocks(trees);
     const extent =
       roomBlocks > 0
-        ? await trees.take(Math.min(blocks, roomBlocks), "objects")
+        ? await trees.take(Math.min(blocks, roomBlocks), "objects", CHUNK_BLOCKS)
         : await takeRest(trees, { blocks, leastBlocks, chunksMax: SEARCHED_CHUNKS_MAX });
     if (extent === undefined) throw trees.noSpace(blocks, "objects");
     return extent;

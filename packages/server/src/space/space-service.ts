@@ -83,7 +83,12 @@ export class SpaceService implements Service {
     if (request.isWhole) return await this.#grantRun(trees, rid, request.blocks);
     const isForData = request.leastBlocks === 0 || (await trees.roomFor("data")) >= request.leastBlocks;
     const blocks = Math.min(isForData ? request.blocks : request.leastBlocks, MEMBER_GRANT_BLOCKS_MAX);
-    const extent = await trees.takeFor(isForData ? "data" : "accepted", blocks, "a member");
+    const extent = await trees.takeFor(
+      isForData ? "data" : "accepted",
+      blocks,
+      "a member",
+      request.runBlocks,
+    );
     await trees.members.grant(rid, extent);
     return ExtentMessage.encode(extent);
   }
