@@ -43,6 +43,7 @@ import { nodeClock, nodeRandom } from "@holdfast/platform-node";
 import { makeWrittenInPlace } from "./copy-on-write.ts";
 import { claimFile, type FileClaim } from "./file-claim.ts";
 import { narrowMode } from "./file-privacy.ts";
+import { findForeignData } from "./foreign-data.ts";
 
 /** What the volume is to be like. */
 export interface MakeVolumeOptions {
@@ -130,7 +131,7 @@ export async function makeVolumeBy(
   try {
     if (isForced) await refuseOpen(url, place);
     // Another process may have made one before this one had the claim.
-    else await refuseUsed(url, await placeAt(url));
+    else await refuseUsed(url, await placeAt(url), signal);
     const isEmpty = place.type === "nothing" || (place.type === "file" && place.sizeBytes === 0n);
     if (isEmpty) await makeWrittenInPlace(pathOf(url));
     if (sizeBytes !== undefined)
@@ -227,7 +228,7 @@ async function refuseLarge(url: string, place: Place, sizeBytes: bigint): Promis
   );
 }
 
-async function refuseUsed(url: string, place: Place): Promise<void> {
+async function refuseUsed(url: string, place: Place, signal: AbortSignal | undefined): Promise<void> {
   if (place.type === "nothing" || (place.type === "file" && place.sizeBytes === 0n)) return;
   if (place.type === "file" && place.sizeBytes < DEVICE_BYTES_MIN) throw usedError(url, "data");
   const device = await openBlockDevice(url, { isReadOnly: true });
@@ -236,6 +237,9 @@ async function refuseUsed(url: string, place: Place): Promise<void> {
   } finally {
     await device.close();
   }
+  // Reading a whole disk would take hours.
+  const offset = place.type === "file" ? await findForeignData(pathOf(url), signal) : undefined;
+  if (offset !== undefined) throw usedError(url, `data (at byte ${offset})`);
 }
 
 async function refuseContent(url: string, device: OpenedBlockDevice): Promise<void> {

@@ -89,6 +89,13 @@ describe("without --force mkfs refuses, and changes nothing:", () => {
     await writeFile(path, Buffer.concat([Buffer.alloc(5000), Buffer.from("x"), Buffer.alloc(16 << 20)]));
     expect(await refusal(path)).toMatch(/holds data \(at byte 5000\)/);
   });
+
+  test("data that begins far behind the start of a file", async () => {
+    const path = place.path("image.raw");
+    await writeFile(path, Buffer.concat([Buffer.alloc(9_000_000), Buffer.from("x"), Buffer.alloc(8 << 20)]));
+
+    expect(await refusal(path)).toMatch(/holds data \(at byte 9000000\)/);
+  });
 });
 
 test("--force formats no volume that a voter has open: it would wipe out the new one", async () => {
