@@ -118,7 +118,7 @@ export interface ConfigWishes {
   readonly membersMin: number;
   readonly membersMax: number;
   readonly chaosMs?: number | undefined;
-  /** True: members differ in their times, whatever the seed draws. */
+  /** True: members differ in their times, whatever the seed draws, and no fence agent ends them. */
   readonly hasMixedTimes?: boolean | undefined;
 }
 
@@ -152,7 +152,11 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
   const contenders = random.fork("contenders");
   const drift = random.fork("drift");
   const network = random.fork("network");
-  const volume = drawVolume(random.fork("volume"), voterCount);
+  const hasMixedTimes = wishes.hasMixedTimes === true || random.fork("times").chance(RARE);
+  const drawn = drawVolume(random.fork("volume"), voterCount);
+  // A fence agent would kill an evicted member before it could read anything stale.
+  const volume =
+    wishes.hasMixedTimes === true ? { ...drawn, isFenced: false, sizeMiB: USUAL_MIB, termsMax: 256 } : drawn;
   const damage = drawDamage(random.fork("damage"));
   return {
     hostCount,
@@ -168,7 +172,7 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
     },
     sessions: drawSessions(random.fork("sessions")),
     driftPpmMax: drift.chance(RARE) ? 1000 : 200,
-    hasMixedTimes: wishes.hasMixedTimes === true || random.fork("times").chance(RARE),
+    hasMixedTimes,
     lockerCount: random.fork("lockers").pick([0, 0, 1, 2]) ?? 0,
     isWatched: random.fork("watchers").chance(RARE) && volume.sizeMiB === USUAL_MIB && damage !== "anything",
     objects: NO_OBJECTS,

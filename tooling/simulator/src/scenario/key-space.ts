@@ -24,6 +24,9 @@ const GROUP_RANGES = ["Y", "Z", "a"];
 /** The key of visitors that fall silent, in a lock range of its own. */
 export const ABSENCE_KEY = "N-absence";
 
+/** The key of members that stand still, in a lock range of its own. */
+export const STANDSTILL_KEY = "M-standstill";
+
 /** The keys of one run. */
 export class KeySpace {
   /** Keys that all clients use. */
@@ -34,7 +37,10 @@ export class KeySpace {
   readonly #all: ReadonlySet<string>;
   readonly #stem: string;
 
-  constructor({ keyCount, rangeCount, groupCount, clientCount, keyStemBytes, visitorCount }: LoadConfig) {
+  constructor(
+    { keyCount, rangeCount, groupCount, clientCount, keyStemBytes, visitorCount }: LoadConfig,
+    further: readonly string[] = [],
+  ) {
     this.#stem = "/".repeat(keyStemBytes);
     this.common = Array.from({ length: keyCount }, (_, index) => {
       const first = String.fromCharCode(97 + (index % rangeCount) * 3);
@@ -45,7 +51,7 @@ export class KeySpace {
       keys: GROUP_RANGES.map((range) => `${range}${this.#stem}-group-${group}`),
     }));
     const own = Array.from({ length: clientCount }, (_, client) => this.own(client)).flat();
-    this.single = [...this.common, ...own, ...(visitorCount > 0 ? [ABSENCE_KEY] : [])];
+    this.single = [...this.common, ...own, ...(visitorCount > 0 ? [ABSENCE_KEY] : []), ...further];
     this.#all = new Set([...this.single, ...this.groups.flatMap(({ keys }) => keys)]);
   }
 

@@ -9,10 +9,10 @@ const { session } = DEFAULT_MEMBER_TIMING;
 const PATIENT: MemberTiming = {
   ...DEFAULT_MEMBER_TIMING,
   session: { ...session, heartbeatMs: 250, peerTimeoutMs: 600 },
-  leaseMs: 2500,
+  leaseMs: 4000,
   ownLeaseMs: 1200,
-  recoveryMs: 2600,
-  memberTimeoutMs: 2600,
+  recoveryMs: 4100,
+  memberTimeoutMs: 4100,
 };
 
 /** Its time-out is shorter than a default lease. */

@@ -27,7 +27,7 @@ import type { Cluster } from "./cluster.ts";
 import { SessionLoad } from "../sessions/session-load.ts";
 import { Counters } from "./counters.ts";
 import { describeError, Fleet } from "./fleet.ts";
-import { KeySpace } from "./key-space.ts";
+import { KeySpace, STANDSTILL_KEY } from "./key-space.ts";
 import { Recorder } from "./recorder.ts";
 import { isExcused } from "./excuses.ts";
 import { toViolation, type Violation } from "./violation.ts";
@@ -169,7 +169,8 @@ class Scenario {
     };
     const fleet = new Fleet({ ...base, ...crew, cluster, onLog: hear, onViolation });
     this.#recorder = new Recorder(world, `seed ${seed}, ${hostCount} members`);
-    const keys = new KeySpace(load);
+    const hasStandstills = config.hasMixedTimes && load.clientCount > 0;
+    const keys = new KeySpace(load, hasStandstills ? [STANDSTILL_KEY] : []);
     this.#workload = new Workload({
       world,
       counters,
@@ -178,6 +179,7 @@ class Scenario {
       keys,
       load,
       contenderCount: config.contenderCount,
+      hasStandstills,
       onViolation,
     });
     this.#nemesis = new Nemesis({ ...base, fleet });

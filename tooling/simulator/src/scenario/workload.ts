@@ -9,12 +9,15 @@ import { ClientCalls, type ClientCallsOptions } from "./client-calls.ts";
 import type { KeyWrite } from "./cluster.ts";
 import { ContentionLoad } from "./contention-load.ts";
 import type { Host } from "./fleet.ts";
+import { playStandstill } from "./standstill.ts";
 import { padValue } from "./values.ts";
 
 /** What a workload works with. */
 export interface WorkloadOptions extends ClientCallsOptions {
   readonly load: LoadConfig;
   readonly contenderCount: number;
+  /** True: one more client lets members stand still (standstill.ts). */
+  readonly hasStandstills: boolean;
 }
 
 const NOBODY_UP_MS = 50;
@@ -41,6 +44,11 @@ const RUDE_PROBABILITY = 0.3;
 
 /** So many visitors stand still for a while before their operation. */
 const ABSENCE_PROBABILITY = 0.2;
+
+const STANDSTILL_GAP_MAX_MS = 1000;
+
+/** The number of the client that plays standstills, just below those of visitors. */
+const STANDSTILL_CLIENT = 999;
 
 /** Numbers of visitors among clients, behind those of all clients. */
 const FIRST_VISITOR = 1000;
@@ -73,6 +81,7 @@ export class Workload {
     for (let client = 0; client < load.clientCount; client++)
       this.#run(this.#client(client, this.#random.fork(`client-${client}`)));
     for (const client of this.#contention.start(() => this.#isStopping)) this.#run(client);
+    if (this.#options.hasStandstills) this.#run(this.#standStill(this.#random.fork("standstills")));
     fleet.visitors.forEach((host, index) =>
       this.#run(this.#visit(host, FIRST_VISITOR + index, this.#random.fork(`visitor-${index}`))),
     );
@@ -112,6 +121,17 @@ export class Workload {
       if (host === undefined) await world.sleep(NOBODY_UP_MS);
       else if (watched === undefined) await this.#operate(client, host, random);
       else await this.#calls.get(host, client, watched);
+    }
+  }
+
+  async #standStill(random: RandomStream): Promise<void> {
+    const { world, fleet } = this.#options;
+    const newWrite = (key: string): KeyWrite => this.#newWrite(key, random, 0);
+    const options = { world, fleet, calls: this.#calls, random, newWrite };
+    for (;;) {
+      await world.sleep(random.range(0, STANDSTILL_GAP_MAX_MS));
+      if (this.#isStopping) return;
+      await playStandstill(STANDSTILL_CLIENT, options, () => this.#isStopping);
     }
   }
 
