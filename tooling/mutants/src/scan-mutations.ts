@@ -12,13 +12,18 @@ const UNSPARED: Edit = {
 export const SCAN_MUTATIONS: readonly Mutation[] = [
   {
     rule: "scan-locks-together",
-    omission: "a scan gives up each further lock before it takes its moment",
+    omission: "a scan takes its locks one after the other, and a moment under each",
     edits: [
       {
         file: `${SCANS}/scan.ts`,
-        text: "const { held, result } = await sources.route(callOf(scan, locked));",
-        replacement: `for (const lock of locked.slice(1)) releaseAll((await sources.route(callOf(scan, [lock]))).held ?? new Map());
-          const { held, result } = await sources.route(callOf(scan, locked.slice(0, 1)));`,
+        text: 'const { items, walk, release } = await firstPage(sources, scan, "lasting");',
+        replacement: `const locks = sources.ranges.within(scan.range);
+          if (locks.length > 1 && limit === Infinity) {
+            for (const lock of scan.isReverse ? locks.toReversed() : locks)
+              yield* scanPages(sources, { ...scan, range: overlapOf(scan.range, lock.range) });
+            return;
+          }
+          const { items, walk, release } = await firstPage(sources, scan, "lasting");`,
       },
     ],
   },
