@@ -1,28 +1,11 @@
 import { MIB } from "@holdfast/environment";
+import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
-import type { Dataset, Entry } from "../../src/index.ts";
 import { gather } from "../served/crowd.ts";
 import { listed, sleep, withPast, write } from "../snapshots/past-rig.ts";
 import { MemberWorld, textOf } from "../world/member-world.ts";
+import { generationsOf, KEYS, rewrite, scanThroughFailOvers, UNCACHED } from "./generations.ts";
 import { gatherIn, numbered, STATES } from "./ranges.ts";
-
-const KEYS = ["a", "m", "z"].flatMap((prefix) => numbered(prefix, 700));
-
-/** Without caches, each page of a scan is read from the device. */
-const UNCACHED = { storeLimits: { readCacheBytesMax: 0, blockCacheBytesMax: 0 } };
-
-function rewrite(items: Dataset, generation: number, keys = KEYS): Promise<void> {
-  return items.batch(keys.map((key) => ({ key, value: `${generation} `.padEnd(500, "x") })));
-}
-
-async function generationsOf(entries: AsyncIterable<Entry>): Promise<Record<string, number>> {
-  const counts: Record<string, number> = {};
-  for await (const { value } of entries) {
-    const [generation = ""] = textOf(value)?.split(" ") ?? [];
-    counts[generation] = (counts[generation] ?? 0) + 1;
-  }
-  return counts;
-}
 
 test.each(STATES)(
   "W6: a count never misses an item that moves between first bytes, in a %s range",
@@ -65,28 +48,16 @@ test("W8: a slow scan keeps its moment while writers use the whole volume severa
 });
 
 test("W9: a slow scan keeps its moment through fail-overs", async () => {
-  const world = await MemberWorld.format({ sizeBytes: 128 * MIB });
-  let writer = await world.open();
-  const reader = await world.open({ ...UNCACHED, listenAddress: undefined });
-  const rewriteOften = async (): Promise<void> => {
-    const items = await writer.member.dataset();
-    for (let round = 0; round < 8; round += 1)
-      await rewrite(items, 1).then(() => writer.member.store.flush());
-    await rewrite(items, 2);
-  };
-  await world.finish(writer.member.dataset().then((items) => rewrite(items, 0)));
-  const scan = (await reader.member.dataset()).scan();
-  await world.finish(scan.next());
+  expect(await scanThroughFailOvers()).toEqual({ 0: KEYS.length - 1 });
+});
 
-  for (let count = 0; count < 3; count += 1) {
-    await world.finish(rewriteOften());
-    const next = await world.open();
-    writer.host.kill();
-    writer = next;
-  }
-  await world.finish(rewriteOften());
+test("W9: that scan expires unless its member names its blocks to each new server", async () => {
+  const mutant = await importMutant<{ scanThroughFailOvers: typeof scanThroughFailOvers }>(
+    new URL("generations.ts", import.meta.url),
+    ["spared-is-reported"],
+  );
 
-  expect(await world.finish(generationsOf(scan))).toEqual({ 0: KEYS.length - 1 });
+  await expect(mutant.scanThroughFailOvers()).rejects.toMatchObject({ code: "ERR_HOLDFAST_SCAN_EXPIRED" });
 });
 
 test("W7: when the volume needs the space of a scan's moment, the writers get it and the scan says so", async () => {
