@@ -37,7 +37,7 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "adopt-from-the-top" },
   { name: "adopt-from-both-copies", aim: ["--faults", "crash-at-write,power-loss-at-write"] },
   { name: "lease-ends", aim: ["--faults", "outlast-lease", "--chaos", "8000"] },
-  { name: "eviction-waits-for-lease", aim: ["--faults", "outlast-lease", "--chaos", "8000"] },
+  { name: "eviction-waits-for-lease", aim: ["--mixed-times", "--faults", "wall-jump", "--chaos", "8000"] },
   { name: "own-lease-is-short", aim: ["--faults", "outlast-lease", "--chaos", "8000"] },
   { name: "timeout-of-the-member", aim: ["--mixed-times", "--faults", "wall-jump", "--chaos", "8000"] },
   { name: "grace-of-the-member", aim: ["--mixed-times", "--faults", "wall-jump", "--chaos", "8000"] },
