@@ -22,6 +22,7 @@ import {
 } from "./messages.ts";
 import { LastWrites } from "./last-writes.ts";
 import { OwnParts } from "./parts.ts";
+import { RequestBudget } from "./request-budget.ts";
 import type { Departure, Shipping } from "./shipping.ts";
 import type { LogWriter } from "../watch/log-writer.ts";
 
@@ -57,6 +58,7 @@ export class Router {
   /** The served ranges, and when a server last said so. */
   readonly #advice: Map<string, { readonly term: bigint; readonly atMs: number }> = new Map();
   readonly #askedAhead: WeakSet<CachedRange> = new WeakSet();
+  readonly #budget: RequestBudget = new RequestBudget();
 
   constructor(ports: StorePorts, shipping: Shipping, logs: LogWriter) {
     this.#logs = logs;
@@ -176,20 +178,23 @@ export class Router {
    * Fetches the locks that are neither cached nor served, all at once, and holds none meanwhile. A reader of many ranges that waited for them
    * one by one would keep the writers of the first range waiting for a paused holder of the last.
    */
-  async #gatherLocks(
+  #gatherLocks(
     call: Pick<Call, "wanted" | "signal"> & { readonly shipment: Shipment | undefined },
   ): Promise<void> {
     const { wanted, shipment, signal } = call;
-    const fetching: Promise<void>[] = [];
-    for (const [{ range }, mode] of wanted) {
-      const cached =
-        shipment === undefined
-          ? this.#ports.locks.tryAcquire(range, mode)
-          : this.tryFor(range, mode, () => keysOf(shipment, range));
-      if (cached !== undefined) cached.release();
-      else fetching.push(this.acquireUnlessServed(range, mode, signal).then((hold) => hold?.release()));
-    }
-    await Promise.all(fetching);
+    const ask = (): readonly Promise<void>[] => {
+      const fetching: Promise<void>[] = [];
+      for (const [{ range }, mode] of wanted) {
+        const cached =
+          shipment === undefined
+            ? this.#ports.locks.tryAcquire(range, mode)
+            : this.tryFor(range, mode, () => keysOf(shipment, range));
+        if (cached !== undefined) cached.release();
+        else fetching.push(this.acquireUnlessServed(range, mode, signal).then((hold) => hold?.release()));
+      }
+      return fetching;
+    };
+    return this.#budget.run(ask, signal);
   }
 
   async #followAdvice(server: StoreServer, call: Call): Promise<Route | undefined> {

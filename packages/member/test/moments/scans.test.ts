@@ -130,3 +130,14 @@ test("Z11: a slow scan shows the items that lived at its moment, and only those"
       expect((await listed(scan)).slice(1099)).toEqual(["z ends later=", "z owner closes later="]);
     expect(await there.count({ prefix: "z" })).toBe(0);
   }));
+
+test("counts of many datasets at once do not overload the member's session", async () => {
+  const world = await MemberWorld.format();
+  const { member } = await world.open();
+  const datasets = [];
+  for (const name of numbered("d", 70)) datasets.push(await world.finish(member.createDataset(name)));
+
+  const counts = await world.finish(Promise.all(datasets.map((items) => items.count())));
+
+  expect(counts).toEqual(datasets.map(() => 0));
+});
