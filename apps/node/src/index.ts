@@ -44,6 +44,7 @@ export {
   GrowRefusedError,
   type MemberReport,
   type MemberTiming,
+  type SomeTiming,
   NoRestError,
   NoSpaceError,
   ReadOnlyError,

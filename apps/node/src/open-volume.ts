@@ -39,7 +39,7 @@ import {
 import type { LockList } from "@holdfast/lock-protocol";
 import {
   type BackupOptions,
-  checkTiming,
+  completeTiming,
   checkVotes,
   ClosedError,
   type CloseOptions,
@@ -56,7 +56,7 @@ import {
   openReadOnly,
   ReadOnlyError,
   type MemberReport,
-  type MemberTiming,
+  type SomeTiming,
   openMember,
   OpenTimeoutError,
   readSuper,
@@ -116,8 +116,8 @@ export interface OpenVolumeOptions {
   readonly device?: string;
   /** Name of this process in `holdfast status`, 1 to 128 bytes; default host and process id. */
   readonly name?: string;
-  /** Time limits; see docs/operations. */
-  readonly timing?: MemberTiming;
+  /** Time limits that differ from the defaults; see docs/operations/timing.md. */
+  readonly timing?: SomeTiming;
   /** How long others wait for this process's named locks when it falls silent: 100 to 600,000 ms, 5,000 by default. */
   readonly lockLeaseMs?: number;
   /** Campaigns with so many votes, whatever the volume asks for: for tools that take the place of voters that are away. */
@@ -170,7 +170,7 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = {
   fsid: bigintIn(0n, U64_MAX),
   device: checkText,
   name: checkText,
-  timing: (_name, value) => checkTiming(value as MemberTiming),
+  timing: (_name, value) => void completeTiming(value as SomeTiming),
   lockLeaseMs: checkLockLease,
   votes: (_name, value) => checkVotes(value as number),
   fenceAgent: checkText,
@@ -553,7 +553,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       growsToBlocks: options.growsToBlocks,
       ...(listen === false ? {} : { listenAddress: listen }),
       ...(fsid === undefined ? {} : { expectedFsid: fsid }),
-      ...(timing === undefined ? {} : { timing }),
+      ...(timing === undefined ? {} : { timing: completeTiming(timing) }),
       ...(votes === undefined ? {} : { votes }),
       ...(signal === undefined ? {} : { signal }),
       openTimeoutMs: Math.max(0, limit.untilMs - nodePorts.clock.now()),

@@ -170,6 +170,8 @@ export {
   VolumeTooSmallError,
   canJudge,
   checkTiming,
+  completeTiming,
+  type SomeTiming,
   checkVotes,
   evictGenerationOf,
   fenceRefused,

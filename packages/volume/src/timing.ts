@@ -5,7 +5,13 @@
  * cached locks only while its lease runs, and no server breaks a silent member's locks before that lease is over.
  * Members may differ in their times: a server waits for each member at least as long as that member's own times say.
  */
-import { checkFields, numberIn, objectWith, type OptionChecks } from "@holdfast/environment";
+import {
+  checkFields,
+  checkUnknownFields,
+  numberIn,
+  objectWith,
+  type OptionChecks,
+} from "@holdfast/environment";
 import { checkSessionTiming, DEFAULT_SESSION_TIMING, type SessionTiming } from "@holdfast/net-reliable";
 import { checkQuorumTiming, DEFAULT_QUORUM_TIMING, type QuorumTiming } from "@holdfast/quorum";
 
@@ -71,6 +77,32 @@ const MEMBER_TIMING: OptionChecks<MemberTiming> = {
   closeMs: ms,
 };
 
+/** Some times of a member. */
+export interface SomeTiming extends Partial<Omit<MemberTiming, "session" | "quorum">> {
+  readonly session?: Partial<SessionTiming>;
+  readonly quorum?: Partial<QuorumTiming>;
+}
+
+/** The given times, and the defaults for the others. @throws TypeError or RangeError that names a time. */
+export function completeTiming(given: SomeTiming): MemberTiming {
+  const own = completed("timing", given, DEFAULT_MEMBER_TIMING, MEMBER_TIMING);
+  const session = completed("timing.session", own.session, DEFAULT_MEMBER_TIMING.session);
+  const timing = {
+    ...own,
+    session,
+    quorum: completed("timing.quorum", own.quorum, DEFAULT_MEMBER_TIMING.quorum),
+  };
+  checkTiming(timing);
+  return timing;
+}
+
+function completed<T extends object>(name: string, given: object, defaults: T, known: object = defaults): T {
+  objectWith()(name, given);
+  checkUnknownFields(name, given, known);
+  const fields = Object.keys(known).map((field): [string, unknown] => [field, Reflect.get(given, field)]);
+  return { ...defaults, ...Object.fromEntries(fields.filter(([, value]) => value !== undefined)) };
+}
+
 /** The longest courtesy. The default outlasts a stop in a debugger or the repair of a network. */
 export function courtesyMsOf(timing: Pick<MemberTiming, "courtesyMs">): number {
   return timing.courtesyMs ?? 3_600_000;
@@ -99,7 +131,9 @@ export function checkTiming(timing: MemberTiming): void {
   checkSessionTiming(session, quorum.electionTimeoutMs + recoveryMs);
   const breakMs = Math.min(recoveryMs, memberTimeoutMs);
   if (leaseIsOverMs(leaseMs) >= breakMs)
-    throw new RangeError(`a lease of ${leaseMs} ms is not over when locks are broken after ${breakMs} ms`);
+    throw new RangeError(
+      `a lease of ${leaseMs} ms is not over when locks are broken after ${breakMs} ms: recoveryMs and memberTimeoutMs must be more than ${CLOCK_RATE_MARGIN} times leaseMs`,
+    );
   if (!(ownLeaseMs > 0 && ownLeaseMs <= leaseMs))
     throw new RangeError(`ownLeaseMs is more than 0 and at most leaseMs, ${leaseMs}, not ${ownLeaseMs}`);
 }
