@@ -35,8 +35,8 @@ export abstract class HoldfastError<Code extends string = string, F extends Fact
   }
 }
 
-/** Facts that hold an address as a user gave it. */
-const ADDRESS_FACTS = ["address", "device", "origin", "url"] as const;
+/** Facts that hold an address as a user gave it, or a name in whose place a key may stand. */
+const ADDRESS_FACTS = ["address", "dataset", "device", "origin", "url"] as const;
 
 function withoutSecretAddresses<F extends Facts>(message: string, facts: F): { message: string; facts: F } {
   const shown = { message, facts };

@@ -15,7 +15,7 @@ const SYNONYMS: readonly (readonly [RegExp, string])[] = [
   [/^(count|size|length)$/, "end"],
   [/^(asc|ascending|desc|descending|backwards?|direction|order|orderby|sort|sortby)$/, "reverse"],
   [/^expires?at/, "expiresAtMs"],
-  [/^(expir.*|ttl|ttlms|ex|px|maxage|maxagems)$/, "expiresMs"],
+  [/^(expir.*|ttl|ttlms|ex|px|maxage|maxagems|lifetime|lifetimems)$/, "expiresMs"],
   [/^ephem/, "ephemeral"],
   [/^(shared?|exclusive|read|reader|write|writer|readonly|type|kind)$/, "mode"],
   [/^(nx|ifnotexists|ifmissing|exclusive)$/, "ifAbsent"],

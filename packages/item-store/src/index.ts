@@ -145,6 +145,7 @@ export type { VolumeChange } from "./datasets/changes.ts";
 export { DatasetDestroyedError } from "./datasets/life.ts";
 export { deleteRemains } from "./datasets/remains.ts";
 export { spareMoment } from "./datasets/spare-moment.ts";
+export { type PartOptions, partSignalOf, readWith } from "./datasets/part-options.ts";
 export { openCursor, type TransactionPart } from "./datasets/transaction-part.ts";
 export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
 export { refuseForeignBounds, refuseMisnamedValue } from "./datasets/misnamed-fields.ts";

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { inspect } from "node:util";
 import { expect, test } from "vitest";
 import type {
   Dataset,
@@ -311,4 +312,63 @@ test("a wrong or cancelled call is refused by itself, and calls after the end ar
     "TypeError",
     1,
   ]);
+});
+
+const SIDES = ["items", "local"] as const;
+
+test.each(SIDES)(
+  "a transaction of %s does not delete when it is given a condition that it lacks",
+  async (side) => {
+    const items = (await fresh(`conditions-${side}`))[side].as("text");
+    await items.put("a", "1");
+    const run = (body: (transaction: EncodedTransaction<string>) => unknown): Promise<unknown> =>
+      items.transaction(async (transaction) => await body(transaction));
+    const [unknown, signal] = [{ ifEquals: "7", signal: undefined }, AbortSignal.abort()];
+
+    await expect(run((transaction) => transaction.delete("a", unknown))).rejects.toThrow(/has no "ifEquals"/);
+    await expect(run((transaction) => transaction.get("a", unknown))).rejects.toThrow(/has no "ifEquals"/);
+    expect(await codeOf(run((transaction) => transaction.get("a", { signal })))).toBe("CANCELLED");
+    expect(await codeOf(run((transaction) => transaction.getMany(["a"], signal)))).toBe("CANCELLED");
+    expect(await codeOf(run((transaction) => transaction.lifetime("a", signal)))).toBe("CANCELLED");
+    expect(await run((transaction) => Promise.all(["a", "b"].map(transaction.get, transaction)))).toEqual([
+      "1",
+      undefined,
+    ]);
+  },
+);
+
+test.each(SIDES)("a signal ends a transaction of %s whose body never does", async (side) => {
+  const items = (await fresh(`hanging-${side}`))[side].as("text");
+  const cancel = new AbortController();
+
+  const running = items.transaction(async (transaction) => {
+    transaction.put("a", await transaction.get("a").then(String));
+    cancel.abort();
+    await new Promise(() => {});
+  }, cancel.signal);
+
+  expect(await codeOf(running)).toBe("CANCELLED");
+  expect(await items.get("a")).toBeUndefined();
+});
+
+test.each(SIDES)("a put of %s with a `lifetime` stores no permanent item", async (side) => {
+  const items = (await fresh(`misnamed-${side}`))[side];
+  const options = { lifetime: 100, signal: undefined };
+
+  await expect(items.put("a", "1", options)).rejects.toThrow(/"expiresMs" is meant/);
+});
+
+test("a key in the place of a dataset's name is not shown", async () => {
+  const { client } = await fresh("misplaced-key");
+  const secret = KEY.slice(KEY.indexOf(":") + 1);
+
+  for (const call of [
+    () => client.dataset(KEY),
+    () => volume.dataset(KEY),
+    () => volume.createDataset(KEY),
+  ]) {
+    const shown = await call().then(String, (error: unknown) => inspect(error));
+    expect(shown).toContain("app:***");
+    expect(shown).not.toContain(secret);
+  }
 });

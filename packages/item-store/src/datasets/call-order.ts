@@ -15,12 +15,15 @@ export class CallOrder {
     return this.#waitingCount === 0;
   }
 
+  /** True if a call has ever had to wait. */
+  get hasQueued(): boolean {
+    return this.#turn !== undefined;
+  }
+
   /** Begins a read after the earlier writes. Later calls do not wait for its result. */
-  async after<T>(read: () => Promise<T>): Promise<T> {
-    if (this.isIdle) return await read();
-    return await (
-      await this.alone(async () => ({ result: read() }))
-    ).result;
+  after<T>(read: () => Promise<T>): Promise<T> {
+    if (this.isIdle) return read();
+    return this.alone(async () => ({ result: read() })).then(({ result }) => result);
   }
 
   /** Runs a call that reads and then writes. Later calls wait for it. */
@@ -49,9 +52,8 @@ export class CallOrder {
   /** Resolves when all writes are made. @throws the first error of a call that returns nothing. */
   async finish(): Promise<void> {
     // Also when idle: the error of the last call may still be on its way.
-    if (this.#turn !== undefined)
-      do await this.#turn.run(async () => {});
-      while (!this.isIdle);
+    do await this.#turn?.run(async () => {});
+    while (!this.isIdle);
     if (this.#failure !== undefined) throw this.#failure.error;
   }
 }

@@ -1,7 +1,7 @@
 /*
  * The names of datasets: parts that are easy to type and to read, joined by slashes.
  */
-import { checkText } from "@holdfast/environment";
+import { checkText, withoutSecrets } from "@holdfast/environment";
 
 /** Number of the dataset that every volume has. */
 export const MAIN_DATASET = 1n;
@@ -36,6 +36,6 @@ export function checkDatasetName(argument: string, name: string): void {
   checkText(argument, name);
   if (!isDatasetName(name))
     throw new RangeError(
-      `"${name}" cannot name a dataset: 1 to ${DATASET_PART_LENGTH_MAX} letters, digits, dots, dashes and underscores can, with a letter or digit first; "/" joins up to ${DATASET_DEPTH_MAX} such parts, ${DATASET_NAME_LENGTH_MAX} characters in all`,
+      `"${withoutSecrets(name)}" cannot name a dataset: 1 to ${DATASET_PART_LENGTH_MAX} letters, digits, dots, dashes and underscores can, with a letter or digit first; "/" joins up to ${DATASET_DEPTH_MAX} such parts, ${DATASET_NAME_LENGTH_MAX} characters in all`,
     );
 }

@@ -19,13 +19,16 @@ import type { CallOrder } from "./call-order.ts";
 import { bytesOf } from "./changes.ts";
 import type { Bytes, DatasetTransaction, Entry, ScanOptions } from "./dataset.ts";
 import { getMany } from "./get-many.ts";
+import { type PartOptions, partSignalOf, readWith } from "./part-options.ts";
 import { scanPlanOf, type ScanPlan } from "./scan-options.ts";
 
 /** The part of a transaction that concerns one dataset. Its calls take effect in their order, and each sees the writes before it. */
 export interface TransactionPart extends DatasetTransaction {
+  get(key: Bytes, options?: PartOptions): Promise<Uint8Array | undefined>;
   /** The values of several keys in their order, read concurrently. Await it before writing one of these keys. */
-  getMany(keys: readonly Bytes[]): Promise<(Uint8Array | undefined)[]>;
+  getMany(keys: readonly Bytes[], options?: PartOptions): Promise<(Uint8Array | undefined)[]>;
   put(key: Bytes, value: Bytes, options?: PutOptions): void;
+  delete(key: Bytes, options?: PartOptions): void;
   /**
    * Items in key order, under the writes that were made before the first step. The transaction depends on the range up to the last item that
    * it has taken, or on all of it if the loop reaches the end: no other item appears there before the commit.
@@ -38,7 +41,7 @@ export interface TransactionPart extends DatasetTransaction {
   /** Like `Dataset.increment`. */
   increment(key: Bytes, by?: number, options?: WriteOptions | AbortSignal): Promise<number>;
   /** How long an item will live; undefined if there is none. */
-  lifetime(key: Bytes): Promise<ItemLifetime | undefined>;
+  lifetime(key: Bytes, options?: PartOptions): Promise<ItemLifetime | undefined>;
 }
 
 /** What the parts of one run share. */
@@ -71,16 +74,17 @@ export function partOf(run: Run, binding: Binding): TransactionPart {
     return hasLifetime(stored) ? copyBytes(userValueOf(stored)) : stored;
   };
   const part: OwnPart = {
-    get: async (key) => await get(keys.key(key)),
-    getMany: (userKeys) => getMany(keys, userKeys, get),
+    get: async (key, options) => await readWith(options, () => get(keys.key(key))),
+    getMany: async (userKeys, options) => await readWith(options, () => getMany(keys, userKeys, get)),
     put: (key, value, options) => calls.put(keys.key(key), bytesOf("value", value), putOptionsOf(options)),
-    delete(key) {
+    delete(key, options) {
       const own = keys.key(key);
+      partSignalOf(options);
       order.write(() => inner.del(own));
     },
-    async lifetime(key) {
+    async lifetime(key, options) {
       const own = keys.key(key);
-      const stored = await order.after(() => calls.read(own));
+      const stored = await readWith(options, () => order.after(() => calls.read(own)));
       return stored && lifetimes.remaining(stored);
     },
     async increment(key, by = 1, options) {

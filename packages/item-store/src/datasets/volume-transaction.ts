@@ -28,6 +28,7 @@ export async function transactAcross<T>(
 ): Promise<T> {
   checkFunction("run", run);
   let stay: Deferred<void> | undefined;
+  let hasFailed = false;
   const enter = (lives: ReadonlySet<Life>): Promise<void> =>
     new Promise((resolve, reject) => {
       stay = deferred();
@@ -46,10 +47,11 @@ export async function transactAcross<T>(
     const shared: Run = { inner, order: new CallOrder(), signal };
     try {
       const result = await run(volumeTransactionOf(store, shared, lives));
-      await shared.order.finish();
+      if (shared.order.hasQueued) await shared.order.finish();
       return result;
     } finally {
-      if (lives.size > 0) await enter(lives);
+      // The body of a cancelled transaction may end later, and nobody would leave its gates.
+      if (lives.size > 0 && !hasFailed) await enter(lives);
     }
   };
   try {
@@ -57,6 +59,7 @@ export async function transactAcross<T>(
     stay?.resolve();
     return result;
   } catch (error) {
+    hasFailed = true;
     stay?.reject(error);
     throw error;
   }

@@ -4,6 +4,7 @@
 import { copyBytes } from "@holdfast/environment";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
+import { ScanExpiredError } from "../errors.ts";
 import type { Operation } from "../group-commit.ts";
 import { hasEnded } from "../lifetimes/lifetimes.ts";
 import { AliveTally } from "../lifetimes/seen-alive.ts";
@@ -44,6 +45,8 @@ export class Body implements LivingTransaction, Watcher {
   readPosition = 0;
   /** True while all reads were served from what was given. */
   isOfOneMoment: boolean;
+  /** True if the volume has taken back the space of a moment that the run read from. */
+  hasExpired = false;
   readonly #sources: TransactionSources;
   readonly #given: Given;
   readonly #signal: AbortSignal | undefined;
@@ -70,10 +73,13 @@ export class Body implements LivingTransaction, Watcher {
     return this.#cursors.flatMap(({ dependency }) => dependency ?? []);
   }
 
-  async get(key: Key): Promise<Uint8Array | undefined> {
+  get(key: Key): Promise<Uint8Array | undefined> {
+    return this.#get(key, keyName(key));
+  }
+
+  async #get(key: Key, name: string): Promise<Uint8Array | undefined> {
     this.#checkOpen();
     const { watches, ranges, commits } = this.#sources;
-    const name = keyName(key);
     const known = this.writes.get(name) ?? this.reads.get(name);
     if (known !== undefined) return known.value;
     this.#checkRoom();
@@ -100,8 +106,9 @@ export class Body implements LivingTransaction, Watcher {
   }
 
   async getLiving(key: Key): Promise<Uint8Array | undefined> {
-    const isOwn = this.writes.get(keyName(key)) !== undefined;
-    const stored = await this.get(key);
+    const name = keyName(key);
+    const isOwn = this.writes.get(name) !== undefined;
+    const stored = await this.#get(key, name);
     if (!hasLifetime(stored)) return stored;
     if (isOwn) return this.#ownWrite({ key, value: stored }).value;
     const [header, lifetime] = [keyName(stored.subarray(0, LIFETIME_BYTES)), readLifetime(stored)];
@@ -119,6 +126,7 @@ export class Body implements LivingTransaction, Watcher {
       scan: (limit) => this.#committedPages({ ...scan, limit }),
       alive: this.alive,
       check: () => this.#checkOpen(),
+      fail: (error) => this.#fail(error),
     });
     this.#cursors.push(cursor);
     return cursor;
@@ -147,7 +155,8 @@ export class Body implements LivingTransaction, Watcher {
   async #load(key: Key, range: CachedRange): Promise<Uint8Array | undefined> {
     const { router, reads } = this.#sources;
     const moment = this.#given.lasting?.covering([range]);
-    if (moment !== undefined) return await inSameMoment(moment, () => moment.get(key));
+    if (moment !== undefined)
+      return await inSameMoment(moment, () => moment.get(key)).catch((error: unknown) => this.#fail(error));
     this.isOfOneMoment = false;
     const hold = router.tryRead(key, range) ?? (await router.read(key, range, this.#signal));
     if ("value" in hold) return hold.value;
@@ -188,6 +197,11 @@ export class Body implements LivingTransaction, Watcher {
   #ownWrite(write: Operation): Operation {
     const { key, value } = write;
     return hasLifetime(value) && readLifetime(value).endMs <= this.#sources.lifetimes.nowMs ? { key } : write;
+  }
+
+  #fail(error: unknown): never {
+    this.hasExpired ||= error instanceof ScanExpiredError;
+    throw error;
   }
 
   #checkRoom(): void {

@@ -33,6 +33,8 @@ export interface RangeCursorOptions {
   readonly alive: AliveTally;
   /** Throws if the run has ended. */
   readonly check: () => void;
+  /** Notes and throws an error of the scan. */
+  readonly fail: (error: unknown) => never;
 }
 
 /** One cursor. */
@@ -77,7 +79,7 @@ export class RangeCursor implements TransactionCursor<ScanItem> {
     if (this.#missing === 0) return this.#page;
     let page = this.#merge();
     while (page.length === 0 && this.#committed !== undefined) {
-      const { done, value } = await this.#pages.next();
+      const { done, value } = await this.#pages.next().catch(this.#options.fail);
       this.#options.check();
       // It was closed meanwhile, which is not the end of the range.
       if (this.#missing === 0) return page;

@@ -8,7 +8,7 @@
  * After a conflict in a served range, the server keeps the keys for the next run (served/kept-keys.ts). A transaction that keeps failing
  * goes there in any case, because only the server can hold other writers back.
  */
-import { doublingPause, sleep } from "@holdfast/environment";
+import { CancelledError, doublingPause, sleep, unlessAborted } from "@holdfast/environment";
 import { ConflictError } from "../errors.ts";
 import type { CachedRange } from "../lock-ranges.ts";
 import { KEPT_MS_MAX } from "../served/kept-keys.ts";
@@ -25,6 +25,9 @@ const EAGER_ATTEMPTS = 3;
 
 /** Attempts after which turns at the server have their full length. */
 const PATIENT_ATTEMPTS = 6;
+
+/** Runs whose scans may lose their moment to the writers, before the body's outcome counts all the same. */
+const EXPIRED_RUNS_MAX = 3;
 
 /** Longest pause between two attempts, in milliseconds; the pauses are random below a bound that doubles up to it. */
 const PAUSE_MS_MAX = 32;
@@ -46,6 +49,8 @@ export async function runTransaction<T>(
   // They add up, so that a body whose keys depend on what it reads finds them all in the end.
   let momentLocks: readonly CachedRange[] = [];
   let isSlow = false;
+  let expiredCount = 0;
+  const cancelled = (): Error => new CancelledError("the transaction", { cause: signal?.reason });
   let endTurn: (() => void) | undefined;
   try {
     for (let attemptCount = 1; attemptCount <= TRANSACTION_ATTEMPTS_MAX; attemptCount += 1) {
@@ -54,7 +59,8 @@ export async function runTransaction<T>(
       const body = new Body(sources, lasting === undefined ? found : { ...found, lasting }, signal);
       try {
         const begunMs = ports.clock.now();
-        const outcome = await settle(run(body));
+        const outcome = await unlessAborted(settle(run(body)), signal, cancelled);
+        if (body.hasExpired && (expiredCount += 1) < EXPIRED_RUNS_MAX) continue;
         // A body that outlasts every turn would hold others up in vain. Waits for locks and servers slow down early runs too.
         isSlow ||= attemptCount > PATIENT_ATTEMPTS && ports.clock.now() - begunMs >= KEPT_MS_MAX;
         const failureCount = isSlow ? undefined : attemptCount - 1;

@@ -3,6 +3,7 @@
  */
 import { type Cancellation, checkFunction, objectWith, utf8, wrongType } from "@holdfast/environment";
 import type { Bytes, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
+import type { PartOptions } from "../datasets/part-options.ts";
 import type { TransactionPart } from "../datasets/transaction-part.ts";
 import type {
   EntryLifetime,
@@ -48,15 +49,15 @@ export interface EncodedChange<T> extends LifetimeOptions {
 
 /** What a transaction of a view may do: the calls of a `TransactionPart`. */
 export interface EncodedTransaction<T> {
-  get(key: string): Promise<T | undefined>;
-  getMany(keys: readonly string[]): Promise<(T | undefined)[]>;
+  get(key: string, options?: PartOptions): Promise<T | undefined>;
+  getMany(keys: readonly string[], options?: PartOptions): Promise<(T | undefined)[]>;
   put(key: string, value: T, options?: PutOptions): void;
-  delete(key: string): void;
+  delete(key: string, options?: PartOptions): void;
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<EncodedEntry<T>, void, void>;
   count(options?: ItemRangeOptions | AbortSignal): Promise<number>;
   deleteRange(options: ItemRangeOptions): Promise<number>;
   increment(key: string, by?: number, options?: WriteOptions | AbortSignal): Promise<number>;
-  lifetime(key: string): Promise<ItemLifetime | undefined>;
+  lifetime(key: string, options?: PartOptions): Promise<ItemLifetime | undefined>;
 }
 
 /** A view within a transaction. @param partOf - Gives the transaction's part for the items that the view wraps. */
@@ -159,15 +160,15 @@ export class EncodedDataset<T> {
 
   #within(inner: TransactionPart): EncodedTransaction<T> {
     return {
-      get: async (key) => this.#found(key, await inner.get(key)),
-      getMany: async (keys) => this.#allFound(keys, await inner.getMany(keys)),
+      get: async (key, options) => this.#found(key, await inner.get(key, options)),
+      getMany: async (keys, options) => this.#allFound(keys, await inner.getMany(keys, options)),
       put: (key, value, options) => inner.put(key, this.#encode(value), options),
-      delete: (key) => inner.delete(key),
+      delete: (key, options) => inner.delete(key, options),
       scan: (options) => this.#entries(inner.scan(options)),
       count: (options) => inner.count(options),
       deleteRange: (options) => inner.deleteRange(options),
       increment: (key, by, options) => inner.increment(key, by, options),
-      lifetime: (key) => inner.lifetime(key),
+      lifetime: (key, options) => inner.lifetime(key, options),
     };
   }
 

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import type { Dataset, ScanOptions, TransactionPart } from "../../src/index.ts";
 import { gather } from "../served/crowd.ts";
 import { listed, sleep, withPast, write } from "../snapshots/past-rig.ts";
-import { textOf } from "../world/member-world.ts";
+import { MemberWorld, textOf } from "../world/member-world.ts";
 import { gatherIn, numbered, STATES } from "./ranges.ts";
 
 /** Runs a transaction that reads, lets `meanwhile` happen once, and writes elsewhere. Resolves with its number of runs. */
@@ -273,3 +273,49 @@ test.each([1, 2, 3])("scans in a transaction agree with a map that has its write
     expect([runCount, await listed(here.scan())]).toEqual([1, expected({})]);
   }),
 );
+
+test("a reading transaction whose scan lost its moment to the writers runs again", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 32 * 2 ** 20 });
+  const { member } = await world.open({ storeLimits: { readCacheBytesMax: 0, blockCacheBytesMax: 0 } });
+  const items = await member.dataset();
+  const fill = async (generation: number): Promise<void> => {
+    const value = String(generation).padEnd(500, ".");
+    for (let part = 0; part < 100; part += 1)
+      await items.batch(numbered(`k${part}/`, 250).map((key) => ({ key, value })));
+    await member.store.flush();
+  };
+  await world.finish(fill(0));
+  let runCount = 0;
+
+  const seen = await world.finish(
+    items.transaction(async (transaction) => {
+      runCount += 1;
+      const generations = new Set<string | undefined>();
+      for await (const { value } of transaction.scan()) {
+        if (runCount === 1 && generations.size === 0) for (const each of [1, 2, 3]) await fill(each);
+        generations.add(textOf(value)?.charAt(0));
+      }
+      return [...generations];
+    }),
+  );
+
+  expect({ runCount, seen }).toEqual({ runCount: 2, seen: ["3"] });
+});
+
+test("a cancelled transaction whose body ends later does not keep its dataset from being destroyed", async () => {
+  const world = await MemberWorld.format();
+  const { member } = await world.open();
+  const items = await world.finish(member.createDataset("short"));
+  const [cancel, pause] = [new AbortController(), deferred<void>()];
+  const running = member.transaction(async (transaction) => {
+    transaction.in(items).put("a", "1");
+    cancel.abort();
+    await pause.promise;
+  }, cancel.signal);
+
+  await expect(world.finish(running)).rejects.toMatchObject({ code: "ERR_HOLDFAST_CANCELLED" });
+  pause.resolve();
+
+  expect(await world.finish(items.count())).toBe(0);
+  await world.finish(member.destroyDataset("short"));
+});

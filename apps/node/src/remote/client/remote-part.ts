@@ -3,7 +3,9 @@ import { CancelledError, checkLive, keepOutcome, unlessAborted } from "@holdfast
 import {
   deletedRangeOf,
   itemRangeOf,
+  partSignalOf,
   putOptionsOf,
+  readWith,
   scanOptionsOf,
   type TransactionPart,
   writeOptionsOf,
@@ -23,11 +25,17 @@ import type { RunScan, TransactionRun } from "./transaction-run.ts";
 /** The signal of a call that writes counts only until it is sent: the body must know whether the write is part of its run. */
 export function remotePart(run: TransactionRun, dataset: DatasetName): TransactionPart {
   return {
-    get: async (key) => (await run.getMany(dataset, [ownKey(key)]))[0],
-    getMany: async (keys) => await run.getMany(dataset, ownKeys(keys)),
+    get: async (key, options) => (await readWith(options, () => run.getMany(dataset, [ownKey(key)])))[0],
+    getMany: async (keys, options) => await readWith(options, () => run.getMany(dataset, ownKeys(keys))),
     put: (key, value, options) => run.write(dataset, ownPut(key, value, putOptionsOf(options))),
-    delete: (key) => run.write(dataset, ownDeletion(key)),
-    lifetime: async (key) => lifetimeOf(await run.read(lifetimeInTransaction, { dataset, key: ownKey(key) })),
+    delete(key, options) {
+      partSignalOf(options);
+      run.write(dataset, ownDeletion(key));
+    },
+    lifetime: async (key, options) =>
+      lifetimeOf(
+        await readWith(options, () => run.read(lifetimeInTransaction, { dataset, key: ownKey(key) })),
+      ),
     async increment(key, by = 1, options) {
       const given = writeOptionsOf(options);
       checkStep("by", by);

@@ -3,6 +3,7 @@
  *
  * If the session ends before a commit was sent, nothing has happened, and the body runs again through the next member.
  */
+import { CancelledError, unlessAborted } from "@holdfast/environment";
 import type { TransactionPart } from "@holdfast/item-store";
 import type { DatasetName } from "../calls/item-messages.ts";
 import { beginTransaction } from "../calls/transaction-calls.ts";
@@ -19,11 +20,13 @@ export function transact<T>(
   body: Body<T>,
   signal: AbortSignal | undefined,
 ): Promise<T> {
+  const cancelled = (): Error => new CancelledError("the transaction", { cause: signal?.reason });
+  const cancellable: Body<T> = (partOf) => unlessAborted(Promise.resolve(body(partOf)), signal, cancelled);
   return transactions.run(async () => {
     for (;;) {
       const { link, handle } = await calls.open(beginTransaction, {}, { signal });
       try {
-        return await repeat(body, () => new TransactionRun(calls, handle, { link, signal }));
+        return await repeat(cancellable, () => new TransactionRun(calls, handle, { link, signal }));
       } catch (error) {
         if (!(error instanceof SessionEndedError && link.state === "ended")) throw error;
       } finally {

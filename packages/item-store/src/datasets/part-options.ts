@@ -1,0 +1,20 @@
+/*
+ * The options of a transaction's calls on single keys.
+ */
+import { type Cancellation, CancelledError, checkLive, signalOf, unlessAborted } from "@holdfast/environment";
+
+/** `{ signal }`. A number says nothing: `keys.map(transaction.get)` passes an index. */
+export type PartOptions = Cancellation | number;
+
+/** The signal of such a call. */
+export function partSignalOf(given: PartOptions | undefined): AbortSignal | undefined {
+  return typeof given === "number" ? undefined : signalOf(given);
+}
+
+/** Makes a read under these options. One that was cancelled on its way may still count among the transaction's reads. */
+export function readWith<T>(given: PartOptions | undefined, read: () => Promise<T>): Promise<T> {
+  const signal = partSignalOf(given);
+  if (signal === undefined) return read();
+  checkLive(signal, "the read");
+  return unlessAborted(read(), signal, () => new CancelledError("the read", { cause: signal.reason }));
+}
