@@ -73,6 +73,8 @@ test("X2: a scan whose dataset is destroyed fails instead of ending early", asyn
   await world.finish(server.member.destroyDataset("old"));
   await remains(world, server);
 
+  // Both items came in the first page, while the dataset existed.
+  expect(textOf((await world.finish(scan.next())).value?.key)).toBe("k");
   await expect(world.finish(scan.next())).rejects.toMatchObject(DESTROYED);
 });
 
