@@ -149,7 +149,7 @@ test("own properties are set and removed by name, and a refused change leaves no
   await expect(world.finish(far.put("k", "1"))).resolves.toBeUndefined();
   for (const wrong of [{ "a b": "" }, { a: "ö".repeat(513) }, { ...user, more: "" }])
     await expect(far.setProperties({ user: wrong })).rejects.toThrow(RangeError);
-  for (const wrong of [{ readOnly: true }, { user: { a: 1 } }, { user: new Map() }])
+  for (const wrong of [{ readOnli: true }, { readOnly: 1 }, { user: { a: 1 } }, { user: new Map() }])
     await expect(far.setProperties(wrong as never)).rejects.toThrow(TypeError);
 });
 
