@@ -11,6 +11,7 @@ import {
   numberIn,
   objectWith,
   type OptionChecks,
+  wrongType,
 } from "@holdfast/environment";
 import { checkSessionTiming, DEFAULT_SESSION_TIMING, type SessionTiming } from "@holdfast/net-reliable";
 import { checkQuorumTiming, DEFAULT_QUORUM_TIMING, type QuorumTiming } from "@holdfast/quorum";
@@ -97,7 +98,7 @@ export function completeTiming(given: SomeTiming): MemberTiming {
 }
 
 function completed<T extends object>(name: string, given: object, defaults: T, known: object = defaults): T {
-  objectWith()(name, given);
+  if (Object.prototype.toString.call(given) !== "[object Object]") throw wrongType(name, "an object", given);
   checkUnknownFields(name, given, known);
   const fields = Object.keys(known).map((field): [string, unknown] => [field, Reflect.get(given, field)]);
   return { ...defaults, ...Object.fromEntries(fields.filter(([, value]) => value !== undefined)) };

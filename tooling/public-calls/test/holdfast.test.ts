@@ -251,7 +251,7 @@ testRefusals({
     argument("log", undefined, "undefined"),
     argument("fsid", 1n, "bigint", "undefined"),
     argument("name", "name", "text", "undefined"),
-    argument("timing", undefined, "undefined"),
+    argument("timing", { courtesyMs: 0 }, "object", "undefined"),
     argument("lockLeaseMs", 5000, "undefined"),
     argument("votes", 1, "count", "undefined"),
     argument("fenceAgent", "/bin/true", "text", "undefined"),
