@@ -1230,6 +1230,9 @@ importers:
       '@holdfast/file-systems':
         specifier: workspace:*
         version: link:../file-systems
+      '@holdfast/level':
+        specifier: workspace:*
+        version: link:../../packages/level
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../memory-ports

@@ -7,10 +7,10 @@
  * server replays; calls that had not returned have been told that their outcome is unknown. Locks and transactions of the
  * program are lost by that, so `openVolume` leaves the decision to its caller; a member that only serves commands has none.
  *
- * Each time may leave blocks in quarantine until this process has ended, so it does this only so often.
+ * A failed write keeps its blocks in quarantine until this process has ended, so it does this only so often.
  */
 import { deferred, DeviceError, doubledPause, type Logger, sleep } from "@holdfast/environment";
-import { EvictedError, FenceRefusedError } from "@holdfast/member";
+import { EvictedError } from "@holdfast/member";
 import { nodePorts } from "@holdfast/platform-node";
 import type { Volume } from "./open-volume.ts";
 import { SuccessiveAccess } from "./successive-access.ts";
@@ -107,7 +107,6 @@ export class LastingMembership {
         { event: "run.reopened", rid: now.volume.rid, formerRid: former.rid },
         "this process is a member again",
       );
-      if (!former.mayStillWrite) void this.#release(former.rid, now.volume);
     }
   }
 
@@ -124,18 +123,6 @@ export class LastingMembership {
       } catch (cause) {
         error = cause;
       }
-    }
-  }
-
-  /** Every write of the former membership has ended: it need not be waited for, and its blocks are free again. */
-  async #release(rid: bigint, volume: Volume): Promise<void> {
-    try {
-      await volume.fence(rid, { isForced: true, operator: "its own process: every write of it has ended" });
-    } catch (error) {
-      // It was gone already, or this membership is over too: then its blocks wait for the end of this process.
-      if (error instanceof FenceRefusedError) return;
-      this.#quarantinedCount += 1;
-      this.#options.log.warn({ event: "run.not-released", rid, err: error }, "blocks stay in quarantine");
     }
   }
 }

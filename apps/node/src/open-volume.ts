@@ -46,6 +46,7 @@ import {
   type Dataset,
   type CreateDatasetOptions,
   type DatasetInfo,
+  EndedMembers,
   type DatasetInfosOptions,
   type DestroyDatasetOptions,
   type RenameDatasetOptions,
@@ -185,6 +186,9 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = {
   brokenRules: checkNoBrokenRules,
 };
 
+/** The members of this thread that have ended, until a server has taken their blocks back. */
+const endedMembers = new EndedMembers();
+
 /** An open volume. */
 export class Volume implements AsyncDisposable {
   readonly #member: MemberCalls;
@@ -216,7 +220,7 @@ export class Volume implements AsyncDisposable {
 
   /**
    * True while a write of this opening may still reach the device. False once {@link close} has settled means that it can never
-   * write again: another member may say so with {@link fence}, if this one was lost.
+   * write again.
    */
   get mayStillWrite(): boolean {
     return this.#member.mayStillWrite;
@@ -542,6 +546,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       device,
       transport,
       log,
+      endedMembers,
       merges: new ThreadedMerges(log),
       origins: { given: openOrigin, stored: (address) => storedOrigin(address, url) },
       processes: processesBeside(device, superBlock, sockets?.processes ?? nodeProcesses),

@@ -204,3 +204,4 @@ export type { CloneOptions, RestoreProgress, RollbackOptions } from "@holdfast/i
 export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
 export type { Receiving } from "./receiving/receiving.ts";
 export type * from "./receiving/types.ts";
+export { EndedMembers } from "./draining/ended-members.ts";

@@ -15,6 +15,7 @@ import {
   invariant,
   type Logger,
   makeAborter,
+  onAbort,
   type Transport,
   blockOffset,
   utf8,
@@ -86,6 +87,9 @@ import {
   readSuper,
   VolumeState,
 } from "@holdfast/volume";
+import { Draining } from "./draining/draining.ts";
+import { EndedMembers } from "./draining/ended-members.ts";
+import { WriteGate } from "./draining/write-gate.ts";
 import { createLockClient } from "./locks/lock-client-driver.ts";
 import type { LockClientDriver } from "./locks/locking.ts";
 import { LockRelay } from "./locks/lock-relay.ts";
@@ -187,6 +191,9 @@ export class MemberParts {
   #serverAt: { readonly address: string; readonly rid: bigint } | undefined;
   readonly #serverWatch: ProcessWatch;
   readonly #writes: WriteWatch;
+  readonly #draining: Draining;
+  /** True once a server may have recorded this member. */
+  #hasMetServer = false;
   /** Votes that a campaign needs, as far as this member knows. */
   #votes: number;
   #serverRelease: string | undefined;
@@ -206,12 +213,17 @@ export class MemberParts {
   constructor(given: OpenMemberOptions, { rid, timing, superBlock, listener }: Prepared) {
     const { fsid, termsMax } = superBlock;
     const layout = layoutFor(blockOffset(superBlock.blockCount), termsMax);
+    this.#region = quorumRegionOf(superBlock, layout);
+    const { hintsBlock, hintsCount } = this.#region;
     this.#writes = new WriteWatch(given.device, {
+      isHint: (offset) =>
+        offset >= blockOffset(hintsBlock) && offset < blockOffset(hintsBlock + BigInt(hintsCount)),
       startBytes: blockOffset(layout.dataBlock),
       endBytes: blockOffset(layout.dataBlock + layout.dataCount),
       grownFromBytes: blockOffset(layout.blockCount),
     });
-    const options = { ...given, device: this.#writes.device };
+    const gate = new WriteGate(this.#writes.device);
+    const options = { ...given, device: gate.device };
     const { device, clock, log, processes } = options;
     this.#options = options;
     this.#device = given.device;
@@ -230,9 +242,9 @@ export class MemberParts {
     this.#listener = listener;
     this.superBlock = superBlock;
     this.geometry = new VolumeGeometry(layout);
-    this.#region = quorumRegionOf(superBlock, layout);
     this.#termStatus = new TermStatusReader(this.#region, { device, clock });
     this.rid = rid;
+    this.#draining = this.#makeDraining(gate);
     this.link = this.#makeLink(timing);
     const { name = hexId(rid), lockLeaseMs: leaseMs } = options;
     this.namedLocks = createNamedLocks(this.link, rid, { clock, log, name, leaseMs });
@@ -365,7 +377,7 @@ export class MemberParts {
     await this.#objects?.close();
   }
 
-  /** Hands over the server role, disconnects and stops listening. */
+  /** Hands over the server role, disconnects and stops listening. {@link release} must follow. */
   async leave(): Promise<void> {
     let isInOrder = false;
     try {
@@ -374,6 +386,19 @@ export class MemberParts {
       await this.#end();
       await (isInOrder && this.#isForgotten ? this.#listener?.close() : this.#listener?.abandon());
     }
+  }
+
+  /** Tells the server that this member's writes have ended, unless it has left no blocks. The wait ends when `signal` aborts. */
+  async release(signal?: AbortSignal): Promise<void> {
+    if (!this.#leavesBlocks) return;
+    const told = this.#draining.tell();
+    const unwatch = onAbort(signal, () => this.#draining.giveUp());
+    await told.finally(unwatch);
+  }
+
+  /** Ends the attempt to tell the server. The notice stays with this process. */
+  giveUpRelease(): void {
+    this.#draining.giveUp();
   }
 
   /** Whether this process votes, and how many votes a campaign needs, as far as it knows. */
@@ -407,6 +432,7 @@ export class MemberParts {
 
   /** Leaves without a farewell. */
   async abandon(): Promise<void> {
+    this.#draining.giveUp();
     await this.#end();
     await (this.link.hasJoined ? this.#listener?.abandon() : this.#listener?.close());
   }
@@ -424,7 +450,41 @@ export class MemberParts {
     this.#serverWatch.close();
     this.#cancelCheck();
     this.link.close(new ClosedError());
-    await this.reign?.stop();
+    try {
+      await this.reign?.stop();
+    } finally {
+      if (this.#leavesBlocks) void this.#draining.end();
+      else this.#draining.close();
+    }
+  }
+
+  /** True if this member's end leaves blocks in quarantine, or with its record. */
+  get #leavesBlocks(): boolean {
+    return (this.#hasMetServer && !this.#isForgotten) || this.reign?.hasUnreleasedGrants === true;
+  }
+
+  #makeDraining(gate: WriteGate): Draining {
+    const { endedMembers = new EndedMembers(), log } = this.#options;
+    const { rid, superBlock, timing } = this;
+    return new Draining({
+      ...this.#options,
+      rid,
+      superBlock,
+      timing,
+      region: this.#region,
+      ended: endedMembers,
+      gate,
+      doubts: () => this.#writes.doubts,
+      ask: (command, body) => this.link.request(command, body),
+      // The socket was kept as evidence of this process's end.
+      onConfirmed: () => {
+        this.#listener
+          ?.closeSocket()
+          .catch((error: unknown) =>
+            log.info({ event: "member.socket-stays", err: error }, "a socket stays"),
+          );
+      },
+    });
   }
 
   /** Waits until the link has left the former server, which does not know the newest owners. */
@@ -470,6 +530,11 @@ export class MemberParts {
           this.namedLocks.meet(term);
           this.monitoring.meet({ term, rid: this.#serverAt?.rid ?? 0n });
         },
+        onContact: (ask) => {
+          this.#hasMetServer = true;
+          this.#draining.meet(ask);
+        },
+        onCountedIn: (term) => void this.reign?.releaseBelow(term, () => this.#draining.releaseReigns(term)),
         onHeard: (term) => this.reign?.heard(term),
         onLost: (error) => this.#lost(error),
       },
@@ -591,11 +656,12 @@ export class MemberParts {
     this.#store?.fail(error);
     this.#objects?.fail(error);
     this.worker.cancel();
-    this.reign
+    const stopped = this.reign
       ?.stop()
       .catch((cause: unknown) =>
         log.error({ event: "server.stop-failed", rid: this.rid, err: cause }, "the server did not stop"),
       );
+    if (this.link.hasJoined && !isDeliberate) void Promise.resolve(stopped).then(() => this.release());
     // Before the member has joined, the opening rejects with the error instead.
     if (this.link.hasJoined && !isDeliberate) onLost?.(error);
   }

@@ -42,6 +42,7 @@ import { AwaitedServer } from "./awaited-server.ts";
 import type { BackupParts } from "./backup/backup-parts.ts";
 import type { BackupOptions } from "./backup/backup-types.ts";
 import { loadBackup } from "./backup/load-backup.ts";
+import { EndedMembers } from "./draining/ended-members.ts";
 import type { EndpointOptions, VolumeEndpoint } from "./endpoint/endpoint-options.ts";
 import type { EndpointParts } from "./endpoint/endpoint-parts.ts";
 import { loadEndpoint } from "./endpoint/load-endpoint.ts";
@@ -69,7 +70,7 @@ import {
 } from "@holdfast/volume";
 import type { MergeRunner } from "./client/compaction-worker.ts";
 import type { Monitoring } from "./client/monitoring.ts";
-import { leaveInOrder, type LeavingStep } from "./leaving.ts";
+import { CloseTimeoutError, leaveInOrder, type LeavingStep } from "./leaving.ts";
 import type { ItemOwners } from "./client/item-owners.ts";
 import type { LockRelay } from "./locks/lock-relay.ts";
 import type { NamedLocks } from "./locks/named-locks.ts";
@@ -94,6 +95,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly device: BlockDevice;
   /** Detects that a process of this host has ended, and so can write no more. */
   readonly processes?: Processes;
+  /** Shared by all openings of a process, so that a later member gives back the blocks of a former one that found no server. */
+  readonly endedMembers?: EndedMembers;
   /** Cuts dead members off from the volume, when this member serves. */
   readonly fenceAgent?: FenceAgent;
   /** Does merges outside the event loop. */
@@ -200,11 +203,11 @@ export class Member {
     const timing = options.timing ?? DEFAULT_MEMBER_TIMING;
     checkTiming(timing);
     if (options.lockLeaseMs !== undefined) checkLockLease("lockLeaseMs", options.lockLeaseMs);
-    const { clock, signal, openTimeoutMs = Infinity } = options;
+    const { clock, signal, openTimeoutMs = Infinity, endedMembers = new EndedMembers() } = options;
     const untilMs = clock.now() + openTimeoutMs;
     for (let opening = 1; ; opening += 1) {
       const awaited = new AwaitedServer(options.log);
-      const parts = await openParts({ ...options, log: awaited }, timing);
+      const parts = await openParts({ ...options, endedMembers, log: awaited }, timing);
       const describe = (): string => awaited.describe(parts.ownVote);
       const limit = makeAborter();
       const cancelLimit =
@@ -232,7 +235,7 @@ export class Member {
 
   /**
    * True while a write of this member may still reach the device. If it is false after the device is closed, the member can never
-   * write again, and its blocks may be reassigned ({@link fence}).
+   * write again.
    */
   get mayStillWrite(): boolean {
     return this.#parts.mayStillWrite;
@@ -463,8 +466,13 @@ export class Member {
     const facts = (): object => ({ rid: this.rid, term: link.term, isConnected: link.isConnected });
     try {
       await leaveInOrder(steps, { clock, log, waitMs: timing.closeMs, signal, facts });
+    } catch (error) {
+      // The caller's time is used up.
+      if (error instanceof CloseTimeoutError) this.#parts.giveUpRelease();
+      throw error;
     } finally {
       await this.#parts.leave();
+      await this.#parts.release(signal);
     }
   }
 }

@@ -8,7 +8,7 @@
  * - The process cannot reach its own address: the voter pauses until it can (voter-pause.ts).
  * - Any other error, especially damage: the voter stops for good.
  */
-import { type Cancel, DeviceError } from "@holdfast/environment";
+import { type Cancel, deferred, DeviceError } from "@holdfast/environment";
 import {
   DeposedError,
   DeviceStalledError,
@@ -19,6 +19,7 @@ import {
   startVoter,
 } from "@holdfast/quorum";
 import { DeviceOutage } from "./device-outage.ts";
+import { WriteGate } from "./draining/write-gate.ts";
 import { OwnAddressError } from "@holdfast/volume";
 import { ServerRole, type ServerRoleOptions } from "@holdfast/server";
 import { VoterPause } from "./voter-pause.ts";
@@ -53,6 +54,8 @@ export class Reign {
   readonly #addressPause: VoterPause;
   readonly #devicePause: VoterPause;
   readonly #outage: DeviceOutage;
+  /** The reigns whose grants are not given back, by term. Each promise resolves when its reign has ended and writes no more. */
+  readonly #unreleased: Map<bigint, Promise<void>> = new Map();
   #voter: Voter;
   #voterStopped: Promise<void> = Promise.resolve();
   #role: ServerRole | undefined;
@@ -108,6 +111,19 @@ export class Reign {
     return this.isServing;
   }
 
+  /** True if a reign has left grants that are not given back, or would leave them if it ended now. */
+  get hasUnreleasedGrants(): boolean {
+    return this.#unreleased.size > 0;
+  }
+
+  /** Calls `release` when the reigns below `term` write no more, unless none of them has left grants. It returns whether it succeeded. */
+  async releaseBelow(term: bigint, release: () => Promise<boolean>): Promise<void> {
+    const former = [...this.#unreleased].filter(([own]) => own < term);
+    if (former.length === 0) return;
+    await Promise.all(former.map(([, drained]) => drained));
+    if (await release()) for (const [own] of former) this.#unreleased.delete(own);
+  }
+
   /** A frame came from the server of this term. */
   heard(term: bigint): void {
     this.#voter.heard(term);
@@ -149,6 +165,7 @@ export class Reign {
     await this.#retire();
     const role = this.#role;
     if (role === undefined) return true;
+    const wasServing = !role.isEnded;
     let isRecorded = false;
     try {
       isRecorded = await this.#within(role.resign());
@@ -157,6 +174,7 @@ export class Reign {
       log.warn({ event: "server.resign-failed", rid, err: error }, "this server left without a last record");
     }
     await this.#end(role);
+    if (isRecorded && wasServing) this.#unreleased.delete(role.term);
     return isRecorded;
   }
 
@@ -229,18 +247,33 @@ export class Reign {
     const { log, rid } = this.#options.server;
     let role: ServerRole | undefined;
     let isOver = false;
+    const gate = new WriteGate(this.#options.server.device);
+    const drained = deferred<void>();
+    this.#unreleased.set(leadership.term, drained.promise);
     const end = (error: unknown): void => {
       if (isOver) return;
       isOver = true;
       if (this.#role === role) this.#role = undefined;
       this.#trackWrites(role);
       this.#ended(error);
+      // Not before the start has returned: its last steps may still write.
+      void this.#starting.then(async () => {
+        await this.quiet();
+        await gate.close();
+        drained.resolve();
+      });
     };
     this.#voter.serving(true);
     try {
       const formerQuiet = (): Promise<void> => this.#quiet;
       const isBehindOutage = this.#outage.isRecent;
-      const options = { ...this.#options.server, onEnded: end, formerQuiet, isBehindOutage };
+      const options = {
+        ...this.#options.server,
+        device: gate.device,
+        onEnded: end,
+        formerQuiet,
+        isBehindOutage,
+      };
       role = await ServerRole.start(options, leadership);
       if (role.isEnded) return this.#trackWrites(role);
       this.#role = role;

@@ -100,8 +100,15 @@ export class SharedListener {
 
   /** Releases the address and the socket. */
   async close(): Promise<void> {
-    await this.#socket?.close();
+    await this.closeSocket();
     await this.#closeListener();
+  }
+
+  /** Releases the socket, also after {@link abandon}. */
+  async closeSocket(): Promise<void> {
+    const socket = this.#socket;
+    this.#socket = undefined;
+    await socket?.close();
   }
 
   /** Releases the address. The socket stays until this process ends, and then proves that it has ended. */

@@ -22,6 +22,7 @@ import { CacheNote, CLAIM_MESSAGES, ObjectNote } from "@holdfast/on-demand";
 import { QUORUM_FORMATS } from "@holdfast/quorum";
 import { LIFETIME_FORMAT, SEGMENT_FORMAT, SegmentFooter, SegmentRef } from "@holdfast/segment";
 import { BlockHeader, BlockRef, type Format, formatHash } from "@holdfast/wire-format";
+import { DrainNotice } from "./drain-notice.ts";
 import {
   CompactedRequest,
   FenceReply,
@@ -127,6 +128,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ...DATASET_MESSAGE_FORMATS,
   CompactedRequest,
   FarewellRequest,
+  DrainNotice,
   ServerLeaves,
   Growth,
   GrowReply,

@@ -23,6 +23,7 @@ export * from "./layout.ts";
 export * from "./living-voters.ts";
 export * from "./node-store.ts";
 export * from "./process-record.ts";
+export { DRAIN_DOUBTS_MAX, DrainNotice } from "./drain-notice.ts";
 export * from "./protocol.ts";
 export * from "./quorum-region.ts";
 export * from "./records/lease-record.ts";

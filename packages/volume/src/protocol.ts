@@ -59,6 +59,7 @@ export const Command = {
   grow: 142,
   measureDevice: 143,
   grown: 144,
+  drained: 160,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */

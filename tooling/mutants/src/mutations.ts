@@ -7,6 +7,7 @@ import { ITEM_MUTATIONS } from "./item-mutations.ts";
 import { LEVEL_MUTATIONS } from "./level-mutations.ts";
 import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
+import { DRAIN_MUTATIONS } from "./drain-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { OBJECT_MUTATIONS } from "./object-mutations.ts";
 import { SCAN_MUTATIONS } from "./scan-mutations.ts";
@@ -24,6 +25,7 @@ import { WATCH_MUTATIONS } from "./watch-mutations.ts";
 export const MUTATIONS: readonly Mutation[] = [
   ...NAMED_LOCK_MUTATIONS,
   ...SNAPSHOT_MUTATIONS,
+  ...DRAIN_MUTATIONS,
   {
     rule: "splitter",
     omission: "a candidate does not back off from a term that another one announced",

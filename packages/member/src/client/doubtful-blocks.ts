@@ -6,13 +6,19 @@
  */
 import { type Extent, extentBetween, extentEnd, extentsOverlap } from "@holdfast/alloc-extent";
 import { BLOCK_BYTES } from "@holdfast/environment";
+import { DRAIN_DOUBTS_MAX } from "@holdfast/volume";
 
 /** The most separate runs. Beyond this number they merge into one run, which includes the gaps. */
-export const DOUBTFUL_RUNS_MAX = 1024;
+export const DOUBTFUL_RUNS_MAX: number = DRAIN_DOUBTS_MAX;
 
 /** A set of doubtful blocks. */
 export class DoubtfulBlocks {
   #runs: readonly Extent[] = [];
+
+  /** The runs, in order. */
+  get runs(): readonly Extent[] {
+    return this.#runs;
+  }
 
   /** Adds the blocks that a write touches. */
   add(offsetBytes: bigint, lengthBytes: number): void {

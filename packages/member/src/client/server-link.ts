@@ -66,6 +66,10 @@ export interface ServerLinkOptions {
   readonly onVotes: (votes: number) => void;
   /** Called when the session meets the server of this term, before any waiting request goes there. */
   readonly onServer?: (term: bigint) => void;
+  /** Called right after `onServer`. Requests through `ask` go to that server only, ahead of the join. */
+  readonly onContact?: (ask: (command: number, body: Uint8Array) => Promise<Uint8Array>) => void;
+  /** Called when the server of this term has counted this member in. */
+  readonly onCountedIn?: (term: bigint) => void;
   /** What a new server must know of the owners of ephemeral items before it counts this member in. */
   readonly scopeReport?: () => Uint8Array | undefined;
   /** The blocks that it must spare for running scans. */
@@ -307,12 +311,14 @@ export class ServerLink {
       this.#asked(command, promised(call, command, body));
     this.#locks().onNewServer(term);
     this.#options.onServer?.(term);
+    this.#options.onContact?.(ask);
     const askedMs = this.#hasJoined ? await this.#report(ask) : await this.#join(ask);
     this.#term = term;
     this.lease.countedIn(term, askedMs);
     const woken = this.#waiters.filter(({ after }) => after < term);
     this.#waiters = this.#waiters.filter(({ after }) => after >= term);
     for (const { done } of woken) done.resolve();
+    this.#options.onCountedIn?.(term);
   }
 
   /** Joins the volume. Resolves with the time of the request. */

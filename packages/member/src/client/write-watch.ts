@@ -5,7 +5,7 @@
  * reassigned until this process is confirmed dead (B3 in docs/protocols/members.md). So a leaving member reports whether it had such a
  * write, or has a write in flight.
  */
-import { type BlockDevice, deviceWith, isOutOfSpace } from "@holdfast/environment";
+import { type BlockDevice, type BlockExtent, deviceWith, isOutOfSpace } from "@holdfast/environment";
 import { DoubtfulBlocks } from "./doubtful-blocks.ts";
 
 /** A run of bytes on the device. */
@@ -14,6 +14,8 @@ export interface WatchedBytes {
   readonly endBytes: bigint;
   /** A4: everything from here on is watched too, because the volume may grow at any time. */
   readonly grownFromBytes?: bigint;
+  /** True for the places of hints, where a late write does no harm. */
+  readonly isHint?: (offsetBytes: bigint) => boolean;
 }
 
 /** Wraps a device and tracks the outcome of its writes. */
@@ -22,6 +24,8 @@ export class WriteWatch {
   readonly device: BlockDevice;
   /** The blocks where a write may still land. */
   readonly doubtful: DoubtfulBlocks = new DoubtfulBlocks();
+  /** Failed writes outside the area. A term's slot is used again once its writer is confirmed dead. */
+  readonly #doubtfulSlots: DoubtfulBlocks = new DoubtfulBlocks();
   #inFlightCount = 0;
   #hasFailed = false;
   #isUncertain = false;
@@ -30,12 +34,19 @@ export class WriteWatch {
 
   /** @param watched - The area of granted blocks. Blocks outside it never change their purpose. */
   constructor(device: BlockDevice, watched: WatchedBytes) {
-    const { startBytes, endBytes, grownFromBytes = Infinity } = watched;
+    const { startBytes, endBytes, grownFromBytes = Infinity, isHint = () => false } = watched;
     this.device = deviceWith(device, {
       write: (offsetBytes, bytes, options) => {
         const isWatched =
           (offsetBytes >= startBytes && offsetBytes < endBytes) || offsetBytes >= grownFromBytes;
-        if (!isWatched) return device.write(offsetBytes, bytes, options);
+        if (!isWatched) {
+          const write = device.write(offsetBytes, bytes, options);
+          write.catch((error: unknown) => {
+            if (!isHint(offsetBytes) && !isOutOfSpace(error))
+              this.#doubtfulSlots.add(offsetBytes, bytes.length);
+          });
+          return write;
+        }
         const blocks = new DoubtfulBlocks();
         blocks.add(offsetBytes, bytes.length);
         if (!options.isDurable) this.#unflushed.addAll(blocks);
@@ -57,6 +68,14 @@ export class WriteWatch {
         return this.#follow(device.flush(), () => this.#doubt(covered));
       },
     });
+  }
+
+  /** Every block but those of hints where a settled write may still land, in order. */
+  get doubts(): readonly BlockExtent[] {
+    const all = new DoubtfulBlocks();
+    all.addAll(this.doubtful);
+    all.addAll(this.#doubtfulSlots);
+    return all.runs;
   }
 
   /** True once a write or a flush has failed, or a write was resent. */

@@ -1,8 +1,9 @@
 /*
  * The membership service: members join, report their locks, say farewell, fall silent, or break the protocol.
  *
- * Four parts start an eviction: the roster (a deadline has passed), courtesy (it has ended), the process watch (the process has exited) and
- * the wait for the former server. Each calls `#evict`, at the end of this file, which has the steps in their order.
+ * Five parts start an eviction: the roster (a deadline has passed), courtesy (it has ended), the process watch (the process has exited), the
+ * wait for the former server, and a member's notice of its own end. Each calls `#evict`, at the end of this file, which has the steps in their
+ * order.
  *
  * A member's report of locks never overlaps its farewell, because locks reported during the farewell would never be released (F4 in
  * docs/protocols/leaving.md). A farewell therefore waits for earlier reports, and later reports are refused. A member that says farewell
@@ -30,7 +31,7 @@ import type { Roster } from "./roster.ts";
 
 /** Options of {@link Membership}. */
 export interface MembershipOptions
-  extends Omit<ServiceContext, "random">, Omit<FencingServiceOptions, "roster" | "onLooked"> {
+  extends Omit<ServiceContext, "random">, Omit<FencingServiceOptions, "roster" | "remove" | "onLooked"> {
   /** The server's own member. */
   readonly own: bigint;
   /** True if the server's term is the last one before a renewal. */
@@ -93,6 +94,10 @@ export class Membership implements Service {
     });
     this.fencing = new FencingService({
       ...options,
+      remove: (rid) => {
+        const isUnderWay = this.#farewells.isLeaving(rid) || this.roster.isBarred(rid);
+        if (!isUnderWay) this.#evict(rid).catch(options.onFatal);
+      },
       onLooked: () => options.compactor.freed(),
     });
     this.#members = new MemberService({

@@ -77,6 +77,8 @@ export class RequestRouter {
           },
           membership.farewell(rid, body),
         );
+      case Command.drained:
+        return this.#answer(respond, membership.fencing.drained(body));
       case Command.status:
         return this.#answer(respond, status());
       default:

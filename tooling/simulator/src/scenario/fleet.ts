@@ -58,6 +58,9 @@ const BUGS = [InvariantError, TypeError, ReferenceError] as const;
 const RESTART_MIN_MS = 20;
 const RESTART_MAX_MS = 500;
 
+/** Half of the processes whose member has failed live on for up to this long, and may give its blocks back. */
+const LINGER_MAX_MS = 300;
+
 /** The hosts of a run. */
 export class Fleet {
   readonly hosts: readonly Host[];
@@ -67,6 +70,7 @@ export class Fleet {
   readonly #random: RandomStream;
   #calls = new Map<SimulatedProcess, Set<() => void>>();
   readonly #leaving: Set<SimulatedProcess> = new Set();
+  readonly #lingering: WeakSet<SimulatedProcess> = new WeakSet();
   #isDown = false;
 
   constructor(options: FleetOptions) {
@@ -229,8 +233,15 @@ export class Fleet {
   }
 
   #replace(host: Host, process: SimulatedProcess): void {
-    if (host.process !== process) return;
-    this.kill(host, { restartMs: this.#random.range(RESTART_MIN_MS, RESTART_MAX_MS) });
+    if (host.process !== process || this.#lingering.has(process)) return;
+    const restartMs = this.#random.range(RESTART_MIN_MS, RESTART_MAX_MS);
+    const random = process.random.fork("linger");
+    if (random.chance(0.5)) return this.kill(host, { restartMs });
+    this.#lingering.add(process);
+    host.member = undefined;
+    this.#options.world.after(random.range(0, LINGER_MAX_MS), () => {
+      if (host.process === process) this.kill(host, { restartMs });
+    });
   }
 
   #heard(line: LogLine): void {

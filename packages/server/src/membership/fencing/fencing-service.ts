@@ -7,6 +7,7 @@ import type { VolumeTrees } from "../../commits/volume-trees.ts";
 import { Fencing } from "./fencing.ts";
 import { OperatorFencing } from "./operator-fencing.ts";
 import { QuarantineAlarm } from "./quarantine-alarm.ts";
+import { SelfRelease } from "./self-release.ts";
 
 /** Options of {@link FencingService}. */
 export interface FencingServiceOptions {
@@ -20,6 +21,8 @@ export interface FencingServiceOptions {
   readonly clock: Clock;
   readonly committer: Committer;
   readonly roster: Pick<Roster, "isConnected" | "condemn">;
+  /** Begins to remove a member that has ended, unless that is under way. */
+  readonly remove: (rid: bigint) => void;
   /** Called after each attempt to release a former member's blocks. */
   readonly onLooked: () => void;
   /** Called when background work fails. */
@@ -31,6 +34,7 @@ export interface FencingServiceOptions {
 export class FencingService {
   readonly #fencing: Fencing;
   readonly #operator: OperatorFencing;
+  readonly #selfRelease: SelfRelease;
   readonly #alarm: QuarantineAlarm;
   /** Members whose process is gone, until their eviction is done. */
   readonly #gone: Map<bigint, Evidence> = new Map();
@@ -39,11 +43,13 @@ export class FencingService {
     const { own, committer, roster, log } = options;
     this.#fencing = new Fencing(options);
     this.#operator = new OperatorFencing({ own, committer, fencing: this.#fencing, roster });
+    this.#selfRelease = new SelfRelease({ ...options, fencing: this.#fencing });
     this.#alarm = new QuarantineAlarm(log);
   }
 
   /** Resumes the work of former servers. @throws the error of a failed commit. */
   open(): Promise<void> {
+    this.#selfRelease.open();
     return this.#fencing.open();
   }
 
@@ -62,6 +68,11 @@ export class FencingService {
     return this.#operator.fence(body);
   }
 
+  /** Takes a process's notice that writes of its own have ended. */
+  drained(body: Uint8Array): Promise<Uint8Array> {
+    return this.#selfRelease.take(body);
+  }
+
   /** Keeps the exit of a member's process as evidence for its eviction. */
   processExited(rid: bigint): void {
     const evidence = this.#fencing.evidence("process");
@@ -77,11 +88,13 @@ export class FencingService {
   evicted(rid: bigint): void {
     this.#gone.delete(rid);
     this.#operator.evicted(rid);
+    this.#selfRelease.removed(rid);
     this.#fencing.look(rid);
   }
 
   /** A member has left. */
   left(rid: bigint): void {
+    this.#selfRelease.removed(rid);
     this.#fencing.look(rid);
   }
 
@@ -105,5 +118,6 @@ export class FencingService {
   close(error: unknown): void {
     this.stop();
     this.#operator.close(error);
+    this.#selfRelease.close(error);
   }
 }

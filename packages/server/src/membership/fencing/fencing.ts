@@ -23,6 +23,7 @@ import {
 } from "@holdfast/environment";
 import {
   canJudge,
+  type DrainNotice,
   isProvenGone,
   type ProcessRecord,
   type Evidence,
@@ -32,7 +33,7 @@ import {
 } from "@holdfast/volume";
 import type { Committer } from "../../commits/committer.ts";
 import { Deadlines } from "../deadlines.ts";
-import { hasGrowingTree, NOBODY } from "../../commits/volume-trees.ts";
+import { hasGrowingTree, NOBODY, type VolumeTrees } from "../../commits/volume-trees.ts";
 import { packNodes } from "./node-packing.ts";
 import { type ReleaseStep, releaseSome } from "./release.ts";
 
@@ -90,6 +91,8 @@ export class Fencing {
   #sweeping: Promise<void> | undefined;
   /** Releases that run or wait for their turn. */
   #releaseCount = 0;
+  /** Drain notices whose blocks are being released. */
+  #noticeCount = 0;
 
   constructor(options: FencingOptions) {
     this.#options = options;
@@ -98,7 +101,7 @@ export class Fencing {
 
   /** True while a search for evidence, or the release after it, is running. */
   get isLooking(): boolean {
-    return this.#searching.size > 0;
+    return this.#searching.size > 0 || this.#noticeCount > 0;
   }
 
   /** The sweep of retained nodes that is under way. */
@@ -135,6 +138,18 @@ export class Fencing {
     }
     await this.#release(rid);
     return true;
+  }
+
+  /** Releases the blocks that a notice covers. The notice of an ended member that excepts no block is evidence too. */
+  async takeNotice(notice: DrainNotice): Promise<void> {
+    const isEvidence = notice.belowTerm === undefined && notice.doubtful.length === 0;
+    this.#noticeCount += 1;
+    try {
+      await (isEvidence ? this.confirm(notice.rid, this.evidence("farewell")) : this.#releaseDrained(notice));
+    } finally {
+      this.#noticeCount -= 1;
+      this.#options.onLooked();
+    }
   }
 
   /** Evidence of a kind, as of now. */
@@ -223,6 +238,33 @@ export class Fencing {
 
   /** Frees the blocks of an owner that is confirmed dead, and removes its record. */
   async #release(rid: bigint): Promise<void> {
+    await this.#releaseWith(rid, async (trees, step) => {
+      const owner = await trees.members.owner(rid);
+      const isMember = (await trees.members.get(rid)) !== undefined;
+      if (owner === undefined || owner.evidence.kind === "none" || isMember) return undefined;
+      const next = await releaseSome(trees, step);
+      if (next === undefined && !(await trees.isQuarantined(rid))) await trees.members.removeOwner(rid);
+      return next;
+    });
+    this.#attempts.delete(rid);
+    this.#problems.delete(rid);
+  }
+
+  async #releaseDrained(drained: DrainNotice): Promise<void> {
+    const { rid, belowTerm } = drained;
+    await this.#releaseWith(rid, async (trees, step) => {
+      const member = await trees.members.get(rid);
+      // An eviction puts blocks in quarantine that a member which goes on may still write to.
+      const isCovered = belowTerm === undefined ? member === undefined : member?.isEvicted === false;
+      return isCovered ? await releaseSome(trees, { ...step, drained }) : undefined;
+    });
+  }
+
+  /** Commits the steps of a release until one resolves with undefined. */
+  async #releaseWith(
+    rid: bigint,
+    releaseStep: (trees: VolumeTrees, step: ReleaseStep) => Promise<bigint | undefined>,
+  ): Promise<void> {
     this.#releaseCount += 1;
     await this.#releasing
       .run(async () => {
@@ -232,17 +274,8 @@ export class Fencing {
         let from: bigint | undefined = 0n;
         while (from !== undefined && !this.#isClosed) {
           const step: ReleaseStep = { owner: rid, reached, from };
-          from = await committer.mutate(async (trees): Promise<bigint | undefined> => {
-            const owner = await trees.members.owner(rid);
-            const isMember = (await trees.members.get(rid)) !== undefined;
-            if (owner === undefined || owner.evidence.kind === "none" || isMember) return undefined;
-            const next = await releaseSome(trees, step);
-            if (next === undefined && !(await trees.isQuarantined(rid))) await trees.members.removeOwner(rid);
-            return next;
-          });
+          from = await committer.mutate((trees): Promise<bigint | undefined> => releaseStep(trees, step));
         }
-        this.#attempts.delete(rid);
-        this.#problems.delete(rid);
         const blocks = before - committer.committed.quarantine.blocks;
         if (blocks > 0)
           log.info({ event: "quarantine.released", rid, blocks }, "quarantined blocks came back");

@@ -8,7 +8,14 @@
  * server writes nodes only to its own grants, so an unreachable block elsewhere stays unreachable, and the findings of a sweep remain valid
  * while it runs. They do not cover a grant that the server retires meanwhile, which waits for the next sweep (O11).
  */
-import { type Extent, extentBetween, extentEnd, type QuarantineEntry } from "@holdfast/alloc-extent";
+import {
+  type Extent,
+  extentBetween,
+  extentEnd,
+  extentsOverlap,
+  type QuarantineEntry,
+} from "@holdfast/alloc-extent";
+import type { DrainNotice } from "@holdfast/volume";
 import { NOBODY, type VolumeTrees } from "../../commits/volume-trees.ts";
 
 /** Pieces of extents that one change moves at most: each may touch several leaves of several trees. */
@@ -24,12 +31,14 @@ export interface ReleaseStep {
   readonly reached: readonly bigint[];
   /** Where the step before ended; 0 at first. */
   readonly from: bigint;
+  /** Limits the release to the blocks that the owner has drained. */
+  readonly drained?: Omit<DrainNotice, "rid">;
 }
 
 /** Releases a part of one owner's quarantine. Resolves with the block to continue from, or undefined at the end. */
 export async function releaseSome(
   trees: VolumeTrees,
-  { owner, reached, from }: ReleaseStep,
+  { owner, reached, from, drained }: ReleaseStep,
 ): Promise<bigint | undefined> {
   const entries: QuarantineEntry[] = [];
   for await (const entry of trees.quarantined(owner, from)) {
@@ -39,15 +48,17 @@ export async function releaseSome(
   let left = PIECES_PER_CHANGE;
   for (const entry of entries) {
     if (trees.isNewlyRetired(entry.extent)) continue;
-    const pieces = piecesOf(entry.extent, reached);
-    if (owner === NOBODY && pieces.every(({ isReached }) => isReached)) continue;
+    if (entry.term >= (drained?.belowTerm ?? Infinity)) continue;
+    const pieces = piecesBeside(entry.extent, drained?.doubtful ?? [], reached);
+    const staying = owner === NOBODY ? "reached" : "doubtful";
+    if (pieces.every(({ kind }) => kind === staying)) continue;
     if (left === 0) return entry.extent.start;
     await trees.unquarantine(entry);
     const now = pieces.slice(0, left);
     left -= now.length;
-    for (const { extent, isReached } of now) {
-      if (isReached) await trees.quarantine(extent, NOBODY, entry.term);
-      else await trees.free.add(extent);
+    for (const { extent, kind } of now) {
+      if (kind === "free") await trees.free.add(extent);
+      else await trees.quarantine(extent, kind === "reached" ? NOBODY : owner, entry.term);
     }
     const rest = pieces[now.length]?.extent.start;
     if (rest === undefined) continue;
@@ -60,7 +71,25 @@ export async function releaseSome(
 
 interface Piece {
   readonly extent: Extent;
-  readonly isReached: boolean;
+  readonly kind: "free" | "reached" | "doubtful";
+}
+
+/** Splits an extent into its doubtful pieces and those of {@link piecesOf}. `doubtful` is in order. */
+function piecesBeside(
+  extent: Extent,
+  doubtful: readonly Extent[],
+  reached: readonly bigint[],
+): readonly Piece[] {
+  const pieces: Piece[] = [];
+  const end = extentEnd(extent);
+  let at = extent.start;
+  for (const run of doubtful.filter((other) => extentsOverlap(other, extent))) {
+    const start = run.start > at ? run.start : at;
+    if (start > at) pieces.push(...piecesOf(extentBetween(at, start), reached));
+    at = extentEnd(run) < end ? extentEnd(run) : end;
+    pieces.push({ extent: extentBetween(start, at), kind: "doubtful" });
+  }
+  return at < end ? pieces.concat(piecesOf(extentBetween(at, end), reached)) : pieces;
 }
 
 /** Splits an extent into the pieces that trees reach and those that they do not. */
@@ -73,7 +102,7 @@ function piecesOf(extent: Extent, reached: readonly bigint[]): readonly Piece[] 
     const isReached = next === at;
     let stop = next < end ? next : end;
     if (isReached) for (stop = at; reached[index] === stop && stop < end; index += 1) stop += 1n;
-    pieces.push({ extent: extentBetween(at, stop), isReached });
+    pieces.push({ extent: extentBetween(at, stop), kind: isReached ? "reached" : "free" });
     at = stop;
   }
   return pieces;

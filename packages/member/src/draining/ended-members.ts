@@ -1,0 +1,48 @@
+/*
+ * The members of one process that have ended without giving their blocks back. Each waits here until a server has taken its notice, so
+ * that a later member of the process can deliver it.
+ */
+import type { Cancel } from "@holdfast/environment";
+import type { DrainNotice } from "@holdfast/volume";
+
+/** The most notices that wait. The oldest is dropped beyond that: its blocks return when the end of the process is confirmed. */
+export const ENDED_MEMBERS_MAX = 256;
+
+/** A member whose writes have ended. */
+export interface EndedMember {
+  /** Names the volume and its device. */
+  readonly volume: string;
+  readonly notice: DrainNotice;
+  /** Called once, when a server has taken the notice. */
+  readonly onTaken: () => void;
+}
+
+/** The undelivered notices of one process. All its openings share one list. */
+export class EndedMembers {
+  readonly #waiting: Set<EndedMember> = new Set();
+  readonly #listeners: Set<(ended: EndedMember) => void> = new Set();
+
+  /** Adds a member, and tells the listeners. */
+  add(ended: EndedMember): void {
+    const [oldest] = this.#waiting;
+    if (oldest !== undefined && this.#waiting.size >= ENDED_MEMBERS_MAX) this.#waiting.delete(oldest);
+    this.#waiting.add(ended);
+    for (const listener of this.#listeners) listener(ended);
+  }
+
+  /** The members of a volume that wait. */
+  of(volume: string): readonly EndedMember[] {
+    return [...this.#waiting].filter((ended) => ended.volume === volume);
+  }
+
+  /** A server has taken this member's notice. */
+  taken(ended: EndedMember): void {
+    if (this.#waiting.delete(ended)) ended.onTaken();
+  }
+
+  /** Calls `listener` with each member that is added from now on. */
+  listen(listener: (ended: EndedMember) => void): Cancel {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+}

@@ -1,0 +1,25 @@
+/*
+ * A process tells the server that writes of one of its members have ended (docs/protocols/leaving.md).
+ */
+import type { BlockExtent } from "@holdfast/environment";
+import { array, type MessageCodec, message, optional, uint64 } from "@holdfast/wire-format";
+import { ExtentMessage } from "./protocol.ts";
+
+/** The most runs of blocks that a notice excepts. */
+export const DRAIN_DOUBTS_MAX = 1024;
+
+/** No write of a member is in flight, and it begins none, in the blocks that this notice covers. It stays true, so it may be repeated. */
+export interface DrainNotice {
+  readonly rid: bigint;
+  /** The member goes on, and the notice covers what went into quarantine in earlier terms. Absent: the membership has ended. */
+  readonly belowTerm?: bigint | undefined;
+  /** Blocks where a failed write may still land, in order. The notice does not cover them. */
+  readonly doubtful: readonly BlockExtent[];
+}
+
+/** Codec of a {@link DrainNotice}. */
+export const DrainNotice: MessageCodec<DrainNotice> = message("DrainNotice", {
+  rid: uint64,
+  doubtful: array(ExtentMessage, DRAIN_DOUBTS_MAX),
+  belowTerm: optional(uint64),
+});
