@@ -53,6 +53,7 @@ export {
   ReceiveError,
   type RestoreProgress,
   type RollbackOptions,
+  RenewIncompleteError,
   RenewRefusedError,
   type RenewReport,
   type ScanOptions,

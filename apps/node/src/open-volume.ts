@@ -54,6 +54,8 @@ import {
   type VolumeStatfs,
   Member,
   type MemberCalls,
+  type OpenMemberOptions,
+  openNewestCommit,
   openReadOnly,
   ReadOnlyError,
   type MemberReport,
@@ -480,8 +482,22 @@ export function openGrown(url: string, options: OpenVolumeOptions, blockCount: b
   return join(url, { ...options, growsToBlocks: blockCount });
 }
 
-interface JoinOptions extends OpenVolumeOptions {
+/** Like {@link openVolume}, but members are fenced before this process needs a block. The caller renews the terms if need be. */
+export function openFencing(
+  url: string,
+  options: OpenVolumeOptions & Pick<OpenMemberOptions, "fencesFirst">,
+): Promise<Volume> {
+  return join(url, options);
+}
+
+/** Like {@link openVolume} with `readOnly`, but also while members run. It is for a command, which reads once. */
+export function openBesideMembers(url: string, options: OpenVolumeOptions): Promise<Volume> {
+  return join(url, { ...options, isReadOnly: true, isBesideMembers: true });
+}
+
+interface JoinOptions extends OpenVolumeOptions, Pick<OpenMemberOptions, "fencesFirst"> {
   readonly growsToBlocks?: bigint;
+  readonly isBesideMembers?: boolean;
 }
 
 async function join(url: string, options: JoinOptions): Promise<Volume> {
@@ -492,7 +508,8 @@ async function join(url: string, options: JoinOptions): Promise<Volume> {
   };
   const open = (): Promise<Volume> => openOnce(url, options, limit);
   // Who never serves has no use for terms.
-  if (listen === false || options.isReadOnly === true) return await open();
+  if (listen === false || options.isReadOnly === true || options.fencesFirst !== undefined)
+    return await open();
   const givenUp = (awaited: string, cause: Error | undefined): Error =>
     signal?.aborted === true
       ? new CancelledError(`opening the volume, which waited for ${awaited},`, { cause: signal.reason })
@@ -531,8 +548,10 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       throw new VolumeError("ERR_HOLDFAST_VOLUME_FSID", `${url} is another file or disk by now`, url);
     // Whoever reads the volume may join it, through TLS too: its key is the key of the connections.
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
-    if (options.isReadOnly === true)
-      return new Volume(await openReadOnly(superBlock, { device, clock: nodePorts.clock }), device);
+    if (options.isReadOnly === true) {
+      const read = options.isBesideMembers === true ? openNewestCommit : openReadOnly;
+      return new Volume(await read(superBlock, { device, clock: nodePorts.clock }), device);
+    }
     const transport = createNodeTransport({
       key: superBlock.key,
       keepsAlive: options.keepsAlive ?? true,
@@ -556,6 +575,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       name: options.name ?? defaultName(),
       lockLeaseMs: options.lockLeaseMs,
       growsToBlocks: options.growsToBlocks,
+      fencesFirst: options.fencesFirst,
       ...(listen === false ? {} : { listenAddress: listen }),
       ...(fsid === undefined ? {} : { expectedFsid: fsid }),
       ...(timing === undefined ? {} : { timing: completeTiming(timing) }),

@@ -1,9 +1,16 @@
 /*
  * Terms that are used up are renewed by whoever opens the volume next, if nobody else can have it open: a volume must not stop for having
- * been used. Everybody's end is proven then: they have left in order, or their processes on this host are gone.
+ * been used. Everybody's end is proven then: they have left in order, or their processes on this host are gone. The same
+ * holds for a volume without a spare.
  */
 import { CancelledError, HoldfastError, type Logger, sleep } from "@holdfast/environment";
-import { RenewRefusedError, TermsExhaustedError, VolumeError } from "@holdfast/member";
+import {
+  NoSpareError,
+  RenewIncompleteError,
+  RenewRefusedError,
+  TermsExhaustedError,
+  VolumeError,
+} from "@holdfast/member";
 import { nodePorts } from "@holdfast/platform-node";
 import { renewUnattended } from "./renew-terms.ts";
 
@@ -29,12 +36,15 @@ export interface OpeningOptions<T> {
 
 /** Opens a volume, and renews its terms first where there is none left. */
 export async function openWithTerms<T>({ open, ...options }: OpeningOptions<T>): Promise<T> {
+  let hasMadeSpares = false;
   for (let renewedCount = 0; ; renewedCount += 1) {
     try {
       return await open();
     } catch (error) {
       if (isRenewedElsewhere(error) && renewedCount < RENEWED_MAX) continue;
-      if (!isWithoutTerms(error)) throw error;
+      const isMendable = isWithoutTerms(error) || (error instanceof NoSpareError && !hasMadeSpares);
+      if (!isMendable) throw error;
+      hasMadeSpares ||= error instanceof NoSpareError;
       await renewInTurn(error, options);
     }
   }
@@ -59,7 +69,7 @@ function isRenewedElsewhere(error: unknown): boolean {
  * @throws what was the trouble, or that the opening was given up; either says who stands in the way.
  */
 async function renewInTurn(
-  trouble: TermsExhaustedError | VolumeError,
+  trouble: TermsExhaustedError | VolumeError | NoSpareError,
   { url, log, signal, givenUp }: Omit<OpeningOptions<never>, "open">,
 ): Promise<void> {
   const { clock, random } = nodePorts;
@@ -71,6 +81,7 @@ async function renewInTurn(
       const latest = await renew(url, log, signal);
       if (latest === undefined) return;
       refusal = latest;
+      if (trouble instanceof NoSpareError && refusal.needsConfirmation) throw trouble;
       // Once if others renew, and once if somebody keeps everybody from it.
       if (!told.has(refusal.isUnderWay)) sayWaiting(url, log, refusal);
       told.add(refusal.isUnderWay);
@@ -92,7 +103,11 @@ function sayWaiting(url: string, log: Logger, refusal: RenewRefusedError): void 
   );
 }
 
-function withRefusal(trouble: TermsExhaustedError | VolumeError, refusal: RenewRefusedError): Error {
+function withRefusal(
+  trouble: TermsExhaustedError | VolumeError | NoSpareError,
+  refusal: RenewRefusedError,
+): Error {
+  if (trouble instanceof NoSpareError) return trouble;
   if (trouble instanceof TermsExhaustedError) return new TermsExhaustedError(trouble.facts.termsMax, refusal);
   const message = `${trouble.message}; ${refusal.message}`;
   return new VolumeError(trouble.code, message, trouble.facts.device, { cause: refusal });
@@ -107,6 +122,8 @@ async function renew(url: string, log: Logger, signal: AbortSignal): Promise<Ren
     return undefined;
   } catch (error) {
     if (error instanceof RenewRefusedError) return error;
+    // There are terms now. The next opening says what else is missing, or is that of a growth and needs no spare.
+    if (error instanceof RenewIncompleteError) return undefined;
     throw error;
   }
 }

@@ -6,7 +6,9 @@ export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
 export * from "./endpoint/endpoint-options.ts";
 export { loadEndpoint } from "./endpoint/load-endpoint.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";
+export * from "./confirm-ends.ts";
 export * from "./lower-errors.ts";
+export * from "./unconfirmed-ends.ts";
 export { DeviceRolledBackError } from "./client/newest-seen.ts";
 export { WrongDigestError } from "./filling/failures.ts";
 export {
@@ -144,6 +146,7 @@ export {
   QuarantineStatus,
   RELEASE_BYTES_MAX,
   type RenewOptions,
+  RenewIncompleteError,
   RenewRefusedError,
   type RenewReport,
   SPARES_MAX,
@@ -175,6 +178,8 @@ export {
   checkVotes,
   evictGenerationOf,
   fenceRefused,
+  fenceRemedy,
+  needsRenewal,
   formatVolume,
   isProvenGone,
   layoutFor,

@@ -61,6 +61,7 @@ import {
   segmentsOfMember,
   ClosedError,
   FlushFailedError,
+  NoSpaceError,
   VOLUME_FORMAT_HASH,
   memberTimesOf,
   Command,
@@ -101,7 +102,7 @@ import type { MemberObjects } from "./objects/member-objects.ts";
 import { MemberRuns } from "./receiving/member-runs.ts";
 import { Reign } from "./reign.ts";
 import { SnapshotClient } from "./snapshots/snapshot-client.ts";
-import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch } from "@holdfast/server";
+import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch, type Rescue } from "@holdfast/server";
 
 /** Idle locks kept before the oldest is given back, one per acquire. */
 const IDLE_LOCKS_MAX = 4096;
@@ -134,6 +135,11 @@ export async function openParts(options: OpenMemberOptions, timing: MemberTiming
     await listener?.close();
     throw error;
   }
+}
+
+function rescueOf({ growsToBlocks, fencesFirst }: OpenMemberOptions): Rescue | undefined {
+  if (growsToBlocks === undefined && fencesFirst === undefined) return undefined;
+  return { fenced: fencesFirst?.fenced ?? new Set(), growsToBlocks };
 }
 
 function checkLength(what: string, text: string, bytesMax: number): void {
@@ -209,6 +215,8 @@ export class MemberParts {
   /** True once the farewell was answered and no write of this member can still land. */
   #isForgotten = false;
   #journal: MemberJournal | undefined;
+  /** The resignation that follows a refused opening. */
+  #resigned: Promise<unknown> | undefined;
 
   constructor(given: OpenMemberOptions, { rid, timing, superBlock, listener }: Prepared) {
     const { fsid, termsMax } = superBlock;
@@ -450,6 +458,7 @@ export class MemberParts {
     this.#serverWatch.close();
     this.#cancelCheck();
     this.link.close(new ClosedError());
+    if (this.#resigned !== undefined) await this.#resigned;
     try {
       await this.reign?.stop();
     } finally {
@@ -499,7 +508,7 @@ export class MemberParts {
   }
 
   #makeLink(timing: MemberTiming): ServerLink {
-    const { name = "", clock, device, growsToBlocks } = this.#options;
+    const { name = "", clock, device, growsToBlocks, fencesFirst } = this.#options;
     return new ServerLink(
       {
         superBlock: this.superBlock,
@@ -512,8 +521,9 @@ export class MemberParts {
           times: memberTimesOf(timing),
         },
         timing,
+        url: device.url,
         beforeJoin:
-          growsToBlocks === undefined ? undefined : (ask) => this.growth.request(growsToBlocks, ask),
+          growsToBlocks === undefined ? fencesFirst?.ask : (ask) => this.growth.request(growsToBlocks, ask),
         findServer: (term) => this.#findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region: this.#region, rid: this.rid }, term),
         findBeacon: (id) => findBeacon(this.#region, device, id),
@@ -656,11 +666,12 @@ export class MemberParts {
     this.#store?.fail(error);
     this.#objects?.fail(error);
     this.worker.cancel();
-    const stopped = this.reign
-      ?.stop()
-      .catch((cause: unknown) =>
-        log.error({ event: "server.stop-failed", rid: this.rid, err: cause }, "the server did not stop"),
-      );
+    // A process that was refused holds nothing. Its server resigns, or each refusal would leave a grant in quarantine.
+    const isRefused = !this.link.hasJoined && error instanceof NoSpaceError;
+    const stopped = (isRefused ? this.reign?.resign() : this.reign?.stop())?.catch((cause: unknown) =>
+      log.error({ event: "server.stop-failed", rid: this.rid, err: cause }, "the server did not stop"),
+    );
+    if (isRefused) this.#resigned = stopped;
     if (this.link.hasJoined && !isDeliberate) void Promise.resolve(stopped).then(() => this.release());
     // Before the member has joined, the opening rejects with the error instead.
     if (this.link.hasJoined && !isDeliberate) onLost?.(error);
@@ -726,6 +737,7 @@ export class MemberParts {
         processes,
         fenceAgent,
         sockets,
+        rescue: rescueOf(this.#options),
       },
       region: this.#region,
       votes: () => this.#options.votes ?? this.#votes,

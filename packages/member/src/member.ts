@@ -46,6 +46,7 @@ import { EndedMembers } from "./draining/ended-members.ts";
 import type { EndpointOptions, VolumeEndpoint } from "./endpoint/endpoint-options.ts";
 import type { EndpointParts } from "./endpoint/endpoint-parts.ts";
 import { loadEndpoint } from "./endpoint/load-endpoint.ts";
+import type { FirstFences } from "./confirm-ends.ts";
 import type { FillingOptions } from "./filling/filling.ts";
 import {
   ClosedError,
@@ -116,6 +117,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly votes?: number;
   /** Grows the volume to so many blocks before joining it, which a full volume may have no room for. */
   readonly growsToBlocks?: bigint | undefined;
+  /** Fences members before joining, for the same reason; see `confirmEnds`. */
+  readonly fencesFirst?: FirstFences | undefined;
   readonly storeLimits?: Omit<ItemStoreOptions, "journal">;
   readonly objectLimits?: Partial<ObjectLimits>;
   readonly receiveLimits?: Partial<ReceiveLimits>;

@@ -23,6 +23,7 @@ export * from "./membership/unconfirmed.ts";
 export type * from "./operations/operation-host.ts";
 export { listObjects } from "./objects/listing.ts";
 export * from "./refusals.ts";
+export type { Rescue } from "./reign/borrowing.ts";
 export * from "./reign/device-watch.ts";
 export * from "./reign/former-servers.ts";
 export * from "./reign/opening.ts";

@@ -1,6 +1,7 @@
 import { firstCause, hexId, HoldfastError } from "@holdfast/environment";
 import { Refusal } from "./protocol.ts";
 import { RELEASE } from "./format-version.ts";
+import { fenceRemedy } from "./remedies.ts";
 
 /** This member was evicted while it was silent: its locks and blocks belong to others now. */
 export class EvictedError extends HoldfastError<"ERR_HOLDFAST_EVICTED", { readonly rid: bigint }> {
@@ -166,12 +167,15 @@ export type NoSpaceErrorCode = "ERR_HOLDFAST_NO_SPACE" | "ERR_HOLDFAST_SPACE_QUA
 
 /** No block is left where this was to be written. */
 export class NoSpaceError extends HoldfastError<NoSpaceErrorCode, { readonly blocks: number }> {
-  /** @param code - `ERR_HOLDFAST_SPACE_QUARANTINED` when it is the quarantine that holds much of the volume. */
-  constructor(blocks: number, what: string, code: NoSpaceErrorCode = "ERR_HOLDFAST_NO_SPACE") {
+  /**
+   * @param code - `ERR_HOLDFAST_SPACE_QUARANTINED` when it is the quarantine that holds much of the volume.
+   * @param url - The volume, for the command that the message suggests.
+   */
+  constructor(blocks: number, what: string, code: NoSpaceErrorCode = "ERR_HOLDFAST_NO_SPACE", url?: string) {
     const remedy =
       code === "ERR_HOLDFAST_NO_SPACE"
         ? 'the rest is kept for deletions, upkeep and new members; delete data, destroy snapshots, release quarantined space, or make a larger volume of it with "holdfast grow"'
-        : 'dead members may still write to much of it: confirm their end with "holdfast fence", or add space with "holdfast grow"';
+        : `dead members may still write to much of it: ${fenceRemedy(url)}`;
     const missing = blocks > 1 ? `${blocks} free blocks` : "free blocks";
     super(code, "retry", `the volume has no ${missing} for ${what}: ${remedy}`, { blocks });
   }

@@ -4,16 +4,16 @@
  * A renewal is unsafe while another process may still write to the slots: a late write would land on blocks of the new
  * generation. So it is refused while a voter is alive, or while the volume records a process whose end is not confirmed. Silence
  * is no confirmation. An end is confirmed by evidence on the volume, by the absence of a process of this host, by the fence
- * agent, or by the operator.
+ * agent, or by the operator. The renewal records these ends, and makes spares if there are none (renewed-state.ts).
  *
  * The super block is written twice. The first write marks the renewal as under way and names its process; the second marks it as
  * done. In between, the volume cannot be opened. Readers use the first copy of the super block, so that copy is written first at
  * the start and last at the end. While it says "under way", the renewal can be run again; repeating a finished step changes nothing.
  */
-import { BTree } from "@holdfast/btree";
 import {
   type BlockDevice,
   blockOffset,
+  CancelledError,
   type Clock,
   type FenceAgent,
   type FenceTarget,
@@ -26,26 +26,31 @@ import {
   areTermsUsedUp,
   type CommitRecord,
   CorruptionError,
+  firstTerm,
   type IoPorts,
   lastTerm,
   newestLap,
   nextGeneration,
   type QuorumRegion,
+  readNewestRecord,
   readRecordToRenew,
   renewQuorum,
 } from "@holdfast/quorum";
 import { VOLUME_FORMAT_HASH } from "./formats.ts";
-import { MemberRecords } from "./records/member-records.ts";
+import { grownLayout } from "./geometry.ts";
+import { recordedWriters, type Suspect } from "./recorded-writers.ts";
+import { type EvidenceKind, wallTime } from "./records/owner-record.ts";
+import { fenceRemedy, growCommand, renewCommand } from "./remedies.ts";
+import { type RenewalSource, renewedState } from "./renewed-state.ts";
 import { FIRST_FORMAT_VERSION } from "./format-version.ts";
 import { layoutFor, type VolumeLayout } from "./layout.ts";
 import { livingVoters } from "./living-voters.ts";
-import { NodeStore } from "./node-store.ts";
-import { isProvenGone, ownProcess, type ProcessRecord, willSeeEnd } from "./process-record.ts";
+import { NodeBatch, NodeStore } from "./node-store.ts";
+import { isProvenGone, NO_PROCESS, ownProcess, willSeeEnd } from "./process-record.ts";
 import { quorumRegionOf } from "./quorum-region.ts";
 import { takeTicket } from "./renewal-ticket.ts";
-import { sizesFor } from "./sizes.ts";
 import { readSuperToRenew, sealSuper, type SuperBlock } from "./super-block.ts";
-import { withSpares } from "./spares.ts";
+import { canOpen } from "./spares.ts";
 import { VolumeState } from "./volume-state.ts";
 
 /** The renewing process, and what it knows of the others. */
@@ -63,7 +68,7 @@ export interface RenewOptions {
   readonly fenced: ReadonlySet<bigint>;
   /** Gives up asking the agent. */
   readonly signal: AbortSignal;
-  /** True if no operator is present. A new renewal then needs used-up terms and a ticket that excludes other renewers. */
+  /** True if no operator is present. A new renewal then needs used-up terms or spares, and a ticket that excludes other renewers. */
   readonly isUnattended?: boolean;
 }
 
@@ -80,19 +85,9 @@ export interface RenewReport {
   readonly strangers: readonly bigint[];
 }
 
-/** A process that may still write to the term slots. */
-export interface Suspect {
-  readonly rid: bigint;
-  /** For people. */
-  readonly name: string;
-  readonly address: string;
-  readonly process: ProcessRecord;
-}
-
 const REASONS = {
   alive: "while these are alive and voting: stop every member, then try again: ",
-  unconfirmed:
-    'while these are not confirmed dead: make sure that each can never write to the device again, then try again with "--fenced RID" for each: ',
+  unconfirmed: "while these are not confirmed dead: ",
   renewing: "by two at once: wait until this one is done: ",
   "renewing-elsewhere":
     'by two at once: wait until this one is done; if it has died, make sure that it can never write to the device again, then try again with "--fenced RID": ',
@@ -108,9 +103,19 @@ export class RenewRefusedError extends HoldfastError<
   readonly suspects: readonly Suspect[];
   /** True if one of them is about to do what was asked for. */
   readonly isUnderWay: boolean;
+  /** True if waiting does not help: their end must be confirmed. */
+  readonly needsConfirmation: boolean;
 
-  /** @param strangers - Given as fenced, and unknown to the volume: mostly mistyped. */
-  constructor(suspects: readonly Suspect[], why: keyof typeof REASONS, strangers: readonly bigint[] = []) {
+  /**
+   * @param strangers - Given as fenced, and unknown to the volume: mostly mistyped.
+   * @param command - Renews the terms once the suspects are dead.
+   */
+  constructor(
+    suspects: readonly Suspect[],
+    why: keyof typeof REASONS,
+    strangers: readonly bigint[] = [],
+    command?: string,
+  ) {
     const members = suspects
       .map(({ rid, name }) => `${hexId(rid)}${name === "" ? "" : ` (${name})`}`)
       .join(", ");
@@ -118,22 +123,39 @@ export class RenewRefusedError extends HoldfastError<
       strangers.length === 0
         ? ""
         : `; unknown to the volume, but given as fenced: ${strangers.map(hexId).join(", ")}`;
+    const remedy =
+      command === undefined
+        ? ""
+        : `; make sure that each can never write to the device again, then run "${command}"`;
     super(
       "ERR_HOLDFAST_RENEW_REFUSED",
       "conflict",
-      `the terms cannot be renewed ${REASONS[why]}${members}${unknown}`,
+      `the terms cannot be renewed ${REASONS[why]}${members}${remedy}${unknown}`,
       {
         members,
       },
     );
     this.suspects = suspects;
+    this.needsConfirmation = why === "unconfirmed";
     this.isUnderWay = why === "renewing" || why === "renewing-elsewhere";
   }
 }
 
+/** The terms are renewed, but the volume is not ready for a server. */
+export class RenewIncompleteError extends HoldfastError<
+  "ERR_HOLDFAST_RENEW_INCOMPLETE",
+  { readonly device: string }
+> {
+  constructor(device: string, reason: string, options?: ErrorOptions) {
+    const message = `the terms of ${device} are renewed, but ${reason}`;
+    super("ERR_HOLDFAST_RENEW_INCOMPLETE", "conflict", message, { device }, options);
+  }
+}
+
 /**
- * Starts the term slots of a volume afresh. Terms go on rising.
+ * Starts the term slots of a volume afresh. Terms go on rising. It resolves only after reading back a record from which a server can start.
  *
+ * @throws {@link RenewIncompleteError} `ERR_HOLDFAST_RENEW_INCOMPLETE` when that record has no spare, or lacks the evidence.
  * @throws {@link RenewRefusedError} `ERR_HOLDFAST_RENEW_REFUSED`; nothing was written then.
  * @throws {@link CorruptionError} `ERR_HOLDFAST_RECORD_CORRUPT` when the newest record is damaged.
  * @throws {@link VolumeError} when it is no volume; {@link DeviceError}: run it again.
@@ -154,9 +176,8 @@ export async function renewVolume(options: RenewOptions): Promise<RenewReport> {
 /** Resolves with nothing when the volume has changed meanwhile. */
 async function renewOnce(options: RenewOptions, superBlock: SuperBlock): Promise<RenewReport | undefined> {
   const { device, clock, isUnattended = false } = options;
-  const region = regionOf(superBlock);
   const isAsked = !isUnattended || superBlock.isRenewing;
-  if (!isAsked && !(await areTermsUsedUp(region, { device, clock })))
+  if (!isAsked && !(await needsRenewal(superBlock, { device, clock })))
     return reportOf(superBlock, { wasResumed: false, strangers: [] });
   let before: BeforeRenewal;
   try {
@@ -171,15 +192,21 @@ async function renewOnce(options: RenewOptions, superBlock: SuperBlock): Promise
   try {
     // Another renewer may have been faster between the look and the ticket.
     return (await isUnchanged(device, clock, before))
-      ? await renewSlots(
-          options,
-          superBlock,
-          before.strangers.filter((rid) => !ticket.passed.has(rid)),
-        )
+      ? await renewSlots(options, {
+          ...before,
+          strangers: before.strangers.filter((rid) => !ticket.passed.has(rid)),
+        })
       : undefined;
   } finally {
     await ticket.giveBack();
   }
+}
+
+/** True if the volume has no term or no spare for another server. */
+export async function needsRenewal(superBlock: SuperBlock, ports: IoPorts): Promise<boolean> {
+  if (await areTermsUsedUp(regionOf(superBlock), ports)) return true;
+  const record = await readNewestRecord(regionOf(superBlock), ports);
+  return record !== undefined && !canOpen(VolumeState.decode(record.payload));
 }
 
 /** The volume as it is to be renewed. */
@@ -188,6 +215,8 @@ interface BeforeRenewal {
   /** Undefined if a renewal is to go on. */
   readonly record: CommitRecord | undefined;
   readonly strangers: readonly bigint[];
+  /** How the end of each suspect is confirmed. */
+  readonly evidence: ReadonlyMap<bigint, EvidenceKind>;
 }
 
 /** Checks that no other process can still write to the slots. @throws {@link RenewRefusedError} */
@@ -200,12 +229,15 @@ async function lookAt(options: RenewOptions, superBlock: SuperBlock): Promise<Be
   const { possible, confirmed } =
     record === undefined
       ? { possible: [formerRenewer(superBlock)], confirmed: options.fenced }
-      : await suspectsOf(record, device, region);
+      : await recordedWriters(record, new NodeStore(device, region.fsid));
   const known = new Set([...confirmed, ...possible.map((suspect) => suspect.rid)]);
   const strangers = [...options.fenced].filter((fenced) => !known.has(fenced));
-  const suspects = await unconfirmed(possible, options);
-  if (suspects.length > 0) throw new RenewRefusedError(suspects, "unconfirmed", strangers);
-  return { superBlock, record, strangers };
+  const evidence = await evidenceOf(possible, options);
+  const suspects = possible.filter(({ rid }) => !evidence.has(rid));
+  if (suspects.length === 0) return { superBlock, record, strangers, evidence };
+  const given = [...options.fenced].filter((rid) => known.has(rid));
+  const command = renewCommand(device.url, [...given, ...suspects.map(({ rid }) => rid)]);
+  throw new RenewRefusedError(suspects, "unconfirmed", strangers, command);
 }
 
 async function isUnchanged(
@@ -247,7 +279,7 @@ async function takeTicketFor(options: RenewOptions, { fsid, generation }: SuperB
     rid,
     process,
     isGone: async (holder) => {
-      const isGone = (await unconfirmed([{ ...holder, name: "", address: "" }], options)).length === 0;
+      const isGone = (await evidenceOf([{ ...holder, name: "", address: "" }], options)).size > 0;
       if (isGone) passed.add(holder.rid);
       return isGone;
     },
@@ -266,11 +298,9 @@ async function takeTicketFor(options: RenewOptions, { fsid, generation }: SuperB
   }
 }
 
-async function renewSlots(
-  { device, clock, rid, processes }: RenewOptions,
-  superBlock: SuperBlock,
-  strangers: readonly bigint[],
-): Promise<RenewReport> {
+async function renewSlots(options: RenewOptions, before: BeforeRenewal): Promise<RenewReport> {
+  const { device, clock, rid, processes } = options;
+  const { superBlock, strangers } = before;
   // A process that resumes this renewal finds the same slots in the super block.
   const region = await regionToRenew(superBlock, { device, clock });
   const { generation: former, termBase: formerBase } = region;
@@ -282,15 +312,71 @@ async function renewSlots(
     renewerProcess: ownProcess(processes, device),
   };
   await writeSupers(device, { ...renewing, isRenewing: true }, "first-copy-first");
-  const { grantBlocks } = sizesFor(layoutOf(superBlock).dataCount);
   const isEndless = superBlock.formatVersion > FIRST_FORMAT_VERSION;
-  const renewed = (payload: Uint8Array): Promise<Uint8Array> =>
-    withSpares(payload, { nodes: new NodeStore(device, region.fsid), grantBlocks });
-  await renewQuorum(region, { device, clock }, renewed, isEndless);
+  const outcome: { damage?: Error } = {};
+  const renewed = async (payload: Uint8Array, record: CommitRecord): Promise<Uint8Array> => {
+    const term = firstTerm(nextGeneration(region));
+    const batch = new NodeBatch(device, { fsid: region.fsid, term, writer: rid });
+    let changed: Uint8Array;
+    try {
+      changed = await stateAfter(record, { ...options, before, batch, seq: term << 40n });
+    } catch (error) {
+      // A tree that cannot be read must not keep the renewal from ending: the volume could not even be read until then.
+      if (!(error instanceof HoldfastError) || error instanceof CancelledError) throw error;
+      outcome.damage = error;
+      return payload;
+    }
+    await batch.write();
+    return changed;
+  };
+  const first = await renewQuorum(region, { device, clock }, renewed, isEndless);
   const { generation, termBase } = nextGeneration(region);
   const done = { ...renewing, generation, termBase, isRenewing: false };
   await writeSupers(device, done, "first-copy-last");
+  const { damage } = outcome;
+  if (damage !== undefined)
+    throw new RenewIncompleteError(device.url, `its trees cannot be read: ${damage.message}`, {
+      cause: damage,
+    });
+  await checkRenewed(first, { device, before });
   return reportOf(done, { wasResumed: superBlock.isRenewing, strangers });
+}
+
+/** The payload that follows `record`. Only processes with evidence count as dead: one may have been elected since the first look. */
+async function stateAfter(
+  record: CommitRecord,
+  options: RenewOptions & Pick<RenewalSource, "batch" | "seq"> & { readonly before: BeforeRenewal },
+): Promise<Uint8Array> {
+  const { device, clock, before, batch, seq } = options;
+  const nodes = new NodeStore(device, before.superBlock.fsid);
+  const { possible, confirmed } = await recordedWriters(record, nodes);
+  const evidence = before.record === undefined ? await evidenceOf(possible, options) : before.evidence;
+  const atMs = wallTime(clock.wallMs());
+  const ends = possible.flatMap((suspect) => {
+    const kind = evidence.get(suspect.rid);
+    return kind === undefined ? [] : [{ ...suspect, evidence: { kind, by: "a renewal", atMs } }];
+  });
+  const { addedBlocks } = VolumeState.decode(record.payload);
+  const { dataBlock, dataCount } = grownLayout(layoutOf(before.superBlock), addedBlocks);
+  const data = { start: dataBlock, lengthBlocks: Number(dataCount) };
+  return await renewedState({ record, nodes, data, ends, confirmed, batch, seq });
+}
+
+/** @throws {@link RenewIncompleteError} unless a server can start from `record`, and finds the evidence there. */
+async function checkRenewed(
+  record: CommitRecord,
+  { device, before }: { readonly device: BlockDevice; readonly before: BeforeRenewal },
+): Promise<void> {
+  // The next generation was in use already.
+  if (record.writer !== 0n) return;
+  const { possible } = await recordedWriters(record, new NodeStore(device, before.superBlock.fsid));
+  const isRecorded = possible.every(({ rid }) => !before.evidence.has(rid));
+  if (isRecorded && canOpen(VolumeState.decode(record.payload))) return;
+  const { url, sizeBytes } = device;
+  const reason = possible.every(({ rid }) => before.evidence.has(rid))
+    ? `it has no run of unused blocks for a server: run "${growCommand(url, sizeBytes)}"`
+    : `no server can start: ${fenceRemedy(url)}`;
+  throw new RenewIncompleteError(url, reason);
 }
 
 function reportOf(superBlock: SuperBlock, how: Pick<RenewReport, "wasResumed" | "strangers">): RenewReport {
@@ -321,48 +407,22 @@ function formerRenewer({ renewer, renewerProcess }: SuperBlock): Suspect {
   return { rid: renewer, name: "an interrupted renewal", address: "", process: renewerProcess };
 }
 
-/** The processes that the volume records, divided by whether their end is confirmed. */
-async function suspectsOf(
-  record: CommitRecord,
-  device: BlockDevice,
-  region: QuorumRegion,
-): Promise<{ readonly possible: readonly Suspect[]; readonly confirmed: ReadonlySet<bigint> }> {
-  const state = VolumeState.decode(record.payload);
-  const members = new MemberRecords(new BTree(state.membersRoot, new NodeStore(device, region.fsid)));
-  const suspects = new Map<bigint, Suspect>();
-  const confirmed = new Set<bigint>();
-  for (const [rid, { name, address, process }] of await members.list())
-    suspects.set(rid, { rid, name, address, process });
-  for (const [rid, { name, address, process, evidence }] of await members.owners()) {
-    if (evidence.kind === "none") suspects.set(rid, { rid, name, address, process });
-    else confirmed.add(rid);
-  }
-  // Servers that no member record tells of: they died before their own member had joined.
-  const servers = state.orphans.filter(({ isDrained }) => !isDrained).map(({ owner }) => owner);
-  if (!state.isResigned) servers.push(record.writer);
-  for (const rid of servers) {
-    if (suspects.has(rid) || confirmed.has(rid)) continue;
-    const { process, address } =
-      rid === record.writer ? { process: state.server, address: record.address } : { ...NOBODY_KNOWN };
-    suspects.set(rid, { rid, name: "", address, process });
-  }
-  return { possible: [...suspects.values()], confirmed };
-}
-
-/** The suspects that may still write. */
-async function unconfirmed(
+/** How the end of each suspect is confirmed. Those that may still write are left out. */
+async function evidenceOf(
   suspects: readonly Suspect[],
   { device, processes, fenceAgent, fenced, signal }: RenewOptions,
-): Promise<readonly Suspect[]> {
+): Promise<ReadonlyMap<bigint, EvidenceKind>> {
   const judge = ownProcess(processes, device);
-  const left: Suspect[] = [];
+  const evidence = new Map<bigint, EvidenceKind>();
   for (const suspect of suspects) {
     const { rid, address, process } = suspect;
-    if (fenced.has(rid) || (await isProvenGone(processes, judge, suspect))) continue;
     const target = { rid, address, process, reason: "the term slots are to be renewed" };
-    if (fenceAgent === undefined || !(await isFenced(fenceAgent, target, signal))) left.push(suspect);
+    if (fenced.has(rid)) evidence.set(rid, "operator");
+    else if (await isProvenGone(processes, judge, suspect)) evidence.set(rid, "process");
+    else if (fenceAgent !== undefined && (await isFenced(fenceAgent, target, signal)))
+      evidence.set(rid, "agent");
   }
-  return left;
+  return evidence;
 }
 
 async function isFenced(agent: FenceAgent, target: FenceTarget, signal: AbortSignal): Promise<boolean> {
@@ -389,10 +449,5 @@ async function writeSupers(
 }
 
 function asSuspect({ rid, address }: { readonly rid: bigint; readonly address: string }): Suspect {
-  return { rid, name: "", address, process: NOBODY_KNOWN.process };
+  return { rid, name: "", address, process: NO_PROCESS };
 }
-
-const NOBODY_KNOWN: { readonly process: ProcessRecord; readonly address: string } = {
-  process: ownProcess(undefined, { isLocal: false }),
-  address: "",
-};

@@ -16,8 +16,8 @@ export const UPKEEP_MUTATIONS: readonly Mutation[] = [
       },
       {
         file: "packages/server/src/commits/volume-trees.ts",
-        text: "await this.free.add(extentBetween(former.blockCount,",
-        replacement: "await this.free.add(extentBetween(formerEnd.start,",
+        text: "const gained = extentBetween(former.blockCount,",
+        replacement: "const gained = extentBetween(formerEnd.start,",
       },
     ],
   },
@@ -29,6 +29,28 @@ export const UPKEEP_MUTATIONS: readonly Mutation[] = [
         file: "packages/member/src/member-parts.ts",
         text: "grownFromBytes: blockOffset(layout.blockCount),",
         replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "loans-from-the-dead",
+    omission: "a server without a spare borrows quarantined blocks of a process that is not confirmed dead",
+    edits: [
+      {
+        file: "packages/volume/src/unused-runs.ts",
+        text: "if (owner === 0n || dead.has(owner))",
+        replacement: "if (owner >= 0n)",
+      },
+    ],
+  },
+  {
+    rule: "loans-repaid",
+    omission: "a server leaves the blocks that it has borrowed in the free space",
+    edits: [
+      {
+        file: "packages/server/src/reign/server-role.ts",
+        text: "if (hasBorrowed) await committer.read(",
+        replacement: "if (false) await committer.read(",
       },
     ],
   },

@@ -1,6 +1,8 @@
 import { openBlockDevice } from "@holdfast/block-device";
 import {
+  fenceRemedy,
   FORMAT_VERSION,
+  needsRenewal,
   NoRestError,
   type RestingPorts,
   type SuperBlock,
@@ -16,24 +18,41 @@ import type { VolumeAccess } from "../volume-access.ts";
 export async function openAtRest(
   url: string,
   { superBlock, device: identity }: LocalSuper,
-  join: () => Promise<VolumeAccess>,
+  { join, tell }: { readonly join: () => Promise<VolumeAccess>; readonly tell: (message: string) => void },
 ): Promise<CommandAccess | undefined> {
   const device = await openBlockDevice(url, { isReadOnly: true });
   let volume: VolumeAtRest | undefined;
   try {
-    if (device.identity === identity) volume = await find(superBlock, { device, clock: nodePorts.clock });
+    if (device.identity === identity)
+      volume = await find(superBlock, { device, clock: nodePorts.clock }, tell);
   } finally {
     if (volume === undefined) await device.close();
   }
   return volume && new RestingAccess({ volume, join, close: () => device.close() });
 }
 
-/** A member would upgrade a volume of an earlier format. So there the journals of killed members are replayed in memory. */
-async function find(superBlock: SuperBlock, ports: RestingPorts): Promise<VolumeAtRest | undefined> {
+/**
+ * The journals of killed members are replayed in memory where a member would upgrade the format, or would only use up a term. On a local
+ * device a member may prove all ends, and renew the volume.
+ */
+async function find(
+  superBlock: SuperBlock,
+  ports: RestingPorts,
+  tell: (message: string) => void,
+): Promise<VolumeAtRest | undefined> {
   const volume = await VolumeAtRest.find(superBlock, ports);
-  if (volume !== undefined || superBlock.formatVersion === FORMAT_VERSION) return volume;
+  if (volume !== undefined) return volume;
+  const { url, isLocal } = ports.device;
+  const isCurrent = superBlock.formatVersion === FORMAT_VERSION;
+  const isHalted = !(isLocal && isCurrent) && (await needsRenewal(superBlock, ports));
+  if (isCurrent && !isHalted) return undefined;
   try {
-    return await VolumeAtRest.recover(superBlock, ports);
+    const recovered = await VolumeAtRest.recover(superBlock, ports);
+    if (isHalted)
+      tell(
+        `no spare or no term is left for a server, so this command reads the device alone; ${fenceRemedy(url)}`,
+      );
+    return recovered;
   } catch (error) {
     if (error instanceof NoRestError) return undefined;
     throw error;

@@ -9,6 +9,7 @@ import { addBackupCommands } from "./commands/backup-options.ts";
 import { addCheckCommand } from "./commands/check-options.ts";
 import { addDatasetCommands } from "./commands/dataset-options.ts";
 import { addImportCommand } from "./commands/import-options.ts";
+import { addFenceCommand } from "./commands/fence-options.ts";
 import { addGrowCommand } from "./commands/grow-options.ts";
 import { addItemCommands } from "./commands/item-options.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
@@ -78,7 +79,6 @@ Data goes to standard output, everything else to standard error. Exit codes: 0 d
 const volumeCommands = (): Promise<typeof import("./commands/volume.ts")> => import("./commands/volume.ts");
 const tuneCommands = (): Promise<typeof import("./commands/tune.ts")> => import("./commands/tune.ts");
 const renewCommands = (): Promise<typeof import("./commands/renew.ts")> => import("./commands/renew.ts");
-const fenceCommands = (): Promise<typeof import("./commands/fence.ts")> => import("./commands/fence.ts");
 
 function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   const program = new Command("holdfast")
@@ -147,29 +147,7 @@ function addVolumeCommands(program: Command): void {
 }
 
 function addUpkeepCommands(program: Command): void {
-  common(
-    program
-      .command("fence")
-      .description("list what dead members may still write to; confirm that one never will"),
-  )
-    .argument("[rid]", "the member, as status prints it; without it the quarantine is listed")
-    .option("--list", "list the quarantine")
-    .option("--yes", "promise that the member can never write again")
-    .option("--force", "also if the member is connected: it is evicted")
-    .action(
-      async (
-        url: string,
-        rid: string | undefined,
-        options: CommonOptions & { list?: boolean; yes?: boolean; force?: boolean },
-      ) => {
-        const { list = false, yes = false, force = false, json = false } = options;
-        if (list && rid !== undefined) throw new UsageError("--list takes no member");
-        return (await fenceCommands()).runFence(
-          { url, rid, isConfirmed: yes, isForced: force, isJson: json },
-          reachOf(options),
-        );
-      },
-    );
+  addFenceCommand(program);
   common(
     program
       .command("tune")

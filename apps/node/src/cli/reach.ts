@@ -18,7 +18,7 @@ import { UnavailableError } from "./exit-codes.ts";
 import { printedWarnings, printWarning } from "./output.ts";
 import { Obstacles } from "./obstacles.ts";
 import { PatientAccess } from "./patient-access.ts";
-import { readAlone } from "./read-alone.ts";
+import { isWithoutRoom, readAlone, readsAloneText } from "./read-alone.ts";
 
 /** How to reach a volume. */
 export interface ReachOptions {
@@ -36,13 +36,15 @@ export interface ReachOptions {
 /** What a command is told of its volume, however it reaches it. */
 export type VolumeFacts = Pick<SuperBlock, "fsid" | "label">;
 
-/** What a command needs of a volume. "objects": a membership if it may write, and otherwise what reading allows. */
-export type Purpose = "reading" | "objects" | "any";
+/** What a command needs of a volume. "objects" and "listing": a membership if it can have one, and otherwise what reading allows. */
+export type Purpose = "reading" | "objects" | "listing" | "any";
 
 /** How a command becomes a member. */
 export interface JoinOptions extends ReachOptions {
   readonly purpose: Purpose;
   readonly own?: Pick<OpenVolumeOptions, "name" | "lockLeaseMs">;
+  /** Called if the volume has no room for another member, and is read from the device alone. By default a warning is printed. */
+  readonly onNoRoom?: (error: Error) => void;
 }
 
 /** A member that runs greets within milliseconds; one that is frozen is passed over. */
@@ -69,6 +71,21 @@ export function withAccess<T>(
     const access = new PatientAccess(inner, options.waitMs, ending);
     const finish = (): Promise<T> => use(access, ending, volume);
     return await useAndLeave(access, options.isJson, () => unlessStuck(finish(), ending));
+  });
+}
+
+/** Like {@link withAccess}, but never joins. Resolves with undefined if `url` is a volume of which no member runs on this host. */
+export function withRunningMember<T>(
+  url: string,
+  options: ReachOptions,
+  use: (access: CommandAccess) => Promise<T>,
+): Promise<T | undefined> {
+  if (isMemberAddress(url)) return withAccess(url, options, use);
+  return withEnding(async (ending) => {
+    const inner = await reachLocalMember(url, await superOf(url, SILENT_LOGGER), options, ending);
+    if (inner === undefined) return undefined;
+    const access = new PatientAccess(inner, options.waitMs, ending);
+    return await useAndLeave(access, options.isJson, () => unlessStuck(use(access), ending));
   });
 }
 
@@ -165,7 +182,8 @@ async function reach(
     new VolumeAccess(await joinVolume(url, found, options, ending));
   if (options.purpose !== "reading") return await join();
   const { openAtRest } = await import("./open-at-rest.ts");
-  return (await openAtRest(url, found, join)) ?? (await join());
+  const tell = (message: string): void => printWarning(options.isJson, message);
+  return (await openAtRest(url, found, { join, tell })) ?? (await join());
 }
 
 /** A member that runs on this host. */
@@ -211,7 +229,7 @@ export async function joinWith<T>(
   open: (url: string, options: OpenVolumeOptions) => Promise<T>,
   options: JoinOptions & { readonly url: string; readonly found: LocalSuper },
   ending: AbortSignal,
-): Promise<T> {
+): Promise<T | Volume> {
   const { url, waitMs, listen, isJson, campaignVotes, purpose, own } = options;
   const { superBlock, device } = options.found;
   const signal = signalWithin(waitMs, ending);
@@ -230,6 +248,12 @@ export async function joinWith<T>(
     ending.throwIfAborted();
     if (purpose !== "any" && error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_OPEN")
       return await readAlone(url, open(url, { isReadOnly: true, fsid: superBlock.fsid, device, signal }));
+    if (purpose !== "any" && isWithoutRoom(error)) {
+      if (options.onNoRoom === undefined) tell(readsAloneText(error));
+      else options.onNoRoom(error);
+      const { openBesideMembers } = await import("../open-volume.ts");
+      return await openBesideMembers(url, { fsid: superBlock.fsid, device });
+    }
     throw signal.aborted ? new UnavailableError(waitMs, log.latest) : error;
   }
 }

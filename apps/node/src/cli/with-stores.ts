@@ -4,6 +4,7 @@
  */
 import { signalWithin, sleep, unlessAborted } from "@holdfast/environment";
 import type { CacheWait, FetchOptions, ObjectStore } from "@holdfast/object-store";
+import { ReadOnlyError } from "@holdfast/member";
 import { nodePorts } from "@holdfast/platform-node";
 import { type LastingObjects, openLastingObjects } from "../objects/lasting-objects.ts";
 import { isNotableWait } from "../objects/notable-wait.ts";
@@ -11,6 +12,7 @@ import { isMemberAddress } from "../remote/address.ts";
 import { withEnding } from "./ending.ts";
 import { UnavailableError } from "./exit-codes.ts";
 import { printWarning } from "./output.ts";
+import { readsAloneText } from "./read-alone.ts";
 import {
   joinWith,
   type ReachOptions,
@@ -53,11 +55,13 @@ export function withStores<T>(
 ): Promise<T> {
   const { url, waitMs, isJson } = command;
   return withEnding(async (ending) => {
+    let shortage: Error | undefined;
+    const onNoRoom = (error: Error): void => void (shortage = error);
     const volume: StoresVolume = isMemberAddress(url)
       ? await reachRemote(url, command, ending)
       : await joinWith(
           openLastingObjects,
-          { ...command, found: await superForCommand(url, command), purpose: "objects" },
+          { ...command, found: await superForCommand(url, command), purpose: "objects", onNoRoom },
           ending,
         );
     const stopping = new AbortController();
@@ -68,8 +72,15 @@ export function withStores<T>(
       unlessAborted(volume.close(), signalWithin(waitMs), () => new UnavailableError(waitMs));
     return useAndLeave({ close }, isJson, async () => {
       try {
-        return await unlessStuck(use(volume, { signal, onWait: waitReporter(command, stop) }), signal);
+        const result = await unlessStuck(
+          use(volume, { signal, onWait: waitReporter(command, stop) }),
+          signal,
+        );
+        if (shortage !== undefined) printWarning(isJson, readsAloneText(shortage));
+        return result;
       } catch (error) {
+        // The command came to write, and the lack of room is why it cannot.
+        if (shortage !== undefined && error instanceof ReadOnlyError) throw shortage;
         throw signal.aborted ? signal.reason : error;
       } finally {
         stopping.abort();

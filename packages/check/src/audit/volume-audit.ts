@@ -12,7 +12,7 @@ import { type BlockExtent, hexId } from "@holdfast/environment";
 import { MAIN_DATASET } from "@holdfast/item-store";
 import type { ObjectTreeEntry } from "@holdfast/object-store";
 import type { SegmentRef } from "@holdfast/segment";
-import { NO_PARENT, type VolumeLayout, type VolumeState } from "@holdfast/volume";
+import { loansOf, NO_PARENT, type VolumeLayout, type VolumeState, withoutBlocks } from "@holdfast/volume";
 import { BlockOwners } from "./block-owners.ts";
 import { NumberList } from "./number-list.ts";
 import { ObjectAudit } from "./object-audit.ts";
@@ -39,6 +39,7 @@ const NAMED_OVERLAPS_MAX = 20;
 /** Takes the entries of each tree in the order of their keys. */
 export class VolumeAudit {
   readonly #state: VolumeState;
+  readonly #loans: readonly BlockExtent[];
   readonly #owners: BlockOwners = new BlockOwners();
   readonly #objects: ObjectAudit = new ObjectAudit();
   readonly #nodes: NumberList = new NumberList();
@@ -55,10 +56,15 @@ export class VolumeAudit {
   constructor({ state, layout: { dataBlock, dataCount }, mkfs }: AuditedCommit) {
     this.#state = state;
     this.#owners.add({ start: 0n, lengthBlocks: Number(dataBlock) }, "the front of the volume");
-    this.#owners.add({ start: dataBlock + dataCount, lengthBlocks: Infinity }, "the end of the volume");
+    const end = dataBlock + dataCount;
+    this.#owners.add({ start: end, lengthBlocks: Infinity }, "the end of the volume");
+    // S3: a server without a spare borrows blocks that a tree still lists, or that a growth is about to add.
+    this.#loans = loansOf(state);
+    const isInside = (extent: BlockExtent): boolean => extent.start < end || this.#loans.length === 0;
     this.#addMetadata(mkfs, "mkfs");
-    for (const extent of state.metadataGrants) this.#addMetadata(extent, "the server's metadata");
-    for (const extent of state.orphans) this.#addMetadata(extent, "the orphans");
+    for (const extent of state.metadataGrants.filter(isInside))
+      this.#addMetadata(extent, "the server's metadata");
+    for (const extent of state.orphans.filter(isInside)) this.#addMetadata(extent, "the orphans");
     for (const extent of state.spares) this.#owners.add(extent, "the spares");
   }
 
@@ -73,7 +79,7 @@ export class VolumeAudit {
       count(this.#totals.free, item);
       starts.push(start);
       lengths.push(item.lengthBlocks);
-      this.#owners.add(item, "free space");
+      for (const part of this.#notLent(item)) this.#owners.add(part, "free space");
       return;
     }
     count(this.#totals.byLength, item);
@@ -90,7 +96,7 @@ export class VolumeAudit {
 
   addQuarantined({ owner, extent }: Pick<QuarantineEntry, "owner" | "extent">): void {
     count(owner === 0n ? this.#totals.retained : this.#totals.quarantine, extent);
-    this.#addMetadata(extent, `the quarantine of ${hexId(owner)}`);
+    for (const part of this.#notLent(extent)) this.#addMetadata(part, `the quarantine of ${hexId(owner)}`);
   }
 
   /** A segment of a level, a group or a run. */
@@ -130,6 +136,10 @@ export class VolumeAudit {
     yield* this.#checkNodes();
     for (const messages of [this.#checkTotals(), this.#objects.complaints(), this.#checkDatasets()])
       for (const message of messages) yield message === undefined ? undefined : { kind: "mismatch", message };
+  }
+
+  #notLent(extent: BlockExtent): readonly BlockExtent[] {
+    return this.#loans.length === 0 ? [extent] : withoutBlocks([extent], this.#loans);
   }
 
   #addMetadata(extent: BlockExtent, owner: string): void {

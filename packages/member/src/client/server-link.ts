@@ -74,6 +74,8 @@ export interface ServerLinkOptions {
   readonly scopeReport?: () => Uint8Array | undefined;
   /** The blocks that it must spare for running scans. */
   readonly sparedReport?: () => Uint8Array | undefined;
+  /** The volume, for the commands that errors suggest. */
+  readonly url?: string;
   /** Runs before each attempt to join. Its error ends the opening. */
   readonly beforeJoin?:
     | ((ask: (command: number, body: Uint8Array) => Promise<Uint8Array>) => Promise<void>)
@@ -381,7 +383,7 @@ export class ServerLink {
     const refusal = error.facts.error;
     if (refusal === Refusal.noSpace) return new NoSpaceError(0, "this operation");
     if (refusal === Refusal.quarantined)
-      return new NoSpaceError(0, "this operation", "ERR_HOLDFAST_SPACE_QUARANTINED");
+      return new NoSpaceError(0, "this operation", "ERR_HOLDFAST_SPACE_QUARANTINED", this.#options.url);
     // After a farewell, servers treat the member as gone. Only the answer to the farewell tells how the membership ended.
     const isOver = refusal === Refusal.evicted || refusal === CALL_ABORTED;
     if (isOver && this.#isLeaving && command !== COMMAND_FAREWELL) return new ClosedError();

@@ -63,7 +63,15 @@ const WRITES: Pick<Member, Write> = {
 
 /** Opens a volume for reading; every write rejects with {@link ReadOnlyError}. @throws as {@link VolumeAtRest.recover}. */
 export async function openReadOnly(superBlock: SuperBlock, ports: RestingPorts): Promise<MemberCalls> {
-  const volume = await VolumeAtRest.recover(superBlock, ports);
+  return readOnlyMember(await VolumeAtRest.recover(superBlock, ports), superBlock, ports);
+}
+
+/** The same beside members that run. @throws as {@link VolumeAtRest.ofNewestCommit}. */
+export async function openNewestCommit(superBlock: SuperBlock, ports: RestingPorts): Promise<MemberCalls> {
+  return readOnlyMember(await VolumeAtRest.ofNewestCommit(superBlock, ports), superBlock, ports);
+}
+
+function readOnlyMember(volume: VolumeAtRest, superBlock: SuperBlock, ports: RestingPorts): MemberCalls {
   const ending = makeAborter();
   const identity = { rid: 0n, fsid: superBlock.fsid, label: superBlock.label };
   let loading: Promise<ObjectsAtRest> | undefined;

@@ -125,14 +125,25 @@ export class VolumeAtRest {
    * @throws {@link NoRestError} when a voter runs; {@link VolumeError}; {@link CorruptionError}; {@link DeviceError}.
    */
   static async recover(superBlock: SuperBlock, ports: RestingPorts): Promise<VolumeAtRest> {
+    const rest = await VolumeAtRest.ofNewestCommit(superBlock, ports);
+    if (rest.#members.size > 0 && (await livingVoters(rest.#region, ports)).length > 0)
+      throw new NoRestError();
+    return rest;
+  }
+
+  /**
+   * Reads the newest commit and the journals as they are, also beside members that run. It is for a single command that the volume has no
+   * room for: the reader misses later writes, and is refused from the server's next commit on.
+   *
+   * @throws as {@link recover}.
+   */
+  static async ofNewestCommit(superBlock: SuperBlock, ports: RestingPorts): Promise<VolumeAtRest> {
     const commit = await readCurrentCommit(superBlock, ports);
     const truncation = await truncationOf(ports.device, commit.layout);
     if (truncation !== undefined) throw truncation;
     const rest = new VolumeAtRest(ports, commit);
     rest.#isAlone = true;
     rest.#members = await rest.#read(() => rest.#trees().members.list());
-    if (rest.#members.size > 0 && (await livingVoters(commit.region, ports)).length > 0)
-      throw new NoRestError();
     return rest;
   }
 

@@ -69,14 +69,16 @@ export async function newestLap(region: QuorumRegion, ports: IoPorts): Promise<Q
 export async function renewQuorum(
   region: QuorumRegion,
   ports: IoPorts,
-  renewed: (payload: Uint8Array) => Promise<Uint8Array> = (payload) => Promise.resolve(payload),
+  renewed: (payload: Uint8Array, record: CommitRecord) => Promise<Uint8Array> = (payload) =>
+    Promise.resolve(payload),
   isEndless = false,
 ): Promise<CommitRecord> {
   const next = nextGeneration(region);
   if (await isInUse(region, next, ports)) return readRecordToRenew(await newestLap(next, ports), ports);
   await writeBlocks(renewalBlocks(next, "announce", new Uint8Array(0)), ports.device);
   const begun = await readFirstRecord(next, ports);
-  const payload = begun?.payload ?? (await renewed((await readLastRecord(region, ports)).payload));
+  const last = begun ?? (await readLastRecord(region, ports));
+  const payload = begun?.payload ?? (await renewed(last.payload, last));
   for (const step of ["record", "record-copy", "rest"] as const)
     await writeBlocks(renewalBlocks(next, step, payload, isEndless), ports.device);
   const record = await readFirstRecord(next, ports);

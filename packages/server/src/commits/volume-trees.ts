@@ -42,6 +42,7 @@ import {
   MemberRecords,
   LONG_HALF_ROOM,
   NoSpaceError,
+  withoutBlocks,
 } from "@holdfast/volume";
 import { hasObjects, ObjectTree } from "../objects/tree/object-tree.ts";
 import type { FormerServerFacts } from "../reign/former-servers.ts";
@@ -237,11 +238,15 @@ export class VolumeTrees {
   }
 
   /** A1: frees the blocks that `grown` has beyond `former`. What stands at the former end becomes a grant of {@link NOBODY}. */
-  async grow({ former, grown }: Readonly<Record<"former" | "grown", VolumeLayout>>): Promise<void> {
+  async grow(
+    { former, grown }: Readonly<Record<"former" | "grown", VolumeLayout>>,
+    loans: readonly Extent[] = [],
+  ): Promise<void> {
     const formerEnd = extentBetween(extentEnd(this.#data), former.blockCount);
     await this.members.grant(NOBODY, formerEnd);
     this.#manage({ start: grown.dataBlock, lengthBlocks: Number(grown.dataCount) });
-    await this.free.add(extentBetween(former.blockCount, extentEnd(this.#data)));
+    const gained = extentBetween(former.blockCount, extentEnd(this.#data));
+    for (const extent of withoutBlocks([gained], loans)) await this.free.add(extent);
     this.amend({ addedBlocks: this.#state.addedBlocks + grown.blockCount - former.blockCount });
   }
 
@@ -465,21 +470,24 @@ export class VolumeTrees {
       if (grant.isDrained) await this.#forgetDrained(grant.owner);
       else await this.#knowOwner(grant.owner, () => factsOf(grant));
     }
-    const { grantBlocks, sparesCount } = this.#options.sizes;
-    const spares = this.#state.spares.slice(0, sparesCount);
+    const { sparesCount } = this.#options.sizes;
+    const { spares } = this.#state;
     // A small volume that was formatted with more spares gets the surplus back. This is safe: later servers start from this commit.
-    for (const extent of this.#state.spares.slice(sparesCount)) await this.free.add(extent);
-    while (spares.length < sparesCount) {
-      const extent = await this.free.allocate(grantBlocks);
-      if (extent === undefined) break;
-      if (extent.lengthBlocks * 2 < grantBlocks) {
-        // Too short for a server's second commit. Such a spare would end that server's reign, so it is worse than none.
-        await this.free.add(extent);
-        break;
-      }
-      spares.push(extent);
-    }
-    this.amend({ orphans: [], spares });
+    for (const extent of spares.slice(sparesCount)) await this.free.add(extent);
+    this.amend({ orphans: [], spares: spares.slice(0, sparesCount) });
+    while (this.lacksSpares) if (!(await this.#takeSpare())) break;
+  }
+
+  /** True if fewer spares are set aside than the volume should have. */
+  get lacksSpares(): boolean {
+    return this.#state.spares.length < this.#options.sizes.sparesCount;
+  }
+
+  /** Fills the spares up from blocks that have come back. It leaves room for the journal of a member that waits to join. */
+  async refillSpares(): Promise<void> {
+    const { grantBlocks, restingHalfBlocks } = this.#options.sizes;
+    while (this.lacksSpares && (await this.roomFor("accepted")) >= grantBlocks + 2 * restingHalfBlocks)
+      if (!(await this.#takeSpare())) break;
   }
 
   /**
@@ -490,6 +498,7 @@ export class VolumeTrees {
     this.#isResigning = true;
     await this.#forgetDrained(this.#options.rid);
     this.amend({ isResigned: true });
+    const { grantBlocks } = this.#options.sizes;
     let keptBlocks = 0;
     for (const unused of this.#metadata.unused()) {
       const kept = Math.max(0, Math.min(unused.lengthBlocks, RESIGNING_BLOCKS - keptBlocks));
@@ -499,7 +508,10 @@ export class VolumeTrees {
       if (given.lengthBlocks < GIVEN_BACK_BLOCKS_MIN) continue;
       if (this.#grants.length + 2 > METADATA_GRANTS_MAX) break;
       this.#metadata.giveUp(given);
-      await this.free.add(given);
+      // Otherwise each opening of a full volume would use up a spare.
+      if (this.lacksSpares && this.#isLongEnoughForSpare(given) && given.lengthBlocks <= grantBlocks)
+        this.amend({ spares: [...this.#state.spares, given] });
+      else await this.free.add(given);
     }
   }
 
@@ -576,6 +588,23 @@ export class VolumeTrees {
   async #forgetDrained(rid: bigint): Promise<void> {
     const first = await this.quarantined(rid).next();
     if (first.done === true) await this.members.removeOwner(rid);
+  }
+
+  /** False if no free run is long enough. */
+  async #takeSpare(): Promise<boolean> {
+    const extent = await this.free.allocate(this.#options.sizes.grantBlocks);
+    if (extent === undefined) return false;
+    if (!this.#isLongEnoughForSpare(extent)) {
+      await this.free.add(extent);
+      return false;
+    }
+    this.amend({ spares: [...this.#state.spares, extent] });
+    return true;
+  }
+
+  /** A spare that is too short for a server's second commit would end that server's reign, so it is worse than none. */
+  #isLongEnoughForSpare({ lengthBlocks }: Extent): boolean {
+    return lengthBlocks * 2 >= this.#options.sizes.grantBlocks;
   }
 
   async #takeBesideRewrites(blocks: number, what: string, leftBlocks: number): Promise<Extent> {

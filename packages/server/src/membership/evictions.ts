@@ -9,9 +9,17 @@
  *   4. The member's locks are released.
  *
  * If the server dies, its successor can repeat any step, starting from the mark. A server runs steps 2 and 3 at most once at a time for
- * each member. They write to blocks of the server's own member, which therefore does not leave before they end.
+ * each member. They write to blocks of the server's own member, which therefore does not leave before they end. If that member cannot
+ * join, the server still removes those whose journal is empty: their blocks may be the room that it lacks.
  */
-import { type BlockDevice, type Clock, type Logger } from "@holdfast/environment";
+import {
+  type BlockDevice,
+  type Clock,
+  type Deferred,
+  deferred,
+  type Logger,
+  Mutex,
+} from "@holdfast/environment";
 import { replayJournal, SpaceFragmentedError, type StoreSpace, writeSegments } from "@holdfast/item-store";
 import type { SegmentRef } from "@holdfast/segment";
 import {
@@ -40,6 +48,8 @@ export interface EvictionsOptions {
   readonly ownMember: Promise<void>;
   /** Step 4: called when the member is removed and its locks may be released. */
   readonly onDone: (rid: bigint) => void;
+  /** Called when an eviction has to wait for space, or for the server's own member. */
+  readonly onStalled?: (rid: bigint) => void;
   /** Called when a retried eviction fails. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
@@ -71,6 +81,14 @@ export class Evictions {
   /** Evictions that wait for space, those that wait longest first. */
   readonly #waiting: Set<bigint> = new Set();
   readonly #retries: Deadlines;
+  /** Resolves when the server's own member is present, or evictions are to go on without it. */
+  readonly #mayBegin: Deferred<void> = deferred();
+  /** Evictions that wait for that member, because they have items to write. */
+  readonly #needingOwn: Set<bigint> = new Set();
+  /** Lets one journal at a time be read without it. */
+  readonly #looking: Mutex = new Mutex();
+  #lookCount = 0;
+  #hasOwn = false;
   #replayCount = 0;
   /** Functions that start the replays above the limit. */
   readonly #queued: (() => void)[] = [];
@@ -78,6 +96,16 @@ export class Evictions {
 
   constructor(options: EvictionsOptions) {
     this.#options = options;
+    options.ownMember.then(
+      () => {
+        this.#hasOwn = true;
+        this.#needingOwn.clear();
+        this.#mayBegin.resolve();
+      },
+      (error: unknown) => this.#mayBegin.reject(error),
+    );
+    // The end of the reign rejects it, possibly without a waiter.
+    this.#mayBegin.promise.catch(() => {});
     this.#retries = new Deadlines(options.clock, (rid) => {
       this.finish(rid).catch((error: unknown) => options.onFatal(error));
     });
@@ -86,6 +114,21 @@ export class Evictions {
   /** True while a replay is under way; one that waits for space is not. */
   get isRunning(): boolean {
     return this.#running.size > 0;
+  }
+
+  /** True while journals are read to find the empty ones. */
+  get isLooking(): boolean {
+    return this.#lookCount > 0;
+  }
+
+  /** True if an eviction cannot end before the server's own member has joined. */
+  needsOwnMember(rid: bigint): boolean {
+    return this.#needingOwn.has(rid);
+  }
+
+  /** From now on, evictions that have nothing to write do not wait for the server's own member. */
+  goOnAlone(): void {
+    this.#mayBegin.resolve();
   }
 
   /** True if a replay that is under way may write to these blocks of the server's own member. */
@@ -110,7 +153,13 @@ export class Evictions {
 
   /** Steps 2 to 4 for a marked member. Without space they are retried later. Concurrent calls share one run. */
   async finish(rid: bigint): Promise<void> {
-    await this.#options.ownMember;
+    const { ownMember, onStalled } = this.#options;
+    await this.#mayBegin.promise;
+    if (!this.#hasOwn && (await this.#hasItems(rid)) && !this.#hasOwn) {
+      this.#needingOwn.add(rid);
+      onStalled?.(rid);
+      await ownMember;
+    }
     const running = this.#running.get(rid);
     if (running !== undefined) return await running;
     if (this.#isClosing) return;
@@ -127,6 +176,23 @@ export class Evictions {
     this.#isClosing = true;
     this.#retries.close();
     await Promise.allSettled(this.#running.values());
+  }
+
+  async #hasItems(rid: bigint): Promise<boolean> {
+    this.#lookCount += 1;
+    try {
+      return await this.#looking.run(async () => {
+        const record = await this.#options.committer.read((trees) => trees.members.get(rid));
+        return record !== undefined && (await this.#readJournal(rid, record)).table.rowCount > 0;
+      });
+    } finally {
+      this.#lookCount -= 1;
+    }
+  }
+
+  #readJournal(rid: bigint, record: MemberRecord): ReturnType<typeof replayJournal> {
+    const { device, fsid } = this.#options;
+    return replayJournal({ device, fsid, rid, region: record.journal, sinceEpoch: record.journalEpoch });
   }
 
   async #reclaim(rid: bigint): Promise<void> {
@@ -166,13 +232,7 @@ export class Evictions {
   /** Step 2. Undefined when there is no space; nothing is left of the attempt then. */
   async #replay(rid: bigint, record: MemberRecord): Promise<Replayed | undefined> {
     const { device, fsid, rid: server, term, clock } = this.#options;
-    const { table } = await replayJournal({
-      device,
-      fsid,
-      rid,
-      region: record.journal,
-      sinceEpoch: record.journalEpoch,
-    });
+    const { table } = await this.#readJournal(rid, record);
     const taken: StoredExtent[] = [];
     const written: StoredExtent[] = [];
     this.#written.set(rid, written);
@@ -204,6 +264,7 @@ export class Evictions {
       // All writes to these blocks have completed.
       await this.#giveBack(taken);
       this.#logWaiting(rid, error);
+      this.#options.onStalled?.(rid);
       return undefined;
     }
   }
@@ -234,6 +295,8 @@ export class Evictions {
     const { committer, rid } = this.#options;
     const what = "the replay of a journal";
     return committer.mutate(async (trees) => {
+      // A late write may have filled a journal that was empty at the first look.
+      if (!this.#hasOwn) throw new NoSpaceError(blocks, what);
       let extent: StoredExtent;
       if (length === "whole") extent = await trees.takeRun(blocks, what);
       else if (written.length === 0) extent = await trees.takeForRecovery(blocks, what);

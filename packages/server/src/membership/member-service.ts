@@ -47,6 +47,8 @@ export interface MemberServiceOptions {
   readonly clock: Pick<Clock, "wallMs">;
   /** A member left, and may have blocks in quarantine. */
   readonly onOwner: (rid: bigint) => void;
+  /** Called each time that a joining process finds no room for its journal. */
+  readonly onNoRoom?: (rid: bigint) => void;
   /** Awaited before every answer that gives a member a lease. */
   readonly beforeLease?: (rid: bigint) => Promise<void>;
   readonly log: Logger;
@@ -76,13 +78,18 @@ export class MemberService implements Service {
     const request = JoinRequest.decode(body);
     const { committer, log } = this.#options;
     const { record, isNew } = await withSpace(this.#options.compactor, false, () =>
-      committer.mutate(async (trees) => {
-        const known = await trees.members.get(rid);
-        if (known?.isEvicted === true) throw new RefusedError(Refusal.evicted, "the member was evicted");
-        return known === undefined
-          ? { record: await this.#admit(trees, rid, request), isNew: true }
-          : { record: known, isNew: false };
-      }),
+      committer
+        .mutate(async (trees) => {
+          const known = await trees.members.get(rid);
+          if (known?.isEvicted === true) throw new RefusedError(Refusal.evicted, "the member was evicted");
+          return known === undefined
+            ? { record: await this.#admit(trees, rid, request), isNew: true }
+            : { record: known, isNew: false };
+        })
+        .catch((error: unknown) => {
+          if (error instanceof NoSpaceError) this.#options.onNoRoom?.(rid);
+          throw error;
+        }),
     );
     const { number, journal, name } = record;
     if (isNew) log.info({ event: "member.joined", rid, number, name }, "a member joined");

@@ -31,7 +31,9 @@ import type { Roster } from "./roster.ts";
 
 /** Options of {@link Membership}. */
 export interface MembershipOptions
-  extends Omit<ServiceContext, "random">, Omit<FencingServiceOptions, "roster" | "remove" | "onLooked"> {
+  extends
+    Omit<ServiceContext, "random">,
+    Omit<FencingServiceOptions, "roster" | "remove" | "onLooked" | "isStalled"> {
   /** The server's own member. */
   readonly own: bigint;
   /** True if the server's term is the last one before a renewal. */
@@ -49,6 +51,8 @@ export interface MembershipOptions
 export class Membership implements Service {
   /** The requests of present members. Joins, reports and farewells have methods of their own. */
   readonly commands: ReadonlyMap<number, Handler>;
+  /** A full volume may have no room for the journal of the process that comes to release blocks. */
+  readonly openCommands: ReadonlySet<number> = new Set([Command.fence]);
   readonly roster: Roster;
   readonly fencing: FencingService;
   readonly #options: MembershipOptions;
@@ -63,7 +67,11 @@ export class Membership implements Service {
   /** Resolves when the server's own member is present. */
   readonly #ownMember: Deferred<void> = deferred();
   #hasOwnArrived = false;
+  /** Resolves when that member lacks room to join, or fences before it joins. */
+  readonly #alone: Deferred<void> = deferred();
   #isSettled = false;
+  /** True once all former work is begun that needs no own member, and no more blocks are expected. */
+  #isSettledAlone = false;
   /** Evictions whose mark is being committed. */
   #markingCount = 0;
 
@@ -99,10 +107,12 @@ export class Membership implements Service {
         if (!isUnderWay) this.#evict(rid).catch(options.onFatal);
       },
       onLooked: () => options.compactor.freed(),
+      isStalled: (rid) => this.#evictions.needsOwnMember(rid),
     });
     this.#members = new MemberService({
       ...options,
       onOwner: (rid) => this.fencing.left(rid),
+      onNoRoom: () => this.#goOnAlone(),
       beforeLease: (rid) => this.#courtesy.clearNote(rid),
     });
     this.#evictions = new Evictions({
@@ -111,6 +121,7 @@ export class Membership implements Service {
       term: options.leadership.term,
       ownMember: this.#ownMember.promise,
       onDone: (rid) => this.#evicted(rid),
+      onStalled: (rid) => this.fencing.stalled(rid),
     });
     this.#processWatch = new ProcessWatch({
       clock,
@@ -156,7 +167,7 @@ export class Membership implements Service {
     this.commands = new Map<number, Handler>([
       ...this.#members.commands,
       [Command.tune, (rid, body) => this.tune(rid, body)],
-      [Command.fence, (_, body) => this.fencing.fence(copyBytes(body))],
+      [Command.fence, (rid, body) => this.#fence(rid, copyBytes(body))],
     ]);
   }
 
@@ -168,7 +179,8 @@ export class Membership implements Service {
   /** True while blocks of dead members may still come back: after the replay of their journals and the evidence of their death. */
   get isSpaceComing(): boolean {
     return (
-      !this.#isSettled ||
+      !(this.#isSettled || (this.#isSettledAlone && !this.#hasOwnArrived)) ||
+      this.#evictions.isLooking ||
       this.roster.hasAwaitedMembers ||
       this.#markingCount > 0 ||
       this.#evictions.isRunning ||
@@ -196,8 +208,11 @@ export class Membership implements Service {
     // Fencing starts at once: the own member may have no room for its journal until dead members' blocks are released.
     const opened = this.fencing.open();
     const recover = async (): Promise<void> => {
-      await this.#ownMember.promise;
-      for (const rid of evicted) await this.#evictions.finish(rid);
+      await Promise.race([this.#ownMember.promise, this.#alone.promise]);
+      if (!this.#hasOwnArrived) {
+        const finished = Promise.all(evicted.map((rid) => this.#evictions.finish(rid)));
+        await Promise.all([finished, this.#awaitReturns(opened), this.#ownMember.promise]);
+      } else for (const rid of evicted) await this.#evictions.finish(rid);
       compactor.lookForWork();
     };
     await Promise.all([opened, recover()]);
@@ -318,6 +333,32 @@ export class Membership implements Service {
         if (!isFull || !(await this.#courtesy.endOldest())) throw error;
       }
     }
+  }
+
+  async #fence(asker: bigint, request: Uint8Array): Promise<Uint8Array> {
+    this.#assertNotBarred(asker);
+    this.#goOnAlone();
+    return await this.fencing.fence(request);
+  }
+
+  /** Gives former members that still live the time to connect and return their blocks, before the own member is refused. */
+  async #awaitReturns(opened: Promise<void>): Promise<void> {
+    const { clock, timing } = this.#options;
+    const over = deferred<void>();
+    const cancel = clock.at(clock.now() + timing.memberTimeoutMs, () => over.resolve());
+    try {
+      await Promise.race([Promise.all([opened, over.promise]), this.#ownMember.promise]);
+    } finally {
+      cancel();
+    }
+    this.#isSettledAlone = true;
+    this.#options.compactor.freed();
+  }
+
+  #goOnAlone(): void {
+    if (this.#hasOwnArrived) return;
+    this.#alone.resolve();
+    this.#evictions.goOnAlone();
   }
 
   #reclaim(rid: bigint, part: Uint8Array): void {

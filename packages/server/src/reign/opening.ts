@@ -2,17 +2,26 @@
  * The first record of a term: the adopted state, with the grants of the former server set aside and one spare
  * extent taken for the new one. No tree is touched, since nothing may be written before this record is committed.
  */
-import { HoldfastError } from "@holdfast/environment";
+import { type BlockExtent, HoldfastError } from "@holdfast/environment";
 import type { CommitRecord } from "@holdfast/quorum";
-import { type ProcessRecord, RELEASE, ORPHANS_MAX, type VolumeState } from "@holdfast/volume";
+import {
+  fenceRemedy,
+  orphansAfter,
+  ORPHANS_MAX,
+  type ProcessRecord,
+  RELEASE,
+  type VolumeState,
+  withoutBlocks,
+} from "@holdfast/volume";
 
 /** No extent is set aside for another server. */
 export class NoSpareError extends HoldfastError<"ERR_HOLDFAST_NO_SPARE", { readonly term: bigint }> {
-  constructor(term: bigint) {
+  /** @param remedy - What an operator can do. */
+  constructor(term: bigint, remedy: string = fenceRemedy()) {
     super(
       "ERR_HOLDFAST_NO_SPARE",
       "fenced",
-      `no extent is set aside for the server of term ${term}: too many servers died before their second commit; the volume needs "holdfast renew"`,
+      `no extent is set aside for the server of term ${term}: too many servers died before their second commit; ${remedy}`,
       { term },
     );
   }
@@ -22,6 +31,10 @@ export class NoSpareError extends HoldfastError<"ERR_HOLDFAST_NO_SPARE", { reado
 export interface OpeningServer {
   readonly term: bigint;
   readonly process: ProcessRecord;
+  /** Blocks that it takes if there is no spare (borrowing.ts). */
+  readonly loan?: readonly BlockExtent[] | undefined;
+  /** The volume, for the error. */
+  readonly url?: string;
 }
 
 /**
@@ -32,26 +45,19 @@ export interface OpeningServer {
 export function openingState(
   adopted: VolumeState,
   former: Pick<CommitRecord, "writer" | "term">,
-  { term, process }: OpeningServer,
+  { term, process, loan = [], url }: OpeningServer,
 ): VolumeState {
   const [taken, ...spares] = adopted.spares;
-  const orphans = [
-    ...adopted.orphans,
-    ...adopted.metadataGrants.map(({ start, lengthBlocks }) => ({
-      start,
-      lengthBlocks,
-      owner: former.writer,
-      term: former.term,
-      isDrained: adopted.isResigned,
-    })),
-  ];
-  if (taken === undefined || orphans.length > ORPHANS_MAX) throw new NoSpareError(term);
+  const metadataGrants = taken === undefined ? loan : [taken];
+  const orphans = withoutBlocks(orphansAfter(adopted, former), loan);
+  if (metadataGrants.length === 0 || orphans.length > ORPHANS_MAX)
+    throw new NoSpareError(term, fenceRemedy(url));
   return {
     ...adopted,
     server: process,
     release: RELEASE,
     isResigned: false,
-    metadataGrants: [taken],
+    metadataGrants,
     spares,
     orphans,
   };

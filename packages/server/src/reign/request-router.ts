@@ -28,7 +28,7 @@ export interface RequestRouterOptions {
 export class RequestRouter {
   readonly #options: RequestRouterOptions;
   /** The commands of membership and of all other services. */
-  readonly #handlers: Pick<Services, "handle">;
+  readonly #handlers: Pick<Services, "handle" | "openCommands">;
   /** Calls that arrived before the opening was recorded. */
   #early: (() => void)[] | undefined = [];
   #isClosed = false;
@@ -88,7 +88,7 @@ export class RequestRouter {
 
   #toService(rid: bigint, command: number, body: Uint8Array, respond: Respond): void {
     const { membership, services } = this.#options;
-    if (!membership.roster.isPresent(rid) && !services.openCommands.has(command))
+    if (!membership.roster.isPresent(rid) && !this.#handlers.openCommands.has(command))
       return respond(Refusal.evicted, EMPTY_BODY);
     const direct = services.directCommands.get(command);
     if (direct !== undefined) return direct(rid, body, respond);

@@ -4,6 +4,7 @@
  * A part calls only parts that were built before it. The exceptions are all in this file: the callbacks to `membership` and `objects`, the
  * hooks of services, the watchdog's query, and the notice of lifetimes to the own member.
  */
+import type { BlockExtent } from "@holdfast/environment";
 import type { ServerSessions } from "@holdfast/net-reliable";
 import { Beacons, isLastTerm, type Leadership, type QuorumRegion } from "@holdfast/quorum";
 import { type LockServerDriver, createLockServer } from "../locks/lock-server-driver.ts";
@@ -29,6 +30,8 @@ import { Watchdog } from "./watchdog.ts";
 export interface ServerPartsOptions extends Omit<ServerRoleOptions, "onEnded"> {
   readonly leadership: Leadership;
   readonly sessions: ServerSessions;
+  /** Blocks for the opening commit, if there is no spare. */
+  readonly loan?: readonly BlockExtent[] | undefined;
   /** Answers `status`. */
   readonly status: () => Promise<Uint8Array>;
   /** The reign cannot go on. */
@@ -126,7 +129,12 @@ export class ServerParts {
     const { superBlock, layout, rid, log, leadership, sessions, process, onFatal } = this.#options;
     const { term, adopted } = leadership;
     const former = VolumeState.decode(adopted.payload);
-    const opening = openingState(former, adopted, { term, process });
+    const opening = openingState(former, adopted, {
+      term,
+      process,
+      loan: this.#options.loan,
+      url: device.url,
+    });
     const { fsid } = superBlock;
     const data = { start: layout.dataBlock, lengthBlocks: Number(layout.dataCount) };
     const { sizes } = this.geometry;

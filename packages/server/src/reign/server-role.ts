@@ -39,8 +39,9 @@ import {
 import type { CompactorLimits } from "../manifest/compactor.ts";
 import type { OperationHost } from "../operations/operation-host.ts";
 import { AddressWatch } from "./address-watch.ts";
+import { loanFor, repay, type Rescue } from "./borrowing.ts";
 import { factsOfServer } from "./former-servers.ts";
-import { ServerParts } from "./server-parts.ts";
+import { ServerParts, type ServerPartsOptions } from "./server-parts.ts";
 import { statusOf } from "../status.ts";
 import { upgradeVolume } from "./upgrade.ts";
 
@@ -65,6 +66,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly sockets: MemberSockets | undefined;
   /** The own member, which executes operations on served ranges. */
   readonly operationHost?: OperationHost | undefined;
+  /** Lets the server start without a spare. */
+  readonly rescue?: Rescue | undefined;
   /** True if the device was unreachable just before the election. */
   readonly isBehindOutage: boolean;
   /** Resolves when earlier reigns of this process have no write in flight. */
@@ -85,7 +88,7 @@ export class ServerStoppedError extends HoldfastError<
 
 /** A running server. */
 export class ServerRole {
-  readonly #options: ServerRoleOptions;
+  readonly #options: ServerRoleOptions & Pick<ServerPartsOptions, "loan">;
   readonly #leadership: Leadership;
   readonly #sessions: ServerSessions;
   readonly #parts: ServerParts;
@@ -94,7 +97,11 @@ export class ServerRole {
   /** Resolves when a deposed server has signed out of its term. */
   #signedOut: Promise<void> = Promise.resolve();
 
-  private constructor(options: ServerRoleOptions, leadership: Leadership, sessions: ServerSessions) {
+  private constructor(
+    options: ServerRoleOptions & Pick<ServerPartsOptions, "loan">,
+    leadership: Leadership,
+    sessions: ServerSessions,
+  ) {
     this.#options = options;
     this.#leadership = leadership;
     this.#sessions = sessions;
@@ -120,8 +127,10 @@ export class ServerRole {
    * @throws when listening or the opening commit fails; the term is lost then.
    */
   static async start(options: ServerRoleOptions, leadership: Leadership): Promise<ServerRole> {
-    const { superBlock, listenAddress, timing } = options;
+    const { device, superBlock, listenAddress, timing, rescue } = options;
     const layout = await adoptedLayout(options, leadership);
+    const { adopted } = leadership;
+    const loan = rescue && (await loanFor({ device, fsid: superBlock.fsid, layout, adopted }, rescue));
     let role: ServerRole | undefined;
     const waiting: (() => void)[] = [];
     const whenBuilt = (action: (built: ServerRole) => void): void => {
@@ -152,7 +161,7 @@ export class ServerRole {
       options,
     );
     try {
-      const built = new ServerRole({ ...options, layout }, leadership, sessions);
+      const built = new ServerRole({ ...options, layout, loan }, leadership, sessions);
       role = built;
       for (const action of waiting.splice(0)) action();
       await built.#open();
@@ -211,7 +220,12 @@ export class ServerRole {
     await this.#leadership.commit(VolumeState.encode(this.#parts.committer.committed), this.address);
     const { device, log } = this.#options;
     const { committer, region } = this.#parts;
+    const hasBorrowed = (this.#options.loan?.length ?? 0) > 0;
+    // Not committed by itself: format 1 cannot record a growth, so the commit of an upgrade must be the next one.
+    if (hasBorrowed) await committer.read((trees) => repay(trees, this.#options.layout));
     await upgradeVolume({ device, committer, leadership: this.#leadership, region, log });
+    if (hasBorrowed) await committer.mutate(() => Promise.resolve());
+    this.#parts.geometry.follow(committer.committed.addedBlocks);
     const members = await this.#parts.committer.read((trees) => trees.members.list());
     await committer.read((trees) => trees.datasets.bans.load());
     await committer.read((trees) => trees.datasets.watched.load());

@@ -81,6 +81,7 @@ export class GrowthService implements Service {
       { event: "volume.grown", from: Number(former.blockCount), to: Number(grown.blockCount) },
       "the volume has more blocks",
     );
+    await committer.mutate((trees) => trees.refillSpares());
     compactor.freed();
     await this.#askAll(Command.grown, wanted);
   }

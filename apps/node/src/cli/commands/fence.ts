@@ -2,11 +2,23 @@
  * `holdfast fence`: lists what is in quarantine, and takes an operator's word that a member can never write again.
  */
 import { hostname, userInfo } from "node:os";
-import type { QuarantineStatus, StatusReply } from "@holdfast/member";
+import { pathOperand, suggestedCommand } from "@holdfast/environment";
+import type {
+  EndsChoice,
+  EndsReport,
+  QuarantineStatus,
+  StatusReply,
+  UnconfirmedProcess,
+} from "@holdfast/member";
+import type { CommandAccess } from "../../access.ts";
+import { counted } from "../../monitoring/figures.ts";
+import { isMemberAddress } from "../../remote/address.ts";
+import { withEnding } from "../ending.ts";
 import { UsageError } from "../exit-codes.ts";
-import { hex, print } from "../output.ts";
-import { type ReachOptions, withAccess } from "../reach.ts";
+import { hex, print, printWarning } from "../output.ts";
+import { type ReachOptions, superForCommand, withAccess, withRunningMember } from "../reach.ts";
 import { formatSize } from "../size.ts";
+import { tableLines } from "../text-table.ts";
 
 /** What is to be fenced. */
 export interface FenceCommand {
@@ -25,13 +37,66 @@ export function runFence(command: FenceCommand, reach: ReachOptions): Promise<vo
   return command.rid === undefined ? list(command, reach) : fence(command, parseRid(command.rid), reach);
 }
 
+/** Several members to fence. */
+export interface FenceManyCommand extends Pick<FenceCommand, "url" | "isConfirmed" | "isJson"> {
+  /** Undefined: of any host. */
+  readonly hostName: string | undefined;
+  /** Only shows them. */
+  readonly isListing: boolean;
+}
+
+/** Fences all members that show no sign of life, or those of one host, and shows who they were. */
+export async function runFenceMany(command: FenceManyCommand, reach: ReachOptions): Promise<void> {
+  const { url, hostName, isConfirmed, isJson } = command;
+  if (isMemberAddress(url))
+    throw new UsageError("--absent and --host need the volume itself, not a member's address");
+  const choice: EndsChoice = hostName === undefined ? { type: "absent" } : { type: "host", hostName };
+  if (!isConfirmed) return await showChosen(command);
+  const { fenced, living, shortage } = await confirm(url, choice, reach);
+  const blocks = fenced.reduce((sum, end) => sum + (end.isReleased ? end.blocks : 0), 0);
+  await print(isJson, { url, blocks, fenced, living, hasRoom: shortage === undefined }, [
+    `fenced ${counted(fenced.length, "member")}: ${sizeOf(BigInt(blocks))} came back`,
+    ...processLines(fenced, ({ isReleased }) => (isReleased ? "" : WAITS_FOR_ROOM)),
+    ...(living.length === 0 ? [] : ["alive, and not fenced:", ...processLines(living, () => "")]),
+  ]);
+  if (hostName !== undefined && fenced.length + living.length === 0)
+    printWarning(isJson, `the volume records no unconfirmed member of the host "${hostName}"`);
+}
+
 /** Longest name that a record keeps. */
 const OPERATOR_LENGTH_MAX = 100;
 
+const WAITS_FOR_ROOM = "its blocks come back when there is room to replay its journal";
+
+async function showChosen({ url, hostName, isListing, isJson }: FenceManyCommand): Promise<void> {
+  const recorded = await (await import("./fence-ends.ts")).unconfirmedOn(url);
+  const absent = recorded.filter(
+    (other) => !other.isVoting && (hostName ?? other.hostName) === other.hostName,
+  );
+  if (isListing || !isJson)
+    await print(isJson, { url, absent }, [
+      `absent  ${counted(absent.length, "member")}`,
+      ...absentLines(absent),
+    ]);
+  if (isListing) return;
+  const choice = hostName === undefined ? ["--absent"] : ["--host", hostName];
+  const again = suggestedCommand(["holdfast", "fence", pathOperand(url), ...choice, "--yes"]);
+  throw new UsageError(
+    `by fencing ${counted(absent.length, "member")} you promise that none can ever write to this volume again: each process has ended, ` +
+      "or its host is off or cut off from the device, and nothing that it wrote is on its way any more. If that is wrong, data will be " +
+      `destroyed. Nothing was done; to promise it, run "${again}"`,
+  );
+}
+
 function list({ url, isJson }: FenceCommand, reach: ReachOptions): Promise<void> {
-  return withAccess(url, reach, async (access) => {
+  const show = async (access: CommandAccess): Promise<void> => {
     const status = await access.status();
     const { quarantinedBlocks, isQuarantineAlarming } = status;
+    // Without a server, dead members are not evicted, and their blocks do not reach the quarantine.
+    const recorded =
+      access.via === "volume at rest" ? await (await import("./fence-ends.ts")).unconfirmedOn(url) : [];
+    const listed = new Set(status.quarantine.map(({ rid }) => rid));
+    const absent = recorded.filter(({ rid, isVoting }) => !isVoting && !listed.has(rid));
     await print(
       isJson,
       {
@@ -39,26 +104,72 @@ function list({ url, isJson }: FenceCommand, reach: ReachOptions): Promise<void>
         quarantinedBlocks: Number(quarantinedBlocks),
         isQuarantineAlarming,
         quarantine: quarantineDocument(status),
+        ...(absent.length === 0 ? {} : { absent }),
       },
-      quarantineLines(status),
+      [...quarantineLines(status), ...(absent.length === 0 ? [] : ["also absent", ...absentLines(absent)])],
     );
-  });
+  };
+  return withAccess(url, reach, show, "listing");
 }
 
-function fence(
+async function fence(
   { url, isConfirmed, isForced, isJson }: FenceCommand,
   rid: bigint,
   reach: ReachOptions,
 ): Promise<void> {
   if (!isConfirmed) throw new UsageError(promiseOf(rid));
-  return withAccess(url, reach, async (access) => {
-    const { blocks, wasMember } = await access.fence({ rid, isForced, operator: operator() });
-    const size = formatSize(BigInt(blocks) * 4096n);
-    const evicted = wasMember ? "evicted it; " : "";
-    await print(isJson, { url, rid, blocks, wasMember, via: access.via }, [
-      `fenced ${hex(rid)}: ${evicted}${size} came back`,
-    ]);
-  });
+  const answered = await withRunningMember(url, reach, async (access) => ({
+    ...(await access.fence({ rid, isForced, operator: operator() })),
+    via: access.via,
+  }));
+  const { blocks, wasMember, via } =
+    answered ?? (await fenceAlone(url, { type: "member", rid, isForced }, reach));
+  const outcome = wasMember && blocks === 0 ? WAITS_FOR_ROOM : `${sizeOf(BigInt(blocks))} came back`;
+  await print(isJson, { url, rid, blocks, wasMember, via }, [
+    `fenced ${hex(rid)}: ${wasMember ? "evicted it; " : ""}${outcome}`,
+  ]);
+}
+
+async function fenceAlone(
+  url: string,
+  choice: EndsChoice,
+  reach: ReachOptions,
+): Promise<{ readonly blocks: number; readonly wasMember: boolean; readonly via: CommandAccess["via"] }> {
+  const [end] = (await confirm(url, choice, reach)).fenced;
+  return {
+    blocks: end?.isReleased === true ? end.blocks : 0,
+    wasMember: end?.wasMember === true,
+    via: "own membership",
+  };
+}
+
+async function confirm(url: string, choice: EndsChoice, reach: ReachOptions): Promise<EndsReport> {
+  const found = await superForCommand(url, reach);
+  const { confirmOn } = await import("./fence-ends.ts");
+  const report = await withEnding((signal) =>
+    confirmOn({ ...reach, url, found, choice, operator: operator() }, signal),
+  );
+  if (report.shortage !== undefined)
+    printWarning(reach.isJson, `no member can join yet: ${report.shortage.message}`);
+  return report;
+}
+
+function absentLines(absent: readonly UnconfirmedProcess[]): readonly string[] {
+  return processLines(absent, ({ isMember }) => (isMember ? "a member still" : "not confirmed dead"));
+}
+
+function processLines<T extends Omit<UnconfirmedProcess, "isMember" | "isVoting">>(
+  processes: readonly T[],
+  noteOf: (process: T) => string,
+): readonly string[] {
+  const rows = processes.map((other) => [
+    hex(other.rid),
+    sizeOf(BigInt(other.blocks)),
+    other.hostName === "" ? "host unknown" : `host ${other.hostName}, process ${other.pid}`,
+    other.name,
+    noteOf(other),
+  ]);
+  return tableLines(rows).map((line) => `  ${line}`);
 }
 
 /** The owners of blocks in quarantine, with numbers as numbers. */

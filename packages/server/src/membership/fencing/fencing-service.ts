@@ -1,5 +1,13 @@
 /* The fencing service: collects evidence that members are dead, from their processes and from operators, and has their blocks released. */
-import type { Clock, FenceAgent, Logger, MemberSockets, Processes } from "@holdfast/environment";
+import {
+  type Clock,
+  type Deferred,
+  deferred,
+  type FenceAgent,
+  type Logger,
+  type MemberSockets,
+  type Processes,
+} from "@holdfast/environment";
 import type { ProcessRecord, Evidence } from "@holdfast/volume";
 import type { Committer } from "../../commits/committer.ts";
 import type { Roster } from "../roster.ts";
@@ -25,6 +33,8 @@ export interface FencingServiceOptions {
   readonly remove: (rid: bigint) => void;
   /** Called after each attempt to release a former member's blocks. */
   readonly onLooked: () => void;
+  /** True if a member's eviction cannot end for now. */
+  readonly isStalled?: (rid: bigint) => boolean;
   /** Called when background work fails. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
@@ -38,11 +48,15 @@ export class FencingService {
   readonly #alarm: QuarantineAlarm;
   /** Members whose process is gone, until their eviction is done. */
   readonly #gone: Map<bigint, Evidence> = new Map();
+  /** Resolves when the grants of former servers are in quarantine. Until then, some of these servers have no record. */
+  readonly #opened: Deferred<void> = deferred();
 
   constructor(options: FencingServiceOptions) {
-    const { own, committer, roster, log } = options;
+    const { own, committer, roster, isStalled, log } = options;
     this.#fencing = new Fencing(options);
-    this.#operator = new OperatorFencing({ own, committer, fencing: this.#fencing, roster });
+    this.#operator = new OperatorFencing({ own, committer, fencing: this.#fencing, roster, isStalled });
+    // The end of the reign rejects it, possibly without a waiter.
+    this.#opened.promise.catch(() => {});
     this.#selfRelease = new SelfRelease({ ...options, fencing: this.#fencing });
     this.#alarm = new QuarantineAlarm(log);
   }
@@ -50,6 +64,7 @@ export class FencingService {
   /** Resumes the work of former servers. @throws the error of a failed commit. */
   open(): Promise<void> {
     this.#selfRelease.open();
+    this.#opened.resolve();
     return this.#fencing.open();
   }
 
@@ -64,8 +79,14 @@ export class FencingService {
   }
 
   /** Fences a member at an operator's request. */
-  fence(body: Uint8Array): Promise<Uint8Array> {
-    return this.#operator.fence(body);
+  async fence(body: Uint8Array): Promise<Uint8Array> {
+    await this.#opened.promise;
+    return await this.#operator.fence(body);
+  }
+
+  /** A member's eviction cannot end for now. */
+  stalled(rid: bigint): void {
+    this.#operator.stalled(rid);
   }
 
   /** Takes a process's notice that writes of its own have ended. */
@@ -117,6 +138,7 @@ export class FencingService {
   /** The reign is over. */
   close(error: unknown): void {
     this.stop();
+    this.#opened.reject(error);
     this.#operator.close(error);
     this.#selfRelease.close(error);
   }

@@ -285,7 +285,15 @@ export class Fencing {
         this.#releaseCount -= 1;
       });
     // It lists all members, so a crowd of releases shares one.
-    if (this.#releaseCount === 0) await this.#tidy();
+    if (this.#releaseCount > 0) return;
+    await this.#refillSpares();
+    await this.#tidy();
+  }
+
+  async #refillSpares(): Promise<void> {
+    const { committer } = this.#options;
+    if ((await committer.read(async (trees) => trees.lacksSpares)) && !this.#isClosed)
+      await committer.mutate((trees) => trees.refillSpares());
   }
 
   /** Removes stale sockets. A dead member's socket is evidence, so it stays until the member's blocks are released. */

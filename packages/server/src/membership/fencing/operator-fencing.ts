@@ -4,7 +4,7 @@
  * The server trusts the assertion, since it may have no other source. Two guards prevent mistakes: the server's own member is never fenced,
  * and a connected member only by force. A current member is evicted first, like one that broke the protocol: it is barred at once, and its
  * locks are released when its lease has expired. The server answers only when all steps are complete, so an interrupted request starts
- * again at the next server.
+ * again at the next server. If the member's journal cannot be replayed for lack of room, it answers once the evidence is committed.
  */
 import { type Deferred, deferred } from "@holdfast/environment";
 import { FenceReply, FenceRequest, Refusal, type Evidence, NO_EVIDENCE } from "@holdfast/volume";
@@ -21,10 +21,13 @@ export interface OperatorFencingOptions {
   readonly committer: Committer;
   readonly fencing: Fencing;
   readonly roster: Pick<Roster, "isConnected" | "condemn">;
+  /** True if a member's eviction cannot end for now. */
+  readonly isStalled?: ((rid: bigint) => boolean) | undefined;
 }
 
 interface PendingFence {
   readonly evidence: Evidence;
+  /** Resolves when the eviction is done or has stalled. */
   readonly evicted: Deferred<void>;
 }
 
@@ -53,7 +56,19 @@ export class OperatorFencing {
     const evidence = fencing.evidence("operator", operator);
     if (isMember) await this.#evict(rid, { isForced, evidence });
     await fencing.confirm(rid, evidence);
-    return FenceReply.encode({ blocks, wasMember: isMember });
+    const isLeft = isMember && (await committer.read((trees) => trees.members.get(rid))) !== undefined;
+    return FenceReply.encode({ blocks: isLeft ? 0 : blocks, wasMember: isMember });
+  }
+
+  /** A member's eviction waits for room. The operator need not wait with it. */
+  stalled(rid: bigint): void {
+    const pending = this.#pending.get(rid);
+    if (pending === undefined) return;
+    pending.evicted.resolve();
+    const evicted = deferred<void>();
+    // The end of the reign rejects it, possibly without a waiter.
+    evicted.promise.catch(() => {});
+    this.#pending.set(rid, { ...pending, evicted });
   }
 
   /** The operator's evidence for a member under eviction. */
@@ -81,10 +96,11 @@ export class OperatorFencing {
     if (roster.isConnected(rid) && !isForced)
       throw new RefusedError(Refusal.living, "the member is connected");
     const pending = this.#pending.get(rid) ?? { evidence, evicted: deferred() };
+    pending.evicted.promise.catch(() => {});
     this.#pending.set(rid, pending);
     // Does nothing if the member is already barred; its eviction is then under way.
     roster.condemn(rid);
-    await pending.evicted.promise;
+    if (this.#options.isStalled?.(rid) !== true) await pending.evicted.promise;
   }
 }
 

@@ -1,0 +1,43 @@
+/* What `holdfast fence` takes. What it does is loaded on demand. */
+import type { Command } from "commander";
+import { common, type CommonOptions, reachOf } from "../common-options.ts";
+import { UsageError } from "../exit-codes.ts";
+
+interface FenceFlags extends CommonOptions {
+  readonly list?: boolean;
+  readonly absent?: boolean;
+  readonly host?: string;
+  readonly yes?: boolean;
+  readonly force?: boolean;
+}
+
+/** Adds `fence`. */
+export function addFenceCommand(program: Command): void {
+  common(
+    program
+      .command("fence")
+      .description("list what dead members may still write to; confirm that they never will"),
+  )
+    .argument("[rid]", "the member, as status prints it; without it the quarantine is listed")
+    .option("--list", "list the quarantine")
+    .option("--absent", "all members and former members that show no sign of life")
+    .option("--host <name>", "those of them that ran on this host")
+    .option("--yes", "promise that they can never write again")
+    .option("--force", "also if the member is connected: it is evicted")
+    .action(async (url: string, rid: string | undefined, options: FenceFlags) => {
+      const { list = false, absent = false, host, yes = false, force = false, json = false } = options;
+      if (list && rid !== undefined) throw new UsageError("--list takes no member");
+      const isMany = absent || host !== undefined;
+      if (isMany && rid !== undefined)
+        throw new UsageError("give a member, or --absent or --host, but not both");
+      if (isMany && force) throw new UsageError("--force takes one member");
+      if (isMany && list && yes) throw new UsageError("--list confirms nothing: leave it or --yes away");
+      if (host === "")
+        throw new UsageError('--host takes a name as "holdfast fence URL --absent --list" prints it');
+      const { runFence, runFenceMany } = await import("./fence.ts");
+      const command = { url, isConfirmed: yes, isJson: json };
+      return isMany
+        ? await runFenceMany({ ...command, hostName: host, isListing: list }, reachOf(options))
+        : await runFence({ ...command, rid, isForced: force }, reachOf(options));
+    });
+}

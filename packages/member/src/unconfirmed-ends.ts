@@ -1,0 +1,96 @@
+/* Lists the processes whose end is not confirmed. It reads the device alone, so it needs no server and no free block. */
+import { quarantineEntry } from "@holdfast/alloc-extent";
+import { BTree } from "@holdfast/btree";
+import type { BlockDevice, Clock } from "@holdfast/environment";
+import { factsOfServer } from "@holdfast/server";
+import {
+  livingVoters,
+  MemberRecords,
+  NodeStore,
+  orphansAfter,
+  readCurrentCommit,
+  readSuper,
+  recordedWriters,
+  VOLUME_FORMAT_HASH,
+  type VolumeCommit,
+} from "@holdfast/volume";
+import { BlockError, READ_ATTEMPTS } from "@holdfast/wire-format";
+
+/** A member, a former member or a former server that may still write. */
+export interface UnconfirmedProcess {
+  readonly rid: bigint;
+  /** Its display name; empty for a server that died before it had joined. */
+  readonly name: string;
+  /** Empty if it is unknown. */
+  readonly hostName: string;
+  /** 0 if it is unknown. */
+  readonly pid: number;
+  /** Blocks that it may write to. */
+  readonly blocks: number;
+  /** True if it has not been evicted. */
+  readonly isMember: boolean;
+  /** True if it is seen to vote now. A process that does not vote may be alive all the same. */
+  readonly isVoting: boolean;
+}
+
+/** What the device says of those that may write to it. */
+export interface UnconfirmedEnds {
+  /** Those with the most blocks first. */
+  readonly processes: readonly UnconfirmedProcess[];
+  /** True if any voter runs, also one that the volume does not record. */
+  readonly hasVoters: boolean;
+}
+
+/** The device and a clock. */
+export interface DevicePorts {
+  readonly device: BlockDevice;
+  readonly clock: Clock;
+}
+
+/**
+ * Reads the newest commit, then watches the voters for a second.
+ *
+ * @throws {@link VolumeError}; {@link CorruptionError}; {@link BlockError}; {@link DeviceError}.
+ */
+export async function unconfirmedEnds(ports: DevicePorts): Promise<UnconfirmedEnds> {
+  const { superBlock } = await readSuper(ports.device, VOLUME_FORMAT_HASH);
+  for (let attempt = 1; ; attempt += 1) {
+    const commit = await readCurrentCommit(superBlock, ports);
+    try {
+      const recorded = await recordedIn(commit, ports);
+      const voting = new Set((await livingVoters(commit.region, ports)).map(({ rid }) => rid));
+      const processes = recorded.map((process) => ({ ...process, isVoting: voting.has(process.rid) }));
+      return { processes: processes.toSorted((a, b) => b.blocks - a.blocks), hasVoters: voting.size > 0 };
+    } catch (error) {
+      // A server may have used the nodes of that commit again.
+      if (!(error instanceof BlockError) || attempt === READ_ATTEMPTS) throw error;
+    }
+  }
+}
+
+async function recordedIn(
+  { record, state, region }: VolumeCommit,
+  ports: DevicePorts,
+): Promise<readonly Omit<UnconfirmedProcess, "isVoting">[]> {
+  const nodes = new NodeStore(ports.device, region.fsid);
+  const { possible, members } = await recordedWriters(record, nodes);
+  const held = new Map<bigint, number>();
+  const count = (rid: bigint, { lengthBlocks }: { readonly lengthBlocks: number }): void =>
+    void held.set(rid, (held.get(rid) ?? 0) + lengthBlocks);
+  for await (const entry of new BTree(state.quarantineRoot, nodes).scan()) {
+    const { owner, extent } = quarantineEntry(entry);
+    count(owner, extent);
+  }
+  const orphans = orphansAfter(state, record).filter(({ isDrained }) => !isDrained);
+  for (const orphan of orphans) count(orphan.owner, orphan);
+  const records = new MemberRecords(new BTree(state.membersRoot, nodes));
+  for (const [rid, { journal }] of await records.list())
+    for (const extent of [journal.first, journal.second, ...(await records.grants(rid))]) count(rid, extent);
+  const listed: Omit<UnconfirmedProcess, "isVoting">[] = [];
+  for (const { rid, name, process } of possible) {
+    const grant = process.pid === 0 ? orphans.find(({ owner }) => owner === rid) : undefined;
+    const { hostName, pid } = (grant && (await factsOfServer(region, ports, grant))?.process) ?? process;
+    listed.push({ rid, name, hostName, pid, blocks: held.get(rid) ?? 0, isMember: members.has(rid) });
+  }
+  return listed;
+}

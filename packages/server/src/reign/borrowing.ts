@@ -1,0 +1,87 @@
+/*
+ * A server that an operator starts to confirm ends, or to grow the volume, needs no spare. It borrows blocks (S3 in loans.ts of
+ * `@holdfast/volume`): free ones, those of processes that are confirmed dead, or else the last blocks of the grown volume.
+ *
+ * Other servers never borrow. Servers that keep dying would otherwise move all free space into quarantine.
+ */
+import { type Extent, extentEnd, ExtentSet } from "@holdfast/alloc-extent";
+import type { BlockDevice } from "@holdfast/environment";
+import type { CommitRecord } from "@holdfast/quorum";
+import {
+  firstBlocks,
+  grownLayout,
+  loansOf,
+  NodeStore,
+  orphansAfter,
+  recordedWriters,
+  repayLoans,
+  sizesFor,
+  truncationOf,
+  unusedRuns,
+  type VolumeLayout,
+  VolumeState,
+} from "@holdfast/volume";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
+
+/** What an operator's process brings to a volume that has no spare. */
+export interface Rescue {
+  /** Processes that can never write again, by the operator's word. */
+  readonly fenced: ReadonlySet<bigint>;
+  /** The size that the volume is to have. */
+  readonly growsToBlocks?: bigint | undefined;
+}
+
+/** The volume that a server has adopted. */
+export interface AdoptedVolume {
+  readonly device: BlockDevice;
+  readonly fsid: bigint;
+  /** As of the adopted record. */
+  readonly layout: VolumeLayout;
+  readonly adopted: CommitRecord;
+}
+
+/** Fewest blocks that hold a server's second commit. */
+const LOAN_BLOCKS_MIN = 64;
+
+/** Extents of one loan. Each becomes an orphan if the server dies. */
+const LOAN_EXTENTS_MAX = 8;
+
+/** The blocks for the opening commit. Empty if there is a spare, or if too few are unused. */
+export async function loanFor(
+  volume: AdoptedVolume,
+  { fenced, growsToBlocks }: Rescue,
+): Promise<readonly Extent[]> {
+  const { device, fsid, layout, adopted } = volume;
+  const found = VolumeState.decode(adopted.payload);
+  if (found.spares.length > 0) return [];
+  const nodes = new NodeStore(device, fsid);
+  const state = { ...found, orphans: orphansAfter(found, adopted) };
+  const dead = new Set([...fenced, ...(await recordedWriters(adopted, nodes)).confirmed]);
+  const data = { start: layout.dataBlock, lengthBlocks: Number(layout.dataCount) };
+  const { grantBlocks } = sizesFor(layout.dataCount);
+  const runs = await unusedRuns(
+    { state, nodes, data, dead },
+    { blocks: grantBlocks, runBlocks: LOAN_BLOCKS_MIN },
+  );
+  const loan = firstBlocks(runs.slice(0, LOAN_EXTENTS_MAX), grantBlocks);
+  if (new ExtentSet(loan).blockCount >= LOAN_BLOCKS_MIN) return loan;
+  if (growsToBlocks === undefined || growsToBlocks <= layout.blockCount) return [];
+  // The loan ends where the extents of the grown volume end. So it tells the new size to whichever server repays it.
+  const taken = new ExtentSet(state.orphans);
+  const last = { start: growsToBlocks - 1n - BigInt(grantBlocks), lengthBlocks: grantBlocks };
+  while (taken.overlaps(last)) last.start -= BigInt(grantBlocks);
+  const isThere = (await truncationOf(device, { ...layout, blockCount: growsToBlocks })) === undefined;
+  return isThere && last.start >= layout.blockCount ? [last] : [];
+}
+
+/** Removes borrowed blocks from the trees, and grows the volume if some lie behind its end. It must be the first change of a reign. */
+export async function repay(trees: VolumeTrees, layout: VolumeLayout): Promise<void> {
+  const loans = loansOf(trees.state);
+  const end = loans.map(extentEnd).reduce((a, b) => (a > b ? a : b), 0n);
+  if (end > layout.blockCount)
+    await trees.grow({ former: layout, grown: grownLayout(layout, end - layout.superCopyBlock) }, loans);
+  await repayLoans(
+    trees,
+    loans.filter((loan) => loan.start < layout.blockCount),
+  );
+}

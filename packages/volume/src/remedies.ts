@@ -1,0 +1,22 @@
+/* The commands that errors suggest to an operator. Each is complete, and works in the state that its error reports. */
+import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment";
+
+/** Stands for the volume in a message whose writer does not know it. */
+const SOME_URL = "URL";
+
+/** Tells how to confirm the end of all absent members, and what that promises. */
+export function fenceRemedy(url: string = SOME_URL): string {
+  const command = suggestedCommand(["holdfast", "fence", pathOperand(url), "--absent", "--yes"]);
+  return `make sure that every member that does not answer has ended or is cut off from the device, then run "${command}"`;
+}
+
+/** The command that renews the terms, and confirms the end of these processes. */
+export function renewCommand(url: string, fenced: readonly bigint[]): string {
+  return suggestedCommand(["holdfast", "renew", pathOperand(url), "--fenced", ...fenced.map(hexId)]);
+}
+
+/** The command that gives a volume 16 MiB or more. */
+export function growCommand(url: string, sizeBytes: bigint): string {
+  const size = `${(((sizeBytes * 5n) / 4n) >> 20n) + 17n}M`;
+  return suggestedCommand(["holdfast", "grow", pathOperand(url), "--size", size]);
+}
