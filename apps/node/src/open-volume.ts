@@ -93,6 +93,7 @@ import { openWithTerms } from "./opening-renewal.ts";
 import type { ClientService, ServeClientsOptions } from "./remote/member/client-options.ts";
 import { socketsBeside } from "./sockets-beside.ts";
 import { upgradeLog } from "./upgrade-notice.ts";
+import { withWaitNotices } from "./wait-notice.ts";
 import { DEFAULT_LISTEN_ADDRESS, checkListenAddress } from "./listen-address.ts";
 import { backgroundClock, createNodeTransport, nodePorts, nodeProcesses } from "@holdfast/platform-node";
 
@@ -517,8 +518,8 @@ async function join(url: string, options: JoinOptions): Promise<Volume> {
   return await openWithTerms({ url, open, log, signal: limit.signal, givenUp });
 }
 
-function warnProcess(message: string): void {
-  process.emitWarning(visible(message), { type: "HoldfastWarning", code: "volume.upgraded" });
+function warnProcess(message: string, code = "volume.upgraded"): void {
+  process.emitWarning(visible(message), { type: "HoldfastWarning", code });
 }
 
 /** When an opening is given up. */
@@ -532,7 +533,7 @@ interface OpeningLimit {
 async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit): Promise<Volume> {
   const { listen = DEFAULT_LISTEN_ADDRESS, fsid, timing, votes, pollMaxUs, signal, onLost } = options;
   checkLive(signal, "opening the volume");
-  const log = options.log ?? upgradeLog(url, warnProcess);
+  const log = options.log ?? withWaitNotices(upgradeLog(url, warnProcess), warnProcess);
   if (options.name === "") throw new RangeError("a name has 1 to 128 bytes: leave it away for host/process");
   if (listen !== false) checkListenAddress(listen);
   const startTelemetry = options.usesTelemetry === false ? undefined : await findTelemetry(log);

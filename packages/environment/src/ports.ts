@@ -157,6 +157,8 @@ export interface ByteStream {
 export interface Listener {
   /** The address others dial, e.g. `tcp://127.0.0.1:40123` or `unix:/run/x.sock`; a port of 0 is filled in. */
   readonly address: string;
+  /** True if other hosts cannot dial it: a loopback address or a Unix socket. */
+  readonly isHostOnly?: boolean;
   /** Stops accepting; streams already accepted live on. */
   close(): Promise<void>;
 }

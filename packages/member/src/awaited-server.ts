@@ -12,6 +12,13 @@ export interface OwnVote {
 
 type Facts = Readonly<Record<string, unknown>>;
 
+/** Warnings whose message says why a voter does not campaign, and names the remedy. */
+const WAIT_EVENTS: ReadonlySet<unknown> = new Set([
+  "election.server-stays",
+  "election.host-only",
+  "election.held",
+]);
+
 /** Forwards log lines, and remembers the latest reason why this process has no server. */
 export class AwaitedServer implements Logger {
   readonly #log: Logger;
@@ -35,6 +42,7 @@ export class AwaitedServer implements Logger {
 
   warn(facts: object, message: string): void {
     this.#observe(facts as Facts);
+    if (WAIT_EVENTS.has((facts as Facts)["event"])) this.#election = message;
     this.#log.warn(facts, message);
   }
 

@@ -1,6 +1,7 @@
 export type { MergeRunner } from "./client/compaction-worker.ts";
 export type { SpaceOptions } from "./client/space-reader.ts";
 export * from "./backup/backup-types.ts";
+export { HintNote } from "@holdfast/quorum";
 export { loadBackup } from "./backup/load-backup.ts";
 export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
 export * from "./endpoint/endpoint-options.ts";

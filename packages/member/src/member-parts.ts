@@ -26,6 +26,7 @@ import type { Respond } from "@holdfast/net-reliable";
 import { ObjectCommand, PinReport } from "@holdfast/object-store";
 import {
   type CommitRecord,
+  type Peer,
   CorruptionError,
   type QuorumRegion,
   RECORD_ADDRESS_BYTES_MAX,
@@ -103,6 +104,8 @@ import { MemberRuns } from "./receiving/member-runs.ts";
 import { Reign } from "./reign.ts";
 import { SnapshotClient } from "./snapshots/snapshot-client.ts";
 import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch, type Rescue } from "@holdfast/server";
+import { spareHoldMs } from "./spare-hold.ts";
+import { probeAnswerOf, probeVoter } from "./voter-probe.ts";
 
 /** Idle locks kept before the oldest is given back, one per acquire. */
 const IDLE_LOCKS_MAX = 4096;
@@ -202,6 +205,8 @@ export class MemberParts {
   #hasMetServer = false;
   /** Votes that a campaign needs, as far as this member knows. */
   #votes: number;
+  /** The pause before a campaign that the newest record calls for. */
+  #spareHoldMs = 0;
   #serverRelease: string | undefined;
   #wonTerm = 0n;
   /** The last term in which this process has met lifetimes in the manifest that it served. */
@@ -527,6 +532,7 @@ export class MemberParts {
         findServer: (term) => this.#findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region: this.#region, rid: this.rid }, term),
         findBeacon: (id) => findBeacon(this.#region, device, id),
+        greetingSlackMs: () => this.reign?.slackMs ?? 0,
         onOtherDevice: (address) => this.#foundOtherDevice(address),
         isServerHere: () => this.#isServerHere(),
         onVotes: (votes) => {
@@ -595,6 +601,7 @@ export class MemberParts {
     const { votes, server, release } = state;
     this.#votes = votes;
     this.#serverRelease = release;
+    this.#spareHoldMs = spareHoldMs(state);
     if (record.address === "") {
       this.#foundVacant(record);
       return undefined;
@@ -622,7 +629,7 @@ export class MemberParts {
   async #isServerHere(): Promise<boolean> {
     const { device, clock } = this.#options;
     const { writer, address } = this.#recordedServer.record;
-    const watchMs = HINTS_WATCHED * this.timing.quorum.heartbeatMs;
+    const watchMs = HINTS_WATCHED * this.timing.quorum.heartbeatMs + (this.reign?.slackMs ?? 0);
     const voters = await livingVoters(this.#region, { device, clock }, watchMs);
     const isHere = voters.some(({ rid }) => rid === writer);
     if (!isHere) this.#warnOfCopy(address);
@@ -716,7 +723,16 @@ export class MemberParts {
       name = "",
     } = this.#options;
     const { superBlock, rid } = this;
+    const { bootId, hostName } = ownProcess(processes, device);
+    listener.answerWith(() => (this.reign?.isProbing === true ? probeAnswerOf(rid) : undefined));
     return Reign.start({
+      network: {
+        // Containers of one host have names of their own, but one boot.
+        host: bootId === "" ? hostName : bootId,
+        isHostOnly: listener.isHostOnly,
+        probe: (peer, signal) => this.#probe(peer, signal),
+      },
+      holdMs: () => this.#spareHoldMs,
       server: {
         device,
         clock,
@@ -751,6 +767,13 @@ export class MemberParts {
       },
       onHalted: (error, isForGood) => this.#halted(error, isForGood),
     });
+  }
+
+  /** Dials a voter as this member would if that voter served. */
+  #probe(peer: Peer, signal: AbortSignal): Promise<boolean> {
+    const { transport, sockets } = this.#options;
+    const way = sockets === undefined ? transport : nearTransport(transport, sockets, () => peer.rid);
+    return probeVoter(way, peer, signal);
   }
 
   /** This process cannot be elected. If no other server appears, the opening fails with the reason, or the member leaves. */

@@ -369,7 +369,7 @@ export class Member {
   /**
    * Changes how many voters must agree before one campaigns. Members learn the number when they next search for a server.
    *
-   * @param change.votes - 1 … 64. A majority of the voters keeps the two sides of a partition from electing servers in turn.
+   * @param change.votes - 1 … 64. A majority of the voters keeps a minority from electing a server.
    * @param change.force - Applies the change even if fewer voters are members.
    * @throws {@link TooFewVotersError} `ERR_HOLDFAST_TOO_FEW_VOTERS`; {@link CancelledError} when `signal` aborts.
    * @throws RangeError when `votes` is out of range.

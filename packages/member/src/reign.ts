@@ -16,6 +16,7 @@ import {
   type QuorumRegion,
   RecordWriteError,
   type Voter,
+  type VoterOptions,
   startVoter,
 } from "@holdfast/quorum";
 import { DeviceOutage } from "./device-outage.ts";
@@ -35,8 +36,8 @@ const DEVICE_PAUSE_MS = 1000;
 const HEAD_START_HEARTBEATS = 2;
 
 /** The settings and callbacks of a {@link Reign}. */
-export interface ReignOptions {
-  readonly server: Omit<ServerRoleOptions, "onEnded" | "formerQuiet" | "isBehindOutage">;
+export interface ReignOptions extends Pick<VoterOptions, "network" | "holdMs"> {
+  readonly server: Omit<ServerRoleOptions, "onEnded" | "formerQuiet" | "isBehindOutage" | "devicePace">;
   readonly region: QuorumRegion;
   /** Voters that must agree before one campaigns; asked each time. */
   readonly votes: () => number;
@@ -94,6 +95,16 @@ export class Reign {
   /** True while this process serves. */
   get isServing(): boolean {
     return this.#role !== undefined;
+  }
+
+  /** True while this process is to answer the probes of other voters. */
+  get isProbing(): boolean {
+    return this.#voter.isProbing;
+  }
+
+  /** See {@link Voter.slackMs}. */
+  get slackMs(): number {
+    return this.#voter.slackMs;
   }
 
   /**
@@ -185,7 +196,7 @@ export class Reign {
   }
 
   #vote(): Voter {
-    const { server, region, votes, onWon, onHalted } = this.#options;
+    const { server, region, votes, network, holdMs, onWon, onHalted } = this.#options;
     const { clock, random, log, rid, listenAddress, timing } = server;
     const { device } = this.#outage;
     return startVoter(
@@ -194,6 +205,8 @@ export class Reign {
         rid,
         address: () => listenAddress,
         votes,
+        network,
+        holdMs,
         timing: timing.quorum,
         onElected: (leadership) => {
           this.#wonTerm = leadership.term;
@@ -234,8 +247,8 @@ export class Reign {
 
   /** Limits a wait, so that a stalled device cannot prevent leaving. Work that is still in flight then no longer counts. */
   async #within(work: Promise<unknown>): Promise<boolean> {
-    const { clock, timing, log, rid } = this.#options.server;
-    if (await withinTime(clock, timing.quorum.deviceStallMs, work)) return true;
+    const { clock, log, rid } = this.#options.server;
+    if (await withinTime(clock, this.#voter.stallMs, work)) return true;
     log.warn(
       { event: "voter.stop-timed-out", rid },
       "the device does not answer: this voter leaves all the same",
@@ -273,6 +286,7 @@ export class Reign {
         onEnded: end,
         formerQuiet,
         isBehindOutage,
+        devicePace: this.#voter,
       };
       role = await ServerRole.start(options, leadership);
       if (role.isEnded) return this.#trackWrites(role);

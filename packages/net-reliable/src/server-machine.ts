@@ -58,6 +58,8 @@ export interface ServerMachineConfig extends RetiredOptions {
   readonly timing: SessionTiming;
   /** The pace of a member, if it is known and may differ from `timing`. */
   readonly paceOf?: (rid: bigint) => SessionPace | undefined;
+  /** Milliseconds that a greeting may take beyond `greetingTimeoutMs`, because its beacon passes a slow device; asked each time. */
+  readonly greetingSlackMs?: () => number;
   readonly cryptography: Cryptography;
   readonly sessionsMax?: number;
   readonly greetingConnectionsMax?: number;
@@ -237,7 +239,8 @@ export class ServerMachine {
 
   /** To be called every {@link tickMs}: ends what is dead, slow or overflowed, and returns who needs a heartbeat. */
   tick(now: number): readonly ServerConnection[] {
-    const { greetingTimeoutMs, forgetMs } = this.#config.timing;
+    const { forgetMs } = this.#config.timing;
+    const greetingTimeoutMs = this.#config.timing.greetingTimeoutMs + (this.#config.greetingSlackMs?.() ?? 0);
     for (const connection of this.#greeting.keys()) {
       // One that was refused has its answer under way, and closes then.
       if (!connection.isRefused && now - connection.acceptedAt >= greetingTimeoutMs)

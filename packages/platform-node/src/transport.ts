@@ -175,6 +175,7 @@ class SocketTransport implements NodeTransport {
     if (!this.#keepsAlive) server.unref();
     return {
       address: boundAddress(server, place, address),
+      isHostOnly: place.type === "unix" || isBoundToLoopback(server),
       close: () => stopListening(server),
       unref: () => void server.unref(),
     };

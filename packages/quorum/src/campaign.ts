@@ -6,14 +6,21 @@
  * does not depose a server that others still reach, and terms are not burnt. The decision is taken when a reading of the hints
  * has just come in, never on a timer alone: a process that was paused reads first what happened meanwhile.
  *
+ * A server whose hints go on is alive. It is replaced only by a voter that more voters would follow than reach that server, which they
+ * find out by probes. So each such election enlarges the server's side, and a partition of any shape ends in one server that stays.
+ * A voter whose address works on its own host only does not try while a member lives on another host.
+ *
+ * Every wait grows with the latency of the device, as this voter measures it and as the server's hints tell it (latency.ts).
+ *
  * A server that is over for certain (it resigned, its process is gone) is not waited for. The voter with the smallest rid goes
  * first, the others a heartbeat later, so that most such elections have one candidate. The votes are needed all the same.
  */
 import { doubledPause } from "@holdfast/environment";
-import type { Hint } from "./hint.ts";
+import type { Hint, VoterPlace } from "./hint.ts";
+import { type Latency, NO_LATENCY, slackMsOf, slowestMs } from "./latency.ts";
 import type { QuorumTiming } from "./quorum-timing.ts";
 import { FlapHold } from "./flap-hold.ts";
-import { Sightings } from "./sightings.ts";
+import { PATIENCE_TIMEOUTS_MAX, type Sides, Sightings } from "./sightings.ts";
 
 /** Settings of a campaign. */
 export interface CampaignConfig {
@@ -26,6 +33,12 @@ export interface CampaignConfig {
   readonly terms: { readonly first: bigint; readonly last: bigint };
   /** True: there are no sessions, so a hint of the server that is seen to change counts as a frame from it. */
   readonly hearsByHints: boolean;
+  /** Given if the driver probes {@link Campaign.peers}. Without it, every voter that misses the server is taken to reach this one. */
+  readonly place?: VoterPlace | undefined;
+  /** The latency of the device; asked at each decision. None unless given. */
+  readonly latency?: () => Latency;
+  /** So much longer, in milliseconds, the server must have been missed; asked at each decision. */
+  readonly holdMs?: (() => number) | undefined;
 }
 
 /** What the driver may tell a campaign. `random` is uniform in [0, 1). */
@@ -41,6 +54,8 @@ export type CampaignEvent =
   | { readonly type: "hints"; readonly hints: readonly Hint[]; readonly random: number }
   /** A reading of the term slots has found that terms up to this one are touched. */
   | { readonly type: "surveyed"; readonly term: bigint }
+  /** A probe has brought news, which the other voters wait for. */
+  | { readonly type: "probed" }
   /** The device did not let the hints be read. */
   | { readonly type: "hints-unreadable" }
   /** This member began, or ceased, to be the server. */
@@ -62,11 +77,26 @@ export type CampaignEffect =
   /** Nobody serves, and for long only `missing` voters, this one included, of `votes` that must miss the server have said so. */
   | { readonly type: "short-of-votes"; readonly missing: number; readonly votes: number };
 
+/** Why a voter without a server has not tried for long, other than for a lack of votes. */
+export type CampaignWait =
+  /** For long this voter has not reached a living server, and no more voters would follow it than reach that server. */
+  | ({ readonly type: "server-stays"; readonly server: Hint } & Sides)
+  /** For long this voter has not tried, because `other` lives on another host and could not dial it. */
+  | { readonly type: "host-only"; readonly other: Hint }
+  /** This voter would try, but for `holdMs`. */
+  | { readonly type: "held"; readonly holdMs: number };
+
 /** While the server stays away, hints are read this many heartbeats apart after the first few time-outs. */
 const SLOW_READ_HEARTBEATS = 3;
 
 /** Silence for so many time-outs is long: voters that started at the same time have been seen by then. */
 const LONG_TIMEOUTS = 4;
+
+/** Exchanges through the device (`slackMsOf`) that an election takes, up to the winner's first hint. */
+const ELECTION_SLACKS = 4;
+
+/** The same for a new server's first record, the search for it and the greeting. */
+const GREETING_SLACKS = 10;
 
 /** The campaign of one voter. */
 export class Campaign {
@@ -95,10 +125,16 @@ export class Campaign {
   #nextReadAt: number;
   #isReading = false;
   #saidReaching = false;
+  /** Latest term whose server this voter has heard, or was. */
+  #memberTerm = 0n;
+  #peers: readonly Hint[] | undefined;
+  #wait: CampaignWait | undefined;
+  /** Drawn with each silence, in [0, 1): spreads the voters on a slow device. */
+  #spread = 0;
 
   constructor(config: CampaignConfig, now: number) {
     this.#config = config;
-    this.#sightings = new Sightings(config.timing.electionTimeoutMs);
+    this.#sightings = new Sightings(config.timing.electionTimeoutMs, (hint) => this.#hintSlackMs(hint));
     this.#touchedTerm = config.terms.first;
     this.#backoffMs = config.timing.backoffMinMs;
     this.#silentSince = now;
@@ -117,6 +153,21 @@ export class Campaign {
     return deadline;
   }
 
+  /** True if this voter has heard the latest server, or was it. */
+  get isMember(): boolean {
+    return this.#memberTerm > 0n && this.#memberTerm === this.#servedTerm;
+  }
+
+  /** While it matters which voters reach each other: those to probe. The driver names those that answer in the hints, and answers probes. */
+  get peers(): readonly Hint[] | undefined {
+    return this.#peers;
+  }
+
+  /** Why the latest reading of the hints led to no attempt, if that is worth telling. */
+  get wait(): CampaignWait | undefined {
+    return this.#wait;
+  }
+
   /** Takes one event and returns the effects it causes, in the order they must happen. */
   handle(event: CampaignEvent, now: number): readonly CampaignEffect[] {
     switch (event.type) {
@@ -126,6 +177,8 @@ export class Campaign {
         return this.#hear(event.term, now);
       case "hints":
         return this.#consider(event, now);
+      case "probed":
+        return [this.#writeHint(now)];
       case "hints-unreadable":
         this.#isReading = false;
         this.#nextReadAt = now + this.#config.timing.electionTimeoutMs;
@@ -154,6 +207,7 @@ export class Campaign {
       if (!this.#isOver())
         this.#notBefore ??=
           this.#silentSince + this.#config.timing.electionTimeoutMs + random * this.#backoffMs;
+      if (this.#firstReadAt === undefined) this.#spread = random;
       this.#isReading = true;
       effects.push({ type: "read-hints" });
     }
@@ -179,6 +233,7 @@ export class Campaign {
     if (term < this.#servedTerm || term <= this.#overTerm || term > this.#config.terms.last) return [];
     this.#learnServer(term, now);
     this.#heardAt = now;
+    this.#memberTerm = term;
     this.#backoffMs = this.#config.timing.backoffMinMs;
     this.#restartSilence(now);
     return [];
@@ -195,6 +250,7 @@ export class Campaign {
     this.#overTerm = term;
     this.#heardAt = Number.NEGATIVE_INFINITY;
     this.#restartSilence(now);
+    this.#spread = random;
     this.#youngerNotBefore = now + this.#config.timing.heartbeatMs * (1 + random / 2);
     const hint = this.#writeHint(now);
     if (this.#isReading) return [hint];
@@ -219,6 +275,7 @@ export class Campaign {
     now: number,
   ): readonly CampaignEffect[] {
     const { rid, terms } = this.#config;
+    this.#wait = undefined;
     this.#isReading = false;
     this.#nextReadAt = now + this.#readIntervalMs(now);
     this.#sightings.update(
@@ -250,16 +307,32 @@ export class Campaign {
 
   #decide(now: number): readonly CampaignEffect[] {
     this.#firstReadAt ??= now;
-    const due = this.#isOver() ? this.#dueAfterServer() : this.#dueAfterSilence(this.#firstReadAt);
+    const server = this.#livingServer(now);
+    const stranger = this.#strangerAmong(this.#sightings.fresh(now));
+    const due = Math.max(
+      this.#isOver() ? this.#dueAfterServer() : this.#dueAfterSilence(this.#firstReadAt, now),
+      server === undefined ? Number.NEGATIVE_INFINITY : this.#dueAgainst(server),
+    );
+    const isContested = server !== undefined && now >= due - this.#config.timing.electionTimeoutMs;
+    this.#peers = this.#peersToProbe(now, isContested);
     if (now < due) {
       this.#nextReadAt = Math.min(this.#nextReadAt, due);
       return [];
     }
+    if (stranger !== undefined) return this.#waitFor({ type: "host-only", other: stranger }, now);
+    if (this.#mayMeetStranger(now)) return [];
     const others = this.#sightings.count(now, this.#isOver() ? this.#overTerm : 0n);
     const missing = 1 + others.silent;
     const votes = this.#config.votes();
-    if (missing <= others.reaching) return [];
+    if (server !== undefined) {
+      const sides = this.#sightings.sides(this.#config.rid, now, this.#patienceMs(now));
+      if (sides.following <= sides.reaching)
+        return this.#waitFor({ type: "server-stays", server, ...sides }, now);
+    } else if (missing <= others.reaching) return [];
     if (missing < votes) return this.#isLong(now) ? [{ type: "short-of-votes", missing, votes }] : [];
+    const holdMs = this.#config.holdMs?.() ?? 0;
+    if (holdMs > 0 && now < this.#silentSince + holdMs * (1 + this.#spread / 8))
+      return this.#waitFor({ type: "held", holdMs }, now);
     this.#role = "candidate";
     const fromTerm = this.#touchedTerm;
     // A voter that knows no term yet cannot tell old ones from a rival's.
@@ -267,22 +340,112 @@ export class Campaign {
     return [{ type: "attempt", fromTerm, yieldAbove: knowsTerms ? fromTerm : undefined }];
   }
 
+  #waitFor(reason: CampaignWait, now: number): readonly CampaignEffect[] {
+    if (this.#isLong(now)) this.#wait = reason;
+    return [];
+  }
+
+  /** The hint of a server that has gone on writing hints since this voter last heard it. */
+  #livingServer(now: number): Hint | undefined {
+    if (this.#config.place === undefined || this.#isOver()) return undefined;
+    const server = this.#sightings.lastServer(this.#servedTerm);
+    const aliveAt = server && this.#sightings.serverAliveAt(server.term, this.#silentSince);
+    if (server === undefined || aliveAt === undefined) return undefined;
+    const freshMs = this.#config.timing.electionTimeoutMs + this.#hintSlackMs(server);
+    return now - aliveAt < freshMs + this.#patienceMs(aliveAt) ? server : undefined;
+  }
+
+  /**
+   * How much longer the hints of the server's side may stand still. A voter that is cut off for hours would otherwise take each
+   * overwritten hint and each busy moment for a death. A server that was heard a moment ago gets nothing, so fail-over stays quick.
+   */
+  #patienceMs(at: number): number {
+    const { electionTimeoutMs } = this.#config.timing;
+    const missedMs = at - this.#silentSince + (this.isMember ? -1.5 : 2) * electionTimeoutMs;
+    return Math.max(0, Math.min(missedMs, PATIENCE_TIMEOUTS_MAX * electionTimeoutMs));
+  }
+
+  /** A voter among these that could not dial this one, and that is a member or could serve all hosts itself. */
+  #strangerAmong(hints: readonly Hint[]): Hint | undefined {
+    const { rid, place } = this.#config;
+    if (place?.isHostOnly !== true) return undefined;
+    return hints.find(({ term, note }) => {
+      if (note === undefined || !this.#isElsewhere(note) || note.reached.includes(rid)) return false;
+      return !note.isHostOnly || (note.isMember && term >= this.#servedTerm);
+    });
+  }
+
+  /** True while a member of the latest server on another host has not been watched for long enough to know whether it lives. */
+  #mayMeetStranger(now: number): boolean {
+    const members = this.#sightings
+      .undecided(now)
+      .filter(
+        ({ rid, term, isServing }) => term === this.#servedTerm && !isServing && rid !== this.#overServer,
+      );
+    return this.#servedTerm > 0n && this.#strangerAmong(members) !== undefined;
+  }
+
+  #isElsewhere({ host }: VoterPlace): boolean {
+    const own = this.#config.place?.host ?? "";
+    return own !== "" && host !== "" && host !== own;
+  }
+
+  /** Voters on different hosts probe too where an address is a host's own: they may share a socket beside the volume. */
+  #peersToProbe(now: number, isServerContested: boolean): readonly Hint[] | undefined {
+    const { place } = this.#config;
+    if (place === undefined) return undefined;
+    const peers = this.#sightings.fresh(now).filter(({ isServing }) => !isServing);
+    const isInDoubt = ({ note }: Hint): boolean =>
+      note !== undefined && this.#isElsewhere(note) && (note.isHostOnly || place.isHostOnly);
+    if (!isServerContested && !peers.some(isInDoubt)) return undefined;
+    return this.#isLong(now) ? peers.filter((peer) => !peer.reachesServer) : peers;
+  }
+
+  /** When the voters have had the time to connect to a living server. A new one has to write its first record before. */
+  #dueAgainst(server: Hint): number {
+    const { timing } = this.#config;
+    if (this.isMember) return this.#silentSince + GREETING_SLACKS * this.#hintSlackMs(server);
+    const latencyMs = Math.max(slowestMs(this.#latency), slowestMs(server.note ?? NO_LATENCY));
+    const openingMs =
+      LONG_TIMEOUTS * timing.electionTimeoutMs + GREETING_SLACKS * slackMsOf(latencyMs, timing);
+    return this.#silentSince + openingMs;
+  }
+
   /** When a reading may decide to campaign against a server that has fallen silent. */
-  #dueAfterSilence(firstReadAt: number): number {
+  #dueAfterSilence(firstReadAt: number, now: number): number {
     const { electionTimeoutMs, heartbeatMs } = this.#config.timing;
+    const slackMs = this.#hintSlackMs(this.#sightings.lastServer(this.#servedTerm));
+    const hasElder = this.#sightings
+      .fresh(now)
+      .some((hint) => hint.rid < this.#config.rid && !hint.isServing);
     return Math.max(
       this.#notBefore ?? Number.POSITIVE_INFINITY,
       this.#flapHold.until,
       this.#silentSince + electionTimeoutMs,
       // Every living voter has written a hint between the first reading and this one.
-      firstReadAt + 1.5 * heartbeatMs,
+      firstReadAt + 1.5 * heartbeatMs + slackMs + (hasElder ? this.#headStartMs() : 0),
     );
+  }
+
+  /** On a slow device an election lasts longer than the back-off spreads the voters, so the younger ones wait for its result. */
+  #headStartMs(): number {
+    return ELECTION_SLACKS * slackMsOf(this.#latency.plainMs, this.#config.timing) * (1 + this.#spread);
+  }
+
+  /** How much later than on a quick device this voter sees the next hint of that one. */
+  #hintSlackMs(hint: Hint | undefined): number {
+    return slackMsOf(Math.max(this.#latency.plainMs, hint?.note?.plainMs ?? 0), this.#config.timing);
+  }
+
+  get #latency(): Latency {
+    return this.#config.latency?.() ?? NO_LATENCY;
   }
 
   /** The same for a server that is over for certain: at once, or a little after the elder voters. */
   #dueAfterServer(): number {
     const isYounger = this.#sightings.hasElder(this.#config.rid, this.#overTerm, this.#overServer);
-    const due = this.#notBefore ?? (isYounger ? this.#youngerNotBefore : this.#silentSince);
+    const due =
+      this.#notBefore ?? (isYounger ? this.#youngerNotBefore + this.#headStartMs() : this.#silentSince);
     return Math.max(due, this.#flapHold.until);
   }
 
@@ -307,6 +470,7 @@ export class Campaign {
     switch (event.result) {
       case "elected":
         this.#learnServer(event.term, now);
+        this.#memberTerm = event.term;
         this.#backoffMs = this.#config.timing.backoffMinMs;
         return this.#serve(true, now);
       case "lost":
@@ -323,7 +487,9 @@ export class Campaign {
   #backOff(now: number, random: number): void {
     const { heartbeatMs } = this.#config.timing;
     const winnerIsSeenMs = this.#isOver() ? 1.5 * heartbeatMs : 0;
-    this.#notBefore = now + winnerIsSeenMs + this.#backoffMs * (1 + random);
+    // The rival needs several more requests, which outlast the back-off even on a device that is not slow for hints.
+    const rivalMs = ELECTION_SLACKS * slackMsOf(slowestMs(this.#latency), { heartbeatMs: heartbeatMs / 4 });
+    this.#notBefore = now + winnerIsSeenMs + (this.#backoffMs + rivalMs) * (1 + random);
     this.#nextReadAt = Math.min(this.#notBefore, now + this.#readIntervalMs(now));
     this.#backoffMs = doubledPause(this.#backoffMs, this.#config.timing.backoffMaxMs);
   }
@@ -339,6 +505,7 @@ export class Campaign {
     this.#silentSince = now;
     this.#firstReadAt = undefined;
     this.#notBefore = undefined;
+    this.#peers = undefined;
   }
 
   #reaches(now: number): boolean {

@@ -1,6 +1,6 @@
 import type { Format } from "@holdfast/wire-format";
 import { ElectionHeader } from "./election-header.ts";
-import { HintBody } from "./hint.ts";
+import { HintBody, HintNote } from "./hint.ts";
 import { LimitedRecordBody, RecordBody } from "./record.ts";
 import { SplitterMark } from "./slot.ts";
 
@@ -8,4 +8,10 @@ import { SplitterMark } from "./slot.ts";
 export const ELECTION_FORMATS: readonly Format[] = [ElectionHeader];
 
 /** The structs of this package that stand on a volume; they are part of its format hash. */
-export const QUORUM_FORMATS: readonly Format[] = [SplitterMark, RecordBody, LimitedRecordBody, HintBody];
+export const QUORUM_FORMATS: readonly Format[] = [
+  SplitterMark,
+  RecordBody,
+  LimitedRecordBody,
+  HintBody,
+  HintNote,
+];

@@ -7,14 +7,17 @@
 import {
   BlockType,
   flag,
+  list,
   openBlock,
   type StructCodec,
   sealBlock,
   struct,
   text,
+  u16,
   u53,
   u64,
 } from "@holdfast/wire-format";
+import type { Latency } from "./latency.ts";
 import { RECORD_ADDRESS_BYTES_MAX } from "./record.ts";
 import type { QuorumRegion } from "./region.ts";
 import { unlessDamaged } from "./unless-damaged.ts";
@@ -33,10 +36,44 @@ export interface Hint {
   readonly isServing: boolean;
   /** Where it listens. */
   readonly address: string;
+  /** Absent in the hints of a voter that has no network and a quick device. */
+  readonly note?: HintNote | undefined;
 }
 
+/** Where a voter runs. */
+export interface VoterPlace {
+  /** Equal for the voters of one host, at most {@link HOST_BYTES_MAX} bytes; empty if unknown. */
+  readonly host: string;
+  /** True if its address cannot be dialled from another host. */
+  readonly isHostOnly: boolean;
+}
+
+/** What a voter says of its surroundings. The latencies are whole milliseconds. */
+export interface HintNote extends VoterPlace, Latency {
+  /** True if it has heard the server of the hint's term, or was that server. */
+  readonly isMember: boolean;
+  /** Voters that have answered its probes. */
+  readonly reached: readonly bigint[];
+}
+
+/** The longest name of a host. */
+export const HOST_BYTES_MAX = 64;
+
+/** The most voters that a note names: one reading shows no more. */
+export const REACHED_VOTERS_MAX = 64;
+
+/** Layout of a note, which follows the {@link HintBody} in the payload. */
+export const HintNote: StructCodec<HintNote> = struct("HintNote", {
+  plainMs: u16,
+  durableMs: u16,
+  isMember: flag,
+  isHostOnly: flag,
+  host: text(HOST_BYTES_MAX),
+  reached: list(u64, REACHED_VOTERS_MAX),
+});
+
 /** Layout of a hint's payload. The voter stands in the block's header. */
-export const HintBody: StructCodec<Omit<Hint, "rid">> = struct("HintBody", {
+export const HintBody: StructCodec<Omit<Hint, "rid" | "note">> = struct("HintBody", {
   term: u64,
   counter: u53,
   reachesServer: flag,
@@ -54,7 +91,11 @@ export function sealHint(region: QuorumRegion, block: bigint, hint: Hint): Uint8
   const { fsid, generation } = region;
   const seq = BigInt(generation);
   const identity = { fsid, address: block, term: 0n, writer: hint.rid, seq, type: BlockType.hint };
-  return sealBlock(identity, HintBody.encode(hint));
+  if (hint.note === undefined) return sealBlock(identity, HintBody.encode(hint));
+  const payload = new Uint8Array(HintBody.sizeBytes + HintNote.sizeBytes);
+  payload.set(HintBody.encode(hint));
+  payload.set(HintNote.encode(hint.note), HintBody.sizeBytes);
+  return sealBlock(identity, payload);
 }
 
 /** The hint in a block, or undefined when there is none of this generation that can be read. */
@@ -65,7 +106,8 @@ export function readHint(region: QuorumRegion, address: bigint, block: Uint8Arra
     const types = [BlockType.hint, BlockType.pristine];
     const { header, payload } = openBlock(block, { fsid: region.fsid, address, types });
     if (header.type !== BlockType.hint || header.seq !== BigInt(region.generation)) return undefined;
-    const { term, counter, reachesServer, isServing, address: listens } = HintBody.decode(payload);
-    return { rid: header.writer, term, counter, reachesServer, isServing, address: listens };
+    const hint = { rid: header.writer, ...HintBody.decode(payload.subarray(0, HintBody.sizeBytes)) };
+    if (payload.length === HintBody.sizeBytes) return hint;
+    return { ...hint, note: HintNote.decode(payload.subarray(HintBody.sizeBytes)) };
   });
 }

@@ -8,10 +8,25 @@ export interface SightingCount {
   readonly silent: number;
 }
 
+/** How the voters stand between a living server and a voter that misses it. */
+export interface Sides {
+  /** The server and the voters that reach it. */
+  readonly reaching: number;
+  /** The voter, and those that miss the server and reach this voter. */
+  readonly following: number;
+}
+
+/** The longest time for which a voter that reached a server is remembered after its last hint, in multiples of the time of freshness. */
+export const PATIENCE_TIMEOUTS_MAX = 10;
+
 interface Sighting {
   readonly hint: Hint;
   /** When the counter was seen to have changed; undefined: not yet. */
   readonly changedAt: number | undefined;
+  /** The reading before that one: the voter was alive after this time. */
+  readonly aliveAfter: number;
+  /** When a changed hint last said that it reaches a server. */
+  readonly reachingAt: number;
   /** When a hint of this voter was first seen. */
   readonly seenAt: number;
   /** True: an earlier hint said that it serves. */
@@ -22,16 +37,22 @@ interface Sighting {
  * What other voters' hints said, and when they were seen to change.
  *
  * A hint is fresh when its counter changed between two readings of ours, or it was not there at the one just before, not long
- * ago by our clock: so the leftovers of dead voters never count, and no foreign clock matters. Holds at most one entry per block of the hints.
+ * ago by our clock: so the leftovers of dead voters never count, and no foreign clock matters.
+ * Holds one entry per block of the hints, and those of voters that were seen lately.
  */
 export class Sightings {
   readonly #freshMs: number;
+  readonly #slackMsOf: (hint: Hint) => number;
   #byRid: Map<bigint, Sighting> = new Map();
   #ceasedTerm = 0n;
   #readAt = Number.NEGATIVE_INFINITY;
 
-  /** @param freshMs - How long a change counts, in milliseconds. */
-  constructor(freshMs: number) {
+  /**
+   * @param freshMs - How long a change counts, in milliseconds.
+   * @param slackMsOf - How much longer it counts because of a slow device.
+   */
+  constructor(freshMs: number, slackMsOf: (hint: Hint) => number = () => 0) {
+    this.#slackMsOf = slackMsOf;
     this.#freshMs = freshMs;
   }
 
@@ -51,7 +72,7 @@ export class Sightings {
     for (const [rid, hint] of newest) next.set(rid, this.#merge(this.#byRid.get(rid), hint, now));
     // One that vanished between two readings was overwritten; it is remembered as long as it is fresh.
     for (const [rid, sighting] of this.#byRid)
-      if (!next.has(rid) && this.#isFresh(sighting, now)) next.set(rid, sighting);
+      if (!next.has(rid) && this.#isRemembered(sighting, now)) next.set(rid, sighting);
     this.#byRid = next;
     this.#readAt = now;
   }
@@ -100,6 +121,50 @@ export class Sightings {
     return term;
   }
 
+  /** The hint of the server of the latest term from `term` on, dead or alive. */
+  lastServer(term: bigint): Hint | undefined {
+    let last: Hint | undefined;
+    for (const { hint } of this.#byRid.values())
+      if (hint.isServing && hint.term >= (last?.term ?? term)) last = hint;
+    return last;
+  }
+
+  /** When the server of this term was last seen to write a hint, if it wrote that hint after `since`. */
+  serverAliveAt(term: bigint, since: number): number | undefined {
+    for (const { hint, changedAt, aliveAfter } of this.#byRid.values())
+      if (hint.isServing && hint.term === term && aliveAfter >= since) return changedAt;
+    return undefined;
+  }
+
+  /** The hints of the fresh voters. */
+  fresh(now: number): readonly Hint[] {
+    return [...this.#byRid.values()].flatMap((seen) => (this.#isFresh(seen, now) ? [seen.hint] : []));
+  }
+
+  /** The hints of the voters that are not fresh, but have not been watched for long enough to tell. */
+  undecided(now: number): readonly Hint[] {
+    return [...this.#byRid.values()].flatMap(({ hint, changedAt, seenAt }) =>
+      changedAt === undefined && now - seenAt < this.#freshMs + this.#slackMsOf(hint) ? [hint] : [],
+    );
+  }
+
+  /**
+   * Counts the sides of a living server and of the voter `rid`.
+   *
+   * @param patienceMs - A voter that reached the server so lately counts for it, unless it follows `rid`: it may only have been busy.
+   */
+  sides(rid: bigint, now: number, patienceMs: number): Sides {
+    let [reaching, following] = [1, 1];
+    for (const sighting of this.#byRid.values()) {
+      const { hint, reachingAt } = sighting;
+      if (hint.isServing) continue;
+      const isFresh = this.#isFresh(sighting, now);
+      if (isFresh && !hint.reachesServer && hint.note?.reached.includes(rid) === true) following += 1;
+      else if ((isFresh && hint.reachesServer) || now - reachingAt < patienceMs) reaching += 1;
+    }
+    return { reaching, following };
+  }
+
   /** When the hint of the server of this term was last seen to have changed; undefined: it was not. */
   servingAt(term: bigint): number | undefined {
     for (const { hint, changedAt } of this.#byRid.values())
@@ -109,18 +174,31 @@ export class Sightings {
 
   #merge(before: Sighting | undefined, hint: Hint, now: number): Sighting {
     if (before === undefined) {
-      const hasAppeared = now - this.#readAt < this.#freshMs;
-      return { hint, changedAt: hasAppeared ? now : undefined, seenAt: now, hasServed: false };
+      const hasAppeared = now - this.#readAt < this.#freshMs + this.#slackMsOf(hint);
+      return {
+        hint,
+        changedAt: hasAppeared ? now : undefined,
+        aliveAfter: hasAppeared ? this.#readAt : Number.NEGATIVE_INFINITY,
+        reachingAt: hasAppeared && hint.reachesServer ? now : Number.NEGATIVE_INFINITY,
+        seenAt: now,
+        hasServed: false,
+      };
     }
     // The newest of its hints was overwritten and an older one shows: not news.
     if (hint.counter <= before.hint.counter) return before;
     if (before.hint.isServing && !hint.isServing && before.hint.term > this.#ceasedTerm)
       this.#ceasedTerm = before.hint.term;
     const hasServed = before.hasServed || before.hint.isServing;
-    return { hint, changedAt: now, seenAt: before.seenAt, hasServed };
+    const reachingAt = hint.reachesServer ? now : before.reachingAt;
+    return { hint, changedAt: now, aliveAfter: this.#readAt, reachingAt, seenAt: before.seenAt, hasServed };
   }
 
-  #isFresh(sighting: Sighting, now: number): boolean {
-    return sighting.changedAt !== undefined && now - sighting.changedAt < this.#freshMs;
+  #isRemembered(sighting: Sighting, now: number): boolean {
+    const patienceMs = (1 + PATIENCE_TIMEOUTS_MAX) * this.#freshMs;
+    return this.#isFresh(sighting, now) || now - sighting.reachingAt < patienceMs;
+  }
+
+  #isFresh({ hint, changedAt }: Sighting, now: number): boolean {
+    return changedAt !== undefined && now - changedAt < this.#freshMs + this.#slackMsOf(hint);
   }
 }

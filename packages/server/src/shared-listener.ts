@@ -2,7 +2,8 @@
  * A voter's listener, open from the moment the voter opens the volume until it leaves.
  *
  * A voter may first serve years after it was started, but an address that is taken or malformed must fail at the start. So the voter
- * listens all the time. While it does not serve, the listener closes each connection at once.
+ * listens all the time. While it does not serve, the listener closes each connection at once. While voters probe each other, it
+ * first says which voter it belongs to.
  *
  * The server's own member connects in memory, which does not show that the address works. So its first connection of each reign waits for
  * a check of the address. If no check passes, the member stays away and the watchdog ends the reign.
@@ -26,6 +27,8 @@ import { streamPair } from "./stream-pair.ts";
 export class SharedListener {
   /** The address that other members dial. */
   readonly address: string;
+  /** True if other hosts cannot dial the address. */
+  readonly isHostOnly: boolean;
   /** The transport for servers: they listen here, whichever address they ask for. */
   readonly transport: Transport;
   readonly #listener: Listener;
@@ -34,6 +37,7 @@ export class SharedListener {
 
   private constructor(transport: Transport, listener: Listener, routing: Routing) {
     this.address = listener.address;
+    this.isHostOnly = listener.isHostOnly ?? false;
     this.#listener = listener;
     this.#routing = routing;
     this.transport = {
@@ -48,17 +52,22 @@ export class SharedListener {
    * @throws {@link TransportError} `ERR_HOLDFAST_ADDRESS_IN_USE`, `ERR_HOLDFAST_ADDRESS_INVALID`, `ERR_HOLDFAST_LISTEN`.
    */
   static async open(transport: Transport, address: string): Promise<SharedListener> {
-    const routing: Routing = { server: undefined, checks: new Set() };
+    const routing: Routing = { server: undefined, checks: new Set(), answer: () => undefined };
     const listener = await transport.listen(address, (stream) => {
       for (const check of routing.checks) check.resolve();
-      route(routing.server, stream);
+      routeFromOutside(routing, stream);
     });
     return new SharedListener(transport, listener, routing);
   }
 
   /** Also listens at a socket beside the volume, for members that share the volume but not the network. */
   async openSocket(sockets: MemberSockets, rid: bigint): Promise<void> {
-    this.#socket = await sockets.listen(rid, (stream) => route(this.#routing.server, stream));
+    this.#socket = await sockets.listen(rid, (stream) => routeFromOutside(this.#routing, stream));
+  }
+
+  /** While this process does not serve, each connection gets the bytes that `answer` returns, if any, before it is closed. */
+  answerWith(answer: () => Uint8Array | undefined): void {
+    this.#routing.answer = answer;
   }
 
   /**
@@ -145,6 +154,15 @@ interface Routing {
   server: AttachedServer | undefined;
   /** Checks of the address that wait for a connection. */
   readonly checks: Set<Deferred<void>>;
+  answer: () => Uint8Array | undefined;
+}
+
+function routeFromOutside({ server, answer }: Routing, stream: ByteStream): void {
+  const bytes = server === undefined ? answer() : undefined;
+  if (bytes === undefined) return route(server, stream);
+  stream.start({ data: () => stream.destroy(), closed: () => {}, drained: () => {} });
+  stream.write(bytes);
+  stream.close();
 }
 
 function route(server: AttachedServer | undefined, stream: ByteStream): void {

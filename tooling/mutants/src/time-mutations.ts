@@ -26,6 +26,28 @@ export const TIME_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "stretch-is-learnt",
+    omission: "a server lets a member stretch its lease, and waits no longer for it",
+    edits: [
+      {
+        file: "packages/server/src/membership/member-service.ts",
+        text: "onTimes?.(rid, times);",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "stretch-is-recorded",
+    omission: "only the server that let a member stretch its lease knows of it",
+    edits: [
+      {
+        file: "packages/server/src/membership/member-service.ts",
+        text: "await trees.members.putTimes(rid, times);",
+        replacement: "",
+      },
+    ],
+  },
+  {
     rule: "times-are-recorded",
     omission: "only the server that admitted a member knows its times",
     edits: [

@@ -4,6 +4,7 @@
 import { readFileSync } from "node:fs";
 import {
   Evidence,
+  HintNote,
   layoutFor,
   LeaseRecord,
   MemberRecord,
@@ -27,6 +28,7 @@ describe("docs/formats/volume.md", () => {
     MemberRecord,
     OwnerRecord,
     LeaseRecord,
+    HintNote,
     TicketMark,
     ProcessRecord,
     Evidence,

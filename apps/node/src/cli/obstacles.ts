@@ -8,6 +8,13 @@ import { upgradeNoticeOf } from "../upgrade-notice.ts";
 /** Events of which people are told although the command goes on. */
 const TOLD: ReadonlySet<unknown> = new Set(["volume.is-copy"]);
 
+/** Events whose message says why a voter does not campaign. */
+const ABSTENTIONS: ReadonlySet<unknown> = new Set([
+  "election.server-stays",
+  "election.host-only",
+  "election.held",
+]);
+
 /** Who listens to what a command's membership meets. */
 export interface ObstacleOptions {
   readonly url: string;
@@ -21,6 +28,8 @@ export interface ObstacleOptions {
 export class Obstacles implements Logger {
   readonly #options: ObstacleOptions;
   #latest: string | undefined;
+  /** Why this command does not take the server's role itself. */
+  #abstention: string | undefined;
   #hasRecovered = false;
 
   constructor(options: ObstacleOptions) {
@@ -29,7 +38,8 @@ export class Obstacles implements Logger {
 
   /** For people; undefined: nothing is known. */
   get latest(): string | undefined {
-    return this.#latest;
+    if (this.#abstention === undefined) return this.#latest;
+    return this.#latest === undefined ? this.#abstention : `${this.#latest}; ${this.#abstention}`;
   }
 
   debug(): void {}
@@ -46,6 +56,7 @@ export class Obstacles implements Logger {
       this.#hasRecovered = true;
       this.#options.onRecovery();
     }
+    if (ABSTENTIONS.has(event)) this.#abstention = message;
     this.#latest = this.#obstacleOf(facts) ?? this.#latest;
   }
 

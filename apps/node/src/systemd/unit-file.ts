@@ -5,6 +5,7 @@ import { devicePath } from "@holdfast/block-device";
 import { suggestedCommand, withoutSecrets } from "@holdfast/environment";
 import { Command } from "commander";
 import { addRunCommand, commandOf } from "../cli/commands/run-options.ts";
+import { timingOf } from "../cli/commands/run-times.ts";
 import { ExitCode, FileError, UsageError } from "../cli/exit-codes.ts";
 import { refuseMistakes } from "../cli/mistakes.ts";
 import { userId } from "../admin/socket-places.ts";
@@ -62,7 +63,7 @@ function checkCall(words: readonly string[]): void {
   refuseMistakes(program);
   for (const run of program.commands)
     run.action((url: string) => {
-      commandOf(url, run.opts());
+      timingOf(commandOf(url, run.opts()).times ?? []);
       refuseRelativePaths(run);
     });
   program.parse([...words], { from: "user" });

@@ -12,6 +12,9 @@
  *
  * The short lease is renewed only while it is used, and for one normal lease after that. So it is still valid at the end of a slow
  * read, and an idle server does not read the device to renew it.
+ *
+ * Slow renewals stretch both lengths (G5). A stretch counts once a server has recorded it, and ends before a server is told so. At every
+ * moment the lease is therefore no longer than the volume says.
  */
 import {
   type Cancel,
@@ -21,6 +24,7 @@ import {
   deferred,
   onAbort,
 } from "@holdfast/environment";
+import { LeaseStretch } from "./lease-stretch.ts";
 
 /** Renewals requested within one lease, so that one late or lost renewal does no harm. */
 const RENEWALS_PER_LEASE = 4;
@@ -33,6 +37,8 @@ export interface LeaseOptions {
   readonly ownLeaseMs: number;
   /** Requests a renewal. `answered` is called once with the server's answer, however late. */
   readonly ask: (answered: (isGranted: boolean) => void) => void;
+  /** The same, and the server first records that this member's leases are so much longer. Without it a lease is never stretched. */
+  readonly askStretch?: (stretchMs: number, answered: (isGranted: boolean) => void) => void;
 }
 
 /** The lease of one member. */
@@ -44,6 +50,8 @@ export class Lease {
   #countedTerm = 0n;
   #cancelTimer: Cancel = () => {};
   #isAsking = false;
+  readonly #stretch: LeaseStretch = new LeaseStretch();
+  #stretchMs = 0;
   /** When the lease was last checked. */
   #usedMs: number = Number.NEGATIVE_INFINITY;
   /** True while renewals are suspended for lack of use. The next check resumes them. */
@@ -67,7 +75,7 @@ export class Lease {
   /** Shortens the lease when this member has won a term: later servers assume the short lease. */
   won(term: bigint): void {
     this.#wonTerm = term;
-    this.#untilMs = Math.min(this.#untilMs, this.time() + this.#options.ownLeaseMs);
+    this.#untilMs = Math.min(this.#untilMs, this.time() + this.#options.ownLeaseMs + this.#stretchMs);
   }
 
   /** The time that leases are measured in. */
@@ -135,8 +143,12 @@ export class Lease {
     return this.#countedTerm <= this.#wonTerm;
   }
 
-  /** A grant from a term before the one that this member won is short too: that server has been superseded. */
   get #lengthMs(): number {
+    return this.#plainMs + this.#stretchMs;
+  }
+
+  /** A grant from a term before the one that this member won is short too: that server has been superseded. */
+  get #plainMs(): number {
     const { leaseMs, ownLeaseMs } = this.#options;
     return this.#isShort ? ownLeaseMs : leaseMs;
   }
@@ -146,7 +158,8 @@ export class Lease {
     if (this.#isAsking) return;
     this.#cancelTimer();
     this.#cancelTimer = clock.at(clock.now() + this.#lengthMs / RENEWALS_PER_LEASE, () => {
-      const isUnused = this.time() - this.#usedMs > leaseMs;
+      // Only renewals show that a stretch can end.
+      const isUnused = this.time() - this.#usedMs > leaseMs && this.#stretchMs === 0;
       this.#isSuspended = this.#isShort && isUnused && this.#waiters.size === 0;
       if (!this.#isSuspended) this.#renew();
     });
@@ -156,12 +169,30 @@ export class Lease {
     if (this.#isAsking) return;
     this.#isAsking = true;
     this.#isSuspended = false;
+    if (this.#restretch()) return;
     const askedMs = this.time();
     this.#options.ask((isGranted) => {
       this.#isAsking = false;
       if (this.#failure !== undefined) return;
+      if (isGranted) this.#stretch.renewed(this.time() - askedMs);
       if (isGranted) this.#extend(askedMs);
       else this.#renewLater();
     });
+  }
+
+  /** Asks for another stretch if one is due. The answer gives no lease: the server may have begun a shorter wait before it recorded it. */
+  #restretch(): boolean {
+    const { askStretch } = this.#options;
+    const wantedMs = this.#stretch.change({ plainMs: this.#plainMs, stretchMs: this.#stretchMs });
+    if (askStretch === undefined || wantedMs === undefined) return false;
+    this.#stretchMs = Math.min(this.#stretchMs, wantedMs);
+    this.#untilMs = Math.min(this.#untilMs, this.time() + this.#lengthMs);
+    askStretch(wantedMs, (isGranted) => {
+      this.#isAsking = false;
+      if (this.#failure !== undefined) return;
+      if (isGranted) this.#stretchMs = wantedMs;
+      this.#renew();
+    });
+    return true;
   }
 }

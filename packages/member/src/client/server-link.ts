@@ -35,6 +35,8 @@ import {
   JoinReply,
   JoinRequest,
   Membership,
+  MemberTimes,
+  memberTimesOf,
   type Operation,
   Refusal,
   sessionIdentityOf,
@@ -58,6 +60,8 @@ export interface ServerLinkOptions {
   readonly isForgotten: (term: bigint) => Promise<boolean>;
   /** The secret of a beacon on this member's device; see `ClientSessionOptions.findBeacon`. */
   readonly findBeacon: (id: bigint) => Promise<Uint8Array | undefined>;
+  /** See `ClientSessionOptions.greetingSlackMs`. */
+  readonly greetingSlackMs?: () => number;
   /** Called when the server at this address serves the volume on another device. */
   readonly onOtherDevice: (address: string) => void;
   /** True if the last server found shows activity on this member's device. May throw {@link DeviceError}. */
@@ -122,7 +126,9 @@ export class ServerLink {
       clock: ports.clock,
       leaseMs: options.timing.leaseMs,
       ownLeaseMs: options.timing.ownLeaseMs,
-      ask: (answered) => this.#renew(answered),
+      ask: (answered) => this.#renew(EMPTY_BODY, answered),
+      askStretch: (stretchMs, answered) =>
+        this.#renew(MemberTimes.encode(memberTimesOf(options.timing, stretchMs)), answered),
     });
     this.#session = startClientSession(
       {
@@ -132,6 +138,7 @@ export class ServerLink {
         timing: options.timing.session,
         findServer: () => options.findServer(this.#term),
         findBeacon: options.findBeacon,
+        greetingSlackMs: () => options.greetingSlackMs?.() ?? 0,
         onOtherDevice: options.onOtherDevice,
         handle: options.handle,
         onServer: (contact) => this.#register(contact),
@@ -361,8 +368,8 @@ export class ServerLink {
   }
 
   /** An unanswered renewal is repeated at the next server, and still counts from its first request. */
-  #renew(answered: (isGranted: boolean) => void): void {
-    this.#session.call(Command.renew, EMPTY_BODY, (error) => {
+  #renew(body: Uint8Array, answered: (isGranted: boolean) => void): void {
+    this.#session.call(Command.renew, body, (error) => {
       answered(error === 0);
       // A leaving member does not report to a new server, so that server does not know it.
       if (error === Refusal.evicted && !this.#isLeaving) this.fail(new EvictedError(this.#options.rid));

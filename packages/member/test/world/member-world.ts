@@ -1,7 +1,7 @@
 /*
  * Whole members of one volume in one process: a device and a network in memory, and a clock that the test moves.
  */
-import { type Cryptography, MIB, utf8 } from "@holdfast/environment";
+import { type Cryptography, MIB, type Transport, utf8 } from "@holdfast/environment";
 import { DeviceImage, ManualClock, MemoryNetwork, SeededRandom, MemoryDevice } from "@holdfast/memory-ports";
 import { createHash, createHmac } from "node:crypto";
 import {
@@ -29,6 +29,8 @@ export type TestOptions = Partial<Omit<OpenMemberOptions, "listenAddress">> & {
   readonly listenAddress?: string | undefined;
   /** Its event loop, if it is to be blocked. */
   readonly loop?: EventLoop;
+  /** The network as its host sees it. */
+  readonly network?: Transport;
 };
 
 export const cryptography: Cryptography = {
@@ -95,12 +97,18 @@ export class MemberWorld {
     this.#hostCount += 1;
     const { clock, random } = this;
     const losses: Error[] = [];
-    const { device, listenAddress, loop, ...others } = {
+    const {
+      device,
+      listenAddress,
+      loop,
+      network = this.network,
+      ...others
+    } = {
       device: this.device,
       listenAddress: `memory:${this.#hostCount}`,
       ...options,
     };
-    const ports = { device, clock, transport: this.network };
+    const ports = { device, clock, transport: network };
     const host = new Host(loop?.gate(ports) ?? ports);
     const opening = openMember({
       device: host.device,

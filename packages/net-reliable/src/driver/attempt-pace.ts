@@ -19,6 +19,9 @@ const BACKOFF_FACTOR_MAX = 8;
 /** Further periods of `greetingTimeoutMs` for a connection that is open, if the one before it was open in vain. */
 const EXTENSIONS_MAX = 7;
 
+/** The same for a greeting that the server has begun, after several that did not end. */
+const SLOW_GREETING_PERIODS_MAX = 64;
+
 /** The pace of one client's attempts to reach a server. */
 export class AttemptPace {
   #searchMs = 0;
@@ -59,10 +62,12 @@ export class AttemptPace {
     this.#searchMs = tookMs;
   }
 
-  /** The server has sent a part of the greeting. It gives the rest only one period itself. */
+  /** The server has sent a part of the greeting. It gives the rest only one period itself, unless its device is slow: then greetings fail in a row. */
   answered(): void {
+    if (this.#isServerThere) return;
     this.#isServerThere = true;
-    this.#extensionCount = Math.min(this.#extensionCount, 1);
+    const periods = doublingPause(Math.max(1, this.#busyCount), 1, SLOW_GREETING_PERIODS_MAX);
+    this.#extensionCount = this.#hasTimedOut ? periods : 0;
   }
 
   /** A period has passed on an open connection without a complete greeting. */

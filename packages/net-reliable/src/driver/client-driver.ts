@@ -250,12 +250,17 @@ export class ClientDriver implements ClientSession {
     );
   }
 
-  #awaitGreeting(address: string): void {
+  /** @param waitedMs - How long this greeting has waited already. */
+  #awaitGreeting(address: string, waitedMs = 0): void {
     const { clock } = this.#ports;
     this.#cancelTimer = clock.at(clock.now() + this.#timing.greetingTimeoutMs, () => {
+      // Only a server that has answered can be waiting for the device.
+      if (this.#pace.isServerThere && waitedMs < (this.#options.greetingSlackMs?.() ?? 0))
+        return this.#awaitGreeting(address, waitedMs + this.#timing.greetingTimeoutMs);
       this.#counts.greetingTimedOutCount += 1;
       this.#dials.failed({ event: "session.greeting-timed-out", address }, "server does not greet");
-      if (this.#stream !== undefined && this.#pace.timedOut() === "wait") return this.#awaitGreeting(address);
+      if (this.#stream !== undefined && this.#pace.timedOut() === "wait")
+        return this.#awaitGreeting(address, waitedMs);
       this.#attempt += 1;
       this.#giveUpDialling();
       if (this.#stream === undefined) this.#startLater();

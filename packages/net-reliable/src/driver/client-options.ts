@@ -57,6 +57,8 @@ export interface ClientSessionOptions {
   readonly isVoter?: boolean;
   /** `DEFAULT_SESSION_TIMING` unless given. */
   readonly timing?: SessionTiming;
+  /** Milliseconds that a greeting may take beyond `greetingTimeoutMs`, because its beacon passes a slow device; asked each time. */
+  greetingSlackMs?(): number;
   /** `DEFAULT_SESSION_LIMITS` where not given. */
   readonly limits?: Partial<SessionLimits>;
   /** Takes requests of the server, whose `rid` is the member's own; without it they fail with `CALL_UNKNOWN`. */

@@ -22,6 +22,7 @@ const OPTIONS: OptionChecks<ClientSessionOptions> = {
   onDoubtfulRefusal: checkFunction,
   isVoter: checkBoolean,
   timing: objectWith(),
+  greetingSlackMs: checkFunction,
   limits: objectWith(),
   handle: checkFunction,
   handleStream: checkFunction,

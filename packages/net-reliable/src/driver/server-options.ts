@@ -25,6 +25,8 @@ export interface ServerSessionsOptions extends RetiredOptions {
   readonly timing?: SessionTiming;
   /** The pace of a member whose times may differ. The server then keeps the shorter heartbeat and the longer patience with it. */
   paceOf?(rid: bigint): SessionPace | undefined;
+  /** Milliseconds that a greeting may take beyond `greetingTimeoutMs`, because its beacon passes a slow device; asked each time. */
+  greetingSlackMs?(): number;
   /** `DEFAULT_SESSION_LIMITS` where not given. */
   readonly limits?: Partial<SessionLimits>;
   /**

@@ -28,6 +28,8 @@ export interface LeadershipOptions extends RetiredOptions {
   readonly adopted: CommitRecord;
   /** A commit or a check that takes longer ends the role; in milliseconds, `DEFAULT_QUORUM_TIMING` says the default. */
   readonly deviceStallMs?: number;
+  /** That limit as the device's latency has lengthened it; asked while a commit or a check waits. */
+  readonly longerStallMs?: () => number;
 }
 
 /** Takes up a term that an election has won. */
@@ -145,8 +147,10 @@ class LeadershipDriver implements Leadership {
 
   #inTime<T>(task: Promise<T>): Promise<T> {
     const { deviceStallMs: limitMs = DEFAULT_QUORUM_TIMING.deviceStallMs } = this.#options;
-    const onStall = (): Error => this.#finish(new DeviceStalledError(this.term, limitMs));
-    return unlessStalled(task, { limitMs, clock: this.#ports.clock, onStall });
+    const longerLimitMs = this.#options.longerStallMs;
+    const onStall = (): Error =>
+      this.#finish(new DeviceStalledError(this.term, Math.max(limitMs, Math.round(longerLimitMs?.() ?? 0))));
+    return unlessStalled(task, { limitMs, longerLimitMs, clock: this.#ports.clock, onStall });
   }
 
   #finish(error: LeadershipEnd): Error {

@@ -12,6 +12,8 @@ const SLICES = 4;
 /** When a task counts as stalled, and what that means. */
 export interface StallLimit {
   readonly limitMs: number;
+  /** The limit as the device's latency has lengthened it; asked after each slice. */
+  readonly longerLimitMs?: (() => number) | undefined;
   readonly clock: Clock;
   /** Called once, when the task has stalled. */
   readonly onStall: () => Error;
@@ -22,9 +24,10 @@ export interface StallLimit {
  *
  * @throws What the task throws, or what `onStall` returns.
  */
-export function unlessStalled<T>(task: Promise<T>, { limitMs, clock, onStall }: StallLimit): Promise<T> {
+export function unlessStalled<T>(task: Promise<T>, limit: StallLimit): Promise<T> {
+  const { limitMs, longerLimitMs, clock, onStall } = limit;
   const outcome = deferred<T>();
-  let slicesLeft = SLICES;
+  let slicesCount = 0;
   let cancelTimer = armSlice();
   task.then(
     (value) => {
@@ -40,8 +43,8 @@ export function unlessStalled<T>(task: Promise<T>, { limitMs, clock, onStall }: 
 
   function armSlice(): () => void {
     return clock.at(clock.now() + limitMs / SLICES, () => {
-      slicesLeft -= 1;
-      if (slicesLeft > 0) cancelTimer = armSlice();
+      slicesCount += 1;
+      if (slicesCount < SLICES * Math.max(1, (longerLimitMs?.() ?? 0) / limitMs)) cancelTimer = armSlice();
       else outcome.reject(onStall());
     });
   }

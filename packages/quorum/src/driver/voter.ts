@@ -16,15 +16,19 @@ import { Campaign, type CampaignEffect, type CampaignEvent } from "../campaign.t
 import type { QuorumTiming } from "../quorum-timing.ts";
 import { Election, type ElectionOutcome } from "../election.ts";
 import { CorruptionError, SplitterReadError, SplitterWriteError, TermsExhaustedError } from "../errors.ts";
-import { type Hint, readHint, sealHint } from "../hint.ts";
+import { type Hint, type HintNote, readHint, sealHint, type VoterPlace } from "../hint.ts";
+import { slackMsOf, slowestMs } from "../latency.ts";
 import { firstTerm, type QuorumRegion } from "../region.ts";
 import { type QuorumPorts, driveToOutcome } from "./block-io.ts";
 import { ReadMemory } from "./read-memory.ts";
 import { type TermUsage, termUsage } from "../term-usage.ts";
 import { type Leadership, startLeadership } from "./leadership.ts";
+import { LatencyMeter } from "./latency-meter.ts";
+import { type Probe, Probes } from "./probes.ts";
 import { surveyTerms } from "./newest-record.ts";
 import { unlessStalled } from "./stall.ts";
 import { SteadyWarning } from "./steady-warning.ts";
+import { WaitWarnings } from "./wait-warnings.ts";
 
 /** Settings of a voter. */
 export interface VoterOptions extends RetiredOptions {
@@ -38,6 +42,10 @@ export interface VoterOptions extends RetiredOptions {
   readonly timing: QuorumTiming;
   /** True: nobody calls {@link Voter.heard}, the server's hints on the device stand for its frames. Default false. */
   readonly hearsByHints?: boolean;
+  /** Where this voter runs, and how it dials others. Without it, voters that miss a living server replace it without asking each other. */
+  readonly network?: (VoterPlace & { readonly probe: Probe }) | undefined;
+  /** So much longer, in milliseconds, the server must have been missed; asked at each decision. Default none. */
+  readonly holdMs?: (() => number) | undefined;
   /** This member has won a term and is the server until it calls {@link Voter.serving} with false. */
   readonly onElected: (leadership: Leadership) => void;
   /**
@@ -55,6 +63,12 @@ const TERM_MAX: bigint = 1n << 62n;
 
 /** A running voter. */
 export interface Voter {
+  /** True while this voter is to answer the probes of others. */
+  readonly isProbing: boolean;
+  /** The time that a slow device adds to one exchange through it, in milliseconds; 0 for a quick device. */
+  readonly slackMs: number;
+  /** `deviceStallMs`, or more on a slow device. */
+  readonly stallMs: number;
   /** A frame came from the server of that term. */
   heard(term: bigint): void;
   /**
@@ -99,7 +113,9 @@ class VoterDriver implements Voter {
   readonly #running: Set<Promise<void>> = new Set();
   readonly #readFailures: SteadyWarning;
   readonly #writeFailures: SteadyWarning;
-  readonly #shortages: SteadyWarning;
+  readonly #waits: WaitWarnings;
+  readonly #meter: LatencyMeter;
+  readonly #probes: Probes | undefined;
   #cancelTimer: Cancel | undefined;
   #armedFor: number | undefined;
   /** When this voter found no term to run for, and has heard no server since. */
@@ -111,16 +127,41 @@ class VoterDriver implements Voter {
 
   constructor(options: VoterOptions, ports: QuorumPorts) {
     checkRetiredOptions(options);
-    const { rid, votes, timing, region, hearsByHints = false } = options;
+    const { rid, votes, timing, region, hearsByHints = false, network, holdMs } = options;
     this.#options = options;
-    this.#ports = ports;
+    this.#meter = new LatencyMeter(ports, timing);
+    this.#ports = { clock: ports.clock, random: ports.random, log: ports.log, device: this.#meter.device };
     this.#readFailures = new SteadyWarning(ports);
     this.#writeFailures = new SteadyWarning(ports);
-    this.#shortages = new SteadyWarning(ports);
+    this.#waits = new WaitWarnings(options, ports);
+    this.#probes =
+      network &&
+      new Probes({
+        clock: ports.clock,
+        timing,
+        probe: network.probe,
+        onChange: () => this.#post({ type: "probed" }),
+        onError: (error) => this.#waits.probeFailed(error),
+      });
     const terms = { first: firstTerm(region), last: TERM_MAX };
-    this.#campaign = new Campaign({ rid, votes, timing, terms, hearsByHints }, ports.clock.now());
+    this.#campaign = new Campaign(
+      { rid, votes, timing, terms, hearsByHints, place: network, holdMs, latency: () => this.#meter.current },
+      ports.clock.now(),
+    );
     this.#arm();
     this.#run(this.#survey());
+  }
+
+  get isProbing(): boolean {
+    return this.#probes?.isActive ?? false;
+  }
+
+  get slackMs(): number {
+    return slackMsOf(this.#meter.usual.plainMs, this.#options.timing);
+  }
+
+  get stallMs(): number {
+    return this.#meter.stallMs;
   }
 
   heard(term: bigint): void {
@@ -143,8 +184,8 @@ class VoterDriver implements Voter {
   async stop(): Promise<void> {
     this.#cease();
     const { clock, log } = this.#ports;
-    const { rid, timing } = this.#options;
-    const limitMs = timing.deviceStallMs;
+    const { rid } = this.#options;
+    const limitMs = this.stallMs;
     try {
       await unlessStalled(Promise.all(this.#running), { limitMs, clock, onStall: stopped });
     } catch (error) {
@@ -156,12 +197,14 @@ class VoterDriver implements Voter {
 
   #cease(): void {
     this.#isStopped = true;
+    this.#probes?.clear();
     this.#cancelTimer?.();
   }
 
   #post(event: CampaignEvent): void {
     if (this.#isStopped) return;
     for (const effect of this.#campaign.handle(event, this.#ports.clock.now())) this.#perform(effect);
+    if (this.#campaign.peers === undefined) this.#probes?.clear();
     this.#arm();
   }
 
@@ -191,15 +234,7 @@ class VoterDriver implements Voter {
         this.#run(this.#attempt(effect));
         return;
       case "short-of-votes":
-        this.#shortages.warn(
-          {
-            event: "election.short-of-votes",
-            rid: this.#options.rid,
-            missing: effect.missing,
-            votes: effect.votes,
-          },
-          "nobody serves, and fewer voters than votes are there to elect a server: start more, or lower the votes",
-        );
+        this.#waits.warn(effect);
         return;
     }
   }
@@ -230,7 +265,7 @@ class VoterDriver implements Voter {
     const { region, address } = this.#options;
     const { device, random } = this.#ports;
     const block = region.hintsBlock + BigInt(random.u32() % region.hintsCount);
-    const sealed = sealHint(region, block, { address: address(), ...hint });
+    const sealed = sealHint(region, block, { address: address(), note: this.#note(), ...hint });
     try {
       await device.write(blockOffset(block), sealed, { isDurable: false });
     } catch (error) {
@@ -240,6 +275,21 @@ class VoterDriver implements Voter {
         "a hint could not be written",
       );
     }
+  }
+
+  /** A voter with nothing to note writes the plain hint, which every release reads. */
+  #note(): HintNote | undefined {
+    const { network, timing } = this.#options;
+    const { usual } = this.#meter;
+    if (network === undefined && slackMsOf(slowestMs(usual), timing) === 0) return undefined;
+    return {
+      plainMs: Math.floor(usual.plainMs),
+      durableMs: Math.floor(usual.durableMs),
+      isMember: this.#campaign.isMember,
+      isHostOnly: network?.isHostOnly ?? false,
+      host: network?.host ?? "",
+      reached: this.#probes?.reached ?? [],
+    };
   }
 
   async #readHints(): Promise<void> {
@@ -263,6 +313,10 @@ class VoterDriver implements Voter {
     }
     memory.release();
     this.#post({ type: "hints", hints, random: this.#drawRandom() });
+    if (this.#isStopped) return;
+    const { peers, wait } = this.#campaign;
+    if (peers !== undefined) this.#probes?.want(peers);
+    if (wait !== undefined) this.#waits.warn(wait);
   }
 
   /** So that a candidate of voters that start together knows its rival's term from an old one, and yields. */
@@ -337,7 +391,8 @@ class VoterDriver implements Voter {
     this.#warnOfUsage(term, termUsage(region, term, adopted.terms));
     this.#endAttempt("elected", term);
     const { deviceStallMs } = timing;
-    onElected(startLeadership({ region, rid, term, adopted, deviceStallMs }, this.#ports));
+    const longerStallMs = (): number => this.stallMs;
+    onElected(startLeadership({ region, rid, term, adopted, deviceStallMs, longerStallMs }, this.#ports));
   }
 
   #warnOfUsage(term: bigint, { used, max, level }: TermUsage): void {

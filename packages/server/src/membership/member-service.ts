@@ -19,6 +19,7 @@ import {
   JoinRequest,
   type MemberRecord,
   Membership,
+  MemberTimes,
   MEMBERS_MAX,
   NO_EVIDENCE,
   NoSpaceError,
@@ -51,6 +52,8 @@ export interface MemberServiceOptions {
   readonly onNoRoom?: (rid: bigint) => void;
   /** Awaited before every answer that gives a member a lease. */
   readonly beforeLease?: (rid: bigint) => Promise<void>;
+  /** A member has changed its times, and the change is committed. */
+  readonly onTimes?: (rid: bigint, times: MemberTimes) => void;
   readonly log: Logger;
 }
 
@@ -60,7 +63,7 @@ export type DrainReport = Pick<FarewellRequest, "mayBeWritten" | "isServing" | "
 /** The members of a volume, as its records name them. */
 export class MemberService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
-    [Command.renew, (rid) => this.renew(rid)],
+    [Command.renew, (rid, body) => (body.length === 0 ? this.renew(rid) : this.#restate(rid, body))],
     [Command.confirm, (rid) => this.confirm(rid)],
   ]);
   readonly #options: MemberServiceOptions;
@@ -182,6 +185,23 @@ export class MemberService implements Service {
     if (isChanged)
       log.info({ event: "votes.changed", term: leadership.term, votes }, "another number of votes is needed");
     return result;
+  }
+
+  /** Records other times for a member (G5). The member relies on longer ones only after the answer. */
+  async #restate(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
+    const times = MemberTimes.decode(body);
+    const { committer, onTimes, log } = this.#options;
+    await committer.mutate(async (trees) => {
+      await livingMember(trees, rid);
+      await trees.members.putTimes(rid, times);
+    });
+    onTimes?.(rid, times);
+    const { memberTimeoutMs, ownLeaseMs } = times;
+    log.info(
+      { event: "member.times-changed", rid, memberTimeoutMs, ownLeaseMs },
+      "a member has fitted its lease to the time that renewals take",
+    );
+    return await this.renew(rid);
   }
 
   async #admit(trees: VolumeTrees, rid: bigint, request: JoinRequest): Promise<MemberRecord> {

@@ -113,6 +113,7 @@ export class Membership implements Service {
       ...options,
       onOwner: (rid) => this.fencing.left(rid),
       onNoRoom: () => this.#goOnAlone(),
+      onTimes: (rid, times) => this.roster.learnTimes(rid, times),
       beforeLease: (rid) => this.#courtesy.clearNote(rid),
     });
     this.#evictions = new Evictions({

@@ -18,12 +18,17 @@ import type { MemberTimes, MemberTiming } from "@holdfast/volume";
 import { Deadlines } from "./deadlines.ts";
 import { GracePeriod } from "./grace-period.ts";
 
+/** Exchanges through the device that a member needs to find a server and to greet it, with one greeting that fails. */
+export const RETURN_SLACKS = 8;
+
 /** What a roster needs. */
 export interface RosterOptions {
   readonly clock: Clock;
   /** The server's own member. It is never awaited, since it ends with the server. */
   readonly own: bigint;
   readonly timing: Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "recoveryMaxMs">;
+  /** The time that a slow device adds to one exchange through it, in milliseconds. It only lengthens waits. */
+  readonly slackMs?: () => number;
   readonly log: Logger;
 }
 
@@ -58,7 +63,7 @@ export class Roster {
     this.#deadlines = new Deadlines(options.clock, onSilent);
     this.#grace = new GracePeriod({
       ...options,
-      recoveryMsOf: (rid) => this.timesOf(rid)?.recoveryMs ?? 0,
+      recoveryMsOf: (rid) => (this.timesOf(rid)?.recoveryMs ?? 0) + this.#returnSlackMs(),
       onMissed: onSilent,
     });
   }
@@ -224,7 +229,14 @@ export class Roster {
   }
 
   #timeoutMsOf(rid: bigint): number {
-    return Math.max(this.#options.timing.memberTimeoutMs, this.timesOf(rid)?.memberTimeoutMs ?? 0);
+    return (
+      Math.max(this.#options.timing.memberTimeoutMs, this.timesOf(rid)?.memberTimeoutMs ?? 0) +
+      this.#returnSlackMs()
+    );
+  }
+
+  #returnSlackMs(): number {
+    return RETURN_SLACKS * (this.#options.slackMs?.() ?? 0);
   }
 
   #await(rid: bigint, ms: number): void {

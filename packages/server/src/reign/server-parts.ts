@@ -62,7 +62,13 @@ export class ServerParts {
     const { sessions, layout, clock, timing, leadership, log, onFatal } = options;
     this.#options = options;
     this.geometry = new VolumeGeometry(layout);
-    this.roster = new Roster({ clock, own: options.rid, timing, log });
+    this.roster = new Roster({
+      clock,
+      own: options.rid,
+      timing,
+      log,
+      slackMs: () => options.devicePace?.slackMs ?? 0,
+    });
     this.#call = (member, ...request) => {
       // A member that is away would never answer.
       this.roster.want(member);
@@ -73,6 +79,7 @@ export class ServerParts {
       clock,
       timing,
       watch,
+      devicePace: options.devicePace,
       leadership,
       address: sessions.address,
       // The address is published only with the opening record.

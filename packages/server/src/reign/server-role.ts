@@ -44,6 +44,7 @@ import { factsOfServer } from "./former-servers.ts";
 import { ServerParts, type ServerPartsOptions } from "./server-parts.ts";
 import { statusOf } from "../status.ts";
 import { upgradeVolume } from "./upgrade.ts";
+import type { DevicePace } from "./watchdog.ts";
 
 /** What a reign needs. */
 export interface ServerRoleOptions extends Required<SessionPorts> {
@@ -70,6 +71,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly rescue?: Rescue | undefined;
   /** True if the device was unreachable just before the election. */
   readonly isBehindOutage: boolean;
+  /** How much a slow device lengthens the waits of this server; not at all unless given. */
+  readonly devicePace?: DevicePace | undefined;
   /** Resolves when earlier reigns of this process have no write in flight. */
   readonly formerQuiet: () => Promise<void>;
   /** Called once, when the reign ended by itself: deposed, or a commit failed. */
@@ -143,6 +146,7 @@ export class ServerRole {
         listenAddress,
         term: leadership.term,
         timing: timing.session,
+        greetingSlackMs: () => options.devicePace?.slackMs ?? 0,
         paceOf: (rid) => (role === undefined ? undefined : role.#parts.roster.timesOf(rid)),
         // The key and this address do not prove a shared device: every copy of the device has them too.
         leaveBeacon: () =>

@@ -7,12 +7,16 @@
  *   - Has its own member arrived? Without that member no journal can be replayed, and its earlier locks block all grants. A server that
  *     others can reach, but its own process cannot, would keep all members waiting.
  *
- * Times are counted in checks, so that a pause of the process is not mistaken for a wait.
+ * Times are counted in checks, so that a pause of the process is not mistaken for a wait. A slow device lengthens them.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
-import { DeviceStalledError, type Leadership } from "@holdfast/quorum";
+import { DeviceStalledError, type Leadership, type Voter } from "@holdfast/quorum";
 import { OwnAddressError, type MemberTiming } from "@holdfast/volume";
+import { RETURN_SLACKS } from "../membership/roster.ts";
 import type { DeviceWatch } from "./device-watch.ts";
+
+/** What the voter has measured of the device, as of the moment of asking. */
+export type DevicePace = Pick<Voter, "slackMs" | "stallMs">;
 
 /** What a watchdog needs. */
 export interface WatchdogOptions {
@@ -20,6 +24,7 @@ export interface WatchdogOptions {
   readonly timing: Pick<MemberTiming, "watchMs" | "memberTimeoutMs" | "quorum">;
   /** Watches the server's writes other than records. */
   readonly watch: DeviceWatch;
+  readonly devicePace?: DevicePace | undefined;
   readonly leadership: Pick<Leadership, "term" | "check">;
   /** Where members, this server's own one too, dial it. */
   readonly address: string;
@@ -62,12 +67,12 @@ export class Watchdog {
   #look(): void {
     const { timing, watch, leadership, address, isOwnMissing, onEnd } = this.#options;
     watch.tick();
-    const stallMs = watch.waitingTicks * timing.watchMs;
-    if (stallMs >= timing.quorum.deviceStallMs)
-      return onEnd(new DeviceStalledError(leadership.term, timing.quorum.deviceStallMs));
+    const { stallMs = timing.quorum.deviceStallMs, slackMs = 0 } = this.#options.devicePace ?? {};
+    if (watch.waitingTicks * timing.watchMs >= stallMs)
+      return onEnd(new DeviceStalledError(leadership.term, Math.round(stallMs)));
     this.#missingTicks = isOwnMissing() ? this.#missingTicks + 1 : 0;
     // The member reads the device to find the address, so a stalled device must be reported first.
-    const patienceMs = timing.memberTimeoutMs + timing.quorum.deviceStallMs;
+    const patienceMs = Math.round(timing.memberTimeoutMs + stallMs + RETURN_SLACKS * slackMs);
     if (this.#missingTicks * timing.watchMs >= patienceMs)
       return onEnd(new OwnAddressError(leadership.term, address, patienceMs));
     if (!this.#isChecking) {

@@ -5,13 +5,13 @@
  */
 import type { SessionPace } from "@holdfast/net-reliable";
 import { message, type MessageCodec, uint53 } from "@holdfast/wire-format";
-import type { MemberTiming } from "../timing.ts";
+import { leaseIsOverMs, type MemberTiming } from "../timing.ts";
 
 /** The part of a member's timing that servers need, in whole milliseconds. */
 export interface MemberTimes
   extends Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "ownLeaseMs">, SessionPace {}
 
-/** Codec of the times, in a join and in the members tree. */
+/** Codec of the times, in a join, in a renewal and in the members tree. */
 export const MemberTimes: MessageCodec<MemberTimes> = message("MemberTimes", {
   memberTimeoutMs: uint53,
   recoveryMs: uint53,
@@ -20,17 +20,19 @@ export const MemberTimes: MessageCodec<MemberTimes> = message("MemberTimes", {
   peerTimeoutMs: uint53,
 });
 
-/** The times of a member with this timing. They are rounded up, so no wait is too short. */
-export function memberTimesOf({
-  memberTimeoutMs,
-  recoveryMs,
-  ownLeaseMs,
-  session,
-}: MemberTiming): MemberTimes {
+/**
+ * The times of a member with this timing. They are rounded up, so no wait is too short.
+ *
+ * @param stretchMs - How much longer than its timing says the member's leases are.
+ */
+export function memberTimesOf(
+  { memberTimeoutMs, recoveryMs, ownLeaseMs, session }: MemberTiming,
+  stretchMs = 0,
+): MemberTimes {
   return {
-    memberTimeoutMs: wholeMs(memberTimeoutMs),
-    recoveryMs: wholeMs(recoveryMs),
-    ownLeaseMs: wholeMs(ownLeaseMs),
+    memberTimeoutMs: wholeMs(memberTimeoutMs + leaseIsOverMs(stretchMs)),
+    recoveryMs: wholeMs(recoveryMs + leaseIsOverMs(stretchMs)),
+    ownLeaseMs: wholeMs(ownLeaseMs + stretchMs),
     heartbeatMs: wholeMs(session.heartbeatMs),
     peerTimeoutMs: wholeMs(session.peerTimeoutMs),
   };

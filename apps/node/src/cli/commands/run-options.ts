@@ -19,6 +19,7 @@ interface RunFlags {
   readonly clients?: string;
   readonly clientsListen?: string;
   readonly wait?: string;
+  readonly timing?: readonly string[];
   readonly logLevel: string;
   readonly json?: boolean;
 }
@@ -53,6 +54,11 @@ export function addRunCommand(program: Command, exit: (code: number) => void): v
     .option("--clients <file>", 'serve the clients without the disk that it lists; see "holdfast client"')
     .option("--clients-listen <address>", `where they connect; default ${CLIENTS_ADDRESS}`)
     .option("--wait <seconds>", "end with an error when it is no member after so long; default never")
+    .option(
+      "--timing <times>",
+      "a factor for all time-outs, such as 4, or one of them, such as memberTimeoutMs=10000; may be repeated",
+      (times, all: readonly string[] | undefined) => [...(all ?? []), times],
+    )
     .addOption(
       new Option("--log-level <level>", "least level of log lines")
         .choices(["debug", "info", "warn", "error", "silent"])
@@ -78,6 +84,7 @@ export function commandOf(url: string, flags: RunFlags): RunCommand {
     fenceAgent: flags.fenceAgent,
     openTimeoutMs: flags.wait === undefined ? undefined : 1000 * parseCount("--wait", flags.wait, SECONDS),
     cacheBytes: flags.cache === undefined ? undefined : parseCacheSize(flags.cache),
+    times: flags.timing,
     usesPageCache: flags.pageCache,
     logLevel: flags.logLevel,
     isJson: flags.json ?? false,

@@ -16,6 +16,7 @@ import { LogOutput } from "../log-output.ts";
 import { makeLog } from "../make-log.ts";
 import { hex, textOf } from "../output.ts";
 import type { HttpCommand } from "./run-http.ts";
+import { timingOf } from "./run-times.ts";
 
 /** How to run. */
 export interface RunCommand {
@@ -31,6 +32,8 @@ export interface RunCommand {
   readonly openTimeoutMs: number | undefined;
   /** Memory for reading; undefined: by the size of the machine. */
   readonly cacheBytes: number | undefined;
+  /** The values of `--timing`. */
+  readonly times?: readonly string[] | undefined;
   readonly usesPageCache: boolean;
   readonly logLevel: string;
   readonly isJson: boolean;
@@ -73,6 +76,7 @@ const WAITING_MS = 15_000;
  */
 export async function runMember(command: RunCommand): Promise<number> {
   const { url, listen, name, fenceAgent, openTimeoutMs, cacheBytes, usesPageCache, logLevel } = command;
+  const timing = command.times && timingOf(command.times);
   const log = makeLog(logLevel);
   const found = await superOf(url);
   const { device } = found;
@@ -101,6 +105,7 @@ export async function runMember(command: RunCommand): Promise<number> {
       ...(name === undefined ? {} : { name }),
       ...(cacheBytes === undefined ? {} : { cacheBytes }),
       usesPageCache,
+      ...(timing === undefined ? {} : { timing }),
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
       ...(openTimeoutMs === undefined ? {} : { openTimeoutMs }),
     };

@@ -1,0 +1,80 @@
+/*
+ * The times of `holdfast run`: a factor for all of them, and single ones by name.
+ */
+import { checkTiming, DEFAULT_MEMBER_TIMING, type MemberTiming } from "@holdfast/member";
+import { UsageError } from "../exit-codes.ts";
+
+/** Beyond this factor a fail-over would take many minutes. */
+const FACTOR_MAX = 1000;
+
+/** A day: timers of Node.js end at 24 days, and some waits are multiples of a time. */
+const TIME_MS_MAX = 86_400_000;
+
+const NUMBER = /^\d+(?:\.\d+)?$/;
+
+/** Times that have no entry in the defaults. A factor leaves them to follow the others. */
+const OPTIONAL_NAMES = ["recoveryMaxMs", "courtesyMs"];
+
+/**
+ * The timing that the values of `--timing` describe. Each is a list with commas, of a factor or of `NAME=MILLISECONDS`. The factor
+ * applies to the defaults, wherever it stands.
+ *
+ * @throws {@link UsageError} for an unknown name, a value that is no number, or times that do not fit each other.
+ */
+export function timingOf(values: readonly string[]): MemberTiming {
+  const parts = values.flatMap((value) => value.split(","));
+  const factor = factorOf(parts.filter((part) => !part.includes("=")));
+  const named = new Map(parts.filter((part) => part.includes("=")).map(namedTimeOf));
+  const scaled = <T extends object>(prefix: string, defaults: T): T =>
+    // The keys are those of `defaults`, and each value stays a number.
+    Object.fromEntries(
+      Object.entries(defaults).map(([key, ms]) => [key, named.get(prefix + key) ?? factor * Number(ms)]),
+    ) as T;
+  const { session, quorum, ...own } = DEFAULT_MEMBER_TIMING;
+  const timing = {
+    ...scaled("", own),
+    ...Object.fromEntries([...named].filter(([name]) => OPTIONAL_NAMES.includes(name))),
+    session: scaled("session.", session),
+    quorum: scaled("quorum.", quorum),
+  };
+  try {
+    checkTiming(timing);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+    throw new UsageError(`the times of --timing do not fit each other: ${error.message}`);
+  }
+  return timing;
+}
+
+function factorOf([text = "1", ...more]: readonly string[]): number {
+  if (more.length > 0) throw new UsageError("--timing takes one factor");
+  const factor = Number(text);
+  if (NUMBER.test(text) && factor >= 1 && factor <= FACTOR_MAX) return factor;
+  throw new UsageError(
+    `--timing takes a factor from 1 to ${FACTOR_MAX}, or NAME=MILLISECONDS, not ${JSON.stringify(text)}`,
+  );
+}
+
+function namedTimeOf(part: string): [string, number] {
+  const name = part.slice(0, part.indexOf("="));
+  const text = part.slice(name.length + 1);
+  const names = timeNames();
+  if (!names.includes(name))
+    throw new UsageError(`--timing knows no time ${JSON.stringify(name)}; there are ${names.join(", ")}`);
+  const leastMs = name === "courtesyMs" || name === "quorum.flapHoldMaxMs" ? 0 : 1;
+  const ms = Number(text);
+  if (NUMBER.test(text) && ms >= leastMs && ms <= TIME_MS_MAX) return [name, ms];
+  throw new UsageError(
+    `--timing ${name} takes ${leastMs} to ${TIME_MS_MAX} milliseconds, not ${JSON.stringify(text)}`,
+  );
+}
+
+function timeNames(): readonly string[] {
+  const { session, quorum, ...own } = DEFAULT_MEMBER_TIMING;
+  return [
+    ...Object.keys(own),
+    ...OPTIONAL_NAMES,
+    ...Object.keys(session).map((key) => `session.${key}`),
+    ...Object.keys(quorum).map((key) => `quorum.${key}`),
+  ];
+}

@@ -1,0 +1,146 @@
+/*
+ * Measures a voter's requests: hints, elections, and the records and checks of its terms.
+ *
+ * A pause of the process looks like one slow request, so what is told to others is a median.
+ */
+import { type BlockDevice, deviceWith } from "@holdfast/environment";
+import { type Latency, LATENCY_MS_MAX, slowestMs } from "../latency.ts";
+import type { QuorumTiming } from "../quorum-timing.ts";
+import type { QuorumPorts } from "./block-io.ts";
+import { SteadyWarning } from "./steady-warning.ts";
+
+/** A measurement counts for so long, in milliseconds. */
+const MEMORY_MS = 60_000;
+
+/** The median is taken of so many requests. */
+const SAMPLES_COUNT = 3;
+
+/** A commit is two writes and a check in a row. The limit of a stall leaves room for twice as much, and for a queue. */
+const STALL_REQUESTS = 8;
+
+/** A single slow request lengthens the limit of a stall to at most so many times `deviceStallMs`. */
+const PEAK_STALLS_MAX = 8;
+
+/** The log tells of a device that has been slow, or quick again, for so long, in milliseconds. */
+const LASTING_MS = 3000;
+
+/** The latest requests of one kind. */
+class Samples {
+  #tookMs: readonly number[] = [];
+  #endedAt = Number.NEGATIVE_INFINITY;
+
+  /** Requests that overlap count as one: the same pause may have held them all up. */
+  add(since: number, now: number): void {
+    if (since < this.#endedAt) return;
+    const tookMs = Math.min(now - since, LATENCY_MS_MAX);
+    this.#tookMs = [...this.#recent(now), tookMs].slice(-SAMPLES_COUNT);
+    this.#endedAt = now;
+  }
+
+  /** The lower one of two. */
+  medianMs(now: number): number {
+    const sorted = [...this.#recent(now)].sort((a, b) => a - b);
+    return sorted[Math.floor((sorted.length - 1) / 2)] ?? 0;
+  }
+
+  lastMs(now: number): number {
+    return this.#recent(now).at(-1) ?? 0;
+  }
+
+  #recent(now: number): readonly number[] {
+    return now - this.#endedAt < MEMORY_MS ? this.#tookMs : [];
+  }
+}
+
+/** Measures the requests to one device, and warns while it is slow. */
+export class LatencyMeter {
+  /** The device, measured. */
+  readonly device: BlockDevice;
+  readonly #ports: QuorumPorts;
+  readonly #timing: QuorumTiming;
+  readonly #warning: SteadyWarning;
+  readonly #reads: Samples = new Samples();
+  readonly #hints: Samples = new Samples();
+  readonly #commits: Samples = new Samples();
+  /** When the write of a hint began that has not ended. A voter has one at a time. */
+  #hintSince: number | undefined;
+  #peak = { tookMs: 0, at: Number.NEGATIVE_INFINITY };
+  #state = { isSlow: false, since: Number.NEGATIVE_INFINITY };
+  #hasWarned = false;
+
+  constructor(ports: QuorumPorts, timing: QuorumTiming) {
+    const { device, clock } = ports;
+    this.#ports = ports;
+    this.#timing = timing;
+    this.#warning = new SteadyWarning(ports);
+    this.device = deviceWith(device, {
+      read: (offset, into) => this.#measure(this.#reads, device.read(offset, into)),
+      write: async (offset, bytes, options) => {
+        if (options.isDurable) return this.#measure(this.#commits, device.write(offset, bytes, options));
+        this.#hintSince = clock.now();
+        try {
+          await this.#measure(this.#hints, device.write(offset, bytes, options));
+        } finally {
+          this.#hintSince = undefined;
+        }
+      },
+    });
+  }
+
+  /** What requests usually take. */
+  get usual(): Latency {
+    const now = this.#ports.clock.now();
+    const plainMs = Math.max(this.#reads.medianMs(now), this.#hints.medianMs(now));
+    return { plainMs, durableMs: this.#commits.medianMs(now) };
+  }
+
+  /** The same, or what the latest reading or hint took if that is more. While its own hint is held up, a voter cannot expect those of others. */
+  get current(): Latency {
+    const now = this.#ports.clock.now();
+    const { plainMs, durableMs } = this.usual;
+    const waitedMs = now - (this.#hintSince ?? now);
+    return {
+      plainMs: Math.max(plainMs, this.#reads.lastMs(now), this.#hints.lastMs(now), waitedMs),
+      durableMs,
+    };
+  }
+
+  /** After this time without an answer the device counts as stalled, in milliseconds. Only completed requests lengthen it. */
+  get stallMs(): number {
+    const { deviceStallMs } = this.#timing;
+    const peakMs = this.#ports.clock.now() - this.#peak.at < MEMORY_MS ? this.#peak.tookMs : 0;
+    return Math.max(
+      deviceStallMs,
+      STALL_REQUESTS * slowestMs(this.usual),
+      Math.min((STALL_REQUESTS / 2) * peakMs, PEAK_STALLS_MAX * deviceStallMs),
+    );
+  }
+
+  /** A request that fails says nothing about the speed of the device. */
+  async #measure(samples: Samples, request: Promise<void>): Promise<void> {
+    const { clock } = this.#ports;
+    const since = clock.now();
+    await request;
+    const now = clock.now();
+    const tookMs = now - since;
+    samples.add(since, now);
+    if (tookMs >= this.#peak.tookMs || now - this.#peak.at >= MEMORY_MS) this.#peak = { tookMs, at: now };
+    if (samples === this.#hints) this.#review(now);
+  }
+
+  #review(now: number): void {
+    const { device, log } = this.#ports;
+    const latencyMs = Math.round(slowestMs(this.usual));
+    const isSlow = latencyMs >= 2 * this.#timing.heartbeatMs;
+    if (isSlow !== this.#state.isSlow) this.#state = { isSlow, since: now };
+    if (now - this.#state.since < LASTING_MS || !(isSlow || this.#hasWarned)) return;
+    this.#hasWarned = isSlow;
+    const facts = { device: device.url, latencyMs };
+    if (isSlow)
+      this.#warning.warn(
+        { event: "device.slow", ...facts },
+        "the device is slow: calls take longer, and so does the replacement of a failed server",
+      );
+    else log.info({ event: "device.quick", ...facts }, "the device is quick again");
+  }
+}

@@ -1,0 +1,79 @@
+/*
+ * Tells the log why a voter without a server does not run for the role, and what an operator can do.
+ */
+import type { CampaignEffect, CampaignWait } from "../campaign.ts";
+import type { QuorumPorts } from "./block-io.ts";
+import { SteadyWarning } from "./steady-warning.ts";
+
+/** A reason to wait. */
+type Wait = CampaignWait | Extract<CampaignEffect, { type: "short-of-votes" }>;
+
+/** The voter that waits. */
+interface Waiter {
+  readonly rid: bigint;
+  readonly address: () => string;
+}
+
+const LISTEN_REMEDY =
+  "give every voter an address that the other hosts reach, with --listen tls://HOST:PORT or the option listen";
+
+/** The warnings of one voter. Each reason is told at once, then once a minute. */
+export class WaitWarnings {
+  readonly #voter: Waiter;
+  readonly #ports: QuorumPorts;
+  readonly #byEvent: Map<string, SteadyWarning> = new Map();
+
+  constructor(voter: Waiter, ports: QuorumPorts) {
+    this.#voter = voter;
+    this.#ports = ports;
+  }
+
+  /** Tells a reason. */
+  warn(wait: Wait): void {
+    switch (wait.type) {
+      case "short-of-votes":
+        return this.#tell(
+          { event: "election.short-of-votes", missing: wait.missing, votes: wait.votes },
+          "nobody serves, and fewer voters than votes are there to elect a server: start more, or lower the votes",
+        );
+      case "server-stays": {
+        const { server, reaching, following } = wait;
+        const remedy =
+          server.note?.isHostOnly === true
+            ? `it listens on its own host only, so ${LISTEN_REMEDY}`
+            : "check the network and the firewalls between the hosts";
+        return this.#tell(
+          {
+            event: "election.server-stays",
+            server: server.rid,
+            address: server.address,
+            reaching,
+            following,
+          },
+          `the server is alive but out of reach, and no more voters would reach this process instead: ${remedy}`,
+        );
+      }
+      case "host-only":
+        return this.#tell(
+          { event: "election.host-only", address: this.#voter.address(), other: wait.other.rid },
+          `this process listens on its own host only and a member runs on another host, so it does not run for server: ${LISTEN_REMEDY}`,
+        );
+      case "held":
+        return this.#tell(
+          { event: "election.held", holdMs: wait.holdMs },
+          "the last servers ended as soon as they were elected, so the next election waits: their logs say why",
+        );
+    }
+  }
+
+  /** A probe has failed in a way that the network does not explain. */
+  probeFailed(error: unknown): void {
+    this.#tell({ event: "election.probe-failed", err: error }, "another voter could not be probed");
+  }
+
+  #tell(facts: { readonly event: string } & Record<string, unknown>, message: string): void {
+    const warning = this.#byEvent.get(facts.event) ?? new SteadyWarning(this.#ports);
+    this.#byEvent.set(facts.event, warning);
+    warning.warn({ rid: this.#voter.rid, ...facts }, message);
+  }
+}
