@@ -601,7 +601,8 @@ export class MemberParts {
     const { votes, server, release } = state;
     this.#votes = votes;
     this.#serverRelease = release;
-    this.#spareHoldMs = spareHoldMs(state);
+    const { openTimeoutMs = Infinity } = this.#options;
+    this.#spareHoldMs = spareHoldMs(state, this.link.hasJoined ? Infinity : openTimeoutMs);
     if (record.address === "") {
       this.#foundVacant(record);
       return undefined;
@@ -732,7 +733,8 @@ export class MemberParts {
         isHostOnly: listener.isHostOnly,
         probe: (peer, signal) => this.#probe(peer, signal),
       },
-      holdMs: () => this.#spareHoldMs,
+      // An operator who mends the volume is not kept waiting.
+      holdMs: () => (rescueOf(this.#options) === undefined ? this.#spareHoldMs : 0),
       server: {
         device,
         clock,

@@ -243,7 +243,10 @@ export async function joinWith<T>(
   const log = new Obstacles({ url, tell, onRecovery });
   try {
     const votes = campaignVotes === undefined ? {} : { votes: campaignVotes };
-    return await open(url, { ...own, listen, log, fsid: superBlock.fsid, device, signal, ...votes });
+    // The signal ends the wait. The later limit tells the member how long a pause before an election may be.
+    const openTimeoutMs = 2 * waitMs;
+    const { fsid } = superBlock;
+    return await open(url, { ...own, listen, log, fsid, device, signal, openTimeoutMs, ...votes });
   } catch (error) {
     ending.throwIfAborted();
     if (purpose !== "any" && error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_OPEN")

@@ -63,7 +63,8 @@ function checkCall(words: readonly string[]): void {
   refuseMistakes(program);
   for (const run of program.commands)
     run.action((url: string) => {
-      timingOf(commandOf(url, run.opts()).times ?? []);
+      const { times } = commandOf(url, run.opts());
+      if (times !== undefined) timingOf(times);
       refuseRelativePaths(run);
     });
   program.parse([...words], { from: "user" });

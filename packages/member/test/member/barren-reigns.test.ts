@@ -26,3 +26,20 @@ test("a crash of each new server for half a minute leaves a small volume a spare
   expect(member.report().isServing).toBe(true);
   expect(linesOf(begun, "election.held")).not.toEqual([]);
 });
+
+test("an opening with a short time limit is elected after such crashes", async () => {
+  const world = await MemberWorld.format({ sizeBytes: 16 * MIB });
+  await world.close(await world.open());
+  for (let crash = 0; crash < 3; crash += 1) {
+    const { host } = world.begin();
+    host.onLog = ({ facts }) => {
+      if (facts.event === "server.opened") host.kill();
+    };
+    await world.until(() => host.isDead);
+  }
+
+  const { member, host } = await world.open({ openTimeoutMs: 15_000 });
+
+  expect(host.events).toContain("election.held");
+  expect(member.report().isServing).toBe(true);
+});

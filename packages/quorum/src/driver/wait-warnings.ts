@@ -61,7 +61,7 @@ export class WaitWarnings {
       case "held":
         return this.#tell(
           { event: "election.held", holdMs: wait.holdMs },
-          "the last servers ended as soon as they were elected, so the next election waits: their logs say why",
+          "the last servers ended as soon as they were elected, so the next election waits, half a minute at most: their logs say why",
         );
     }
   }

@@ -19,7 +19,7 @@ interface RunFlags {
   readonly clients?: string;
   readonly clientsListen?: string;
   readonly wait?: string;
-  readonly timing?: readonly string[];
+  readonly timing?: string;
   readonly logLevel: string;
   readonly json?: boolean;
 }
@@ -56,8 +56,7 @@ export function addRunCommand(program: Command, exit: (code: number) => void): v
     .option("--wait <seconds>", "end with an error when it is no member after so long; default never")
     .option(
       "--timing <times>",
-      "a factor for all time-outs, such as 4, or one of them, such as memberTimeoutMs=10000; may be repeated",
-      (times, all: readonly string[] | undefined) => [...(all ?? []), times],
+      "a factor for all time-outs, such as 4, and single ones, such as memberTimeoutMs=10000, with commas between",
     )
     .addOption(
       new Option("--log-level <level>", "least level of log lines")

@@ -16,13 +16,13 @@ const NUMBER = /^\d+(?:\.\d+)?$/;
 const OPTIONAL_NAMES = ["recoveryMaxMs", "courtesyMs"];
 
 /**
- * The timing that the values of `--timing` describe. Each is a list with commas, of a factor or of `NAME=MILLISECONDS`. The factor
+ * The timing that `--timing` describes: a list with commas, of a factor and of `NAME=MILLISECONDS`. The factor
  * applies to the defaults, wherever it stands.
  *
  * @throws {@link UsageError} for an unknown name, a value that is no number, or times that do not fit each other.
  */
-export function timingOf(values: readonly string[]): MemberTiming {
-  const parts = values.flatMap((value) => value.split(","));
+export function timingOf(list: string): MemberTiming {
+  const parts = list.split(",");
   const factor = factorOf(parts.filter((part) => !part.includes("=")));
   const named = new Map(parts.filter((part) => part.includes("=")).map(namedTimeOf));
   const scaled = <T extends object>(prefix: string, defaults: T): T =>

@@ -32,8 +32,8 @@ export interface RunCommand {
   readonly openTimeoutMs: number | undefined;
   /** Memory for reading; undefined: by the size of the machine. */
   readonly cacheBytes: number | undefined;
-  /** The values of `--timing`. */
-  readonly times?: readonly string[] | undefined;
+  /** The value of `--timing`. */
+  readonly times?: string | undefined;
   readonly usesPageCache: boolean;
   readonly logLevel: string;
   readonly isJson: boolean;
@@ -76,7 +76,7 @@ const WAITING_MS = 15_000;
  */
 export async function runMember(command: RunCommand): Promise<number> {
   const { url, listen, name, fenceAgent, openTimeoutMs, cacheBytes, usesPageCache, logLevel } = command;
-  const timing = command.times && timingOf(command.times);
+  const timing = command.times === undefined ? undefined : timingOf(command.times);
   const log = makeLog(logLevel);
   const found = await superOf(url);
   const { device } = found;
