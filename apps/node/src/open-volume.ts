@@ -83,6 +83,7 @@ import { defaultCacheBytes } from "./cache-size.ts";
 import { checkOpenDevice } from "./checking/check-volume.ts";
 import { processesBeside } from "./device-holders.ts";
 import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./growing/grow-options.ts";
+import { hostEvidence, type HostOptions, isOneHost } from "./host-evidence.ts";
 import { openOrigin, storedOrigin } from "./origins/open-origin.ts";
 import { ThreadedMerges } from "./merges/threaded-merges.ts";
 import { findTelemetry } from "./monitoring/find-telemetry.ts";
@@ -91,14 +92,13 @@ import type { Overview } from "./monitoring/overview.ts";
 import { openFenceAgent } from "./open-fence-agent.ts";
 import { openWithTerms } from "./opening-renewal.ts";
 import type { ClientService, ServeClientsOptions } from "./remote/member/client-options.ts";
-import { socketsBeside } from "./sockets-beside.ts";
-import { upgradeLog } from "./upgrade-notice.ts";
+import { noticeLog } from "./notices.ts";
 import { withWaitNotices } from "./wait-notice.ts";
 import { DEFAULT_LISTEN_ADDRESS, checkListenAddress } from "./listen-address.ts";
-import { backgroundClock, createNodeTransport, nodePorts, nodeProcesses } from "@holdfast/platform-node";
+import { backgroundClock, createNodeTransport, nodePorts } from "@holdfast/platform-node";
 
 /** How to open a volume. */
-export interface OpenVolumeOptions {
+export interface OpenVolumeOptions extends HostOptions {
   /**
    * Where this process listens when it serves; default `tcp://127.0.0.1:0`, any free port, this host only. Members of
    * other hosts need an address they reach, `tls://192.0.2.7:7000` for example; TLS takes its key from the volume.
@@ -112,7 +112,7 @@ export interface OpenVolumeOptions {
   readonly readOnly?: boolean;
   /** Another spelling of `readOnly`. */
   readonly isReadOnly?: boolean;
-  /** A pino logger, or anything shaped like one; silent by default, except that an upgrade of the format becomes a warning of the process. */
+  /** A pino logger, or anything shaped like one; silent by default, except that an upgrade of the format and a lasting quarantine become warnings of the process. */
   readonly log?: Logger;
   /** Refuse any other volume than the one with this identity. */
   readonly fsid?: bigint;
@@ -180,6 +180,8 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = {
   fenceAgent: checkText,
   cacheBytes: integerIn(CACHE_BYTES_MIN, Number.MAX_SAFE_INTEGER),
   usesPageCache: checkBoolean,
+  oneHost: checkBoolean,
+  socketFolder: checkText,
   keepsAlive: checkBoolean,
   usesTelemetry: checkBoolean,
   pollMaxUs: numberIn(0, Infinity),
@@ -518,7 +520,7 @@ async function join(url: string, options: JoinOptions): Promise<Volume> {
   return await openWithTerms({ url, open, log, signal: limit.signal, givenUp });
 }
 
-function warnProcess(message: string, code = "volume.upgraded"): void {
+function warnProcess(message: string, code: string): void {
   process.emitWarning(visible(message), { type: "HoldfastWarning", code });
 }
 
@@ -533,7 +535,7 @@ interface OpeningLimit {
 async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit): Promise<Volume> {
   const { listen = DEFAULT_LISTEN_ADDRESS, fsid, timing, votes, pollMaxUs, signal, onLost } = options;
   checkLive(signal, "opening the volume");
-  const log = options.log ?? withWaitNotices(upgradeLog(url, warnProcess), warnProcess);
+  const log = options.log ?? withWaitNotices(noticeLog(url, warnProcess), warnProcess);
   if (options.name === "") throw new RangeError("a name has 1 to 128 bytes: leave it away for host/process");
   if (listen !== false) checkListenAddress(listen);
   const startTelemetry = options.usesTelemetry === false ? undefined : await findTelemetry(log);
@@ -542,6 +544,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
     ...(options.log === undefined ? {} : { log: options.log }),
     isReadOnly: options.isReadOnly ?? false,
     usesPageCache: options.usesPageCache ?? true,
+    oneHost: isOneHost(options),
     signal: limit.signal,
   });
   try {
@@ -559,7 +562,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       log,
       ...(pollMaxUs === undefined ? {} : { pollMaxUs }),
     });
-    const sockets = await socketsBeside(device, transport, log);
+    const { sockets, processes } = await hostEvidence(device, { ...options, transport, log });
     const member = await openMember({
       ...nodePorts,
       ...(options.keepsAlive === false ? { clock: backgroundClock } : {}),
@@ -569,7 +572,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       endedMembers,
       merges: new ThreadedMerges(log),
       origins: { given: openOrigin, stored: (address) => storedOrigin(address, url) },
-      processes: processesBeside(device, superBlock, sockets?.processes ?? nodeProcesses),
+      processes: processesBeside(device, superBlock, processes),
       ...(sockets === undefined ? {} : { sockets }),
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
       storeLimits: { cacheBytes: options.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },

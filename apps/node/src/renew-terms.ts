@@ -12,9 +12,9 @@ import {
   SILENT_LOGGER,
 } from "@holdfast/environment";
 import { type RenewReport, renewVolume } from "@holdfast/member";
-import { createNodeTransport, nodeClock, nodeProcesses, nodeRandom } from "@holdfast/platform-node";
+import { createNodeTransport, nodeClock, nodeRandom } from "@holdfast/platform-node";
 import { cancellable } from "./renewal-cancellation.ts";
-import { socketsBeside } from "./sockets-beside.ts";
+import { hostEvidence, isOneHost } from "./host-evidence.ts";
 
 /** How to renew. */
 export interface RenewTermsOptions {
@@ -61,16 +61,17 @@ export function renewUnattended(url: string, signal: AbortSignal): Promise<Renew
 
 async function renew(url: string, options: RenewTermsOptions, isUnattended: boolean): Promise<RenewReport> {
   const { fenced = new Set(), fenceAgent, signal = new AbortController().signal } = options;
-  const device = await openBlockDevice(url, { signal }).catch((error: unknown) => {
+  const device = await openBlockDevice(url, { signal, oneHost: isOneHost({}) }).catch((error: unknown) => {
     checkLive(signal, "renewing the terms");
     throw error;
   });
   try {
-    const sockets = await socketsBeside(device, createNodeTransport(), SILENT_LOGGER);
+    const ports = { transport: createNodeTransport(), log: SILENT_LOGGER };
+    const { processes } = await hostEvidence(device, ports);
     return await renewVolume({
       ...cancellable({ device, clock: nodeClock }, signal),
       rid: nodeRandom.u64() | 1n,
-      processes: sockets?.processes ?? nodeProcesses,
+      processes,
       fenced,
       signal,
       isUnattended,

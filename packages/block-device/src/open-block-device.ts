@@ -50,6 +50,7 @@ const OPEN_OPTIONS: OptionChecks<OpenOptions> = {
   exclusive: checkBoolean,
   isExclusive: checkBoolean,
   usesPageCache: checkBoolean,
+  oneHost: checkBoolean,
   nbd: objectWith(),
   log: objectWith("debug", "info", "warn", "error"),
   signal: checkSignal,
@@ -123,7 +124,7 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
       : {
           sizeBytes: facts.size,
           sectorBytes: await sectorOfFile(descriptors),
-          isLocal: await isLocalFile(path),
+          isLocal: await isLocalFile(path, { oneHost: options.oneHost ?? false }),
         };
     if (found.sectorBytes < SECTOR_BYTES_MIN || found.sectorBytes > SECTOR_BYTES_MAX)
       throw openError(url, `its sectors have ${found.sectorBytes} bytes`);

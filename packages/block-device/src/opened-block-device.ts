@@ -16,6 +16,8 @@ export interface OpenOptions {
   readonly isExclusive?: boolean;
   /** True: a file on ext4, XFS or tmpfs gets a `pageCache`. Other devices ignore it. Default false. */
   readonly usesPageCache?: boolean;
+  /** True: a file on a file system that is not known counts as local, because only this host has it. Default false. */
+  readonly oneHost?: boolean;
   /** Time limits of an NBD device; other devices have none. */
   readonly nbd?: NbdLimits;
   /** Told when an NBD device loses its server or finds it again, and when a file was renamed; silent by default. */

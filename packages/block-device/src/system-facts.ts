@@ -5,6 +5,7 @@ import { readFile, readdir, realpath, stat, statfs } from "node:fs/promises";
 import { totalmem } from "node:os";
 import { dirname } from "node:path";
 import { systemCode } from "./device-request.ts";
+import { fileSystemKind } from "./file-systems.ts";
 
 /** Size and sector of a block device. */
 export interface DiskFacts {
@@ -15,11 +16,6 @@ export interface DiskFacts {
 
 /** Block devices stacked deeper than this are not looked through; they count as remote. */
 const STACK_DEPTH_MAX = 8;
-
-/** Magic numbers, by statfs(2), of file systems that only this host writes: ext, XFS, Btrfs, F2FS, ZFS, tmpfs, overlay. */
-const LOCAL_FILE_SYSTEMS: ReadonlySet<number> = new Set([
-  0xef53, 0x58465342, 0x9123683e, 0xf2f52010, 0x2fc12fc1, 0x01021994, 0x794c7630,
-]);
 
 /**
  * ext, XFS and tmpfs. A direct write first drops the cached pages of its range; if that fails, it becomes a buffered write or the next flush
@@ -39,17 +35,26 @@ export function usableMemoryBytes(): number {
   return Math.min(totalmem(), process.constrainedMemory() || Infinity);
 }
 
-/** True if the file system that holds `path` is one of this host alone; an unknown one counts as remote. */
-export async function isLocalFile(path: string): Promise<boolean> {
-  const { type } = await statfs(path);
-  return LOCAL_FILE_SYSTEMS.has(type >>> 0);
+/**
+ * True if writes to `path` end with their process.
+ *
+ * @param options.oneHost - The user's declaration, which decides for a file system that is not known and has no disk of this host.
+ */
+export async function isLocalFile(
+  path: string,
+  { oneHost }: { readonly oneHost: boolean },
+): Promise<boolean> {
+  const kind = await fileSystemKind(path);
+  if (kind !== "unknown") return kind !== "network";
+  return oneHost || (await isDiskLocal(path)) === true;
 }
 
-/** True if the file system that holds `path` is on one disk, of this host; those on several, and in memory, count as remote. */
+/**
+ * True if the file system that holds `path` is mounted by one kernel at a time, and is not known to be on a disk behind a network. Btrfs,
+ * ZFS and overlay name no disk; a second kernel that writes to their disks destroys them, whatever the volume does.
+ */
 export async function isOnLocalDisk(path: string): Promise<boolean> {
-  const { dev } = await stat(path, { bigint: true });
-  const directory = `/sys/dev/block/${majorMinor(dev)}`;
-  return (await readText(`${directory}/size`)) !== undefined && isLocalDisk(directory, 0);
+  return (await fileSystemKind(path)) === "exclusive" && (await isDiskLocal(path)) !== false;
 }
 
 /**
@@ -82,6 +87,13 @@ export function majorMinor(device: bigint): string {
   return `${major}:${minor}`;
 }
 
+/** Undefined if the file system that holds `path` names no disk. */
+async function isDiskLocal(path: string): Promise<boolean | undefined> {
+  const { dev } = await stat(path, { bigint: true });
+  const directory = `/sys/dev/block/${majorMinor(dev)}`;
+  return (await readText(`${directory}/size`)) === undefined ? undefined : await isLocalDisk(directory, 0);
+}
+
 async function isLocalDisk(directory: string, depth: number): Promise<boolean> {
   if (depth > STACK_DEPTH_MAX) return false;
   const path = await realpath(directory);
@@ -99,7 +111,7 @@ async function isLocalDisk(directory: string, depth: number): Promise<boolean> {
 /** A file that was deleted, or that another mount namespace has, serves its loop device all the same; nobody knows from where. */
 async function isLocalBacking(path: string): Promise<boolean> {
   try {
-    return await isLocalFile(dirname(path));
+    return ["exclusive", "local"].includes(await fileSystemKind(dirname(path)));
   } catch (error) {
     if (isAbsent(error) || systemCode(error) === "EACCES") return false;
     throw error;

@@ -98,6 +98,7 @@ import { LockRelay } from "./locks/lock-relay.ts";
 import { createNamedLocks } from "./locks/named-locks.ts";
 import { TENURE_MS } from "./locks/tenures.ts";
 import type { OpenMemberOptions } from "./member.ts";
+import { type Listening, openWitness } from "./member-socket.ts";
 import { loadObjects } from "./objects/load-objects.ts";
 import type { MemberObjects } from "./objects/member-objects.ts";
 import { MemberRuns } from "./receiving/member-runs.ts";
@@ -129,13 +130,15 @@ export async function openParts(options: OpenMemberOptions, timing: MemberTiming
     log.warn({ event: "super.damaged", block }, "one super block is damaged, the other one serves");
   const listener =
     listenAddress === undefined ? undefined : await SharedListener.open(transport, listenAddress);
+  let listening: Listening | undefined = listener;
   try {
     checkLength("an address", listener?.address ?? "", RECORD_ADDRESS_BYTES_MAX);
     const rid = random.u64() | 1n;
     if (sockets !== undefined) await listener?.openSocket(sockets, rid);
-    return new MemberParts(options, { rid, timing, superBlock, listener });
+    if (sockets !== undefined) listening ??= await openWitness(sockets, rid);
+    return new MemberParts(options, { rid, timing, superBlock, listener, listening });
   } catch (error) {
-    await listener?.close();
+    await listening?.close();
     throw error;
   }
 }
@@ -157,6 +160,8 @@ interface Prepared {
   readonly superBlock: SuperBlock;
   /** Where this member listens; undefined when it does not vote. */
   readonly listener: SharedListener | undefined;
+  /** The listener, or the socket of a member without one. */
+  readonly listening: Listening | undefined;
 }
 
 /** The parts of one member. */
@@ -185,6 +190,7 @@ export class MemberParts {
   /** The caller's device, without the {@link WriteWatch}. */
   readonly #device: BlockDevice;
   readonly #listener: SharedListener | undefined;
+  readonly #listening: Listening | undefined;
   readonly #region: QuorumRegion;
   readonly #sizes: VolumeSizes;
   readonly #termStatus: TermStatusReader;
@@ -223,7 +229,7 @@ export class MemberParts {
   /** The resignation that follows a refused opening. */
   #resigned: Promise<unknown> | undefined;
 
-  constructor(given: OpenMemberOptions, { rid, timing, superBlock, listener }: Prepared) {
+  constructor(given: OpenMemberOptions, { rid, timing, superBlock, listener, listening }: Prepared) {
     const { fsid, termsMax } = superBlock;
     const layout = layoutFor(blockOffset(superBlock.blockCount), termsMax);
     this.#region = quorumRegionOf(superBlock, layout);
@@ -253,6 +259,7 @@ export class MemberParts {
     this.log = log;
     this.#votes = superBlock.votes;
     this.#listener = listener;
+    this.#listening = listening;
     this.superBlock = superBlock;
     this.geometry = new VolumeGeometry(layout);
     this.#termStatus = new TermStatusReader(this.#region, { device, clock });
@@ -326,7 +333,9 @@ export class MemberParts {
     const { device, clock, random } = this.#options;
     this.growth.follow(reply.addedBlocks ?? 0n);
     const { link, rid, space, log } = this;
-    const journal = new MemberJournal(journalOf(reply), { space, link, log });
+    const restingBlocks = device.isLocal ? 0 : this.#sizes.restingHalfBlocks;
+    if (!device.isLocal) space.askSparingly();
+    const journal = new MemberJournal(journalOf(reply), { space, link, log, restingBlocks });
     this.#journal = journal;
     this.#lastSegmentId = segmentsOfMember(reply.number);
     const store = new ItemStore(
@@ -397,7 +406,7 @@ export class MemberParts {
       isInOrder = (await this.reign?.resign()) ?? true;
     } finally {
       await this.#end();
-      await (isInOrder && this.#isForgotten ? this.#listener?.close() : this.#listener?.abandon());
+      await (isInOrder && this.#isForgotten ? this.#listening?.close() : this.#listening?.abandon());
     }
   }
 
@@ -447,7 +456,7 @@ export class MemberParts {
   async abandon(): Promise<void> {
     this.#draining.giveUp();
     await this.#end();
-    await (this.link.hasJoined ? this.#listener?.abandon() : this.#listener?.close());
+    await (this.link.hasJoined ? this.#listening?.abandon() : this.#listening?.close());
   }
 
   #storeLimits(): NonNullable<OpenMemberOptions["storeLimits"]> {
@@ -492,7 +501,7 @@ export class MemberParts {
       ask: (command, body) => this.link.request(command, body),
       // The socket was kept as evidence of this process's end.
       onConfirmed: () => {
-        this.#listener
+        this.#listening
           ?.closeSocket()
           .catch((error: unknown) =>
             log.info({ event: "member.socket-stays", err: error }, "a socket stays"),
@@ -524,6 +533,7 @@ export class MemberParts {
           name,
           process: ownProcess(this.#options.processes, device),
           times: memberTimesOf(timing),
+          wantsShortJournal: !device.isLocal,
         },
         timing,
         url: device.url,

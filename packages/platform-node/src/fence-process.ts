@@ -21,7 +21,7 @@ import {
   threadOf,
 } from "./process-identity.ts";
 
-/** The processes of this host; on other systems than Linux nothing is known of any. */
+/** The processes of this host; on other systems than Linux and macOS nothing is known of any. */
 export const nodeProcesses: Processes = { own: ownIdentity(), isGone };
 
 /** The bit of SIGKILL, signal 9, in the masks of `/proc/PID/status`. */

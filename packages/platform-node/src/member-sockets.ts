@@ -6,13 +6,13 @@
  * thread has left its last system call, and whoever closes a socket before that, Node.js included, removes its file first. So a file that
  * refuses connections, and is still there afterwards, was left by a process that cannot write any more.
  *
- * That holds for who sees the same file system through the same kernel. The name holds the device's identity, which has the file
- * system's number. If the process ran on another start of the kernel, that start is over: a file system on a disk of this host is
- * mounted by one kernel at a time. Of file systems on other disks nothing is said then.
+ * That holds for who sees the same file system through the same kernel. The name holds the file's identity, which differs for a view
+ * through another file system. If the process ran on another start of the kernel, that start is over: a file system on a disk of this host
+ * is mounted by one kernel at a time. Of file systems on other disks nothing is said then.
  */
 import { createHash } from "node:crypto";
 import type { BigIntStats } from "node:fs";
-import { chmod, lstat, opendir, realpath, unlink } from "node:fs/promises";
+import { chmod, lstat, open, opendir, realpath, unlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import {
   type ByteStream,
@@ -43,6 +43,16 @@ export interface VolumeFile {
   readonly identity: string;
   /** True if its file system is on a disk of this host. */
   readonly isOnLocalDisk: boolean;
+  /** The identity in the names of sockets that earlier releases have left. */
+  readonly formerIdentity?: string;
+  /** False if a socket in its folder may refuse connections while it is open. Default true. */
+  readonly provesEnds?: boolean;
+}
+
+/** What {@link NodeMemberSockets} works with. */
+export interface SocketPorts {
+  readonly transport: NodeTransport;
+  readonly log: Logger;
 }
 
 /** Sockets beside a volume's file, and what they tell of processes that this one cannot see. */
@@ -51,15 +61,20 @@ export class NodeMemberSockets implements MemberSockets {
   readonly processes: Processes;
   readonly #folder: string;
   readonly #isOnLocalDisk: boolean;
+  readonly #provesEnds: boolean;
   readonly #prefix: string;
+  /** Also those of earlier releases. */
+  readonly #prefixes: readonly string[];
   readonly #transport: NodeTransport;
   readonly #log: Logger;
 
-  private constructor({ path, identity, isOnLocalDisk }: VolumeFile, transport: NodeTransport, log: Logger) {
-    this.#folder = dirname(path);
+  private constructor(folder: string, file: Omit<VolumeFile, "path">, { transport, log }: SocketPorts) {
+    const { identity, formerIdentity = identity, isOnLocalDisk, provesEnds = true } = file;
+    this.#folder = folder;
     this.#isOnLocalDisk = isOnLocalDisk;
-    const volume = createHash("sha256").update(identity).digest("hex").slice(0, 16);
-    this.#prefix = `.holdfast-${volume}-`;
+    this.#provesEnds = provesEnds;
+    this.#prefix = prefixOf(identity);
+    this.#prefixes = [...new Set([this.#prefix, prefixOf(formerIdentity)])];
     this.#transport = transport;
     this.#log = log;
     this.processes = {
@@ -77,7 +92,18 @@ export class NodeMemberSockets implements MemberSockets {
   ): Promise<NodeMemberSockets | undefined> {
     const path = await realpath(file.path);
     if (!(await lstat(path)).isFile()) return undefined;
-    return new NodeMemberSockets({ ...file, path }, transport, log);
+    return new NodeMemberSockets(dirname(path), file, { transport, log });
+  }
+
+  /** Sockets in a folder of their own, for a disk or a file whose folder the members do not share. */
+  static inFolder(folder: string, volume: Omit<VolumeFile, "path">, ports: SocketPorts): NodeMemberSockets {
+    return new NodeMemberSockets(folder, volume, ports);
+  }
+
+  /** True if the member's socket takes a connection, so its process lives. */
+  async answers(rid: bigint): Promise<boolean> {
+    const path = this.#pathOf(rid);
+    return (await socketAt(path)) !== undefined && (await isAnswered(path));
   }
 
   async listen(rid: bigint, accept: (stream: ByteStream) => void): Promise<MemberSocket | undefined> {
@@ -85,6 +111,8 @@ export class NodeMemberSockets implements MemberSockets {
     try {
       const listener = await this.#transport.listen(`unix:${path}`, accept);
       await chmod(path, SOCKET_MODE);
+      // The member need not wait: a socket that a loss of power takes away only proves nothing.
+      if (this.#isOnLocalDisk) void this.#syncFolder();
       return {
         close: async () => ((await this.#isRemoved(path)) ? listener.close() : listener.unref()),
         leaveBehind: () => listener.unref(),
@@ -113,6 +141,16 @@ export class NodeMemberSockets implements MemberSockets {
     }
   }
 
+  async #syncFolder(): Promise<void> {
+    try {
+      const folder = await open(this.#folder, "r");
+      await folder.sync().finally(() => folder.close());
+    } catch (error) {
+      const facts = { event: "member.socket-unavailable", path: this.#folder, err: error };
+      this.#log.info(facts, "the socket beside the volume may not outlast a loss of power");
+    }
+  }
+
   async #removeIfLeftOver(path: string): Promise<void> {
     const socket = await socketAt(path);
     const isOld = socket !== undefined && Date.now() - Number(socket.mtimeMs) > LEFT_OVER_AGE_MS;
@@ -121,13 +159,17 @@ export class NodeMemberSockets implements MemberSockets {
 
   async #isDead(process: ProcessIdentity, rid: bigint): Promise<boolean> {
     const { own } = nodeProcesses;
-    if (own.bootId === "" || process.bootId === "") return false;
+    if (!this.#provesEnds || own.bootId === "" || process.bootId === "") return false;
     const isOfThisStart = process.bootId === own.bootId;
     // What /proc shows is for /proc to tell.
     if (isOfThisStart ? namespaceOf(process) === namespaceOf(own) : !this.#isOnLocalDisk) return false;
-    const path = this.#pathOf(rid);
-    const socket = await socketAt(path);
-    return socket !== undefined && !(await isAnswered(path)) && (await socketAt(path))?.ino === socket.ino;
+    for (const prefix of this.#prefixes) {
+      const path = this.#pathOf(rid, prefix);
+      const socket = await socketAt(path);
+      if (socket !== undefined)
+        return !(await isAnswered(path)) && (await socketAt(path))?.ino === socket.ino;
+    }
+    return false;
   }
 
   /** A socket whose file stays must stay too: closed, it would say that its process is dead. */
@@ -142,14 +184,19 @@ export class NodeMemberSockets implements MemberSockets {
     }
   }
 
-  #pathOf(rid: bigint): string {
-    return join(this.#folder, `${this.#prefix}${hexId(rid)}.sock`);
+  #pathOf(rid: bigint, prefix: string = this.#prefix): string {
+    return join(this.#folder, `${prefix}${hexId(rid)}.sock`);
   }
 
   #ridOf(name: string): bigint | undefined {
-    const digits = name.startsWith(this.#prefix) ? name.slice(this.#prefix.length) : "";
+    const prefix = this.#prefixes.find((known) => name.startsWith(known));
+    const digits = prefix === undefined ? "" : name.slice(prefix.length);
     return /^[0-9a-f]{16}\.sock$/.test(digits) ? BigInt(`0x${digits.slice(0, 16)}`) : undefined;
   }
+}
+
+function prefixOf(identity: string): string {
+  return `.holdfast-${createHash("sha256").update(identity).digest("hex").slice(0, 16)}-`;
 }
 
 /** Undefined when there is no socket, or none that this user may see. */

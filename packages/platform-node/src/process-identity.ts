@@ -5,6 +5,7 @@
  * the process's start, the thread's number and start; and its namespace stands inverted, so that a release that knows no threads
  * takes it for one of which it cannot tell anything.
  */
+import { execFileSync } from "node:child_process";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import { isMainThread } from "node:worker_threads";
@@ -47,6 +48,7 @@ export function parseProcessStat(line: string): ProcessStat {
 export function ownIdentity(): ProcessIdentity {
   const unknown = { ...UNKNOWN_PROCESS, hostName: hostname() };
   try {
+    if (process.platform === "darwin") return { ...unknown, bootId: bootOfMacOs(), pid: process.pid };
     if (usesIoUring()) return unknown;
     // A /proc of another namespace would tell of other processes.
     if (readlinkSync("/proc/self") !== String(process.pid)) return unknown;
@@ -75,6 +77,11 @@ export function threadOf({ startTime }: ProcessIdentity): ThreadIdentity | undef
 /** The namespaces that the numbers and times of an identity belong to, whether it is of a thread or not. */
 export function namespaceOf(identity: ProcessIdentity): bigint {
   return threadOf(identity) === undefined ? identity.namespace : inverted(identity.namespace);
+}
+
+/** macOS has no namespaces. Without a start time, a process is gone only while no other one has its id. */
+function bootOfMacOs(): string {
+  return execFileSync("/usr/sbin/sysctl", ["-n", "kern.bootsessionuuid"], { encoding: "utf8" }).trim();
 }
 
 /** The kernel ends the rings of a dead process behind its back: a write in one may outlive it. */

@@ -116,6 +116,8 @@ export interface JoinRequest {
   readonly process: ProcessRecord;
   /** How long servers must wait for it. Without them each server applies its own. */
   readonly times?: MemberTimes | undefined;
+  /** True if its death may leave its journal in quarantine. */
+  readonly wantsShortJournal?: boolean | undefined;
 }
 
 /** Codec of a join. */
@@ -125,6 +127,7 @@ export const JoinRequest: MessageCodec<JoinRequest> = message("JoinRequest", {
   name: string(NAME_BYTES_MAX),
   process: ProcessMessage,
   times: optional(MemberTimes),
+  wantsShortJournal: optional(bool),
 });
 
 /** The answer to a join. */

@@ -257,6 +257,7 @@ testRefusals({
     argument("fenceAgent", "/bin/true", "text", "undefined"),
     argument("cacheBytes", 1 << 20, "count", "undefined"),
     argument("usesPageCache", true, "boolean", "undefined"),
+    argument("oneHost", true, "boolean", "undefined"),
     argument("keepsAlive", true, "boolean", "undefined"),
     argument("usesTelemetry", true, "boolean", "undefined"),
     argument("readOnly", false, "boolean", "undefined"),

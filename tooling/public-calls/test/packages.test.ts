@@ -69,7 +69,7 @@ describe("block-device", async () => {
     blockDevice,
     calls,
     `
-    InFlight Negotiation ReplyParser devicePath isOnLocalDisk
+    InFlight Negotiation ReplyParser devicePath isOnLocalDisk keepsSockets lastingIdentity
   `,
   );
 });

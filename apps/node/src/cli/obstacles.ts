@@ -3,7 +3,7 @@
  * know in any case is told at once.
  */
 import { type Logger, pathOperand, suggestedCommand } from "@holdfast/environment";
-import { upgradeNoticeOf } from "../upgrade-notice.ts";
+import { noticeOf } from "../notices.ts";
 
 /** Events of which people are told although the command goes on. */
 const TOLD: ReadonlySet<unknown> = new Set(["volume.is-copy"]);
@@ -50,7 +50,7 @@ export class Obstacles implements Logger {
 
   warn(facts: object, message: string): void {
     const { event } = facts as Readonly<Record<string, unknown>>;
-    const notice = TOLD.has(event) ? message : upgradeNoticeOf(this.#options.url, facts);
+    const notice = TOLD.has(event) ? message : noticeOf(this.#options.url, facts);
     if (notice !== undefined) this.#options.tell(notice);
     if (event === "member.evicted" && !this.#hasRecovered) {
       this.#hasRecovered = true;

@@ -7,6 +7,8 @@ export function warningsOf(status: StatusReply, { cycles, recoveryMs }: LockList
   const { members, votes, freeBlocks, reservedBlocks, totalBlocks, termsUsed, termsMax } = status;
   const missing = members.filter(({ isConnected }) => !isConnected).length;
   const voters = members.filter(({ isVoter, isConnected }) => isVoter && isConnected).length;
+  const isQuarantineLarge =
+    status.quarantinedBlocks > 0n && 9n * status.quarantinedBlocks >= freeBlocks - reservedBlocks;
   const rules: readonly (readonly [applies: boolean, text: string])[] = [
     [missing > 0, `${missing === 1 ? "1 member is" : `${missing} members are`} not connected.`],
     [voters < votes, "Too few voters are connected to elect the next server: start more members."],
@@ -14,7 +16,7 @@ export function warningsOf(status: StatusReply, { cycles, recoveryMs }: LockList
       10n * (freeBlocks - reservedBlocks) < totalBlocks,
       "Less than a tenth of the volume is left for new data.",
     ],
-    [status.isQuarantineAlarming, 'Much space is in quarantine: see "holdfast fence".'],
+    [status.isQuarantineAlarming || isQuarantineLarge, 'Much space is in quarantine: see "holdfast fence".'],
     [100 * termsUsed >= 95 * termsMax, "The terms are nearly used up: fence the servers that died."],
     [recoveryMs > 0, "The new server grants no named lock until the earlier holders have reported."],
   ];

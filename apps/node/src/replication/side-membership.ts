@@ -2,7 +2,7 @@
 import { ClosedError, type VolumeEndpoint, VolumeEndpointError } from "@holdfast/member";
 import { printWarning } from "../cli/output.ts";
 import { openVolume, type Volume } from "../open-volume.ts";
-import { upgradeLog } from "../upgrade-notice.ts";
+import { noticeLog } from "../notices.ts";
 import type { VolumeSide } from "./side-address.ts";
 
 /** A volume that no call has used for so long is closed, so that its disk can be taken away. */
@@ -98,7 +98,7 @@ export class SideMembership {
     const loss = new AbortController();
     const volume = await openVolume(url, {
       ...(this.#listen === undefined ? {} : { listen: this.#listen }),
-      log: upgradeLog(url, this.#warn),
+      log: noticeLog(url, this.#warn),
       openTimeoutMs: OPEN_MS,
       signal: this.#ending.signal,
       onLost: (error) => {

@@ -15,6 +15,8 @@ export interface MemberJournalOptions {
   readonly space: Pick<MemberSpace, "takeRun" | "takeOptional" | "put">;
   readonly link: Pick<ServerLink, "operation">;
   readonly log: Logger;
+  /** A half that began shorter does not shrink below this length again. */
+  readonly restingBlocks?: number;
 }
 
 /** Moves and resizes the halves of one member's journal. */
@@ -43,9 +45,11 @@ export class MemberJournal {
 
   /** Resizes a half whose items are no longer needed. If blocks are scarce, it grows less or not at all. */
   async resize(half: JournalHalf, lengthBlocks: number): Promise<JournalHalf> {
-    const { space } = this.#options;
-    if (lengthBlocks < half.lengthBlocks)
-      return await this.#moveTo(half, { start: half.start, lengthBlocks });
+    const { space, restingBlocks = 0 } = this.#options;
+    if (lengthBlocks < half.lengthBlocks) {
+      const cut = { start: half.start, lengthBlocks: Math.max(lengthBlocks, restingBlocks) };
+      return cut.lengthBlocks < half.lengthBlocks ? await this.#moveTo(half, cut) : half;
+    }
     const longer = await space.takeOptional(lengthBlocks);
     if (longer !== undefined && longer.lengthBlocks > half.lengthBlocks)
       return await this.#moveTo(half, longer);

@@ -14,7 +14,7 @@ import {
   NoSpaceError,
   type NoSpaceErrorCode,
 } from "@holdfast/volume";
-import { SEGMENT_BLOCKS_MIN } from "@holdfast/segment";
+import { CHUNK_BLOCKS, SEGMENT_BLOCKS_MIN } from "@holdfast/segment";
 import { DoubtfulBlocks } from "./doubtful-blocks.ts";
 import { giveBack } from "./give-back.ts";
 import type { ServerLink } from "./server-link.ts";
@@ -35,6 +35,7 @@ export class MemberSpace {
   readonly #log: Logger;
   readonly #doubtful: DoubtfulBlocks;
   #returning: Promise<void> = Promise.resolve();
+  #leastAskedBlocks: number = LEAST_ASKED_BLOCKS;
   /** The reason that the server gave for its latest refusal. */
   #shortage: NoSpaceErrorCode = "ERR_HOLDFAST_NO_SPACE";
   /** Serializes requests, so that no caller takes the blocks that another one requested. */
@@ -53,6 +54,11 @@ export class MemberSpace {
     this.#link = link;
     this.#log = log;
     this.#doubtful = doubtful;
+  }
+
+  /** Makes the smallest request one chunk, for a member whose death would leave its pool in quarantine. */
+  askSparingly(): void {
+    this.#leastAskedBlocks = CHUNK_BLOCKS;
   }
 
   /** Free blocks in the pool, in runs that are long enough for any item. */
@@ -235,7 +241,7 @@ export class MemberSpace {
 
   /** The length to request when the pool has fewer than `blocks`. */
   #askedFor(blocks: number): number {
-    const more = Math.min(this.#pool.refillBlocks, Math.max(blocks, LEAST_ASKED_BLOCKS));
+    const more = Math.min(this.#pool.refillBlocks, Math.max(blocks, this.#leastAskedBlocks));
     return Math.max(blocks - this.freeBlocks, more);
   }
 

@@ -378,6 +378,11 @@ export class VolumeTrees {
     return this.free.freeBlocks > this.#options.sizes.kept.data;
   }
 
+  /** The free blocks, in pieces of any length, beyond those that new data must leave. */
+  get spareBlocks(): number {
+    return Math.max(0, this.free.freeBlocks - this.#options.sizes.kept.data);
+  }
+
   /** Keeps an extent from allocation until its owner is confirmed dead or, under {@link NOBODY}, until no tree reaches it. */
   async quarantine(extent: Extent, owner: bigint, term: bigint): Promise<void> {
     await this.#trees.quarantine.put(

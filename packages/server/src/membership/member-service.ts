@@ -7,6 +7,7 @@
 import type { Clock, Logger } from "@holdfast/environment";
 import { JOURNAL_HALF_BLOCKS_MIN } from "@holdfast/item-store";
 import type { Leadership } from "@holdfast/quorum";
+import { CHUNK_BLOCKS } from "@holdfast/segment";
 import {
   MEMBER_NUMBER_MAX,
   checkVotes,
@@ -212,10 +213,13 @@ export class MemberService implements Service {
         Refusal.tooManyMembers,
         `the volume has ${MEMBERS_MAX} members, or had too many`,
       );
+    // Where blocks are scarce, a short journal could not grow for a batch of deletions.
+    const isShort = request.wantsShortJournal === true && trees.hasSpareBlocks;
+    const halfBlocks = isShort ? Math.min(CHUNK_BLOCKS, sizes.restingHalfBlocks) : sizes.restingHalfBlocks;
     const takeHalf = (): Promise<StoredExtent> =>
       rid === trees.server
-        ? trees.takeForRecovery(sizes.restingHalfBlocks, "a journal")
-        : trees.takeFor("accepted", sizes.restingHalfBlocks, "a journal");
+        ? trees.takeForRecovery(halfBlocks, "a journal")
+        : trees.takeFor("accepted", halfBlocks, "a journal");
     const [first, second] = [await takeHalf(), await takeHalf()];
     if (Math.min(first.lengthBlocks, second.lengthBlocks) < JOURNAL_HALF_BLOCKS_MIN) {
       throw new NoSpaceError(2 * sizes.restingHalfBlocks, "a journal");

@@ -8,9 +8,9 @@ import {
   unconfirmedEnds,
   type UnconfirmedProcess,
 } from "@holdfast/member";
-import { createNodeTransport, nodeClock, nodeProcesses, nodeRandom } from "@holdfast/platform-node";
+import { createNodeTransport, nodeClock, nodeRandom } from "@holdfast/platform-node";
 import { openFencing } from "../../open-volume.ts";
-import { socketsBeside } from "../../sockets-beside.ts";
+import { hostEvidence, isOneHost } from "../../host-evidence.ts";
 import type { LocalSuper } from "../../super-of.ts";
 import { joinWith, type ReachOptions } from "../reach.ts";
 
@@ -31,14 +31,17 @@ export async function unconfirmedOn(url: string): Promise<readonly UnconfirmedPr
 /** Confirms the ends at the server. Where none runs, this process serves. */
 export async function confirmOn(confirmation: Confirmation, signal: AbortSignal): Promise<EndsReport> {
   const { url, choice, operator } = confirmation;
-  const device = await openBlockDevice(url);
+  const device = await openBlockDevice(url, { oneHost: isOneHost({}) });
   return await using(device, async () => {
-    const sockets = await socketsBeside(device, createNodeTransport(), SILENT_LOGGER);
+    const { processes } = await hostEvidence(device, {
+      transport: createNodeTransport(),
+      log: SILENT_LOGGER,
+    });
     return await confirmEnds({
       device,
       clock: nodeClock,
       random: nodeRandom,
-      processes: sockets?.processes ?? nodeProcesses,
+      processes,
       choice,
       operator,
       signal,

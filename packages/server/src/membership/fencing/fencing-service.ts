@@ -29,8 +29,8 @@ export interface FencingServiceOptions {
   readonly clock: Clock;
   readonly committer: Committer;
   readonly roster: Pick<Roster, "isConnected" | "condemn">;
-  /** Begins to remove a member that has ended, unless that is under way. */
-  readonly remove: (rid: bigint) => void;
+  /** Begins to remove a member that has ended, unless that is under way. By default the roster condemns it. */
+  readonly remove?: (rid: bigint) => void;
   /** Called after each attempt to release a former member's blocks. */
   readonly onLooked: () => void;
   /** True if a member's eviction cannot end for now. */
@@ -53,11 +53,12 @@ export class FencingService {
 
   constructor(options: FencingServiceOptions) {
     const { own, committer, roster, isStalled, log } = options;
-    this.#fencing = new Fencing(options);
+    this.#fencing = new Fencing({ ...options, onUnconfirmed: () => this.#alarm.unconfirmed() });
     this.#operator = new OperatorFencing({ own, committer, fencing: this.#fencing, roster, isStalled });
     // The end of the reign rejects it, possibly without a waiter.
     this.#opened.promise.catch(() => {});
-    this.#selfRelease = new SelfRelease({ ...options, fencing: this.#fencing });
+    const { remove = (rid: bigint): void => void roster.condemn(rid) } = options;
+    this.#selfRelease = new SelfRelease({ ...options, remove, fencing: this.#fencing });
     this.#alarm = new QuarantineAlarm(log);
   }
 
@@ -127,6 +128,7 @@ export class FencingService {
   /** A commit is recorded. */
   recorded(trees: VolumeTrees): void {
     this.#alarm.recorded(trees.state.quarantine, trees.dataBlocks);
+    this.#alarm.weigh(trees.state.quarantine, trees.spareBlocks);
     this.#fencing.recorded(trees.droppedElsewhere);
   }
 

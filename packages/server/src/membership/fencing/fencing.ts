@@ -30,6 +30,7 @@ import {
   type EvidenceKind,
   type OwnerRecord,
   wallTime,
+  willSeeEnd,
 } from "@holdfast/volume";
 import type { Committer } from "../../commits/committer.ts";
 import { Deadlines } from "../deadlines.ts";
@@ -51,6 +52,8 @@ export interface FencingOptions {
   readonly committer: Committer;
   /** Called after each attempt to release an owner's blocks, or nodes of the objects tree. */
   readonly onLooked: () => void;
+  /** Called when no evidence was found of an owner whose end this host will not see. */
+  readonly onUnconfirmed?: () => void;
   /** Called when background work fails. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
@@ -228,6 +231,7 @@ export class Fencing {
   #searchLater(rid: bigint, owner: OwnerRecord): void {
     const { agent, process, processes } = this.#options;
     const canLook = processes !== undefined && canJudge(process, owner.process);
+    if (processes === undefined || !willSeeEnd(process, owner.process)) this.#options.onUnconfirmed?.();
     // Then only an operator can tell.
     if (agent === undefined && !canLook) return;
     const attempts = this.#attempts.get(rid) ?? 0;

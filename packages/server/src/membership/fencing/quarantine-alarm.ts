@@ -2,13 +2,34 @@
 import { isQuarantineAlarming, type QuarantineTotals } from "@holdfast/alloc-extent";
 import type { Logger } from "@holdfast/environment";
 
+/** A quarantine that lasts is told from 1/n of the space that new data would have without it. */
+const LASTING_SHARE = 10;
+
 /** The alarm of one server. */
 export class QuarantineAlarm {
   readonly #log: Logger;
   #isRaised = false;
+  #hasUnconfirmed = false;
+  #weight = { blocks: 0, roomBlocks: 0 };
+  /** The quarantine at the last warning that it lasts. */
+  #toldBlocks = 0;
 
   constructor(log: Logger) {
     this.#log = log;
+  }
+
+  /** The end of an owner will not be confirmed by this host. */
+  unconfirmed(): void {
+    this.#hasUnconfirmed = true;
+    this.#warnIfLasting();
+  }
+
+  /** Takes the quarantine's totals after a commit, and the blocks that are left for new data. */
+  weigh({ blocks }: QuarantineTotals, roomBlocks: number): void {
+    this.#weight = { blocks, roomBlocks };
+    if (blocks > 0) return this.#warnIfLasting();
+    this.#hasUnconfirmed = false;
+    this.#toldBlocks = 0;
   }
 
   /** Takes the quarantine's totals after a commit. */
@@ -22,5 +43,17 @@ export class QuarantineAlarm {
       this.#log.warn({ event: "quarantine.alarm", ...facts }, "much of the volume is in quarantine");
     else
       this.#log.info({ event: "quarantine.alarm-over", ...facts }, "little of the volume is in quarantine");
+  }
+
+  /** Warns once, and again whenever the quarantine has doubled. */
+  #warnIfLasting(): void {
+    const { blocks, roomBlocks } = this.#weight;
+    const isLarge = blocks * LASTING_SHARE >= blocks + roomBlocks;
+    if (!this.#hasUnconfirmed || !isLarge || blocks <= 2 * this.#toldBlocks) return;
+    this.#toldBlocks = blocks;
+    this.#log.warn(
+      { event: "quarantine.lasts", blocks, roomBlocks },
+      'blocks stay in quarantine until the end of their members is confirmed: see "holdfast fence"',
+    );
   }
 }

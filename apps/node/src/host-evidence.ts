@@ -1,0 +1,101 @@
+/*
+ * What this host can tell about the ends of other members: its processes, sockets beside the volume, and what the user has declared
+ * (docs/operations/fencing.md).
+ */
+import { realpath, stat } from "node:fs/promises";
+import { dirname } from "node:path";
+import {
+  devicePath,
+  isOnLocalDisk,
+  keepsSockets,
+  lastingIdentity,
+  type OpenedBlockDevice,
+} from "@holdfast/block-device";
+import { type Logger, type ProcessIdentity, type Processes, withoutSecrets } from "@holdfast/environment";
+import { NodeMemberSockets, nodeProcesses, type NodeTransport } from "@holdfast/platform-node";
+
+/** What a user declares about the place of a volume. */
+export interface HostOptions {
+  /**
+   * True declares that only this host ever has the file or disk open. A killed process then needs no operator on a file system that
+   * Holdfast does not know, nor does a reboot. See docs/operations/fencing.md. Default: true if `HOLDFAST_ONE_HOST` is 1.
+   */
+  readonly oneHost?: boolean;
+  /**
+   * A folder on a local file system that all containers with this volume share. Their sockets go there instead of beside the volume, and
+   * prove the end of a container. Default `HOLDFAST_SOCKET_FOLDER`.
+   */
+  readonly socketFolder?: string;
+}
+
+/** The ports of a member that look at its host. */
+export interface HostEvidence {
+  readonly sockets: NodeMemberSockets | undefined;
+  readonly processes: Processes;
+}
+
+/** Whether one host is declared. @throws RangeError when the variable is neither 0 nor 1. */
+export function isOneHost({ oneHost }: HostOptions): boolean {
+  const setting = process.env["HOLDFAST_ONE_HOST"] ?? "";
+  if (oneHost === undefined && !["", "0", "1"].includes(setting))
+    throw new RangeError("HOLDFAST_ONE_HOST must be 1 or 0");
+  return oneHost ?? setting === "1";
+}
+
+/**
+ * The evidence for a device that was opened with {@link isOneHost}.
+ *
+ * @throws RangeError when the option `oneHost` meets a device behind a network, or the folder for sockets is unfit.
+ */
+export async function hostEvidence(
+  device: OpenedBlockDevice,
+  options: HostOptions & { readonly transport: NodeTransport; readonly log: Logger },
+): Promise<HostEvidence> {
+  // The variable covers all volumes of a process, so it passes over those behind a network.
+  if (options.oneHost === true && !device.isLocal)
+    throw new RangeError(
+      `oneHost does not hold for ${withoutSecrets(device.url)}: it is behind a network, where writes may land after their process has ended`,
+    );
+  const sockets = await socketsOf(device, options);
+  const processes = sockets?.processes ?? nodeProcesses;
+  if (!isOneHost(options)) return { sockets, processes };
+  const isGone: Processes["isGone"] = async (other, rid) =>
+    (await processes.isGone(other, rid)) ||
+    (isOfEarlierBoot(other, processes.own) && !(rid !== undefined && (await sockets?.answers(rid)) === true));
+  return { sockets, processes: { own: processes.own, isGone } };
+}
+
+/** The names must agree too: LXC gives each container a boot id of its own, and a wrong declaration must not make another host dead. */
+function isOfEarlierBoot(other: ProcessIdentity, own: ProcessIdentity): boolean {
+  return (
+    own.bootId !== "" && other.bootId !== "" && other.bootId !== own.bootId && other.hostName === own.hostName
+  );
+}
+
+async function socketsOf(
+  { url, identity }: OpenedBlockDevice,
+  { socketFolder, transport, log }: Parameters<typeof hostEvidence>[1],
+): Promise<NodeMemberSockets | undefined> {
+  const path = devicePath(url);
+  if (path === undefined) return undefined;
+  const folder = socketFolder ?? process.env["HOLDFAST_SOCKET_FOLDER"] ?? "";
+  if (folder !== "") {
+    const facts = await stat(folder, { bigint: true }).catch((cause: unknown) => {
+      throw new RangeError(`the folder for sockets cannot be used: ${folder}`, { cause });
+    });
+    if (!facts.isDirectory() || !(await keepsSockets(folder)))
+      throw new RangeError(`sockets need a folder on a local file system, and ${folder} is none`);
+    // A copy of the folder must not tell of the original's members. After a reboot, this disk may be the copy of a running host's.
+    const place = { identity: `${identity} ${facts.dev}:${facts.ino}`, isOnLocalDisk: false };
+    return NodeMemberSockets.inFolder(await realpath(folder), place, { transport, log });
+  }
+  const lasting = await lastingIdentity(path);
+  const file = {
+    path,
+    identity: lasting ?? identity,
+    formerIdentity: identity,
+    isOnLocalDisk: await isOnLocalDisk(path),
+    provesEnds: await keepsSockets(dirname(await realpath(path))),
+  };
+  return NodeMemberSockets.beside(file, transport, log);
+}

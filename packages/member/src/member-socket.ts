@@ -1,0 +1,19 @@
+/*
+ * The socket of a member beside the volume. It leads to a voter's server, and proves the end of any member's process to other containers.
+ */
+import type { MemberSocket, MemberSockets } from "@holdfast/environment";
+import type { SharedListener } from "@holdfast/server";
+
+/** What a member listens at. */
+export type Listening = Pick<SharedListener, "close" | "abandon" | "closeSocket">;
+
+/** The socket of a member that never serves. It takes no connection. */
+export async function openWitness(sockets: MemberSockets, rid: bigint): Promise<Listening> {
+  let socket: MemberSocket | undefined = await sockets.listen(rid, (stream) => stream.destroy());
+  const close = async (): Promise<void> => {
+    const open = socket;
+    socket = undefined;
+    await open?.close();
+  };
+  return { close, closeSocket: close, abandon: () => Promise.resolve(socket?.leaveBehind()) };
+}
