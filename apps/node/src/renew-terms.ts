@@ -14,6 +14,7 @@ import {
 import { type RenewReport, renewVolume } from "@holdfast/member";
 import { createNodeTransport, nodeClock, nodeRandom } from "@holdfast/platform-node";
 import { cancellable } from "./renewal-cancellation.ts";
+import { withRenewalGuard } from "./renewal-guard.ts";
 import { hostEvidence, isOneHost } from "./host-evidence.ts";
 
 /** How to renew. */
@@ -68,9 +69,10 @@ async function renew(url: string, options: RenewTermsOptions, isUnattended: bool
   try {
     const ports = { transport: createNodeTransport(), log: SILENT_LOGGER };
     const { processes } = await hostEvidence(device, ports);
+    const rid = nodeRandom.u64() | 1n;
     return await renewVolume({
-      ...cancellable({ device, clock: nodeClock }, signal),
-      rid: nodeRandom.u64() | 1n,
+      ...cancellable({ device: await withRenewalGuard(device, rid), clock: nodeClock }, signal),
+      rid,
       processes,
       fenced,
       signal,

@@ -24,6 +24,7 @@ const WRITE_OPTIONS: OptionChecks<WriteOptions> = {
   isDurable: checkBoolean,
   repeated: checkFunction,
   visible: checkFunction,
+  guard: checkFunction,
 };
 
 /** Refuses what does not say how a write must be completed. */

@@ -50,6 +50,12 @@ export interface WriteOptions {
    * If they are lost after that, the write must not resolve.
    */
   readonly visible?: (() => void) | undefined;
+  /**
+   * Confirms that the writer is still entitled to write. After each new connection and each write that its server has refused, a network
+   * device sends no write with this guard until a later call of it has resolved. Reads go on meanwhile. If it rejects, the waiting writes
+   * fail. Writes that pass the same function share its calls.
+   */
+  readonly guard?: (() => Promise<void>) | undefined;
 }
 
 /**

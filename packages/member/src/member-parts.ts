@@ -57,6 +57,7 @@ import { ServerLink } from "./client/server-link.ts";
 import { SparedBlocks } from "./client/spared-blocks.ts";
 import { TermStatusReader } from "./client/term-status-reader.ts";
 import { watchLink } from "./client/watch-link.ts";
+import { withWriteGuard } from "./client/write-guard.ts";
 import { WriteWatch } from "./client/write-watch.ts";
 import {
   segmentsOfMember,
@@ -234,7 +235,15 @@ export class MemberParts {
     const layout = layoutFor(blockOffset(superBlock.blockCount), termsMax);
     this.#region = quorumRegionOf(superBlock, layout);
     const { hintsBlock, hintsCount } = this.#region;
-    this.#writes = new WriteWatch(given.device, {
+    const guarded = withWriteGuard(given.device, () => ({
+      ...given,
+      superBlock,
+      rid,
+      region: this.#region,
+      link: this.link,
+      wonTerm: this.#wonTerm,
+    }));
+    this.#writes = new WriteWatch(guarded, {
       isHint: (offset) =>
         offset >= blockOffset(hintsBlock) && offset < blockOffset(hintsBlock + BigInt(hintsCount)),
       startBytes: blockOffset(layout.dataBlock),

@@ -6,6 +6,7 @@ import { CACHE_MUTATIONS } from "./cache-mutations.ts";
 import { ITEM_MUTATIONS } from "./item-mutations.ts";
 import { LEVEL_MUTATIONS } from "./level-mutations.ts";
 import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
+import { FENCE_MUTATIONS } from "./fence-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import { DRAIN_MUTATIONS } from "./drain-mutations.ts";
 import type { Mutation } from "./mutation.ts";
@@ -412,6 +413,7 @@ export const MUTATIONS: readonly Mutation[] = [
   },
   ...BACKUP_MUTATIONS,
   ...DATASET_MUTATIONS,
+  ...FENCE_MUTATIONS,
   ...OBJECT_MUTATIONS,
   ...CACHE_MUTATIONS,
 ];

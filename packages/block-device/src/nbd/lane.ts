@@ -19,6 +19,8 @@ export interface LanePorts {
   dial(signal: AbortSignal): Promise<Connection>;
   /** A connection was lost. */
   lost(): void;
+  /** A new connection is about to take requests. */
+  connected(): void;
   /** There is room for pieces again. */
   ready(): void;
   answered(piece: Piece, errno: number, said: string): void;
@@ -134,6 +136,7 @@ export class Lane {
       if (this.#ending.signal.aborted) return connection.leave(new NbdProtocolError("the device was closed"));
       const facts = { event: "nbd.reconnected", url: this.#ports.url, attempts };
       if (attempts > 0) this.#ports.log.info(facts, "the server is back");
+      this.#ports.connected();
       this.adopt(connection);
     } catch (error) {
       this.#failuresCount += 1;

@@ -4,7 +4,7 @@
  * A write is on stable storage when it resolves, durable or not: what a server had answered but not stored is lost with
  * the server, a connection that comes back does not tell whether it was, and so a later flush could not vouch for it.
  * Requests that are longer than a server takes go in pieces. Each piece is sent over any connection with room, waits
- * in line while there is none, and fails at its deadline.
+ * in line while there is none, and fails at its deadline. After a new connection, a write first waits for its guard.
  */
 import { type DeviceError, type Logger, type WriteOptions, checkBytes } from "@holdfast/environment";
 import {
@@ -17,6 +17,7 @@ import {
 } from "../device-request.ts";
 import type { OpenedBlockDevice } from "../opened-block-device.ts";
 import type { Connection } from "./connection.ts";
+import { GuardedPieces } from "./guarded-pieces.ts";
 import { Lane } from "./lane.ts";
 import { NbdServerError } from "./nbd-error.ts";
 import { Piece, type Verb } from "./piece.ts";
@@ -96,6 +97,13 @@ export class NbdDevice implements OpenedBlockDevice {
   readonly #facts: NbdDeviceFacts;
   readonly #lanes: readonly Lane[];
   readonly #queue: PieceQueue = new PieceQueue();
+  readonly #guarded: GuardedPieces = new GuardedPieces({
+    passed: (pieces) => this.#again(pieces),
+    refused: (pieces, cause) => {
+      const error = cause instanceof Error ? cause : new Error(String(cause));
+      for (const piece of pieces) this.#fail(piece, error, piece.isSent ? FATE_UNKNOWN : "");
+    },
+  });
   #outagesCount = 0;
   #unsettledCount = 0;
   /** True if anything was answered since the last look at the deadlines. */
@@ -137,8 +145,7 @@ export class NbdDevice implements OpenedBlockDevice {
     checkBytes("bytes", bytes);
     checkWriteOptions(options);
     if (endsBeyond(this, offsetBytes, bytes.length)) await this.remeasure();
-    const { repeated } = options;
-    await this.#request("write", offsetBytes, bytes.length, bytes, repeated);
+    await this.#request("write", offsetBytes, bytes.length, bytes, options);
   }
 
   flush(): Promise<void> {
@@ -223,6 +230,7 @@ export class NbdDevice implements OpenedBlockDevice {
       lost: () => {
         this.#outagesCount += 1;
       },
+      connected: () => this.#guarded.interrupted(),
       ready: () => this.#pump(),
       answered: (piece, errno, said) => this.#answered(piece, errno, said),
       again: (pieces) => this.#again(pieces),
@@ -240,7 +248,7 @@ export class NbdDevice implements OpenedBlockDevice {
     offsetBytes: bigint,
     lengthBytes: number,
     memory: Uint8Array | undefined,
-    repeated?: () => void,
+    { repeated, guard }: Pick<WriteOptions, "repeated" | "guard"> = {},
   ): Promise<void> {
     return new Promise((resolve, reject) => {
       checkRequest(this, this.#closing !== undefined, verb, offsetBytes, lengthBytes);
@@ -253,7 +261,7 @@ export class NbdDevice implements OpenedBlockDevice {
       const pieceBytesMax = memory === undefined ? Infinity : this.#facts.pieceBytesMax;
       const settle = settleAfter(Math.max(1, Math.ceil(lengthBytes / pieceBytesMax)), resolve, reject);
       const place = { offsetBytes: Number(offsetBytes), lengthBytes, memory };
-      this.#split({ verb, ...place, pieceBytesMax, repeated, settle });
+      this.#split({ verb, ...place, pieceBytesMax, repeated, guard, settle });
     });
   }
 
@@ -263,10 +271,11 @@ export class NbdDevice implements OpenedBlockDevice {
     readonly lengthBytes: number;
     readonly memory: Uint8Array | undefined;
     readonly pieceBytesMax: number;
-    readonly repeated: (() => void) | undefined;
+    readonly repeated: WriteOptions["repeated"];
+    readonly guard: WriteOptions["guard"];
     readonly settle: (error: DeviceError | undefined) => void;
   }): void {
-    const { verb, offsetBytes, lengthBytes, memory, pieceBytesMax, repeated, settle } = request;
+    const { verb, offsetBytes, lengthBytes, memory, pieceBytesMax, repeated, guard, settle } = request;
     const deadlineMs = performance.now() + this.#limitMs(repeated);
     const isDurable = verb === "write" || verb === "zeroing";
     let start = 0;
@@ -279,6 +288,7 @@ export class NbdDevice implements OpenedBlockDevice {
         lengthBytes: length,
         isDurable,
         repeated,
+        guard,
         deadlineMs,
         settle,
       };
@@ -289,7 +299,7 @@ export class NbdDevice implements OpenedBlockDevice {
 
   #enter(piece: Piece): void {
     this.#unsettledCount += 1;
-    if (this.#queue.length >= PIECES_WAITING_MAX)
+    if (this.#queue.length + this.#guarded.length >= PIECES_WAITING_MAX)
       return this.#fail(piece, new RangeError(`${PIECES_WAITING_MAX} requests wait already`));
     this.#armSweep();
     const connection = this.#queue.length === 0 ? this.#freeConnection(piece.lengthBytes) : undefined;
@@ -298,6 +308,7 @@ export class NbdDevice implements OpenedBlockDevice {
   }
 
   #send(piece: Piece, connection: Connection): void {
+    if (this.#guarded.hold(piece)) return;
     const nowMs = performance.now();
     if (!piece.isSent) piece.deadlineMs = nowMs + this.#limitMs(piece.repeated);
     piece.isSent = true;
@@ -329,6 +340,8 @@ export class NbdDevice implements OpenedBlockDevice {
 
   #answered(piece: Piece, errno: number, said: string): void {
     this.#hasAnswered = true;
+    // Storage behind the server may cut a client off while the connection lasts.
+    if (errno !== 0 && piece.isChange) this.#guarded.interrupted();
     if (errno === 0) this.#settle(piece, undefined);
     else this.#fail(piece, new NbdServerError(errno, said));
     if (this.#queue.length > 0) this.#pump();
@@ -373,6 +386,8 @@ export class NbdDevice implements OpenedBlockDevice {
       ({ deadlineMs, isSent }) => deadlineMs > nowMs || !(isSent || isStuck),
     );
     for (const piece of late) this.#failLate(piece, this.#lanes[0]?.lastFailure);
+    for (const piece of this.#guarded.removeUnless(({ deadlineMs }) => deadlineMs > nowMs))
+      this.#failLate(piece, new Error("its writer could not confirm that it may still write"));
   }
 
   #failLate(piece: Piece, lastFailure: Error | undefined): void {
@@ -401,6 +416,8 @@ export class NbdDevice implements OpenedBlockDevice {
   #failQueue(): void {
     for (const piece of this.#queue.removeUnless(() => false))
       this.#fail(piece, new Error("the device was closed before there was a connection"));
+    for (const piece of this.#guarded.removeUnless(() => false))
+      this.#fail(piece, new Error("the device was closed before the write could be sent"));
   }
 }
 

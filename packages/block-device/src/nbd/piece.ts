@@ -25,6 +25,8 @@ export interface PieceFacts {
   readonly isDurable: boolean;
   /** See {@link WriteOptions.repeated}. */
   readonly repeated?: (() => void) | undefined;
+  /** See {@link WriteOptions.guard}. */
+  readonly guard?: (() => Promise<void>) | undefined;
   /** When to give up, in milliseconds of `performance.now()`. */
   readonly deadlineMs: number;
   /** Called once, after which the memory is the caller's again. */
@@ -40,6 +42,7 @@ export class Piece {
   readonly memory: Uint8Array;
   readonly isDurable: boolean;
   readonly repeated: (() => void) | undefined;
+  readonly guard: (() => Promise<void>) | undefined;
   /** When to give up; told anew when it is sent for the first time, so that standing in line does not count. */
   deadlineMs: number;
   isSent = false;
@@ -53,6 +56,7 @@ export class Piece {
     this.memory = facts.memory ?? NO_BYTES;
     this.isDurable = facts.isDurable;
     this.repeated = facts.repeated;
+    this.guard = facts.guard;
     this.deadlineMs = facts.deadlineMs;
     this.settle = facts.settle;
   }

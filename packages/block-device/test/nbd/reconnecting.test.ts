@@ -3,6 +3,7 @@
  */
 import { createServer } from "node:net";
 import { pattern, sameBytes } from "@holdfast/conformance";
+import { type Deferred, deferred } from "@holdfast/environment";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openNbdDevice } from "../../src/index.ts";
 import { IN_FLIGHT_COUNT_MAX } from "../../src/nbd/connection.ts";
@@ -345,4 +346,92 @@ test("a trim of a range that is no range is refused", async () => {
   const { device } = await openScripted(obey);
 
   await expect(device.trim(4096n, -512)).rejects.toMatchObject({ code: "ERR_HOLDFAST_DEVICE_RANGE" });
+});
+
+/** A guard whose calls the test ends. */
+function manualGuard(): { readonly calls: Deferred<void>[]; readonly guard: () => Promise<void> } {
+  const calls: Deferred<void>[] = [];
+  const guard = (): Promise<void> => {
+    const call = deferred<void>();
+    calls.push(call);
+    return call.promise;
+  };
+  return { calls, guard };
+}
+
+function endFirstConnection(request: ScriptedRequest): void {
+  if (request.peer.number > 0) obey(request);
+  else request.peer.socket.destroy();
+}
+
+test("B9: over a new connection no write is sent before its guard has passed, and reads go on", async () => {
+  const { device, requests } = await openScripted(endFirstConnection);
+  const { calls, guard } = manualGuard();
+  const again = device.write(0n, pattern(512, 1), { isDurable: true, repeated: () => {}, guard });
+  await vi.waitFor(() => expect(calls).toHaveLength(1));
+  const next = device.write(512n, pattern(512, 2), { isDurable: true, guard });
+  await device.read(0n, new Uint8Array(512));
+  expect(numbersOf(requests, COMMAND.write)).toEqual([0]);
+
+  calls[0]?.resolve();
+  await Promise.all([again, next]);
+  await device.write(1024n, pattern(512, 3), { isDurable: true, guard });
+
+  expect(numbersOf(requests, COMMAND.write)).toEqual([0, 1, 1, 1]);
+  expect(calls).toHaveLength(1);
+});
+
+test("B9: a write whose guard rejects fails with that cause, and is not sent again", async () => {
+  const { device, requests } = await openScripted(endFirstConnection);
+  const cause = new Error("evicted");
+  const options = { isDurable: true, repeated: () => {}, guard: () => Promise.reject(cause) };
+
+  await expect(device.write(0n, pattern(512, 1), options)).rejects.toMatchObject({ cause });
+  await expect(device.write(512n, pattern(512, 1), options)).rejects.toMatchObject({ cause });
+
+  expect(numbersOf(requests, COMMAND.write)).toEqual([0]);
+});
+
+test("B9: a guard that was called before the newest connection is called again", async () => {
+  const { device, requests } = await openScripted((request) => {
+    if (request.peer.number > 1) obey(request);
+    else request.peer.socket.destroy();
+  });
+  const { calls, guard } = manualGuard();
+  const written = device.write(0n, pattern(512, 1), { isDurable: true, repeated: () => {}, guard });
+  await vi.waitFor(() => expect(calls).toHaveLength(1));
+  await device.read(0n, new Uint8Array(512));
+
+  calls[0]?.resolve();
+  await vi.waitFor(() => expect(calls).toHaveLength(2));
+  expect(numbersOf(requests, COMMAND.write)).toEqual([0]);
+  calls[1]?.resolve();
+
+  await written;
+});
+
+test("B9: after the server has refused a write, the next one waits for its guard", async () => {
+  const { device, requests } = await openScripted((request) => {
+    if (requests.length === 1) request.peer.answer(request.cookie, 1, new Uint8Array(0));
+    else obey(request);
+  });
+  const cause = new Error("evicted");
+  const options = { isDurable: true, guard: () => Promise.reject(cause) };
+  await expect(device.write(0n, pattern(512, 1), options)).rejects.toMatchObject({
+    cause: { code: "ERR_HOLDFAST_NBD_SERVER" },
+  });
+
+  await expect(device.write(0n, pattern(512, 1), options)).rejects.toMatchObject({ cause });
+
+  expect(requests).toHaveLength(1);
+});
+
+test("a write whose guard never answers fails at its deadline", async () => {
+  const { device, server } = await openScripted(obey, { giveUpMs: 200 });
+  server.peers[0]?.socket.destroy();
+  await vi.waitFor(() => expect(server.peers.length).toBeGreaterThan(1));
+
+  const written = device.write(0n, pattern(512, 1), { isDurable: true, guard: manualGuard().guard });
+
+  await expect(written).rejects.toMatchObject({ code: "ERR_HOLDFAST_DEVICE_WRITE" });
 });
