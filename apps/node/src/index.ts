@@ -37,6 +37,7 @@ export {
   type VolumeTransaction,
   DEFAULT_MEMBER_TIMING,
   type Entry,
+  DeviceNotSharedError,
   EvictedError,
   type FenceOptions,
   FenceRefusedError,

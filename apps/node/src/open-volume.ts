@@ -118,6 +118,11 @@ export interface OpenVolumeOptions extends HostOptions {
   readonly fsid?: bigint;
   /** Refuse any other file or disk than this one, whatever is on it: `identity` of an opened block device. */
   readonly device?: string;
+  /**
+   * True: this disk or export is a copy of a volume that may be in use. Without it the opening is refused while the original's server
+   * answers. A copy in a local file does not need it. See docs/operations/copies.md.
+   */
+  readonly isCopy?: boolean;
   /** Name of this process in `holdfast status`, 1 to 128 bytes; default host and process id. */
   readonly name?: string;
   /** Time limits that differ from the defaults; see docs/operations/timing.md. */
@@ -173,6 +178,7 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = {
   log: objectWith("debug", "info", "warn", "error"),
   fsid: bigintIn(0n, U64_MAX),
   device: checkText,
+  isCopy: checkBoolean,
   name: checkText,
   timing: (_name, value) => void completeTiming(value as SomeTiming),
   lockLeaseMs: checkLockLease,
@@ -524,6 +530,11 @@ function warnProcess(message: string, code: string): void {
   process.emitWarning(visible(message), { type: "HoldfastWarning", code });
 }
 
+/** One kernel serves all local users of such a file. A disk that looks local may be a guest's, with its host's cache in front of it. */
+function isLocalFile({ isLocal, identity }: OpenedBlockDevice): boolean {
+  return isLocal && !identity.startsWith("disk:");
+}
+
 /** When an opening is given up. */
 interface OpeningLimit {
   /** By the clock of this process; `Infinity`: never. */
@@ -575,6 +586,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       processes: processesBeside(device, superBlock, processes),
       ...(sockets === undefined ? {} : { sockets }),
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
+      isCopyOf: (server) => options.isCopy === true || (isLocalFile(device) && server.isDeviceLocal),
       storeLimits: { cacheBytes: options.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },
       name: options.name ?? defaultName(),
       lockLeaseMs: options.lockLeaseMs,

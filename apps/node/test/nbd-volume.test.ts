@@ -3,7 +3,7 @@
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { rm, truncate, writeFile } from "node:fs/promises";
+import { copyFile, rm, truncate, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { openVolume } from "../src/index.ts";
@@ -51,6 +51,23 @@ describe.skipIf(!isInstalled)(`a volume on an NBD server${why}`, () => {
     await once(child, "exit");
     await rm(place.path(`${disk}.sock`), { force: true });
   }
+
+  test("a second export with the same bytes is refused beside a living server, until it is called a copy", async () => {
+    const original = await place.volume("original.hf", 24n << 20n);
+    await using first = await openVolume(original);
+    await copyFile(original, place.path("copy"));
+    await startServer("copy");
+    onTestFinished(() => endServer("copy"));
+    const copy = `nbd+unix:///?socket=${place.path("copy.sock")}`;
+
+    const refused = await place.run(["put", copy, "k", "copy", "--json"]);
+    const told = await place.run(["put", copy, "k", "copy", "--copy"]);
+
+    expect([refused.code, errorOf(refused).code]).toEqual([1, "ERR_HOLDFAST_DEVICE_NOT_SHARED"]);
+    expect([told.code, told.stderr.includes("goes on as a volume of its own")]).toEqual([0, true]);
+    expect(await place.succeed(["get", copy, "k"])).toBe("copy");
+    expect(await (await first.dataset()).get("k")).toBeUndefined();
+  });
 
   test("is made, shared by members, and lives on when one is killed and when the server starts anew", async () => {
     expect(await place.succeed(["mkfs", url])).toContain(`on ${url}: 64 MiB`);

@@ -100,6 +100,7 @@ export {
   DeviceComparison,
   EMPTY_STATE,
   EVIDENCE_DETAIL_BYTES_MAX,
+  DeviceNotSharedError,
   EvictedError,
   Evidence,
   type EvidenceKind,

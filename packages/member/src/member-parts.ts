@@ -56,6 +56,7 @@ import { ServerDirectory } from "./client/server-directory.ts";
 import { ServerLink } from "./client/server-link.ts";
 import { SparedBlocks } from "./client/spared-blocks.ts";
 import { TermStatusReader } from "./client/term-status-reader.ts";
+import { UnsharedDevice } from "./client/unshared-device.ts";
 import { watchLink } from "./client/watch-link.ts";
 import { withWriteGuard } from "./client/write-guard.ts";
 import { WriteWatch } from "./client/write-watch.ts";
@@ -87,6 +88,7 @@ import {
   truncationOf,
   type SuperBlock,
   newerFormatError,
+  readNewestHints,
   readSuper,
   VolumeState,
 } from "@holdfast/volume";
@@ -197,6 +199,7 @@ export class MemberParts {
   readonly #termStatus: TermStatusReader;
   readonly #newestSeen: NewestSeen = new NewestSeen();
   readonly #recordedServer: RecordedServer = new RecordedServer();
+  readonly #unshared: UnsharedDevice;
   readonly #manifest: ManifestFollower;
   readonly #spared: SparedBlocks;
   readonly #locks: LockClientDriver;
@@ -219,7 +222,10 @@ export class MemberParts {
   /** The last term in which this process has met lifetimes in the manifest that it served. */
   #reapingTerm: bigint | undefined;
   #lastSegmentId = 0n;
+  /** True if the device is a copy, should the last server found not share it. */
+  #mayBeCopy = false;
   #hasWarnedOfCopy = false;
+  #areCachesFilled = false;
   #store: ItemStore | undefined;
   #objects: MemberObjects | undefined;
   #areObjectsClosed = false;
@@ -272,6 +278,15 @@ export class MemberParts {
     this.superBlock = superBlock;
     this.geometry = new VolumeGeometry(layout);
     this.#termStatus = new TermStatusReader(this.#region, { device, clock });
+    this.#unshared = new UnsharedDevice({
+      device,
+      clock,
+      region: this.#region,
+      heartbeatMs: timing.quorum.heartbeatMs,
+      slackMs: () => this.reign?.slackMs ?? 0,
+      postponeCampaign: (term) => this.reign?.heard(term),
+      leave: (error) => this.link.close(error),
+    });
     this.rid = rid;
     this.#draining = this.#makeDraining(gate);
     this.link = this.#makeLink(timing);
@@ -562,6 +577,7 @@ export class MemberParts {
         scopeReport: () => this.itemOwners.report(),
         sparedReport: () => this.#spared.report(),
         onServer: (term) => {
+          this.#unshared.reset();
           this.namedLocks.meet(term);
           this.monitoring.meet({ term, rid: this.#serverAt?.rid ?? 0n });
         },
@@ -626,6 +642,9 @@ export class MemberParts {
       this.#foundVacant(record);
       return undefined;
     }
+    const mayBeCopy = this.#options.isCopyOf?.(server) ?? (device.isLocal && server.isDeviceLocal);
+    if (!mayBeCopy && record.writer !== this.rid) await this.#fillCaches();
+    this.#mayBeCopy = mayBeCopy;
     this.#recordedServer.found(record);
     if (this.#recordedServer.isElsewhere) return undefined;
     this.#watchServer(record.term, { rid: record.writer, process: server });
@@ -633,16 +652,31 @@ export class MemberParts {
     return record.address;
   }
 
+  /** B10: a cache that has not met the hints yet would show the first beacon, and hide later writes. */
+  async #fillCaches(): Promise<void> {
+    if (this.#areCachesFilled) return;
+    this.#areCachesFilled = true;
+    try {
+      await readNewestHints(this.#region, this.#options.device);
+    } catch (error) {
+      // One bad sector among the hints must not keep a member out.
+      if (!(error instanceof DeviceError)) throw error;
+    }
+  }
+
   /** Campaigns at once, but only if one vote is enough. With more votes, it takes time to tell live voters from departed ones. */
   #foundVacant({ term, writer }: CommitRecord): void {
     if (this.link.term === 0n && (this.#options.votes ?? this.#votes) <= 1) this.reign?.vacant(term, writer);
   }
 
-  /** The recorded server serves another device. This device has no server, so a voter need not wait for a timeout. */
+  /** This device does not show the recorded server's beacon. A copy has no server, so a voter need not wait for a timeout. */
   #foundOtherDevice(address: string): void {
+    const { record } = this.#recordedServer;
+    if (address !== record.address) return;
+    if (!this.#mayBeCopy) return this.#unshared.refused(record);
     if (!this.#recordedServer.refused(address)) return;
     this.#warnOfCopy(address);
-    this.reign?.vacated(this.#recordedServer.record.term);
+    this.reign?.vacated(record.term);
   }
 
   /** Recognizes a server of this device by its changing hints. The beacons of another release may be unreadable. */
@@ -650,9 +684,10 @@ export class MemberParts {
     const { device, clock } = this.#options;
     const { writer, address } = this.#recordedServer.record;
     const watchMs = HINTS_WATCHED * this.timing.quorum.heartbeatMs + (this.reign?.slackMs ?? 0);
+    if (!this.#mayBeCopy) this.#unshared.refused(this.#recordedServer.record);
     const voters = await livingVoters(this.#region, { device, clock }, watchMs);
     const isHere = voters.some(({ rid }) => rid === writer);
-    if (!isHere) this.#warnOfCopy(address);
+    if (!isHere && this.#mayBeCopy) this.#warnOfCopy(address);
     return isHere;
   }
 
@@ -687,6 +722,7 @@ export class MemberParts {
         "this process is no member of the volume any more",
       );
     this.ending.abort(error);
+    this.#unshared.reset();
     this.sweeper.stop();
     this.#locks.loseAll(error);
     this.namedLocks.fail(error);

@@ -67,6 +67,7 @@ import {
   checkTiming,
   DEFAULT_MEMBER_TIMING,
   type MemberTiming,
+  type ProcessRecord,
   type VolumeSpace,
 } from "@holdfast/volume";
 import type { MergeRunner } from "./client/compaction-worker.ts";
@@ -115,6 +116,11 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly lockLeaseMs?: number | undefined;
   /** Overrides the volume's number of votes for this member's campaigns; for tools that replace the only voter. */
   readonly votes?: number;
+  /**
+   * True if `device` is certainly not the device of this server, which is alive and whose writes it does not show. The member then goes on
+   * with a volume of its own, and otherwise leaves. By default both devices must be local.
+   */
+  readonly isCopyOf?: (server: ProcessRecord) => boolean;
   /** Grows the volume to so many blocks before joining it, which a full volume may have no room for. */
   readonly growsToBlocks?: bigint | undefined;
   /** Fences members before joining, for the same reason; see `confirmEnds`. */
@@ -197,6 +203,7 @@ export class Member {
    * @throws {@link EvictedError} when that happened {@link OPENINGS_MAX} times.
    * @throws {@link VolumeError} when the device does not hold the expected volume.
    * @throws {@link TransportError} when this process cannot listen.
+   * @throws {@link DeviceNotSharedError} when the device does not show what its living server writes, and is not known to be a copy.
    * @throws {@link NoSpaceError} when there is no room for its journal.
    * @throws {@link CancelledError} when `signal` aborts; {@link OpenTimeoutError} after `openTimeoutMs`. Both say what was awaited.
    * @throws RangeError when the timing is inconsistent, or a name or an address is too long.

@@ -1,4 +1,4 @@
-import { firstCause, hexId, HoldfastError } from "@holdfast/environment";
+import { firstCause, hexId, HoldfastError, pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment";
 import { Refusal } from "./protocol.ts";
 import { RELEASE } from "./format-version.ts";
 import { fenceRemedy } from "./remedies.ts";
@@ -12,6 +12,22 @@ export class EvictedError extends HoldfastError<"ERR_HOLDFAST_EVICTED", { readon
       `member ${hexId(rid)} was evicted: calls that had not returned have an unknown outcome; open the volume again`,
       { rid },
       options,
+    );
+  }
+}
+
+/** The volume's server is alive, and this process does not read what it writes. */
+export class DeviceNotSharedError extends HoldfastError<
+  "ERR_HOLDFAST_DEVICE_NOT_SHARED",
+  { readonly device: string; readonly address: string }
+> {
+  constructor(device: string, address: string) {
+    const command = suggestedCommand(["holdfast", "run", pathOperand(withoutSecrets(device)), "--copy"]);
+    super(
+      "ERR_HOLDFAST_DEVICE_NOT_SHARED",
+      "usage",
+      `the server at ${address} is alive, but ${device} does not show what it writes. If both use one disk, a cache on one of the hosts hides the writes, and a second server would destroy data: turn that cache off. If this device is a copy, say so once with "${command}", or with the option isCopy`,
+      { device, address },
     );
   }
 }

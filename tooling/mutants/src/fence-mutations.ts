@@ -13,4 +13,31 @@ export const FENCE_MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  {
+    rule: "copy-needs-proof",
+    omission: "a member takes any device that does not show its server's beacon for a copy",
+    edits: [
+      {
+        file: "packages/member/src/member-parts.ts",
+        text: "if (!this.#mayBeCopy) return this.#unshared.refused(record);",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "no-campaign-in-doubt",
+    omission: "a member campaigns while it finds out whether it shares its server's device",
+    edits: [
+      {
+        file: "packages/member/src/client/unshared-device.ts",
+        text: "postponeCampaign(term);",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "hints-before-greeting",
+    omission: "a member looks for its first beacon through a cache that is still empty",
+    edits: [{ file: "packages/member/src/member-parts.ts", text: "await this.#fillCaches();", replacement: "" }],
+  },
 ];

@@ -10,10 +10,14 @@ export interface CommonOptions {
   readonly json?: boolean;
   readonly wait: string;
   readonly listen: string;
+  readonly copy?: boolean;
 }
 
 /** Describes the volume in the help. */
 export const URL_TEXT = "path of a file or block device, or nbd://HOST/EXPORT";
+
+/** Describes `--copy` in the help. */
+export const COPY_TEXT = "this disk or export is a copy of a volume that is in use";
 
 /** The bounds of `--wait`. */
 export const SECONDS = { least: 1, most: 86_400 };
@@ -36,6 +40,7 @@ export function common(command: Command, ...args: readonly string[]): Command {
   return command
     .option("--wait <seconds>", "give up any single wait for a server after so long", "15")
     .option("--listen <address>", "where to listen if this command has to serve", DEFAULT_LISTEN_ADDRESS)
+    .option("--copy", COPY_TEXT)
     .option("--json", "print JSON");
 }
 
@@ -49,6 +54,6 @@ export function withKeyEncoding(command: Command): Command {
 }
 
 /** How the options say to reach the volume. */
-export function reachOf({ wait, listen, json = false }: CommonOptions): ReachOptions {
-  return { waitMs: 1000 * parseCount("--wait", wait, SECONDS), listen, isJson: json };
+export function reachOf({ wait, listen, copy = false, json = false }: CommonOptions): ReachOptions {
+  return { waitMs: 1000 * parseCount("--wait", wait, SECONDS), listen, isCopy: copy, isJson: json };
 }

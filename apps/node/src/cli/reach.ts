@@ -27,6 +27,8 @@ export interface ReachOptions {
   /** Where to listen if this command becomes a member. */
   readonly listen: string;
   readonly isJson: boolean;
+  /** The operator has said that the device is a copy. */
+  readonly isCopy?: boolean;
   /** Becomes a member that campaigns with so many votes, even if another one runs on this host. */
   readonly campaignVotes?: number;
   /** Uses no member of this host, so that long work ends with the command. */
@@ -230,7 +232,7 @@ export async function joinWith<T>(
   options: JoinOptions & { readonly url: string; readonly found: LocalSuper },
   ending: AbortSignal,
 ): Promise<T | Volume> {
-  const { url, waitMs, listen, isJson, campaignVotes, purpose, own } = options;
+  const { url, waitMs, listen, isJson, isCopy = false, campaignVotes, purpose, own } = options;
   const { superBlock, device } = options.found;
   const signal = signalWithin(waitMs, ending);
   const tell = (message: string): void => printWarning(isJson, message);
@@ -246,7 +248,7 @@ export async function joinWith<T>(
     // The signal ends the wait. The later limit tells the member how long a pause before an election may be.
     const openTimeoutMs = 2 * waitMs;
     const { fsid } = superBlock;
-    return await open(url, { ...own, listen, log, fsid, device, signal, openTimeoutMs, ...votes });
+    return await open(url, { ...own, listen, isCopy, log, fsid, device, signal, openTimeoutMs, ...votes });
   } catch (error) {
     ending.throwIfAborted();
     if (purpose !== "any" && error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_OPEN")

@@ -5,6 +5,8 @@
  * its beacon (docs/protocols/sessions.md). On the copy, its record stays the newest until a server is elected there. So a refused
  * member stops dialling for that record, and treats the reign as over on this device.
  *
+ * That holds only for a device that is known to be a copy; see unshared-device.ts for all others.
+ *
  * The server may use this device after all, if its beacon was overwritten repeatedly. Its next record shows that, and deposing it is
  * safe.
  */

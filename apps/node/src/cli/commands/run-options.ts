@@ -2,7 +2,7 @@
 import { type Command, Option } from "commander";
 import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
 import { checkClientAddress } from "../../remote/address.ts";
-import { SECONDS, URL_TEXT } from "../common-options.ts";
+import { COPY_TEXT, SECONDS, URL_TEXT } from "../common-options.ts";
 import { UsageError } from "../exit-codes.ts";
 import { parseCacheSize, parseCount } from "../size.ts";
 import type { RunCommand } from "./run.ts";
@@ -10,6 +10,7 @@ import type { RunCommand } from "./run.ts";
 interface RunFlags {
   readonly listen: string;
   readonly vote: boolean;
+  readonly copy?: boolean;
   readonly cache?: string;
   readonly pageCache: boolean;
   readonly http?: string;
@@ -35,6 +36,7 @@ export function addRunCommand(program: Command, exit: (code: number) => void): v
     .argument("<url>", URL_TEXT)
     .option("--listen <address>", "where to listen when serving", DEFAULT_LISTEN_ADDRESS)
     .option("--no-vote", "never serve and never vote")
+    .option("--copy", COPY_TEXT)
     .option("--http <address>", "serve a status page, metrics and probes at HOST:PORT")
     .option(
       "--allow-host <name>",
@@ -79,6 +81,7 @@ export function commandOf(url: string, flags: RunFlags): RunCommand {
     listen: flags.vote && flags.listen,
     http: http === undefined ? undefined : { address: http, allowedHosts: allowHost },
     name: flags.name,
+    isCopy: flags.copy ?? false,
     clients: clientsOf(flags),
     fenceAgent: flags.fenceAgent,
     openTimeoutMs: flags.wait === undefined ? undefined : 1000 * parseCount("--wait", flags.wait, SECONDS),

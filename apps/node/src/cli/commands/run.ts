@@ -27,6 +27,7 @@ export interface RunCommand {
   /** The file of clients without the disk, and where they connect. */
   readonly clients: { readonly path: string; readonly listen: string } | undefined;
   /** Executable that cuts dead members off, when this member serves. */
+  readonly isCopy: boolean;
   readonly fenceAgent: string | undefined;
   /** Ends with an error when it is no member after so long; undefined: it waits until it is. */
   readonly openTimeoutMs: number | undefined;
@@ -106,6 +107,7 @@ export async function runMember(command: RunCommand): Promise<number> {
       ...(cacheBytes === undefined ? {} : { cacheBytes }),
       usesPageCache,
       ...(timing === undefined ? {} : { timing }),
+      isCopy: command.isCopy,
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
       ...(openTimeoutMs === undefined ? {} : { openTimeoutMs }),
     };
