@@ -1,7 +1,7 @@
 import { constants } from "node:fs";
 import { access, stat } from "node:fs/promises";
 import { resolve } from "node:path";
-import { type FenceAgent, HoldfastError } from "@holdfast/environment";
+import { type FenceAgent, type FenceScope, HoldfastError } from "@holdfast/environment";
 import { executableFenceAgent } from "@holdfast/platform-node";
 
 /** A fence agent that this process cannot run: better known at the start than when it is needed. */
@@ -22,7 +22,7 @@ export class FenceAgentError extends HoldfastError<"ERR_HOLDFAST_FENCE_AGENT", {
  *
  * @throws {@link FenceAgentError} `ERR_HOLDFAST_FENCE_AGENT` when it cannot be executed.
  */
-export async function openFenceAgent(path: string): Promise<FenceAgent> {
+export async function openFenceAgent(path: string, scope: FenceScope = "host"): Promise<FenceAgent> {
   const absolute = resolve(path);
   try {
     await access(absolute, constants.X_OK);
@@ -31,5 +31,5 @@ export async function openFenceAgent(path: string): Promise<FenceAgent> {
   } catch (cause) {
     throw new FenceAgentError(absolute, cause);
   }
-  return executableFenceAgent(absolute);
+  return { ...executableFenceAgent(absolute), scope };
 }

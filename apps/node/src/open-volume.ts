@@ -14,10 +14,12 @@ import {
   checkNoBrokenRules,
   checkSignal,
   checkText,
+  type FenceScope,
   integerIn,
   type Logger,
   numberIn,
   objectWith,
+  oneOf,
   type OptionChecks,
   optionsOf,
   type RetiredOptions,
@@ -95,7 +97,7 @@ import type { ClientService, ServeClientsOptions } from "./remote/member/client-
 import { noticeLog } from "./notices.ts";
 import { withWaitNotices } from "./wait-notice.ts";
 import { DEFAULT_LISTEN_ADDRESS, checkListenAddress } from "./listen-address.ts";
-import { backgroundClock, createNodeTransport, nodePorts } from "@holdfast/platform-node";
+import { backgroundClock, createNodeTransport, nodePorts, readMachineId } from "@holdfast/platform-node";
 
 /** How to open a volume. */
 export interface OpenVolumeOptions extends HostOptions {
@@ -136,6 +138,8 @@ export interface OpenVolumeOptions extends HostOptions {
    * this process serves. See docs/operations/fencing.md.
    */
   readonly fenceAgent?: string;
+  /** What that agent cuts off. "host", the default: it is not run while a member lives on that host. "process": it harms no other process. */
+  readonly fenceScope?: FenceScope;
   /**
    * Longest wait for a peer's bytes, in microseconds, that is watched with a busy processor, where such short waits were
    * common lately; 200 by default, 0 to sleep through all of them.
@@ -184,6 +188,7 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = {
   lockLeaseMs: checkLockLease,
   votes: (_name, value) => checkVotes(value as number),
   fenceAgent: checkText,
+  fenceScope: oneOf("host", "process"),
   cacheBytes: integerIn(CACHE_BYTES_MIN, Number.MAX_SAFE_INTEGER),
   usesPageCache: checkBoolean,
   oneHost: checkBoolean,
@@ -550,7 +555,10 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
   if (options.name === "") throw new RangeError("a name has 1 to 128 bytes: leave it away for host/process");
   if (listen !== false) checkListenAddress(listen);
   const startTelemetry = options.usesTelemetry === false ? undefined : await findTelemetry(log);
-  const fenceAgent = options.fenceAgent === undefined ? undefined : await openFenceAgent(options.fenceAgent);
+  const fenceAgent =
+    options.fenceAgent === undefined
+      ? undefined
+      : await openFenceAgent(options.fenceAgent, options.fenceScope);
   const device = await openBlockDevice(url, {
     ...(options.log === undefined ? {} : { log: options.log }),
     isReadOnly: options.isReadOnly ?? false,
@@ -587,6 +595,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       ...(sockets === undefined ? {} : { sockets }),
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
       isCopyOf: (server) => options.isCopy === true || (isLocalFile(device) && server.isDeviceLocal),
+      machineId: await readMachineId(),
       storeLimits: { cacheBytes: options.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },
       name: options.name ?? defaultName(),
       lockLeaseMs: options.lockLeaseMs,

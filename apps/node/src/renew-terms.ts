@@ -12,7 +12,7 @@ import {
   SILENT_LOGGER,
 } from "@holdfast/environment";
 import { type RenewReport, renewVolume } from "@holdfast/member";
-import { createNodeTransport, nodeClock, nodeRandom } from "@holdfast/platform-node";
+import { createNodeTransport, nodeClock, nodeRandom, readMachineId } from "@holdfast/platform-node";
 import { cancellable } from "./renewal-cancellation.ts";
 import { withRenewalGuard } from "./renewal-guard.ts";
 import { hostEvidence, isOneHost } from "./host-evidence.ts";
@@ -74,6 +74,7 @@ async function renew(url: string, options: RenewTermsOptions, isUnattended: bool
       ...cancellable({ device: await withRenewalGuard(device, rid), clock: nodeClock }, signal),
       rid,
       processes,
+      machineId: await readMachineId(),
       fenced,
       signal,
       isUnattended,

@@ -48,6 +48,10 @@ export interface FenceTarget {
   /** Where it listened; empty without an address. */
   readonly address: string;
   readonly process: ProcessIdentity;
+  /** The machine id of its host; empty or absent when unknown. Containers and cloned hosts may share one. */
+  readonly machineId?: string;
+  /** The later boot of its host in which a member lives now; empty or absent when none is known. */
+  readonly currentBootId?: string;
   /** A human-readable reason. */
   readonly reason: string;
 }
@@ -70,8 +74,16 @@ export interface Fence {
   readonly cancel: Cancel;
 }
 
+/** What a fence agent cuts off. */
+export type FenceScope = "host" | "process";
+
 /** Cuts members off from the volume. Asking again about the same member is harmless. */
 export interface FenceAgent {
+  /**
+   * What it cuts off. "host", the default: it is not asked about a boot in which a member lives. "process": it harms no other process of the
+   * host, and is asked about every dead member.
+   */
+  readonly scope?: FenceScope;
   /** Begins to fence a member. */
   fence(target: FenceTarget): Fence;
 }

@@ -70,6 +70,7 @@ import {
   Command,
   EMPTY_BODY,
   type JoinReply,
+  MACHINE_ID_BYTES_MAX,
   NAME_BYTES_MAX,
   RecordSegmentsRequest,
   Refusal,
@@ -128,6 +129,7 @@ const COPY_MESSAGE = "this is a copy of a volume that is in use; it goes on as a
 export async function openParts(options: OpenMemberOptions, timing: MemberTiming): Promise<MemberParts> {
   const { device, transport, log, random, sockets, expectedFsid, listenAddress, name = "" } = options;
   checkLength("a name", name, NAME_BYTES_MAX);
+  checkLength("a machine id", options.machineId ?? "", MACHINE_ID_BYTES_MAX);
   const { superBlock, damagedCopies } = await readSuper(device, VOLUME_FORMAT_HASH, expectedFsid);
   for (const block of damagedCopies)
     log.warn({ event: "super.damaged", block }, "one super block is damaged, the other one serves");
@@ -546,7 +548,7 @@ export class MemberParts {
   }
 
   #makeLink(timing: MemberTiming): ServerLink {
-    const { name = "", clock, device, growsToBlocks, fencesFirst } = this.#options;
+    const { name = "", machineId, clock, device, growsToBlocks, fencesFirst } = this.#options;
     return new ServerLink(
       {
         superBlock: this.superBlock,
@@ -558,6 +560,7 @@ export class MemberParts {
           process: ownProcess(this.#options.processes, device),
           times: memberTimesOf(timing),
           wantsShortJournal: !device.isLocal,
+          machineId: machineId === "" ? undefined : machineId,
         },
         timing,
         url: device.url,

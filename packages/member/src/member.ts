@@ -101,6 +101,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly endedMembers?: EndedMembers;
   /** Cuts dead members off from the volume, when this member serves. */
   readonly fenceAgent?: FenceAgent;
+  /** The machine id of this host, which fence agents are told; at most 32 bytes. */
+  readonly machineId?: string;
   /** Does merges outside the event loop. */
   readonly merges?: MergeRunner;
   /** Sockets beside the volume: members reach each other there first, and by their addresses otherwise. */

@@ -28,8 +28,8 @@ const OUTPUT_GRACE_MS = 200;
 
 /**
  * The agent at `path`, run once for each request, with `HOLDFAST_FENCE_RID` (16 hexadecimal digits),
- * `HOLDFAST_FENCE_ADDRESS`, `HOLDFAST_FENCE_HOST`, `HOLDFAST_FENCE_PID` and `HOLDFAST_FENCE_REASON`. It may print
- * `fenced RID` to show whom it fenced.
+ * `HOLDFAST_FENCE_ADDRESS`, `HOLDFAST_FENCE_HOST`, `HOLDFAST_FENCE_MACHINE_ID`, `HOLDFAST_FENCE_BOOT_ID`,
+ * `HOLDFAST_FENCE_CURRENT_BOOT_ID`, `HOLDFAST_FENCE_PID` and `HOLDFAST_FENCE_REASON`. It may print `fenced RID` to show whom it fenced.
  */
 export function executableFenceAgent(path: string, limitMs: number = AGENT_LIMIT_MS): FenceAgent {
   checkText("path", path);
@@ -108,12 +108,17 @@ function tryToSpawn(
   }
 }
 
-function environmentOf({ rid, address, process: { hostName, pid }, reason }: FenceTarget): NodeJS.ProcessEnv {
+function environmentOf(target: FenceTarget): NodeJS.ProcessEnv {
+  const { rid, address, machineId = "", currentBootId = "", reason } = target;
+  const { hostName, bootId, pid } = target.process;
   return {
     ...process.env,
     HOLDFAST_FENCE_RID: hexId(rid),
     HOLDFAST_FENCE_ADDRESS: address,
     HOLDFAST_FENCE_HOST: hostName,
+    HOLDFAST_FENCE_MACHINE_ID: machineId,
+    HOLDFAST_FENCE_BOOT_ID: bootId,
+    HOLDFAST_FENCE_CURRENT_BOOT_ID: currentBootId,
     HOLDFAST_FENCE_PID: pid === 0 ? "" : String(pid),
     HOLDFAST_FENCE_REASON: reason,
   };

@@ -1,6 +1,7 @@
 export { backgroundClock, nodeClock } from "./clock.ts";
 export { nodeCryptography } from "./cryptography.ts";
 export { executableFenceAgent } from "./fence-agent.ts";
+export { readMachineId } from "./machine-id.ts";
 export { nodeProcesses } from "./fence-process.ts";
 export { parseProcessStat } from "./process-identity.ts";
 export type { ProcessStat } from "./process-identity.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { type FenceTarget, UNKNOWN_PROCESS } from "@holdfast/environment";
-import { executableFenceAgent, parseProcessStat } from "../src/index.ts";
+import { executableFenceAgent, parseProcessStat, readMachineId } from "../src/index.ts";
 
 const TARGET: FenceTarget = {
   rid: 0xabcn,
@@ -150,4 +150,43 @@ test("an agent is not waited for once the server has stopped", async () => {
   cancel();
 
   expect(await answer).toMatchObject({ isConfirmed: false });
+});
+
+test("an agent is told the machine, the member's boot and the present one", async () => {
+  const path = await agent(
+    'echo "$HOLDFAST_FENCE_MACHINE_ID|$HOLDFAST_FENCE_BOOT_ID|$HOLDFAST_FENCE_CURRENT_BOOT_ID"',
+  );
+  const target = {
+    ...TARGET,
+    process: { ...TARGET.process, bootId: "old" },
+    machineId: "m",
+    currentBootId: "new",
+  };
+
+  expect(await executableFenceAgent(path).fence(target).answer).toMatchObject({ detail: "m|old|new" });
+});
+
+test.each([
+  ["an id", `${"a1".repeat(16)}\n`, "a1".repeat(16)],
+  ["the mark of an image", "uninitialized\n", ""],
+])("a machine id is read from a file with %s", async (_, text, id) => {
+  const path = join(folder, "machine-id");
+  await writeFile(path, text);
+
+  expect([await readMachineId(path), await readMachineId(`${path}-absent`)]).toEqual([id, ""]);
+});
+
+test.each([
+  ["powers off a host on which no member lives", "old", "", true, true],
+  ["leaves a restarted host on, and confirms the end of its old boot", "old", "new", true, false],
+  ["leaves a host on whose boot is unknown, and confirms nothing", "", "", false, false],
+])("the agent of the manual %s", async (_, bootId, currentBootId, isConfirmed, isPoweredOff) => {
+  const manual = await readFile(new URL("../../../docs/operations/fencing.md", import.meta.url), "utf8");
+  const script = /```sh\n#!\/bin\/sh\n([^`]*)```/.exec(manual)?.[1];
+  const path = await agent(`ipmitool() { echo "Chassis Power is off"; }\n${script}`);
+  const target = { ...TARGET, process: { ...TARGET.process, bootId }, currentBootId };
+
+  const answer = await executableFenceAgent(path).fence(target).answer;
+
+  expect([answer.isConfirmed, answer.detail.includes("Power is off")]).toEqual([isConfirmed, isPoweredOff]);
 });

@@ -1,4 +1,11 @@
-import { firstCause, hexId, HoldfastError, pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment";
+import {
+  firstCause,
+  hexId,
+  HoldfastError,
+  pathOperand,
+  suggestedCommand,
+  withoutSecrets,
+} from "@holdfast/environment";
 import { Refusal } from "./protocol.ts";
 import { RELEASE } from "./format-version.ts";
 import { fenceRemedy } from "./remedies.ts";

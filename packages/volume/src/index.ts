@@ -13,6 +13,7 @@ export * from "./current-commit.ts";
 export * from "./decode-if-valid.ts";
 export * from "./device-comparison.ts";
 export * from "./errors.ts";
+export * from "./fenced-host.ts";
 export * from "./format-version.ts";
 export * from "./format-volume.ts";
 export * from "./formats.ts";

@@ -86,6 +86,9 @@ export const Refusal = {
 /** Longest name of a member in bytes of UTF-8. */
 export const NAME_BYTES_MAX = 128;
 
+/** A machine id has 32 hexadecimal digits. */
+export const MACHINE_ID_BYTES_MAX = 32;
+
 /** Members that a volume has at a time: all of them fit one status. */
 export const MEMBERS_MAX = 1024;
 
@@ -118,6 +121,8 @@ export interface JoinRequest {
   readonly times?: MemberTimes | undefined;
   /** True if its death may leave its journal in quarantine. */
   readonly wantsShortJournal?: boolean | undefined;
+  /** The machine id of its host, for fence agents. */
+  readonly machineId?: string | undefined;
 }
 
 /** Codec of a join. */
@@ -128,6 +133,7 @@ export const JoinRequest: MessageCodec<JoinRequest> = message("JoinRequest", {
   process: ProcessMessage,
   times: optional(MemberTimes),
   wantsShortJournal: optional(bool),
+  machineId: optional(string(MACHINE_ID_BYTES_MAX)),
 });
 
 /** The answer to a join. */

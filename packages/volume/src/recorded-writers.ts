@@ -12,6 +12,8 @@ export interface Suspect {
   readonly name: string;
   readonly address: string;
   readonly process: ProcessRecord;
+  /** Of its host; absent when unknown. */
+  readonly machineId?: string;
 }
 
 /** The processes that a volume records, divided by whether their end is confirmed. */
@@ -52,5 +54,9 @@ export async function recordedWriters(
   }
   // The writer of a generation's first record, which is no process.
   suspects.delete(0n);
+  for (const [rid, suspect] of suspects) {
+    const machineId = await records.machineId(rid);
+    if (machineId !== "") suspects.set(rid, { ...suspect, machineId });
+  }
   return { possible: [...suspects.values()], confirmed, members };
 }

@@ -36,6 +36,7 @@ import {
   readRecordToRenew,
   renewQuorum,
 } from "@holdfast/quorum";
+import { currentBootOf, wouldCutOff } from "./fenced-host.ts";
 import { VOLUME_FORMAT_HASH } from "./formats.ts";
 import { grownLayout } from "./geometry.ts";
 import { recordedWriters, type Suspect } from "./recorded-writers.ts";
@@ -64,6 +65,8 @@ export interface RenewOptions {
   readonly processes?: Processes;
   /** Is asked about each process whose end has no other evidence. */
   readonly fenceAgent?: FenceAgent;
+  /** The machine id of this host. */
+  readonly machineId?: string;
   /** Members of which the operator says that they can never write again. */
   readonly fenced: ReadonlySet<bigint>;
   /** Gives up asking the agent. */
@@ -410,17 +413,20 @@ function formerRenewer({ renewer, renewerProcess }: SuperBlock): Suspect {
 /** How the end of each suspect is confirmed. Those that may still write are left out. */
 async function evidenceOf(
   suspects: readonly Suspect[],
-  { device, processes, fenceAgent, fenced, signal }: RenewOptions,
+  { device, processes, fenceAgent, fenced, signal, machineId: ownId = "" }: RenewOptions,
 ): Promise<ReadonlyMap<bigint, EvidenceKind>> {
   const judge = ownProcess(processes, device);
+  const own = { process: judge, machineId: ownId };
   const evidence = new Map<bigint, EvidenceKind>();
   for (const suspect of suspects) {
-    const { rid, address, process } = suspect;
-    const target = { rid, address, process, reason: "the term slots are to be renewed" };
+    const { rid, address, process, machineId = "" } = suspect;
+    const host = { process, machineId };
+    const currentBootId = currentBootOf(host, [own]);
+    const target = { rid, address, ...host, currentBootId, reason: "the term slots are to be renewed" };
+    const mayAsk = fenceAgent !== undefined && !wouldCutOff(fenceAgent, host, own);
     if (fenced.has(rid)) evidence.set(rid, "operator");
     else if (await isProvenGone(processes, judge, suspect)) evidence.set(rid, "process");
-    else if (fenceAgent !== undefined && (await isFenced(fenceAgent, target, signal)))
-      evidence.set(rid, "agent");
+    else if (mayAsk && (await isFenced(fenceAgent, target, signal))) evidence.set(rid, "agent");
   }
   return evidence;
 }

@@ -5,6 +5,7 @@ import {
   deferred,
   type FenceAgent,
   type FenceAnswer,
+  type FenceScope,
   type FenceTarget,
   type ProcessIdentity,
   type Processes,
@@ -39,7 +40,13 @@ export class TestProcesses implements Processes {
 export class TestAgent implements FenceAgent {
   readonly asked: FenceTarget[] = [];
   readonly cancelled: bigint[] = [];
+  readonly scope: FenceScope;
   readonly #answers: ((answer: FenceAnswer) => void)[] = [];
+
+  /** @param scope - By default single processes, because the processes of a test share one host. */
+  constructor(scope: FenceScope = "process") {
+    this.scope = scope;
+  }
 
   fence(target: FenceTarget): ReturnType<FenceAgent["fence"]> {
     const answer = deferred<FenceAnswer>();

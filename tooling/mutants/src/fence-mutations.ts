@@ -38,6 +38,30 @@ export const FENCE_MUTATIONS: readonly Mutation[] = [
   {
     rule: "hints-before-greeting",
     omission: "a member looks for its first beacon through a cache that is still empty",
-    edits: [{ file: "packages/member/src/member-parts.ts", text: "await this.#fillCaches();", replacement: "" }],
+    edits: [
+      { file: "packages/member/src/member-parts.ts", text: "await this.#fillCaches();", replacement: "" },
+    ],
+  },
+  {
+    rule: "living-boot-is-spared",
+    omission: "the fence agent is asked about a boot in which a member lives",
+    edits: [
+      {
+        file: "packages/server/src/membership/fencing/host-mates.ts",
+        text: "living.some((mate) => wouldCutOff(agent, target, mate))",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "awaited-boot-is-spared",
+    omission: "the fence agent is asked about a boot whose member has not reconnected yet",
+    edits: [
+      {
+        file: "packages/server/src/membership/fencing/host-mates.ts",
+        text: "awaited.some(matters)",
+        replacement: "false",
+      },
+    ],
   },
 ];

@@ -110,6 +110,10 @@ describe("platform-node", () => {
       arguments: [argument("port", port1), argument("peer", "peer", "text")],
     },
     pipeStream: { call: platformNode.pipeStream, arguments: [argument("ends", {})] },
+    readMachineId: {
+      call: platformNode.readMachineId,
+      arguments: [argument("path", "/etc/machine-id", "text", "undefined")],
+    },
     executableFenceAgent: {
       call: platformNode.executableFenceAgent,
       arguments: [

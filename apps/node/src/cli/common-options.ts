@@ -44,6 +44,12 @@ export function common(command: Command, ...args: readonly string[]): Command {
     .option("--json", "print JSON");
 }
 
+/** `--fence-scope`, which goes with `--fence-agent`. */
+export function fenceScopeOption(): Option {
+  const text = "what the agent cuts off; by default the host, so it is not run while a member lives there";
+  return new Option("--fence-scope <scope>", text).choices(["host", "process"]);
+}
+
 /** Adds `--key-encoding`. */
 export function withKeyEncoding(command: Command): Command {
   return command.addOption(

@@ -1,7 +1,7 @@
 /*
  * The command line: what commands there are and what they take. What they do is in `commands/`.
  */
-import { RELEASE } from "@holdfast/environment";
+import { type FenceScope, RELEASE } from "@holdfast/environment";
 import { Command, CommanderError } from "commander";
 import { hideSecrets, inheritedWords } from "./call-secrets.ts";
 import { addClientCommands } from "./commands/client-options.ts";
@@ -20,7 +20,7 @@ import { addWatchCommand } from "./commands/watch-options.ts";
 import { addSetupCommands } from "./commands/setup-options.ts";
 import { addSnapshotCommands } from "./commands/snapshot-options.ts";
 import { addStatusCommand } from "./commands/status-options.ts";
-import { common, type CommonOptions, reachOf, URL_TEXT } from "./common-options.ts";
+import { common, type CommonOptions, fenceScopeOption, reachOf, URL_TEXT } from "./common-options.ts";
 import { addConnectOption, withConnect } from "./connect-option.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
 import { atSnapshot, type ItemOptions, onItems, target } from "./item-flags.ts";
@@ -180,16 +180,23 @@ function addUpkeepCommands(program: Command): void {
     .argument("<url>", URL_TEXT)
     .option("--fenced <rids...>", "members that can never write to the device again: you have made sure")
     .option("--fence-agent <path>", "executable that makes sure of the others")
+    .addOption(fenceScopeOption())
     .option("--json", "print JSON")
     .action(
       async (
         url: string,
-        { fenced = [], fenceAgent, json = false }: { fenced?: string[]; fenceAgent?: string; json?: boolean },
+        {
+          fenced = [],
+          fenceAgent,
+          fenceScope,
+          json = false,
+        }: { fenced?: string[]; fenceAgent?: string; fenceScope?: FenceScope; json?: boolean },
       ) =>
         (await renewCommands()).runRenew({
           url,
           fenced: new Set(fenced.map((text) => parseIdentity("--fenced", text))),
           fenceAgent,
+          fenceScope,
           isJson: json,
         }),
     );

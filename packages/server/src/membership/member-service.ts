@@ -238,6 +238,7 @@ export class MemberService implements Service {
     };
     await trees.members.put(rid, record);
     if (request.times !== undefined) await trees.members.putTimes(rid, request.times);
+    if (request.machineId !== undefined) await trees.members.putMachineId(rid, request.machineId);
     this.#countMax += 1;
     return record;
   }
@@ -285,13 +286,13 @@ async function forgetSome(
   if (held.length > GRANTS_PER_COMMIT) return "some";
   await release(record.journal.first);
   await release(record.journal.second);
-  await trees.members.remove(rid);
   // An owner record is needed if the member has blocks in quarantine, or would have after a failure of its reign.
   if (leaving.isServing || (await trees.isQuarantined(rid))) {
     const isEvidence = !mayBeWritten && !leaving.isServing;
     const evidence = isEvidence ? farewellOf(record, leaving.wallMs) : NO_EVIDENCE;
     await trees.members.putOwner(rid, ownerOf(record, { wallMs: leaving.wallMs, evidence }));
   }
+  await trees.members.remove(rid);
   return "nothing";
 }
 

@@ -8,12 +8,13 @@
  *   rid, 4                  its lease on named locks, until that is over
  *   rid, 5                  a note that it is away
  *   rid, 6                  its times
+ *   rid, 9                  the machine id of its host, while it is a member or an owner
  *
- * One scan finds all entries of a member. They are removed together, the member's record last. Only the kinds 3 and 4 outlive the
+ * One scan finds all entries of a member. They are removed together, the member's record last. Only the kinds 3, 4 and 9 outlive the
  * membership, because a former member may still act.
  */
 import { JournalRegion } from "@holdfast/item-store";
-import { copyBytes, hexId, HoldfastError } from "@holdfast/environment";
+import { copyBytes, hexId, HoldfastError, utf8 } from "@holdfast/environment";
 import type { BTree } from "@holdfast/btree";
 import { flag, type StructCodec, struct, text, u32, u64 } from "@holdfast/wire-format";
 import { NAME_BYTES_MAX } from "../protocol.ts";
@@ -83,6 +84,7 @@ const OWNER = 3;
 const LEASE = 4;
 const AWAY = 5;
 const TIMES = 6;
+const MACHINE = 9;
 
 /** Reads and writes the members tree; changes belong to the commit that is being made. */
 export class MemberRecords {
@@ -132,6 +134,17 @@ export class MemberRecords {
     return times;
   }
 
+  /** Records the machine id of a member's host. */
+  putMachineId(rid: bigint, machineId: string): Promise<void> {
+    return this.#tree.put(keyOf(rid, MACHINE), utf8.encode(machineId));
+  }
+
+  /** The machine id of the host of a member or an owner; empty if none is recorded. */
+  async machineId(rid: bigint): Promise<string> {
+    const value = await this.#tree.get(keyOf(rid, MACHINE));
+    return value === undefined ? "" : utf8.decode(value);
+  }
+
   /** Notes that a member is away and has no lease. */
   async noteAway(rid: bigint): Promise<void> {
     if ((await this.living(rid)) !== undefined) await this.#tree.put(keyOf(rid, AWAY), new Uint8Array(0));
@@ -163,6 +176,7 @@ export class MemberRecords {
   /** Forgets an owner. */
   async removeOwner(rid: bigint): Promise<void> {
     await this.#tree.delete(keyOf(rid, OWNER));
+    if ((await this.get(rid)) === undefined) await this.#tree.delete(keyOf(rid, MACHINE));
   }
 
   /** Every owner that is known, by rid. */
@@ -256,6 +270,7 @@ export class MemberRecords {
     await this.#deleteRange(keyOf(rid, GRANT, 0n), keyOf(rid, RESULT, LAST_WORD));
     await this.clearAway(rid);
     await this.#tree.delete(keyOf(rid, TIMES));
+    if ((await this.owner(rid)) === undefined) await this.#tree.delete(keyOf(rid, MACHINE));
     await this.#tree.delete(keyOf(rid, RECORD));
   }
 

@@ -40,6 +40,7 @@ export class SimulatedProcesses implements Processes {
 
 /** An agent that switches the process of a member off, waits for its writes to land, and says so. */
 export class SimulatedFenceAgent implements FenceAgent {
+  readonly scope = "process";
   readonly #process: SimulatedProcess;
   readonly #disk: SimulatedDisk;
 

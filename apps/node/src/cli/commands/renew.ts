@@ -1,6 +1,7 @@
 /*
  * `holdfast renew`: starts the term slots afresh, which also is the way on when they are used up.
  */
+import type { FenceScope } from "@holdfast/environment";
 import { openFenceAgent } from "../../open-fence-agent.ts";
 import { renewTerms } from "../../renew-terms.ts";
 import { hex, print, printWarning } from "../output.ts";
@@ -12,12 +13,13 @@ export interface RenewCommand {
   readonly fenced: ReadonlySet<bigint>;
   /** Executable that is asked about the others. */
   readonly fenceAgent: string | undefined;
+  readonly fenceScope: FenceScope | undefined;
   readonly isJson: boolean;
 }
 
 /** Renews the term slots. */
-export async function runRenew({ url, fenced, fenceAgent, isJson }: RenewCommand): Promise<void> {
-  const agent = fenceAgent === undefined ? undefined : await openFenceAgent(fenceAgent);
+export async function runRenew({ url, fenced, fenceAgent, fenceScope, isJson }: RenewCommand): Promise<void> {
+  const agent = fenceAgent === undefined ? undefined : await openFenceAgent(fenceAgent, fenceScope);
   const { fsid, generation, firstTerm, lastTerm, wasResumed, strangers } = await renewTerms(url, {
     fenced,
     ...(agent === undefined ? {} : { fenceAgent: agent }),

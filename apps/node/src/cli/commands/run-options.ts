@@ -1,8 +1,9 @@
 /* What `holdfast run` takes. */
+import type { FenceScope } from "@holdfast/environment";
 import { type Command, Option } from "commander";
 import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
 import { checkClientAddress } from "../../remote/address.ts";
-import { COPY_TEXT, SECONDS, URL_TEXT } from "../common-options.ts";
+import { COPY_TEXT, fenceScopeOption, SECONDS, URL_TEXT } from "../common-options.ts";
 import { UsageError } from "../exit-codes.ts";
 import { parseCacheSize, parseCount } from "../size.ts";
 import type { RunCommand } from "./run.ts";
@@ -17,6 +18,7 @@ interface RunFlags {
   readonly allowHost?: readonly string[];
   readonly name?: string;
   readonly fenceAgent?: string;
+  readonly fenceScope?: FenceScope;
   readonly clients?: string;
   readonly clientsListen?: string;
   readonly wait?: string;
@@ -48,6 +50,7 @@ export function addRunCommand(program: Command, exit: (code: number) => void): v
       "--fence-agent <path>",
       "executable that cuts dead members off from the volume while this one serves",
     )
+    .addOption(fenceScopeOption())
     .option(
       "--cache <size>",
       "memory for reading, such as 256M; default a sixteenth of the machine, 1G at most",
@@ -84,6 +87,7 @@ export function commandOf(url: string, flags: RunFlags): RunCommand {
     isCopy: flags.copy ?? false,
     clients: clientsOf(flags),
     fenceAgent: flags.fenceAgent,
+    fenceScope: flags.fenceScope ?? "host",
     openTimeoutMs: flags.wait === undefined ? undefined : 1000 * parseCount("--wait", flags.wait, SECONDS),
     cacheBytes: flags.cache === undefined ? undefined : parseCacheSize(flags.cache),
     times: flags.timing,

@@ -1,7 +1,7 @@
 /*
  * `holdfast run`: a member until it is told to stop.
  */
-import { CancelledError, deferred } from "@holdfast/environment";
+import { CancelledError, deferred, type FenceScope } from "@holdfast/environment";
 import type { Logger } from "pino";
 import { adminIdentity } from "../../admin/admin-identity.ts";
 import { startAdminServers } from "../../admin/admin-servers.ts";
@@ -29,6 +29,7 @@ export interface RunCommand {
   /** Executable that cuts dead members off, when this member serves. */
   readonly isCopy: boolean;
   readonly fenceAgent: string | undefined;
+  readonly fenceScope: FenceScope;
   /** Ends with an error when it is no member after so long; undefined: it waits until it is. */
   readonly openTimeoutMs: number | undefined;
   /** Memory for reading; undefined: by the size of the machine. */
@@ -108,7 +109,7 @@ export async function runMember(command: RunCommand): Promise<number> {
       usesPageCache,
       ...(timing === undefined ? {} : { timing }),
       isCopy: command.isCopy,
-      ...(fenceAgent === undefined ? {} : { fenceAgent }),
+      ...(fenceAgent === undefined ? {} : { fenceAgent, fenceScope: command.fenceScope }),
       ...(openTimeoutMs === undefined ? {} : { openTimeoutMs }),
     };
     const waiting = setInterval(() => sayWaiting(log, listen !== false), WAITING_MS);

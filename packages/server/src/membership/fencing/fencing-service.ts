@@ -28,7 +28,7 @@ export interface FencingServiceOptions {
   readonly sockets: MemberSockets | undefined;
   readonly clock: Clock;
   readonly committer: Committer;
-  readonly roster: Pick<Roster, "isConnected" | "condemn">;
+  readonly roster: Pick<Roster, "isConnected" | "condemn"> & Partial<Pick<Roster, "isAwaited">>;
   /** Begins to remove a member that has ended, unless that is under way. By default the roster condemns it. */
   readonly remove?: (rid: bigint) => void;
   /** Called after each attempt to release a former member's blocks. */

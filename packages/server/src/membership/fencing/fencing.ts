@@ -15,6 +15,7 @@ import {
   type Fence,
   type FenceAgent,
   type FenceAnswer,
+  type FenceTarget,
   hexId,
   type Logger,
   type MemberSockets,
@@ -35,6 +36,7 @@ import {
 import type { Committer } from "../../commits/committer.ts";
 import { Deadlines } from "../deadlines.ts";
 import { hasGrowingTree, NOBODY, type VolumeTrees } from "../../commits/volume-trees.ts";
+import { type HostMatesOptions, lookAtHost } from "./host-mates.ts";
 import { packNodes } from "./node-packing.ts";
 import { type ReleaseStep, releaseSome } from "./release.ts";
 
@@ -50,6 +52,8 @@ export interface FencingOptions {
   readonly sockets: MemberSockets | undefined;
   readonly clock: Clock;
   readonly committer: Committer;
+  /** Tells which members live. Without it only the server does. */
+  readonly roster?: NonNullable<HostMatesOptions["roster"]>;
   /** Called after each attempt to release an owner's blocks, or nodes of the objects tree. */
   readonly onLooked: () => void;
   /** Called when no evidence was found of an owner whose end this host will not see. */
@@ -67,6 +71,9 @@ const AGENT_RETRY_MAX_MS = 300_000;
 
 /** Longest pause when the search only inspects a process. */
 const PROCESS_RETRY_MAX_MS = 10_000;
+
+/** What the status shows for an owner whose host the agent must not cut off. */
+const INHABITED_PROBLEM = "not run, because a member lives on that host";
 
 /** Agents that run at a time: each is a process of its own, for half a minute at worst. */
 const AGENTS_MAX = 4;
@@ -206,7 +213,19 @@ export class Fencing {
     if (agent === undefined || this.#isClosed) return "none";
     // The agent was not asked, so this is not a failed attempt: retry soon.
     if (this.#agents.size === AGENTS_MAX) return "busy";
-    const { rid: named, isConfirmed, detail } = await this.#ask(agent, rid, owner);
+    const found = await this.#options.committer.read(({ members }) =>
+      lookAtHost(members, { rid, process: owner.process }, { ...this.#options, agent }),
+    );
+    if (found.type === "inhabited") return this.#spareHost(rid, owner);
+    if (found.type === "undecided" || this.#agents.size === AGENTS_MAX || this.#isClosed) return "busy";
+    const target = {
+      rid,
+      address: owner.address,
+      process: owner.process,
+      ...found.host,
+      reason: FENCE_REASON,
+    };
+    const { rid: named, isConfirmed, detail } = await this.#ask(agent, target);
     if (isConfirmed && named === rid) return "agent";
     const problem = isConfirmed ? `it answered for ${hexId(named)}` : detail;
     this.#problems.set(rid, problem.slice(0, PROBLEM_LENGTH_MAX));
@@ -218,8 +237,18 @@ export class Fencing {
     return "none";
   }
 
-  async #ask(agent: FenceAgent, rid: bigint, { address, process }: OwnerRecord): Promise<FenceAnswer> {
-    const fence = agent.fence({ rid, address, process, reason: FENCE_REASON });
+  #spareHost(rid: bigint, { process }: OwnerRecord): "none" {
+    if (this.problemOf(rid) !== INHABITED_PROBLEM)
+      this.#options.log.warn(
+        { event: "fence.host-in-use", rid, host: process.hostName },
+        "the fence agent is not run while a member lives on that host: the dead member's blocks stay in quarantine",
+      );
+    this.#problems.set(rid, INHABITED_PROBLEM);
+    return "none";
+  }
+
+  async #ask(agent: FenceAgent, target: FenceTarget): Promise<FenceAnswer> {
+    const fence = agent.fence(target);
     this.#agents.add(fence);
     try {
       return await fence.answer;

@@ -1,0 +1,51 @@
+/* B11: what the members of a dead member's host mean for the fence agent. */
+import type { FenceAgent, FenceTarget } from "@holdfast/environment";
+import {
+  currentBootOf,
+  type HostedProcess,
+  isSameHost,
+  type MemberProcess,
+  type MemberRecords,
+  type ProcessRecord,
+  wouldCutOff,
+} from "@holdfast/volume";
+import type { Roster } from "../roster.ts";
+
+/** What a server knows of who lives. */
+export interface HostMatesOptions {
+  readonly agent: FenceAgent;
+  /** The server's own member and process. */
+  readonly own?: bigint;
+  readonly process: ProcessRecord;
+  readonly roster?: Pick<Roster, "isConnected"> & Partial<Pick<Roster, "isAwaited">>;
+}
+
+/** Whether the agent may be asked: "undecided" while a member of that host is neither connected nor given up. */
+export type HostFinding =
+  | { readonly type: "askable"; readonly host: Pick<FenceTarget, "machineId" | "currentBootId"> }
+  | { readonly type: "inhabited" }
+  | { readonly type: "undecided" };
+
+/** Looks for members on the host of a dead one. */
+export async function lookAtHost(
+  members: MemberRecords,
+  dead: MemberProcess,
+  { agent, own = 0n, process, roster }: HostMatesOptions,
+): Promise<HostFinding> {
+  const target = { process: dead.process, machineId: await members.machineId(dead.rid) };
+  const living: HostedProcess[] = [{ process, machineId: await members.machineId(own) }];
+  const awaited: HostedProcess[] = [];
+  for (const [rid, record] of await members.list()) {
+    const { hostName, bootId } = record.process;
+    if (record.isEvicted || (hostName !== dead.process.hostName && bootId !== dead.process.bootId)) continue;
+    const mate = { process: record.process, machineId: await members.machineId(rid) };
+    if (roster?.isConnected(rid) === true) living.push(mate);
+    else if (roster?.isAwaited?.(rid) === true) awaited.push(mate);
+  }
+  if (living.some((mate) => wouldCutOff(agent, target, mate))) return { type: "inhabited" };
+  const matters = (mate: HostedProcess): boolean =>
+    wouldCutOff(agent, target, mate) || isSameHost(target, mate);
+  if (agent.scope !== "process" && awaited.some(matters)) return { type: "undecided" };
+  const host = { machineId: target.machineId, currentBootId: currentBootOf(target, living) };
+  return { type: "askable", host };
+}
