@@ -14,6 +14,9 @@ import { isShortOfSpace } from "./shortage.ts";
 /** Refusals after which a transaction fails. One is not enough: other members may be about to return blocks. */
 export const ADMISSION_FAILURES_MAX = 8;
 
+/** A second refusal is final after so long, in milliseconds: each one may have taken a whole round of compaction. */
+const ADMISSION_MS_MAX = 2000;
+
 /** Pause after a refusal, in milliseconds. */
 const ADMISSION_PAUSE_MS = 50;
 
@@ -41,14 +44,14 @@ export class Admission {
   }
 
   /**
-   * Resolves when the pool has the needed blocks. The need may change during the wait.
+   * Resolves when the pool has the needed blocks, or they are not wanted any more. The need may change during the wait.
    *
    * @throws the error of a full volume.
    */
-  admit(need: () => BlockNeed): Promise<void> {
+  admit(need: () => BlockNeed, isWanted: () => boolean = () => true): Promise<void> {
     const { space } = this.#options;
     return this.askUntil(
-      () => this.isAdmitted(need()),
+      () => !isWanted() || this.isAdmitted(need()),
       () => {
         const { blocks, endBlocks } = need();
         if (endBlocks > 0 && space.ensureLongRuns !== undefined)
@@ -61,6 +64,7 @@ export class Admission {
   /** Like {@link admit}, with another way to ask for blocks. */
   async askUntil(isEnough: () => boolean, ask: () => Promise<void>): Promise<void> {
     const { clock } = this.#options;
+    const untilMs = clock.now() + ADMISSION_MS_MAX;
     let failureCount = 0;
     while (!isEnough()) {
       this.#options.check();
@@ -68,7 +72,9 @@ export class Admission {
         await ask();
       } catch (error) {
         failureCount += 1;
-        if (!isShortOfSpace(error) || failureCount === ADMISSION_FAILURES_MAX) throw error;
+        const isFinal =
+          failureCount === ADMISSION_FAILURES_MAX || (failureCount > 1 && clock.now() >= untilMs);
+        if (!isShortOfSpace(error) || isFinal) throw error;
         await new Promise<void>((resolve) => clock.at(clock.now() + ADMISSION_PAUSE_MS, resolve));
       }
     }

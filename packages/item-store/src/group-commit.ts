@@ -2,19 +2,27 @@
  * Group commit: transactions queue, and all that are waiting when the journal becomes free form one entry.
  *
  * Each group goes through these steps: write the journal entry durably; check that this member was not evicted before the entry could be read;
- * put the items into the memtable; answer the transactions. Queue order, journal order and order of effect are the same, and no reader sees
+ * put the items into the memtable; answer the transactions. Journal order and order of effect are the same, and no reader sees
  * an unacknowledged write. A group takes the cut that is known after its check (U1 in docs/protocols/snapshots.md).
  *
  * A failed write or check ends the commit permanently. The outcome of that group is unknown, and later transactions were certainly not
  * written. If the journal has no room because the volume is full, only the affected transaction is refused, before any of it is written.
+ *
+ * The first transaction may have to wait for space. It does so without the turn, so that locks can be written back, and transactions under
+ * other locks pass it (overtaking.ts). Those calls that cannot pass limit its wait (hold-up.ts).
  */
-import type { Mutex } from "@holdfast/environment";
+import type { Clock, Mutex } from "@holdfast/environment";
 import { hasLifetime } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
+import type { BlockWait } from "./block-wait.ts";
 import { CommitQueueFullError } from "./errors.ts";
+import { HoldUp } from "./hold-up.ts";
 import type { Journal } from "./journal.ts";
 import type { EntrySize, Memtables } from "./memtables.ts";
+import { overtakers } from "./overtaking.ts";
+import type { StorePool } from "./ports.ts";
 import { isShortOfSpace } from "./shortage.ts";
+import type { HeldLocks } from "./submit.ts";
 
 /** Items of one group, 1 MiB, unless a single transaction is longer: bounds how long the first of a group waits. */
 export const GROUP_BYTES_MAX = 1_048_576;
@@ -24,6 +32,9 @@ export const COMMIT_QUEUE_BYTES_MAX: number = 64 * 1024 * 1024;
 
 /** J8: bytes of rows of logs that may use the reserve for deletions in one epoch. More could fill it, and only a flush can free them. */
 const RESERVED_ROWS_BYTES_MAX = 32_768;
+
+/** Pause between two looks at the queue while its first transaction waits for space, in milliseconds. */
+const LOOK_AGAIN_MS = 100;
 
 /** One write: a value, or without one the deletion of the key. */
 export interface Operation {
@@ -43,6 +54,8 @@ export interface Submission {
   readonly isDeletesOnly: boolean;
   /** For deletions in watched datasets: the same with gaps in place of their rows. That may always use the reserve. */
   readonly lean?: Items | undefined;
+  /** The locks of all that it has read and writes. */
+  readonly locks: readonly HeldLocks[];
   /** Called once: without an error when the transaction is durable, checked and applied. */
   done(error?: unknown): void;
 }
@@ -55,6 +68,8 @@ export interface GroupCommitOptions {
   readonly memtables: Memtables;
   /** Held for each group, so that other holders never see a group half applied. */
   readonly turn: Mutex;
+  readonly clock: Clock;
+  readonly space: StorePool;
   readonly queueBytesMax: number;
   checkCommitted(): Promise<void>;
   /** The newest cut that the member knows. */
@@ -73,6 +88,13 @@ interface Queued extends EntrySize {
   readonly position: number;
 }
 
+interface Waiting {
+  readonly submission: Submission;
+  readonly wait: BlockWait;
+  /** When the first wait of this transaction began. */
+  readonly sinceMs: number;
+}
+
 /** The queue before the journal of one store. */
 export class GroupCommit {
   readonly #options: GroupCommitOptions;
@@ -85,12 +107,18 @@ export class GroupCommit {
   #reservedRows = { epoch: 0n, sizeBytes: 0 };
   /** The last epoch in which rows found no room. Its further deletions do not wait for some. */
   #leanEpoch: bigint | undefined;
+  /** The first transaction, while it waits for space without the turn. */
+  #waiting: Waiting | undefined;
+  /** True if the last group has passed it, and the next one may too. */
+  #wasPassed = false;
+  readonly #holdUp: HoldUp;
   #isPumping = false;
   #failure: unknown;
   #closed: Error | undefined;
 
   constructor(options: GroupCommitOptions) {
     this.#options = options;
+    this.#holdUp = new HoldUp(options.clock, options.space);
   }
 
   /** Transactions submitted so far: a position in the order of effect. */
@@ -122,6 +150,7 @@ export class GroupCommit {
       longestValueBytes,
       isDeletesOnly,
     });
+    this.#waiting?.wait.wake();
     if (this.#failure !== undefined) this.fail(this.#failure);
     else if (!this.#isPumping) {
       this.#isPumping = true;
@@ -141,6 +170,7 @@ export class GroupCommit {
   withdraw(submission: Submission): boolean {
     const index = this.#queue.findIndex((queued) => queued.submission === submission);
     if (index < 0) return false;
+    if (this.#waiting?.submission === submission) this.#waiting.wait.abandon();
     this.#finish(this.#queue.splice(index, 1));
     return true;
   }
@@ -165,6 +195,8 @@ export class GroupCommit {
   /** Fails everything that waits, now and later. */
   fail(error: unknown): void {
     this.#failure ??= error;
+    this.#waiting?.wait.abandon();
+    this.#waiting = undefined;
     const failed = [...this.#group, ...this.#queue];
     this.#group = [];
     this.#queue = [];
@@ -176,12 +208,35 @@ export class GroupCommit {
     // Wait one microtask, so that transactions submitted in the same turn join the first group.
     await Promise.resolve();
     try {
-      while (this.#queue.length > 0) await this.#options.turn.run(() => this.#commitGroup());
+      while (this.#queue.length > 0 || this.#waiting !== undefined) {
+        const position = this.#position;
+        await this.#options.turn.run(() => this.#commitGroup());
+        if (this.#waiting !== undefined) await this.#pause(this.#waiting, position);
+      }
     } catch (error) {
       this.#options.failed(error);
       this.fail(error);
     }
     this.#isPumping = false;
+  }
+
+  /** Waits for a change while the first transaction waits for space, unless there was one since `position` was the last. */
+  async #pause(waiting: Waiting, position: number): Promise<void> {
+    this.#holdUp.look(waiting, () => this.#isHoldingUp());
+    if (position === this.#position && !this.#wasPassed)
+      await waiting.wait.pause(this.#options.clock, LOOK_AGAIN_MS);
+  }
+
+  /** True if the queue keeps a call waiting that needs no space, here or at another member. */
+  #isHoldingUp(): boolean {
+    return (
+      this.#waiters.length > 0 ||
+      this.#queue.some((queued) => this.#hasRoom(queued) || queued.submission.locks.some(isDemanded))
+    );
+  }
+
+  #hasRoom(queued: Queued): boolean {
+    return this.#options.memtables.hasRoom(queued, queued.submission.operations);
   }
 
   /** Writes an entry without items if the journal needs one. False if its epoch has no room for that, and must be recorded instead. */
@@ -210,6 +265,7 @@ export class GroupCommit {
     const { journal, memtables } = this.#options;
     await this.#makeRoom();
     const group = this.#takeGroup();
+    this.#wasPassed = this.#waiting !== undefined && group.length > 0;
     if (group.length === 0) return;
     await this.#orFail(this.#appendAndCheck());
     // The store may have failed during the wait; this group has then been rejected already.
@@ -249,9 +305,15 @@ export class GroupCommit {
     await before;
   }
 
-  /** Makes room for the first of the queue, or refuses it. */
+  /** Makes room for the first of the queue, lets it wait for space, or refuses it. */
   async #makeRoom(): Promise<void> {
     const first = this.#queue[0];
+    const waiting = this.#waiting;
+    const isSame = first !== undefined && first.submission === waiting?.submission;
+    if (isSame && !waiting.wait.isOver && !this.#hasRoom(first)) return;
+    this.#waiting = undefined;
+    waiting?.wait.abandon();
+    if (waiting !== undefined && !isSame) return await this.#options.memtables.giveUpRoom();
     if (first === undefined) return;
     const { submission } = first;
     const { journal, memtables } = this.#options;
@@ -259,7 +321,13 @@ export class GroupCommit {
     if (hasRows && this.#leanEpoch === journal.epoch && !memtables.hasRoom(first, submission.operations))
       return this.#shedRows();
     try {
-      await this.#options.memtables.makeRoom(first, submission.operations);
+      if (!this.#hasRoom(first)) waiting?.wait.check();
+      const sinceMs = waiting?.sinceMs ?? this.#options.clock.now();
+      const wait = await memtables.makeRoom(first, submission.operations);
+      // It may have been cancelled meanwhile.
+      if (this.#queue[0] !== first) wait?.abandon();
+      else if (wait !== undefined) this.#waiting = { submission, wait, sinceMs };
+      else if (waiting !== undefined) this.#holdUp.relieved();
     } catch (error) {
       if (!isShortOfSpace(error)) throw error;
       if (hasRows) {
@@ -304,26 +372,31 @@ export class GroupCommit {
     });
   }
 
-  /** Moves the first transactions of the queue that fit one entry into the group and builds the entry. */
+  /** Moves the first transactions of the queue that fit one entry, or those that pass a waiting one, into the group and builds the entry. */
   #takeGroup(): readonly Queued[] {
     const { journal, memtables } = this.#options;
     let count = 0;
     let size: EntrySize = { itemsBytes: 0, longestValueBytes: 0, isDeletesOnly: true };
-    for (const queued of this.#queue) {
+    const add = (queued: Queued): boolean => {
       const together = {
         itemsBytes: size.itemsBytes + queued.itemsBytes,
         longestValueBytes: Math.max(size.longestValueBytes, queued.longestValueBytes),
         isDeletesOnly: size.isDeletesOnly && queued.isDeletesOnly,
       };
-      if (
-        (count > 0 && together.itemsBytes > GROUP_BYTES_MAX) ||
-        !memtables.hasRoom(together, queued.submission.operations)
-      )
-        break;
+      if (count > 0 && together.itemsBytes > GROUP_BYTES_MAX) return false;
+      if (!memtables.hasRoom(together, queued.submission.operations)) return false;
       size = together;
       count += 1;
+      return true;
+    };
+    if (this.#waiting === undefined) {
+      for (const queued of this.#queue) if (!add(queued)) break;
+      this.#group = this.#queue.splice(0, count);
+    } else {
+      this.#group = overtakers(this.#queue, add);
+      const passing = new Set(this.#group);
+      if (count > 0) this.#queue = this.#queue.filter((queued) => !passing.has(queued));
     }
-    this.#group = this.#queue.splice(0, count);
     journal.entry.begin(size.itemsBytes);
     for (const { items } of this.#group)
       items.operations.forEach(({ key, value }, index) =>
@@ -332,10 +405,10 @@ export class GroupCommit {
     return this.#group;
   }
 
-  /** Group and queue are ordered, so everything before their first entry is settled. */
+  /** Group and queue are ordered, so everything before both their first entries is settled. */
   #settledPosition(): number {
-    const first = this.#group[0] ?? this.#queue[0];
-    return first === undefined ? this.#position : first.position - 1;
+    const next = this.#position + 1;
+    return Math.min(this.#group[0]?.position ?? next, this.#queue[0]?.position ?? next) - 1;
   }
 
   /** Accounts for transactions that have left the group or the queue, and wakes their waiters. */
@@ -350,4 +423,8 @@ export class GroupCommit {
       waiter.resolve();
     }
   }
+}
+
+function isDemanded(held: HeldLocks): boolean {
+  return [...held.values()].some((hold) => hold.isDemanded === true);
 }

@@ -239,6 +239,8 @@ export class ItemStore {
       journal: this.#journal,
       memtables: this.#memtables,
       turn,
+      clock: ports.clock,
+      space: ports.space,
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
       checkCommitted: () => ports.checkCommitted(),
       cut: () => ports.cut?.() ?? 0,

@@ -13,7 +13,7 @@ import { type Clock, invariant } from "@holdfast/environment";
 import { CHUNK_BLOCKS } from "@holdfast/segment";
 import { type Journal, entryItemsBytesMax } from "./journal.ts";
 import { entrySizeBlocks } from "./journal-format.ts";
-import type { StorePorts } from "./ports.ts";
+import type { StoreExtent, StorePorts } from "./ports.ts";
 
 /** A half that was filled in less than this was too short: with one write a second it lasts for minutes. */
 const FILLED_SOON_MS = 60_000;
@@ -24,7 +24,7 @@ const GROW_AGAIN_MS = 60_000;
 /** Options of {@link JournalSize}. */
 export interface JournalSizeOptions {
   readonly journal: Journal;
-  readonly ports: Pick<StorePorts, "moveJournal" | "resizeJournal">;
+  readonly ports: Pick<StorePorts, "moveJournal" | "moveJournalTo" | "resizeJournal">;
   readonly clock: Pick<Clock, "now">;
   /** Length that halves grow to. */
   readonly halfBlocksMax: number;
@@ -114,15 +114,27 @@ export class JournalSize {
   /**
    * Makes the present half, which is still empty, long enough for an entry with `itemsBytes` of items.
    *
+   * @returns Blocks of the run that must be taken first, for {@link moveTo}; 0 if the half is long enough now.
    * @throws the error of a full volume.
    */
-  async growFor(itemsBytes: number): Promise<void> {
+  async growFor(itemsBytes: number): Promise<number> {
     const { journal, ports } = this.#options;
     const { epoch } = journal;
     if (entrySizeBlocks(itemsBytes) <= this.#options.halfBlocksMax) await this.#grow(epoch);
-    if (this.canHold(itemsBytes)) return;
+    if (this.canHold(itemsBytes)) return 0;
+    if (ports.moveJournalTo !== undefined) return entrySizeBlocks(itemsBytes);
     const moved = await ports.moveJournal?.(journal.half(epoch), entrySizeBlocks(itemsBytes));
     invariant(moved !== undefined, "only a journal that can move takes entries longer than its halves");
+    journal.moved(epoch, moved);
+    return 0;
+  }
+
+  /** Moves the present half, which is still empty, to a run that {@link growFor} has asked for. */
+  async moveTo(run: StoreExtent): Promise<void> {
+    const { journal, ports } = this.#options;
+    const { epoch } = journal;
+    const moved = await ports.moveJournalTo?.(journal.half(epoch), run);
+    invariant(moved !== undefined, "a run is taken only for a journal that can move there");
     journal.moved(epoch, moved);
   }
 

@@ -18,6 +18,7 @@ import { CHUNK_BLOCKS } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { ItemTable } from "./item-table.ts";
 import { Admission, type BlockNeed } from "./admission.ts";
+import { type BlockRequest, BlockWait } from "./block-wait.ts";
 import type { Journal } from "./journal.ts";
 import type { JournalSize } from "./journal-size.ts";
 import { type Writes, KeptDeletions } from "./kept-deletions.ts";
@@ -50,6 +51,9 @@ const REST_MS = 30_000;
 
 /** Most journal blocks that a store at rest writes in that time. */
 const RESTING_BLOCKS = 32;
+
+/** How long a transaction waits for blocks in the turn, in milliseconds. A server that has blocks answers sooner. */
+const IN_TURN_MS_MAX = 100;
 
 /** What the memtables work with. */
 export interface MemtableOptions {
@@ -122,6 +126,10 @@ export class Memtables {
   #frozen: Frozen | undefined;
   /** True while a transaction waits for blocks in the turn: no group is half done then. */
   #isAdmitting = false;
+  /** The newest wait for blocks, until its request is answered. */
+  #wait: BlockWait | undefined;
+  /** A run that was taken to make the journal long enough for the first transaction. */
+  #run: StoreExtent | undefined;
   #cancelDeletions: Cancel | undefined;
   #cancelRest: Cancel | undefined;
   /** The journal's count of written blocks at the last check. */
@@ -207,7 +215,7 @@ export class Memtables {
    */
   async writeOut(): Promise<number> {
     const { journal, turn } = this.#options;
-    if (this.#isResting && !this.#isAdmitting) await this.#shrinkJournal();
+    if (this.#isResting && !this.#isAwaitingBlocks) await this.#shrinkJournal();
     const isWorthwhile =
       this.#active.tombstoneCount > 0 || blocksToWrite(itemsBytesOf(this.#active)) >= WORTHWHILE_BLOCKS;
     if (isWorthwhile && this.#frozen === undefined) {
@@ -217,7 +225,7 @@ export class Memtables {
     }
     await this.#frozen?.recorded;
     // A transaction that waits for blocks has collected some.
-    if (this.#isAdmitting) return Number.POSITIVE_INFINITY;
+    if (this.#isAwaitingBlocks) return Number.POSITIVE_INFINITY;
     return this.#active.rowCount === 0 && this.#frozen === undefined ? 0 : this.#neededBlocks(0);
   }
 
@@ -249,11 +257,11 @@ export class Memtables {
     );
   }
 
-  #admit(entry: EntrySize, writes: Writes): Promise<void> {
+  #admit(entry: EntrySize, writes: Writes, isWanted: () => boolean): Promise<void> {
     const { itemsBytes, isDeletesOnly } = entry;
-    if (!isDeletesOnly) return this.#admission.admit(() => this.#need(entry));
+    if (!isDeletesOnly) return this.#admission.admit(() => this.#need(entry), isWanted);
     return this.#admission.askUntil(
-      () => this.#mayDelete(itemsBytes, writes),
+      () => !isWanted() || this.#mayDelete(itemsBytes, writes),
       () => this.keptDeletions.reserve(this.#neededBlocks(itemsBytes), writes),
     );
   }
@@ -269,30 +277,76 @@ export class Memtables {
    * Makes room in the journal for the items of an entry, waiting for a flush if necessary, and reserves blocks for them. The caller holds
    * the turn.
    *
+   * @returns A wait for blocks that lasts. The caller gives up the turn until it is over, and then calls again.
    * @throws the error of a full volume, after repeated refusals.
    */
-  async makeRoom(entry: EntrySize, writes: Writes): Promise<void> {
+  async makeRoom(entry: EntrySize, writes: Writes): Promise<BlockWait | undefined> {
     const { itemsBytes, isDeletesOnly } = entry;
     while (!this.hasRoom(entry, writes)) {
+      let wait: BlockWait | undefined;
       if (this.#hasJournalRoom(itemsBytes, isDeletesOnly))
-        await this.#awaitBlocks(() => this.#admit(entry, writes));
+        wait = await this.#waitBriefly((isWanted) => this.#admit(entry, writes, isWanted));
       else if (this.#frozen !== undefined) await this.#shortage.awaitFlushBriefly(this.#frozen.recorded);
-      else if (this.#active.rowCount === 0)
-        await this.#awaitBlocks(() => this.#options.size.growFor(itemsBytes));
+      else if (this.#active.rowCount === 0) wait = await this.#growJournal(itemsBytes);
       else this.#freeze();
+      if (wait !== undefined) return wait;
     }
+    this.#returnRun();
+    return undefined;
+  }
+
+  /** Takes one step towards a journal half that is long enough for `itemsBytes`. */
+  async #growJournal(itemsBytes: number): Promise<BlockWait | undefined> {
+    const { size, ports } = this.#options;
+    const run = this.#run;
+    this.#run = undefined;
+    if (run !== undefined) {
+      await this.#inTurn(() => size.moveTo(run));
+      return undefined;
+    }
+    const blocks = await this.#inTurn(() => size.growFor(itemsBytes));
+    if (blocks === 0) return undefined;
+    return await this.#waitBriefly(async (isWanted) => {
+      if (!isWanted()) return;
+      const taken = await ports.space.takeRun?.(blocks);
+      invariant(taken !== undefined, "a journal that moves to runs has a pool that gives them");
+      if (isWanted()) this.#run = taken;
+      else ports.space.put(taken);
+    });
+  }
+
+  #returnRun(): void {
+    if (this.#run !== undefined) this.#options.ports.space.put(this.#run);
+    this.#run = undefined;
+  }
+
+  get #isAwaitingBlocks(): boolean {
+    return this.#isAdmitting || this.#wait?.isOver === false;
+  }
+
+  /** Returns the wait if it is not over within {@link IN_TURN_MS_MAX}. */
+  async #waitBriefly(request: BlockRequest): Promise<BlockWait | undefined> {
+    const wait = new BlockWait(request, this.#wait?.answered);
+    this.#wait = wait;
+    void wait.answered.finally(() => {
+      if (this.#wait === wait) this.#wait = undefined;
+    });
+    await this.#inTurn(() => wait.pause(this.#options.ports.clock, IN_TURN_MS_MAX));
+    wait.check();
+    return wait.isOver ? undefined : wait;
   }
 
   /** In the turn: the transaction that {@link makeRoom} worked for was refused or cancelled. */
   async giveUpRoom(): Promise<void> {
     const { size, journal } = this.#options;
+    this.#returnRun();
     if (this.#active.rowCount === 0 && this.#frozen === undefined) await size.cutBack(journal.epoch);
   }
 
-  async #awaitBlocks(wait: () => Promise<void>): Promise<void> {
+  async #inTurn<T>(wait: () => Promise<T>): Promise<T> {
     this.#isAdmitting = true;
     try {
-      await wait();
+      return await wait();
     } finally {
       this.#isAdmitting = false;
     }

@@ -20,6 +20,8 @@ import type { WatchPorts } from "./watch/ports.ts";
 export interface StoreLockHold {
   /** The grant's number: the `seq` of what is written under it. */
   readonly writeSeq: bigint;
+  /** True while another member waits for this lock. */
+  readonly isDemanded?: boolean;
   release(): void;
 }
 
@@ -95,6 +97,12 @@ export interface StorePool extends StoreSpace {
    * Without this method no deletion reserves blocks.
    */
   ensureForDeletions?(blocks: number, datasets: readonly bigint[]): Promise<"ensured" | "needless">;
+  /**
+   * Asks the server, without waiting for space, whether a request of this member waits there because the volume is full.
+   *
+   * @throws an error with code `ERR_HOLDFAST_NO_SPACE` if so.
+   */
+  checkShortage?(): Promise<void>;
   /** Returns all blocks beyond `keptBlocks`. Called when the store writes little. */
   release?(keptBlocks: number): Promise<void>;
 }
@@ -154,6 +162,8 @@ export interface StorePorts extends RetiredOptions {
    * @throws an error with code `ERR_HOLDFAST_NO_SPACE` when there is no such place now: it is tried again.
    */
   moveJournal?(half: JournalHalf, lengthBlocks?: number): Promise<JournalHalf>;
+  /** Like {@link moveJournal}, to a run of {@link StoreSpace.takeRun}. With it, other writes go on while such a run is waited for. */
+  moveJournalTo?(half: JournalHalf, run: StoreExtent): Promise<JournalHalf>;
   /**
    * Gives half the journal, of which no item is needed, about another length: a shorter one where it is, a longer one elsewhere.
    * The store can do without, so it neither waits for blocks nor takes them where they are scarce.

@@ -18,6 +18,8 @@ export type HeldLocks = ReadonlyMap<CachedRange, StoreLockHold>;
 /** Operations with their locks. */
 export interface LockedTransaction extends Pick<Submission, "operations" | "seqs" | "itemsBytes" | "lean"> {
   readonly held: HeldLocks;
+  /** Locks that the caller holds for it instead, and releases itself. */
+  readonly borrowed?: readonly HeldLocks[];
 }
 
 /**
@@ -102,6 +104,7 @@ export function submit(
       itemsBytes: transaction.itemsBytes,
       isDeletesOnly: transaction.operations.every((write) => write.value === undefined),
       lean: transaction.lean,
+      locks: transaction.borrowed ?? [transaction.held],
       done(error?: HoldfastError) {
         isDone = true;
         unwatch?.();

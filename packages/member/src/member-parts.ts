@@ -387,6 +387,7 @@ export class MemberParts {
         spareBlocks: (extents) => this.#spared.replace(extents),
         checkCommitted: () => this.#checkCommitted(),
         moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
+        moveJournalTo: (half, run) => journal.moveTo(half, run),
         resizeJournal: (half, lengthBlocks) => journal.resize(half, lengthBlocks),
         recordSegments: (segments, journalEpoch) => this.#recordSegments(segments, journalEpoch),
         nextSegmentId: () => this.#nextSegmentId(),

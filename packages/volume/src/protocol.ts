@@ -60,6 +60,7 @@ export const Command = {
   measureDevice: 143,
   grown: 144,
   drained: 160,
+  checkShortage: 171,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */

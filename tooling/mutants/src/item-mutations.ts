@@ -38,4 +38,15 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
       },
     ],
   },
+  {
+    rule: "order-under-one-lock",
+    omission: "a write passes an earlier one that waits for space under the same lock",
+    edits: [
+      {
+        file: "packages/item-store/src/overtaking.ts",
+        text: "blocked.has(name)",
+        replacement: "false",
+      },
+    ],
+  },
 ];

@@ -218,7 +218,11 @@ export class Rounds {
       seqs.push(...write.seqs);
     }
     const transaction = logs.withRows({ operations, seqs, itemsBytes, held: new Map() }, accepted);
-    const committed = submit(commits, transaction, undefined);
+    const committed = submit(
+      commits,
+      { ...transaction, borrowed: accepted.map(({ held }) => held) },
+      undefined,
+    );
     watches.touched(operations);
     try {
       await committed;

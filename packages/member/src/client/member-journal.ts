@@ -40,7 +40,7 @@ export class MemberJournal {
    * @throws {@link NoSpaceError} `ERR_HOLDFAST_NO_SPACE` when no free run is long enough.
    */
   async move(half: JournalHalf, lengthBlocks: number = half.lengthBlocks): Promise<JournalHalf> {
-    return await this.#moveTo(half, await this.#options.space.takeRun(lengthBlocks));
+    return await this.moveTo(half, await this.#options.space.takeRun(lengthBlocks));
   }
 
   /** Resizes a half whose items are no longer needed. If blocks are scarce, it grows less or not at all. */
@@ -48,11 +48,11 @@ export class MemberJournal {
     const { space, restingBlocks = 0 } = this.#options;
     if (lengthBlocks < half.lengthBlocks) {
       const cut = { start: half.start, lengthBlocks: Math.max(lengthBlocks, restingBlocks) };
-      return cut.lengthBlocks < half.lengthBlocks ? await this.#moveTo(half, cut) : half;
+      return cut.lengthBlocks < half.lengthBlocks ? await this.moveTo(half, cut) : half;
     }
     const longer = await space.takeOptional(lengthBlocks);
     if (longer !== undefined && longer.lengthBlocks > half.lengthBlocks)
-      return await this.#moveTo(half, longer);
+      return await this.moveTo(half, longer);
     if (longer !== undefined) space.put(longer);
     return half;
   }
@@ -75,7 +75,8 @@ export class MemberJournal {
     }
   }
 
-  async #moveTo(half: JournalHalf, to: JournalHalf): Promise<JournalHalf> {
+  /** Moves such a half to blocks that were taken from the pool, or cuts it in place. */
+  async moveTo(half: JournalHalf, to: JournalHalf): Promise<JournalHalf> {
     const { space, link, log } = this.#options;
     await link.operation(Command.moveJournal, (operation) =>
       MoveJournalRequest.encode({ ...operation, from: half.start, to }),

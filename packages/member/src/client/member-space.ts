@@ -6,8 +6,10 @@ import type { Extent, MemberPool } from "@holdfast/alloc-extent";
 import { type Logger, Mutex } from "@holdfast/environment";
 import {
   Command,
+  EMPTY_BODY,
   ExtentMessage,
   type Operation,
+  OperationRefusedError,
   SnapshotCommand,
   TakeExtentRequest,
   TakeForDeletionsRequest,
@@ -158,6 +160,17 @@ export class MemberSpace {
           throw new NoSpaceError(missing, "a large write, in one run", this.#shortage);
       }
     });
+  }
+
+  /** @throws {@link NoSpaceError} if a request of this member waits at the server because the volume is full. */
+  async checkShortage(): Promise<void> {
+    try {
+      await this.#link.operation(Command.checkShortage, () => EMPTY_BODY);
+    } catch (error) {
+      if (error instanceof NoSpaceError) throw new NoSpaceError(0, "this write", error.code);
+      // A question that got no answer proves no shortage.
+      if (!(error instanceof OperationRefusedError)) throw error;
+    }
   }
 
   /** Puts blocks back into the pool. No write to them may be in flight. */

@@ -369,6 +369,10 @@ class Hold implements LockHold {
     this.#lock = lock;
   }
 
+  get isDemanded(): boolean {
+    return this.#lock.demands.length > 0;
+  }
+
   release(): void {
     invariant(!this.#isReleased, "a lock is released exactly once");
     this.#isReleased = true;

@@ -13,6 +13,8 @@ export interface LockHold {
   readonly mode: LockMode;
   /** The fencing token: of this WRITE grant, or of the last write grant known when READ was granted (0 if none). */
   readonly writeSeq: bigint;
+  /** True while the server waits for this lock to be given up. */
+  readonly isDemanded?: boolean;
   /** Ends the use. Exactly once: a second call is a broken invariant. */
   release(): void;
 }

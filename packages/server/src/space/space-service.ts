@@ -45,11 +45,14 @@ export class SpaceService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [Command.takeExtent, (rid, body) => this.take(rid, body)],
     [SnapshotCommand.takeForDeletions, (rid, body) => this.#takeForDeletions(rid, body)],
+    [Command.checkShortage, (rid) => this.#checkShortage(rid)],
     [Command.giveExtents, (rid, body) => this.give(rid, body)],
     [Command.moveJournal, (rid, body) => this.moveJournal(rid, body)],
   ]);
   readonly #options: SpaceServiceOptions;
   readonly #operations: Operations;
+  /** The requests that wait for space, each with the refusal of its latest attempt. */
+  readonly #waiting: Map<object, { readonly rid: bigint; readonly shortage: NoSpaceError }> = new Map();
 
   constructor(options: SpaceServiceOptions) {
     this.#options = options;
@@ -73,10 +76,30 @@ export class SpaceService implements Service {
       }
     };
     // A member that needs the remainders of several chunks waits for one round of reclaiming in total.
-    const taking = withSpace(compactor, request.leastBlocks > 0, () =>
+    const taking = this.#withSpace(rid, request.leastBlocks > 0, () =>
       orRest(take(), () => compactor.isReclaimFutile),
     );
     return await orRest(taking, () => true);
+  }
+
+  /** {@link withSpace}, noting the wait for `#checkShortage`. */
+  async #withSpace<T>(rid: bigint, isForFlush: boolean, change: () => Promise<T>): Promise<T> {
+    const attempt = (): Promise<T> =>
+      change().catch((error: unknown) => {
+        if (error instanceof NoSpaceError) this.#waiting.set(attempt, { rid, shortage: error });
+        throw error;
+      });
+    try {
+      return await withSpace(this.#options.compactor, isForFlush, attempt);
+    } finally {
+      this.#waiting.delete(attempt);
+    }
+  }
+
+  /** Refuses at once for a request of this member that waits for space. That request goes on. */
+  async #checkShortage(rid: bigint): Promise<Uint8Array> {
+    for (const waiting of this.#waiting.values()) if (waiting.rid === rid) throw waiting.shortage;
+    return EMPTY_BODY;
   }
 
   async #grantSome(trees: VolumeTrees, rid: bigint, request: TakeExtentRequest): Promise<Uint8Array> {
@@ -118,7 +141,7 @@ export class SpaceService implements Service {
 
   #takeForDeletions(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const request = TakeForDeletionsRequest.decode(body);
-    return withSpace(this.#options.compactor, false, () =>
+    return this.#withSpace(rid, false, () =>
       this.#operations.once(rid, request, async (trees) => {
         const hasRoom = (await trees.roomFor("data")) > 0;
         if (!hasRoom && !(await trees.datasets.bases.hasAny(request.datasets))) return EMPTY_BODY;
