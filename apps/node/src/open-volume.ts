@@ -83,6 +83,7 @@ import {
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import { defaultCacheBytes } from "./cache-size.ts";
 import { checkOpenDevice } from "./checking/check-volume.ts";
+import { proofOfCopy } from "./copy-proof.ts";
 import { processesBeside } from "./device-holders.ts";
 import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./growing/grow-options.ts";
 import { hostEvidence, type HostOptions, isOneHost } from "./host-evidence.ts";
@@ -535,11 +536,6 @@ function warnProcess(message: string, code: string): void {
   process.emitWarning(visible(message), { type: "HoldfastWarning", code });
 }
 
-/** One kernel serves all local users of such a file. A disk that looks local may be a guest's, with its host's cache in front of it. */
-function isLocalFile({ isLocal, identity }: OpenedBlockDevice): boolean {
-  return isLocal && !identity.startsWith("disk:");
-}
-
 /** When an opening is given up. */
 interface OpeningLimit {
   /** By the clock of this process; `Infinity`: never. */
@@ -594,7 +590,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       processes: processesBeside(device, superBlock, processes),
       ...(sockets === undefined ? {} : { sockets }),
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
-      isCopyOf: (server) => options.isCopy === true || (isLocalFile(device) && server.isDeviceLocal),
+      isCopyOf: options.isCopy === true ? () => true : await proofOfCopy(device, processes.own),
       machineId: await readMachineId(),
       storeLimits: { cacheBytes: options.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },
       name: options.name ?? defaultName(),
