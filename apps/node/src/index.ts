@@ -168,6 +168,9 @@ export type {
   Finding,
 } from "@holdfast/check";
 export { checkVolume } from "./checking/check-volume.ts";
+export type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
+export type { DamageStatus, DatasetLoss, SkippedDamage } from "@holdfast/member";
+export type { LostItems } from "@holdfast/item-store";
 export type { GrowOptions, GrowReport } from "./growing/grow-options.ts";
 export { type MakeVolumeOptions, makeVolume } from "./make-volume.ts";
 export { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "./restore-volume.ts";

@@ -82,6 +82,7 @@ import {
 } from "@holdfast/member";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import { defaultCacheBytes } from "./cache-size.ts";
+import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
 import { checkOpenDevice } from "./checking/check-volume.ts";
 import { proofOfCopy } from "./copy-proof.ts";
 import { processesBeside } from "./device-holders.ts";
@@ -404,7 +405,22 @@ export class Volume implements AsyncDisposable {
   /** Verifies every reference, checksum and block while all members go on; see {@link checkVolume}. */
   async check(options?: CheckOptions | AbortSignal): Promise<CheckReport> {
     if (this.#closing !== undefined) throw new ClosedError();
-    return await checkOpenDevice(this.#device, options);
+    const report = await checkOpenDevice(this.#device, options);
+    const blocks = report.findings.flatMap(({ part, block = [] }) => (part === "segment" ? block : []));
+    // The report stands if this member cannot tell its server.
+    if (blocks.length > 0 && this.#member instanceof Member)
+      await Promise.allSettled([this.#member.damage.reportAt(blocks)]);
+    return report;
+  }
+
+  /** Checks the volume, gives up what damaged blocks have lost, and lists it; see docs/operations/damage.md. All members go on. */
+  async repair(options?: RepairOptions | AbortSignal): Promise<RepairReport> {
+    if (this.#closing !== undefined) throw new ClosedError();
+    const { repairVolume } = await import("./repairing/repair-volume.ts");
+    return await repairVolume(
+      { member: this.#joined(), check: (own) => checkOpenDevice(this.#device, own) },
+      options,
+    );
   }
 
   /**

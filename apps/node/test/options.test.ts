@@ -53,7 +53,7 @@ const ITEMS: Rows = {
 
 const VOLUME: Rows = {
   ...rows(
-    "backup check datasetInfos datasets endpoint grow locks objectStores overview space statfs status",
+    "backup check datasetInfos datasets endpoint grow locks objectStores overview repair space statfs status",
     after(),
   ),
   ...rows("createDataset leader lock tryLock", after("other")),
@@ -90,7 +90,7 @@ const ACCESS: Rows = {
 };
 
 /** These refuse every unknown option. */
-const FINAL = /^(deleteRange|destroy|drop|rollback)/;
+const FINAL = /^(deleteRange|destroy|drop|repair|rollback)/;
 
 /** These wait for nothing, or end their handle. */
 const WITHOUT_ROW = new Set(["as", "close", "constructor", "itemOwner", "report", "tryGet"]);
@@ -163,7 +163,12 @@ async function faultsOf(
       faults.push(`${method} has no row`);
       continue;
     }
-    const unknown = ["dryRun", "olderThan", "onlyIf", ...(FINAL.test(method) ? ["comment"] : [])];
+    const unknown = [
+      ...(method === "repair" ? [] : ["dryRun"]),
+      "olderThan",
+      "onlyIf",
+      ...(FINAL.test(method) ? ["comment"] : []),
+    ];
     const trials: readonly (readonly [string, object, string])[] = [
       ["a bare signal", signal, "CancelledError"],
       ["{ signal }", { signal }, "CancelledError"],

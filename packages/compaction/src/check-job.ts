@@ -47,6 +47,8 @@ function faultOf(job: CompactionJob): string | undefined {
   if (job.past?.bases.some(({ snapshots, all }) => !areRising(snapshots) || !areRising(all)) === true)
     return "the cuts of its bases do not rise";
   if (isOfGroup && !isOfOneGroup(job)) return "old versions are rewritten one group at a time";
+  if (job.lostCount !== undefined && !(job.isRewrite && job.isUpkeep === true && upper.length === 1))
+    return "a repair rewrites one segment";
   if (job.isRewrite) return faultOfRewrite(job);
   if (newer.length > 0) return "only a rewrite has newer segments beside it";
   if (job.isMove) return faultOfMove(job);

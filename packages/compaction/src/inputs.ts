@@ -22,6 +22,7 @@ const BY_AGE = { dropTombstones: false, isByAge: true };
 
 /** The newest version of each key in the inputs. */
 export function mergeInputs(job: CompactionJob, ports: CompactionPorts): MergedCursor {
+  if (ports.input !== undefined) return mergeCursors([ports.input], BY_AGE);
   const mayOverlap = job.upperLevel === 0 || job.upperLevel === ASIDE_LEVEL;
   const runs = [...(mayOverlap ? job.upper.map((ref) => [ref]) : [job.upper]), job.lower];
   return mergeCursors(

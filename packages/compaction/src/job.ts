@@ -53,6 +53,8 @@ export interface CompactionJob extends Omit<CompactionPlan, "outputBlocks" | "ne
   readonly outputs: readonly CompactionOutput[];
   /** Needed if a segment that it reads has cuts. */
   readonly past?: JobPast | undefined;
+  /** Set for the repair of its one segment: the rows that it gives up (damage/repair.ts). */
+  readonly lostCount?: number | undefined;
 }
 
 /** Layout of a job on the wire. */
@@ -69,6 +71,7 @@ export const CompactionJob: MessageCodec<CompactionJob> = message("CompactionJob
   outputs: array(CompactionOutput, JOB_OUTPUTS_MAX),
   isUpkeep: optional(bool),
   past: optional(JobPast),
+  lostCount: optional(uint),
 });
 
 /** Where a merge ended before its inputs did. Those that begin there or later stay as they are. */

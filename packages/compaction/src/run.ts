@@ -5,7 +5,7 @@
  * the blocks granted with the job, so a worker may stop at any instruction.
  */
 import type { BlockDevice, Clock } from "@holdfast/environment";
-import { KeyProbe, SegmentReader, noPosition, sinceAt } from "@holdfast/segment";
+import { type ItemCursor, KeyProbe, SegmentReader, noPosition, sinceAt } from "@holdfast/segment";
 import { compareBytes } from "@holdfast/wire-format";
 import { checkJob } from "./check-job.ts";
 import { CompactionSpaceError } from "./errors.ts";
@@ -32,6 +32,8 @@ export interface CompactionPorts {
   readonly clock: Clock;
   /** Aborts the work; nothing is in flight when the call has failed. */
   readonly signal?: AbortSignal;
+  /** Read in place of the segment of a repair. */
+  readonly input?: ItemCursor;
 }
 
 /**

@@ -3,6 +3,7 @@
  * error.
  */
 import { firstCause, HoldfastError } from "@holdfast/environment";
+import { lostItemsText, lostRowsOf } from "./damage/lost-items.ts";
 import { LIFETIME_BYTES } from "@holdfast/segment";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 
@@ -151,7 +152,7 @@ export class JournalDamagedError extends HoldfastError<
   }
 }
 
-/** Segments of the newest manifest cannot be read although the manifest is current. */
+/** A read needs a damaged part of a segment that the newest manifest has. */
 export class ManifestDamagedError extends HoldfastError<
   "ERR_HOLDFAST_MANIFEST_DAMAGED",
   { readonly version: bigint }
@@ -160,7 +161,7 @@ export class ManifestDamagedError extends HoldfastError<
     super(
       "ERR_HOLDFAST_MANIFEST_DAMAGED",
       "corruption",
-      `manifest ${version} is the newest and names a segment that is not on the device; "holdfast check" names the damaged keys`,
+      `the volume is damaged${damageText(options?.cause)}; "holdfast check" names the damaged keys, and "holdfast repair" gives them up`,
       { version },
       options,
     );
@@ -187,4 +188,10 @@ export class StoreClosedError extends HoldfastError<"ERR_HOLDFAST_STORE_CLOSED",
   constructor() {
     super("ERR_HOLDFAST_STORE_CLOSED", "usage", "the item store is closed", {});
   }
+}
+
+function damageText(cause: unknown): string {
+  const items = lostRowsOf(cause)?.items;
+  const keys = items === undefined ? "" : `, which concerns ${lostItemsText(items)}`;
+  return cause instanceof Error ? `: ${cause.message}${keys}` : "";
 }

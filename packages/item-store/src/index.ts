@@ -166,3 +166,6 @@ export { BOOKMARKS_MAX, HOLDS_MAX, SNAPSHOT_DATASETS_MAX, SNAPSHOTS_MAX } from "
 export type * from "./restoring/types.ts";
 export { CallMeter, type EndedCall } from "./metering/call-meter.ts";
 export * from "./metering/tally.ts";
+export { type LostItems, lostItemsText } from "./damage/lost-items.ts";
+export { lostItemsOf } from "./damage/user-keys.ts";
+export { shownKey } from "./values/shown-key.ts";

@@ -194,6 +194,7 @@ export class ItemStore {
       device,
       fsid,
       budget: this.#budget,
+      onSuspect: (segment) => ports.reportDamage?.(segment),
       isListed: (ref) => ports.manifest().view.has?.(ref) ?? true,
     });
     const lifetimes = new Lifetimes({

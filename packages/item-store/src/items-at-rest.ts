@@ -67,7 +67,7 @@ export class ItemsAtRest {
   /** The value of a key, undefined if there is none. */
   async get(key: Key): Promise<Uint8Array | undefined> {
     const { view } = this.#options.manifest;
-    const value = await this.#confirmed(() => this.#segments.get(key, view.sourcesFor(key)));
+    const value = await this.#confirmed(() => this.#segments.get(key, view));
     return value && copyBytes(value);
   }
 

@@ -1,9 +1,10 @@
 /*
  * The readers of the segments in use. Their indexes stay within the budget, by second chance; those of merged segments leave early.
  */
-import type { BlockDevice } from "@holdfast/environment";
-import { SegmentReader, type SegmentRef } from "@holdfast/segment";
+import { type PositionedCursor, SegmentReader, type SegmentRef, isBadRead } from "@holdfast/segment";
+import type { KeyRange } from "@holdfast/wire-format";
 import type { CacheBudget } from "./cache-budget.ts";
+import { DamagedSegments, type DamagedSegmentsOptions } from "./damage/damaged-segments.ts";
 
 /** Memory of a reader's objects, about. */
 const READER_BYTES = 1280;
@@ -12,9 +13,7 @@ const READER_BYTES = 1280;
 const SWEEP_READERS_MIN = 16;
 
 /** Where segments are read. */
-export interface OpenSegmentsOptions {
-  readonly device: BlockDevice;
-  readonly fsid: bigint;
+export interface OpenSegmentsOptions extends DamagedSegmentsOptions {
   readonly budget: CacheBudget;
   /** False if the newest manifest does not have this segment. */
   readonly isListed?: (ref: SegmentRef) => boolean;
@@ -27,6 +26,7 @@ interface Opened {
 
 /** The readers. */
 export class OpenSegments {
+  readonly damage: DamagedSegments;
   readonly #options: OpenSegmentsOptions;
   readonly #opened: Map<bigint, Opened> = new Map();
   readonly #opening: Map<bigint, Promise<SegmentReader>> = new Map();
@@ -34,6 +34,7 @@ export class OpenSegments {
 
   constructor(options: OpenSegmentsOptions) {
     this.#options = options;
+    this.damage = new DamagedSegments(options);
   }
 
   /** The reader of a segment if it is open. */
@@ -48,6 +49,14 @@ export class OpenSegments {
     const opening = this.#opening.get(ref.id) ?? this.#open(ref).finally(() => this.#opening.delete(ref.id));
     this.#opening.set(ref.id, opening);
     return opening;
+  }
+
+  /** The rows of a range that can be read, for a witness of damage. */
+  async readableRows(ref: SegmentRef, range: KeyRange): Promise<PositionedCursor> {
+    const reader = this.find(ref) ?? (await this.open(ref));
+    return reader.cursor(range, false, (_, error) =>
+      isBadRead(error) ? Promise.resolve(undefined) : Promise.reject(error),
+    );
   }
 
   /** Closes the reader of a segment, if there is one. Those who use it can go on. */
@@ -65,7 +74,9 @@ export class OpenSegments {
 
   async #open(ref: SegmentRef): Promise<SegmentReader> {
     const { device, fsid, budget } = this.#options;
-    const reader = await SegmentReader.open(device, fsid, ref, budget.blocks);
+    const reader = await SegmentReader.open(device, fsid, ref, budget.blocks).catch((error: unknown) =>
+      this.damage.rebuilt(ref, error),
+    );
     if (this.#opened.size >= this.#sweepAtCount) this.#sweep();
     this.#makeRoom(sizeOf(reader));
     this.#opened.set(ref.id, { reader, isUsed: false });

@@ -173,6 +173,8 @@ export interface StorePorts extends RetiredOptions {
   resizeJournal?(half: JournalHalf, lengthBlocks: number): Promise<JournalHalf>;
   /** Commits level-0 segments and the epoch that they hold, exactly once; afterwards {@link manifest} has them. */
   recordSegments(segments: readonly SegmentRef[], journalEpoch: bigint): Promise<void>;
+  /** A segment is not what was written. It is damaged if the newest manifest has it. */
+  reportDamage?(segment: bigint): void;
   /** Identity for a new segment; rises. */
   nextSegmentId(): bigint;
   /** The server's term, for the seals of what is written. */

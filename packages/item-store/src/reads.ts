@@ -20,7 +20,7 @@ import type { CachedRange } from "./lock-ranges.ts";
 import type { Memtables } from "./memtables.ts";
 import type { StorePorts } from "./ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
-import type { SegmentLookup } from "./segment-lookup.ts";
+import type { MemoryRows, SegmentLookup } from "./segment-lookup.ts";
 
 /** Manifests that one read goes through before it gives up and lets its caller try again. */
 const STALE_READS_MAX = 32;
@@ -41,6 +41,8 @@ export class Reads {
   readonly #cache: ReadCache;
   readonly #segments: SegmentLookup;
   readonly #deadlines: Deadlines;
+  readonly #memory: MemoryRows = (range) =>
+    this.#memtables.tables.map((table) => table.snapshot()(range, false));
 
   constructor({ ports, memtables, cache, segments, deadlines }: ReadSources) {
     this.#deadlines = deadlines;
@@ -70,7 +72,7 @@ export class Reads {
       const stamp = this.#cache.stamp;
       const { version, view } = this.#ports.manifest();
       try {
-        const value = await this.#segments.get(key, view.sourcesFor(key));
+        const value = await this.#segments.get(key, view, this.#memory);
         const newer = this.#remembered(key, range);
         if (newer !== UNKNOWN) return newer;
         this.#cache.add(key, value, range, stamp);

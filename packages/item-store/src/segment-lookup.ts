@@ -7,18 +7,24 @@ import {
   type ItemCursor,
   KeyProbe,
   type OpenCursor,
+  type SegmentReader,
   type SegmentRef,
   concatenateCursors,
 } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { DamagedSegments, Witness } from "./damage/damaged-segments.ts";
 import { OpenSegments, type OpenSegmentsOptions } from "./open-segments.ts";
 import type { StoreManifestView } from "./ports.ts";
 import { type Lookup, UNKNOWN } from "./read-cache.ts";
+
+/** Cursors over the rows in memory that are newer than all segments. */
+export type MemoryRows = (range: KeyRange) => readonly ItemCursor[];
 
 /** A walk over segments. */
 export interface SegmentWalk {
   readonly range: KeyRange;
   readonly isReverse: boolean;
+  readonly memory?: MemoryRows | undefined;
   /** Told of each segment when the walk gets there. */
   readonly reached?: (ref: SegmentRef) => void;
 }
@@ -44,17 +50,25 @@ export class SegmentLookup {
   }
 
   /**
-   * Looks `key` up in `sources`, newest first.
+   * Looks `key` up in the segments of a view, newest first.
    *
    * @throws {@link StaleSegmentError} `ERR_HOLDFAST_SEGMENT_STALE` when the manifest is out of date.
    */
-  async get(key: Key, sources: readonly SegmentRef[]): Promise<Uint8Array | undefined> {
-    for (const ref of sources) {
-      const reader = this.#readers.find(ref) ?? (await this.#readers.open(ref));
-      const known = reader.tryGet(this.#probe.set(key));
-      if (known === "absent") continue;
-      const item = known === "unread" ? await reader.get(key) : known;
-      if (item !== undefined) return item.value;
+  async get(key: Key, view: StoreManifestView, memory?: MemoryRows): Promise<Uint8Array | undefined> {
+    for (const ref of view.sourcesFor(key)) {
+      let reader: SegmentReader | undefined;
+      try {
+        reader = this.#readers.find(ref) ?? (await this.#readers.open(ref));
+        const known = reader.tryGet(this.#probe.set(key));
+        if (known === "absent") continue;
+        const item = known === "unread" ? await reader.get(key) : known;
+        if (item !== undefined) return item.value;
+      } catch (error) {
+        const range = { start: key, end: key };
+        const pass = this.#passFor(ref, view, { range, memory, isLookup: true });
+        // A lookup reads one block. If that one is sound, the failure has another cause.
+        if ((await pass(reader?.blocksIn(range, 0)[0], error)) !== undefined) throw error;
+      }
     }
     return undefined;
   }
@@ -62,7 +76,7 @@ export class SegmentLookup {
   /** Cursors, newest source first: one for each source of level 0, one for each deeper level. Segments are opened when they are reached. */
   cursors(view: StoreManifestView, walk: SegmentWalk): readonly ItemCursor[] {
     const runs = view.walksIn?.(walk.range, walk.isReverse) ?? runsOf(view, walk);
-    return runs.map((run) => concatenateCursors(this.#openers(run, walk)));
+    return runs.map((run) => concatenateCursors(this.#openers(run, view, walk)));
   }
 
   /** The open segments, which readers of snapshots share. */
@@ -76,13 +90,47 @@ export class SegmentLookup {
     else this.#readers.close(segment);
   }
 
-  *#openers(run: Iterable<SegmentRef>, { range, isReverse, reached }: SegmentWalk): Generator<OpenCursor> {
+  *#openers(run: Iterable<SegmentRef>, view: StoreManifestView, walk: SegmentWalk): Generator<OpenCursor> {
+    const { range, isReverse, reached } = walk;
     for (const ref of run)
       yield () => {
         reached?.(ref);
-        const cursor = this.#readers.find(ref)?.cursor(range, isReverse);
-        return cursor ?? this.#readers.open(ref).then((reader) => reader.cursor(range, isReverse));
+        const pass = this.#passFor(ref, view, walk);
+        return (
+          this.#readers.find(ref)?.cursor(range, isReverse, pass) ??
+          this.#readers.open(ref).then(
+            (reader) => reader.cursor(range, isReverse, pass),
+            (error: unknown) => pass(undefined, error).then(() => concatenateCursors([])),
+          )
+        );
       };
+  }
+
+  /** Each row in memory or in an earlier source of the view replaces a lost one. A lookup has passed those already, and would miss a later row. */
+  #passFor(
+    ref: SegmentRef,
+    view: StoreManifestView,
+    {
+      range,
+      memory,
+      isLookup = false,
+    }: Pick<SegmentWalk, "range" | "memory"> & { readonly isLookup?: boolean },
+  ): ReturnType<DamagedSegments["passFor"]> {
+    const witnessesIn = (gap: KeyRange): readonly Witness[] => {
+      const sources = view.sourcesIn(gap);
+      const newer = sources.slice(
+        0,
+        Math.max(
+          0,
+          sources.findIndex(({ id }) => id === ref.id),
+        ),
+      );
+      return [
+        ...(memory?.(gap) ?? []).map((rows) => () => rows),
+        ...newer.map((other) => () => this.#readers.readableRows(other, gap)),
+      ].map((open) => ({ open, replaces: () => !isLookup }));
+    };
+    return this.#readers.damage.passFor({ ref, range, witnessesIn });
   }
 }
 

@@ -212,3 +212,5 @@ export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
 export type { Receiving } from "./receiving/receiving.ts";
 export type * from "./receiving/types.ts";
 export { EndedMembers } from "./draining/ended-members.ts";
+export type { DamageStatus, DatasetLoss, SegmentLoss } from "@holdfast/volume";
+export type { SkippedDamage } from "./backup/backup-types.ts";

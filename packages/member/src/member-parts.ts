@@ -45,6 +45,7 @@ import { RecordedServer } from "./client/recorded-server.ts";
 import { foreignVolume } from "./client/same-volume.ts";
 import { isForgotten } from "./client/farewell-check.ts";
 import { CompactionWorker } from "./client/compaction-worker.ts";
+import { DamageLink } from "./client/damage-link.ts";
 import { DatasetSweeper } from "./client/dataset-sweeper.ts";
 import { ItemOwners } from "./client/item-owners.ts";
 import { ManifestFollower } from "./client/manifest-follower.ts";
@@ -185,6 +186,7 @@ export class MemberParts {
   readonly worker: CompactionWorker;
   readonly directory: ServerDirectory;
   readonly monitoring: Monitoring;
+  readonly damage: DamageLink;
   readonly runs: MemberRuns;
   readonly sweeper: DatasetSweeper;
   readonly reign: Reign | undefined;
@@ -297,6 +299,7 @@ export class MemberParts {
     this.itemOwners = new ItemOwners(rid, this.link, log);
     this.lockRelay = new LockRelay(this.link.call, this.superBlock.key, options.cryptography);
     this.#manifest = new ManifestFollower(options, fsid, this.link);
+    this.damage = new DamageLink(this.link, this.#manifest);
     this.#spared = new SparedBlocks(this.link, this.#manifest);
     this.#sizes = this.geometry.sizes;
     const pool = new MemberPool(this.#sizes.pool);
@@ -314,6 +317,7 @@ export class MemberParts {
       link: this.link,
       log,
       merges: given.merges,
+      damage: this.damage,
     });
     this.#locks = this.#makeLocks();
     this.directory = new ServerDirectory(this.link, () => {
@@ -384,6 +388,7 @@ export class MemberParts {
         cut: () => link.cut,
         manifest: () => this.#manifest.current,
         refreshManifest: () => this.#manifest.refresh(),
+        reportDamage: (segment) => this.damage.report(segment),
         spareBlocks: (extents) => this.#spared.replace(extents),
         checkCommitted: () => this.#checkCommitted(),
         moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
@@ -416,6 +421,7 @@ export class MemberParts {
       link: this.link,
       doubtful: this.#writes.doubtful,
       refillBlocks: this.#sizes.pool.refillBlocks,
+      onDamage: (object) => this.damage.reportObject(object),
     });
     return this.#objects;
   }
@@ -583,6 +589,7 @@ export class MemberParts {
         onServer: (term) => {
           this.#unshared.reset();
           this.namedLocks.meet(term);
+          this.damage.meet();
           this.monitoring.meet({ term, rid: this.#serverAt?.rid ?? 0n });
         },
         onContact: (ask) => {

@@ -71,6 +71,7 @@ import {
   type VolumeSpace,
 } from "@holdfast/volume";
 import type { MergeRunner } from "./client/compaction-worker.ts";
+import type { DamageLink } from "./client/damage-link.ts";
 import type { Monitoring } from "./client/monitoring.ts";
 import { CloseTimeoutError, leaveInOrder, type LeavingStep } from "./leaving.ts";
 import type { ItemOwners } from "./client/item-owners.ts";
@@ -174,6 +175,8 @@ export class Member {
   readonly receiving: Receiving;
   /** The figures behind a status page. */
   readonly monitoring: Pick<Monitoring, "meter" | "servers" | "activity" | "inventory">;
+  /** The steps of a repair of segments. */
+  readonly damage: Pick<DamageLink, "reportAt" | "segmentsAt" | "isInSegment" | "examine" | "repair">;
   readonly #parts: MemberParts;
   readonly #catalog: Catalog;
   readonly #space: SpaceReader;
@@ -194,6 +197,7 @@ export class Member {
     this.sessionOwners = parts.itemOwners;
     this.ending = parts.ending.signal;
     this.monitoring = parts.monitoring;
+    this.damage = parts.damage;
     this.receiving = parts.runs.receiving;
     this.#catalog = new Catalog(store, parts.log);
   }

@@ -90,8 +90,8 @@ export const ENTRY_CHECKSUM = 8;
 /** In an entry: the greatest cut in the block's rows; 0 if they hold none. */
 export const ENTRY_CUT_MAX = 12;
 
-/** The byte behind the {@link SegmentFooter} in the footer block. Format 1 has none. */
-export const SEGMENT_VERSION = 2;
+/** The last byte in the footer block. Format 1 has none; format 2 lacks the digest of the keys before it. */
+export const SEGMENT_VERSION = 3;
 
 /** A run of 4 KiB blocks on the device. */
 export interface SegmentExtent extends BlockExtent {}
@@ -183,7 +183,7 @@ export const SegmentFooter: StructCodec<SegmentFooter> = extended(
 export const SEGMENT_FORMAT: Format = {
   signature:
     "Segment{data:segment u64,number u32,count u32,tails and values,rows(key 32,seq u64|since u32 cut u32,offset u16,tail u16,length u32);" +
-    "index:(separator end u32,end u32,xxh32 of 32 lanes u32,cut u32),separators;filter:split-block bloom 10,key hash 2;cuts:steps down,0;version u8}",
+    "index:(separator end u32,end u32,xxh32 of 32 lanes u32,cut u32),separators;filter:split-block bloom 10,key hash 2;cuts:steps down,0;digest:128(count u16,sum u32);version u8}",
 };
 
 /** Whole 4 KiB blocks that `byteCount` bytes take. */

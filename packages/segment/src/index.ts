@@ -13,6 +13,7 @@ export {
 export { type ItemCuts, cutAt, cutsOf, seqOfCuts, setCutsAt, sinceAt } from "./cuts.ts";
 export type { CutWindow } from "./cut-lists.ts";
 export { StaleSegmentError, type StaleSegmentFacts } from "./errors.ts";
+export { isBadRead } from "./extent-image.ts";
 export {
   CHUNK_BLOCKS,
   DATA_BLOCK_BYTES,
@@ -47,5 +48,7 @@ export {
 } from "./merge.ts";
 export { type Located, type SegmentItem, SegmentReader } from "./reader.ts";
 export { RowBuffer } from "./row-buffer.ts";
+export { type Gap, type LostKeys, Salvage } from "./salvage.ts";
+export type { PassBlock } from "./segment-cursor.ts";
 export type { KeptDeletions, SegmentCuts } from "./summary-extension.ts";
 export { SegmentWriter, type SegmentWriterOptions } from "./writer.ts";

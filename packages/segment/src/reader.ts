@@ -15,7 +15,7 @@ import type { DataBlock } from "./data-block.ts";
 import type { SegmentRef } from "./format.ts";
 import { KeyProbe } from "./key-probe.ts";
 import { CachedBlocks, StreamedBlocks } from "./read-ahead.ts";
-import { SegmentCursor } from "./segment-cursor.ts";
+import { type PassBlock, SegmentCursor } from "./segment-cursor.ts";
 import { type SegmentIndex, readSegmentIndex } from "./segment-index.ts";
 import { Scratch, StoredBlocks } from "./stored-blocks.ts";
 import { ValueCopies } from "./value-copies.ts";
@@ -119,9 +119,9 @@ export class SegmentReader {
   }
 
   /** Walks over the items in a range, both ends included; through the cache. */
-  cursor(range: KeyRange, isReverse = false): PositionedCursor {
+  cursor(range: KeyRange, isReverse = false, pass?: PassBlock): PositionedCursor {
     checkRange("range", range);
-    return new SegmentCursor(this.#index, range, isReverse, new CachedBlocks(this.#blocks));
+    return new SegmentCursor(this.#index, range, isReverse, new CachedBlocks(this.#blocks)).passing(pass);
   }
 
   /** Walks forward over the items in a range by large reads past the cache: for merging whole segments. */
@@ -131,9 +131,9 @@ export class SegmentReader {
   }
 
   /** Walks forward over the items of a range that stand in {@link blocksIn}. No other block is read. */
-  changed(range: KeyRange, { from, to }: CutWindow): PositionedCursor {
+  changed(range: KeyRange, { from, to }: CutWindow, pass?: PassBlock): PositionedCursor {
     const source = new ChangedBlocks(this.#blocks, this.blocksIn(range, from, to));
-    return new SegmentCursor(this.#index, range, false, source);
+    return new SegmentCursor(this.#index, range, false, source).passing(pass);
   }
 
   /** The data blocks of a range that hold an item with a cut from `from` to below `to`. None of them is read. */

@@ -14,6 +14,9 @@ import type { SegmentIndex } from "./segment-index.ts";
 /** Shared by all cursors, since making one costs more than a search. Never used across an await. */
 const PROBE = new KeyProbe();
 
+/** Called when a data block cannot be read. It resolves with that block from elsewhere, or with undefined to let the walk go on behind it. */
+export type PassBlock = (number: number, error: unknown) => Promise<DataBlock | undefined>;
+
 /** The walk. */
 export class SegmentCursor implements PositionedCursor {
   readonly position: ItemPosition = noPosition();
@@ -23,6 +26,7 @@ export class SegmentCursor implements PositionedCursor {
   /** Data blocks that hold the range's ends; `#lowest` > `#highest` when the range is empty. */
   readonly #lowest: number;
   readonly #highest: number;
+  #pass: PassBlock | undefined;
   #block: DataBlock | undefined;
   #nextBlock: number;
   /** Rows of the block that are left: from #row on, #left of them. */
@@ -36,6 +40,12 @@ export class SegmentCursor implements PositionedCursor {
     this.#lowest = Math.max(0, index.blockOf(PROBE.set(range.start)));
     this.#highest = index.blockOf(PROBE.set(range.end));
     this.#nextBlock = isReverse ? this.#highest : this.#lowest;
+  }
+
+  /** Lets the walk pass blocks that cannot be read. */
+  passing(pass: PassBlock | undefined): this {
+    this.#pass = pass;
+    return this;
   }
 
   get key(): Key {
@@ -72,7 +82,14 @@ export class SegmentCursor implements PositionedCursor {
       if (hasItem !== undefined) return hasItem;
       const limit = this.#isReverse ? this.#lowest : this.#highest;
       // Entered at once: the cache may have let it go by the time somebody looks.
-      this.#enter(await this.#source.load(this.#nextBlock, limit));
+      try {
+        this.#enter(await this.#source.load(this.#nextBlock, limit));
+      } catch (error) {
+        if (this.#pass === undefined) throw error;
+        const block = await this.#pass(this.#nextBlock, error);
+        if (block !== undefined) this.#enter(block);
+        else this.#nextBlock += this.#isReverse ? -1 : 1;
+      }
     }
   }
 

@@ -29,6 +29,7 @@ import {
   type SegmentRef,
 } from "./format.ts";
 import { sharedBytesOf } from "./index-builder.ts";
+import { KEY_DIGEST_BYTES } from "./key-digest.ts";
 import { type KeyProbe, compareTailsAt } from "./key-probe.ts";
 
 /** Blocks read together with the footer; the tail of a full segment mostly fits. */
@@ -101,9 +102,7 @@ export class SegmentIndex {
   isWhole(number: number, block: FrameSpace): boolean {
     const { length } = block.bytes;
     const checksum =
-      this.#version === SEGMENT_VERSION
-        ? framesChecksum(block, 0, length)
-        : crc32cOfView(block.view, 0, length);
+      this.#version > 1 ? framesChecksum(block, 0, length) : crc32cOfView(block.view, 0, length);
     return checksum === this.#field(number, ENTRY_CHECKSUM);
   }
 
@@ -161,14 +160,7 @@ export async function readSegmentIndex(
   const end = new Uint8Array(guessBlocks * BLOCK_BYTES);
   const endStart = ref.extent.lengthBlocks - guessBlocks;
   await device.read(blockOffset(ref.extent.start + BigInt(endStart)), end);
-  const { payload } = openFooterBlock(end.subarray(end.length - BLOCK_BYTES), fsid, ref);
-  const isFirstFormat = payload.length === SegmentFooter.sizeBytes;
-  if (!isFirstFormat && payload.at(-1) !== SEGMENT_VERSION)
-    throw new StaleSegmentError(`segment ${ref.id} has the unknown format ${payload.at(-1)}`, {
-      segment: ref.id,
-      block: ref.footer.address,
-    });
-  const footer = openFooter(isFirstFormat ? payload : payload.subarray(0, -1), ref);
+  const { footer, version } = openFooterBlock(end.subarray(end.length - BLOCK_BYTES), fsid, ref);
   const tailBytes = (ref.extent.lengthBlocks - 1 - footer.dataBlocks) * BLOCK_BYTES;
   const tail = new Uint8Array(tailBytes);
   const missing = Math.max(0, endStart - footer.dataBlocks) * BLOCK_BYTES;
@@ -181,9 +173,27 @@ export async function readSegmentIndex(
       block: tailStart,
     });
   }
-  return isFirstFormat
-    ? new SegmentIndex(footer, convertFirstIndex(footer, tail), 1)
-    : new SegmentIndex(footer, tail, SEGMENT_VERSION);
+  return new SegmentIndex(footer, version === 1 ? convertFirstIndex(footer, tail) : tail, version);
+}
+
+/** Verifies and decodes the last block of a segment. @throws {@link StaleSegmentError} */
+export function openFooterBlock(
+  block: Uint8Array,
+  fsid: bigint,
+  ref: SegmentRef,
+): { readonly footer: SegmentFooter; readonly version: number; readonly digest?: Uint8Array } {
+  const { payload } = unseal(block, fsid, ref);
+  if (payload.length === SegmentFooter.sizeBytes) return { footer: openFooter(payload, ref), version: 1 };
+  const version = payload.at(-1);
+  if (version === 2) return { footer: openFooter(payload.subarray(0, -1), ref), version };
+  if (version !== SEGMENT_VERSION)
+    throw new StaleSegmentError(`segment ${ref.id} has the unknown format ${version}`, {
+      segment: ref.id,
+      block: ref.footer.address,
+    });
+  const digestStart = -1 - KEY_DIGEST_BYTES;
+  const footer = openFooter(payload.subarray(0, digestStart), ref);
+  return { footer, version, digest: payload.subarray(digestStart, -1) };
 }
 
 function openFooter(payload: Uint8Array, ref: SegmentRef): SegmentFooter {
@@ -203,7 +213,7 @@ function openFooter(payload: Uint8Array, ref: SegmentRef): SegmentFooter {
   return footer;
 }
 
-function openFooterBlock(block: Uint8Array, fsid: bigint, ref: SegmentRef): { readonly payload: Uint8Array } {
+function unseal(block: Uint8Array, fsid: bigint, ref: SegmentRef): { readonly payload: Uint8Array } {
   try {
     return openReferencedBlock(block, ref.footer, { fsid, types: [BlockType.segmentFooter] });
   } catch (cause) {

@@ -50,6 +50,7 @@ import {
   leastSegmentBlocks,
 } from "./format.ts";
 import { IndexBuilder, sharedBytesOf } from "./index-builder.ts";
+import { KeyDigest, summandOf } from "./key-digest.ts";
 import { copyWords, hashKey } from "./key-probe.ts";
 import { earliestEndMs, hasLifetimeAt, readLifetime } from "./lifetime-header.ts";
 
@@ -91,6 +92,7 @@ export class SegmentWriter {
   readonly #rows: Uint8Array = new Uint8Array(BLOCK_ROWS_MAX * ROW_BYTES);
   readonly #rowsView: DataView;
   readonly #index: IndexBuilder = new IndexBuilder();
+  readonly #digest: KeyDigest = new KeyDigest();
   /** The key that {@link add} was given. */
   readonly #given: HeldKey = new HeldKey();
   /** Where the key that was added last stands. */
@@ -195,7 +197,7 @@ export class SegmentWriter {
     const address = extent.start + BigInt(footer.extent.lengthBlocks - 1);
     const block = sealBlock(
       { fsid, address, term, writer, seq: id, type: BlockType.segmentFooter },
-      Uint8Array.of(...SegmentFooter.encode(footer), SEGMENT_VERSION),
+      Uint8Array.of(...SegmentFooter.encode(footer), ...this.#digest.bytes, SEGMENT_VERSION),
     );
     await device.write(blockOffset(address), block, { isDurable: true });
     this.#usedBlocks = footer.extent.lengthBlocks;
@@ -265,7 +267,9 @@ export class SegmentWriter {
     this.#rowsView.setUint16(row + ROW_TAIL_LENGTH, tailLength, true);
     if (this.#itemCount === 0) this.#first = copyKeyAt(position);
     if (this.#itemCount === this.#hashes.length) this.#growHashes();
-    this.#hashes[this.#itemCount] = hashKey(this.#rowsView, row, this.#outView, this.#valueEnd, tailLength);
+    const hash = hashKey(this.#rowsView, row, this.#outView, this.#valueEnd, tailLength);
+    this.#hashes[this.#itemCount] = hash;
+    this.#digest.change(hash, summandOf(this.#rowsView, row, this.#outView, this.#valueEnd, tailLength), 1);
     this.#last.rowOffset = row;
     this.#last.tailOffset = this.#valueEnd;
     this.#last.tailLength = tailLength;

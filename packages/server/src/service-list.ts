@@ -1,6 +1,7 @@
 import { AccountService } from "./accounting/account-service.ts";
 import { RangeLockService } from "./locks/range-lock-service.ts";
 import { ClaimService } from "./claims/claim-service.ts";
+import { DamageService } from "./damage/damage-service.ts";
 import { CatalogService } from "./datasets/catalog-service.ts";
 import { SweepService } from "./datasets/sweep-service.ts";
 import { DatasetService } from "./datasets/dataset-service.ts";
@@ -35,6 +36,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   DatasetService,
   SweepService,
   ManifestService,
+  DamageService,
   SnapshotService,
   ReceiveService,
   OperationService,

@@ -33,6 +33,7 @@ export interface StatusSources {
 export async function statusOf(sources: StatusSources): Promise<StatusReply> {
   const { term, terms, server, layout, region, committer, compactor, roster, problemOf } = sources;
   await compactor.loadManifest();
+  const damage = await compactor.damage.status(committer);
   const members = await committer.read((trees) => trees.members.list());
   const place = { term, terms, layout, region, problemOf };
   return {
@@ -40,6 +41,7 @@ export async function statusOf(sources: StatusSources): Promise<StatusReply> {
       volumeStatusOf({ trees, view: await compactor.viewOf(trees) }, committer.committed, place),
     )),
     server,
+    ...(damage && { damage }),
     commits: committer.commits,
     served: sources.served ?? [],
     members: [...members].map(([rid, { number, isVoter, isEvicted, address, name }]) => ({

@@ -39,6 +39,7 @@ import {
   TakeExtentRequest,
   TuneOperation,
 } from "./protocol.ts";
+import { DAMAGE_MESSAGE_FORMATS } from "./damage-messages.ts";
 import { MONITORING_MESSAGE_FORMATS } from "./monitoring-messages.ts";
 import { RECEIVE_MESSAGE_FORMATS } from "./receives/receive-messages.ts";
 import { ReceiveRecord } from "./receives/receive-table.ts";
@@ -135,6 +136,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   TuneOperation,
   StatusReply,
   ...MONITORING_MESSAGE_FORMATS,
+  ...DAMAGE_MESSAGE_FORMATS,
   SpaceRequest,
   SpacePart,
   VolumeSpace,

@@ -53,3 +53,13 @@ export * from "./snapshot-messages.ts";
 export * from "./spared-blocks-messages.ts";
 export * from "./receives/receive-messages.ts";
 export * from "./receives/receive-table.ts";
+export {
+  DAMAGE_MESSAGES_MAX,
+  DamageCommand,
+  DamagedObjectReport,
+  DamageRequest,
+  type DamageStatus,
+  type DatasetLoss,
+  RepairReply,
+  SegmentLoss,
+} from "./damage-messages.ts";

@@ -23,6 +23,7 @@ import {
   uint,
   uint64,
 } from "@holdfast/wire-format";
+import { DamageStatus } from "./damage-messages.ts";
 import { WATCHED_DATASETS_MAX } from "@holdfast/item-store";
 
 /** Numbers of the requests; a number is never given twice. Named locks have 23 to 27 (`NAMED_LOCK_COMMANDS`), objects 40 to 59. */
@@ -438,6 +439,8 @@ export const MemberStatus: MessageCodec<MemberStatus> = message("MemberStatus", 
 
 /** The volume as the server sees it. */
 export interface StatusReply {
+  /** The damaged segments that members have met; absent if there are none. */
+  readonly damage?: DamageStatus | undefined;
   readonly term: bigint;
   readonly server: bigint;
   /** Terms between two renewals of the slots. */
@@ -507,6 +510,7 @@ export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   manifestVersion: uint64,
   votes: uint,
   levels: array(uint, 16),
+  damage: optional(DamageStatus),
   commits: uint,
   served: array(ServedRangeStatus, SERVED_RANGES_MAX),
   formatVersion: uint,

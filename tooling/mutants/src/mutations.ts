@@ -5,6 +5,7 @@ import { BACKUP_MUTATIONS } from "./backup-mutations.ts";
 import { CACHE_MUTATIONS } from "./cache-mutations.ts";
 import { ITEM_MUTATIONS } from "./item-mutations.ts";
 import { LEVEL_MUTATIONS } from "./level-mutations.ts";
+import { DAMAGE_MUTATIONS } from "./damage-mutations.ts";
 import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
 import { FENCE_MUTATIONS } from "./fence-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
@@ -329,6 +330,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...LIFETIME_MUTATIONS,
   ...TRANSACTION_MUTATIONS,
   ...SCAN_MUTATIONS,
+  ...DAMAGE_MUTATIONS,
   {
     rule: "mark-before-replay",
     omission: "a journal is replayed before its member is marked as evicted",

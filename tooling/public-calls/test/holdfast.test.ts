@@ -126,6 +126,7 @@ const calls: Readonly<Record<string, PublicCall>> = {
   "Volume.overview": { call: volume.overview.bind(volume), arguments: [options] },
   "Volume.space": { call: volume.space.bind(volume), arguments: [options] },
   "Volume.check": { call: volume.check.bind(volume), arguments: [options] },
+  "Volume.repair": { call: volume.repair.bind(volume), arguments: [options] },
   "Volume.grow": { call: volume.grow.bind(volume), arguments: [options] },
   "Volume.fence": {
     call: volume.fence.bind(volume),

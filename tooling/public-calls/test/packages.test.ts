@@ -361,7 +361,7 @@ describe("segment", async () => {
     segment,
     calls,
     `
-    BlockCache KeyProbe SegmentWriter compareKeysAt concatenateCursors keyAt mergeCursors
+    BlockCache KeyProbe Salvage SegmentWriter isBadRead compareKeysAt concatenateCursors keyAt mergeCursors
     noPosition positioned seqAt valueAt comparePositions compareTailsAt hasLifetime lifetimeAt readLifetime withLifetime cutsOf leastSegmentBlocks seqOfCuts
     RowBuffer cutAt setCutsAt sinceAt
   `,
@@ -418,7 +418,7 @@ describe("item-store", async () => {
     `
     PagedWatcher logKey parsePosition CallMeter addTallies byCallKind callsIn tallyBetween
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
-    entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
+    entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey spareMoment itemSizeBytes lockRangeOf partHas partLockName partOfLock
     createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf
     isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith spareMoment
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf

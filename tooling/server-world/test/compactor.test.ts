@@ -1,5 +1,5 @@
 import { CompactionResult, runCompaction } from "@holdfast/compaction";
-import { MIB } from "@holdfast/environment";
+import { deferred, MIB } from "@holdfast/environment";
 import { CALL_ABORTED } from "@holdfast/net-reliable";
 import { DRAINED, type SentJob, ServerRig, ServerWorld } from "../src/index.ts";
 import { Refusal } from "@holdfast/volume";
@@ -336,4 +336,35 @@ test("Y2: a member is wanted for as long as it owes a compaction", async () => {
   await server.compacted(B, sent.job.id, await work(server, sent));
 
   expect(server.services.isWanted(B)).toBe(false);
+});
+
+test("on a busy server, a job that ends while the next one is planned does not leave that one with inputs that are gone", async () => {
+  const server = await rig();
+  const sent = await firstJob(server);
+  const result = await work(server, sent);
+  const { committer } = server.server;
+  const slowRequest = (): (() => void) => {
+    const end = deferred<void>();
+    void committer.read(() => end.promise);
+    return () => end.resolve();
+  };
+  server.workers = [A, B];
+
+  // In turn: the planner's look at the manifest, the result, the commit of another change, and only then the rest of the plan.
+  const endFirst = slowRequest();
+  const changed = committer.mutate(() => Promise.resolve());
+  const endSecond = slowRequest();
+  server.compactor.lookForWork();
+  await planned(server);
+  const compacted = server.compacted(B, sent.job.id, result);
+  endFirst();
+  await planned(server);
+  const endThird = slowRequest();
+  endSecond();
+  await Promise.all([changed, planned(server)]);
+  endThird();
+  await compacted;
+  await planned(server);
+
+  expect(server.jobs).toEqual([sent]);
 });

@@ -14,6 +14,7 @@ import { addGrowCommand } from "./commands/grow-options.ts";
 import { addItemCommands } from "./commands/item-options.ts";
 import { addLockCommand } from "./commands/lock-options.ts";
 import { addObjectCommands } from "./commands/object-options.ts";
+import { addRepairCommand } from "./commands/repair-options.ts";
 import { addReplicateCommands } from "./commands/replicate-options.ts";
 import { addRunCommand } from "./commands/run-options.ts";
 import { addWatchCommand } from "./commands/watch-options.ts";
@@ -96,9 +97,10 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addUpkeepCommands(program);
   addWatchCommand(program);
   addCheckCommand(program, exit);
+  addRepairCommand(program, exit);
   addGrowCommand(program);
   addItemCommands(program);
-  addBulkCommands(program);
+  addBulkCommands(program, exit);
   addObjectCommands(program, URL_TEXT);
   addLockCommand(program, URL_TEXT, exit);
   common(program.command("locks").description("show the holders and waiters of named locks"))
@@ -108,7 +110,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
     );
   addClientCommands(program);
   addConnectOption(program);
-  addBackupCommands(program);
+  addBackupCommands(program, exit);
   addReplicateCommands(program, exit);
   addRunCommand(program, exit);
   addSetupCommands(program);
@@ -202,14 +204,18 @@ function addUpkeepCommands(program: Command): void {
     );
 }
 
-function addBulkCommands(program: Command): void {
+function addBulkCommands(program: Command, exit: (code: number) => void): void {
   addImportCommand(program);
   onItems(
     atSnapshot(
       program.command("export").description('write a dataset as JSON lines; "-" writes standard output'),
     ),
     "<file>",
-  ).action(async (url: string, path: string, options: ItemOptions) =>
-    (await import("./commands/export.ts")).runExport(target(url, options), path, reachOf(options)),
-  );
+  )
+    .option("--skip-damage", "leave out and list the keys of damaged blocks; exit code 6 if there are any")
+    .action(async (url: string, path: string, options: ItemOptions & { skipDamage?: boolean }) => {
+      const { runExport } = await import("./commands/export.ts");
+      const skipsDamage = options.skipDamage === true;
+      exit(await runExport(target(url, options), path, { ...reachOf(options), skipsDamage }));
+    });
 }

@@ -91,6 +91,22 @@ export function withRunningMember<T>(
   });
 }
 
+/** Like {@link withAccess}, for work that needs a membership of its own, also beside a running member. */
+export function withOwnVolume<T>(
+  url: string,
+  options: ReachOptions,
+  use: (volume: Volume, signal: AbortSignal) => Promise<T>,
+): Promise<T> {
+  return withEnding(async (ending) => {
+    const found = await superForCommand(url, options);
+    const volume = await joinVolume(url, found, { ...options, purpose: "any" }, ending);
+    const access = new PatientAccess(new VolumeAccess(volume), options.waitMs, ending);
+    return await useAndLeave(access, options.isJson, () =>
+      access.whileServed((signal) => use(volume, signal)),
+    );
+  });
+}
+
 /** A command that was told to end finishes what is under way, but does not wait for a reader of its output that has stopped. */
 export async function unlessStuck<T>(work: Promise<T>, ending: AbortSignal): Promise<T> {
   const stuck = deferred<never>();

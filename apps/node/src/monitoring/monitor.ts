@@ -77,12 +77,14 @@ export class Monitor {
     const names = new Map(status.members.map(({ rid, name }) => [rid, name]));
     this.#noteElections(names);
     const { release, votes, termsUsed, termsMax, levels } = status;
+    const { segmentsCount = 0, objectsCount = 0, lostItemsCount = 0 } = status.damage ?? {};
     const { holdings, warning = [] } = this.#counted;
     return {
       timeMs,
       fsid: hexId(member.fsid),
       label: member.label,
       warnings: warningsOf(status, locks).concat(warning),
+      ...(status.damage && { damage: { segmentsCount, objectsCount, lostItemsCount } }),
       server: {
         name: names.get(status.server) ?? hexId(status.server),
         release,

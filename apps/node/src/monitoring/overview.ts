@@ -10,6 +10,8 @@ export interface Overview {
   readonly label: string;
   /** What needs an operator, in sentences. */
   readonly warnings: readonly string[];
+  /** The damaged segments and objects that members have met, and the items that are lost at most. Absent if there are none. */
+  readonly damage?: Readonly<Record<"segmentsCount" | "objectsCount" | "lostItemsCount", number>> | undefined;
   readonly server: ServerOverview;
   /** The servers that this member has met, newest first. */
   readonly elections: readonly Election[];

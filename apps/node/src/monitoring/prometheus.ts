@@ -19,7 +19,7 @@ export function prometheusText(fsid: string | undefined, overview: Overview | un
   return metrics.map((metric) => textOf(metric, fsid === undefined ? {} : { volume: fsid })).join("");
 }
 
-function ofCluster({ label, server, members, locks, warnings }: Overview): readonly Metric[] {
+function ofCluster({ label, server, members, locks, warnings, damage }: Overview): readonly Metric[] {
   const countOf = (counts: (member: MemberOverview) => boolean): number => members.filter(counts).length;
   return [
     [
@@ -28,6 +28,9 @@ function ofCluster({ label, server, members, locks, warnings }: Overview): reado
       [[{ label, server: server.name, release: server.release }, 1]],
     ],
     ["warnings", "Warnings on the status page.", warnings.length],
+    ["damaged_segments", "Damaged segments that members have met.", damage?.segmentsCount ?? 0],
+    ["damaged_objects", "Damaged objects that members have met.", damage?.objectsCount ?? 0],
+    ["damaged_items", "Items that are lost with damaged segments, at most.", damage?.lostItemsCount ?? 0],
     ["term", "The server's term. It rises with each election.", server.term],
     ["terms_used_ratio", "Share of the term slots that is used up.", server.termsUsed / server.termsMax],
     ["server_commits_total", "Commits of the server.", server.commitsCount],

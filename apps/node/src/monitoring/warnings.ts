@@ -21,6 +21,7 @@ export function warningsOf(status: StatusReply, { cycles, recoveryMs }: LockList
     [recoveryMs > 0, "The new server grants no named lock until the earlier holders have reported."],
   ];
   return [
+    ...new Set(status.damage?.summaries),
     ...rules.filter(([applies]) => applies).map(([, text]) => text),
     ...cycles.map(({ steps }) => `Possible deadlock: ${describeCycle(steps)}.`),
   ];

@@ -58,8 +58,8 @@ function remedyFor({ leastCut }: ListedSegment, items: readonly DamagedItems[]):
   if (leastCut === Infinity)
     return "it belongs to an unfinished receive, rollback or clone: discard that, and begin it again";
   if (items.some(({ isLive }) => isLive))
-    return "restore the volume from a backup, or copy the other keys to a new volume: scan --json with --to and with --from, then import";
+    return '"holdfast repair --dry-run" lists what is lost; write those keys again, give them up with "holdfast repair", or restore the volume from a backup';
   if (items.some(({ snapshots }) => snapshots.length > 0))
-    return "only these snapshots need it: destroy them";
-  return "it holds only logs of watches, or remains of what was destroyed; if the finding stays while a member runs, copy the data to a new volume";
+    return 'only these snapshots need it: destroy them, or give up the keys with "holdfast repair"';
+  return 'it holds only logs of watches, or remains of what was destroyed: "holdfast repair" removes it';
 }

@@ -15,13 +15,20 @@ export class WaitingFlushes {
   /** The newest input of the last plan. If it is still the newest, that plan has gained nothing. */
   #triedId: bigint | undefined;
 
-  plan(view: ManifestView, busy: BusySegments, segmentBlocks: number): CompactionPlan | undefined {
+  /** @param isBlocked - True while a damaged segment may keep any flush from going down. */
+  plan(
+    view: ManifestView,
+    busy: BusySegments,
+    segmentBlocks: number,
+    isBlocked = false,
+  ): CompactionPlan | undefined {
     const level = view.level(0);
-    const waitingCount = Math.min(view.levelZero.runs[0]?.from ?? 0, JOINED_MAX);
+    const waitingCount = Math.min(view.levelZero.runs[0]?.from ?? (isBlocked ? level.length : 0), JOINED_MAX);
     for (let count = waitingCount; count > DEFAULT_COMPACTION_LIMITS.level0Segments; count -= 1) {
       const upper = level.slice(0, count);
       const isSmall =
-        blocksOf(upper) <= segmentBlocks && blocksOf(upper.slice(0, -1)) < ((count - 1) * CHUNK_BLOCKS) / 2;
+        blocksOf(upper) <= segmentBlocks &&
+        (isBlocked || blocksOf(upper.slice(0, -1)) < ((count - 1) * CHUNK_BLOCKS) / 2);
       const isWholeAge = upper.at(-1)?.order !== level.get(count)?.order;
       if (!isSmall || !isWholeAge || upper.some(({ id }) => busy.has(id)) || upper[0]?.id === this.#triedId)
         continue;

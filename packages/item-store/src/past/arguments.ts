@@ -2,6 +2,7 @@
  * Checks the names and options of calls about snapshots.
  */
 import {
+  checkFunction,
   checkBoolean,
   checkLive,
   checkSignal,
@@ -51,6 +52,7 @@ export const CHANGES_OPTIONS: OptionChecks<ChangesOptions> = {
   limit: integerIn(0, Infinity),
   fromGuid: checkGuid,
   toGuid: checkGuid,
+  onDamage: checkFunction,
 };
 
 /** A checked copy of a call's options. @throws {@link CancelledError} if its signal has aborted. */

@@ -3,6 +3,7 @@
  */
 import { copyBytes, objectWith, ownBytes } from "@holdfast/environment";
 import { compareBytes, type KeyRange } from "@holdfast/wire-format";
+import { SkippedDamage } from "../damage/skipped-damage.ts";
 import { entryOf } from "../lifetimes/lifetimes.ts";
 import { rest } from "../scans/key-ranges.ts";
 import { DatasetKeys, hasUserKey, prefixRange, userKeyBytes } from "../user-key.ts";
@@ -18,6 +19,7 @@ export class ChangeList {
   /** Undefined: no key can be in it. */
   readonly #range: KeyRange | undefined;
   readonly #limit: number;
+  readonly #onDamage: ChangesOptions["onDamage"];
   /** False for a list of all items, which has no deletions. */
   readonly #hasBase: boolean;
   readonly #signal: AbortSignal | undefined;
@@ -37,19 +39,21 @@ export class ChangeList {
     });
     this.#range = rangeOf(dataset.id, options);
     this.#limit = limit;
+    this.#onDamage = options.onDamage;
     this.#hasBase = from !== undefined;
     this.#signal = signal;
   }
 
   async *pages(): AsyncGenerator<readonly ChangedEntry[], void, void> {
     const signal = this.#signal;
+    const skips = this.#onDamage && new SkippedDamage(this.#onDamage);
     let [left, missing] = [this.#range, this.#limit];
     // A wrong name is an error even if no key is asked for.
     await this.#reading.attempt(() => Promise.resolve(), signal);
     while (left !== undefined && missing > 0) {
       const [range, limit] = [left, missing];
       let foundCount = 0;
-      for await (const { page, deleted } of pastPages(this.#reading, range, { limit, signal })) {
+      for await (const { page, deleted } of pastPages(this.#reading, range, { limit, signal, skips })) {
         const entries: ChangedEntry[] = [];
         const ends = await this.#reading.sources.lifetimes.endsOf(page.items, signal);
         page.items.forEach(({ key, value }, index) => {
@@ -76,11 +80,12 @@ export class ChangeList {
   async estimate(): Promise<ChangesEstimate> {
     const [reading, range, limit] = [this.#reading, this.#range, this.#limit];
     const pause = (): Promise<void> => reading.pause(this.#signal);
+    const skips = this.#onDamage && new SkippedDamage(this.#onDamage);
     const all = await reading.attempt(
       async ({ view, from, to }) =>
         range === undefined
           ? { itemCount: 0, sizeBytes: 0 }
-          : await reading.sources.items.estimate(view, { range, from, to, pause }),
+          : await reading.sources.items.estimate(view, { range, from, to, pause, skips }),
       this.#signal,
     );
     return all.itemCount <= limit

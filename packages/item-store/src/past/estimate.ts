@@ -4,7 +4,7 @@
  * Runs are sampled apart, because changes are dense in young ones and sparse in old ones. A key with versions in several runs counts
  * several times.
  */
-import { keyAt, noPosition, type SegmentReader, type SegmentRef } from "@holdfast/segment";
+import { isBadRead, keyAt, noPosition, type SegmentReader, type SegmentRef } from "@holdfast/segment";
 import { compareBytes } from "@holdfast/wire-format";
 import { hasUserKey, userKeyBytes } from "../user-key.ts";
 import type { PastWalk } from "./past-items.ts";
@@ -15,18 +15,36 @@ import { cutAt, mayHaveRowsIn } from "./window-cursor.ts";
 const SAMPLED_SEGMENTS_MAX = 32;
 const SAMPLED_BLOCKS_MAX = 8;
 
+/** How an estimate gets at segments. */
+export interface SampledSegments {
+  readonly open: (ref: SegmentRef) => SegmentReader | Promise<SegmentReader>;
+  /** Rethrows `error` unless that data block is damaged. Such a block counts as empty. */
+  readonly confirmDamage: (ref: SegmentRef, number: number, error: unknown) => Promise<void>;
+}
+
 /** The estimate for the rows of these runs. */
 export async function estimateRuns(
   runs: readonly Iterable<SegmentRef>[],
   walk: PastWalk,
-  open: (ref: SegmentRef) => SegmentReader | Promise<SegmentReader>,
+  { open, confirmDamage }: SampledSegments,
 ): Promise<ChangesEstimate> {
   const { range, from = 0, to, pause } = walk;
   const ofSegment = async (ref: SegmentRef): Promise<ChangesEstimate> => {
     await pause?.();
-    const reader = await open(ref);
+    let reader: SegmentReader;
+    try {
+      reader = await open(ref);
+    } catch (error) {
+      if (walk.skips === undefined || !isBadRead(error)) throw error;
+      return { itemCount: 0, sizeBytes: 0 };
+    }
     const blocks = reader.blocksIn(range, from, to);
-    return await sampled(blocks, SAMPLED_BLOCKS_MAX, (number) => countBlock({ reader, ref, number }, walk));
+    return await sampled(blocks, SAMPLED_BLOCKS_MAX, (number) =>
+      countBlock({ reader, ref, number }, walk).catch(async (error: unknown) => {
+        await confirmDamage(ref, number, error);
+        return { itemCount: 0, sizeBytes: 0 };
+      }),
+    );
   };
   const { itemCount, sizeBytes } = await sampled(runs, Infinity, (run) =>
     sampled(

@@ -7,23 +7,26 @@
  * V11: the changes from B to C are those versions whose cut is at least B. A row below B can never hide one of them, so segments and
  * data blocks without a cut from B to below C are not read (V12).
  */
-import type { ManifestView } from "@holdfast/compaction";
+import { ASIDE_LEVEL, type ManifestView } from "@holdfast/compaction";
 import { type BlockDevice, objectWith } from "@holdfast/environment";
 import {
   concatenateCursors,
   cutsOf,
+  isBadRead,
   mergeCursors,
   type OpenCursor,
   type PositionedCursor,
+  type SegmentItem,
   type SegmentReader,
   type SegmentRef,
 } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { CacheBudget } from "../cache-budget.ts";
+import type { DamagedSegments, Skips, Witness } from "../damage/damaged-segments.ts";
 import { OpenSegments } from "../open-segments.ts";
 import { estimateRuns } from "./estimate.ts";
 import type { ChangesEstimate } from "./types.ts";
-import { mayHaveRowsIn, WindowCursor } from "./window-cursor.ts";
+import { cutAt, mayHaveRowsIn, WindowCursor } from "./window-cursor.ts";
 
 /** A walk over a snapshot, or over the changes between two cuts. */
 export interface PastWalk {
@@ -36,6 +39,7 @@ export interface PastWalk {
   readonly isReverse?: boolean | undefined;
   /** Awaited between segments, because a walk may pass many of them without finding an item. A rejection ends the walk. */
   readonly pause?: () => Promise<void>;
+  readonly skips?: Skips | undefined;
 }
 
 /** Reads versions. Each call throws `StaleSegmentError` if the space of a segment in its view was used again. */
@@ -56,10 +60,11 @@ export class PastItems {
   async get(view: ManifestView, key: Key, to: number): Promise<Uint8Array | undefined> {
     const window = { from: 0, to };
     let value: Uint8Array | undefined;
-    for (const run of runsOf(view, { range: { start: key, end: key }, to }))
+    const walk = { range: { start: key, end: key }, to };
+    for (const run of runsOf(view, walk))
       for (const ref of run) {
         if (!mayHaveRowsIn(ref, window)) continue;
-        const item = await (await this.#open(ref)).get(key);
+        const item = await this.#itemIn(ref, view, walk);
         if (item === undefined) continue;
         const { cut } = cutsOf(ref, item.seq);
         if (cut < window.from || cut >= to) continue;
@@ -71,7 +76,7 @@ export class PastItems {
 
   /** The items of a walk, each key once. */
   cursor(view: ManifestView, walk: PastWalk): PositionedCursor {
-    const cursors = runsOf(view, walk).map((run) => concatenateCursors(this.#openers(run, walk)));
+    const cursors = runsOf(view, walk).map((run) => concatenateCursors(this.#openers(run, view, walk)));
     return mergeCursors(cursors, {
       dropTombstones: walk.from === undefined,
       isReverse: walk.isReverse === true,
@@ -80,7 +85,10 @@ export class PastItems {
 
   /** About what {@link cursor} would show, from a sample. */
   estimate(view: ManifestView, walk: PastWalk): Promise<ChangesEstimate> {
-    return estimateRuns(runsOf(view, walk), walk, (ref) => this.#open(ref));
+    return estimateRuns(runsOf(view, walk), walk, {
+      open: (ref) => this.#open(ref),
+      confirmDamage: (ref, number, error) => this.#readers.damage.confirm(ref, number, error),
+    });
   }
 
   /** Forgets what was read of a stale segment. */
@@ -88,7 +96,48 @@ export class PastItems {
     this.#readers.close(segment);
   }
 
-  *#openers(run: Iterable<SegmentRef>, walk: PastWalk): Generator<OpenCursor> {
+  async #itemIn(ref: SegmentRef, view: ManifestView, walk: PastWalk): Promise<SegmentItem | undefined> {
+    let reader: SegmentReader | undefined;
+    try {
+      reader = await this.#open(ref);
+      return await reader.get(walk.range.start);
+    } catch (error) {
+      const pass = this.#passFor(ref, view, walk);
+      if ((await pass(reader?.blocksIn(walk.range, 0)[0], error)) !== undefined) throw error;
+      return undefined;
+    }
+  }
+
+  /** V4: a row that the snapshot sees replaces a lost live one if it comes earlier in the order of the sources. */
+  #passFor(ref: SegmentRef, view: ManifestView, walk: PastWalk): ReturnType<DamagedSegments["passFor"]> {
+    const { range, from = 0, to, skips } = walk;
+    const witnessesIn = (gap: KeyRange): readonly Witness[] => {
+      if (ref.level === ASIDE_LEVEL) return [];
+      const sources = runsOf(view, { range: gap, to }).flatMap((run) => Array.from(run));
+      return sources
+        .slice(
+          0,
+          Math.max(
+            0,
+            sources.findIndex(({ id }) => id === ref.id),
+          ),
+        )
+        .map((other) => ({
+          open: () => this.#readers.readableRows(other, gap),
+          replaces: (position) => cutAt(other, position) < to,
+        }));
+    };
+    const pass = this.#readers.damage.passFor({ ref, range, witnessesIn, skips });
+    return async (number, error) => {
+      // V12: the index may show that the block has no row for this walk.
+      if (number === undefined || (await this.#open(ref)).blocksIn(range, from, to).includes(number))
+        return await pass(number, error);
+      if (!isBadRead(error)) throw error;
+      return undefined;
+    };
+  }
+
+  *#openers(run: Iterable<SegmentRef>, view: ManifestView, walk: PastWalk): Generator<OpenCursor> {
     const { range, from = 0, to, isReverse = false, pause } = walk;
     const window = { from, to };
     let openedCount = 0;
@@ -98,10 +147,16 @@ export class PastItems {
       // Sparse changes spend much of their time waiting for indexes. A failed opening is repeated when the walk gets there, and fails it then.
       if (from > 0 && next !== undefined && this.#readers.find(next) === undefined)
         this.#readers.open(next).catch(() => undefined);
-      const reader = await this.#open(ref);
+      const pass = this.#passFor(ref, view, walk);
+      const reader =
+        this.#readers.find(ref) ??
+        (await this.#readers
+          .open(ref)
+          .catch((error: unknown) => pass(undefined, error).then(() => undefined)));
+      if (reader === undefined) return concatenateCursors([]);
       const canSkip = from > 0 && !isReverse && ref.cuts?.isFixed === false;
       return new WindowCursor(
-        canSkip ? reader.changed(range, window) : reader.cursor(range, isReverse),
+        canSkip ? reader.changed(range, window, pass) : reader.cursor(range, isReverse, pass),
         ref,
         window,
       );

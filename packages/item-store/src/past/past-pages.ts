@@ -3,6 +3,7 @@
  */
 import { type PositionedCursor, StaleSegmentError } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
+import type { SkippedDamage } from "../damage/skipped-damage.ts";
 import { Page, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX, type ScanItem } from "../page.ts";
 import { rest } from "../scans/key-ranges.ts";
 import type { ScanOptions } from "../scans/scan.ts";
@@ -19,7 +20,12 @@ export interface PastPage {
 export async function* pastPages(
   reading: Pick<Reading, "sources" | "attempt" | "pause">,
   range: KeyRange,
-  { isReverse = false, limit = Infinity, signal }: ScanOptions = {},
+  {
+    isReverse = false,
+    limit = Infinity,
+    signal,
+    skips,
+  }: ScanOptions & { readonly skips?: SkippedDamage | undefined } = {},
 ): AsyncGenerator<PastPage, void, void> {
   const { items, pace } = reading.sources;
   const pause = (): Promise<void> => reading.pause(signal);
@@ -28,9 +34,9 @@ export async function* pastPages(
   const read = async ({ view, from, to }: CheckedView): Promise<PastPage> => {
     const countMax = Math.min(missing, SCAN_PAGE_ITEMS_MAX);
     const found = { page: new Page(countMax), deleted: new Set<number>() };
-    cursor ??= items.cursor(view, { range: left, from, to, isReverse, pause });
+    cursor ??= items.cursor(view, { range: left, from, to, isReverse, pause, skips });
     try {
-      await fill(found, cursor, countMax);
+      await fill(found, cursor, { countMax, skips });
     } catch (error) {
       cursor = undefined;
       // One page of sparse changes can span many segments. Its items are kept, so that constant merging cannot starve the walk.
@@ -39,7 +45,10 @@ export async function* pastPages(
     return found;
   };
   for (;;) {
-    const found = await reading.attempt(read, signal);
+    const found = await reading.attempt(read, signal).catch((error: unknown) => {
+      if (skips?.admit(error) !== true) throw error;
+    });
+    if (found === undefined) continue;
     const { page } = found;
     missing -= page.items.length;
     // Computed before the page is yielded: the consumer may change its keys.
@@ -56,13 +65,18 @@ export async function* itemsOf(pages: AsyncIterable<PastPage>): AsyncGenerator<r
   for await (const { page } of pages) yield page.items;
 }
 
-async function fill({ page, deleted }: PastPage, cursor: PositionedCursor, countMax: number): Promise<void> {
+async function fill(
+  { page, deleted }: PastPage,
+  cursor: PositionedCursor,
+  { countMax, skips }: { readonly countMax: number; readonly skips: SkippedDamage | undefined },
+): Promise<void> {
   while (page.items.length < countMax && page.sizeBytes < SCAN_PAGE_BYTES_MAX) {
     if (!(cursor.nextSync() ?? (await cursor.next()))) {
       page.isLast = true;
       return;
     }
     const { position } = cursor;
+    if (skips?.hides(position) === true) continue;
     if (position.valueLength < 0) deleted.add(page.items.length);
     page.add(position.valueLength < 0 ? { ...position, valueLength: 0 } : position);
   }

@@ -1,6 +1,7 @@
 /*
  * Snapshots, bookmarks and changes as users see them.
  */
+import type { LostItems } from "../damage/lost-items.ts";
 import type { Bytes } from "../datasets/dataset.ts";
 import type { EntryLifetime } from "../lifetimes/types.ts";
 
@@ -65,6 +66,8 @@ export interface ChangesOptions extends PastOptions {
   readonly fromGuid?: string | undefined;
   /** Like {@link IdentityOptions.guid}, for `to`. */
   readonly toGuid?: string | undefined;
+  /** With it, the list leaves out the keys that damage concerns, and does not fail. It is called for each damaged place. */
+  readonly onDamage?: ((lost: LostItems) => void) | undefined;
 }
 
 /** A key that was written between two moments. {@link Dataset.batch} accepts it. */

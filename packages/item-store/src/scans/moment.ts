@@ -70,7 +70,12 @@ export class Moment {
   cursor(range: KeyRange, isReverse: boolean): PositionedCursor {
     const { segments, renewal } = this.sources;
     const tables = this.#tables.map((cursorOf) => cursorOf(range, isReverse));
-    const stored = segments.cursors(this.view, { range, isReverse, reached: (ref) => renewal.walked([ref]) });
+    const stored = segments.cursors(this.view, {
+      range,
+      isReverse,
+      memory: (gap) => this.#inMemory(gap),
+      reached: (ref) => renewal.walked([ref]),
+    });
     return mergeCursors([...tables, ...stored], { dropTombstones: true, isReverse, isByAge: true });
   }
 
@@ -80,7 +85,7 @@ export class Moment {
       const cursor = cursorOf({ start: key, end: key }, false);
       if (cursor.nextSync()) return cursor.value;
     }
-    return await this.sources.segments.get(key, this.view.sourcesFor(key));
+    return await this.sources.segments.get(key, this.view, (range) => this.#inMemory(range));
   }
 
   /** Z11: true if an item with this lifetime lived at this moment. */
@@ -105,6 +110,10 @@ export class Moment {
       this.sources.hasOwnedRows() ||
       this.view.sourcesIn(range).some(({ firstEndMs }) => firstEndMs === OWNED_END_MS)
     );
+  }
+
+  #inMemory(range: KeyRange): readonly PositionedCursor[] {
+    return this.#tables.map((cursorOf) => cursorOf(range, false));
   }
 
   async #ask(owner: bigint): Promise<boolean> {

@@ -117,7 +117,8 @@ export class Walk {
  * @throws {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED`; {@link ManifestDamagedError} `ERR_HOLDFAST_MANIFEST_DAMAGED`.
  */
 export async function inSameMoment<T>({ sources }: Moment, read: () => Promise<T>): Promise<T> {
-  let staleId: bigint | undefined;
+  // Several segments may fail, and in any order.
+  const staleIds = new Set<bigint>();
   for (;;) {
     try {
       return await read();
@@ -125,8 +126,8 @@ export async function inSameMoment<T>({ sources }: Moment, read: () => Promise<T
       if (!(error instanceof StaleSegmentError)) throw error;
       const { segment } = error.facts;
       sources.segments.forget(segment);
-      if (segment === staleId) throw await lossOf(sources, error);
-      staleId = segment;
+      if (staleIds.has(segment)) throw await lossOf(sources, error);
+      staleIds.add(segment);
     }
   }
 }

@@ -1,5 +1,6 @@
 /* The public types of backups. */
 import { HoldfastError } from "@holdfast/environment";
+import type { LostItems } from "@holdfast/item-store";
 import type { ObjectProgress } from "@holdfast/object-store";
 
 /** What a backup says of itself. */
@@ -18,12 +19,19 @@ export interface BackupInfo {
   readonly objectsCount: number;
 }
 
+/** What a backup has left out: keys of a dataset, or a whole object. */
+export type SkippedDamage =
+  | { readonly dataset: string; readonly items: LostItems }
+  | { readonly store: string; readonly name: string };
+
 /** Options of a backup. */
 export interface BackupOptions {
   /** Called once, when its moment is fixed. */
   readonly onBegin?: ((info: BackupInfo) => void) | undefined;
   /** Called for each chunk. The total is an estimate. */
   readonly onProgress?: ((progress: ObjectProgress) => void) | undefined;
+  /** With it, the backup leaves out what damage concerns, and does not fail. Objects are then read twice. */
+  readonly onDamage?: ((skipped: SkippedDamage) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -17,6 +17,7 @@ import { FrameType, FrameWriter, streamPreamble } from "../endpoint/stream-frame
 import { BackupBegin, BackupFrame, SavedDataset, SavedStore, wholeStep } from "./backup-format.ts";
 import type { BackupParts } from "./backup-parts.ts";
 import { BackupError, type BackupInfo, type BackupOptions } from "./backup-types.ts";
+import { withSoundObjects } from "./sound-objects.ts";
 import { type VolumeContent, VolumeMoment } from "./volume-moment.ts";
 
 const FRAME_BYTES = 256 * 1024;
@@ -32,20 +33,22 @@ export async function* writeBackup(
   parts: BackupParts,
   options: BackupOptions | AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array, void, void> {
-  const { onBegin, onProgress, signal } = optionsOf<BackupOptions>(options, {
+  const { onBegin, onProgress, onDamage, signal } = optionsOf<BackupOptions>(options, {
     onBegin: checkFunction,
     onProgress: checkFunction,
+    onDamage: checkFunction,
     signal: checkSignal,
   });
   const moment = new VolumeMoment(parts);
   const taking = moment.take(signal);
   try {
-    const content = withoutUnfinished(await cancellable(taking, signal, "the backup"));
+    const whole = withoutUnfinished(await cancellable(taking, signal, "the backup"));
+    const content = await withSoundObjects(whole, { onDamage, signal });
     const info = await infoOf(parts, content, signal);
     onBegin?.(info);
-    const totalBytes = onProgress === undefined ? 0 : await estimatedBytes(content, signal);
+    const totalBytes = onProgress === undefined ? 0 : await estimatedBytes(content, { onDamage, signal });
     let doneBytes = 0;
-    for await (const piece of framesOf(info, content, signal)) {
+    for await (const piece of framesOf(info, content, { onDamage, signal })) {
       doneBytes += piece.length;
       onProgress?.({ doneBytes, totalBytes: Math.max(totalBytes, doneBytes) });
       yield copyBytes(piece);
@@ -107,13 +110,16 @@ async function infoOf(
 
 async function estimatedBytes(
   { datasets, stores }: VolumeContent,
-  signal: AbortSignal | undefined,
+  { onDamage, signal }: BackupOptions,
 ): Promise<number> {
   let bytes = 0;
   for (const { objects } of stores)
     for (const { name, head } of objects) bytes += name.length + head.attributes.size + OBJECT_OVERHEAD_BYTES;
   for (const { dataset, snapshot } of datasets) {
-    const { itemCount, sizeBytes } = await dataset.estimateChanges(changesOf(wholeStep(snapshot), signal));
+    const { itemCount, sizeBytes } = await dataset.estimateChanges({
+      ...changesOf(wholeStep(snapshot), signal),
+      onDamage: onDamage && (() => {}),
+    });
     bytes += sizeBytes + itemCount * ITEM_HEADER_BYTES;
   }
   return bytes;
@@ -123,7 +129,7 @@ async function estimatedBytes(
 async function* framesOf(
   info: BackupInfo,
   content: VolumeContent,
-  signal: AbortSignal | undefined,
+  { onDamage, signal }: BackupOptions,
 ): AsyncGenerator<Uint8Array> {
   const frames = new FrameWriter();
   yield streamPreamble();
@@ -135,7 +141,12 @@ async function* framesOf(
     yield frames.add(SavedDataset.encode({ ...properties, guid: snapshot.guid })).seal(BackupFrame.dataset);
     yield* nested(
       frames,
-      sendItems(dataset, wholeStep(snapshot), { frameBytes: FRAME_BYTES, info: properties, signal }),
+      sendItems(dataset, wholeStep(snapshot), {
+        frameBytes: FRAME_BYTES,
+        info: properties,
+        signal,
+        onDamage: onDamage && ((items) => onDamage({ dataset: properties.name, items })),
+      }),
     );
   }
   yield frames.seal(FrameType.end);

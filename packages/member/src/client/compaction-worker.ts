@@ -7,18 +7,29 @@
  * A failed write may still land, whichever error ended the job, so the member reports its blocks to the server. The member then
  * refuses jobs for a pause that grows with each failure.
  */
-import { CompactionJob, type CompactionPorts, CompactionResult, runCompaction } from "@holdfast/compaction";
 import {
+  CompactionJob,
+  type CompactionPorts,
+  CompactionResult,
+  runCompaction,
+  runRepair,
+  segmentsOf,
+} from "@holdfast/compaction";
+import {
+  BLOCK_BYTES,
   type BlockDevice,
   CancelledError,
   type Clock,
   doubledPause,
+  HoldfastError,
   type Logger,
   makeAborter,
   onAbort,
 } from "@holdfast/environment";
 import type { Respond } from "@holdfast/net-reliable";
+import type { SegmentRef } from "@holdfast/segment";
 import { Command, CompactedRequest, EMPTY_BODY, Refusal, OperationRefusedError } from "@holdfast/volume";
+import { type DamageLink, hasBlock } from "./damage-link.ts";
 import type { DoubtfulBlocks } from "./doubtful-blocks.ts";
 import { giveBack } from "./give-back.ts";
 import type { ServerLink } from "./server-link.ts";
@@ -55,6 +66,8 @@ export interface CompactionWorkerOptions {
   readonly link: Pick<ServerLink, "operation" | "term">;
   readonly log: Logger;
   readonly merges?: MergeRunner | undefined;
+  /** Without it no damage is reported or repaired. */
+  readonly damage?: Pick<DamageLink, "report" | "newestView"> | undefined;
 }
 
 /** Runs jobs, each in its own task. */
@@ -124,7 +137,7 @@ export class CompactionWorker {
   async #merge(
     job: CompactionJob,
   ): Promise<{ readonly result: Uint8Array; readonly doubtful: DoubtfulBlocks }> {
-    const { device, fsid, rid, clock, link, log, merges = IN_EVENT_LOOP } = this.#options;
+    const { device, fsid, rid, clock, link, log, damage, merges = IN_EVENT_LOOP } = this.#options;
     const { signal } = this.#aborter;
     const writes = new WriteWatch(device, {
       startBytes: 0n,
@@ -132,22 +145,32 @@ export class CompactionWorker {
       grownFromBytes: device.sizeBytes,
     });
     try {
-      const result = await merges.run(job, {
-        device: writes.device,
-        fsid,
-        rid,
-        term: link.term,
-        clock,
-        signal,
-      });
+      const ports = { device: writes.device, fsid, rid, term: link.term, clock, signal };
+      const result = await (job.lostCount === undefined || damage === undefined
+        ? merges.run(job, ports)
+        : runRepair(job, ports, () => damage.newestView()));
       return { result: CompactionResult.encode(result), doubtful: writes.doubtful };
     } catch (error) {
       if (error instanceof CancelledError)
         log.debug({ event: "compaction.cancelled", job: job.id }, "a compaction was cancelled");
-      else log.warn({ event: "compaction.failed", job: job.id, err: error }, "a compaction failed");
       if (writes.hasFailed) this.#pause();
+      if (!(error instanceof CancelledError)) await this.#explain(job, error);
       return { result: EMPTY_BODY, doubtful: writes.doubtful };
     }
+  }
+
+  /** A job may outlive the server that gave it. The next one merges the same inputs and reuses their blocks, which is no fault. */
+  async #explain(job: CompactionJob, err: unknown): Promise<void> {
+    const { damage, log } = this.#options;
+    const input = unreadInput(job, err);
+    if (input !== undefined && damage !== undefined) {
+      // Without a manifest the job is logged as failed, and its report meets the same error.
+      const [view] = await Promise.allSettled([damage.newestView()]);
+      if (view.status === "fulfilled" && !segmentsOf(view.value).some(({ id }) => id === input.id))
+        return log.debug({ event: "compaction.outdated", job: job.id }, "another job has replaced an input");
+      damage.report(input.id);
+    }
+    log.warn({ event: "compaction.failed", job: job.id, err }, "a compaction failed");
   }
 
   /** Refuses jobs for a while: each failed job would tie up blocks until this member is confirmed dead. */
@@ -168,4 +191,14 @@ export class CompactionWorker {
       return false;
     }
   }
+}
+
+/** The segment that a job could not read. An error from a thread has its code and facts, but not its class. */
+function unreadInput({ upper, lower, newer }: CompactionJob, error: unknown): SegmentRef | undefined {
+  if (!(error instanceof HoldfastError)) return undefined;
+  const inputs = [...upper, ...lower, ...newer];
+  const { segment, offsetBytes } = error.facts;
+  if (error.code === "ERR_HOLDFAST_SEGMENT_STALE") return inputs.find(({ id }) => id === segment);
+  if (error.code !== "ERR_HOLDFAST_DEVICE_READ") return undefined;
+  return inputs.find((ref) => hasBlock(ref, Number(offsetBytes) / BLOCK_BYTES));
 }

@@ -82,6 +82,7 @@ export interface SendOptions {
   readonly frameBytes: number;
   /** The properties to send; the present ones by default. */
   readonly info?: DatasetInfo;
+  readonly onDamage?: ChangesOptions["onDamage"];
   readonly signal: AbortSignal | undefined;
 }
 
@@ -89,7 +90,7 @@ export interface SendOptions {
 export async function* sendItems(
   dataset: Dataset,
   step: TransferStep,
-  { frameBytes, info, signal }: SendOptions,
+  { frameBytes, info, onDamage, signal }: SendOptions,
 ): AsyncGenerator<Uint8Array> {
   const { nextId, user } = info ?? (await dataset.info({ signal }));
   const properties = Object.entries(user).map(([name, value]) => ({ name, value }));
@@ -105,7 +106,7 @@ export async function* sendItems(
   const end = frameSpace(new Uint8Array(END_BYTES));
   yield streamPreamble();
   yield frames.add(ItemsBegin.encode(begin)).seal(FrameType.itemsBegin);
-  for await (const page of dataset.changePages(changesOf(step, signal)))
+  for await (const page of dataset.changePages({ ...changesOf(step, signal), onDamage }))
     for (const entry of page) {
       // Z8: the owner of an ephemeral item is no member of the other volume. The key may have an older value there.
       if (entry.ephemeral === true && step.from === undefined) continue;

@@ -63,6 +63,7 @@ export interface MemberObjectsOptions extends FillingOptions {
   readonly doubtful: DoubtfulBlocks;
   /** The blocks that a member of this volume takes at a time. */
   readonly refillBlocks: number;
+  readonly onDamage?: StoreParts["onDamage"];
   readonly objectLimits?: Partial<ObjectLimits>;
 }
 
@@ -100,6 +101,7 @@ export class MemberObjects {
       uploads: new Uploads({ ...options, ...writer, client, ended, onUse: used }),
       extents: new ExtentReader(device, clock, buffers),
       onRead: used,
+      onDamage: options.onDamage,
     };
   }
 

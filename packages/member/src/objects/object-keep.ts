@@ -64,7 +64,10 @@ export class ObjectKeep {
     const place = { store, name };
     const map = new ExtentMap((start, end) => client.locate({ object: head.id, start, end }, { place }));
     const { size } = head.attributes;
-    return new ObjectReader({ place, size, map, extents, gaps: undefined, ended, onRead }).stream(options);
+    const onDamage = (): void => this.#parts.onDamage?.({ ...place, object: head.id });
+    return new ObjectReader({ place, size, map, extents, gaps: undefined, ended, onRead, onDamage }).stream(
+      options,
+    );
   }
 
   /** Idempotent. */

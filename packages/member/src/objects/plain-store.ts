@@ -29,6 +29,7 @@ import {
   type StoreState,
   type WaitOptions,
 } from "@holdfast/object-store";
+import type { DamagedObjectReport } from "@holdfast/volume";
 import { type ObjectClient, refusalError } from "./object-client.ts";
 import { objectInfo, storeInfo } from "./object-info.ts";
 import type { Pins } from "./pins.ts";
@@ -44,6 +45,7 @@ export interface StoreParts {
   /** Aborts when the member leaves. */
   readonly ended: AbortSignal;
   readonly onRead: () => void;
+  readonly onDamage?: ((object: DamagedObjectReport) => void) | undefined;
 }
 
 /** How a cache opens an object. */
@@ -165,6 +167,7 @@ export class PlainStore implements ObjectStore {
       gaps: gaps?.(head),
       ended,
       onRead,
+      onDamage: () => this.#parts.onDamage?.({ ...place, object: head.id }),
     });
     // A stream refers to the reader, and may outlive the handle.
     pins.tieTo(pinned, reader);

@@ -1,5 +1,10 @@
-import { type CompactionJob, CompactionJob as JobCodec, CompactionResult } from "@holdfast/compaction";
-import { deferred, deviceWith, MIB, SILENT_LOGGER } from "@holdfast/environment";
+import {
+  type CompactionJob,
+  CompactionJob as JobCodec,
+  CompactionResult,
+  ManifestView,
+} from "@holdfast/compaction";
+import { BLOCK_BYTES, blockOffset, deferred, deviceWith, MIB, SILENT_LOGGER } from "@holdfast/environment";
 import { type SentJob, ServerRig, ServerWorld } from "@holdfast/server-world";
 import {
   Command,
@@ -216,3 +221,30 @@ test("a long merge does not make closing time out: it is cancelled, and its bloc
     { extents: sent.job.outputs.map(({ extent }) => extent), mayBeWritten: false },
   ]);
 });
+
+test.each([
+  { isListed: false, event: "compaction.outdated", reportsCount: 0 },
+  { isListed: true, event: "compaction.failed", reportsCount: 1 },
+])(
+  "a job whose input is overwritten is logged as $event if the manifest has that input: $isListed",
+  async (row) => {
+    const { world, answers, sent } = await fixture();
+    const { device, fsid, clock } = world;
+    const [events, reports]: [unknown[], bigint[]] = [[], []];
+    const keep = (facts: { readonly event?: string }): void => void events.push(facts.event);
+    const damage = {
+      report: (segment: bigint) => void reports.push(segment),
+      newestView: () => Promise.resolve(ManifestView.of(row.isListed ? sent.job.upper : [])),
+    };
+    const log = { ...SILENT_LOGGER, debug: keep, warn: keep };
+    const worker = new CompactionWorker({ device, fsid, rid: B, clock, link: answers, log, damage });
+    await device.write(blockOffset(sent.job.upper[0]?.footer.address ?? 0n), new Uint8Array(BLOCK_BYTES), {
+      isDurable: true,
+    });
+
+    worker.accept(JobCodec.encode(sent.job), () => {});
+    await worker.stop();
+
+    expect([events, reports.length]).toEqual([[row.event], row.reportsCount]);
+  },
+);

@@ -42,6 +42,8 @@ export interface ObjectReaderOptions {
   readonly ended: AbortSignal;
   /** Called after each read of an extent. */
   readonly onRead: () => void;
+  /** Called before a read fails with {@link ObjectDamagedError}, unless the object is cached. */
+  readonly onDamage?: (() => void) | undefined;
 }
 
 /** A read in progress. */
@@ -126,6 +128,7 @@ export class ObjectReader {
         if (mismatch === undefined) return;
         const recorded = await this.#wait(options, () => map.locate(at));
         if (recorded === undefined || !isSameExtent(recorded, extent)) continue;
+        if (gaps === undefined) this.#options.onDamage?.();
         if (gaps === undefined || repairs === REPAIRS_MAX)
           throw new ObjectDamagedError({
             ...place,

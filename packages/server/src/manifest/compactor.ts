@@ -12,9 +12,10 @@
  * Upkeep frees what destroyed snapshots have held, and keeps the groups of the others in shape (docs/protocols/versions.md).
  *
  * A result is applied only if its job is known and the manifest still holds its inputs. The inputs of a failed job rest for a while,
- * because an immediate retry would most likely fail in a tight loop.
+ * because an immediate retry would most likely fail in a tight loop. Damaged segments rest until they are repaired.
  */
 import {
+  type Assessment,
   CompactionJob,
   type CompactionPlan,
   CompactionResult,
@@ -25,6 +26,7 @@ import {
   Rewrites,
   Upkeep,
   type UpkeepState,
+  type VolumeBases,
   WaitingFlushes,
   applyResult,
   chunkLengthsOf,
@@ -32,6 +34,7 @@ import {
   planCompaction,
   planSinking,
   planPast,
+  planRepair,
   replacedBy,
   sharesChunk,
   spansOf,
@@ -57,6 +60,7 @@ import {
   NoSpaceError,
 } from "@holdfast/volume";
 import type { Committer } from "../commits/committer.ts";
+import { KnownDamage } from "../damage/known-damage.ts";
 import { sinkRuns } from "../receives/sink-runs.ts";
 import { RefusedError } from "../refusals.ts";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
@@ -148,9 +152,13 @@ interface RunningJob {
   readonly worker: bigint;
   /** The memory of rewrites when it was planned. */
   readonly rewrites: Rewrites;
+  /** Further changes for the commit of its result. */
+  readonly alongside: Alongside | undefined;
   /** Its result, once the commit in progress contains it. */
   result?: CompactionResult;
 }
+
+type Alongside = (trees: VolumeTrees) => Promise<void>;
 
 /** The outcome of trying to start a plan. */
 type Start = "started" | "no-worker" | "no-space";
@@ -164,6 +172,7 @@ interface RestingJob {
 
 /** Keeps the levels in shape. */
 export class Compactor {
+  readonly damage: KnownDamage;
   readonly #options: CompactorOptions;
   readonly #running: Map<bigint, RunningJob> = new Map();
   readonly #resting: Map<bigint, RestingJob> = new Map();
@@ -196,6 +205,7 @@ export class Compactor {
 
   constructor(options: CompactorOptions) {
     this.#options = options;
+    this.damage = new KnownDamage(options.clock);
   }
 
   /** The manifest of `trees`. Call {@link loadManifest} first, or the first call holds up commits while it reads. */
@@ -311,6 +321,38 @@ export class Compactor {
     cancel();
   }
 
+  /** The current manifest with the bases of its datasets. */
+  async lookWithBases(): Promise<{ readonly view: ManifestView; readonly bases: VolumeBases }> {
+    const view = await this.#look();
+    return { view, bases: this.#bases.current };
+  }
+
+  /** Has a member write a damaged segment anew. Resolves when its job has ended: with the reason if the segment stays. */
+  async repair(assessment: Assessment, alongside: Alongside): Promise<string | undefined> {
+    const { committer, sizes, workers } = this.#options;
+    const { ref, lostCount } = assessment.salvage;
+    const worker = this.#nextWorker() ?? workers()[0];
+    if (worker === undefined) return "no member is there to write it anew";
+    const plan = { ...planRepair(assessment, sizes.segmentBlocks), lostCount };
+    // Its deletions need cuts once there are snapshots, even if its rows have none.
+    const upper = committer.committed.cut === 0 ? [ref] : [{ cuts: { max: 0, isFixed: true }, ...ref }];
+    const past = planPast({ ...plan, upper }, this.#bases.current, { ...sizes, pilesMax: PILES_MIN });
+    let start = await this.#give(plan, { worker, use: "merge", past }, alongside);
+    // The segment gives its own chunks back, so it may use the reserve of a full volume.
+    const bare = { ...plan, outputBlocks: [occupiedBlocks(ref.extent.lengthBlocks)] };
+    if (start === "no-space") start = await this.#give(bare, { worker, use: "rewrite", past }, alongside);
+    if (start === "no-space")
+      return 'no space is free to write it anew: delete something, or see "holdfast grow"';
+    const running = [...this.#running.values()].find((each) => each.alongside === alongside);
+    const isRunning = (): boolean => running !== undefined && this.#running.has(running.job.id);
+    while (isRunning()) await this.#change();
+    if (this.#failure !== undefined) throw this.#failure.error;
+    const isDone = running?.result !== undefined && !(await this.#look()).has(ref);
+    return isDone
+      ? undefined
+      : "it could not be written anew: see the members' logs, and run the repair again";
+  }
+
   /** True if a whole round has brought nothing a moment ago, and nothing has come free since. */
   get isReclaimFutile(): boolean {
     if (this.#futileRound === undefined) return false;
@@ -366,6 +408,7 @@ export class Compactor {
     for (const { extent } of running.job.outputs) await trees.members.revoke(rid, extent);
     for (const extent of freed) await trees.free.add(extent);
     if (!result.isKept) trees.amend({ manifestVersion: trees.state.manifestVersion + 1n });
+    await running.alongside?.(trees);
     running.result = result;
   }
 
@@ -535,7 +578,7 @@ export class Compactor {
     const { committer, sizes, log } = this.#options;
     const roomBlocks = await committer.read((trees) => trees.roomFor("merge"));
     const busy = this.#busy();
-    const joining = this.#waitingFlushes.plan(view, busy, sizes.segmentBlocks);
+    const joining = this.#waitingFlushes.plan(view, busy, sizes.segmentBlocks, this.damage.segments.size > 0);
     if (joining !== undefined && (await this.#start(joining, worker, "merge")) === "started")
       return "started";
     // Another segment of level 0 may lie in a gap between the inputs of a job.
@@ -654,9 +697,9 @@ export class Compactor {
 
   #busy(): ReadonlyMap<bigint, SegmentRef> {
     const jobs = [...this.#running.values(), ...this.#resting.values()];
-    return new Map(
-      jobs.flatMap(({ job }) => [...job.upper, ...job.lower, ...job.newer].map((ref) => [ref.id, ref])),
-    );
+    const inputs = jobs.flatMap(({ job }) => [...job.upper, ...job.lower, ...job.newer]);
+    const damaged = Array.from(this.damage.segments.values(), ({ ref }) => ref);
+    return new Map([...damaged, ...inputs].map((ref) => [ref.id, ref]));
   }
 
   async #start(plan: CompactionPlan, worker: bigint, use: BlockUse): Promise<Start> {
@@ -676,7 +719,7 @@ export class Compactor {
     return "no-space";
   }
 
-  async #give(plan: CompactionPlan, order: JobOrder): Promise<Start> {
+  async #give(plan: CompactionPlan, order: JobOrder, alongside?: Alongside): Promise<Start> {
     const { worker } = order;
     const { committer, call, log } = this.#options;
     let job: CompactionJob | undefined;
@@ -687,7 +730,7 @@ export class Compactor {
       throw error;
     }
     if (job === undefined || this.#failure !== undefined) return "no-worker";
-    this.#running.set(job.id, { job, worker, rewrites: this.#rewrites });
+    this.#running.set(job.id, { job, worker, rewrites: this.#rewrites, alongside });
     log.debug({ event: "compaction.started", worker, ...factsOf(job) }, "a compaction is given to a member");
     call(worker, Command.compact, CompactionJob.encode(job), (error) => {
       if (error === 0) return;

@@ -23,13 +23,18 @@ export interface JobOrder {
   readonly past: PlannedPast | undefined;
 }
 
-/** Grants a job's blocks to its worker, in as many runs as necessary. Undefined if the worker is no longer a member. */
+/**
+ * Grants a job's blocks to its worker, in as many runs as necessary. Undefined if the worker is no longer a member, or if
+ * the plan is out of date: a job that ended while it was made is neither in its view of the manifest nor among the running ones.
+ */
 export async function grantJob(
   trees: VolumeTrees,
   plan: CompactionPlan,
   { worker, use, past }: JobOrder,
 ): Promise<CompactionJob | undefined> {
   if ((await trees.members.living(worker)) === undefined) return undefined;
+  const view = trees.manifest.current ?? (await trees.manifest.view());
+  if (![...plan.upper, ...plan.lower, ...plan.newer].every((ref) => view.has(ref))) return undefined;
   const number = trees.state.nextJob;
   trees.amend({ nextJob: number + 1n });
   const outputs: CompactionOutput[] = [];

@@ -25,7 +25,7 @@ Examples:
 A backup has all datasets, objects and settings of caches. It has no snapshots; "holdfast replicate" copies those.`;
 
 /** Adds both commands to the program. */
-export function addBackupCommands(program: Command): void {
+export function addBackupCommands(program: Command, exit: (code: number) => void): void {
   common(
     program
       .command("backup")
@@ -33,14 +33,16 @@ export function addBackupCommands(program: Command): void {
   )
     .argument("<file>", 'a new file, a pipe, or "-" for standard output')
     .option("--force", "replace an existing file, once the new backup is whole")
+    .option("--skip-damage", "leave out and list damaged keys and objects; exit code 6 if there are any")
     .option("--quiet", "show no progress")
     .addHelpText("after", AFTER_HELP)
-    .action(async (url: string, path: string, flags: BackupFlags & CommonOptions) => {
-      const { force = false, quiet = false } = flags;
-      await (
-        await import("./backup.ts")
-      ).runBackup({ ...reachOf(flags), url, path, isForced: force, isQuiet: quiet });
-    });
+    .action(
+      async (url: string, path: string, flags: BackupFlags & CommonOptions & { skipDamage?: boolean }) => {
+        const { force = false, quiet = false, skipDamage: skipsDamage = false } = flags;
+        const { runBackup } = await import("./backup.ts");
+        exit(await runBackup({ ...reachOf(flags), url, path, isForced: force, isQuiet: quiet, skipsDamage }));
+      },
+    );
   program
     .command("restore")
     .description("make a volume from a backup")

@@ -3,15 +3,16 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device";
 import { DeviceError, invariant, OWNER_MODE } from "@holdfast/environment";
-import { type BackupInfo, VolumeError } from "@holdfast/member";
+import { type BackupInfo, type BackupOptions, type SkippedDamage, VolumeError } from "@holdfast/member";
 import { superOf } from "../../super-of.ts";
 import { VolumeAccess } from "../../volume-access.ts";
 import { type Transfer, transferText, withByteProgress } from "../byte-progress.ts";
 import { counted } from "../../monitoring/figures.ts";
 import { withEnding } from "../ending.ts";
-import { FileError, UsageError } from "../exit-codes.ts";
+import { ExitCode, FileError, UsageError } from "../exit-codes.ts";
+import { lostItemLines, lostItemsDocument, objectText } from "../loss-text.ts";
 import { isStandardOutput, type ObjectOutput, openOutput } from "../object-output.ts";
-import { print } from "../output.ts";
+import { print, printWarning } from "../output.ts";
 import { PatientAccess } from "../patient-access.ts";
 import { joinVolume, type ReachOptions, superForCommand, useAndLeave } from "../reach.ts";
 import { timeText } from "../text-table.ts";
@@ -24,19 +25,37 @@ export interface BackupCommand extends ReachOptions {
   readonly path: string;
   readonly isForced: boolean;
   readonly isQuiet: boolean;
+  readonly skipsDamage: boolean;
 }
 
-/** Writes the backup. */
-export async function runBackup(command: BackupCommand): Promise<void> {
+/** Writes the backup, and returns the exit code. */
+export async function runBackup(command: BackupCommand): Promise<number> {
   const { url, path, isJson } = command;
   if (isStandardOutput(path) && process.stdout.isTTY)
     throw new UsageError("a backup is no text for a terminal: name a file, or redirect the output");
   const output = await outputFor(command);
-  const [info, transfer] = await withEnding((ending) => save(command, output, ending));
-  if (isStandardOutput(path)) return;
-  await print(isJson, { url, path, ...info, ...transfer }, [
-    `backed up ${url} to ${path}: ${backupText(info, transfer)}`,
-  ]);
+  const skipped: SkippedDamage[] = [];
+  const onDamage = command.skipsDamage ? (damage: SkippedDamage) => void skipped.push(damage) : undefined;
+  const [info, transfer] = await withEnding((ending) => save({ ...command, onDamage }, output, ending));
+  const lines = skipped.flatMap(skippedLines);
+  const listed = command.skipsDamage && { skipped: skipped.map(skippedDocument) };
+  if (isStandardOutput(path)) for (const line of lines) printWarning(isJson, line);
+  else
+    await print(isJson, { url, path, ...info, ...transfer, ...listed }, [
+      ...lines,
+      `backed up ${url} to ${path}${lines.length === 0 ? "" : ", without what is listed above"}: ${backupText(info, transfer)}`,
+    ]);
+  return skipped.length === 0 ? ExitCode.ok : ExitCode.damaged;
+}
+
+function skippedLines(damage: SkippedDamage): readonly string[] {
+  return "items" in damage
+    ? lostItemLines("skipped", damage.dataset, damage.items)
+    : [`skipped   object ${objectText(damage)}`];
+}
+
+function skippedDocument(damage: SkippedDamage): object {
+  return "items" in damage ? { dataset: damage.dataset, ...lostItemsDocument(damage.items) } : damage;
 }
 
 /** `3 datasets and 1 object as of …, 1.5 GiB in 3.0 s, 512 MiB/s`. */
@@ -93,11 +112,11 @@ function isVolume(path: string): Promise<boolean> {
 }
 
 async function save(
-  command: BackupCommand,
+  command: BackupCommand & Pick<BackupOptions, "onDamage">,
   output: ObjectOutput,
   ending: AbortSignal,
 ): Promise<readonly [BackupInfo, Transfer]> {
-  const { url, path, waitMs, isJson } = command;
+  const { url, path, waitMs, isJson, onDamage } = command;
   const volume = await joinVolume(
     url,
     await superForCommand(url, command),
@@ -109,7 +128,7 @@ async function save(
   const [, transfer] = await useAndLeave(access, isJson, () =>
     withByteProgress("backup", command, (onProgress) => {
       async function* chunks(signal: AbortSignal): AsyncGenerator<Uint8Array> {
-        yield* volume.backup({ signal, onProgress, onBegin: (info) => (seen.info = info) });
+        yield* volume.backup({ signal, onProgress, onDamage, onBegin: (info) => (seen.info = info) });
         seen.isWhole = true;
       }
       return access.whileServed((signal) => output(chunks(signal), signal));

@@ -1,6 +1,6 @@
 /* `holdfast check`: prints what is damaged, and what to do. */
 import { isUtf8 } from "node:buffer";
-import type { CheckReport, DamagedItems, DamagedObject, Finding } from "@holdfast/check";
+import type { CheckReport, DamagedItems, Finding } from "@holdfast/check";
 import { checkVolume } from "../../checking/check-volume.ts";
 import { type ProgressStyle, transferText, withByteProgress } from "../byte-progress.ts";
 import { counted } from "../../monitoring/figures.ts";
@@ -8,6 +8,7 @@ import { isMemberAddress } from "../../remote/address.ts";
 import { needsDisk } from "../../remote/errors.ts";
 import { withEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
+import { objectText } from "../loss-text.ts";
 import { print } from "../output.ts";
 
 /** Checks a volume, and returns the exit code. */
@@ -43,7 +44,15 @@ function verdict({ isSound, isComplete, damageCount, warningCount }: CheckReport
   return `is damaged in ${counted(damageCount, "place")}${warnings}${isComplete ? "" : "; the damage hides parts that could not be checked"}`;
 }
 
-function findingLines({ severity, message, remedy, block, items = [], object }: Finding): readonly string[] {
+/** A finding for people. */
+export function findingLines({
+  severity,
+  message,
+  remedy,
+  block,
+  items = [],
+  object,
+}: Finding): readonly string[] {
   return [
     `${severity.padEnd(9)} ${message}`,
     ...(block === undefined ? [] : [`  block   ${block}`]),
@@ -66,11 +75,8 @@ function keyText(key: Uint8Array | undefined): string | undefined {
   );
 }
 
-function objectText({ store, name, start, end }: DamagedObject): string {
-  return `${JSON.stringify(name)} in store ${store}${end === undefined ? "" : `, bytes ${start} to ${end - 1}`}`;
-}
-
-function findingDocument(finding: Finding): object {
+/** A finding as JSON. */
+export function findingDocument(finding: Finding): object {
   return { ...finding, items: finding.items?.map(itemsDocument) };
 }
 

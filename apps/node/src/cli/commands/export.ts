@@ -1,45 +1,84 @@
 /* `holdfast export`: a dataset as the JSON lines that `import` reads. */
+import { randomUUID } from "node:crypto";
 import { devicePath } from "@holdfast/block-device";
 import { visibleJson } from "@holdfast/environment";
+import type { ChangedEntry, Entry, LostItems } from "@holdfast/item-store";
 import { modeOfCopy } from "../../file-privacy.ts";
+import { isMemberAddress } from "../../remote/address.ts";
+import { needsDisk } from "../../remote/errors.ts";
+import { ExitCode } from "../exit-codes.ts";
 import { pinnedSource } from "../find-moments.ts";
-import { print, writeOut } from "../output.ts";
-import { type ReachOptions, withReadAccess } from "../reach.ts";
+import { lostItemLines, lostItemsDocument } from "../loss-text.ts";
+import { print, printWarning, writeOut } from "../output.ts";
+import { type ReachOptions, withOwnVolume, withReadAccess } from "../reach.ts";
 import { toExported } from "../record-format.ts";
 import { writeWholeFile } from "../whole-file.ts";
 import type { ItemsTarget } from "./items.ts";
 
-/** Writes a new file, or standard output for `-`. */
-export async function runExport(target: ItemsTarget, path: string, reach: ReachOptions): Promise<void> {
-  if (path === "-") {
-    await writeLines(target, reach, (text) => writeOut(process.stdout.isTTY ? visibleJson(text) : text));
-    return;
-  }
-  const mode = modeOfCopy({ source: devicePath(target.url), target: path });
-  // Half an export looks like a whole one.
-  const records = await writeWholeFile({ path, mode, replaces: false }, (write) =>
-    writeLines(target, reach, (text) => write(text).then(() => true)),
-  );
-  const { dataset, isJson } = target;
-  await print(isJson, { records, dataset, path }, [`exported ${records} records of "${dataset}" to ${path}`]);
+/** How to export. */
+export interface ExportOptions extends ReachOptions {
+  readonly skipsDamage: boolean;
 }
 
-/** Gives the number of lines. `write` gives false once its reader has left. */
-function writeLines(
-  { url, dataset }: ItemsTarget,
+/** Gives false once its reader has left. */
+type Write = (text: string) => Promise<boolean>;
+
+/** Writes a new file, or standard output for `-`. Returns the exit code. */
+export async function runExport(target: ItemsTarget, path: string, options: ExportOptions): Promise<number> {
+  const { url, dataset, isJson } = target;
+  const skipped: LostItems[] = [];
+  const writeAll = (write: Write): Promise<number> =>
+    options.skipsDamage
+      ? writeSound(target, options, { write, onDamage: (lost) => void skipped.push(lost) })
+      : withReadAccess(url, options, async (access) =>
+          writePages(access.pages(await pinnedSource(access, dataset), {}), write),
+        );
+  const skippedLines = (): readonly string[] =>
+    skipped.flatMap((lost) => lostItemLines("skipped", dataset, lost));
+  if (path === "-") {
+    await writeAll((text) => writeOut(process.stdout.isTTY ? visibleJson(text) : text));
+    for (const line of skippedLines()) printWarning(isJson, line);
+  } else {
+    const mode = modeOfCopy({ source: devicePath(url), target: path });
+    // Half an export looks like a whole one.
+    const records = await writeWholeFile({ path, mode, replaces: false }, (write) =>
+      writeAll((text) => write(text).then(() => true)),
+    );
+    const listed = options.skipsDamage && { skipped: skipped.map(lostItemsDocument) };
+    await print(isJson, { records, dataset, path, ...listed }, [
+      ...skippedLines(),
+      `exported ${records} records of "${dataset}" to ${path}${skipped.length === 0 ? "" : ", without what is listed above"}`,
+    ]);
+  }
+  return skipped.length === 0 ? ExitCode.ok : ExitCode.damaged;
+}
+
+/** Only the list of a snapshot can skip damage. One that this command takes ends with its member. */
+function writeSound(
+  { url, dataset: source }: ItemsTarget,
   reach: ReachOptions,
-  write: (text: string) => Promise<boolean>,
+  { write, onDamage }: { readonly write: Write; readonly onDamage: (lost: LostItems) => void },
 ): Promise<number> {
-  return withReadAccess(url, reach, async (access) => {
-    let count = 0;
-    for await (const page of access.pages(await pinnedSource(access, dataset), {})) {
-      const lines = page
-        // Imported, an ephemeral item would outlive its member.
-        .filter(({ ephemeral }) => ephemeral !== true)
-        .map((entry) => `${JSON.stringify({ ...toExported(entry), expiresAtMs: entry.expiresAtMs })}\n`);
-      if (!(await write(lines.join("")))) break;
-      count += lines.length;
-    }
-    return count;
+  if (isMemberAddress(url)) throw needsDisk("an export that skips damage");
+  return withOwnVolume(url, reach, async (volume, signal) => {
+    const [name, given] = source.split("@");
+    const dataset = await volume.dataset(name, signal);
+    const to = given ?? `export-${randomUUID()}`;
+    if (given === undefined) await dataset.snapshot(to, { ephemeral: true });
+    return await writePages(dataset.changePages({ to, onDamage, signal }), write);
   });
+}
+
+/** Gives the number of lines. */
+async function writePages(pages: AsyncIterable<readonly ChangedEntry[]>, write: Write): Promise<number> {
+  let count = 0;
+  for await (const page of pages) {
+    const lines = page
+      // Imported, an ephemeral item would outlive its member.
+      .filter((entry): entry is Entry => entry.value !== undefined && entry.ephemeral !== true)
+      .map((entry) => `${JSON.stringify({ ...toExported(entry), expiresAtMs: entry.expiresAtMs })}\n`);
+    if (!(await write(lines.join("")))) break;
+    count += lines.length;
+  }
+  return count;
 }

@@ -87,6 +87,7 @@ export async function runStatus(
       `used      ${usesText(status)}`,
       ...(status.quarantinedBlocks === 0n ? [] : quarantineLines(status)),
       `segments  ${segmentsText(status)}`,
+      ...(status.damage?.messages ?? []).map((message) => `warning   ${message}`),
       ...servedLines(status.served),
       `members   ${status.members.length}`,
       ...status.members.map(
@@ -182,6 +183,7 @@ function numbers(status: StatusReply): object {
     metadataBlocks: Number(status.metadataBlocks),
     quarantinedBlocks: Number(status.quarantinedBlocks),
     quarantine: quarantineDocument(status),
+    damage: status.damage,
     served: servedDocument(status.served),
     totalBlocks: Number(status.totalBlocks),
     manifestVersion: Number(status.manifestVersion),

@@ -69,5 +69,9 @@ export const readStatus: ClientCall<object, StatusReply> = {
   request: Nothing,
   reply: StatusReply,
   needs: () => [toRead("dataset", "*")],
-  run: (_request, { client, signal }) => client.volume.status(signal),
+  async run(_request, { client, signal }) {
+    const { damage, ...status } = await client.volume.status(signal);
+    // The right to see the status is no right to read keys.
+    return { ...status, damage: damage && { ...damage, messages: damage.summaries } };
+  },
 };

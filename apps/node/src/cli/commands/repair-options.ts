@@ -1,0 +1,15 @@
+/* What `holdfast repair` takes. What it does is loaded on demand. */
+import type { Command } from "commander";
+import { common, type CommonOptions, reachOf } from "../common-options.ts";
+
+/** Adds the command to the program. */
+export function addRepairCommand(program: Command, exit: (code: number) => void): void {
+  common(program.command("repair").description("give up what damaged blocks have lost, and list it"))
+    .option("--dry-run", "only list it")
+    .option("--quiet", "show no progress")
+    .action(async (url: string, flags: CommonOptions & { dryRun?: boolean; quiet?: boolean }) => {
+      const { dryRun = false, quiet = false } = flags;
+      const { runRepair } = await import("./repair.ts");
+      exit(await runRepair({ ...reachOf(flags), url, isDry: dryRun, isQuiet: quiet }));
+    });
+}

@@ -1,0 +1,22 @@
+/* What a repair takes and gives (docs/operations/damage.md). */
+import type { CheckOptions, DamagedObject, Finding } from "@holdfast/check";
+import type { DatasetLoss } from "@holdfast/member";
+
+/** How to repair a volume. The progress is that of its check. */
+export interface RepairOptions extends CheckOptions {
+  /** Only lists what a repair would give up. */
+  readonly dryRun?: boolean | undefined;
+}
+
+/** What a repair has given up, or would. */
+export interface RepairReport {
+  /** True if the volume has no damage now. */
+  readonly isSound: boolean;
+  /** Segments that were written anew, with or without a loss. */
+  readonly segmentsCount: number;
+  readonly items: readonly DatasetLoss[];
+  /** Objects that were removed, with their damaged bytes. */
+  readonly objects: readonly DamagedObject[];
+  /** Damage that stays, with its remedy. */
+  readonly remaining: readonly Finding[];
+}

@@ -1,0 +1,141 @@
+/* Checks a volume, and gives up what its damaged segments and objects have lost. */
+import type { CheckOptions, CheckReport, DamagedObject, Finding } from "@holdfast/check";
+import {
+  checkBoolean,
+  checkFunction,
+  checkLive,
+  checkSignal,
+  DeviceError,
+  HoldfastError,
+  strictOptionsOf,
+} from "@holdfast/environment";
+import type { DatasetLoss, Member } from "@holdfast/member";
+import { ObjectDamagedError } from "@holdfast/object-store";
+import type { RepairOptions, RepairReport } from "./repair-types.ts";
+
+/** The volume to repair. */
+export interface RepairParts {
+  readonly member: Member;
+  readonly check: (options: CheckOptions) => Promise<CheckReport>;
+}
+
+/** Keys of one transaction: far below its limit, however long they are. */
+const DELETED_AT_ONCE = 32;
+
+/** See `Volume.repair`. */
+export async function repairVolume(
+  { member, check }: RepairParts,
+  given: RepairOptions | AbortSignal | undefined,
+): Promise<RepairReport> {
+  const checks = { dryRun: checkBoolean, onProgress: checkFunction, signal: checkSignal };
+  const { dryRun = false, onProgress, signal } = strictOptionsOf<RepairOptions>(given, checks);
+  checkLive(signal, "the repair");
+  const report = await check({ onProgress, signal });
+  // No signal from here on: what is given up must reach the caller.
+  checkLive(signal, "the repair");
+  const damage = report.findings.filter(({ severity }) => severity === "damage");
+  const repair = new Repair(member, dryRun);
+  await repair.segments(damage.filter(({ part }) => part === "segment"));
+  await repair.objects(damage.filter(({ part }) => part === "object"));
+  const { segmentsCount, items, removed: objects } = repair;
+  const remaining = [
+    ...repair.remaining,
+    ...damage.filter(({ part }) => part !== "segment" && part !== "object"),
+  ];
+  if (report.damageCount > damage.length)
+    remaining.push({
+      severity: "damage",
+      part: "device",
+      message: `${report.damageCount - damage.length} more places are damaged than one check lists`,
+      remedy: "run the repair again",
+    });
+  const isSound = remaining.length === 0 && !(dryRun && segmentsCount + objects.length > 0);
+  return { isSound, segmentsCount, items, objects, remaining };
+}
+
+class Repair {
+  segmentsCount = 0;
+  readonly items: DatasetLoss[] = [];
+  readonly removed: DamagedObject[] = [];
+  readonly remaining: Finding[] = [];
+  readonly #member: Member;
+  readonly #isDry: boolean;
+
+  constructor(member: Member, isDry: boolean) {
+    this.#member = member;
+    this.#isDry = isDry;
+  }
+
+  async segments(findings: readonly Finding[]): Promise<void> {
+    const { damage } = this.#member;
+    const segments = await damage.segmentsAt(findings.map(({ block }) => block ?? -1));
+    for (const [index, finding] of findings.entries()) {
+      const segment = segments[index];
+      const loss = segment === undefined ? undefined : await damage.examine(segment);
+      if (segment === undefined || loss === undefined) {
+        // Unless the server has just written it anew, it belongs to an unfinished receive, or is no matter of checksums.
+        if (await damage.isInSegment(finding.block ?? -1)) this.remaining.push(finding);
+        continue;
+      }
+      const problem = this.#isDry ? undefined : await damage.repair(segment, loss);
+      if (problem !== undefined) this.remaining.push({ ...finding, remedy: problem });
+      else {
+        this.segmentsCount += 1;
+        this.items.push(...loss.losses);
+      }
+    }
+    if (this.#isDry) return;
+    for (const loss of this.items)
+      await this.#deleteAnew(loss).catch((error: unknown) => this.#notTold(loss, error));
+  }
+
+  async objects(findings: readonly Finding[]): Promise<void> {
+    for (const finding of findings) {
+      const { object } = finding;
+      if (object === undefined) this.remaining.push(finding);
+      else if (await this.#remove(object)) this.removed.push(object);
+    }
+  }
+
+  /** V21: a replica learns only of changes after its base, so each lost key is deleted once more, unless it was written meanwhile. */
+  async #deleteAnew({ dataset: name, keys, isLive }: DatasetLoss): Promise<void> {
+    if (!isLive || keys.length === 0) return;
+    const dataset = await this.#member.dataset(name);
+    const { isReadOnly, isReceiving } = await dataset.info();
+    if (isReadOnly || isReceiving) return;
+    for (let from = 0; from < keys.length; from += DELETED_AT_ONCE)
+      await dataset.transaction(async (transaction) => {
+        for (const key of keys.slice(from, from + DELETED_AT_ONCE))
+          if ((await transaction.get(key)) === undefined) transaction.delete(key);
+      });
+  }
+
+  /** The keys are given up by now, so the report must not be lost with the error. */
+  #notTold({ dataset }: DatasetLoss, error: unknown): void {
+    if (!(error instanceof HoldfastError)) throw error;
+    this.remaining.push({
+      severity: "warning",
+      part: "segment",
+      message: `replicas of "${dataset}" may not learn of its lost keys: ${error.message}`,
+      remedy: "delete the listed keys, or write them again",
+    });
+  }
+
+  /** False if the name has a sound object by now, or none. */
+  async #remove({ store: storeName, name, start, end }: DamagedObject): Promise<boolean> {
+    const store = await this.#member.objects(storeName, { create: false });
+    const version = (await store.stat(name))?.version;
+    if (version === undefined) return false;
+    try {
+      for await (const bytes of store.stream(name, { version, start, end })) void bytes;
+      return false;
+    } catch (error) {
+      if (
+        !(error instanceof ObjectDamagedError) &&
+        !(error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_READ")
+      )
+        throw error;
+    }
+    return this.#isDry || (await store.delete(name, { ifVersion: version }));
+  }
+}

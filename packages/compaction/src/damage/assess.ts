@@ -1,0 +1,252 @@
+/*
+ * Finds out what the damage of a segment has cost (docs/protocols/damage.md).
+ *
+ * V18: each key that a lost row may have gets a deletion in its place, so no older version shows again. The deletion has the least cut
+ * that the row can have had, so every snapshot that saw the row sees the deletion.
+ */
+import type { BlockDevice } from "@holdfast/environment";
+import {
+  cutsOf,
+  type Gap,
+  type ItemCuts,
+  type ItemPosition,
+  isBadRead,
+  keyAt,
+  Salvage,
+  SegmentReader,
+  type SegmentRef,
+  seqAt,
+  StaleSegmentError,
+} from "@holdfast/segment";
+import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format";
+import { type ManifestView, rangeOf } from "../manifest-view.ts";
+import { ASIDE_LEVEL, datasetOf, groupCutOf } from "../versions/aside.ts";
+import type { VolumeBases } from "../versions/bases.ts";
+
+/** Where a segment is assessed. */
+export interface AssessmentPorts {
+  readonly device: BlockDevice;
+  readonly fsid: bigint;
+  /** The newest manifest, and bases that were read with it or later. */
+  readonly look: () => Promise<{ readonly view: ManifestView; readonly bases: VolumeBases | undefined }>;
+  /** Lets other work run. It throws to end the assessment. */
+  readonly pause: () => Promise<void>;
+}
+
+/** Who may have needed a lost row: the dataset itself, and the snapshots with `since < their cut ≤ cut`. */
+export interface Readers extends ItemCuts {
+  readonly isLive: boolean;
+}
+
+/** A key that a lost row has, or may have. */
+export interface LostKey {
+  readonly key: Key;
+  readonly gap: Gap;
+  readonly readers: Readers;
+  /** The cuts of the deletion that takes its place. */
+  readonly deletion: ItemCuts;
+}
+
+/** The damage of one segment. */
+export interface Assessment {
+  readonly salvage: Salvage;
+  /** In order. */
+  readonly keys: readonly LostKey[];
+  /** Lost rows whose keys are not certain. */
+  readonly unknownCount: number;
+  /** Those of such a row in each gap. */
+  readonly unknownReaders: ReadonlyMap<Gap, Readers>;
+  /** True if it may have more than {@link LOST_KEYS_MAX} keys. Then `keys` lacks some, and no repair is possible. */
+  readonly isTooWide: boolean;
+}
+
+/** It bounds the memory. Only a segment without a filter comes near it: each older key in its range counts then. */
+export const LOST_KEYS_MAX = 250_000;
+
+/** Manifests that are tried while merges keep replacing the segments around the damaged one. */
+const ATTEMPTS_MAX = 32;
+
+const ROWS_PER_TURN = 2048;
+
+/** Undefined if the segment is sound, or not in the manifest. */
+export async function assessSegment(id: bigint, ports: AssessmentPorts): Promise<Assessment | undefined> {
+  for (let attempt = 1; ; attempt += 1) {
+    const { view, bases } = await ports.look();
+    const ref = segmentWith(view, id);
+    const salvage = ref && (await Salvage.of(ports.device, ports.fsid, ref));
+    if (salvage === undefined || salvage.isSound) return undefined;
+    const others = new OtherVersions(salvage, ports);
+    await others.read(view);
+    // Blocks that were used again look like damage, and would hide older versions.
+    const later = await ports.look();
+    const gone = [salvage.ref, ...others.damaged.keys()].find(
+      (bad) => segmentWith(later.view, bad.id) === undefined,
+    );
+    if (gone === undefined) return assessmentOf(salvage, others, bases);
+    if (attempt === ATTEMPTS_MAX)
+      throw new StaleSegmentError(`merges keep replacing the segments around segment ${id}`, {
+        segment: gone.id,
+        block: gone.extent.start,
+      });
+  }
+}
+
+/** The segments of the levels and of snapshots. */
+export function segmentsOf(view: ManifestView): readonly SegmentRef[] {
+  return [...view.levels.flat(), ...view.groups.segments()];
+}
+
+function segmentWith(view: ManifestView, id: bigint): SegmentRef | undefined {
+  return segmentsOf(view).find((ref) => ref.id === id);
+}
+
+/** What other segments have of one key. */
+interface Versions {
+  readonly key: Key;
+  /** The least `since` of the newer rows. */
+  until: number;
+  /** The greatest cut of the older rows. */
+  olderCut?: number;
+  /** Its rows in groups. */
+  readonly aside: { readonly cut: number; readonly group: number }[];
+}
+
+class OtherVersions {
+  readonly byKey: Map<string, Versions> = new Map();
+  /** Segments of which only the sound rows were read. */
+  readonly damaged: Map<SegmentRef, Salvage> = new Map();
+  /** Those of them among the newer, and among the older live ones. */
+  readonly damagedNewer: Salvage[] = [];
+  readonly damagedOlder: Salvage[] = [];
+  readonly #salvage: Salvage;
+  readonly #ports: AssessmentPorts;
+  #rowCount = 0;
+
+  constructor(salvage: Salvage, ports: AssessmentPorts) {
+    this.#salvage = salvage;
+    this.#ports = ports;
+  }
+
+  async read(view: ManifestView): Promise<void> {
+    const { ref, gaps } = this.#salvage;
+    const isAside = ref.level === ASIDE_LEVEL;
+    for (const { range } of gaps) {
+      const live = view.sourcesIn(range);
+      const place = isAside ? -1 : live.findIndex(({ id }) => id === ref.id);
+      for (const other of live.slice(0, Math.max(0, place)))
+        await this.#each(other, range, (versions, { since }) => {
+          versions.until = Math.min(versions.until, since);
+        });
+      for (const other of live.slice(place + 1))
+        await this.#each(other, range, (versions, { cut }) => {
+          // The other live rows have replaced the one that was set aside.
+          if (!isAside || cut < groupCutOf(ref)) versions.olderCut = Math.max(versions.olderCut ?? 0, cut);
+        });
+      for (const [index, other] of live.entries()) {
+        const salvage = this.damaged.get(other);
+        if (salvage !== undefined) (index < place ? this.damagedNewer : this.damagedOlder).push(salvage);
+      }
+      for (const other of view.groups.segments())
+        if (
+          other.id !== ref.id &&
+          compareBytes(other.first, range.end) <= 0 &&
+          compareBytes(range.start, other.last) <= 0
+        )
+          await this.#each(
+            other,
+            range,
+            ({ aside }, { cut }) => void aside.push({ cut, group: groupCutOf(other) }),
+          );
+    }
+  }
+
+  async #each(ref: SegmentRef, range: KeyRange, note: (of: Versions, cuts: ItemCuts) => void): Promise<void> {
+    const { device, fsid, pause } = this.#ports;
+    const visit = (position: ItemPosition): boolean => {
+      const versions = this.#versionsOf(keyAt(position), range);
+      if (versions !== undefined) note(versions, cutsOf(ref, seqAt(position)));
+      this.#rowCount += 1;
+      return this.#rowCount % ROWS_PER_TURN === 0;
+    };
+    try {
+      const rows = (await SegmentReader.open(device, fsid, ref)).stream(range);
+      while (rows.nextSync() ?? (await rows.next())) if (visit(rows.position)) await pause();
+    } catch (error) {
+      if (!isBadRead(error)) throw error;
+      const salvage = this.damaged.get(ref) ?? (await Salvage.of(device, fsid, ref));
+      this.damaged.set(ref, salvage);
+      for await (const row of salvage.soundRows()) if (visit(row)) await pause();
+    }
+  }
+
+  #versionsOf(key: Key, { start, end }: KeyRange): Versions | undefined {
+    if (!this.#salvage.mayHaveLost(key) || this.byKey.size > LOST_KEYS_MAX) return undefined;
+    if (compareBytes(key, start) < 0 || compareBytes(key, end) > 0) return undefined;
+    const versions = this.byKey.get(key.join()) ?? noVersions(Uint8Array.from(key));
+    this.byKey.set(key.join(), versions);
+    return versions;
+  }
+}
+
+function noVersions(key: Key): Versions {
+  return { key, until: Infinity, aside: [] };
+}
+
+function assessmentOf(
+  salvage: Salvage,
+  { byKey, damagedNewer, damagedOlder }: OtherVersions,
+  bases: VolumeBases | undefined,
+): Assessment {
+  const { ref } = salvage;
+  const isAside = ref.level === ASIDE_LEVEL;
+  const lastCut = isAside ? groupCutOf(ref) : Infinity;
+  const unknownReaders = new Map(
+    salvage.gaps.map((gap) => [gap, { isLive: !isAside, since: leastCutIn(salvage, gap), cut: lastCut }]),
+  );
+  const lost = salvage.identify(Array.from(byKey.values(), ({ key }) => key));
+  const all = new Map([...lost.known.map((key) => [key.join(), noVersions(key)] as const), ...byKey]);
+  const keys: LostKey[] = [];
+  for (const versions of all.values()) {
+    const { key, olderCut, aside } = versions;
+    const gap = salvage.gapAt(key);
+    if (gap === undefined || !lost.mayInclude(key)) continue;
+    const [hasAllNewer, hasAllOlder] = [damagedNewer, damagedOlder].map((others) =>
+      others.every((other) => !other.mayHaveLost(key)),
+    );
+    const until = Math.min(versions.until, lastCut);
+    // V2: an older row is in the group of a snapshot from before the lost one. Only `until` tells it from a newer row.
+    const before = aside.filter(({ group }) =>
+      isAside ? group < until : group <= until && hasAllNewer === true,
+    );
+    const cut = Math.max(
+      unknownReaders.get(gap)?.since ?? 0,
+      olderCut ?? 0,
+      ...before.map(({ group }) => group),
+    );
+    const snapshots = bases?.get(datasetOf(key))?.snapshots ?? [];
+    const isSeen = bases === undefined || snapshots.some((snapshot) => cut < snapshot && snapshot <= until);
+    // The older row must not go to a snapshot that has a version from between the two.
+    const between = aside.map((row) => row.cut).filter((each) => each >= (olderCut ?? Infinity));
+    const since = olderCut === undefined && hasAllOlder === true ? 0 : Math.min(cut, ...between);
+    // V14: a bookmark before the newer row needs to know that the key had a version.
+    const deletion = { since, cut: isSeen || isAside || until === Infinity ? cut : Math.max(cut, until) };
+    keys.push({ key, gap, readers: { isLive: until === Infinity, since: cut, cut: until }, deletion });
+  }
+  keys.sort((a, b) => compareBytes(a.key, b.key));
+  const isTooWide = byKey.size > LOST_KEYS_MAX;
+  return { salvage, keys, unknownCount: lost.unknownCount, unknownReaders, isTooWide };
+}
+
+/** The least cut of the rows in a gap, by the lists of the index. */
+function leastCutIn({ ref, reader }: Salvage, { numbers }: Gap): number {
+  let high = ref.cuts?.max ?? 0;
+  let low = ref.cuts?.isFixed === false ? (ref.cuts.min ?? 0) : high;
+  if (reader === undefined) return low;
+  const own = new Set(numbers);
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    if (reader.blocksIn(rangeOf(ref), 0, middle + 1).some((number) => own.has(number))) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}

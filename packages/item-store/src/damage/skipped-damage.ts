@@ -1,0 +1,40 @@
+/* The damage that one walk has been told to skip. V17: the older rows of its keys stay hidden. */
+import { type Gap, type ItemPosition, keyAt, type Salvage } from "@holdfast/segment";
+import type { Key } from "@holdfast/wire-format";
+import { ManifestDamagedError } from "../errors.ts";
+import type { Skips } from "./damaged-segments.ts";
+import { type LostItems, lostRowsOf } from "./lost-items.ts";
+
+/** For one walk. */
+export class SkippedDamage implements Skips {
+  readonly #onDamage: (items: LostItems) => void;
+  readonly #salvages: Map<bigint, Salvage> = new Map();
+  readonly #hiding: Map<Gap, (key: Key) => boolean> = new Map();
+
+  constructor(onDamage: (items: LostItems) => void) {
+    this.#onDamage = onDamage;
+  }
+
+  /** True if the error has confirmed further damage, which the walk skips from now on. A segment that has only lost its space never is. */
+  admit(error: unknown): boolean {
+    const salvage = error instanceof ManifestDamagedError ? lostRowsOf(error.cause)?.salvage : undefined;
+    if (salvage === undefined || this.#salvages.get(salvage.ref.id) === salvage) return false;
+    this.#salvages.set(salvage.ref.id, salvage);
+    return true;
+  }
+
+  confirmed(segment: bigint): Salvage | undefined {
+    return this.#salvages.get(segment);
+  }
+
+  skip(gap: Gap, { items, hides }: Parameters<Skips["skip"]>[1]): void {
+    if (!this.#hiding.has(gap)) this.#onDamage(items);
+    this.#hiding.set(gap, hides);
+  }
+
+  /** True if a lost row may have replaced this one. */
+  hides(position: ItemPosition): boolean {
+    for (const hides of this.#hiding.values()) if (hides(keyAt(position))) return true;
+    return false;
+  }
+}

@@ -1,0 +1,106 @@
+/* One story for each rule about damage (docs/protocols/damage.md). Each returns what a user has seen. */
+import { sleep } from "@holdfast/environment";
+import {
+  changesOf,
+  DamagedVolume,
+  type Harm,
+  keyOf,
+  numbersTo,
+  outcomeOf,
+  repairAll,
+  roundOf,
+  roundsIn,
+} from "./damaged-volume.ts";
+
+const ALL = numbersTo(100);
+
+/** The rounds "old" and "new" of all keys. The block with the new value of key 50 is damaged. */
+async function damaged(harm: Harm): Promise<DamagedVolume> {
+  const volume = await DamagedVolume.format();
+  await volume.write("old", ALL);
+  await volume.write("new", ALL);
+  volume.damage("new", 50, harm);
+  return volume;
+}
+
+async function allButOne(harm: Harm, others: readonly string[] = []): Promise<unknown> {
+  const volume = await damaged(harm);
+  await volume.run((items) =>
+    items.batch([...changesOf("last", ALL.toSpliced(50, 1)), ...others.map((key) => ({ key, value: "" }))]),
+  );
+  return await volume.run((items) => outcomeOf(roundsIn(items.scan()).then((all) => all.get(keyOf(50)))));
+}
+
+const STORIES = {
+  knownKeyLeft: () => allButOne("flipped"),
+  unknownKeyLeft: () => allButOne("wiped"),
+  /** Hundreds of these pass the filter, so the numbers alone would fit. */
+  manyNewKeys: () =>
+    allButOne(
+      "wiped",
+      numbersTo(40_000).map((number) => `${keyOf(50)}/${number}`),
+    ),
+
+  async replacedAfterSnapshot(): Promise<unknown> {
+    const volume = await damaged("wiped");
+    await volume.run((items) => items.snapshot("before"));
+    await volume.write("last", ALL);
+    return await volume.run(async (items) => [
+      await items.count(),
+      await outcomeOf(roundsIn(items.at("before").scan()).then((all) => all.get(keyOf(50)))),
+    ]);
+  },
+
+  async footerAndValue(): Promise<unknown> {
+    const volume = await DamagedVolume.format();
+    await volume.write("only", [50]);
+    const [block = 0] = volume.dataBlocksWith("only", 50);
+    volume.damage("only", 50, "flipped");
+    volume.world.device.damage(BigInt(block + 2));
+    return await volume.run((items) => outcomeOf(items.get(keyOf(50)).then((value) => value?.[0])));
+  },
+
+  async skipped(): Promise<unknown> {
+    const volume = await damaged("wiped");
+    return await volume.run(async (items) => {
+      await items.snapshot("now");
+      const rounds = await roundsIn(items.changes({ to: "now", onDamage: () => {} }));
+      return [...new Set(rounds.values())];
+    });
+  },
+
+  async repaired(): Promise<unknown> {
+    const volume = await damaged("wiped");
+    await volume.run((_, { member }) => repairAll(member));
+    return await volume.run(async (items) => roundOf(await items.get(keyOf(50))) ?? "absent");
+  },
+
+  async leftAlone(): Promise<unknown> {
+    const volume = await damaged("flipped");
+    return await volume.run(async (items) => {
+      await outcomeOf(items.get(keyOf(50)));
+      await sleep(volume.world.clock, 12_000);
+      return await outcomeOf(items.get(keyOf(50)));
+    });
+  },
+
+  async watched(): Promise<unknown> {
+    const volume = await damaged("flipped");
+    return await volume.run(async (items, { member }) => {
+      const watcher = items.watch();
+      await watcher.ready;
+      const next = outcomeOf(
+        watcher[Symbol.asyncIterator]()
+          .next()
+          .then(() => "a later change"),
+      );
+      await repairAll(member);
+      await items.put("later", "");
+      return await next;
+    });
+  },
+};
+
+export function play(story: keyof typeof STORIES): Promise<unknown> {
+  return STORIES[story]();
+}

@@ -1,0 +1,141 @@
+/* The messages about damaged segments and objects (docs/protocols/damage.md). Each request may be repeated at any server. */
+import {
+  DATASET_NAME_LENGTH_MAX,
+  type LostItems,
+  SNAPSHOTS_MAX,
+  USER_KEY_BYTES_MAX,
+} from "@holdfast/item-store";
+import { OBJECT_NAME_BYTES_MAX, STORE_NAME_BYTES_MAX } from "@holdfast/object-store";
+import {
+  array,
+  binary,
+  bool,
+  type MessageCodec,
+  message,
+  optional,
+  string,
+  uint,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format";
+
+/** Their numbers. */
+export const DamageCommand = { report: 190, examine: 191, repair: 192, reportObject: 193 } as const;
+
+/** Names a segment. */
+export interface DamageRequest {
+  readonly segment: bigint;
+  /** For `examine`: the first byte that is wanted of the encoded {@link SegmentLoss}; 0 examines anew. The answer is a `SpacePart`. */
+  readonly offset?: number | undefined;
+  /** For `repair`: {@link SegmentLoss.rowCount} as it was listed. No other loss is accepted. */
+  readonly rowCount?: number | undefined;
+}
+
+/** Codec of a request. */
+export const DamageRequest: MessageCodec<DamageRequest> = message("DamageRequest", {
+  segment: uint64,
+  offset: optional(uint),
+  rowCount: optional(uint),
+});
+
+/** Names one version of an object. */
+export interface DamagedObjectReport {
+  readonly store: string;
+  readonly name: string;
+  /** The number of its head. */
+  readonly object: number;
+}
+
+/** Codec of such a report. */
+export const DamagedObjectReport: MessageCodec<DamagedObjectReport> = message("DamagedObjectReport", {
+  store: string(STORE_NAME_BYTES_MAX),
+  name: string(OBJECT_NAME_BYTES_MAX),
+  object: uint53,
+});
+
+/** What one damaged place has cost a dataset and its snapshots. */
+export interface DatasetLoss extends LostItems {
+  /** Its name. */
+  readonly dataset: string;
+  /** False if the dataset itself has newer values of these keys. */
+  readonly isLive: boolean;
+  /** The snapshots that may lack them. */
+  readonly snapshots: readonly string[];
+}
+
+/** What the damage of one segment has cost. */
+export interface SegmentLoss {
+  /** Rows that cannot be read, replaced ones included. */
+  readonly rowCount: number;
+  /** Those that a dataset or a snapshot needs, at most. */
+  readonly itemCount: number;
+  /** Empty if nothing is lost. */
+  readonly losses: readonly DatasetLoss[];
+}
+
+/** Above the keys that one repair gives up. */
+const LISTED_MAX = 1 << 20;
+
+const key = binary(USER_KEY_BYTES_MAX);
+const name = string(DATASET_NAME_LENGTH_MAX);
+
+/** Codec of a loss. */
+export const SegmentLoss: MessageCodec<SegmentLoss> = message("SegmentLoss", {
+  rowCount: uint,
+  itemCount: uint,
+  losses: array(
+    message<DatasetLoss>("DatasetLoss", {
+      dataset: name,
+      isLive: bool,
+      snapshots: array(name, SNAPSHOTS_MAX),
+      keys: array(key, LISTED_MAX),
+      unknownCount: uint,
+      from: optional(key),
+      to: optional(key),
+    }),
+    LISTED_MAX,
+  ),
+});
+
+/** The answer to `repair`. */
+export interface RepairReply {
+  /** Why the segment is still damaged; undefined if it is not. */
+  readonly problem?: string | undefined;
+}
+
+/** Codec of that answer. */
+export const RepairReply: MessageCodec<RepairReply> = message("RepairReply", {
+  problem: optional(string(512)),
+});
+
+/** Sentences of a status. */
+export const DAMAGE_MESSAGES_MAX = 16;
+
+/** The damage that a server knows of. */
+export interface DamageStatus {
+  readonly segmentsCount: number;
+  readonly objectsCount: number;
+  /** Items that datasets or snapshots have lost, at most. */
+  readonly lostItemsCount: number;
+  /** A sentence for each of the first of them, without keys and names of objects. */
+  readonly summaries: readonly string[];
+  /** The same with them. A client without the disk gets the summaries here too. */
+  readonly messages: readonly string[];
+}
+
+/** Codec of that part of a status. */
+export const DamageStatus: MessageCodec<DamageStatus> = message("DamageStatus", {
+  segmentsCount: uint,
+  objectsCount: uint,
+  lostItemsCount: uint,
+  summaries: array(string(16_384), DAMAGE_MESSAGES_MAX),
+  messages: array(string(16_384), DAMAGE_MESSAGES_MAX),
+});
+
+/** The messages of this file that no other one contains. */
+export const DAMAGE_MESSAGE_FORMATS: readonly MessageCodec<unknown>[] = [
+  DamageRequest,
+  DamagedObjectReport,
+  SegmentLoss,
+  RepairReply,
+];
