@@ -368,7 +368,8 @@ export class Volume implements AsyncDisposable {
 
   /** One moment of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers go on. @throws {@link BackupError} */
   backup(options?: BackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
-    return this.#joined().backup(options);
+    const member: MemberCalls & Partial<Pick<Member, "backup">> = this.#member;
+    return member.backup?.(options) ?? this.#joined().backup(options);
   }
 
   /** What this process knows of itself. */

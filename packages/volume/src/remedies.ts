@@ -12,7 +12,8 @@ export function fenceRemedy(url: string = SOME_URL): string {
 
 /** The command that renews the terms, and confirms the end of these processes. */
 export function renewCommand(url: string, fenced: readonly bigint[]): string {
-  return suggestedCommand(["holdfast", "renew", pathOperand(url), "--fenced", ...fenced.map(hexId)]);
+  const ends = fenced.length === 0 ? [] : ["--fenced", ...fenced.map(hexId)];
+  return suggestedCommand(["holdfast", "renew", pathOperand(url), ...ends]);
 }
 
 /** The command that gives a volume 16 MiB or more. */

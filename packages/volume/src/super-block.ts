@@ -41,6 +41,7 @@ import {
   SECOND_FORMAT_VERSION,
 } from "./format-version.ts";
 import { ProcessRecord } from "./process-record.ts";
+import { renewCommand } from "./remedies.ts";
 
 /** The static facts of a volume. */
 export interface SuperBlock extends FirstSuperBlock {
@@ -173,7 +174,7 @@ export async function readSuper(
   if (!reading.superBlock.isRenewing) return reading;
   throw new VolumeError(
     "ERR_HOLDFAST_RENEWAL_UNFINISHED",
-    `the renewal of ${device.url} was interrupted: run "holdfast renew" once more`,
+    `the renewal of ${device.url} was interrupted: run "${renewCommand(device.url, [])}" once more`,
     device.url,
   );
 }

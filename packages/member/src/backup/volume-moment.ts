@@ -5,13 +5,14 @@
 import { checkLive, hexId } from "@holdfast/environment";
 import type { Dataset, DatasetInfo, SnapshotInfo } from "@holdfast/item-store";
 import { GONE, tolerating } from "../endpoint/endpoint-parts.ts";
+import type { ItemSource } from "../endpoint/item-stream.ts";
 import type { KeptStore, ObjectKeep } from "../objects/object-keep.ts";
 import type { BackupParts } from "./backup-parts.ts";
 import { BackupError } from "./backup-types.ts";
 
 /** A dataset at the moment. */
 export interface FixedDataset {
-  readonly dataset: Dataset;
+  readonly dataset: ItemSource & Pick<Dataset, "estimateChanges">;
   readonly info: DatasetInfo;
   readonly snapshot: SnapshotInfo;
 }
@@ -21,7 +22,7 @@ export interface VolumeContent {
   /** Parents first. */
   readonly datasets: readonly FixedDataset[];
   readonly stores: readonly KeptStore[];
-  readonly keep: ObjectKeep;
+  readonly keep: Pick<ObjectKeep, "stream" | "end">;
 }
 
 /** An attempt is void if a dataset or a store comes or goes during it, or the server changes. */

@@ -5,6 +5,7 @@ import {
   copyBytes,
   hexId,
   HoldfastError,
+  type Logger,
   MIB,
   optionsOf,
 } from "@holdfast/environment";
@@ -14,6 +15,7 @@ import { changesOf, ITEM_HEADER_BYTES, sendItems } from "../endpoint/item-stream
 import { ObjectDescription, ObjectsBegin } from "../endpoint/object-stream.ts";
 import { isUnfinished } from "../endpoint/received-objects.ts";
 import { FrameType, FrameWriter, streamPreamble } from "../endpoint/stream-frames.ts";
+import type { Member } from "../member.ts";
 import { BackupBegin, BackupFrame, SavedDataset, SavedStore, wholeStep } from "./backup-format.ts";
 import type { BackupParts } from "./backup-parts.ts";
 import { BackupError, type BackupInfo, type BackupOptions } from "./backup-types.ts";
@@ -28,9 +30,34 @@ const HEADROOM = 1.25;
 /** About what the frames of an object take beside its name and its data. */
 const OBJECT_OVERHEAD_BYTES = 96;
 
+/** What a backup is written from. */
+export interface BackupSource {
+  readonly member: Pick<Member, "fsid" | "label" | "objectStores" | "status">;
+  readonly log: Logger;
+  readonly moment: Pick<VolumeMoment, "take" | "release">;
+  /** The size of the volume, and the part of it that a restored one does not need. */
+  readonly measure: (
+    signal: AbortSignal | undefined,
+  ) => Promise<Readonly<Record<"sizeBytes" | "unusedBytes", number>>>;
+}
+
 /** See `Member.backup`. */
-export async function* writeBackup(
+export function writeBackup(
   parts: BackupParts,
+  options: BackupOptions | AbortSignal | undefined,
+): AsyncGenerator<Uint8Array, void, void> {
+  const { member, log } = parts;
+  const measure: BackupSource["measure"] = async (signal) => {
+    const { sizeBytes } = await (await member.endpoint()).volume.describe();
+    const { availableBlocks, blockBytes } = await member.statfs({ signal });
+    return { sizeBytes, unusedBytes: Number(availableBlocks) * blockBytes };
+  };
+  return writeMoment({ member, log, moment: new VolumeMoment(parts), measure }, options);
+}
+
+/** Takes the moment of a source, writes it, and gives it up. */
+export async function* writeMoment(
+  parts: BackupSource,
   options: BackupOptions | AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array, void, void> {
   const { onBegin, onProgress, onDamage, signal } = optionsOf<BackupOptions>(options, {
@@ -39,7 +66,7 @@ export async function* writeBackup(
     onDamage: checkFunction,
     signal: checkSignal,
   });
-  const moment = new VolumeMoment(parts);
+  const { moment } = parts;
   const taking = moment.take(signal);
   try {
     const whole = withoutUnfinished(await cancellable(taking, signal, "the backup"));
@@ -84,17 +111,13 @@ function withoutUnfinished(content: VolumeContent): VolumeContent {
 }
 
 async function infoOf(
-  { member }: BackupParts,
+  { member, measure }: BackupSource,
   { datasets, stores }: VolumeContent,
   signal: AbortSignal | undefined,
 ): Promise<BackupInfo> {
-  const { sizeBytes } = await (await member.endpoint()).volume.describe();
-  const { availableBlocks, blockBytes } = await member.statfs({ signal });
+  const { sizeBytes, unusedBytes } = await measure(signal);
   const caches = (await member.objectStores({ signal })).filter(({ isCache }) => isCache);
-  const spareBytes = caches.reduce(
-    (sum, { usedBytes }) => sum + usedBytes,
-    Number(availableBlocks) * blockBytes,
-  );
+  const spareBytes = caches.reduce((sum, { usedBytes }) => sum + usedBytes, unusedBytes);
   return {
     createdMs: datasets[0]?.snapshot.createdMs ?? 0,
     fsid: member.fsid,

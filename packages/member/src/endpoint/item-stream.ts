@@ -77,6 +77,9 @@ export function changesOf(
   };
 }
 
+/** What a stream of items is read from. */
+export type ItemSource = Pick<Dataset, "info" | "changePages">;
+
 /** How a stream of items is written. */
 export interface SendOptions {
   readonly frameBytes: number;
@@ -88,7 +91,7 @@ export interface SendOptions {
 
 /** Writes the stream of a step. A piece is valid until the next one is requested. */
 export async function* sendItems(
-  dataset: Dataset,
+  dataset: ItemSource,
   step: TransferStep,
   { frameBytes, info, onDamage, signal }: SendOptions,
 ): AsyncGenerator<Uint8Array> {

@@ -58,6 +58,14 @@ export class ObjectKeep {
     return kept;
   }
 
+  /** The stores of a volume that nobody changes. It needs no {@link begin}. */
+  async listUnchanging(signal: AbortSignal | undefined): Promise<readonly KeptStore[]> {
+    const kept: KeptStore[] = [];
+    for (const state of (await this.#parts.client.stores({}, { signal })).stores)
+      kept.push({ state, objects: [...(await this.#listed(state, signal)).values()] });
+    return kept;
+  }
+
   /** The bytes of a listed version. An append leaves them as they are. */
   stream(store: string, { name, head }: KeptObject, options: RangeOptions): AsyncIterable<Uint8Array> {
     const { client, extents, ended, onRead } = this.#parts;

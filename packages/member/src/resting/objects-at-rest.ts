@@ -28,6 +28,7 @@ import { EMPTY_BODY } from "@holdfast/volume";
 import { checkedStore } from "../objects/checked-store.ts";
 import { ObjectClient, refusalError } from "../objects/object-client.ts";
 import { storeInfo } from "../objects/object-info.ts";
+import { ObjectKeep } from "../objects/object-keep.ts";
 import { STORE, WAIT } from "../objects/object-options.ts";
 import { Pins } from "../objects/pins.ts";
 import { PlainStore, type StoreParts } from "../objects/plain-store.ts";
@@ -66,6 +67,11 @@ export class ObjectsAtRest {
       throw refusalError(ObjectRefusal.unknownStore, { store: name });
     if (state === undefined || limitBytes !== undefined || origin !== undefined) return await refuseWrite();
     return checkedStore(new PlainStore(state, this.#parts));
+  }
+
+  /** The objects as a backup reads them. */
+  keep(): ObjectKeep {
+    return new ObjectKeep(this.#parts, 0);
   }
 
   async list(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {

@@ -9,6 +9,7 @@ import {
 } from "@holdfast/environment";
 import { LIST_LOCKS_OPTIONS } from "@holdfast/lock-client";
 import { ClosedError, type SuperBlock } from "@holdfast/volume";
+import { loadBackup } from "../backup/load-backup.ts";
 import type { Member } from "../member.ts";
 import type { ObjectsAtRest } from "./objects-at-rest.ts";
 import { refuseWrite } from "./store-at-rest.ts";
@@ -63,15 +64,30 @@ const WRITES: Pick<Member, Write> = {
 
 /** Opens a volume for reading; every write rejects with {@link ReadOnlyError}. @throws as {@link VolumeAtRest.recover}. */
 export async function openReadOnly(superBlock: SuperBlock, ports: RestingPorts): Promise<MemberCalls> {
-  return readOnlyMember(await VolumeAtRest.recover(superBlock, ports), superBlock, ports);
+  return readOnlyMember(await VolumeAtRest.recover(superBlock, ports), superBlock, ports).calls;
 }
 
-/** The same beside members that run. @throws as {@link VolumeAtRest.ofNewestCommit}. */
-export async function openNewestCommit(superBlock: SuperBlock, ports: RestingPorts): Promise<MemberCalls> {
-  return readOnlyMember(await VolumeAtRest.ofNewestCommit(superBlock, ports), superBlock, ports);
+/** The same beside members that run, and with backups. @throws as {@link VolumeAtRest.ofNewestCommit}. */
+export async function openNewestCommit(
+  superBlock: SuperBlock,
+  ports: RestingPorts,
+): Promise<MemberCalls & Pick<Member, "backup">> {
+  const volume = await VolumeAtRest.ofNewestCommit(superBlock, ports);
+  const { calls: reader, objects } = readOnlyMember(volume, superBlock, ports);
+  return {
+    ...reader,
+    async *backup(options) {
+      const parts = { reader, objects: (await objects()).keep(), sizeBytes: volume.sizeBytes };
+      yield* (await loadBackup()).writeRestingBackup({ ...parts, wallMs: ports.clock.wallMs() }, options);
+    },
+  };
 }
 
-function readOnlyMember(volume: VolumeAtRest, superBlock: SuperBlock, ports: RestingPorts): MemberCalls {
+function readOnlyMember(
+  volume: VolumeAtRest,
+  superBlock: SuperBlock,
+  ports: RestingPorts,
+): { readonly calls: MemberCalls; readonly objects: () => Promise<ObjectsAtRest> } {
   const ending = makeAborter();
   const identity = { rid: 0n, fsid: superBlock.fsid, label: superBlock.label };
   let loading: Promise<ObjectsAtRest> | undefined;
@@ -83,7 +99,7 @@ function readOnlyMember(volume: VolumeAtRest, superBlock: SuperBlock, ports: Res
     checkLive(signalOf(options), "the read");
     return volume;
   };
-  return {
+  const calls: MemberCalls = {
     ...identity,
     ...WRITES,
     ending: ending.signal,
@@ -120,4 +136,5 @@ function readOnlyMember(volume: VolumeAtRest, superBlock: SuperBlock, ports: Res
       ending.abort(new ClosedError());
     },
   };
+  return { calls, objects };
 }

@@ -10,7 +10,7 @@
  */
 import { BTree } from "@holdfast/btree";
 import { ManifestMirror } from "@holdfast/compaction";
-import { type BlockDevice, checkLive, type Clock, HoldfastError } from "@holdfast/environment";
+import { type BlockDevice, blockOffset, checkLive, type Clock, HoldfastError } from "@holdfast/environment";
 import {
   ItemsAtRest,
   Catalog,
@@ -150,6 +150,11 @@ export class VolumeAtRest {
   /** The term of the commit that is read. */
   get term(): bigint {
     return this.#record.term;
+  }
+
+  /** The size of the volume. */
+  get sizeBytes(): number {
+    return Number(blockOffset(this.#layout.blockCount));
   }
 
   /** Runs `look` on the trees, which it must not change. */

@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device";
 import { DeviceError, invariant, OWNER_MODE } from "@holdfast/environment";
 import { type BackupInfo, type BackupOptions, type SkippedDamage, VolumeError } from "@holdfast/member";
+import type { Volume } from "../../open-volume.ts";
 import { superOf } from "../../super-of.ts";
 import { VolumeAccess } from "../../volume-access.ts";
 import { type Transfer, transferText, withByteProgress } from "../byte-progress.ts";
@@ -15,6 +16,7 @@ import { isStandardOutput, type ObjectOutput, openOutput } from "../object-outpu
 import { print, printWarning } from "../output.ts";
 import { PatientAccess } from "../patient-access.ts";
 import { joinVolume, type ReachOptions, superForCommand, useAndLeave } from "../reach.ts";
+import { isWithoutRoom, readsAloneText } from "../read-alone.ts";
 import { timeText } from "../text-table.ts";
 import { bytesOf } from "../typed-words.ts";
 import { writeWholeFile } from "../whole-file.ts";
@@ -111,18 +113,42 @@ function isVolume(path: string): Promise<boolean> {
   );
 }
 
+/** A volume without room for a member or a snapshot is backed up from the device alone. */
 async function save(
   command: BackupCommand & Pick<BackupOptions, "onDamage">,
   output: ObjectOutput,
   ending: AbortSignal,
 ): Promise<readonly [BackupInfo, Transfer]> {
-  const { url, path, waitMs, isJson, onDamage } = command;
-  const volume = await joinVolume(
-    url,
-    await superForCommand(url, command),
-    { ...command, purpose: "any" },
-    ending,
-  );
+  const { url, isJson } = command;
+  const found = await superForCommand(url, command);
+  const begun = { hasOutput: false };
+  const watched: ObjectOutput = (chunks, signal) => {
+    begun.hasOutput = true;
+    return output(chunks, signal);
+  };
+  try {
+    return await saveFrom(
+      await joinVolume(url, found, { ...command, purpose: "any" }, ending),
+      command,
+      watched,
+      ending,
+    );
+  } catch (error) {
+    if (begun.hasOutput || !isWithoutRoom(error)) throw error;
+    printWarning(isJson, readsAloneText(error));
+    const { openBesideMembers } = await import("../../open-volume.ts");
+    const volume = await openBesideMembers(url, { fsid: found.superBlock.fsid, device: found.device });
+    return await saveFrom(volume, command, output, ending);
+  }
+}
+
+async function saveFrom(
+  volume: Volume,
+  command: BackupCommand & Pick<BackupOptions, "onDamage">,
+  output: ObjectOutput,
+  ending: AbortSignal,
+): Promise<readonly [BackupInfo, Transfer]> {
+  const { path, waitMs, isJson, onDamage } = command;
   const access = new PatientAccess(new VolumeAccess(volume), waitMs, ending);
   const seen: { info?: BackupInfo; isWhole?: true } = {};
   const [, transfer] = await useAndLeave(access, isJson, () =>
@@ -131,7 +157,7 @@ async function save(
         yield* volume.backup({ signal, onProgress, onDamage, onBegin: (info) => (seen.info = info) });
         seen.isWhole = true;
       }
-      return access.whileServed((signal) => output(chunks(signal), signal));
+      return access.whileServed(async (signal) => await output(await started(chunks(signal)), signal));
     }),
   );
   if (seen.isWhole !== true)
@@ -142,4 +168,17 @@ async function save(
     );
   invariant(seen.info !== undefined, "a whole backup has begun");
   return [seen.info, transfer];
+}
+
+/** Fails before any output if the stream cannot begin. */
+async function started(chunks: AsyncGenerator<Uint8Array>): Promise<AsyncGenerator<Uint8Array>> {
+  const first = await chunks.next();
+  return (async function* (): AsyncGenerator<Uint8Array> {
+    try {
+      if (first.done !== true) yield first.value;
+      yield* chunks;
+    } finally {
+      await chunks.return(undefined);
+    }
+  })();
 }
