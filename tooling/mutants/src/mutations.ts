@@ -10,6 +10,7 @@ import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
 import { FENCE_MUTATIONS } from "./fence-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import { DRAIN_MUTATIONS } from "./drain-mutations.ts";
+import { LIVENESS_MUTATIONS } from "./liveness-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { OBJECT_MUTATIONS } from "./object-mutations.ts";
 import { SCAN_MUTATIONS } from "./scan-mutations.ts";
@@ -416,6 +417,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...BACKUP_MUTATIONS,
   ...DATASET_MUTATIONS,
   ...FENCE_MUTATIONS,
+  ...LIVENESS_MUTATIONS,
   ...OBJECT_MUTATIONS,
   ...CACHE_MUTATIONS,
 ];

@@ -10,6 +10,7 @@ export * from "./snapshots/stamped-states.ts";
 export * from "./atlas/anatomy.ts";
 export * from "./atlas/fault-atlas.ts";
 export * from "./coverage/points.ts";
+export * from "./liveness/printed-command.ts";
 export * from "./objects/content.ts";
 export * from "./sweep/crash-sweep.ts";
 export * from "./objects/name-history.ts";

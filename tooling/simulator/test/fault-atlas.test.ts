@@ -112,6 +112,14 @@ describe("damage excuses", () => {
     expect(found(struck, "landing")).toBe(false);
   });
 
+  test("no loss of service when only reads went wrong", () => {
+    const misread = atlas("anything");
+    misread.struck("stale-reads", 8n, { kind: "node", copy: 0 });
+
+    expect(found(misread, "unexpected-error")).toBe(true);
+    expect(found(misread, "no-progress")).toBe(false);
+  });
+
   test("an announcement that is not there when a mark was struck, and no other corruption", () => {
     expect(strike("mirrored", 4n).explains("ERR_HOLDFAST_ANNOUNCEMENT_LOST")).toBe(true);
     expect(strike("mirrored", 4n).explains("ERR_HOLDFAST_BLOCK_CHECKSUM")).toBe(false);

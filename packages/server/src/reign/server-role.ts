@@ -225,6 +225,11 @@ export class ServerRole {
     const { device, log } = this.#options;
     const { committer, region } = this.#parts;
     const hasBorrowed = (this.#options.loan?.length ?? 0) > 0;
+    if (hasBorrowed)
+      log.info(
+        { event: "server.borrowed", term: this.term },
+        "no spare is left, so this server has borrowed blocks",
+      );
     // Not committed by itself: format 1 cannot record a growth, so the commit of an upgrade must be the next one.
     if (hasBorrowed) await committer.read((trees) => repay(trees, this.#options.layout));
     await upgradeVolume({ device, committer, leadership: this.#leadership, region, log });

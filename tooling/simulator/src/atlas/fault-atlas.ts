@@ -26,7 +26,8 @@ export interface FaultAtlasOptions {
 }
 
 const MIRRORED_KINDS: readonly PlaceKind[] = ["super", "record", "mark"];
-const ALL_KINDS: readonly PlaceKind[] = [...MIRRORED_KINDS, "node", "segment", "journal"];
+const SINGLE_KINDS: readonly PlaceKind[] = ["node", "segment", "journal"];
+const ALL_KINDS: readonly PlaceKind[] = [...MIRRORED_KINDS, ...SINGLE_KINDS];
 
 /** Knows what may be damaged, and what was. */
 export class FaultAtlas {
@@ -34,6 +35,8 @@ export class FaultAtlas {
   readonly #side: 0 | 1;
   readonly #lostMarks = new Set<bigint>();
   readonly #struck = new Map<PlaceKind, number>();
+  /** Kinds of which a block on the medium is damaged. */
+  readonly #changed = new Set<PlaceKind>();
   #isRolledBack = false;
   #isHalted = false;
   #areRecordsMisread = false;
@@ -48,15 +51,15 @@ export class FaultAtlas {
     return this.#isHalted;
   }
 
-  /** True if loss of service is allowed from now on. */
+  /** True if the service may be lost for good: blocks are no longer intact. Wrong reads end with their fault. */
   get isLossAllowed(): boolean {
-    return this.#isHalted || this.isCorruptionAllowed;
+    const isRecordLost = this.#isHalted && this.#changed.has("record");
+    return isRecordLost || this.#isRolledBack || SINGLE_KINDS.some((kind) => this.#changed.has(kind));
   }
 
   /** True if any error of the class corruption is allowed from now on. */
   get isCorruptionAllowed(): boolean {
-    const alone = ["node", "segment", "journal"] as const;
-    return this.#isRolledBack || alone.some((kind) => this.#struck.has(kind));
+    return this.#isRolledBack || SINGLE_KINDS.some((kind) => this.#struck.has(kind));
   }
 
   /** True if an error of the class corruption with this code is what must follow, or may. */
@@ -115,6 +118,7 @@ export class FaultAtlas {
   /** Notes that a block was damaged. */
   struck(damage: DamageKind, block: bigint, { kind }: Place): void {
     this.#struck.set(kind, (this.#struck.get(kind) ?? 0) + 1);
+    if (!damage.endsWith("-reads")) this.#changed.add(kind);
     if (kind === "record" && damage.endsWith("-reads")) this.#areRecordsMisread = true;
     if (kind === "mark" && damage !== "bit-rot") this.#lostMarks.add(block >> 1n);
   }

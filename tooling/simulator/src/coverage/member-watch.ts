@@ -41,6 +41,9 @@ const POINTS: ReadonlyMap<unknown, string> = new Map([
   ["compaction.dropped", "compaction-failed"],
   ["compaction.failed", "compaction-failed"],
   ["snapshot.cut-void", "cut-void"],
+  ["election.server-stays", "server-stayed"],
+  ["election.held", "election-held"],
+  ["device.slow", "slow-disk-told"],
   ["super.damaged", "super-mirrored"],
 ]);
 

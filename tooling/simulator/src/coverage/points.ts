@@ -4,6 +4,7 @@
  * A point is counted by its name, or by the name of another counter of the runs. A common one is met by any hundred seeds, a
  * rare one by any thousand, a seldom one by five thousand.
  */
+import { LIVENESS_POINTS } from "./liveness-points.ts";
 import { OBJECT_POINTS } from "./object-points.ts";
 import { SERVED_POINTS } from "./served-points.ts";
 import { SNAPSHOT_POINTS } from "./snapshot-points.ts";
@@ -108,6 +109,7 @@ export const COVERAGE_POINTS: readonly CoveragePoint[] = [
   rare("not-confirmed", "a fence agent could not confirm the end of a member"),
   common("quarantine-released", "what a dead member held came back"),
   common("quarantine-alarm", "a server told that much of the volume is in quarantine"),
+  ...LIVENESS_POINTS,
   ...SERVED_POINTS,
   ...OBJECT_POINTS,
   ...SNAPSHOT_POINTS,

@@ -1,12 +1,14 @@
 /*
  * The nemesis: does what the fault plan says, and undoes all of it in the end.
  */
+import type { DuelJudge } from "../liveness/duel-judge.ts";
 import type { Fault } from "../plan/draw-faults.ts";
 import type { FaultKind } from "../plan/fault-kinds.ts";
 import { AIMED_HANDLERS } from "./aimed-faults.ts";
 import { DAMAGE_HANDLERS, HALTING_HANDLERS } from "./damage-faults.ts";
 import { DEVICE_HANDLERS } from "./device-faults.ts";
 import { type FaultHandler, Field, type FieldOptions } from "./field.ts";
+import { LONG_HANDLERS } from "./long-faults.ts";
 import { NETWORK_HANDLERS } from "./network-faults.ts";
 import { PROCESS_HANDLERS } from "./process-faults.ts";
 
@@ -15,6 +17,7 @@ const HANDLERS: Readonly<Record<FaultKind, FaultHandler>> = {
   ...NETWORK_HANDLERS,
   ...DEVICE_HANDLERS,
   ...AIMED_HANDLERS,
+  ...LONG_HANDLERS,
   ...DAMAGE_HANDLERS,
   ...HALTING_HANDLERS,
   "roll-back-device": (field, { fault }) => {
@@ -27,11 +30,18 @@ const HANDLERS: Readonly<Record<FaultKind, FaultHandler>> = {
   },
 };
 
+/** These change the world once, and then leave it as it is. */
+const STEADY: ReadonlySet<FaultKind> = new Set(["long-partition", "slow-disk"]);
+
 /** Strikes. */
 export class Nemesis {
   readonly #field: Field;
+  readonly #duels: DuelJudge;
+  /** When the faults that have struck so far are over. */
+  #calmFromMs = 0;
 
-  constructor(options: FieldOptions) {
+  constructor(options: FieldOptions, duels: DuelJudge) {
+    this.#duels = duels;
     this.#field = new Field(options);
   }
 
@@ -47,6 +57,7 @@ export class Nemesis {
   heal(): void {
     const { fleet, network, disk, atlas } = this.#field;
     this.#field.end();
+    this.#duels.watch("after the last fault");
     network.heal();
     disk.heal();
     const isAfresh = this.#field.hasDeviceFailed || atlas.hasLied;
@@ -63,8 +74,19 @@ export class Nemesis {
     const { world, counters } = this.#field;
     counters.add(`fault ${fault.kind}`);
     world.note("", `fault: ${fault.id} for ${fault.lastsMs.toFixed(0)} ms`);
+    this.#tellJudge(fault);
     const random = world.random(`fault/${fault.id}`);
     const victim = this.#field.host(fault.choice);
     await HANDLERS[fault.kind](this.#field, { fault, random, victim });
+  }
+
+  #tellJudge({ id, kind, lastsMs }: Fault): void {
+    const { nowMs } = this.#field.world;
+    this.#duels.rest();
+    if (STEADY.has(kind) && nowMs >= this.#calmFromMs) {
+      this.#duels.watch(`under ${id}`);
+      this.#field.later(lastsMs, () => this.#duels.rest());
+    }
+    this.#calmFromMs = Math.max(this.#calmFromMs, nowMs + lastsMs);
   }
 }

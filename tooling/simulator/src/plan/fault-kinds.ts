@@ -93,6 +93,18 @@ const AIMED_FAULTS = [
   "stop-server-at-entry",
 ] as const;
 
+/** Faults that outlast every time-out. A run with them has little else; see long-faults-plan.ts. */
+const LONG_FAULTS = [
+  /** A partition of a drawn shape: full, one-way or partial. */
+  "long-partition",
+  /** Each request of all hosts, or of the server's, takes up to a second. */
+  "slow-disk",
+  /** One member, or each, dies soon after every opening. */
+  "crash-loop",
+  /** Each server dies behind its first commit. */
+  "server-crash-loop",
+] as const;
+
 /** Damage that a lying device does; see atlas/ for what it may strike. */
 const DAMAGE_FAULTS = [
   /** Bits of a block flip, or it becomes garbage or zeros. */
@@ -131,6 +143,9 @@ export type DeviceFault = (typeof DEVICE_FAULTS)[number];
 /** Kinds of faults that wait for one moment. */
 export type AimedFault = (typeof AIMED_FAULTS)[number];
 
+/** Kinds of faults that outlast every time-out. */
+export type LongFault = (typeof LONG_FAULTS)[number];
+
 /** A kind that damages what the device holds or shows. */
 export type DamageKind = (typeof DAMAGE_FAULTS)[number];
 
@@ -143,6 +158,7 @@ export type FaultKind =
   | NetworkFault
   | DeviceFault
   | AimedFault
+  | LongFault
   | DamageKind
   | HaltingFault
   | (typeof SPECIAL_FAULTS)[number];
@@ -153,10 +169,16 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   ...NETWORK_FAULTS,
   ...DEVICE_FAULTS,
   ...AIMED_FAULTS,
+  ...LONG_FAULTS,
   ...DAMAGE_FAULTS,
   ...HALTING_FAULTS,
   ...SPECIAL_FAULTS,
 ];
+
+/** True for kinds that outlast every time-out. */
+export function isLong(kind: FaultKind): kind is LongFault {
+  return LONG_FAULTS.some((one) => one === kind);
+}
 
 /** True for kinds of damage. */
 export function isDamage(kind: FaultKind): kind is DamageKind {
@@ -168,7 +190,7 @@ export function isHalting(kind: FaultKind): kind is HaltingFault {
   return HALTING_FAULTS.some((one) => one === kind);
 }
 
-/** The kinds that a seed may draw by itself. */
+/** The kinds that a seed may draw for an ordinary run. */
 export function drawableKinds(damage: DamageScope): readonly FaultKind[] {
   const ordinary = [...PROCESS_FAULTS, ...NETWORK_FAULTS, ...DEVICE_FAULTS, ...AIMED_FAULTS];
   return damage === "none" ? ordinary : [...ordinary, ...DAMAGE_FAULTS, ...HALTING_FAULTS];

@@ -64,6 +64,8 @@ export interface DeviceConfig {
   readonly isCacheVolatile: boolean;
   /** True: a torn write may end anywhere, not only between sectors. */
   readonly isTornAtBytes: boolean;
+  /** False, as over NBD: the end of a process does not prove that its writes have landed. */
+  readonly isLocal: boolean;
 }
 
 /** How the network behaves when nothing disturbs it. */
@@ -138,7 +140,7 @@ const CONTENDED = 0.4;
 export const USUAL_MIB = 4096;
 
 /** Room for the journals of five members and of the five that died before them, and for little else. */
-const SMALL_MIB = 40;
+export const SMALL_MIB = 40;
 
 const CHAOS_MIN_MS = 2500;
 const CHAOS_MAX_MS = 5000;
@@ -250,6 +252,7 @@ function drawDevice(random: RandomStream): DeviceConfig {
     latencyMaxMs: latency.chance(RARE) ? latency.range(2, 15) : 0.4,
     isCacheVolatile: !random.fork("cache").chance(RARE),
     isTornAtBytes: random.fork("tearing").chance(0.5),
+    isLocal: true,
   };
 }
 

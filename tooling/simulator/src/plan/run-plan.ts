@@ -6,7 +6,8 @@
  */
 import { RandomStream } from "../world/random-stream.ts";
 import { drawFaults, type Fault } from "./draw-faults.ts";
-import type { FaultKind } from "./fault-kinds.ts";
+import { type FaultKind, isLong } from "./fault-kinds.ts";
+import { aroundLongFaults } from "./long-faults-plan.ts";
 import { drawObjects, type ObjectLoadKind } from "./objects-config.ts";
 import { type ConfigWishes, drawConfig, USUAL_MIB, type RunConfig } from "./run-config.ts";
 import { aroundSnapshots } from "./snapshots-plan.ts";
@@ -36,6 +37,9 @@ export interface PlanWishes extends ConfigWishes {
   readonly isForWatchers?: boolean | undefined;
 }
 
+/** Of so many seeds one has long faults. Such a run costs as much as a few others. */
+const LONG_ONE_IN = 20;
+
 /** Of so many seeds one has a process that stands still for longer than every time-out; more would cost more than they show. */
 const OUTLASTING_ONE_IN = 60;
 
@@ -59,6 +63,8 @@ const CLIENTS_BESIDE_TRANSACTIONS = 2;
 export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const random = new RandomStream(seed, "plan");
   const drawn = drawConfig(random.fork("config"), wishes);
+  if (hasLongFaults(random.fork("is-long"), wishes))
+    return { seed, ...aroundLongFaults(drawn, random.fork("long"), wishes) };
   if (wishes.isForWatchers === true) return { seed, ...aroundWatchers(drawn, random, wishes) };
   if (wishes.snapshots === "mainly") return { seed, ...aroundSnapshots(drawn, random, wishes) };
   if ((wishes.transactions ?? "none") !== "none")
@@ -103,6 +109,15 @@ export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
     },
     faults: [...faults, long].sort((a, b) => a.atMs - b.atMs),
   };
+}
+
+/** A seed draws long faults only if no faults, no length and no load are asked for. */
+function hasLongFaults(random: RandomStream, wishes: PlanWishes): boolean {
+  const { faults, chaosMs, objects, snapshots, transactions, isForWatchers = false } = wishes;
+  if (faults !== undefined) return faults.some(isLong);
+  const hasLoad =
+    isForWatchers || [objects, snapshots, transactions].some((load = "none") => load !== "none");
+  return !hasLoad && chaosMs === undefined && random.chance(1 / LONG_ONE_IN);
 }
 
 function aroundWatchers(drawn: RunConfig, random: RandomStream, wishes: PlanWishes): Omit<RunPlan, "seed"> {

@@ -88,6 +88,8 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "names-wait-for-reports", aim: ["--faults", "cut-off-server", "--chaos", "8000"] },
   { name: "name-lease-outlives-eviction", aim: ["--faults", "outlast-lease", "--chaos", "8000"] },
   { name: "name-deadlocks" },
+  { name: "living-server-stays", aim: ["--faults", "long-partition"] },
+  { name: "fence-before-join", aim: ["--faults", "crash-loop"] },
   { name: "mark-before-replay" },
   { name: "replay-every-epoch" },
   { name: "quarantine" },

@@ -41,6 +41,15 @@ export class ClientCalls {
   }
 
   async write(host: Host, client: number, writes: readonly KeyWrite[]): Promise<void> {
+    await this.#write(host, client, writes);
+  }
+
+  /** Writes a key and reads it. True if both calls succeed. */
+  async probe(host: Host, client: number, write: KeyWrite): Promise<boolean> {
+    return (await this.#write(host, client, [write])) && (await this.#get(host, client, write.key));
+  }
+
+  async #write(host: Host, client: number, writes: readonly KeyWrite[]): Promise<boolean> {
     const operation = this.#options.recorder.begin(
       client,
       writes.map(({ key, value }) =>
@@ -51,6 +60,7 @@ export class ClientCalls {
     );
     const end = await this.#options.fleet.call(host, (member) => performWrites(member, writes));
     this.#wrote("write", operation, end);
+    return end.type === "value";
   }
 
   /** Gives all keys of a group one value, in one transaction. */
@@ -64,12 +74,17 @@ export class ClientCalls {
   }
 
   async get(host: Host, client: number, key: string): Promise<void> {
+    await this.#get(host, client, key);
+  }
+
+  async #get(host: Host, client: number, key: string): Promise<boolean> {
     const { recorder, fleet } = this.#options;
     const operation = recorder.begin(client, [{ key, operation: "read" }]);
     const end = await fleet.call(host, (member) => member.get(key));
     this.#count("read", end);
     if (end.type === "value" && !this.#isDoubtful()) operation.succeed(() => this.#valueOf(key, end.value));
     else operation.fail();
+    return end.type === "value";
   }
 
   /** Reads all keys of a group in one transaction. */

@@ -2,6 +2,7 @@
  * The cluster that is put to the test: real members of a real volume, on simulated ports.
  */
 import {
+  type BlockDevice,
   type BlockExtent,
   HoldfastError,
   invariant,
@@ -10,17 +11,21 @@ import {
   utf8,
 } from "@holdfast/environment";
 import {
+  confirmEnds,
+  type ConfirmEndsOptions,
   formatVolume,
   layoutFor,
   NOBODY,
   loadObjects,
   openMember,
   quorumRegionOf,
+  readSuper,
+  type RenewOptions,
   RenewRefusedError,
-  type RenewReport,
   renewVolume,
   type Dataset,
   type Member,
+  VOLUME_FORMAT_HASH,
   type VolumeLayout,
 } from "@holdfast/member";
 import type { ObjectTreeEntry } from "@holdfast/object-store";
@@ -31,6 +36,7 @@ import { ElectionWatch } from "../coverage/election-watch.ts";
 import { MemberWatch } from "../coverage/member-watch.ts";
 import { snapshotPointsOf } from "../coverage/snapshot-points.ts";
 import { TrafficWatch } from "../coverage/traffic-watch.ts";
+import type { OperatorCommand } from "../liveness/printed-command.ts";
 import { LockLoad } from "../locks/lock-load.ts";
 import { objectOptionsOf } from "../objects/member-options.ts";
 import { hasItems } from "../plan/run-config.ts";
@@ -89,6 +95,8 @@ export class MemberCluster implements Cluster {
   #sideId: bigint | undefined;
   #unfinished: readonly string[] | undefined;
   #commitCount = 0;
+  /** True while an operator may be renewing the terms, which writes where no member may. */
+  #mayRenew = false;
 
   readonly anatomy: Anatomy = {
     placeOf: (block) => this.#judges?.anatomy.placeOf(block),
@@ -104,6 +112,7 @@ export class MemberCluster implements Cluster {
   }
 
   readonly judgeLanding = (write: LandingWrite): string | undefined => {
+    if (this.#mayRenew) return undefined;
     this.#judges?.elections.landed(write);
     return this.#judges?.records.judge(write) ?? this.#judges?.shadow.judge(write);
   };
@@ -174,26 +183,73 @@ export class MemberCluster implements Cluster {
     });
   }
 
-  /** What was committed is judged by the records of a generation: those of the next one are judged afresh. */
-  async renew({ device, clock, random, processes, fenceAgent }: SimulatedPorts): Promise<void> {
-    const [world, judges] = [this.#world, this.#judges];
-    invariant(world !== undefined && judges !== undefined, "only a formatted volume is renewed");
-    const { layout, mkfs, region } = judges;
-    const { signal } = makeAborter();
-    const renew = (fenced: ReadonlySet<bigint>): Promise<RenewReport> =>
-      renewVolume({ device, clock, rid: random.u64() | 1n, processes, fenceAgent, fenced, signal });
-    this.#judges = undefined;
-    const report = await renew(new Set()).catch((error: unknown) => {
+  async renew(ports: SimulatedPorts): Promise<void> {
+    const { fenceAgent } = ports;
+    await this.#renew(ports, { fenceAgent, fenced: new Set() }).catch((error: unknown) => {
       if (!(error instanceof RenewRefusedError)) throw error;
       // Every process is dead and nothing is under way: the operator says so of those whom the agent does not know.
-      return renew(new Set(error.suspects.map(({ rid }) => rid)));
+      return this.#renew(ports, { fenceAgent, fenced: new Set(error.suspects.map(({ rid }) => rid)) });
     });
-    const next = { ...region, generation: report.generation, termBase: report.firstTerm - 1n };
+  }
+
+  async runCommand(command: OperatorCommand, options: Pick<OpenOptions, "ports" | "process">): Promise<void> {
+    switch (command.type) {
+      case "renew":
+        return await this.#renew(options.ports, { fenced: command.fenced });
+      case "fence-absent":
+        return await this.#fenceAbsent(options);
+    }
+  }
+
+  async #renew(
+    { device, clock, random, processes }: SimulatedPorts,
+    evidence: Pick<RenewOptions, "fenced" | "fenceAgent">,
+  ): Promise<void> {
+    const { signal } = makeAborter();
+    this.#mayRenew = true;
+    try {
+      await renewVolume({ device, clock, rid: random.u64() | 1n, processes, signal, ...evidence });
+    } finally {
+      await this.#followRenewal(device);
+    }
+  }
+
+  async #fenceAbsent({ ports, process }: Pick<OpenOptions, "ports" | "process">): Promise<void> {
+    const { fenceAgent: _, ...own } = ports;
+    const log = this.#overheard(ports.log, process);
+    const open: ConfirmEndsOptions["open"] = async (first) => {
+      await this.#followRenewal(ports.device);
+      process.rid = undefined;
+      const listenAddress = `sim://${process.host}:0`;
+      try {
+        return await openMember({ ...own, ...first, log, listenAddress, name: process.name });
+      } catch (error) {
+        this.#mayRenew = true;
+        throw error;
+      }
+    };
+    const { signal } = makeAborter();
+    try {
+      await confirmEnds({ ...own, choice: { type: "absent" }, operator: process.name, open, signal });
+    } finally {
+      await this.#followRenewal(ports.device);
+    }
+  }
+
+  /** What was committed is judged by the records of a generation: those of the next one are judged afresh. */
+  async #followRenewal(device: BlockDevice): Promise<void> {
+    if (!this.#mayRenew) return;
+    const [world, judges] = [this.#world, this.#judges];
+    invariant(world !== undefined && judges !== undefined, "only a formatted volume is renewed");
+    const { layout, mkfs } = judges;
+    const region = quorumRegionOf((await readSuper(device, VOLUME_FORMAT_HASH)).superBlock, layout);
+    this.#mayRenew = false;
+    if (region.generation === judges.region.generation) return;
     this.#judges = makeJudges({
       world,
       layout,
       mkfs,
-      region: next,
+      region,
       onCommitted: (record) => this.#committed(record),
     });
   }

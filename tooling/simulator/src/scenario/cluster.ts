@@ -7,6 +7,7 @@ import type { Member } from "@holdfast/member";
 import type { ObjectTreeEntry } from "@holdfast/object-store";
 import type { Anatomy } from "../atlas/anatomy.ts";
 import type { FaultAtlas } from "../atlas/fault-atlas.ts";
+import type { OperatorCommand } from "../liveness/printed-command.ts";
 import type { RunConfig } from "../plan/run-config.ts";
 import type { LandingJudge } from "../world/landings.ts";
 import type { SimulatedDisk } from "../world/disk.ts";
@@ -116,6 +117,8 @@ export interface Cluster {
   open(options: OpenOptions): Promise<ClusterMember>;
   /** Starts the term slots afresh, while nobody is a member. */
   renew?(ports: SimulatedPorts): Promise<void>;
+  /** Does what a command of an operator does, in its process. */
+  runCommand?(command: OperatorCommand, options: Pick<OpenOptions, "ports" | "process">): Promise<void>;
   /** Judges each write that lands on the device. */
   readonly judgeLanding?: LandingJudge;
   /** Asked after everything was healed, until it is nothing: what must come to an end by itself, in words. */

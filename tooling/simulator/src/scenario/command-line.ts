@@ -69,13 +69,14 @@ export const USAGE: string = `simulate [options]
   --seed S          the first seed, decimal or 0x… (1)
   --members A..B    members of a cluster, drawn by the seed (2..5)
   --break RULE      break a safety rule on purpose; several separated by commas; "list" names them
-  --faults KINDS    use these kinds of fault instead of what the seed draws, e.g. crash-server,pause
+  --faults KINDS    use these kinds of fault instead of what the seed draws, e.g. crash-server,pause;
+                    a long one, such as long-partition, gives runs on a small volume with little else
   --objects LOAD    none, or mainly objects: store, cache, both (drawn by the seed; none with --break)
   --snapshots LOAD  none, cuts, copies, both, or mainly: both and little else (drawn by the seed; none with --break)
   --transactions LOAD  none, or little else: mainly, cached, served, split, scans (drawn by the seed; none with --break)
   --watchers        watchers in every run, and little else
   --mixed-times     members with different times in every run (drawn by the seed)
-  --chaos MS        length of the chaos in virtual milliseconds (drawn by the seed)
+  --chaos MS        length of the chaos, or of each long fault, in virtual milliseconds (drawn by the seed)
   --plan FILE       run the plan in FILE instead of what seeds draw
   --kept-plans DIR  run the plans in DIR before many seeds (the simulator's own)
   --save-plan FILE  write the plan of the last run there; "-" is standard output

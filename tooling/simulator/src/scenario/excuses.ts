@@ -7,6 +7,8 @@
  *   what stands once             no service, errors of the class corruption
  *   the whole device went back   also that acknowledged writes are gone
  *
+ * Reads that went wrong leave the blocks intact, so they excuse no loss of service once the faults are over.
+ *
  * Nothing excuses an exception that nobody handled, a broken invariant, a value that nobody wrote, or a write that landed where
  * its writer may not write.
  */
@@ -18,6 +20,7 @@ export function isExcused({ type }: Violation, atlas: FaultAtlas): boolean {
   switch (type) {
     case "no-progress":
     case "servers":
+    case "duel":
       return atlas.isLossAllowed;
     case "unexpected-error":
       return atlas.isCorruptionAllowed;

@@ -37,6 +37,8 @@ export interface FleetOptions {
   readonly atlas: FaultAtlas;
   readonly counters: Counters;
   readonly onViolation: (violation: Violation) => void;
+  /** Told of each operating error that ends a process. */
+  readonly onError: (error: Error) => void;
   readonly onLog?: ((line: LogLine) => void) | undefined;
 }
 
@@ -71,7 +73,9 @@ export class Fleet {
   #calls = new Map<SimulatedProcess, Set<() => void>>();
   readonly #leaving: Set<SimulatedProcess> = new Set();
   readonly #lingering: WeakSet<SimulatedProcess> = new WeakSet();
-  #isDown = false;
+  readonly #listeners: Set<(line: LogLine) => void> = new Set();
+  /** Processes that have failed while the fleet is held; undefined while it is not. */
+  #held: Set<SimulatedProcess> | undefined;
 
   constructor(options: FleetOptions) {
     this.#options = options;
@@ -101,7 +105,7 @@ export class Fleet {
 
   /** Starts a process on a host and opens a member in it. */
   start(host: Host): void {
-    if (host.process !== undefined || this.#isDown) return;
+    if (host.process !== undefined || this.#held !== undefined) return;
     const { world, cluster, counters } = this.#options;
     const process = world.startProcess(host.name);
     const calls = new Set<() => void>();
@@ -140,14 +144,27 @@ export class Fleet {
     if (options.restartMs !== undefined) this.startLater(host, options.restartMs);
   }
 
-  /** Kills every process and keeps all hosts down during `work`. If that succeeds, the hosts start again. */
-  async whileDown(work: () => Promise<boolean>): Promise<boolean> {
-    this.#isDown = true;
-    for (const host of this.everybody) this.kill(host);
+  /** No process starts during `work`, and none that fails is ended. If the work succeeds, all hosts run again. */
+  async whileHeld(work: () => Promise<boolean>): Promise<boolean> {
+    this.#held = new Set();
     if (!(await work())) return false;
-    this.#isDown = false;
+    for (const host of this.everybody) if (this.hasFailed(host)) this.kill(host);
+    this.#held = undefined;
     for (const host of this.hosts) this.start(host);
     return true;
+  }
+
+  /** True if the process of a host has failed while the fleet is held. */
+  hasFailed({ process }: Host): boolean {
+    return process !== undefined && this.#held?.has(process) === true;
+  }
+
+  /** Shows a listener the log of all processes, until the returned function is called. */
+  listen(listener: (line: LogLine) => void): () => void {
+    this.#listeners.add(listener);
+    return () => {
+      this.#listeners.delete(listener);
+    };
   }
 
   /** Starts a host after some time, unless it runs by then. */
@@ -216,7 +233,8 @@ export class Fleet {
       onViolation({ type: "unexpected-error", message: `${process.name}: ${describeError(error)}` });
     }
     if (error.category === "conflict") return;
-    this.#replace(host, process);
+    this.#options.onError(error);
+    this.#failed(host, process);
   }
 
   #openFailed(host: Host, process: SimulatedProcess, error: unknown): void {
@@ -228,8 +246,14 @@ export class Fleet {
       onViolation({ type: "failure", message: `${process.name} cannot open: ${describeError(error)}` });
     } else {
       counters.add(`open ${error.code}`);
+      this.#options.onError(error);
     }
-    this.#replace(host, process);
+    this.#failed(host, process);
+  }
+
+  #failed(host: Host, process: SimulatedProcess): void {
+    if (this.#held === undefined) this.#replace(host, process);
+    else this.#held.add(process);
   }
 
   #replace(host: Host, process: SimulatedProcess): void {
@@ -246,6 +270,7 @@ export class Fleet {
 
   #heard(line: LogLine): void {
     this.#options.onLog?.(line);
+    for (const listener of this.#listeners) listener(line);
     for (const fact of Object.values(line.facts)) {
       if (BUGS.some((kind) => fact instanceof kind)) {
         this.#options.onViolation({ type: "failure", message: `${line.process}: ${describeError(fact)}` });

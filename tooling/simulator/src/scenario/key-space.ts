@@ -27,6 +27,9 @@ export const ABSENCE_KEY = "N-absence";
 /** The key of members that stand still, in a lock range of its own. */
 export const STANDSTILL_KEY = "M-standstill";
 
+/** The key that each member writes and reads after the faults. No client uses it, so that hides no lost write. */
+export const PROBE_KEY = "P-probe";
+
 /** The keys of one run. */
 export class KeySpace {
   /** Keys that all clients use. */
@@ -51,7 +54,7 @@ export class KeySpace {
       keys: GROUP_RANGES.map((range) => `${range}${this.#stem}-group-${group}`),
     }));
     const own = Array.from({ length: clientCount }, (_, client) => this.own(client)).flat();
-    this.single = [...this.common, ...own, ...(visitorCount > 0 ? [ABSENCE_KEY] : []), ...further];
+    this.single = [...this.common, ...own, PROBE_KEY, ...(visitorCount > 0 ? [ABSENCE_KEY] : []), ...further];
     this.#all = new Set([...this.single, ...this.groups.flatMap(({ keys }) => keys)]);
   }
 

@@ -33,6 +33,8 @@ export class RecordWatch {
   readonly #winners = new Map<bigint, bigint>();
   /** Everybody who has won a term. */
   readonly #servers = new Set<bigint>();
+  /** Terms that were opened on borrowed blocks. */
+  readonly #borrowers = new Set<bigint>();
   readonly #landed = new Map<bigint, Map<bigint, CommitRecord>>();
 
   constructor(options: RecordWatchOptions) {
@@ -75,7 +77,12 @@ export class RecordWatch {
     if (typeof term !== "bigint") return;
     if (event === "commit.recorded" && typeof seq === "bigint") this.#acknowledged(term, seq);
     // It is logged behind the opening commit and before anybody is answered.
-    if (event === "server.opened") this.#acknowledged(term, 1n);
+    if (event === "server.opened" && !this.#borrowers.has(term)) this.#acknowledged(term, 1n);
+    // Such a server commits a second time before it opens.
+    if (event === "server.borrowed") {
+      this.#borrowers.add(term);
+      this.#acknowledged(term, 1n);
+    }
     if (event !== "election.won") return;
     if (typeof rid !== "bigint" || typeof adoptedTerm !== "bigint" || typeof adoptedSeq !== "bigint") return;
     this.#options.counters.add("term won");

@@ -2,7 +2,8 @@
  * One run: a cluster under load in a world with faults, as a plan says.
  *
  * Phases: set up (format, open) → chaos (only safety is asked for) → heal → liveness (every call ends, one member
- * serves) → quiet (late writes land) → final read of everything through every member → leave → judgement.
+ * serves, each writes and reads; an operator runs what errors print) → quiet (late writes land) → final read of everything
+ * through every member → leave → judgement.
  *
  * Nothing but the plan and the code decides what happens, so a plan that fails fails again.
  */
@@ -11,16 +12,19 @@ import { UNKNOWN_ANATOMY } from "../atlas/anatomy.ts";
 import { FaultAtlas } from "../atlas/fault-atlas.ts";
 import type { History } from "../judge/history.ts";
 import { checkHistory } from "../judge/linearizability.ts";
+import { DuelJudge } from "../liveness/duel-judge.ts";
+import { Operator } from "../liveness/operator.ts";
 import type { FieldOptions } from "../nemesis/field.ts";
 import { Nemesis } from "../nemesis/nemesis.ts";
 import { ObjectLoad } from "../objects/object-load.ts";
+import { isLong } from "../plan/fault-kinds.ts";
 import { hasSnapshots } from "../plan/run-config.ts";
 import { planRun, type PlanWishes, type RunPlan } from "../plan/run-plan.ts";
 import { SnapshotLoad } from "../snapshots/snapshot-load.ts";
 import { TransactionLoad } from "../transactions/transaction-load.ts";
 import { SimulatedDisk } from "../world/disk.ts";
 import { SimulatedNetwork } from "../world/network.ts";
-import { portsOf, type LogLine, type SimulatedPorts } from "../world/ports.ts";
+import type { LogLine, SimulatedPorts } from "../world/ports.ts";
 import type { TraceLine } from "../world/trace.ts";
 import { SimulatedWorld } from "../world/world.ts";
 import type { Cluster } from "./cluster.ts";
@@ -84,6 +88,8 @@ const EVENTS_MAX = 3_000_000;
 const LIVENESS_MS = 60_000;
 /** Where elections have halted nobody can make progress: long enough to see that all are told so, until no term is left. */
 const HALTED_MS = 30_000;
+/** So long a volume may recover by itself before the operator runs a command that an error has printed. */
+const OPERATOR_PATIENCE_MS = 5000;
 const SETUP_MS = 30_000;
 /** So long after the last late write has landed the cluster is left alone. */
 const QUIET_MS = 100;
@@ -104,12 +110,13 @@ class Scenario {
   readonly #plan: RunPlan;
   readonly #options: PlanOptions;
   readonly #world: SimulatedWorld;
-  readonly #network: SimulatedNetwork;
   readonly #disk: SimulatedDisk;
   readonly #atlas: FaultAtlas;
   readonly #fleet: Fleet;
   readonly #workload: Workload;
   readonly #nemesis: Nemesis;
+  readonly #operator: Operator;
+  readonly #duels: DuelJudge;
   readonly #recorder: Recorder;
   readonly #sessions: SessionLoad;
   readonly #objects: ObjectLoad;
@@ -137,6 +144,7 @@ class Scenario {
       latencyMaxMs: device.latencyMaxMs,
       isCacheVolatile: device.isCacheVolatile,
       tearing: device.isTornAtBytes ? "bytes" : "sectors",
+      isLocal: device.isLocal,
     });
     const counters = this.#counters;
     const onViolation = (violation: Violation): void => this.#found(violation);
@@ -167,7 +175,10 @@ class Scenario {
       this.#transactions.calls.ranges.heard(line.facts);
       onLog?.(line);
     };
-    const fleet = new Fleet({ ...base, ...crew, cluster, onLog: hear, onViolation });
+    const onError = (error: Error): void => this.#operator.told(error);
+    const fleet = new Fleet({ ...base, ...crew, cluster, onLog: hear, onError, onViolation });
+    this.#operator = new Operator({ ...base, fleet, cluster, onLog, onViolation });
+    this.#duels = new DuelJudge(fleet, onViolation);
     this.#recorder = new Recorder(world, `seed ${seed}, ${hostCount} members`);
     const hasStandstills = config.hasMixedTimes && load.clientCount > 0;
     const keys = new KeySpace(load, hasStandstills ? [STANDSTILL_KEY] : []);
@@ -182,7 +193,7 @@ class Scenario {
       hasStandstills,
       onViolation,
     });
-    this.#nemesis = new Nemesis({ ...base, fleet });
+    this.#nemesis = new Nemesis({ ...base, fleet }, this.#duels);
     const sessions = { world, network, disk, counters, onViolation };
     this.#sessions = new SessionLoad({ ...sessions, config: config.sessions });
     this.#objects = new ObjectLoad({
@@ -206,7 +217,6 @@ class Scenario {
     const loads = { objects: this.#objects, snapshots: this.#snapshots, transactions: this.#transactions };
     this.#stage = { ...base, fleet, cluster, ...loads };
     this.#world = world;
-    this.#network = network;
     this.#disk = disk;
     this.#atlas = atlas;
     this.#fleet = fleet;
@@ -225,20 +235,15 @@ class Scenario {
     name: string,
     action: (ports: SimulatedPorts) => Promise<void> | undefined,
   ): Promise<boolean> {
-    const process = this.#world.startProcess(name);
     let isDone = false;
-    process.post("message", () => {
-      const ports = portsOf(process, { network: this.#network, disk: this.#disk });
-      void Promise.resolve(action(ports)).then(
-        () => {
-          isDone = true;
-        },
-        (error: unknown) =>
-          this.#found({ type: "failure", message: `cannot ${name}: ${describeError(error)}` }),
-      );
-    });
+    this.#operator.perform(name, action).then(
+      () => {
+        isDone = true;
+      },
+      (error: unknown) =>
+        this.#found({ type: "failure", message: `cannot ${name}: ${describeError(error)}` }),
+    );
     await this.#runUntil(SETUP_MS, () => isDone || this.#isWrong());
-    process.kill();
     if (!isDone) this.#found({ type: "no-progress", message: `the operator could not ${name} the volume` });
     return isDone;
   }
@@ -277,16 +282,11 @@ class Scenario {
     this.#objects.stop();
     this.#snapshots.stop();
     this.#transactions.stop();
-    const comeToRest = (): Promise<boolean> =>
-      this.#runUntil(
-        this.#livenessMs(),
-        () =>
-          [this.#workload, this.#objects, this.#snapshots, this.#transactions, this.#sessions].every(
-            ({ runningCount }) => runningCount === 0,
-          ) && this.#fleet.up().length === hosts.length,
-      );
-    const isEnded =
-      (await comeToRest()) || (this.#needsRenewal() && (await this.#renewTerms()) && (await comeToRest()));
+    this.#operator.forget();
+    const loads = [this.#workload, this.#objects, this.#snapshots, this.#transactions, this.#sessions];
+    const isEnded = await this.#recover(
+      () => loads.every(({ runningCount }) => runningCount === 0) && this.#fleet.up().length === hosts.length,
+    );
     if (!isEnded) {
       const upCount = this.#fleet.up().length;
       const message =
@@ -294,7 +294,7 @@ class Scenario {
         `(${this.#fleet.openCalls()}), ${this.#sessions.runningCount} callers wait, ` +
         `${this.#objects.runningCount} clients of objects, ${this.#snapshots.runningCount} of snapshots ` +
         `and ${this.#transactions.runningCount} of transactions wait, ` +
-        `${upCount} of ${hosts.length} members are up`;
+        `${upCount} of ${hosts.length} members are up${this.#operator.report}`;
       this.#found({ type: "no-progress", message });
       return false;
     }
@@ -305,7 +305,60 @@ class Scenario {
       });
       return false;
     }
-    return await this.#becomeTidy();
+    return (await this.#becomeTidy()) && (await this.#serveEverywhere());
+  }
+
+  /** Waits until something is so. The time begins again behind each command of the operator. */
+  async #recover(isDone: () => boolean): Promise<boolean> {
+    while (true) {
+      const patientUntilMs = this.#world.nowMs + OPERATOR_PATIENCE_MS;
+      const isCalledFor = (): boolean =>
+        this.#operator.hasAdvice && this.#world.nowMs >= patientUntilMs && this.#mayNeedOperator();
+      await this.#runUntil(this.#livenessMs(), () => isDone() || isCalledFor());
+      if (isDone()) return true;
+      if (!isCalledFor()) return false;
+      const advice = { isFollowed: false };
+      await this.#outside(async () => {
+        advice.isFollowed = await this.#operator.followAdvice();
+      });
+      if (!advice.isFollowed) return false;
+    }
+  }
+
+  /**
+   * Long faults may leave deaths that only a person can confirm. Short ones can end every reign of a bank of four terms before the next
+   * bank is open, on a volume with few slots. Every other volume must come back by itself.
+   */
+  #mayNeedOperator(): boolean {
+    const isExhausted = this.#counters.count("open ERR_HOLDFAST_TERMS_EXHAUSTED") > 0;
+    return this.#hasLongFaults() || (isExhausted && this.#plan.config.volume.termsMax < SLOTS_FOR_ALL_BANKS);
+  }
+
+  #hasLongFaults(): boolean {
+    return this.#plan.faults.some(({ kind }) => isLong(kind));
+  }
+
+  /** A write and a read succeed on every member. Where damage excuses the loss of service, the run goes on to the final read. */
+  async #serveEverywhere(): Promise<boolean> {
+    if (this.#atlas.isLossAllowed) return true;
+    const { hosts } = this.#fleet;
+    let waiting = hosts;
+    const probeAll = async (): Promise<void> => {
+      for (let [host] = waiting; host !== undefined; [host] = waiting) {
+        const isServed = await this.#workload.probe(host);
+        waiting = isServed ? waiting.slice(1) : [host, ...hosts.filter((other) => other !== host)];
+        if (!isServed) await this.#world.sleep(POLL_MS);
+      }
+    };
+    this.#world.after(0, () => void probeAll());
+    if (!(await this.#recover(() => waiting.length === 0))) {
+      const message = `${waiting[0]?.name} does not write and read after the last fault${this.#operator.report}`;
+      this.#found({ type: "no-progress", message });
+      return false;
+    }
+    if (this.#operator.commands.length > 0) this.#counters.add("served-after-command");
+    else if (this.#hasLongFaults()) this.#counters.add("served-by-itself");
+    return true;
   }
 
   async #becomeTidy(): Promise<boolean> {
@@ -345,6 +398,7 @@ class Scenario {
       return false;
     }
     if (hasSnapshots(this.#plan.config) && !(await this.#becomeTidy())) return false;
+    this.#duels.rest();
     const haveLeft = await this.#outside(() => this.#leaveAll());
     if (!haveLeft) this.#found({ type: "no-progress", message: "the members could not all leave" });
     return haveLeft && !this.#isWrong();
@@ -365,15 +419,12 @@ class Scenario {
     else if (await this.#finish()) this.#counters.add("terms-renewed");
   }
 
-  /** Faults can end every reign of a bank of four terms before the next bank is open. On a volume of usual size that is a violation. */
-  #needsRenewal(): boolean {
-    const isExhausted = this.#counters.count("open ERR_HOLDFAST_TERMS_EXHAUSTED") > 0;
-    return isExhausted && this.#plan.config.volume.termsMax < SLOTS_FOR_ALL_BANKS;
-  }
-
   #renewTerms(): Promise<boolean> {
     const { cluster } = this.#options;
-    return this.#fleet.whileDown(() => this.#operate("renew", (ports) => cluster.renew?.(ports)));
+    return this.#fleet.whileHeld(() => {
+      for (const host of this.#fleet.everybody) this.#fleet.kill(host);
+      return this.#operate("renew", (ports) => cluster.renew?.(ports));
+    });
   }
 
   /** One after another; at once where the last ones could not elect each other, for then nobody may go before the others want to. */
@@ -436,7 +487,10 @@ class Scenario {
   #livenessMs(): number {
     const stalledMs = Math.max(0, this.#disk.lastStallMs - this.#world.nowMs);
     const livenessMs = this.#options.livenessMs ?? LIVENESS_MS;
-    return stalledMs + (this.#atlas.isHalted ? Math.min(livenessMs, HALTED_MS) : livenessMs);
+    return (
+      stalledMs +
+      (this.#atlas.isHalted && this.#atlas.isLossAllowed ? Math.min(livenessMs, HALTED_MS) : livenessMs)
+    );
   }
 
   /** Runs the world until something is so; false when the time or the events ran out first. */

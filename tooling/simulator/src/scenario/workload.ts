@@ -9,6 +9,7 @@ import { ClientCalls, type ClientCallsOptions } from "./client-calls.ts";
 import type { KeyWrite } from "./cluster.ts";
 import { ContentionLoad } from "./contention-load.ts";
 import type { Host } from "./fleet.ts";
+import { PROBE_KEY } from "./key-space.ts";
 import { playStandstill } from "./standstill.ts";
 import { padValue } from "./values.ts";
 
@@ -53,6 +54,9 @@ const STANDSTILL_CLIENT = 999;
 /** Numbers of visitors among clients, behind those of all clients. */
 const FIRST_VISITOR = 1000;
 
+/** The number of the client that probes the members. */
+const PROBER = 9000;
+
 /** The clients of one run. */
 export class Workload {
   readonly #options: WorkloadOptions;
@@ -90,6 +94,12 @@ export class Workload {
   /** No client begins another call, and each visitor comes one last time. */
   stop(): void {
     this.#isStopping = true;
+  }
+
+  /** Writes and reads through one host. True if both calls succeed. */
+  async probe(host: Host): Promise<boolean> {
+    if (host.member === undefined) return false;
+    return await this.#calls.probe(host, PROBER, this.#newWrite(PROBE_KEY, this.#random, 0));
   }
 
   /** Reads every key through one member, as a client of its own. */

@@ -16,7 +16,7 @@ export class SimulatedDevice implements BlockDevice {
   readonly url: string;
   readonly sizeBytes: bigint;
   readonly sectorBytes: number = SECTOR_BYTES;
-  readonly isLocal: boolean = true;
+  readonly isLocal: boolean;
   readonly pageCache: PageCache = misleadingPageCache(this);
   readonly #disk: SimulatedDisk;
   readonly #process: SimulatedProcess;
@@ -28,6 +28,7 @@ export class SimulatedDevice implements BlockDevice {
     this.#process = process;
     this.url = url;
     this.sizeBytes = disk.sizeBytes;
+    this.isLocal = disk.isLocal;
   }
 
   read(offsetBytes: bigint, into: Uint8Array): Promise<void> {

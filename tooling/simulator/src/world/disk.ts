@@ -26,6 +26,8 @@ export interface DiskOptions {
   readonly isCacheVolatile?: boolean;
   /** Where writes that are cut short may be cut. Default between sectors. */
   readonly tearing?: Tearing;
+  /** What its devices say of themselves. Default true. */
+  readonly isLocal?: boolean;
 }
 
 /** Probabilities, 0 … 1, that a request fails with an I/O error. */
@@ -57,6 +59,7 @@ export class SimulatedDisk {
   readonly world: SimulatedWorld;
   readonly medium: Medium = new Medium();
   readonly sizeBytes: bigint;
+  readonly isLocal: boolean;
   readonly landings: JudgedLandings = new JudgedLandings();
   readonly #random: RandomStream;
   readonly #latencyMinMs: number;
@@ -68,6 +71,7 @@ export class SimulatedDisk {
   readonly #traps: WriteTraps = new WriteTraps();
   readonly #pathErrors = new Map<SimulatedProcess, DiskErrors>();
   readonly #pathStalls = new Map<SimulatedProcess, number>();
+  readonly #extraMs = new Map<string, number>();
   readonly #readFilters = new Set<ReadFilter>();
   #errors: DiskErrors = NO_ERRORS;
   #stallUntilMs = 0;
@@ -77,6 +81,7 @@ export class SimulatedDisk {
   constructor(world: SimulatedWorld, options: DiskOptions) {
     this.world = world;
     this.sizeBytes = options.sizeBytes;
+    this.isLocal = options.isLocal ?? true;
     this.#random = world.random("disk");
     this.#latencyMinMs = options.latencyMinMs ?? 0.03;
     this.#latencyMaxMs = options.latencyMaxMs ?? 0.4;
@@ -116,6 +121,12 @@ export class SimulatedDisk {
     this.world.note(process?.name ?? "", `the disk stalls until ${untilMs.toFixed(0)} ms`);
   }
 
+  /** Each request of a host takes so much longer from now on; 0 takes that away. */
+  slow(host: string, extraMs: number): void {
+    this.#extraMs.set(host, extraMs);
+    this.world.note(host, `the disk takes ${extraMs.toFixed(0)} ms longer`);
+  }
+
   /** When the last stall is over, virtual milliseconds: what was submitted meanwhile may wait so long, healed or not. */
   get lastStallMs(): number {
     return this.#lastStallMs;
@@ -145,10 +156,11 @@ export class SimulatedDisk {
     this.#traps.set(trap);
   }
 
-  /** Ends stalls, holds, traps, filters and errors; what was held back keeps its time. */
+  /** Ends stalls, slowness, holds, traps, filters and errors; what was held back keeps its time. */
   heal(): void {
     this.#stallUntilMs = 0;
     this.#pathStalls.clear();
+    this.#extraMs.clear();
     this.#pathErrors.clear();
     this.#readFilters.clear();
     this.#holds.clear();
@@ -226,7 +238,8 @@ export class SimulatedDisk {
     const slow = this.#random.chance(SLOW_PROBABILITY) ? SLOW_FACTOR : 1;
     const base = this.#random.range(this.#latencyMinMs, this.#latencyMaxMs) * slow;
     const stallUntilMs = Math.max(this.#stallUntilMs, this.#pathStalls.get(process) ?? 0);
-    return Math.max(0, stallUntilMs - this.world.nowMs) + base + lengthBytes / BYTES_PER_MS;
+    const extraMs = this.#extraMs.get(process.host) ?? 0;
+    return Math.max(0, stallUntilMs - this.world.nowMs) + base + extraMs + lengthBytes / BYTES_PER_MS;
   }
 
   #arm(write: PendingWrite, delayMs: number, isSettled: boolean = false): void {

@@ -1,0 +1,27 @@
+import type { Mutation } from "./mutation.ts";
+
+/** The rules that keep a volume in service, broken. */
+export const LIVENESS_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: "living-server-stays",
+    omission: "a voter replaces a living server although no more voters would reach the successor",
+    edits: [
+      {
+        file: "packages/quorum/src/campaign.ts",
+        text: "sides.following <= sides.reaching",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "fence-before-join",
+    omission: "an operator has to become a member before it confirms ends",
+    edits: [
+      {
+        file: "packages/member/src/confirm-ends.ts",
+        text: "open({ ...votes, fencesFirst })",
+        replacement: "open(votes)",
+      },
+    ],
+  },
+];
