@@ -143,6 +143,20 @@ test("one failure of the origin does not bring a reader a stale version seconds 
   expect(rig.replies.has(rig.describe(1n, { hasStale: true }))).toBe(false);
 });
 
+test.each([false, true])(
+  "a question that found no fetcher does not bring later readers a stale version: %s",
+  (hasStale) => {
+    const rig = new Rig();
+    rig.post({ type: "withdrawn", rid: 1n, ticket: rig.describe(1n, { hasStale }) });
+    rig.advance(4000);
+    rig.offer(1n, "reader");
+
+    const tickets = [1, 2].map(() => rig.describe(1n, { hasStale: true }));
+
+    expect(tickets.filter((ticket) => rig.replies.has(ticket))).toEqual([]);
+  },
+);
+
 test("a small read does not wait behind a scan of another object", () => {
   const rig = new Rig(1n);
   for (let part = 0; part < 100; part += 1) rig.want(1n, { start: part * 100 * MIB, bytes: 64 * MIB });

@@ -276,6 +276,7 @@ export class Claims {
     // Every candidate has had its turn, so the next round begins.
     if (task.avoided.has(rid)) task.avoided.clear();
     task.holder = { rid, claim, stallMs, isFiller: this.#scheduler.fillers.has(rid), hasProgress: false };
+    task.sinceMs = this.#now;
     this.#claims.set(claim.claim, task);
     this.#timers.set(task, this.#now + stallMs);
     this.#effects.push({ type: "grant", rid, claim });

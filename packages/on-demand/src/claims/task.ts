@@ -32,7 +32,8 @@ export interface Question {
 /** One task. */
 export class Task {
   readonly question: Question;
-  readonly sinceMs: number;
+  /** When its latest claim was granted. The time without a fetcher says nothing about the origin. */
+  sinceMs: number;
   readonly waiters: Set<Waiter> = new Set();
   /** Members that asked for it and may fetch it. */
   readonly askers: Set<bigint> = new Set();
