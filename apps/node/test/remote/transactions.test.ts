@@ -330,10 +330,9 @@ test.each(SIDES)(
     expect(await codeOf(run((transaction) => transaction.get("a", { signal })))).toBe("CANCELLED");
     expect(await codeOf(run((transaction) => transaction.getMany(["a"], signal)))).toBe("CANCELLED");
     expect(await codeOf(run((transaction) => transaction.lifetime("a", signal)))).toBe("CANCELLED");
-    expect(await run((transaction) => Promise.all(["a", "b"].map(transaction.get, transaction)))).toEqual([
-      "1",
-      undefined,
-    ]);
+    expect(
+      await run((transaction) => Promise.all(["a", "b"].map(transaction.get.bind(transaction)))),
+    ).toEqual(["1", undefined]);
   },
 );
 
