@@ -30,10 +30,12 @@ const USEFUL_BLOCKS = SEGMENT_BLOCKS_MIN;
 /** A request for blocks: their number, and the fields that differ from the defaults. */
 type Wanted = Pick<TakeExtentRequest, "blocks"> & Partial<Omit<TakeExtentRequest, keyof Operation>>;
 
+type SpaceLink = Pick<ServerLink, "operation"> & Partial<Pick<ServerLink, "url">>;
+
 /** The pool of blocks that a member may write to. */
 export class MemberSpace {
   readonly #pool: MemberPool;
-  readonly #link: Pick<ServerLink, "operation">;
+  readonly #link: SpaceLink;
   readonly #log: Logger;
   readonly #doubtful: DoubtfulBlocks;
   #returning: Promise<void> = Promise.resolve();
@@ -48,7 +50,7 @@ export class MemberSpace {
   /** @param doubtful - Blocks where a write may still land. They are not reused. */
   constructor(
     pool: MemberPool,
-    link: Pick<ServerLink, "operation">,
+    link: SpaceLink,
     log: Logger,
     doubtful: DoubtfulBlocks = new DoubtfulBlocks(),
   ) {
@@ -88,7 +90,7 @@ export class MemberSpace {
       if (pooled?.lengthBlocks === blocks) return pooled;
       if (pooled !== undefined) this.#pool.put(pooled);
       const taken = await this.#ask({ blocks, leastBlocks: blocks, isWhole: true });
-      if (taken === undefined) throw new NoSpaceError(blocks, "this member", this.#shortage);
+      if (taken === undefined) throw new NoSpaceError(blocks, "this member", this.#shortage, this.#link.url);
       // Blocks come in whole chunks.
       const run = { start: taken.start, lengthBlocks: blocks };
       if (taken.lengthBlocks > blocks)
@@ -155,7 +157,8 @@ export class MemberSpace {
       while (this.blocksInLongRuns(endBlocks) < blocks) {
         const missing = Math.max(endBlocks, blocks - this.blocksInLongRuns(endBlocks)) + endBlocks;
         const extent = await this.#request(Math.max(missing, Math.min(this.#pool.refillBlocks, blocks)));
-        if (extent === undefined) throw new NoSpaceError(missing, "this member", this.#shortage);
+        if (extent === undefined)
+          throw new NoSpaceError(missing, "this member", this.#shortage, this.#link.url);
         if (extent.lengthBlocks < 2 * endBlocks)
           throw new NoSpaceError(missing, "a large write, in one run", this.#shortage);
       }
@@ -233,7 +236,7 @@ export class MemberSpace {
     const pooled = this.#takeWhole(blocks);
     if (pooled !== undefined) return pooled;
     const taken = await this.#refill(blocks);
-    if (taken === undefined) throw new NoSpaceError(blocks, "this member", this.#shortage);
+    if (taken === undefined) throw new NoSpaceError(blocks, "this member", this.#shortage, this.#link.url);
     return taken;
   }
 
@@ -247,7 +250,8 @@ export class MemberSpace {
     while (this.freeBlocks < blocks) {
       const missing = blocks - this.freeBlocks;
       const extent = await this.#ask({ blocks: this.#askedFor(blocks), runBlocks: USEFUL_BLOCKS });
-      if (extent === undefined) throw new NoSpaceError(missing, "this member", this.#shortage);
+      if (extent === undefined)
+        throw new NoSpaceError(missing, "this member", this.#shortage, this.#link.url);
       this.#pool.put(extent);
     }
   }

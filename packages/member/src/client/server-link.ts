@@ -151,6 +151,11 @@ export class ServerLink {
     );
   }
 
+  /** The volume, for the commands that errors suggest. */
+  get url(): string | undefined {
+    return this.#options.url;
+  }
+
   /** Resolves once this process is a member. */
   get joined(): Promise<JoinReply> {
     return this.#joined.promise;

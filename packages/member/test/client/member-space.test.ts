@@ -167,3 +167,14 @@ test("a membership that ends fails who waits for blocks, and the pool can be ask
 
   expect(outcomes).toMatchObject([{ reason: new Error("evicted") }, { reason: new Error("evicted") }]);
 });
+
+test("a pool that the quarantine keeps empty suggests a command with its volume, not with a placeholder", async () => {
+  const free = new Free();
+  free.extents = [];
+  free.shortage = "ERR_HOLDFAST_SPACE_QUARANTINED";
+  const link = { url: "/data/shop.hf", operation: free.operation.bind(free) };
+
+  const taken = new MemberSpace(new MemberPool(), link, SILENT_LOGGER).take(1);
+
+  await expect(taken).rejects.toThrow("holdfast fence /data/shop.hf --absent --yes");
+});
