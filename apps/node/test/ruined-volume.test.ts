@@ -28,12 +28,12 @@ async function expectWhole(url: string): Promise<bigint> {
   } finally {
     await volume.close();
   }
-  expect(await place.succeed(["object", "get", url, "files", "note"])).toBe("still here");
+  expect(await pass(["object", "get", url, "files", "note"])).toBe("still here");
   expect((await checkVolume(url)).findings).toEqual([]);
-  return BigInt(JSON.parse(await place.succeed(["status", url, "--json"])).quarantinedBlocks);
+  return BigInt(JSON.parse(await pass(["status", url, "--json"])).quarantinedBlocks);
 }
 
-/** Runs a command that must succeed. It may warn: of the upgrade of the format, or that it reads alone. */
+/** Runs a command that must succeed. It may warn: of the upgrade of the format, of the quarantine, or that it reads alone. */
 async function pass(words: readonly string[]): Promise<string> {
   const result = await place.run(words);
   expect({ words, ...result }).toMatchObject({ code: 0 });
