@@ -24,10 +24,16 @@ const COUNTED = {
   "dataset-destroyed": "a dataset with a past was destroyed",
 };
 
+/** About three seeds in a hundred meet it, so a hundred seeds may miss it. */
+const RARE: ReadonlySet<string> = new Set(["cut-void"]);
+
 /** The points of snapshots. */
-export const SNAPSHOT_POINTS: readonly { name: string; frequency: "common"; what: string }[] = Object.entries(
-  COUNTED,
-).map(([name, what]) => ({ name, what, frequency: "common" }));
+export const SNAPSHOT_POINTS: readonly { name: string; frequency: "common" | "rare"; what: string }[] =
+  Object.entries(COUNTED).map(([name, what]) => ({
+    name,
+    what,
+    frequency: RARE.has(name) ? "rare" : "common",
+  }));
 
 /** The points that a committed state meets. */
 export function* snapshotPointsOf({ segments, runs, datasets }: DatasetsImage): Generator<string> {
