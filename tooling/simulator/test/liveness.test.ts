@@ -113,6 +113,20 @@ describe("three hosts whose deaths nobody confirms", () => {
     expect(counters).toContainEqual(["served-by-itself", 1]);
   });
 
+  test("are in no duel if they replace servers that the workload pauses", async () => {
+    const plan = planRun(859n, {
+      membersMin: 2,
+      membersMax: 5,
+      faults: ["long-partition"],
+      hasMixedTimes: true,
+    });
+
+    const { violations, counters } = await runReal(intact, plan);
+
+    expect(violations).toEqual([]);
+    expect(Object.fromEntries(counters)["term won"]).toBeGreaterThan(plan.config.hostCount + 3);
+  });
+
   test("are found in a duel if a living server does not stay", async () => {
     const { violations } = await runReal(without("living-server-stays"), allApart());
 
