@@ -23,12 +23,14 @@ export function processesBeside(
   const patience = new Patience();
   // Each look takes many calls of the system, in threads that the device's requests need too.
   const looks = new Mutex();
+  const holdings: Holdings = new Map();
   return {
     own: processes.own,
     isGone: async (process, rid) => {
       if (await processes.isGone(process, rid)) return true;
       if (!patience.isOver(process, nodeClock.now())) return false;
-      return looks.run(() => isClosedIn(process, device, comparison));
+      if (await isStillHeld(holdings.get(process.pid))) return false;
+      return looks.run(() => isClosedIn(process, device, { comparison, holdings }));
     },
   };
 }
@@ -59,11 +61,29 @@ class Patience {
   }
 }
 
+/** The descriptor through which a process had this device open at the last look. */
+interface Holding {
+  readonly path: string;
+  readonly facts: BigIntStats;
+}
+
+/** By process id. */
+type Holdings = Map<number, Holding>;
+
+/** One call of the system in place of a whole look, which a busy server would repeat for each member that is late. */
+async function isStillHeld(holding: Holding | undefined): Promise<boolean> {
+  if (holding === undefined) return false;
+  // If the descriptor cannot be seen, the whole look decides.
+  const now = await stat(holding.path, { bigint: true }).catch(() => undefined);
+  return now?.dev === holding.facts.dev && now.ino === holding.facts.ino;
+}
+
 async function isClosedIn(
   process: ProcessIdentity,
   device: OpenedBlockDevice,
-  comparison: DeviceComparison,
+  { comparison, holdings }: { readonly comparison: DeviceComparison; readonly holdings: Holdings },
 ): Promise<boolean> {
+  holdings.delete(process.pid);
   const paths = await openFilesOf(process);
   if (paths === undefined) return false;
   const opened: OpenedBlockDevice[] = [];
@@ -74,7 +94,10 @@ async function isClosedIn(
       const other = await openBlockDevice(path, { isReadOnly: true });
       opened.push(other);
       // The usual case: a member of this very volume.
-      if (other.identity === device.identity) return false;
+      if (other.identity !== device.identity) continue;
+      if (holdings.size >= PROCESSES_MAX) holdings.clear();
+      holdings.set(process.pid, { path, facts });
+      return false;
     }
     return await comparison.isNoneOf(opened);
   } catch {
