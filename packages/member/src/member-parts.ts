@@ -791,17 +791,19 @@ export class MemberParts {
     } = this.#options;
     const { superBlock, rid } = this;
     const { bootId, hostName } = ownProcess(processes, device);
+    // Containers of one host have names of their own, but one boot.
+    const host = bootId === "" ? hostName : bootId;
     listener.answerWith(() => (this.reign?.isProbing === true ? probeAnswerOf(rid) : undefined));
     return Reign.start({
       network: {
-        // Containers of one host have names of their own, but one boot.
-        host: bootId === "" ? hostName : bootId,
+        host,
         isHostOnly: listener.isHostOnly,
         probe: (peer, signal) => this.#probe(peer, signal),
       },
       // An operator who mends the volume is not kept waiting.
       holdMs: () => (rescueOf(this.#options) === undefined ? this.#spareHoldMs : 0),
       server: {
+        onlyHost: listener.isHostOnly ? host : undefined,
         device,
         clock,
         random,

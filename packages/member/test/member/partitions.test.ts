@@ -145,6 +145,59 @@ describe("a voter that listens on its own host only", () => {
     return { member: await world.finish(opening), ...rest };
   }
 
+  describe("as a new server", () => {
+    const { recoveryMs } = DEFAULT_MEMBER_TIMING;
+
+    /** The server leaves, and something hinders one voter of its host. Returns when the successor grants locks. */
+    async function failOver(hinder: (late: TestMember, world: MemberWorld) => void) {
+      const world = await MemberWorld.format();
+      const server = await openOn(world, "a", "loopback");
+      const next = await openOn(world, "a", "loopback");
+      const late = await openOn(world, "a", "loopback");
+      const data = await next.member.dataset();
+      // Its hints go on, but it does not campaign.
+      const { write } = late.host.device;
+      Object.assign(late.host.device, {
+        write: (...request: Parameters<typeof write>) =>
+          request[2].isDurable ? new Promise(() => {}) : write.apply(late.host.device, request),
+      });
+      await world.close(server);
+      hinder(late, world);
+      await world.until(() => next.member.report().isServing);
+      const sinceMs = world.clock.now();
+      await world.finish(data.put("k", "under a new lock"));
+      return { late, tookMs: world.clock.now() - sinceMs, evictions: linesOf([next], "member.evicted") };
+    }
+
+    const holdUp =
+      (forMs: number) =>
+      ({ host }: TestMember, { clock, network }: MemberWorld) => {
+        const untilMs = clock.now() + forMs;
+        const dial = (address: string) => network.dial(clock.now() < untilMs ? "nobody" : address);
+        Object.assign(host.transport, { dial });
+      };
+
+    test("does not evict a member of its host that a busy processor holds up", async () => {
+      const { late, evictions } = await failOver(holdUp(4 * recoveryMs));
+
+      expect([evictions, late.losses]).toEqual([[], []]);
+    });
+
+    test("does not wait for ever for a running member that never connects", async () => {
+      const { evictions, tookMs } = await failOver(holdUp(Infinity));
+
+      expect(evictions).toHaveLength(1);
+      expect(tookMs).toBeLessThan(11 * recoveryMs);
+    });
+
+    test("waits no longer than usual for a member whose hints have stopped", async () => {
+      const { evictions, tookMs } = await failOver(({ host }) => host.kill());
+
+      expect(evictions).toHaveLength(1);
+      expect(tookMs).toBeLessThan(1.1 * recoveryMs);
+    });
+  });
+
   test("leaves the role to a voter that the other hosts can reach", async () => {
     const world = await MemberWorld.format();
     const server = await openOn(world, "a", "routed");

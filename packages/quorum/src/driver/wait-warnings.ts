@@ -2,6 +2,7 @@
  * Tells the log why a voter without a server does not run for the role, and what an operator can do.
  */
 import type { CampaignEffect, CampaignWait } from "../campaign.ts";
+import type { Hint, VoterPlace } from "../hint.ts";
 import type { QuorumPorts } from "./block-io.ts";
 import { SteadyWarning } from "./steady-warning.ts";
 
@@ -12,6 +13,7 @@ type Wait = CampaignWait | Extract<CampaignEffect, { type: "short-of-votes" }>;
 interface Waiter {
   readonly rid: bigint;
   readonly address: () => string;
+  readonly network?: VoterPlace | undefined;
 }
 
 const LISTEN_REMEDY =
@@ -38,10 +40,7 @@ export class WaitWarnings {
         );
       case "server-stays": {
         const { server, reaching, following } = wait;
-        const remedy =
-          server.note?.isHostOnly === true
-            ? `it listens on its own host only, so ${LISTEN_REMEDY}`
-            : "check the network and the firewalls between the hosts";
+        const remedy = this.#remedyFor(server);
         return this.#tell(
           {
             event: "election.server-stays",
@@ -69,6 +68,13 @@ export class WaitWarnings {
   /** A probe has failed in a way that the network does not explain. */
   probeFailed(error: unknown): void {
     this.#tell({ event: "election.probe-failed", err: error }, "another voter could not be probed");
+  }
+
+  #remedyFor({ note }: Hint): string {
+    if (note?.isHostOnly !== true) return "check the network and the firewalls between the hosts";
+    return note.host !== "" && note.host === this.#voter.network?.host
+      ? `it runs on this host, which may be overloaded; if it runs in another container, ${LISTEN_REMEDY}`
+      : `it listens on its own host only, so ${LISTEN_REMEDY}`;
   }
 
   #tell(facts: { readonly event: string } & Record<string, unknown>, message: string): void {

@@ -10,6 +10,7 @@
  * has drained, so its locks are released at once, even while its farewell is held.
  */
 import { copyBytes, type Deferred, deferred } from "@holdfast/environment";
+import type { QuorumRegion } from "@holdfast/quorum";
 import {
   Command,
   EMPTY_BODY,
@@ -28,6 +29,7 @@ import { refusalFor, RefusedError } from "../refusals.ts";
 import { MemberService } from "./member-service.ts";
 import type { Handler, Removal, Service, ServiceContext, Services } from "../service.ts";
 import type { Roster } from "./roster.ts";
+import { RunningNeighbours } from "./running-neighbours.ts";
 
 /** Options of {@link Membership}. */
 export interface MembershipOptions
@@ -42,6 +44,9 @@ export interface MembershipOptions
   readonly former: bigint;
   /** True if other members had lost the device too. The former server's silence then proves nothing. */
   readonly isBehindOutage: boolean;
+  readonly region: QuorumRegion;
+  /** The server's host as the hints name it, if the server listens on that host only. */
+  readonly onlyHost?: string | undefined;
   readonly services: Services;
   /** Resolves when earlier reigns of this process have no write in flight. */
   readonly formerQuiet: () => Promise<void>;
@@ -62,6 +67,7 @@ export class Membership implements Service {
   readonly #processWatch: ProcessWatch;
   readonly #farewells: Farewells;
   readonly #formerServer: FormerServer;
+  readonly #neighbours: RunningNeighbours | undefined;
   /** Reports of locks that are under way, by member. */
   readonly #reports: Map<bigint, Promise<unknown>> = new Map();
   /** Resolves when the server's own member is present. */
@@ -153,10 +159,11 @@ export class Membership implements Service {
       forget: (rid, request) => this.#forget(rid, request),
       log,
     });
+    this.#neighbours = this.#makeNeighbours();
     this.#formerServer = new FormerServer({
       clock,
       ownLeaseMs: timing.ownLeaseMs,
-      isBlocking: () => this.#isSoleBlocker(former),
+      isBlocking: () => this.#isSoleBlocker(former) && this.#neighbours?.has(former) !== true,
       onBlocking: () => {
         log.info(
           { event: "server.not-waited-for", rid: former },
@@ -198,6 +205,7 @@ export class Membership implements Service {
     // Members under eviction are awaited too: their locks are released only when the eviction is complete.
     services.opened([...members.keys()]);
     this.roster.expect([...members.keys()].filter((rid) => !this.roster.isBarred(rid)));
+    this.#neighbours?.begin();
     if (this.roster.isAwaited(former) && !isBehindOutage)
       this.#formerServer.await(this.roster.timesOf(former)?.ownLeaseMs);
     return evicted;
@@ -317,11 +325,26 @@ export class Membership implements Service {
     this.roster.close();
     this.#courtesy.close();
     this.#formerServer.close();
+    this.#neighbours?.close();
     this.#farewells.close(error);
     this.#processWatch.close();
     this.fencing.close(error);
     this.#evictions.close().catch(this.#options.onFatal);
     this.#ownMember.reject(error);
+  }
+
+  #makeNeighbours(): RunningNeighbours | undefined {
+    const { onlyHost: host } = this.#options;
+    if (host === undefined || host === "") return undefined;
+    return new RunningNeighbours({
+      ...this.#options,
+      host,
+      missing: () => this.roster.unreported,
+      onRunning: (rids) => {
+        for (const rid of rids) this.roster.reporting(rid);
+        this.#formerServer.look();
+      },
+    });
   }
 
   /** On a full volume, a new member takes the place of one that is away. */

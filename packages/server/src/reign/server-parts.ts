@@ -195,6 +195,7 @@ export class ServerParts {
       ...this.#options,
       ...context,
       own: rid,
+      region: this.region,
       former: leadership.adopted.writer,
       isLastTerm: () => isLastTerm(this.region, leadership),
       agent: fenceAgent,

@@ -73,6 +73,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly isBehindOutage: boolean;
   /** How much a slow device lengthens the waits of this server; not at all unless given. */
   readonly devicePace?: DevicePace | undefined;
+  /** The server's host as the hints name it, if the server listens on that host only. */
+  readonly onlyHost?: string | undefined;
   /** Resolves when earlier reigns of this process have no write in flight. */
   readonly formerQuiet: () => Promise<void>;
   /** Called once, when the reign ended by itself: deposed, or a commit failed. */
