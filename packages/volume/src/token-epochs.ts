@@ -11,6 +11,9 @@ import type { VolumeState } from "./volume-state.ts";
 /** With so many bits below the epoch, tokens fit a signed integer of 64 bits until the year 2248. */
 const COUNTER_BITS = 20n;
 
+/** The greatest epoch that a volume takes from another one. It leaves 2^32 epochs whose tokens fit. */
+export const RECEIVED_EPOCH_MAX: bigint = (1n << (63n - COUNTER_BITS)) - (1n << 32n);
+
 type WithEpoch = Pick<VolumeState, "tokenEpoch">;
 
 /** The recorded epoch, or the epoch of a time in milliseconds since 1970 if that is greater. */

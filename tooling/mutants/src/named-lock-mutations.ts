@@ -48,6 +48,17 @@ export const NAMED_LOCK_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "token-epoch-is-received",
+    omission: "a volume ignores the epoch of tokens that a stream brings",
+    edits: [
+      {
+        file: "packages/server/src/receives/ending.ts",
+        text: "trees.amend({ tokenEpoch });",
+        replacement: ";",
+      },
+    ],
+  },
+  {
     rule: "name-lease-lapses",
     omission: "a client trusts its named locks for longer than its lease",
     edits: [

@@ -191,7 +191,8 @@ export class Dataset {
 
   /**
    * Takes `count` consecutive ids, at most 2^32, and resolves with the first. They exceed all ids that the dataset has given before, also
-   * after a crash or a rollback. Each call costs a commit of the server, so take many at a time.
+   * after a crash or a rollback. A copy of the volume's file that is put back gives the ids since that copy again. Each call costs a commit
+   * of the server, so take many at a time.
    *
    * @throws {@link DatasetReadOnlyError} `ERR_HOLDFAST_DATASET_READ_ONLY`.
    */

@@ -16,6 +16,7 @@ export interface RestingBackupParts {
   readonly objects: Pick<ObjectKeep, "listUnchanging" | "stream">;
   readonly sizeBytes: number;
   readonly wallMs: number;
+  readonly tokenEpoch: bigint;
 }
 
 /** Writes the same stream as `Member.backup`, and no byte to the volume. */
@@ -34,7 +35,8 @@ export function writeRestingBackup(
     const { freeBlocks, reservedBlocks, quarantinedBlocks } = await reader.status({ signal });
     return { sizeBytes, unusedBytes: Number(freeBlocks - reservedBlocks + quarantinedBlocks) * BLOCK_BYTES };
   };
-  return writeMoment({ member: reader, log: SILENT_LOGGER, moment, measure }, options);
+  const tokenEpoch = (): Promise<bigint> => Promise.resolve(parts.tokenEpoch);
+  return writeMoment({ member: reader, log: SILENT_LOGGER, moment, tokenEpoch, measure }, options);
 }
 
 async function contentOf(

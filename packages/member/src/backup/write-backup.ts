@@ -14,6 +14,7 @@ import { GONE } from "../endpoint/endpoint-parts.ts";
 import { changesOf, ITEM_HEADER_BYTES, sendItems } from "../endpoint/item-stream.ts";
 import { ObjectDescription, ObjectsBegin } from "../endpoint/object-stream.ts";
 import { isUnfinished } from "../endpoint/received-objects.ts";
+import { epochProperties } from "../endpoint/sent-epoch.ts";
 import { FrameType, FrameWriter, streamPreamble } from "../endpoint/stream-frames.ts";
 import type { Member } from "../member.ts";
 import { BackupBegin, BackupFrame, SavedDataset, SavedStore, wholeStep } from "./backup-format.ts";
@@ -35,6 +36,7 @@ export interface BackupSource {
   readonly member: Pick<Member, "fsid" | "label" | "objectStores" | "status">;
   readonly log: Logger;
   readonly moment: Pick<VolumeMoment, "take" | "release">;
+  readonly tokenEpoch: (signal: AbortSignal | undefined) => Promise<bigint>;
   /** The size of the volume, and the part of it that a restored one does not need. */
   readonly measure: (
     signal: AbortSignal | undefined,
@@ -52,7 +54,8 @@ export function writeBackup(
     const { availableBlocks, blockBytes } = await member.statfs({ signal });
     return { sizeBytes, unusedBytes: Number(availableBlocks) * blockBytes };
   };
-  return writeMoment({ member, log, moment: new VolumeMoment(parts), measure }, options);
+  const tokenEpoch: BackupSource["tokenEpoch"] = (signal) => member.receiving.tokenEpoch(signal);
+  return writeMoment({ member, log, moment: new VolumeMoment(parts), tokenEpoch, measure }, options);
 }
 
 /** Takes the moment of a source, writes it, and gives it up. */
@@ -72,10 +75,11 @@ export async function* writeMoment(
     const whole = withoutUnfinished(await cancellable(taking, signal, "the backup"));
     const content = await withSoundObjects(whole, { onDamage, signal });
     const info = await infoOf(parts, content, signal);
+    const tokenEpoch = await parts.tokenEpoch(signal);
     onBegin?.(info);
     const totalBytes = onProgress === undefined ? 0 : await estimatedBytes(content, { onDamage, signal });
     let doneBytes = 0;
-    for await (const piece of framesOf(info, content, { onDamage, signal })) {
+    for await (const piece of framesOf(info, { ...content, tokenEpoch }, { onDamage, signal })) {
       doneBytes += piece.length;
       onProgress?.({ doneBytes, totalBytes: Math.max(totalBytes, doneBytes) });
       yield copyBytes(piece);
@@ -151,7 +155,7 @@ async function estimatedBytes(
 /** Objects come first, because their keep does not outlast a change of the server. */
 async function* framesOf(
   info: BackupInfo,
-  content: VolumeContent,
+  content: VolumeContent & { readonly tokenEpoch: bigint },
   { onDamage, signal }: BackupOptions,
 ): AsyncGenerator<Uint8Array> {
   const frames = new FrameWriter();
@@ -167,6 +171,7 @@ async function* framesOf(
       sendItems(dataset, wholeStep(snapshot), {
         frameBytes: FRAME_BYTES,
         info: properties,
+        epoch: epochProperties(content.tokenEpoch, info.createdMs),
         signal,
         onDamage: onDamage && ((items) => onDamage({ dataset: properties.name, items })),
       }),

@@ -23,12 +23,8 @@ import {
 import type { Member } from "../member.ts";
 import { foreignStream, VolumeEndpointError } from "./endpoint-error.ts";
 import { keyBefore, positionAfter } from "./key-position.ts";
+import { type Property, splitEpoch } from "./sent-epoch.ts";
 import { type FrameReader, FrameType, FrameWriter, streamPreamble } from "./stream-frames.ts";
-
-interface Property {
-  readonly name: string;
-  readonly value: string;
-}
 
 /** What a stream says before its items. */
 export interface ItemsBegin {
@@ -85,6 +81,8 @@ export interface SendOptions {
   readonly frameBytes: number;
   /** The properties to send; the present ones by default. */
   readonly info?: DatasetInfo;
+  /** The result of `epochProperties`. */
+  readonly epoch: readonly Property[];
   readonly onDamage?: ChangesOptions["onDamage"];
   readonly signal: AbortSignal | undefined;
 }
@@ -93,7 +91,7 @@ export interface SendOptions {
 export async function* sendItems(
   dataset: ItemSource,
   step: TransferStep,
-  { frameBytes, info, onDamage, signal }: SendOptions,
+  { frameBytes, info, epoch, onDamage, signal }: SendOptions,
 ): AsyncGenerator<Uint8Array> {
   const { nextId, user } = info ?? (await dataset.info({ signal }));
   const properties = Object.entries(user).map(([name, value]) => ({ name, value }));
@@ -102,7 +100,7 @@ export async function* sendItems(
     toGuid: step.to.guid,
     after: keyBefore(step.partial?.position),
     nextId,
-    properties,
+    properties: [...properties, ...epoch],
   };
   const frames = new FrameWriter();
   const header = frameSpace(new Uint8Array(ITEM_HEADER_BYTES));
@@ -164,9 +162,10 @@ export async function receiveItems(
       if (body === undefined) break;
       await receive.write(decodeItems(body));
     }
-    await copyProperties(await member.dataset(dataset, signal), properties, signal);
+    const { tokenEpoch, user } = splitEpoch(properties);
+    await copyProperties(await member.dataset(dataset, signal), user, signal);
     checkReady();
-    await receive.accept({ nextId });
+    await receive.accept({ nextId, tokenEpoch });
   } finally {
     await receive.suspend();
   }

@@ -39,6 +39,7 @@ import { namedObjects, storedObjects } from "./object-lists.ts";
 import { receiveObjects, sendObjects } from "./object-stream.ts";
 import { ReceivedObjects } from "./received-objects.ts";
 import { FRAME_BYTES_MAX, FrameReader } from "./stream-frames.ts";
+import { epochProperties } from "./sent-epoch.ts";
 
 // For tools that read or write streams without a volume.
 export { decodeItems, ItemsBegin } from "./item-stream.ts";
@@ -171,8 +172,10 @@ class Endpoint implements VolumeEndpoint {
 
   async *send(path: string, step: TransferStep, signal?: AbortSignal): AsyncGenerator<Uint8Array> {
     if (step.through.length > 0) throw new RangeError("a stream of a volume brings one snapshot");
-    if (step.objects !== undefined) yield* sendObjects(this.#parts, step.objects, signal);
-    else yield* sendItems(await this.#open(path, signal), step, { frameBytes: this.#frameBytes, signal });
+    if (step.objects !== undefined) return yield* sendObjects(this.#parts, step.objects, signal);
+    const dataset = await this.#open(path, signal);
+    const epoch = epochProperties(await this.#member.receiving.tokenEpoch(signal), step.to.createdMs);
+    yield* sendItems(dataset, step, { frameBytes: this.#frameBytes, epoch, signal });
   }
 
   async settle(

@@ -18,11 +18,13 @@ import { checkDatasetName, checkGuid, checkSnapshotName, userKeyBytes } from "@h
 import {
   BeginStreamRequest,
   DiscardRequest,
+  EMPTY_BODY,
   PARTIALS_PER_MESSAGE,
   PartialsReply,
   PartialsRequest,
   ReceiveCommand,
   ReceiveState,
+  TokenEpochReply,
 } from "@holdfast/volume";
 import { explained } from "./errors.ts";
 import type { ReceivePorts } from "./run-session.ts";
@@ -95,6 +97,14 @@ export class Receiving {
         });
       if (partials.length < PARTIALS_PER_MESSAGE) return all;
     }
+  }
+
+  /** This volume's epoch of tokens, for the `accept` of a stream that it sends. */
+  async tokenEpoch(options?: Cancellation): Promise<bigint> {
+    const signal = signalOf(options);
+    checkLive(signal, "reading the epoch of tokens");
+    const reply = await this.#ports.link.request(ReceiveCommand.tokenEpoch, EMPTY_BODY, signal);
+    return TokenEpochReply.decode(reply).tokenEpoch;
   }
 
   /** Gives up a dataset's unfinished stream, if it has one, and frees its space. */

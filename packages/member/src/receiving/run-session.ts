@@ -22,7 +22,7 @@ import type { ServerLink } from "../client/server-link.ts";
 import { explained, ReceiveError, type ReceiveNames } from "./errors.ts";
 import { RunBlocks } from "./run-blocks.ts";
 import { RunWriter } from "./run-writer.ts";
-import type { ReceiveLimits } from "./types.ts";
+import type { AcceptOptions, ReceiveLimits } from "./types.ts";
 
 /** 16 MiB in one commit. */
 const SEGMENTS_PER_STAGE = 4;
@@ -95,13 +95,13 @@ export class RunSession implements RunSink {
     }
   }
 
-  async accept(nextId = 0n): Promise<void> {
+  async accept({ nextId = 0n, tokenEpoch }: AcceptOptions = {}): Promise<void> {
     await this.#writer.flush();
     await this.#writer.release();
     await this.#ports.link.request(ReceiveCommand.awaitRoom, EMPTY_BODY, this.#call.signal);
     this.#checkLive();
     await this.#operate(ReceiveCommand.accept, (operation) =>
-      AcceptRequest.encode({ ...operation, ...this.#session, nextId }),
+      AcceptRequest.encode({ ...operation, ...this.#session, nextId, tokenEpoch }),
     );
   }
 

@@ -17,7 +17,7 @@ import {
   userKeyBytes,
   ValueTooLongError,
 } from "@holdfast/item-store";
-import type { ReceiveState } from "@holdfast/volume";
+import { RECEIVED_EPOCH_MAX, type ReceiveState } from "@holdfast/volume";
 import { compareBytes, FIRST_KEY, type Key } from "@holdfast/wire-format";
 import { type ReceiveCall, type ReceivePorts, RunSession } from "./run-session.ts";
 import type { AcceptOptions, ReceivedChange, Receiver } from "./types.ts";
@@ -50,10 +50,13 @@ export class StreamReceiver implements Receiver {
   }
 
   async accept(options: AcceptOptions = {}): Promise<void> {
-    checkOptions<AcceptOptions>("options", options, { nextId: bigintIn(0n, U64_MAX) });
-    const { nextId } = options;
+    checkOptions<AcceptOptions>("options", options, {
+      nextId: bigintIn(0n, U64_MAX),
+      tokenEpoch: bigintIn(0n, RECEIVED_EPOCH_MAX),
+    });
+    const { nextId, tokenEpoch } = options;
     await this.#step(async () => {
-      await this.#session.accept(nextId);
+      await this.#session.accept({ nextId, tokenEpoch });
       this.#end = { error: new TypeError("this stream is accepted already") };
     });
   }

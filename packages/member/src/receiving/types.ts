@@ -24,6 +24,8 @@ export interface ReceivedChange {
 export interface AcceptOptions {
   /** The sender's `nextId`, so that no id is given again after a promotion. */
   readonly nextId?: bigint | undefined;
+  /** The sender's epoch of tokens, so that tokens exceed the sender's after a promotion. */
+  readonly tokenEpoch?: bigint | undefined;
 }
 
 /** One session of a stream. End it with {@link accept} or {@link suspend}. After a failure only `suspend` works. */

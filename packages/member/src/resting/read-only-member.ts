@@ -77,7 +77,8 @@ export async function openNewestCommit(
   return {
     ...reader,
     async *backup(options) {
-      const parts = { reader, objects: (await objects()).keep(), sizeBytes: volume.sizeBytes };
+      const { sizeBytes, tokenEpoch } = volume;
+      const parts = { reader, objects: (await objects()).keep(), sizeBytes, tokenEpoch };
       yield* (await loadBackup()).writeRestingBackup({ ...parts, wallMs: ports.clock.wallMs() }, options);
     },
   };

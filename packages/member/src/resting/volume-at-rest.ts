@@ -177,6 +177,11 @@ export class VolumeAtRest {
     return (await this.#openCatalog()).list();
   }
 
+  /** The recorded epoch of the tokens of named locks. */
+  get tokenEpoch(): bigint {
+    return this.#state.tokenEpoch ?? 0n;
+  }
+
   /** The datasets with their properties. @throws {@link DatasetError} when `under` is unknown. */
   async datasetInfos(options?: DatasetInfosOptions | AbortSignal): Promise<readonly DatasetInfo[]> {
     return (await this.#openCatalog()).infos(options);

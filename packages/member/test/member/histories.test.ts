@@ -1,12 +1,19 @@
 import { importMutants } from "@holdfast/mutants";
 import { describe, expect, test } from "vitest";
+import { openNewestCommit, readSuper, VOLUME_FORMAT_HASH } from "../../src/index.ts";
 import { collect, restoredFrom } from "../receiving/backup-rig.ts";
 import { complete, guidOf } from "../receiving/receive-rig.ts";
+import type { MemberWorld } from "../world/member-world.ts";
 import * as stories from "./histories.ts";
 
 const { DAY_MS, History, positionsOf, resumed, tokenOf } = stories;
 
 const EXPIRED = "ERR_HOLDFAST_WATCH_EXPIRED";
+
+async function backupAtRest({ device, clock }: MemberWorld): Promise<Uint8Array[]> {
+  const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
+  return await collect((await openNewestCommit(superBlock, { device, clock })).backup());
+}
 
 describe("J9: on a volume that was put back from a copy", () => {
   test.each(["before", "after"] as const)(
@@ -100,6 +107,27 @@ describe("K11: tokens go on rising", () => {
     expect(await world.finish(restoredFrom(world, backup).then(tokenOf))).toBeGreaterThan(token);
   });
 
+  test.each(["a member", "a reader"])(
+    "after a restore, above those from a clock that was set back before %s wrote the backup",
+    async (writer) => {
+      const history = await History.begin();
+      const { world } = history;
+      const token = await history.run(tokenOf, { clock: history.clockAhead(DAY_MS) });
+      const backup = await (writer === "a member"
+        ? history.run((member) => collect(member.backup()))
+        : world.finish(backupAtRest(world)));
+
+      const restored = await world.finish(restoredFrom(world, backup));
+
+      expect(await world.finish(tokenOf(restored))).toBeGreaterThan(token);
+      expect((await world.finish(restored.datasetInfos())).map(({ user }) => user)).toEqual([{}]);
+    },
+  );
+
+  test("after a promotion, above those from a clock that was set back before the snapshot", async () => {
+    expect(await stories.risesBehindCorrectedSource()).toBe(true);
+  });
+
   test.each([
     ["after the last transfer", 0],
     ["before it, by a clock that is ahead", DAY_MS],
@@ -134,6 +162,7 @@ const BREAKS = [
   ["places-differ-by-history", "resumedInOtherHistory", "last"],
   ["tokens-follow-the-clock", "risesBehindCopy", false],
   ["token-epoch-is-recorded", "risesBehindWrongClock", false],
+  ["token-epoch-is-received", "risesBehindCorrectedSource", false],
 ] as const;
 
 const without = await importMutants<typeof stories>(

@@ -105,3 +105,20 @@ export async function risesBehindWrongClock(): Promise<boolean> {
   const earlier = await history.run(tokenOf, { clock: history.clockAhead(DAY_MS) });
   return (await history.run(tokenOf)) > earlier;
 }
+
+/** True if a replica's first token after its promotion exceeds one that its source granted before the source's clock was set back. */
+export async function risesBehindCorrectedSource(): Promise<boolean> {
+  const history = await History.begin();
+  const { world } = history;
+  const { member: standby } = await world.open({ device: history.copy() });
+  await world.finish(tokenOf(standby));
+  const earlier = await history.run(tokenOf, { clock: history.clockAhead(DAY_MS) });
+  return await history.run(async (member, items) => {
+    const { name, guid, createdMs } = await items.snapshot("s1");
+    const step = { to: { kind: "snapshot", name, guid, order: 0n, createdMs }, through: [] } as const;
+    const [source, target] = [await member.endpoint(), await standby.endpoint()];
+    await target.receive("replica", step, source.send("main", step));
+    await (await standby.dataset("replica")).promote();
+    return (await tokenOf(standby)) > earlier;
+  });
+}

@@ -10,6 +10,7 @@ import { endLogging } from "../watches/logging.ts";
 /** What an acceptance needs beside its receive. */
 export interface AcceptanceFacts {
   readonly nextId: bigint;
+  readonly tokenEpoch: bigint;
   readonly nowMs: number;
 }
 
@@ -17,13 +18,15 @@ export interface AcceptanceFacts {
 export async function acceptReceive(
   trees: VolumeTrees,
   record: ReceiveRecord,
-  { nextId, nowMs }: AcceptanceFacts,
+  { nextId, tokenEpoch, nowMs }: AcceptanceFacts,
 ): Promise<void> {
   const { datasets, manifest } = trees;
   const { dataset: id, restore } = record;
   const table = new ReceiveTable(datasets);
   await manifest.accept(record.run, trees.state.cut);
   trees.amend({ manifestVersion: trees.state.manifestVersion + 1n });
+  // K11: the epoch that a promotion takes is above those of the source.
+  if (tokenEpoch > (trees.state.tokenEpoch ?? 0n)) trees.amend({ tokenEpoch });
   // J6: no log has the changes of a run.
   await endLogging(trees, id);
   await table.remove(id);

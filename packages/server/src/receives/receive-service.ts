@@ -16,6 +16,7 @@ import {
   ReceiveState,
   ReceiveTable,
   StageRequest,
+  TokenEpochReply,
 } from "@holdfast/volume";
 import { checkCarriedOver } from "../datasets/carry-over.ts";
 import { occupiedRanges } from "../datasets/occupied-ranges.ts";
@@ -37,6 +38,7 @@ export class ReceiveService implements Service {
     [ReceiveCommand.accept, (rid, body) => this.#accept(rid, body)],
     [ReceiveCommand.discard, (rid, body) => this.#discard(rid, body)],
     [ReceiveCommand.partials, (_rid, body) => this.#partials(body)],
+    [ReceiveCommand.tokenEpoch, () => this.#tokenEpoch()],
   ]);
   readonly #context: ServiceContext;
   readonly #sweeper: ReceiveSweeper;
@@ -137,10 +139,11 @@ export class ReceiveService implements Service {
 
   async #accept(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const request = AcceptRequest.decode(body);
+    const { nextId, tokenEpoch = 0n } = request;
     const { compactor, operations, datasets, clock } = this.#context;
     const accept = (): Promise<Uint8Array> =>
       operations.once(rid, request, async (trees) => {
-        const facts = { nextId: request.nextId, nowMs: Math.floor(clock.wallMs()) };
+        const facts = { nextId, tokenEpoch, nowMs: Math.floor(clock.wallMs()) };
         await acceptReceive(trees, await receiveOf(trees.datasets, request), facts);
         return EMPTY_BODY;
       });
@@ -167,6 +170,11 @@ export class ReceiveService implements Service {
     });
     await this.#sweeper.sweep();
     return result;
+  }
+
+  #tokenEpoch(): Promise<Uint8Array> {
+    const { tokenEpoch = 0n } = this.#context.committer.committed;
+    return Promise.resolve(TokenEpochReply.encode({ tokenEpoch }));
   }
 
   async #partials(body: Uint8Array): Promise<Uint8Array> {

@@ -29,6 +29,7 @@ export const ReceiveCommand = {
   accept: 99,
   discard: 100,
   partials: 101,
+  tokenEpoch: 102,
 } as const;
 
 /** Why such a request was refused. */
@@ -144,6 +145,8 @@ export const StageRequest: MessageCodec<StageRequest> = message("StageRequest", 
 export interface AcceptRequest extends Operation, ReceiveSession {
   /** The dataset's ids go on from this one at least. */
   readonly nextId: bigint;
+  /** K11: the volume's epoch of tokens is raised to this one. */
+  readonly tokenEpoch?: bigint | undefined;
 }
 
 /** Codec of that request. */
@@ -151,6 +154,7 @@ export const AcceptRequest: MessageCodec<AcceptRequest> = message("AcceptRequest
   ...OPERATION,
   ...SESSION,
   nextId: uint64,
+  tokenEpoch: optional(uint64),
 });
 
 /** Ends a receive without effect: that of a session, or else the stream into the named dataset. */
@@ -184,6 +188,16 @@ export const PartialsReply: MessageCodec<PartialsReply> = message("PartialsReply
   partials: array(ReceiveState, PARTIALS_PER_MESSAGE),
 });
 
+/** The recorded epoch of tokens, which a sender passes on. */
+export interface TokenEpochReply {
+  readonly tokenEpoch: bigint;
+}
+
+/** Codec of that answer. */
+export const TokenEpochReply: MessageCodec<TokenEpochReply> = message("TokenEpochReply", {
+  tokenEpoch: uint64,
+});
+
 /** These messages, for the format hash. */
 export const RECEIVE_MESSAGE_FORMATS: readonly Format[] = [
   BeginStreamRequest,
@@ -193,4 +207,5 @@ export const RECEIVE_MESSAGE_FORMATS: readonly Format[] = [
   DiscardRequest,
   PartialsRequest,
   PartialsReply,
+  TokenEpochReply,
 ];
