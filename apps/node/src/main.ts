@@ -1,11 +1,15 @@
 #!/usr/bin/env node
 import { answerByShortcut } from "./shortcut/shortcut-client.ts";
 
+/** Matches each word that has a secret or announces one. Other calls are spared the loading of the code that decides. */
+const SUSPECT = /[:?@\s]|^--key-file/;
+
 // The exit code of a call that never settles, as Node.js gives it to a module. The bundle is a script, which cannot await here.
 process.exitCode = 13;
 void main(process.argv.slice(2));
 
 async function main(words: readonly string[]): Promise<void> {
+  if (words.some((word) => SUSPECT.test(word))) (await import("./cli/call-secrets.ts")).hideSecrets(words);
   const code = await answerByShortcut(words);
   if (code !== undefined) process.exit(code);
   const { runCommandLine } = await import("./cli/program.ts");

@@ -1,4 +1,4 @@
-import { mkdir, readFile } from "node:fs/promises";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
@@ -46,6 +46,20 @@ test("fill keeps its password, query and header out of the list of processes, an
   expect(JSON.stringify(await fill.end("SIGTERM"))).not.toContain("sesame");
 });
 
+test("a password has left the list of processes before the command looks for a member or loads its program", async () => {
+  // The shortcut of "get" comes before both, and begins with this call.
+  const spy = `const fs = require("node:fs"), { statSync } = fs;
+    fs.statSync = (path, ...rest) => {
+      if (path === "v.hf") process.exit(fs.readFileSync("/proc/self/cmdline").includes("sesame") ? 41 : 42);
+      return statSync(path, ...rest);
+    };`;
+  await writeFile(place.path("spy.cjs"), spy);
+
+  const child = place.spawn(["get", "v.hf", NBD], { env: { NODE_OPTIONS: "--require ./spy.cjs" } });
+
+  expect(await once(child, "exit")).toEqual([42, null]);
+});
+
 test("neither process of a mount shows the password", async ({ skip }) => {
   skip(whyNoMounts() !== undefined, whyNoMounts());
   await mkdir(place.path("m"));
@@ -69,6 +83,10 @@ const MISTAKES = [
   ["status", "ndb://ada:sesame sesame@127.0.0.1:1/disk"],
   ["status", "ada:sesame@127.0.0.1:1/disk"],
   ["status", KEY],
+  ["status", "nbd://127.0.0.1:1/sesame@127.0.0.1"],
+  ["status", "nbd://127.0.0.1:1?sesame@127.0.0.1"],
+  ["status", "nbd://127.0.0.1:1/sesame%@127.0.0.1"],
+  ["get", "tls://127.0.0.1:1/sesame@127.0.0.1", "a"],
   ["mkfs", NBD, "--size", "16M"],
   ["run", NBD],
   ["check", NBD],
@@ -116,6 +134,7 @@ test("an item's key that looks like an address is quoted as it is", async () => 
 
 test.each([
   () => openVolume(NBD),
+  () => openVolume("nbd://127.0.0.1:1?sesame@127.0.0.1"),
   () => makeVolume(NBD, { sizeBytes: 16n << 20n }),
   () => openVolume(place.path("v.hf"), { listen: "tls://ada:se/sesame@127.0.0.1:1" }),
   () => connect("tls://ada:sesame@127.0.0.1:1", { key: KEY }),

@@ -2,15 +2,16 @@
  * What the devices of this package have in common: the check of a request, and its error.
  */
 import {
-  DeviceError,
-  type DeviceErrorCode,
-  isOutOfSpace,
-  wrongType,
   checkBoolean,
   checkFunction,
   checkOptions,
+  DeviceError,
+  type DeviceErrorCode,
+  isOutOfSpace,
+  mayHavePassword,
   type OptionChecks,
   type WriteOptions,
+  wrongType,
 } from "@holdfast/environment";
 
 /** A device as its requests see it. */
@@ -32,13 +33,18 @@ export function checkWriteOptions(options: unknown): void {
   checkOptions<WriteOptions>("options", options, WRITE_OPTIONS);
 }
 
+const HIDDEN_REASON =
+  'the reason is hidden, because the text before "@" may be a password; if it is none, write %40 for the "@"';
+
 /** An error of a device that could not be opened. */
 export function openError(url: string, reason: string, cause?: unknown): DeviceError {
+  // Reasons and causes quote the port and the export's name.
+  const isDoubtful = url.includes("://") && mayHavePassword(url);
   return new DeviceError(
     "ERR_HOLDFAST_DEVICE_OPEN",
-    `device ${url} cannot be opened: ${reason}`,
+    `device ${url} cannot be opened: ${isDoubtful ? HIDDEN_REASON : reason}`,
     { device: url, offsetBytes: 0n, lengthBytes: 0 },
-    cause === undefined ? undefined : { cause },
+    cause === undefined || isDoubtful ? undefined : { cause },
   );
 }
 

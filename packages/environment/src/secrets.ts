@@ -20,6 +20,9 @@ const INNER_KEY = /(\/[\w.-]{1,64}:)[\w-]{43}(?![\w-])/g;
 
 const AUTHORIZATION = /^((?:[\w-]+:\s*)?(?:basic(?= [\w+/=]+$)|bearer) ).+/is;
 
+/** An address of something on this host, which has no login. */
+const LOCAL = /^(?:zfs|btrfs|unix|file):/;
+
 /** What may stand before a login. A mistyped scheme counts too. */
 const SCHEME = /^(?:[^:/@?]*:?\/\/+|(?:https?|nbds?|tls|tcp|ssh):\/?)/i;
 
@@ -29,13 +32,31 @@ const HOST_FIRST = /^(?:\[[^\]@]*\]|[^:@/?#]*)(?::\d+)?(?:[/?#]|$)/;
 /** A user's name and no password. */
 const USER_FIRST = /^[^:@/?#]{0,31}@(?:\[[^\]@]*\]|[^:@/?#]*)(?::\d+)?(?:[/?#]|$)/;
 
+/** A host and its port, or a user and a password that begins with digits. */
+const PORT_OR_PASSWORD = /^[^:/?#[]*:\d+(?=[/?#])/;
+
+/** Behind a port: a scope of packages, or a snapshot of a file system or of an export's dataset. */
+const PLAIN_PATH = /^\/(?:@[\w.-]+\/[^@]*|(?:zfs|btrfs):.*|[^#@]+#[^#@]+@[\w.-]+)$/;
+
 /** One word, such as an address, without its password, the values of its query, or the secret of the key that it is. */
 export function withoutSecrets(word: string): string {
   if (word.startsWith("volume:")) return `volume:${withoutSecrets(word.replace(/^(?:volume:)+/, ""))}`;
-  if (/^(?:zfs|btrfs|unix|file):/.test(word)) return withoutPasswords(word);
-  const pattern = [CLIENT_KEY, AUTHORIZATION].find((each) => each.test(word));
-  if (pattern !== undefined) return word.replace(pattern, `$1${HIDDEN}`);
-  return withoutPasswords(withoutQuery(withoutLogin(word))).replaceAll(INNER_KEY, `$1${HIDDEN}`);
+  return withoutSureSecrets(mayHavePassword(word) ? withoutAnyLogin(word) : word);
+}
+
+/** True if a word has a secret however it is read. A refusal needs this: a valid address must not be refused for a doubt. */
+export function hasSecrets(word: string): boolean {
+  const address = word.replace(/^(?:volume:)+/, "");
+  return withoutSureSecrets(address) !== address;
+}
+
+/** True for `nbd://a:123/x@b`, which names either the host `a` or a user with the password `123/x`. Its parts must not be quoted. */
+export function mayHavePassword(word: string): boolean {
+  const rest = word.replace(SCHEME, "");
+  const [start] = PORT_OR_PASSWORD.exec(rest) ?? [];
+  if (start === undefined || LOCAL.test(word)) return false;
+  const path = rest.slice(start.length);
+  return path.includes("@") && !PLAIN_PATH.test(path);
 }
 
 /** Any text, without the passwords of the URLs in it. */
@@ -56,15 +77,28 @@ export function withoutKey(path: string): string {
   return isBase64 && tail === text ? HIDDEN : text.slice(0, start) + HIDDEN;
 }
 
+function withoutSureSecrets(word: string): string {
+  if (LOCAL.test(word)) return withoutPasswords(word);
+  const pattern = [CLIENT_KEY, AUTHORIZATION].find((each) => each.test(word));
+  if (pattern !== undefined) return word.replace(pattern, `$1${HIDDEN}`);
+  return withoutPasswords(withoutQuery(withoutLogin(word))).replaceAll(INNER_KEY, `$1${HIDDEN}`);
+}
+
 function withoutLogin(word: string): string {
+  const [scheme = ""] = SCHEME.exec(word) ?? [];
+  const rest = word.slice(scheme.length);
+  if (!rest.includes("@") || HOST_FIRST.test(rest)) return word;
+  // Web servers take a token in the place of a user's name, and NBD without TLS has no users.
+  const mayBeToken = /^\s*(?:http|nbd[:+])/i.test(scheme);
+  if (!mayBeToken && USER_FIRST.test(rest)) return word;
+  return withoutAnyLogin(word);
+}
+
+function withoutAnyLogin(word: string): string {
   const [scheme = ""] = SCHEME.exec(word) ?? [];
   const rest = word.slice(scheme.length);
   // A password may have "@", "/" and "#" that were not percent-encoded.
   const end = rest.lastIndexOf("@");
-  if (end < 0 || HOST_FIRST.test(rest)) return word;
-  // Web servers take a token in the place of a user's name, and NBD without TLS has no users.
-  const mayBeToken = /^\s*(?:http|nbd[:+])/i.test(scheme);
-  if (!mayBeToken && USER_FIRST.test(rest)) return word;
   const colon = rest.slice(0, end).indexOf(":");
   if (colon < 0 && scheme === "") return word;
   return scheme + rest.slice(0, /http/i.test(scheme) ? 0 : colon + 1) + HIDDEN + rest.slice(end);

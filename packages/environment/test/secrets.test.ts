@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { described, TransportError, withoutKey, withoutSecrets } from "../src/index.ts";
+import { described, hasSecrets, TransportError, withoutKey, withoutSecrets } from "../src/index.ts";
 
 const SECRET = "q7Zk-3vXw_9LmP0aRt5YbN8cHd2FgJ6sUe1WoK4iVxC";
 
@@ -13,6 +13,8 @@ test.each([
   [`tls://${SECRET}@host:1`, "tls://***@host:1"],
   ["tls://a:1,tls://ada:sesame@b:2", "tls://a:***@b:2"],
   ["nbd://ada:/sesame@host", "nbd://ada:***@host"],
+  ["nbd://ada:123?sesame@host/disk", "nbd://ada:***@host/disk"],
+  ["nbd://ada:123#sesame@host", "nbd://ada:***@host"],
   ["nbd://sesame@host", "nbd://***@host"],
   [`tls://host:1/shop:${SECRET}`, "tls://host:1/shop:***"],
   ["https://token@host/", "https://***@host/"],
@@ -28,6 +30,17 @@ test.each([
 ])("%j is shown as %j", (word, shown) => {
   expect(withoutSecrets(word)).toBe(shown);
   expect(withoutSecrets(shown)).toBe(shown);
+});
+
+test.each([
+  ["nbd://ada:123/sesame@host", "nbd://ada:***@host"],
+  ["nbd://ada:123/@host", "nbd://ada:***@host"],
+  ["nbds://ada@example.org:123/sesame@host:1", "nbds://ada@example.org:***@host:1"],
+  ["volume:tls://ada:123/se@same@host:1#files", "volume:tls://ada:***@host:1#files"],
+  ["https://ada:123/sesame@host/files", "https://***@host/files"],
+  ["ada:123/sesame@host", "ada:***@host"],
+])("the password of %j, which begins like a port, is hidden but not refused", (word, shown) => {
+  expect([withoutSecrets(word), withoutSecrets(shown), hasSecrets(word)]).toEqual([shown, shown, false]);
 });
 
 test.each([

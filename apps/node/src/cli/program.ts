@@ -54,7 +54,7 @@ export async function runCommandLine(argv: readonly string[]): Promise<number> {
   }
 }
 
-/** The typed bytes are read first, because hiding overwrites them. */
+/** Messages quote the words as they were typed or inherited, so the secrets are noted in that form. */
 function wordsOfCall(argv: readonly string[]): readonly string[] {
   let words = argv;
   try {

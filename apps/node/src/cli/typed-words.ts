@@ -6,8 +6,8 @@
  * lone surrogate, U+DC80 … U+DCFF, which UTF-8 cannot give (the same as Python's PEP 383), and is a byte again behind it.
  */
 import { isUtf8 } from "node:buffer";
-import { readFileSync } from "node:fs";
 import { UsageError } from "./exit-codes.ts";
+import { commandLine } from "./own-command-line.ts";
 
 const REPLACEMENT = "\uFFFD";
 
@@ -49,24 +49,6 @@ export function bytesOf(word: string): Buffer {
 export function rawByteIn(word: string): number | undefined {
   const found = RAW_BYTE.exec(word);
   return found === null ? undefined : found[0].charCodeAt(0) - RAW_BYTE_BASE;
-}
-
-/** All words of this process, the program and its options too; undefined where the system does not tell. */
-function commandLine(): readonly Buffer[] | undefined {
-  let bytes: Buffer;
-  try {
-    bytes = readFileSync("/proc/self/cmdline");
-  } catch {
-    // No Linux, or no /proc: the caller does without.
-    return undefined;
-  }
-  const words: Buffer[] = [];
-  for (let start = 0; start < bytes.length;) {
-    const end = bytes.indexOf(0, start);
-    words.push(bytes.subarray(start, end < 0 ? bytes.length : end));
-    start = end < 0 ? bytes.length : end + 1;
-  }
-  return words;
 }
 
 /** False if the system tells something else by now, as after `node --title`. */

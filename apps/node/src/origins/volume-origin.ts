@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device";
-import { checkText, objectWith, type Origin, withoutSecrets } from "@holdfast/environment";
+import { checkText, hasSecrets, objectWith, type Origin } from "@holdfast/environment";
 import type { ObjectStore } from "@holdfast/object-store";
 import { lazyOrigin } from "@holdfast/origins";
 
@@ -18,7 +18,7 @@ export function volumeOrigin(source: string | ObjectStore, store?: string): Orig
   checkText("url", source);
   checkText("store", store);
   if (source === "" || store === "") throw new RangeError("url and store must not be empty");
-  if (withoutSecrets(source) !== source)
+  if (hasSecrets(source))
     throw new RangeError("url must have no password or token: it is stored on the volume");
   const path = devicePath(source);
   // Other processes have other working directories.

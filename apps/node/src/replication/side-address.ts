@@ -10,7 +10,7 @@
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { devicePath, isNbdUrl } from "@holdfast/block-device";
-import { withoutSecrets } from "@holdfast/environment";
+import { hasSecrets, withoutSecrets } from "@holdfast/environment";
 import { isDatasetName } from "@holdfast/item-store";
 import { checkStoreName } from "@holdfast/object-store";
 import { UsageError } from "../cli/exit-codes.ts";
@@ -124,18 +124,21 @@ export function withStores(side: LocalSide, stores: readonly string[] | undefine
 
 /** No side takes a password. Its name reaches the state of its job, reports and the command line of ssh. */
 function refuseSecrets(text: string): void {
-  const shown = withoutSecrets(text);
-  if (shown === text || isLongUser(text) || (!text.includes("//") && existsSync(text.replace(/#[^#]*$/, ""))))
+  if (
+    !hasSecrets(text) ||
+    isLongUser(text) ||
+    (!text.includes("//") && existsSync(text.replace(/#[^#]*$/, "")))
+  )
     return;
   throw new UsageError(
-    `"${shown}" has a password or a key, which no side takes: ssh uses its own keys, tls:// takes --key-file, and nbds:// takes tls-psk-file`,
+    `"${withoutSecrets(text)}" has a password or a key, which no side takes: ssh uses its own keys, tls:// takes --key-file, and nbds:// takes tls-psk-file`,
   );
 }
 
 /** A long name of a user or a client is hidden in errors as if it were a token, but it is allowed. */
 function isLongUser(text: string): boolean {
   const rest = text.replace(/^(ssh|tls):\/\/[\w.-]+@/, "$1://");
-  return withoutSecrets(rest) === rest;
+  return !hasSecrets(rest);
 }
 
 /** As in other URLs of ssh, a plain path is absolute unless it begins with "~/". The other end starts in the home folder. */

@@ -2,7 +2,7 @@
 import { stat } from "node:fs/promises";
 import { isAbsolute, resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device";
-import { suggestedCommand, withoutSecrets } from "@holdfast/environment";
+import { hasSecrets, suggestedCommand } from "@holdfast/environment";
 import { Command } from "commander";
 import { addRunCommand, commandOf } from "../cli/commands/run-options.ts";
 import { timingOf } from "../cli/commands/run-times.ts";
@@ -26,7 +26,7 @@ export async function unitFile({ url, words, user }: UnitSettings): Promise<stri
   const start = [process.execPath, process.argv[1] ?? "", ...run];
   if (start.some((word) => /\p{Cc}/u.test(word)))
     throw new UsageError("a unit cannot have control characters");
-  if (run.some((word) => withoutSecrets(word) !== word))
+  if (run.some((word) => hasSecrets(word)))
     throw new UsageError("a unit cannot have a password or a key, because every user can read it");
   if (user !== undefined && !/^\w[\w.@-]*$/.test(user))
     throw new UsageError(`"${user}" is no name of a user`);
