@@ -26,6 +26,7 @@ export function processesBeside(
   const holdings: Holdings = new Map();
   return {
     own: processes.own,
+    hasGuard: processes.hasGuard,
     isGone: async (process, rid) => {
       if (await processes.isGone(process, rid)) return true;
       if (!patience.isOver(process, nodeClock.now())) return false;

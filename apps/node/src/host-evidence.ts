@@ -62,7 +62,7 @@ export async function hostEvidence(
   const isGone: Processes["isGone"] = async (other, rid) =>
     (await processes.isGone(other, rid)) ||
     (isOfEarlierBoot(other, processes.own) && !(rid !== undefined && (await sockets?.answers(rid)) === true));
-  return { sockets, processes: { own: processes.own, isGone } };
+  return { sockets, processes: { ...processes, isGone } };
 }
 
 /** The names must agree too: LXC gives each container a boot id of its own, and a wrong declaration must not make another host dead. */

@@ -10,6 +10,7 @@ void main(process.argv.slice(2));
 
 async function main(words: readonly string[]): Promise<void> {
   if (words.some((word) => SUSPECT.test(word))) (await import("./cli/call-secrets.ts")).hideSecrets(words);
+  if (words.includes("lock")) (await import("./cli/job/given-descriptors.ts")).noteGivenDescriptors();
   const code = await answerByShortcut(words);
   if (code !== undefined) process.exit(code);
   const { runCommandLine } = await import("./cli/program.ts");

@@ -1,7 +1,8 @@
 /* `holdfast lock` and the processes that its command starts. */
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, execFile, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
 import { openVolume, type Volume } from "../src/index.ts";
 import { useWorkplace } from "./holdfast-process.ts";
@@ -115,8 +116,7 @@ describe.each([
 
       job.signal("SIGKILL");
 
-      await job.gone("pid");
-      expect((await volume.lock(job.name)).isHeld).toBe(true);
+      expect([(await volume.lock(job.name)).isHeld, job.runs("pid")]).toEqual([true, false]);
     });
   });
 
@@ -144,6 +144,53 @@ describe.each([
   });
 });
 
+test("the next holder does not start beside the job of a killed holdfast whose watchdog is slow", async () => {
+  const job = start("sh worker.sh $JOB");
+  await job.appeared("pid");
+  const children = readFileSync(`/proc/${job.child.pid}/task/${job.child.pid}/children`, "utf8")
+    .trim()
+    .split(" ");
+  const watchdog = Number(
+    children.find((pid) => readFileSync(`/proc/${pid}/cmdline`).includes("holdfast-watchdog")),
+  );
+  process.kill(watchdog, "SIGSTOP");
+  job.signal("SIGKILL");
+  await job.exited;
+
+  const early = await volume
+    .lock(job.name, { timeoutMs: 1000 })
+    .catch((error: unknown) => error)
+    .finally(() => process.kill(watchdog, "SIGCONT"));
+
+  expect(early).toMatchObject({ code: "ERR_HOLDFAST_LOCK_TIMEOUT" });
+  expect([(await volume.lock(job.name)).isHeld, job.runs("pid")]).toEqual([true, false]);
+});
+
+test("the command gets the caller's descriptors from 3 on, and none of Node.js or of the volume", async () => {
+  writeFileSync(workplace.path("list"), "from a file\n");
+  const script = "cat <&3; cat <&5; echo written >&9; ls /proc/$$/fd";
+  const line = `echo from a pipe | "$@" lock ${url} descriptors -- sh -c '${script}' 3<list 5<&0 9>out`;
+
+  const shell = ["-c", line, "sh", process.execPath, inject("command")];
+  const { stdout } = await promisify(execFile)("sh", shell, { cwd: workplace.directory });
+
+  // The runner of the tests may pass on high descriptors of its own.
+  const lines = stdout.trim().split("\n");
+  expect(lines.filter((each) => !(Number(each) > 41))).toEqual([
+    "from a file",
+    "from a pipe",
+    "0",
+    "1",
+    "2",
+    "3",
+    "40",
+    "41",
+    "5",
+    "9",
+  ]);
+  expect(readFileSync(workplace.path("out"), "utf8")).toBe("written\n");
+});
+
 test("--leave-children frees the lock when the command exits, and its daemon goes on", async () => {
   const job = start(LEAVING["in the background"], { flags: ["--leave-children"] });
 
@@ -169,7 +216,7 @@ test("the children of a nested lock do not outlive an outer holdfast that is kil
 
   job.signal("SIGKILL");
 
-  await job.gone("pid");
+  expect([(await volume.lock(job.name)).isHeld, job.runs("pid")]).toEqual([true, false]);
   expect((await volume.lock("inner")).isHeld).toBe(true);
 });
 

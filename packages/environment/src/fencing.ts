@@ -40,6 +40,8 @@ export interface Processes {
    * @param rid - The member that ran in the process, which may have left evidence behind.
    */
   isGone(process: ProcessIdentity, rid?: bigint): Promise<boolean>;
+  /** True if a process that is gone has left a guard, which is still ending the work that ran under its named locks. */
+  readonly hasGuard?: ((process: ProcessIdentity) => Promise<boolean>) | undefined;
 }
 
 /** The member that an agent must fence. */

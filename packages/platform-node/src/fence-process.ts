@@ -12,6 +12,7 @@
 import { readFile, readdir } from "node:fs/promises";
 import type { ProcessIdentity, Processes } from "@holdfast/environment";
 import { systemCode } from "./failures.ts";
+import { hasGuard } from "./process-guards.ts";
 import {
   namespaceOf,
   ownIdentity,
@@ -22,7 +23,7 @@ import {
 } from "./process-identity.ts";
 
 /** The processes of this host; on other systems than Linux and macOS nothing is known of any. */
-export const nodeProcesses: Processes = { own: ownIdentity(), isGone };
+export const nodeProcesses: Processes = { own: ownIdentity(), isGone, hasGuard };
 
 /** The bit of SIGKILL, signal 9, in the masks of `/proc/PID/status`. */
 const SIGKILL_BIT = 1n << 8n;

@@ -19,3 +19,4 @@ export { Switchboard } from "./switchboard.ts";
 export type { Connect } from "./switchboard.ts";
 export { createNodeTransport, nodeTransport } from "./transport.ts";
 export type { NodeListener, NodeTransport, NodeTransportOptions, NodeTransportStats } from "./transport.ts";
+export { GUARD_WORD_PREFIX, guardWordOf } from "./process-guards.ts";

@@ -79,6 +79,7 @@ export class NodeMemberSockets implements MemberSockets {
     this.#log = log;
     this.processes = {
       own: nodeProcesses.own,
+      hasGuard: nodeProcesses.hasGuard,
       isGone: async (process, rid) =>
         (await nodeProcesses.isGone(process)) || (rid !== undefined && (await this.#isDead(process, rid))),
     };

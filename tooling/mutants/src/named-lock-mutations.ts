@@ -70,6 +70,17 @@ export const NAMED_LOCK_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "guard-keeps-lease",
+    omission: "a server frees the locks of a dead process while its guard still runs",
+    edits: [
+      {
+        file: "packages/server/src/named-locks/named-lock-service.ts",
+        text: "withGuards(context.processes)",
+        replacement: "context.processes",
+      },
+    ],
+  },
+  {
     rule: "late-name-grant",
     omission: "a client accepts a grant that arrives after its lease",
     edits: [

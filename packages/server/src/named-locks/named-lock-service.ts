@@ -4,6 +4,7 @@
  * K7: only a farewell or the exit of the process ends a lease early. An eviction does not, nor does the word of a fence agent or an
  * operator. They keep a process from writing to the volume, but named locks protect things elsewhere.
  */
+import type { Processes } from "@holdfast/environment";
 import {
   LOCK_LEASE_MAX_MS,
   NAMED_LOCK_COMMANDS,
@@ -40,7 +41,7 @@ export class NamedLockService implements Service {
     this.#context = context;
     this.#watch = new ProcessWatch({
       clock: context.clock,
-      processes: context.processes,
+      processes: context.processes && withGuards(context.processes),
       own: context.process,
       memberOf: (rid) => {
         const process = this.#lessees.get(rid);
@@ -141,4 +142,13 @@ export class NamedLockService implements Service {
       if (!(error instanceof NoSpaceError)) throw error;
     }
   }
+}
+
+/** K7: for its named locks, a process lives on in its guard. */
+function withGuards(processes: Processes): Processes {
+  return {
+    own: processes.own,
+    isGone: async (process, rid) =>
+      (await processes.isGone(process, rid)) && (await processes.hasGuard?.(process)) !== true,
+  };
 }

@@ -13,6 +13,7 @@ import { closeSync } from "node:fs";
 import { constants } from "node:os";
 import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { isGivenDescriptor } from "./given-descriptors.ts";
 import {
   type JobMarks,
   makeMarks,
@@ -76,7 +77,8 @@ export class Job {
       stdio: Array.from({ length: MARK_DESCRIPTOR + 1 }, (_, descriptor) => {
         if (descriptor <= 2) return "inherit";
         if (descriptor === PRESENCE_DESCRIPTOR) return "pipe";
-        return descriptor === MARK_DESCRIPTOR ? (file ?? "ignore") : "ignore";
+        if (descriptor === MARK_DESCRIPTOR) return file ?? "ignore";
+        return isGivenDescriptor(descriptor) ? descriptor : "ignore";
       }),
       detached: isDetached,
     });

@@ -45,7 +45,8 @@ export function hasVariable(pid: number, entry: string): boolean {
   return unlessHidden(() => readFileSync(`/proc/${pid}/environ`).includes(entry)) ?? false;
 }
 
-function unlessHidden<T>(read: () => T): T | undefined {
+/** Undefined if `/proc` does not show what is read. */
+export function unlessHidden<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch (error) {

@@ -1,9 +1,13 @@
 /*
- * A process that kills a job when this process is killed, because the lock is free then. It is a shell, which needs little memory and is
- * quick to act. It finds the processes that job.ts finds, by the quickest ways first.
+ * A process that kills a job when this process is killed. It is a shell, which needs little memory and is quick to act. It finds the
+ * processes that job.ts finds, by the quickest ways first.
+ *
+ * It is the guard of this process (K7): a server keeps the lock until the watchdog exits, or the lease ends. So it exits only when the
+ * processes have ended, which may be long after SIGKILL if one of them is writing.
  */
 import { spawn } from "node:child_process";
 import type { Writable } from "node:stream";
+import { GUARD_WORD_PREFIX, guardWordOf, nodeProcesses } from "@holdfast/platform-node";
 import { type JobMarks, MARK_DESCRIPTOR, MARK_VARIABLE } from "./job-marks.ts";
 
 /** Where the command runs. */
@@ -14,7 +18,16 @@ export interface JobPlace {
   readonly session: number | undefined;
 }
 
-/** Each line of the input replaces the place. The rounds repeat, since a process may fork before it is hit. */
+/** Rounds that follow each other quickly. Later ones are a second apart. */
+const QUICK_ROUNDS = 40;
+
+/** The longest lease is over by then. */
+const ROUNDS_MAX = QUICK_ROUNDS + 600;
+
+/**
+ * Each line of the input replaces the place. The rounds repeat, since a process may fork before it is hit. The job of a nested
+ * `holdfast lock` has a watchdog of its own, which is awaited if that `holdfast` has ended.
+ */
 const SCRIPT = `
 trap '' HUP INT QUIT TERM
 target=none session=none
@@ -24,24 +37,41 @@ while read -r first second; do
 done
 [ "$target" = none ] || kill -s KILL -- "$target"
 [ "$session" = none ] && exit
-mark=$1 killed=" $$ "
+mark=$1 killed=" " round=0
+case $target in [0-9]*) killed=" $target " ;; esac
+lives() {
+  read -r stat < "/proc/$1/stat" || return
+  set -- \${stat##*) }
+  its_group=$3 its_session=$4
+  case $1 in [ZX]) [ "\${18}" -gt 1 ] ;; esac
+}
 hit() {
-  case $killed in *" $1 "*) return ;; esac
+  case " $$$killed" in *" $1 "*) return ;; esac
   kill -s KILL "$1"
   killed="$killed$1 " found=yes
 }
-for round in 1 2 3 4 5 6 7 8 9 10; do
+while [ $((round += 1)) -le ${ROUNDS_MAX} ]; do
   found=no
   for path in /proc/[0-9]*; do
-    [ "$path/fd/${MARK_DESCRIPTOR}" -ef /proc/$$/fd/${MARK_DESCRIPTOR} ] && hit "\${path#/proc/}"
+    pid=\${path#/proc/}
+    [ "$path/fd/${MARK_DESCRIPTOR}" -ef /proc/$$/fd/${MARK_DESCRIPTOR} ] && hit "$pid"
+    lives "$pid" && [ "-$its_group" = "$target" ] && hit "$pid"
   done
+  left=" "
+  for pid in $killed; do
+    lives "$pid" && left="$left$pid " found=yes
+  done
+  killed=$left
   for path in $(grep -lsF "${MARK_VARIABLE}=$mark" /proc/[0-9]*/environ); do
     path=\${path%/environ}
-    read -r stat < "$path/stat" || continue
-    set -- \${stat##*) }
-    [ "$4" = "$session" ] && hit "\${path#/proc/}"
+    pid=\${path#/proc/}
+    lives "$pid" || continue
+    [ "$its_session" = "$session" ] && hit "$pid"
+    owner=$(tr '\\0' '\\n' < "$path/cmdline" | sed -n 's/^${GUARD_WORD_PREFIX}\\([0-9]*\\).*/\\1/p')
+    [ -n "$owner" ] && ! lives "$owner" && found=yes
   done
   [ $found = no ] && exit
+  [ $round -le ${QUICK_ROUNDS} ] && sleep 0.02 || sleep 1
 done`;
 
 /** The watchdog of one job. */
@@ -50,7 +80,8 @@ export class Watchdog {
   readonly #input: Writable | undefined;
 
   constructor({ id, file }: JobMarks, warn: (message: string) => void) {
-    const child = spawn("/bin/sh", ["-c", SCRIPT, "holdfast-watchdog", id], {
+    const word = guardWordOf({ ...nodeProcesses.own, pid: process.pid });
+    const child = spawn("/bin/sh", ["-c", SCRIPT, "holdfast-watchdog", id, word], {
       // Its own mark covers that of an enclosing job, whose end would otherwise kill this watchdog before it can act.
       stdio: Array.from({ length: MARK_DESCRIPTOR + 1 }, (_, descriptor) => {
         if (descriptor === 0) return "pipe";
