@@ -40,45 +40,47 @@ import {
 } from "@holdfast/lock-client";
 import type { LockList } from "@holdfast/lock-protocol";
 import {
+  type AnyChange,
   type BackupOptions,
-  completeTiming,
+  type BatchChanges,
   checkVotes,
   ClosedError,
   type CloseOptions,
-  type Dataset,
+  completeTiming,
   type CreateDatasetOptions,
+  type Dataset,
   type DatasetInfo,
-  EndedMembers,
   type DatasetInfosOptions,
   type DestroyDatasetOptions,
-  type RenameDatasetOptions,
-  type TuneChange,
-  type VolumeStatfs,
+  EndedMembers,
+  type EndpointOptions,
+  type FenceOptions,
+  type FenceReply,
+  type ItemOwner,
   Member,
   type MemberCalls,
+  type MemberReport,
+  openMember,
   type OpenMemberOptions,
   openNewestCommit,
   openReadOnly,
-  ReadOnlyError,
-  type MemberReport,
-  type SomeTiming,
-  openMember,
   OpenTimeoutError,
+  ReadOnlyError,
   readSuper,
+  type RenameDatasetOptions,
   type SnapshotInfo,
   type SnapshotOptions,
+  type SomeTiming,
+  type SpaceOptions,
   type StatusReply,
+  type TuneChange,
   VOLUME_FORMAT_HASH,
   type VolumeChange,
-  type SpaceOptions,
-  type VolumeSpace,
-  type VolumeTransaction,
-  VolumeError,
-  type EndpointOptions,
   type VolumeEndpoint,
-  type FenceOptions,
-  type ItemOwner,
-  type FenceReply,
+  VolumeError,
+  type VolumeSpace,
+  type VolumeStatfs,
+  type VolumeTransaction,
 } from "@holdfast/member";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import { defaultCacheBytes } from "./cache-size.ts";
@@ -290,7 +292,13 @@ export class Volume implements AsyncDisposable {
   }
 
   /** Makes changes in several datasets at once, or none of them. */
-  batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void> {
+  batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void>;
+  /** The same with views, or with datasets whose type is that of a member or of a client. */
+  batch<Values extends readonly unknown[]>(
+    changes: BatchChanges<Values>,
+    options?: Cancellation,
+  ): Promise<void>;
+  batch(changes: readonly AnyChange[], options?: Cancellation): Promise<void> {
     return this.#member.batch(changes, options);
   }
 

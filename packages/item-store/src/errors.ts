@@ -12,11 +12,13 @@ export class KeyTooLongError extends HoldfastError<
   "ERR_HOLDFAST_KEY_TOO_LONG",
   { readonly lengthBytes: number; readonly maxBytes: number }
 > {
-  constructor(lengthBytes: number, maxBytes: number) {
+  /** @param argument - What the key is called where it came in. */
+  constructor(lengthBytes: number, maxBytes: number, argument: string = "key") {
+    const subject = argument === "key" ? "this one" : `"${argument}"`;
     super(
       "ERR_HOLDFAST_KEY_TOO_LONG",
       "usage",
-      `a user key has 1 to ${maxBytes} bytes, this one ${lengthBytes === 0 ? "is empty" : `has ${lengthBytes}`}`,
+      `a user key has 1 to ${maxBytes} bytes, ${subject} ${lengthBytes === 0 ? "is empty" : `has ${lengthBytes}`}`,
       { lengthBytes, maxBytes },
     );
   }

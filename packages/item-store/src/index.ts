@@ -46,6 +46,7 @@ export type * from "./lifetimes/types.ts";
 export { type Codec, DecodingError, type Encoding } from "./values/codecs.ts";
 export { CounterError } from "./values/counters.ts";
 export * from "./values/encoded-dataset.ts";
+export * from "./values/encoded-snapshot.ts";
 export {
   checkDeletedRange,
   checkItemRange,
@@ -141,6 +142,7 @@ export * from "./datasets/dataset-errors.ts";
 export { datasetOfItemLock, gateLockOf, itemLockOf } from "./datasets/dataset-locks.ts";
 export type * from "./datasets/directory.ts";
 export * from "./datasets/item-catalog.ts";
+export type * from "./datasets/any-dataset.ts";
 export type { VolumeChange } from "./datasets/changes.ts";
 export { DatasetDestroyedError } from "./datasets/life.ts";
 export { deleteRemains } from "./datasets/remains.ts";

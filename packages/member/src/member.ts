@@ -21,20 +21,22 @@ import {
 } from "@holdfast/environment";
 import { checkLockLease } from "@holdfast/lock-client";
 import {
-  type ItemOwner,
-  type ItemStore,
-  type ItemStoreOptions,
+  type AnyChange,
+  type BatchChanges,
   Catalog,
-  type Dataset,
   type CreateDatasetOptions,
+  type Dataset,
   type DatasetInfo,
   type DatasetInfosOptions,
   type DestroyDatasetOptions,
+  type ItemOwner,
+  type ItemStore,
+  type ItemStoreOptions,
   type RenameDatasetOptions,
-  type VolumeChange,
-  type VolumeTransaction,
   type SnapshotInfo,
   type SnapshotOptions,
+  type VolumeChange,
+  type VolumeTransaction,
 } from "@holdfast/item-store";
 import type { SessionPorts } from "@holdfast/net-reliable";
 import type { ObjectLimits, ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
@@ -300,7 +302,13 @@ export class Member {
   }
 
   /** Makes changes in several datasets at once, or none of them. */
-  batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void> {
+  batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void>;
+  /** The same with views, or with datasets whose type is that of a member or of a client. */
+  batch<Values extends readonly unknown[]>(
+    changes: BatchChanges<Values>,
+    options?: Cancellation,
+  ): Promise<void>;
+  batch(changes: readonly AnyChange[], options?: Cancellation): Promise<void> {
     return this.#catalog.batch(changes, options);
   }
 

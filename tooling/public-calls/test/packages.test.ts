@@ -420,7 +420,7 @@ describe("item-store", async () => {
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey spareMoment itemSizeBytes lockRangeOf partHas partLockName partOfLock
     createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf
-    isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith spareMoment
+    changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView spareMoment
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
     parseJournalHalf replayJournal verifyJournal visitItems writeSegments PastItems unknownBase

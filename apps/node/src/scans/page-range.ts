@@ -20,7 +20,6 @@ export function firstRange(name: string, given: AccessScan): PageRange {
   const [from, to, prefix] = (["from", "to", "prefix"] as const).map((bound) =>
     scan[bound] === undefined ? undefined : ownBytes(bound, scan[bound]),
   );
-  for (const bound of [from, to]) if (bound !== undefined) checkItem(bound, undefined);
   if (prefix !== undefined && prefix.length > 0) checkItem(prefix, undefined);
   return { from, to, prefix, after: undefined, limit: Math.min(limit, ITEMS_MAX), isReverse };
 }

@@ -13,7 +13,7 @@ import {
   SILENT_LOGGER,
   strictOptionsOf,
 } from "@holdfast/environment";
-import { batchAcross, type VolumeChange } from "./changes.ts";
+import { batchAcross } from "./changes.ts";
 import { Dataset, DatasetError, type DatasetStore } from "./dataset.ts";
 import { createOptionsOf } from "./dataset-arguments.ts";
 import type {
@@ -28,6 +28,7 @@ import type { DatasetDirectory } from "./directory.ts";
 import { ItemCatalog } from "./item-catalog.ts";
 import { lifeOf } from "./life.ts";
 import { transactAcross, type VolumeTransaction } from "./volume-transaction.ts";
+import type { AnyChange } from "./any-dataset.ts";
 
 /** The datasets of one store. */
 export class Catalog {
@@ -134,7 +135,7 @@ export class Catalog {
   }
 
   /** Like {@link Dataset.batch}, over any datasets of this store. */
-  async batch(changes: readonly VolumeChange[], options?: Cancellation): Promise<void> {
+  async batch(changes: readonly AnyChange[], options?: Cancellation): Promise<void> {
     await batchAcross(this.#store, changes, signalOf(options));
   }
 

@@ -5,6 +5,8 @@ import { checkBytes, checkLive, objectWith, ownBytes, wrongType } from "@holdfas
 import { ownOperations } from "../arguments.ts";
 import type { Operation } from "../group-commit.ts";
 import { checkLifetime, isPermanent, refuseMisnamedLifetime } from "../lifetimes/lifetime-arguments.ts";
+import { changeInBytes } from "../values/encoded-dataset.ts";
+import type { AnyChange } from "./any-dataset.ts";
 import { type Binding, bindingIn, findBinding } from "./binding.ts";
 import type { Bytes, Change, Dataset, DatasetStore } from "./dataset.ts";
 import { duringAll, type Life } from "./life.ts";
@@ -18,14 +20,15 @@ export interface VolumeChange extends Change {
 /** Makes all changes at once, or none. */
 export async function batchAcross(
   store: DatasetStore,
-  changes: readonly VolumeChange[],
+  changes: readonly AnyChange[],
   signal: AbortSignal | undefined,
 ): Promise<void> {
   if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
   const lives = new Set<Life>();
-  const operations = Array.from(changes, (change: VolumeChange, index) => {
+  const operations = Array.from(changes, (given: AnyChange, index) => {
     const name = `changes[${index}]`;
-    objectWith()(name, change);
+    objectWith()(name, given);
+    const change = changeInBytes(given);
     const binding = bindingIn(store, `${name}.dataset`, change.dataset);
     if (binding.life !== undefined) lives.add(binding.life);
     return operationOf(binding, name, change);

@@ -10,14 +10,21 @@ import {
   ownBytes,
 } from "@holdfast/environment";
 import { compareBytes, type KeyRange } from "@holdfast/wire-format";
-import { type DatasetKeys, datasetRange, prefixRange } from "../user-key.ts";
+import { KeyTooLongError } from "../errors.ts";
+import { type DatasetKeys, datasetRange, prefixRange, USER_KEY_BYTES_MAX } from "../user-key.ts";
 import type { ScanOptions } from "./dataset.ts";
 
 const checkBound = (name: string, value: unknown): void => void ownBytes(name, value);
 
+function checkKey(name: string, value: unknown): void {
+  const { length } = ownBytes(name, value);
+  if (length === 0 || length > USER_KEY_BYTES_MAX)
+    throw new KeyTooLongError(length, USER_KEY_BYTES_MAX, name);
+}
+
 export const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
-  from: checkBound,
-  to: checkBound,
+  from: checkKey,
+  to: checkKey,
   prefix: checkBound,
   limit: integerIn(0, Infinity),
   expectedItems: integerIn(1, Infinity),

@@ -6,6 +6,7 @@
 import { checkFunction, type Deferred, deferred } from "@holdfast/environment";
 import type { LivingTransaction } from "../transactions/transaction.ts";
 import { EncodedDataset, type EncodedTransaction, partOfView } from "../values/encoded-dataset.ts";
+import type { AnyDataset } from "./any-dataset.ts";
 import { bindingIn } from "./binding.ts";
 import { CallOrder } from "./call-order.ts";
 import type { Dataset, DatasetStore } from "./dataset.ts";
@@ -18,6 +19,8 @@ export interface VolumeTransaction {
   in<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
   /** The reads and writes of this transaction in `dataset`. */
   in(dataset: Dataset): TransactionPart;
+  /** The same for a dataset whose type is that of a member or of a client. */
+  in(dataset: AnyDataset): TransactionPart;
 }
 
 /** Runs `run` so that all that it read and wrote happened at one moment. */
@@ -73,8 +76,8 @@ function volumeTransactionOf(store: DatasetStore, run: Run, lives: Set<Life>): V
     return partOf(run, binding);
   };
   function within<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
-  function within(dataset: Dataset): TransactionPart;
-  function within<T>(items: Dataset | EncodedDataset<T>): TransactionPart | EncodedTransaction<T> {
+  function within(dataset: AnyDataset): TransactionPart;
+  function within<T>(items: AnyDataset | EncodedDataset<T>): TransactionPart | EncodedTransaction<T> {
     return items instanceof EncodedDataset ? partOfView(items, partIn) : partIn(items);
   }
   return { in: within };

@@ -1,10 +1,11 @@
 /*
  * Lifetimes as users see them, and what they need of a member.
  */
+/// <reference lib="esnext.disposable" preserve="true" />
 import type { Logger } from "@holdfast/environment";
 
 /** An owner of ephemeral items that can end before its member, such as the connection of one client. */
-export interface ItemOwner {
+export interface ItemOwner extends AsyncDisposable {
   /** Ends its items, also those whose writes are under way. Resolves when no member reads them any more. Idempotent. */
   close(): Promise<void>;
 }

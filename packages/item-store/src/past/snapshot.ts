@@ -4,6 +4,9 @@
 import type { Cancellation, Logger } from "@holdfast/environment";
 import type { Key } from "@holdfast/wire-format";
 import { type Bytes, Dataset, type DatasetStore, type Entry, type ScanOptions } from "../datasets/dataset.ts";
+import type { Codec, Encoding } from "../values/codecs.ts";
+import { type EncodedSnapshot, snapshotView } from "../values/encoded-snapshot.ts";
+import type { ItemRangeOptions } from "../values/ranges.ts";
 import { ownOptions, PAST_OPTIONS } from "./arguments.ts";
 import { SnapshotError } from "./errors.ts";
 import { itemsOf, pastPages } from "./past-pages.ts";
@@ -59,6 +62,18 @@ export class Snapshot {
   /** Like {@link Dataset.pages}. */
   pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
     return this.#items.pages(options);
+  }
+
+  /** Like {@link Dataset.count}. */
+  count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
+    return this.#items.count(options);
+  }
+
+  /** A view of the same items with text keys, and values in this encoding. */
+  as(encoding: "text"): EncodedSnapshot<string>;
+  as<T = unknown>(encoding: "json" | Codec<T>): EncodedSnapshot<T>;
+  as<T>(encoding: Encoding<T>): EncodedSnapshot<T> {
+    return snapshotView(this, encoding);
   }
 }
 

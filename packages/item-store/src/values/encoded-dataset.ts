@@ -2,7 +2,8 @@
  * A view of a dataset with text keys and decoded values. It needs only the public calls, so it also wraps a client without the disk.
  */
 import { type Cancellation, checkFunction, objectWith, utf8, wrongType } from "@holdfast/environment";
-import type { Bytes, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
+import type { AnyChange, DatasetChange } from "../datasets/any-dataset.ts";
+import type { Bytes, Change, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
 import type { PartOptions } from "../datasets/part-options.ts";
 import type { TransactionPart } from "../datasets/transaction-part.ts";
 import type {
@@ -68,8 +69,17 @@ export function partOfView<T>(
   return within(view, partOf);
 }
 
+/** The change in bytes, and the items that it is for, if it names a view. Any other change is returned as it is. */
+export function changeInBytes(change: AnyChange): Change & { readonly dataset: unknown } {
+  // Only a view's change has a value that is no bytes.
+  return change.dataset instanceof EncodedDataset
+    ? inBytes(change.dataset, change)
+    : (change as DatasetChange);
+}
+
 /** Only code within the class can reach a view's items and codec. */
 let within: typeof partOfView;
+let inBytes: (view: EncodedDataset<unknown>, change: AnyChange) => Change & { readonly dataset: unknown };
 
 /** The calls of {@link Dataset} for values of one encoding. A read of another value rejects with `ERR_HOLDFAST_DECODING`. */
 export class EncodedDataset<T> {
@@ -78,6 +88,19 @@ export class EncodedDataset<T> {
 
   static {
     within = (view, partOf) => view.#within(partOf(view.#items));
+    inBytes = (view, change) => {
+      // Getters of a class are no own fields.
+      const { key, value, expiresMs, expiresAtMs, ephemeral } = change;
+      return {
+        ...change,
+        dataset: view.#items,
+        key,
+        value: view.#given(value),
+        expiresMs,
+        expiresAtMs,
+        ephemeral,
+      };
+    };
   }
 
   constructor(items: ByteItems, encoding: Encoding<T>) {

@@ -33,6 +33,10 @@ export class DecodedWatcher<Event> implements Watcher<Event> {
     return { done: true, value: undefined };
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.return();
+  }
+
   async *pages(): AsyncGenerator<readonly Event[], void, void> {
     for await (const page of this.#inner.pages()) {
       const events: Event[] = [];

@@ -91,6 +91,10 @@ export class PagedWatcher implements Watcher {
     return this.#loop.return();
   }
 
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.return();
+  }
+
   async *pages(): AsyncGenerator<readonly WatchEvent[], void, void> {
     for await (const { events } of this.steps()) if (events.length > 0) yield events;
   }

@@ -1,4 +1,5 @@
 /* What users see of a watch. */
+/// <reference lib="esnext.disposable" preserve="true" />
 
 /** Options of watching a dataset. */
 export interface WatchOptions {
@@ -20,7 +21,8 @@ export interface WatchEvent<Key = Uint8Array, Value = Uint8Array> {
 }
 
 /** The changes of a dataset, for one loop. Leaving the loop ends the watch. */
-export interface Watcher<Event = WatchEvent> extends AsyncIterableIterator<Event, void, void> {
+export interface Watcher<Event = WatchEvent>
+  extends AsyncIterableIterator<Event, void, void>, AsyncDisposable {
   /** Resolves with the starting position. The watch has each write that begins afterwards. */
   readonly ready: Promise<string>;
   /** Behind all that the loop has got. Changes of other keys move it too. Undefined until `ready`. */

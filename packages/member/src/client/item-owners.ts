@@ -55,6 +55,7 @@ export class ItemOwners implements Owners {
         this.#owners.delete(owner);
         if (state.scope !== undefined) await this.#close(state.scope);
       },
+      [Symbol.asyncDispose]: () => owner.close(),
     };
     this.#owners.set(owner, state);
     return owner;

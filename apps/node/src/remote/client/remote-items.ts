@@ -1,6 +1,14 @@
 /* The reads of a dataset or a snapshot through a member. */
 import { type Cancellation, checkLive, keepOutcome, signalOf } from "@holdfast/environment";
-import { itemRangeOf, type ItemRangeOptions, scanOptionsOf } from "@holdfast/item-store";
+import {
+  type Codec,
+  type EncodedSnapshot,
+  type Encoding,
+  itemRangeOf,
+  type ItemRangeOptions,
+  scanOptionsOf,
+  snapshotView,
+} from "@holdfast/item-store";
 import type { Bytes, Entry, ScanOptions } from "@holdfast/member";
 import type { PageRange } from "../../admin/admin-protocol.ts";
 import type { AskedScans, BegunScan, ScanOrder } from "../../scans/asked-scans.ts";
@@ -60,6 +68,13 @@ export class RemoteItems {
   async count(options?: ItemRangeOptions | AbortSignal): Promise<number> {
     const { onProgress, ...scan } = itemRangeOf(options);
     return await this.#scans.count(this.#order(scan, { isCount: true }), onProgress);
+  }
+
+  /** A view of the same items with text keys, and values in this encoding. */
+  as(encoding: "text"): EncodedSnapshot<string>;
+  as<T = unknown>(encoding: "json" | Codec<T>): EncodedSnapshot<T>;
+  as<T>(encoding: Encoding<T>): EncodedSnapshot<T> {
+    return snapshotView(this, encoding);
   }
 
   #order(scan: ScanOptions, { isCount }: { readonly isCount: boolean }): ScanOrder {

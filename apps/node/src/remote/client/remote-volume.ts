@@ -14,7 +14,11 @@ import {
   wrongType,
 } from "@holdfast/environment";
 import {
+  type AnyChange,
+  type AnyDataset,
+  type BatchChanges,
   type Change,
+  changeInBytes,
   checkDatasetName,
   DatasetError,
   type DatasetInfo,
@@ -64,6 +68,8 @@ export interface RemoteChange extends Change {
 export interface RemoteTransaction {
   in<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
   in(dataset: RemoteDataset): TransactionPart;
+  /** The same for a dataset whose type is that of a member or of a client. */
+  in(dataset: AnyDataset): TransactionPart;
 }
 
 /** How a client creates a dataset. */
@@ -144,13 +150,19 @@ export class RemoteVolume implements AsyncDisposable {
     );
   }
 
-  async batch(changes: readonly RemoteChange[], options?: Cancellation): Promise<void> {
+  batch(changes: readonly RemoteChange[], options?: Cancellation): Promise<void>;
+  /** The same with views, or with datasets whose type is that of a member or of a client. */
+  batch<Values extends readonly unknown[]>(
+    changes: BatchChanges<Values>,
+    options?: Cancellation,
+  ): Promise<void>;
+  async batch(changes: readonly AnyChange[], options?: Cancellation): Promise<void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
-    const writes = Array.from(changes, (given: RemoteChange, index) => {
+    const writes = Array.from(changes, (given: AnyChange, index) => {
       const name = `changes[${index}]`;
       objectWith()(name, given);
       // Getters of a class are no own fields, and a value that got lost would delete its key.
-      const { dataset, key, value, expiresMs, expiresAtMs, ephemeral, ...others } = given;
+      const { dataset, key, value, expiresMs, expiresAtMs, ephemeral, ...others } = changeInBytes(given);
       const change = ownChange(name, { ...others, key, value, expiresMs, expiresAtMs, ephemeral });
       return {
         dataset: RemoteDataset.nameIn(this.#connection, `${name}.dataset`, dataset),
@@ -244,8 +256,8 @@ export class RemoteVolume implements AsyncDisposable {
 
 function transactionOf(partOf: (dataset: unknown) => TransactionPart): RemoteTransaction {
   function within<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
-  function within(dataset: RemoteDataset): TransactionPart;
-  function within<T>(items: RemoteDataset | EncodedDataset<T>): TransactionPart | EncodedTransaction<T> {
+  function within(dataset: AnyDataset): TransactionPart;
+  function within<T>(items: AnyDataset | EncodedDataset<T>): TransactionPart | EncodedTransaction<T> {
     return items instanceof EncodedDataset ? partOfView(items, partOf) : partOf(items);
   }
   return { in: within };
