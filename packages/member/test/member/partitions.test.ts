@@ -156,10 +156,10 @@ describe("a voter that listens on its own host only", () => {
       const late = await openOn(world, "a", "loopback");
       const data = await next.member.dataset();
       // Its hints go on, but it does not campaign.
-      const { write } = late.host.device;
+      const write = late.host.device.write.bind(late.host.device);
       Object.assign(late.host.device, {
         write: (...request: Parameters<typeof write>) =>
-          request[2].isDurable ? new Promise(() => {}) : write.apply(late.host.device, request),
+          request[2].isDurable ? new Promise(() => {}) : write(...request),
       });
       await world.close(server);
       hinder(late, world);
