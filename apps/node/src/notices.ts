@@ -1,6 +1,8 @@
 /*
- * The upgrade of a volume's format cannot be undone, and a quarantine that lasts fills the volume. So both are told also where the other log lines of a member are dropped.
+ * Events that are told also where the other log lines of a member are dropped: an upgrade of the format, which cannot be undone, and states
+ * that may need an operator.
  */
+import { longWaitText } from "@holdfast/member";
 import {
   BLOCK_BYTES,
   type Logger,
@@ -13,12 +15,15 @@ import {
 
 /** What to tell people if these are the facts of such a log line. */
 export function noticeOf(url: string, facts: object): string | undefined {
-  const { event, from, to, blocks, roomBlocks } = facts as Readonly<Record<string, unknown>>;
+  const { event, from, to, blocks, roomBlocks, err } = facts as Readonly<Record<string, unknown>>;
   if (event === "quarantine.lasts")
     return (
       `${mibOf(blocks)} MiB of ${withoutSecrets(url)} are kept for members whose end is not confirmed, and ${mibOf(roomBlocks)} MiB are left for data: ` +
       `see ${suggestedCommand(["holdfast", "fence", pathOperand(withoutSecrets(url))])}, and docs/operations/fencing.md for ways that need no operator`
     );
+  if (event === "member.awaited") return awaitedText(url, facts);
+  if (event === "member.left-journal")
+    return `all acknowledged writes are durable, but some stay in a journal, and others may have to wait for them until there is room: ${err instanceof Error ? err.message : String(err)}`;
   if (event !== "volume.upgraded") return undefined;
   return `${url} was upgraded from format ${String(from)} to ${String(to)}: earlier releases cannot open it any more`;
 }
@@ -32,6 +37,12 @@ export function noticeLog(url: string, tell: (message: string, event: string) =>
       if (notice !== undefined && "event" in facts) tell(notice, String(facts.event));
     },
   };
+}
+
+function awaitedText(url: string, facts: object): string {
+  const { rid, member, remainingMs, othersCount } = facts as Readonly<Record<string, unknown>>;
+  const numbers = { remainingMs: Number(remainingMs), othersCount: Number(othersCount) };
+  return longWaitText({ rid: BigInt(String(rid)), name: String(member), ...numbers }, url);
 }
 
 function mibOf(blocks: unknown): string {

@@ -93,6 +93,34 @@ describe.skipIf(!isInstalled)(`a volume on an NBD server${why}`, () => {
     expect(Buffer.from(value ?? []).toString()).toBe("3");
   });
 
+  test("after a member with long times is killed, a command says whom it waits for, and that member is fenced at once", async () => {
+    await copyFile(await place.volume("patient.hf", 24n << 20n), place.path("patient"));
+    await startServer("patient");
+    onTestFinished(() => endServer("patient"));
+    const own = `nbd+unix:///?socket=${place.path("patient.sock")}`;
+    const hour = "leaseMs=3600000,ownLeaseMs=3600000,recoveryMs=4000000,memberTimeoutMs=4000000";
+    const member = await place.member(own, ["--timing", hour]);
+    const { rid } = await member.started;
+    await place.succeed(["put", own, "a", "1"]);
+    await member.end("SIGKILL");
+
+    const refused = await place.run(["put", own, "a", "2", "--wait", "8"]);
+    const status = await place.run(["status", own]);
+    const fenced = await place.run(["fence", own, rid, "--yes"]);
+
+    const advice = new RegExp(
+      `waits up to \\d+ s .* member ${rid} .*"holdfast fence .* ${rid} --ended --yes"`,
+    );
+    expect([refused.code, ...refused.stderr.trim().split("\n")]).toEqual([
+      4,
+      expect.stringMatching(advice),
+      expect.stringMatching(advice),
+    ]);
+    expect(status.stdout).toMatch(advice);
+    expect(fenced.code).toBe(0);
+    expect(await place.succeed(["get", own, "a"])).toBe("1");
+  });
+
   test("is not made over another without being told to, nor given a size", async () => {
     expect(errorOf(await place.run(["mkfs", url, "--json"]))).toMatchObject({
       code: "ERR_HOLDFAST_VOLUME_EXISTS",

@@ -101,7 +101,9 @@ export class TransportError extends HoldfastError<TransportErrorCode, { readonly
 
 /** A wait that the caller cancelled through its `AbortSignal`. */
 export class CancelledError extends HoldfastError<"ERR_HOLDFAST_CANCELLED", Record<string, never>> {
-  constructor(what: string, options?: ErrorOptions) {
-    super("ERR_HOLDFAST_CANCELLED", "usage", `${what} was cancelled`, {}, options);
+  /** @param options.obstacle - Why the wait had lasted, if that is known. */
+  constructor(what: string, options?: ErrorOptions & { readonly obstacle?: string | undefined }) {
+    const why = options?.obstacle === undefined ? "" : `: ${options.obstacle}`;
+    super("ERR_HOLDFAST_CANCELLED", "usage", `${what} was cancelled${why}`, {}, options);
   }
 }

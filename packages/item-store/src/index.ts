@@ -102,6 +102,7 @@ export {
   SHORTAGE_PATIENCE,
   SHORTAGE_PAUSE_MS_MAX,
   SHORTAGE_PAUSE_MS_MIN,
+  isShortOfSpace,
 } from "./shortage.ts";
 export { TableCursor, type TableRows } from "./table-cursor.ts";
 export type { TransactionCursor } from "./transactions/range-cursor.ts";

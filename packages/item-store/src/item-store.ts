@@ -272,7 +272,9 @@ export class ItemStore {
     this.#logs = new LogWriter(ports, this.#ranges, () => this.#itemsBytesMax);
     this.logReader = ports.watch && new LogReader(ports.watch, () => this.#check());
     this.#router = new Router(ports, this.#shipping, this.#logs);
-    this.#order = new WriteOrder(this.#router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX);
+    this.#order = new WriteOrder(this.#router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX, () =>
+      this.obstacle(),
+    );
     this.#sources = this.#makeSources();
     const unleased: ScanSources = {
       ...this.#sources,
@@ -576,6 +578,11 @@ export class ItemStore {
   fail(error: Error): void {
     this.#fail(error);
     this.#failure = error;
+  }
+
+  /** What is known to keep locks from being granted, for the errors of cancelled calls. */
+  obstacle(): string | undefined {
+    return this.#ports.locks.obstacle?.();
   }
 
   /** What the store uses now. */

@@ -27,6 +27,8 @@ export interface StoreLockHold {
 
 /** Cluster locks on key ranges. Holders at one member do not exclude each other; the store orders them itself. */
 export interface StoreLocks {
+  /** What is known to keep locks from being granted, for the errors of cancelled calls. */
+  obstacle?(): string | undefined;
   /** The lock if this member has it already; no message, no wait. */
   tryAcquire(range: KeyRange, mode: LockMode): StoreLockHold | undefined;
   /** The lock, asked for if need be. Once it resolves, the manifest is at least as new as the grant. */

@@ -42,6 +42,8 @@ export interface ConfirmEndsOptions extends DevicePorts {
   readonly choice: EndsChoice;
   /** The operator's name, for display. */
   readonly operator: string;
+  /** True for a process that has ended, and is not merely cut off. Its locks then do not wait for its lease. */
+  readonly hasEnded?: (rid: bigint) => boolean;
   /** Opens the volume as a voter, with these options among its own. */
   readonly open: (
     options: Pick<OpenMemberOptions, "fencesFirst" | "votes">,
@@ -178,9 +180,10 @@ class Fences {
     // The server may be new. It refuses to fence a living member only once that has connected.
     if (!isForced && open.some(({ isMember }) => isMember)) await sleep(clock, recoveryMs, signal);
     await this.#each(open, async (rid) => {
+      const hasEnded = this.#options.hasEnded?.(rid);
       try {
         return FenceReply.decode(
-          await request(Command.fence, FenceRequest.encode({ rid, isForced, operator })),
+          await request(Command.fence, FenceRequest.encode({ rid, isForced, hasEnded, operator })),
         );
       } catch (error) {
         throw (error instanceof OperationRefusedError ? fenceRefused(rid, error) : undefined) ?? error;

@@ -116,6 +116,8 @@ export {
   FenceRefusedError,
   FenceReply,
   FenceRequest,
+  type LongWait,
+  longWaitText,
   FirstSuperBlock,
   FirstVolumeState,
   FlushFailedError,

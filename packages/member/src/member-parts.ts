@@ -48,6 +48,7 @@ import { CompactionWorker } from "./client/compaction-worker.ts";
 import { DamageLink } from "./client/damage-link.ts";
 import { DatasetSweeper } from "./client/dataset-sweeper.ts";
 import { ItemOwners } from "./client/item-owners.ts";
+import { LongWaitNotices } from "./client/long-wait-notices.ts";
 import { ManifestFollower } from "./client/manifest-follower.ts";
 import { MemberGrowth } from "./client/member-growth.ts";
 import { MemberJournal } from "./client/member-journal.ts";
@@ -75,6 +76,7 @@ import {
   NAME_BYTES_MAX,
   RecordSegmentsRequest,
   Refusal,
+  LongWait,
   ServerLeaves,
   type MemberTiming,
   FORMAT_VERSION,
@@ -203,6 +205,7 @@ export class MemberParts {
   readonly #termStatus: TermStatusReader;
   readonly #newestSeen: NewestSeen = new NewestSeen();
   readonly #recordedServer: RecordedServer = new RecordedServer();
+  readonly #longWaits: LongWaitNotices;
   readonly #unshared: UnsharedDevice;
   readonly #manifest: ManifestFollower;
   readonly #spared: SparedBlocks;
@@ -292,6 +295,7 @@ export class MemberParts {
       leave: (error) => this.link.close(error),
     });
     this.rid = rid;
+    this.#longWaits = new LongWaitNotices(options, device.url);
     this.#draining = this.#makeDraining(gate);
     this.link = this.#makeLink(timing);
     const { name = hexId(rid), lockLeaseMs: leaseMs } = options;
@@ -761,6 +765,7 @@ export class MemberParts {
       commandLockUnlessServed: Command.lockUnlessServed,
       checkWritable: (range) => this.directory.checkWritable(range),
       goneError: () => link.goneError(),
+      obstacle: () => this.#longWaits.text,
       tenureMs: TENURE_MS,
       idleLimit: IDLE_LOCKS_MAX,
       // Before there is a store there is no lock, and nothing to write back.
@@ -885,10 +890,16 @@ export class MemberParts {
     else if (command === Command.measureDevice || command === Command.grown)
       this.growth.answer(command, body, respond);
     else if (command === Command.serverLeaves) this.#serverLeaves(body, respond);
+    else if (command === Command.awaited) this.#awaited(body, respond);
     else if (command === ObjectCommand.reportPins) void this.#reportPins(respond);
     else if (isCutCommand(command))
       answerCut({ link: this.link, store: this.#store }, { command, body }, respond);
     else respond(Refusal.unknownCommand, EMPTY_BODY);
+  }
+
+  #awaited(body: Uint8Array, respond: Respond): void {
+    this.#longWaits.take(LongWait.decode(body));
+    respond(0, EMPTY_BODY);
   }
 
   async #reportPins(respond: Respond): Promise<void> {

@@ -29,6 +29,7 @@ import {
   type DatasetInfo,
   type DatasetInfosOptions,
   type DestroyDatasetOptions,
+  isShortOfSpace,
   type ItemOwner,
   type ItemStore,
   type ItemStoreOptions,
@@ -430,8 +431,8 @@ export class Member {
    */
   async fence(rid: bigint, options: FenceOptions): Promise<FenceReply> {
     checkRid("rid", rid);
-    const { isForced, operator, signal } = fenceOptionsOf(options);
-    const body = FenceRequest.encode({ rid, isForced, operator });
+    const { isForced, hasEnded, operator, signal } = fenceOptionsOf(options);
+    const body = FenceRequest.encode({ rid, isForced, hasEnded, operator });
     try {
       return FenceReply.decode(await this.#parts.link.request(Command.fence, body, signal));
     } catch (error) {
@@ -444,7 +445,7 @@ export class Member {
    * Writes back, returns locks and blocks, says farewell and hands over the server role. Idempotent: the first call's options count.
    *
    * The call waits for a server. If too few voters would remain, a voter also waits for others to join or to leave. Both waits are
-   * limited and logged. Acknowledged writes survive every outcome.
+   * limited and logged. Acknowledged writes survive every outcome. On a full volume they may stay in the journal, with a warning.
    *
    * @throws {@link CloseTimeoutError} `ERR_HOLDFAST_CLOSE_TIMEOUT` after `timing.closeMs`; {@link CancelledError} when `signal`
    *   aborts. The member then leaves without a farewell, as in a crash.
@@ -493,7 +494,12 @@ export class Member {
     } catch (error) {
       // The caller's time is used up.
       if (error instanceof CloseTimeoutError) this.#parts.giveUpRelease();
-      throw error;
+      if (!isShortOfSpace(error)) throw error;
+      // A refusal for lack of space means that nothing happened. But this member ends, and its writes are durable.
+      log.warn(
+        { event: "member.left-journal", rid: this.rid, err: error },
+        "the volume has no room to write this member's journal out: its writes stay there, and are replayed when there is room",
+      );
     } finally {
       await this.#parts.leave();
       await this.#parts.release(signal);

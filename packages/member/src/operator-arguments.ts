@@ -17,6 +17,8 @@ export interface FenceOptions {
   readonly force?: boolean;
   /** Another spelling of `force`. */
   readonly isForced?: boolean;
+  /** Promises that its process has ended, so that it reads nothing either. Its locks then do not wait for its lease. */
+  readonly hasEnded?: boolean | undefined;
   /** The operator's name, for display; at most 128 bytes of UTF-8. */
   readonly operator: string;
   /** Cancels the wait. */
@@ -36,6 +38,7 @@ export interface TuneChange {
 const FENCE_OPTIONS: OptionChecks<FenceOptions> = {
   force: checkBoolean,
   isForced: checkBoolean,
+  hasEnded: checkBoolean,
   operator: textUpTo(NAME_BYTES_MAX),
   signal: checkSignal,
 };

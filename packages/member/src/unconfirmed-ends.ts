@@ -1,7 +1,7 @@
 /* Lists the processes whose end is not confirmed. It reads the device alone, so it needs no server and no free block. */
 import { quarantineEntry } from "@holdfast/alloc-extent";
 import { BTree } from "@holdfast/btree";
-import type { BlockDevice, Clock } from "@holdfast/environment";
+import type { BlockDevice, Clock, Processes } from "@holdfast/environment";
 import { factsOfServer } from "@holdfast/server";
 import {
   livingVoters,
@@ -48,19 +48,43 @@ export interface DevicePorts {
 }
 
 /**
+ * The members whose process this host knows to have exited. Behind a network their writes may still land, but they read nothing.
+ *
+ * @throws as {@link unconfirmedEnds}.
+ */
+export async function exitedMembers(ports: DevicePorts, processes: Processes): Promise<ReadonlySet<bigint>> {
+  const members = await fromNewestCommit(ports, ({ state, region }) =>
+    new MemberRecords(new BTree(state.membersRoot, new NodeStore(ports.device, region.fsid))).list(),
+  );
+  const exited = new Set<bigint>();
+  for (const [rid, { process }] of members)
+    if (process.pid !== 0 && process.bootId !== "" && (await processes.isGone(process, rid))) exited.add(rid);
+  return exited;
+}
+
+/**
  * Reads the newest commit, then watches the voters for a second.
  *
  * @throws {@link VolumeError}; {@link CorruptionError}; {@link BlockError}; {@link DeviceError}.
  */
-export async function unconfirmedEnds(ports: DevicePorts): Promise<UnconfirmedEnds> {
+export function unconfirmedEnds(ports: DevicePorts): Promise<UnconfirmedEnds> {
+  return fromNewestCommit(ports, async (commit) => {
+    const recorded = await recordedIn(commit, ports);
+    const voting = new Set((await livingVoters(commit.region, ports)).map(({ rid }) => rid));
+    const processes = recorded.map((process) => ({ ...process, isVoting: voting.has(process.rid) }));
+    return { processes: processes.toSorted((a, b) => b.blocks - a.blocks), hasVoters: voting.size > 0 };
+  });
+}
+
+async function fromNewestCommit<T>(
+  ports: DevicePorts,
+  read: (commit: VolumeCommit) => Promise<T>,
+): Promise<T> {
   const { superBlock } = await readSuper(ports.device, VOLUME_FORMAT_HASH);
   for (let attempt = 1; ; attempt += 1) {
     const commit = await readCurrentCommit(superBlock, ports);
     try {
-      const recorded = await recordedIn(commit, ports);
-      const voting = new Set((await livingVoters(commit.region, ports)).map(({ rid }) => rid));
-      const processes = recorded.map((process) => ({ ...process, isVoting: voting.has(process.rid) }));
-      return { processes: processes.toSorted((a, b) => b.blocks - a.blocks), hasVoters: voting.size > 0 };
+      return await read(commit);
     } catch (error) {
       // A server may have used the nodes of that commit again.
       if (!(error instanceof BlockError) || attempt === READ_ATTEMPTS) throw error;

@@ -4,6 +4,7 @@
 import { isQuarantineAlarming } from "@holdfast/alloc-extent";
 import type { ManifestView } from "@holdfast/compaction";
 import { type QuorumRegion, type TermLimits, termUsage } from "@holdfast/quorum";
+import { CHUNK_BLOCKS } from "@holdfast/segment";
 import { StatusReply, type VolumeLayout, sizesFor, type VolumeState } from "@holdfast/volume";
 import type { Committer } from "./commits/committer.ts";
 import type { Compactor } from "./manifest/compactor.ts";
@@ -11,6 +12,9 @@ import { quarantineStatus } from "./membership/fencing/quarantine-status.ts";
 import type { Roster } from "./membership/roster.ts";
 import { spaceUse } from "./space/space-use.ts";
 import type { VolumeTrees } from "./commits/volume-trees.ts";
+
+/** A writer reserves blocks for its flush in whole chunks, and its server needs some for the commit. */
+const WRITE_BLOCKS_MIN = 2 * CHUNK_BLOCKS;
 
 /** The sources of a status. */
 export interface StatusSources {
@@ -70,7 +74,11 @@ export async function volumeStatusOf(
     layout,
     region,
     problemOf,
-  }: Pick<StatusSources, "term" | "terms" | "layout" | "region" | "problemOf">,
+    joinBlocks = 0,
+  }: Pick<StatusSources, "term" | "terms" | "layout" | "region" | "problemOf"> & {
+    /** What a writer would first need for its journal. */
+    readonly joinBlocks?: number;
+  },
 ): Promise<Omit<StatusReply, "server" | "commits" | "served" | "members">> {
   const used = await spaceUse(trees, view, layout.dataBlock);
   const totalBlocks = BigInt(trees.dataBlocks);
@@ -83,6 +91,7 @@ export async function volumeStatusOf(
     termsUsed: usage.used,
     freeBlocks: BigInt(trees.free.freeBlocks),
     reservedBlocks: BigInt(Math.min(trees.free.freeBlocks, sizesFor(totalBlocks).kept.data)),
+    isFull: (await trees.roomFor("data")) - joinBlocks < WRITE_BLOCKS_MIN,
     itemBlocks: BigInt(used.items),
     snapshotBlocks: BigInt(view.groups.blocks),
     stagedBlocks: BigInt(view.stagedBlocks),

@@ -21,6 +21,7 @@ import {
   optional,
   string,
   uint,
+  uint53,
   uint64,
 } from "@holdfast/wire-format";
 import { DamageStatus } from "./damage-messages.ts";
@@ -62,6 +63,7 @@ export const Command = {
   grown: 144,
   drained: 160,
   checkShortage: 171,
+  awaited: 175,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */
@@ -354,6 +356,8 @@ export interface FenceRequest {
   readonly isForced: boolean;
   /** Display name of the operator. */
   readonly operator: string;
+  /** True: its process has ended, so it reads nothing either, and its lease need not expire. */
+  readonly hasEnded?: boolean | undefined;
 }
 
 /** Codec of {@link FenceRequest}. */
@@ -361,6 +365,7 @@ export const FenceRequest: MessageCodec<FenceRequest> = message("FenceRequest", 
   rid: uint64,
   isForced: bool,
   operator: string(NAME_BYTES_MAX),
+  hasEnded: optional(bool),
 });
 
 /** The result of fencing a member. */
@@ -437,8 +442,33 @@ export const MemberStatus: MessageCodec<MemberStatus> = message("MemberStatus", 
   name: string(NAME_BYTES_MAX),
 });
 
+/** A silent member with long times, for whose lease other members wait. */
+export interface LongWait {
+  /** The one with the longest wait. */
+  readonly rid: bigint;
+  readonly name: string;
+  /** The most that remains of the wait, in milliseconds. */
+  readonly remainingMs: number;
+  /** Further such members. */
+  readonly othersCount: number;
+}
+
+/** Codec of {@link LongWait}. */
+export const LongWait: MessageCodec<LongWait> = message("LongWait", {
+  rid: uint64,
+  name: string(NAME_BYTES_MAX),
+  remainingMs: uint53,
+  othersCount: uint,
+});
+
 /** The volume as the server sees it. */
 export interface StatusReply {
+  /** True if no more blocks are granted for new data. A member may still have a few of its own. */
+  readonly isFull?: boolean | undefined;
+  /** Absent unless locks wait for a silent member with long times. */
+  readonly longWait?: LongWait | undefined;
+  /** What a request of the server to the device takes, in milliseconds; absent unless the device is slow. */
+  readonly slowDeviceMs?: number | undefined;
   /** The damaged segments that members have met; absent if there are none. */
   readonly damage?: DamageStatus | undefined;
   readonly term: bigint;
@@ -511,6 +541,9 @@ export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   votes: uint,
   levels: array(uint, 16),
   damage: optional(DamageStatus),
+  isFull: optional(bool),
+  longWait: optional(LongWait),
+  slowDeviceMs: optional(uint53),
   commits: uint,
   served: array(ServedRangeStatus, SERVED_RANGES_MAX),
   formatVersion: uint,

@@ -1,5 +1,6 @@
 /* The commands that errors suggest to an operator. Each is complete, and works in the state that its error reports. */
-import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment";
+import { hexId, pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment";
+import type { LongWait } from "./protocol.ts";
 
 /** Stands for the volume in a message whose writer does not know it. */
 const SOME_URL = "URL";
@@ -8,6 +9,28 @@ const SOME_URL = "URL";
 export function fenceRemedy(url: string = SOME_URL): string {
   const command = suggestedCommand(["holdfast", "fence", pathOperand(url), "--absent", "--yes"]);
   return `make sure that every member that does not answer has ended or is cut off from the device, then run "${command}"`;
+}
+
+/** Says whom the server waits for and how long, and how to end the wait. */
+export function longWaitText(wait: LongWait, url: string = SOME_URL): string {
+  const { rid, name, remainingMs, othersCount } = wait;
+  const named = name === "" ? hexId(rid) : `${hexId(rid)} (${name})`;
+  const [whom, condition, choice] =
+    othersCount === 0
+      ? [`member ${named}`, "its process has", hexId(rid)]
+      : [`members ${named} and ${othersCount} more`, "the processes of all absent members have", "--absent"];
+  const command = suggestedCommand([
+    "holdfast",
+    "fence",
+    pathOperand(withoutSecrets(url)),
+    choice,
+    "--ended",
+    "--yes",
+  ]);
+  return (
+    `the server waits up to ${Math.ceil(remainingMs / 1000)} s more for the silent ${whom}, whose lease may still run, ` +
+    `and a new server begins that wait again; if ${condition} ended, run "${command}"`
+  );
 }
 
 /** The command that renews the terms, and confirms the end of these processes. */

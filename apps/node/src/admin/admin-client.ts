@@ -226,9 +226,9 @@ export class AdminClient implements CommandAccess {
     objectWith()("request", request);
     const { rid, ...rest } = request;
     bigintIn(0n, U64_MAX)("rid", rid);
-    const { isForced, operator, signal = signalOf(options) } = fenceOptionsOf(rest);
+    const { isForced, hasEnded, operator, signal = signalOf(options) } = fenceOptionsOf(rest);
     return FenceReply.decode(
-      await this.#ask(AdminCommand.fence, FenceRequest.encode({ rid, isForced, operator }), signal),
+      await this.#ask(AdminCommand.fence, FenceRequest.encode({ rid, isForced, hasEnded, operator }), signal),
     );
   }
 

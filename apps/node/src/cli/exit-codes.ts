@@ -51,12 +51,12 @@ export class UnavailableError extends HoldfastError<"ERR_HOLDFAST_UNAVAILABLE", 
   constructor(
     waitedMs: number,
     reason: string = 'see the log of the members ("holdfast run")',
-    awaited: "server" | "origin" = "server",
+    awaited: "server" | "origin" | "lock" = "server",
   ) {
     super(
       "ERR_HOLDFAST_UNAVAILABLE",
       "retry",
-      `no ${awaited} answered within ${waitedMs / 1000} s: ${reason}; or wait longer with --wait`,
+      `no ${awaited} ${awaited === "lock" ? "was granted" : "answered"} within ${waitedMs / 1000} s: ${reason}; or wait longer with --wait`,
       {},
     );
   }

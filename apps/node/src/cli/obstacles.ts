@@ -22,6 +22,8 @@ export interface ObstacleOptions {
   readonly tell: (message: string) => void;
   /** Called once if this command recovers what somebody has left behind. */
   readonly onRecovery: () => void;
+  /** Told what remains of the server's wait for a silent member, in milliseconds. */
+  readonly onLongWait?: (remainingMs: number) => void;
 }
 
 /** A log that keeps what stands in the way, for the error that ends the wait. */
@@ -49,13 +51,14 @@ export class Obstacles implements Logger {
   error(): void {}
 
   warn(facts: object, message: string): void {
-    const { event } = facts as Readonly<Record<string, unknown>>;
+    const { event, remainingMs } = facts as Readonly<Record<string, unknown>>;
     const notice = TOLD.has(event) ? message : noticeOf(this.#options.url, facts);
     if (notice !== undefined) this.#options.tell(notice);
     if (event === "member.evicted" && !this.#hasRecovered) {
       this.#hasRecovered = true;
       this.#options.onRecovery();
     }
+    if (event === "member.awaited") this.#options.onLongWait?.(Number(remainingMs));
     if (ABSTENTIONS.has(event)) this.#abstention = message;
     this.#latest = this.#obstacleOf(facts) ?? this.#latest;
   }

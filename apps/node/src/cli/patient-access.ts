@@ -4,23 +4,46 @@
  * What was asked then may or may not happen.
  */
 import type { LockList } from "@holdfast/lock-protocol";
-import type { Change, Entry, StatusReply, TuneRequest, FenceReply, FenceRequest } from "@holdfast/member";
-import { sleep, unlessAborted } from "@holdfast/environment";
+import {
+  type Change,
+  type Entry,
+  type FenceReply,
+  type FenceRequest,
+  type LongWait,
+  longWaitText,
+  type StatusReply,
+  type TuneRequest,
+} from "@holdfast/member";
+import { hexId, signalWithin, sleep, unlessAborted } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import type { CommandAccess, AccessScan } from "../access.ts";
 import { UnavailableError } from "./exit-codes.ts";
+import { fullnessWarnings } from "../monitoring/fullness.ts";
 import type { Call } from "../calls/call.ts";
 
 const PROBE_EVERY_MS = 1000;
+
+/** A server that runs answers within this time. */
+const STATUS_LIMIT_MS = 3000;
+
+/** How a command tells of a long wait of the server. */
+export interface WaitVoice {
+  readonly url: string;
+  readonly tell: (message: string) => void;
+}
 
 /** Adds limits to another access. */
 export class PatientAccess implements CommandAccess {
   readonly #inner: CommandAccess;
   readonly #waitMs: number;
   readonly #signal: AbortSignal;
+  readonly #voice: WaitVoice | undefined;
+  /** The member whose wait was told last. */
+  #toldRid: bigint | undefined;
 
   /** @param signal - Its reason is thrown. */
-  constructor(inner: CommandAccess, waitMs: number, signal: AbortSignal) {
+  constructor(inner: CommandAccess, waitMs: number, signal: AbortSignal, voice?: WaitVoice) {
+    this.#voice = voice;
     this.#inner = inner;
     this.#waitMs = waitMs;
     this.#signal = signal;
@@ -90,8 +113,9 @@ export class PatientAccess implements CommandAccess {
     return this.#wait(this.#inner.status(), this.#signal);
   }
 
+  /** Outlasts the member's lease, however long that is. */
   fence(request: FenceRequest): Promise<FenceReply> {
-    return this.#wait(this.#inner.fence(request), this.#signal);
+    return this.whileServed(() => this.#inner.fence(request));
   }
 
   locks(prefix: string): Promise<LockList> {
@@ -109,7 +133,8 @@ export class PatientAccess implements CommandAccess {
       for (;;) {
         await sleep(nodeClock, PROBE_EVERY_MS, over.signal);
         // Every key may list datasets, but few may see the status.
-        await (this.via === "remote member" ? this.datasets() : this.status());
+        if (this.via === "remote member") await this.datasets();
+        else this.#tell((await this.status()).longWait);
       }
     };
     try {
@@ -128,17 +153,48 @@ export class PatientAccess implements CommandAccess {
     return this.#wait(this.#inner.close());
   }
 
+  /** A membership of the command's own tells it through its log. */
+  #tell(wait: LongWait | undefined): void {
+    if (wait === undefined || this.via !== "local member" || wait.rid === this.#toldRid) return;
+    this.#toldRid = wait.rid;
+    this.#voice?.tell(longWaitText(wait, this.#voice.url));
+  }
+
+  /** The error of a wait that took too long. A server that answers may know the reason. */
+  async #unavailable(): Promise<UnavailableError> {
+    const status = unlessAborted(
+      this.#inner.status(),
+      signalWithin(Math.min(this.#waitMs, STATUS_LIMIT_MS)),
+      () => undefined,
+    );
+    // Without a status, the error is the one of a missing server.
+    const reason = await status.then(
+      (known) => obstacleIn(known, this.#voice?.url),
+      () => undefined,
+    );
+    return new UnavailableError(this.#waitMs, reason, reason === undefined ? "server" : "lock");
+  }
+
   #wait<T>(work: Promise<T>, signal?: AbortSignal): Promise<T> {
     return this.#waitForSteps(() => work, signal);
   }
 
   #waitForSteps<T>(work: (stepped: () => void) => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
     const patient = new Promise<T>((resolve, reject) => {
-      const timer = setTimeout(() => reject(new UnavailableError(this.#waitMs)), this.#waitMs);
+      const timer = setTimeout(() => void this.#unavailable().then(reject, reject), this.#waitMs);
       work(() => void timer.refresh())
         .then(resolve, reject)
         .finally(() => clearTimeout(timer));
     });
     return unlessAborted(patient, signal, () => signal?.reason);
   }
+}
+
+/** What keeps locks from being granted, by a status. */
+function obstacleIn(status: StatusReply, url: string | undefined): string | undefined {
+  if (status.longWait !== undefined) return longWaitText(status.longWait, url);
+  const evicted = status.members.find(({ isEvicted }) => isEvicted);
+  const [full] = fullnessWarnings(status, url);
+  if (evicted === undefined || full === undefined) return undefined;
+  return `the journal of the evicted member ${hexId(evicted.rid)} waits for room. ${full.slice(0, -1)}`;
 }

@@ -17,7 +17,8 @@ import { withEnding } from "./ending.ts";
 import { UnavailableError } from "./exit-codes.ts";
 import { printedWarnings, printWarning } from "./output.ts";
 import { Obstacles } from "./obstacles.ts";
-import { PatientAccess } from "./patient-access.ts";
+import { PatientAccess, type WaitVoice } from "./patient-access.ts";
+import { WaitLimit } from "./wait-limit.ts";
 import { isWithoutRoom, readAlone, readsAloneText } from "./read-alone.ts";
 
 /** How to reach a volume. */
@@ -70,7 +71,7 @@ export function withAccess<T>(
 ): Promise<T> {
   return withEnding(async (ending) => {
     const [inner, volume] = await findVolume(url, { ...options, purpose }, ending);
-    const access = new PatientAccess(inner, options.waitMs, ending);
+    const access = new PatientAccess(inner, options.waitMs, ending, voiceOf(url, options));
     const finish = (): Promise<T> => use(access, ending, volume);
     return await useAndLeave(access, options.isJson, () => unlessStuck(finish(), ending));
   });
@@ -86,7 +87,7 @@ export function withRunningMember<T>(
   return withEnding(async (ending) => {
     const inner = await reachLocalMember(url, await superOf(url, SILENT_LOGGER), options, ending);
     if (inner === undefined) return undefined;
-    const access = new PatientAccess(inner, options.waitMs, ending);
+    const access = new PatientAccess(inner, options.waitMs, ending, voiceOf(url, options));
     return await useAndLeave(access, options.isJson, () => unlessStuck(use(access), ending));
   });
 }
@@ -100,7 +101,7 @@ export function withOwnVolume<T>(
   return withEnding(async (ending) => {
     const found = await superForCommand(url, options);
     const volume = await joinVolume(url, found, { ...options, purpose: "any" }, ending);
-    const access = new PatientAccess(new VolumeAccess(volume), options.waitMs, ending);
+    const access = new PatientAccess(new VolumeAccess(volume), options.waitMs, ending, voiceOf(url, options));
     return await useAndLeave(access, options.isJson, () =>
       access.whileServed((signal) => use(volume, signal)),
     );
@@ -123,23 +124,29 @@ export async function unlessStuck<T>(work: Promise<T>, ending: AbortSignal): Pro
   }
 }
 
-/** What went wrong first is what the user is told as the error. */
+/** How a command on this volume tells of long waits. */
+export function voiceOf(url: string, { isJson }: Pick<ReachOptions, "isJson">): WaitVoice {
+  return { url, tell: (message) => printWarning(isJson, message) };
+}
+
+/** The outcome of a command is that of its work. A failure to leave undoes nothing, so it is a warning. */
 export async function useAndLeave<T>(
   access: Pick<CommandAccess, "close">,
   isJson: boolean,
   use: () => Promise<T>,
 ): Promise<T> {
-  let result: T;
   try {
-    result = await use();
-  } catch (error) {
-    await access
-      .close()
-      .catch((closing: unknown) => printWarning(isJson, `cannot leave in order: ${String(closing)}`));
-    throw error;
+    return await use();
+  } finally {
+    await leave(access, isJson);
   }
-  await access.close();
-  return result;
+}
+
+/** Closes, and warns if that fails. */
+export function leave(access: Pick<CommandAccess, "close">, isJson: boolean): Promise<void> {
+  return access
+    .close()
+    .catch((closing: unknown) => printWarning(isJson, `cannot leave in order: ${String(closing)}`));
 }
 
 /** The same for a command that only reads: it needs no election, and no right to write, where nobody has the volume open. */
@@ -250,7 +257,8 @@ export async function joinWith<T>(
 ): Promise<T | Volume> {
   const { url, waitMs, listen, isJson, isCopy = false, campaignVotes, purpose, own } = options;
   const { superBlock, device } = options.found;
-  const signal = signalWithin(waitMs, ending);
+  const limit = new WaitLimit(waitMs, ending);
+  const { signal } = limit;
   const tell = (message: string): void => printWarning(isJson, message);
   const onRecovery = (): void => {
     if (purpose === "reading")
@@ -258,7 +266,7 @@ export async function joinWith<T>(
         `the last members of ${url} did not leave in order: this command serves it for a moment, to recover what they wrote`,
       );
   };
-  const log = new Obstacles({ url, tell, onRecovery });
+  const log = new Obstacles({ url, tell, onRecovery, onLongWait: (ms) => limit.postpone(ms) });
   try {
     const votes = campaignVotes === undefined ? {} : { votes: campaignVotes };
     // The signal ends the wait. The later limit tells the member how long a pause before an election may be.
@@ -276,5 +284,7 @@ export async function joinWith<T>(
       return await openBesideMembers(url, { fsid: superBlock.fsid, device });
     }
     throw signal.aborted ? new UnavailableError(waitMs, log.latest) : error;
+  } finally {
+    limit.end();
   }
 }

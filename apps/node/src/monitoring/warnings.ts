@@ -1,6 +1,7 @@
 /* What needs an operator. The sentences have no figure that keeps changing, since a screen reader speaks each change. */
 import { describeCycle, type LockList } from "@holdfast/lock-protocol";
 import type { StatusReply } from "@holdfast/member";
+import { fullnessWarnings } from "./fullness.ts";
 
 /** The warnings of one look. */
 export function warningsOf(status: StatusReply, { cycles, recoveryMs }: LockList): readonly string[] {
@@ -18,10 +19,13 @@ export function warningsOf(status: StatusReply, { cycles, recoveryMs }: LockList
     ],
     [status.isQuarantineAlarming || isQuarantineLarge, 'Much space is in quarantine: see "holdfast fence".'],
     [100 * termsUsed >= 95 * termsMax, "The terms are nearly used up: fence the servers that died."],
+    [status.longWait !== undefined, 'Locks wait for the lease of a silent member: see "holdfast status".'],
+    [status.slowDeviceMs !== undefined, "The device is slow: calls take longer, and so does a fail-over."],
     [recoveryMs > 0, "The new server grants no named lock until the earlier holders have reported."],
   ];
   return [
     ...new Set(status.damage?.summaries),
+    ...fullnessWarnings(status),
     ...rules.filter(([applies]) => applies).map(([, text]) => text),
     ...cycles.map(({ steps }) => `Possible deadlock: ${describeCycle(steps)}.`),
   ];

@@ -132,7 +132,10 @@ export class DatasetError extends HoldfastError<
 /** What a dataset needs of a store. One that is only read has no gates, and no `scanLiving`: its rows never change. */
 export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | "transact" | "transaction"> &
   Partial<
-    Pick<ItemStore, "scanLiving" | "spare" | "gates" | "lifetimes" | "past" | "directory" | "logReader">
+    Pick<
+      ItemStore,
+      "scanLiving" | "spare" | "gates" | "lifetimes" | "past" | "directory" | "logReader" | "obstacle"
+    >
   > &
   Partial<Pick<ItemsAtRest, "fixedManifest">>;
 

@@ -13,7 +13,7 @@ import { datasetOfGate, gateLockOf } from "./dataset-locks.ts";
 
 /** What gates need of their store. */
 export interface GatePorts {
-  readonly locks: Pick<StoreLocks, "acquire" | "tryAcquire">;
+  readonly locks: Pick<StoreLocks, "acquire" | "tryAcquire" | "obstacle">;
   /** Resolves when the writes that are under way have taken effect or never will, also those whose callers gave up. */
   settled(): Promise<void>;
 }
@@ -101,9 +101,10 @@ export class Gate {
       // Wrapped, so that the next in the queue does not wait for the work.
       return { done: this.#stay(hold, work) };
     });
-    return cancellable(
+    return unlessAborted(
       entered.then(({ done }) => done),
       signal,
+      () => new CancelledError(WAIT, { cause: signal?.reason, obstacle: this.#ports.locks.obstacle?.() }),
     );
   }
 
@@ -130,7 +131,3 @@ export class Gate {
 }
 
 const WAIT = "the call on the dataset";
-
-function cancellable<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  return unlessAborted(work, signal, () => new CancelledError(WAIT, { cause: signal?.reason }));
-}

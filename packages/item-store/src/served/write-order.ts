@@ -32,10 +32,15 @@ export class WriteOrder {
   readonly #router: Router;
   readonly #queues: NameQueues<Write> = new NameQueues();
   readonly #bytesMax: number;
+  readonly #obstacle: () => string | undefined;
   #queuedBytes = 0;
 
-  /** @param bytesMax - Bytes of writes that may wait, as before the journal. */
-  constructor(router: Router, bytesMax: number) {
+  /**
+   * @param bytesMax - Bytes of writes that may wait, as before the journal.
+   * @param obstacle - What is known to keep locks from being granted.
+   */
+  constructor(router: Router, bytesMax: number, obstacle: () => string | undefined = () => undefined) {
+    this.#obstacle = obstacle;
     this.#router = router;
     this.#bytesMax = bytesMax;
   }
@@ -53,7 +58,8 @@ export class WriteOrder {
     if (this.#queuedBytes > 0 && this.#queuedBytes + itemsBytes > this.#bytesMax)
       throw new CommitQueueFullError(this.#queuedBytes, this.#bytesMax);
     this.#queuedBytes += itemsBytes;
-    const cancelled = (): Error => new CancelledError("the commit", { cause: signal?.reason });
+    const cancelled = (): Error =>
+      new CancelledError("the commit", { cause: signal?.reason, obstacle: this.#obstacle() });
     return unlessAborted(this.#inTurn(this.#queues.enter(names, { call }), commit), signal, cancelled);
   }
 

@@ -50,7 +50,8 @@ export async function runTransaction<T>(
   let momentLocks: readonly CachedRange[] = [];
   let isSlow = false;
   let expiredCount = 0;
-  const cancelled = (): Error => new CancelledError("the transaction", { cause: signal?.reason });
+  const cancelled = (): Error =>
+    new CancelledError("the transaction", { cause: signal?.reason, obstacle: ports.locks.obstacle?.() });
   let endTurn: (() => void) | undefined;
   try {
     for (let attemptCount = 1; attemptCount <= TRANSACTION_ATTEMPTS_MAX; attemptCount += 1) {

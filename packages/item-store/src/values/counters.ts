@@ -88,7 +88,7 @@ export function increment(binding: Binding, key: Key, step: Step): Promise<numbe
     queues.delete(name);
   };
   if (!queues.has(name)) void drain();
-  return unlessAborted(result.promise, step.signal, () => cancelled(step));
+  return unlessAborted(result.promise, step.signal, () => cancelled(step, binding.store.obstacle?.()));
 }
 
 async function commit(binding: Binding, key: Key, steps: readonly Waiting[]): Promise<void> {
@@ -131,6 +131,6 @@ function numberOf(value: Uint8Array | undefined): number | undefined {
   return /^[+-]?\d+(\r?\n)?$/.test(text) ? Number(text) : Number.NaN;
 }
 
-function cancelled({ signal }: Step): Error {
-  return new CancelledError("the increment", { cause: signal?.reason });
+function cancelled({ signal }: Step, obstacle?: string): Error {
+  return new CancelledError("the increment", { cause: signal?.reason, obstacle });
 }

@@ -1,7 +1,13 @@
 /*
  * Counts and deletes the items of a range, a page at a time.
  */
-import { checkFunction, type OptionChecks, optionsOf, strictOptionsOf } from "@holdfast/environment";
+import {
+  checkFunction,
+  HoldfastError,
+  type OptionChecks,
+  optionsOf,
+  strictOptionsOf,
+} from "@holdfast/environment";
 import { KEY_BYTES } from "@holdfast/wire-format";
 import type { Change, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
 import { SCAN_OPTIONS } from "../datasets/scan-options.ts";
@@ -63,16 +69,30 @@ export async function deleteRange(
   for (;;) {
     try {
       for await (const page of items.pages({ ...scan, limit: (scan.limit ?? Infinity) - count })) {
-        await Promise.all(Array.from(deletionsOf(page), (changes) => items.batch(changes, scan.signal)));
-        count += page.length;
+        const outcomes = await Promise.allSettled(
+          Array.from(deletionsOf(page), async (changes) => {
+            await items.batch(changes, scan.signal);
+            count += changes.length;
+          }),
+        );
+        for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
         onProgress?.(count);
       }
       return count;
     } catch (error) {
       // On a full volume the deletions themselves use the space of the scan's moment. The next scan finds what is left.
-      if (!(error instanceof ScanExpiredError)) throw error;
+      if (!(error instanceof ScanExpiredError)) throw afterDeletions(error, count);
     }
   }
+}
+
+/** A refusal alone would say that nothing has happened. The error keeps its class and code; the original may be shared with other calls. */
+function afterDeletions(error: unknown, deletedCount: number): unknown {
+  if (deletedCount === 0 || !(error instanceof HoldfastError)) return error;
+  const message = `${error.message}; at least ${deletedCount} items of the range were deleted before that`;
+  const told = new Error(message, "cause" in error ? { cause: error.cause } : {});
+  Object.setPrototypeOf(told, Reflect.getPrototypeOf(error));
+  return Object.assign(told, error, { facts: { ...error.facts, deletedCount } });
 }
 
 function* deletionsOf(page: readonly Entry[]): Generator<readonly Change[]> {

@@ -138,6 +138,10 @@ class Driver implements LockClientDriver {
     this.#tenures.endAll();
   }
 
+  obstacle(): string | undefined {
+    return this.#options.obstacle?.();
+  }
+
   stats(): LockClientStats {
     return {
       ...this.#machine.counts(),
@@ -175,7 +179,7 @@ class Driver implements LockClientDriver {
     const done = deferred<LockHold>();
     const stopListening = onAbort(signal, () => {
       if (signal === undefined || this.#takeWait(waiter) === undefined) return;
-      done.reject(cancelled(signal));
+      done.reject(cancelled(signal, this.obstacle()));
       this.#run(this.#machine.handle({ type: "cancel", waiter, range }));
     });
     this.#waits.set(waiter, { range, mode, manner, done, stopListening });
@@ -385,8 +389,8 @@ function useModeOf(mode: LockMode): "read" | "write" {
   return mode;
 }
 
-function cancelled(signal: AbortSignal): CancelledError {
-  return new CancelledError("the wait for a lock", { cause: signal.reason });
+function cancelled(signal: AbortSignal, obstacle?: string): CancelledError {
+  return new CancelledError("the wait for a lock", { cause: signal.reason, obstacle });
 }
 
 function closedError(): LockError {

@@ -35,6 +35,8 @@ export interface LockClientOptions {
   readonly checkWritable?: (range: KeyRange) => Promise<void>;
   /** The error for waits that the server refuses because the membership has ended. */
   readonly goneError?: () => Error;
+  /** What is known to keep locks from being granted, for the errors of cancelled waits. */
+  readonly obstacle?: () => string | undefined;
   /** Sends a request to the server; `done` is called exactly once, also on a new server, as `ClientSession.call`. */
   call(command: number, body: Uint8Array, done: (error: number, body: Uint8Array) => void): Cancel;
   /** Command number of LOCK. */
@@ -87,5 +89,7 @@ export interface LockClientDriver {
   shutDown(): void;
   /** The member was evicted: it holds nothing, and every acquire, waiting and future, fails with `error`. */
   loseAll(error: Error): void;
+  /** See {@link LockClientOptions.obstacle}. */
+  obstacle?(): string | undefined;
   stats(): LockClientStats;
 }

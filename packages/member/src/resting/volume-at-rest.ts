@@ -25,6 +25,7 @@ import {
   type QuorumRegion,
   readRestingRecord,
 } from "@holdfast/quorum";
+import { CHUNK_BLOCKS } from "@holdfast/segment";
 import {
   type StatusReply,
   DatasetTree,
@@ -191,7 +192,16 @@ export class VolumeAtRest {
   async status(): Promise<StatusReply> {
     const trees = this.#trees();
     const { term, terms } = this.#record;
-    const place = { term, terms, layout: this.#layout, region: this.#region, problemOf: () => "" };
+    const { restingHalfBlocks } = sizesFor(this.#layout.dataCount);
+    const joinBlocks = 2 * (this.#ports.device.isLocal ? restingHalfBlocks : CHUNK_BLOCKS);
+    const place = {
+      term,
+      terms,
+      layout: this.#layout,
+      region: this.#region,
+      problemOf: () => "",
+      joinBlocks,
+    };
     const view = await this.#read(() => trees.manifest.view());
     return {
       ...(await this.#read(() => volumeStatusOf({ trees, view }, this.#state, place))),

@@ -5,7 +5,13 @@ import { EventLoop } from "../world/event-loop.ts";
 import { MemberWorld, textOf } from "../world/member-world.ts";
 import { HASTY, PATIENT, readsStale, USUAL } from "./mixed-times.ts";
 
-const STANDSTILLS = ["member", "member, and the server dies", "member, and is fenced", "server"] as const;
+const STANDSTILLS = [
+  "member",
+  "member, and the server dies",
+  "member, and is fenced",
+  "member, and is fenced at a new server",
+  "server",
+] as const;
 
 describe.each([
   ["longer times than the others", { reader: PATIENT, others: USUAL }],
@@ -21,6 +27,7 @@ const BREAKS = [
   ["timeout-of-the-member", "member"],
   ["timeout-of-the-member", "member, and is fenced"],
   ["grace-of-the-member", "member, and the server dies"],
+  ["grace-of-the-member", "member, and is fenced at a new server"],
   ["times-are-recorded", "member, and the server dies"],
   ["lease-of-the-former-server", "server"],
 ] as const;

@@ -30,7 +30,12 @@ export const HASTY: MemberTiming = {
 };
 
 /** Who stands still with a cached value, and what else happens meanwhile. */
-export type Standstill = "member" | "member, and the server dies" | "member, and is fenced" | "server";
+export type Standstill =
+  | "member"
+  | "member, and the server dies"
+  | "member, and is fenced"
+  | "member, and is fenced at a new server"
+  | "server";
 
 /** The times of the member that stands still, and of all others. */
 export interface Cast {
@@ -55,6 +60,10 @@ export async function readsStale(standstill: Standstill, cast: Cast): Promise<bo
   if (standstill === "member, and the server dies") first.host.kill();
   if (standstill === "member, and is fenced")
     await world.finish(writer.member.fence(reader.member.rid, { isForced: true, operator: "test" }));
+  if (standstill === "member, and is fenced at a new server") {
+    first.host.kill();
+    await world.finish(writer.member.fence(reader.member.rid, { operator: "test" }));
+  }
   await world.finish(written.put("price", "new"));
   // Only a read from the cache is answered while the loop is blocked.
   let seen: string | undefined;

@@ -124,3 +124,16 @@ test("a slow device is warned of, and fail-over is quick again when the device i
 
   expect(linesOf(members, "election.won")).toHaveLength(2);
 });
+
+test("the status tells of a slow device until it is quick again", async () => {
+  const world = await MemberWorld.format();
+  const slow = new SlowDevice(world);
+  const { member } = await world.open({ device: slow.device });
+  const after = async (writeMs: number): Promise<number | undefined> => {
+    slow.writeMs = writeMs;
+    await world.clock.advance(10_000);
+    return (await world.finish(member.status())).slowDeviceMs;
+  };
+
+  expect([await after(0), await after(450), await after(0)]).toEqual([undefined, 450, undefined]);
+});

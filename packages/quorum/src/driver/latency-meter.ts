@@ -116,6 +116,11 @@ export class LatencyMeter {
     );
   }
 
+  /** What a request takes, in milliseconds, from the warning `device.slow` until `device.quick`. */
+  get slowMs(): number | undefined {
+    return this.#hasWarned ? Math.round(slowestMs(this.usual)) : undefined;
+  }
+
   /** A request that fails says nothing about the speed of the device. */
   async #measure(samples: Samples, request: Promise<void>): Promise<void> {
     const { clock } = this.#ports;

@@ -69,6 +69,8 @@ export interface Voter {
   readonly slackMs: number;
   /** `deviceStallMs`, or more on a slow device. */
   readonly stallMs: number;
+  /** What a request takes, in milliseconds, while the device counts as slow. */
+  readonly slowMs?: number | undefined;
   /** A frame came from the server of that term. */
   heard(term: bigint): void;
   /**
@@ -162,6 +164,10 @@ class VoterDriver implements Voter {
 
   get stallMs(): number {
     return this.#meter.stallMs;
+  }
+
+  get slowMs(): number | undefined {
+    return this.#meter.slowMs;
   }
 
   heard(term: bigint): void {

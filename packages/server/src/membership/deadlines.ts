@@ -5,7 +5,7 @@ import type { Cancel, Clock } from "@holdfast/environment";
 export class Deadlines {
   readonly #clock: Clock;
   readonly #onPassed: (rid: bigint) => void;
-  readonly #timers: Map<bigint, Cancel> = new Map();
+  readonly #timers: Map<bigint, { readonly dueMs: number; readonly cancel: Cancel }> = new Map();
   #isClosed = false;
 
   constructor(clock: Clock, onPassed: (rid: bigint) => void) {
@@ -16,16 +16,22 @@ export class Deadlines {
   /** Sets a member's deadline to `ms` from now, unless it has one. */
   arm(rid: bigint, ms: number): void {
     if (this.#isClosed || this.#timers.has(rid)) return;
-    const cancel = this.#clock.at(this.#clock.now() + ms, () => {
+    const dueMs = this.#clock.now() + ms;
+    const cancel = this.#clock.at(dueMs, () => {
       this.#timers.delete(rid);
       this.#onPassed(rid);
     });
-    this.#timers.set(rid, cancel);
+    this.#timers.set(rid, { dueMs, cancel });
   }
 
   /** True if the member has a deadline. */
   isArmed(rid: bigint): boolean {
     return this.#timers.has(rid);
+  }
+
+  /** The members that have a deadline, each with its time. */
+  *entries(): Generator<readonly [rid: bigint, dueMs: number]> {
+    for (const [rid, { dueMs }] of this.#timers) yield [rid, dueMs];
   }
 
   /** True if no member has a deadline. */
@@ -35,14 +41,14 @@ export class Deadlines {
 
   /** Cancels a member's deadline. */
   disarm(rid: bigint): void {
-    this.#timers.get(rid)?.();
+    this.#timers.get(rid)?.cancel();
     this.#timers.delete(rid);
   }
 
   /** Cancels all deadlines and accepts no new ones. */
   close(): void {
     this.#isClosed = true;
-    for (const cancel of this.#timers.values()) cancel();
+    for (const { cancel } of this.#timers.values()) cancel();
     this.#timers.clear();
   }
 }

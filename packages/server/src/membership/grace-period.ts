@@ -56,6 +56,11 @@ export class GracePeriod {
     if (members.length > 0) this.#lookAt(clock.now() + timing.recoveryMs);
   }
 
+  /** When a missing member is given up, unless reports prolong the period. */
+  dueMsOf(rid: bigint): number {
+    return Math.max(this.#ownEndMs(rid), this.#beganMs + this.#options.timing.recoveryMs);
+  }
+
   /** Notes progress of a member's report. */
   heard(rid: bigint): void {
     if (this.#missing.has(rid)) this.#heardMs = this.#options.clock.now();

@@ -16,6 +16,7 @@ import {
   EMPTY_BODY,
   FarewellRequest,
   JoinRequest,
+  LongWait,
   Refusal,
   type MemberRecord,
 } from "@holdfast/volume";
@@ -26,6 +27,7 @@ import { FencingService, type FencingServiceOptions } from "./fencing/fencing-se
 import { ProcessWatch } from "./fencing/process-watch.ts";
 import { FormerServer } from "./former-server.ts";
 import { refusalFor, RefusedError } from "../refusals.ts";
+import { LongWaits } from "./long-waits.ts";
 import { MemberService } from "./member-service.ts";
 import type { Handler, Removal, Service, ServiceContext, Services } from "../service.ts";
 import type { Roster } from "./roster.ts";
@@ -35,7 +37,7 @@ import { RunningNeighbours } from "./running-neighbours.ts";
 export interface MembershipOptions
   extends
     Omit<ServiceContext, "random">,
-    Omit<FencingServiceOptions, "roster" | "remove" | "onLooked" | "isStalled"> {
+    Omit<FencingServiceOptions, "roster" | "remove" | "removeEnded" | "onLooked" | "isStalled"> {
   /** The server's own member. */
   readonly own: bigint;
   /** True if the server's term is the last one before a renewal. */
@@ -60,6 +62,7 @@ export class Membership implements Service {
   readonly openCommands: ReadonlySet<number> = new Set([Command.fence]);
   readonly roster: Roster;
   readonly fencing: FencingService;
+  readonly longWaits: LongWaits;
   readonly #options: MembershipOptions;
   readonly #members: MemberService;
   readonly #courtesy: Courtesy;
@@ -98,8 +101,18 @@ export class Membership implements Service {
       },
       onWanted: (rid, reason) => this.#courtesy.end(rid, reason),
       onAwaited: (rid) => {
+        this.longWaits.watch();
         this.#processWatch.watch(rid).catch(options.onFatal);
       },
+    });
+    this.longWaits = new LongWaits({
+      ...options,
+      isWanted: (rid) => options.services.isWanted(rid),
+      nameOf: (rid) => committer.read(async (trees) => (await trees.members.get(rid))?.name ?? ""),
+      tell: (rid, wait) =>
+        new Promise((resolve) => {
+          options.sessions.call(rid, Command.awaited, LongWait.encode(wait), () => resolve());
+        }),
     });
     this.#courtesy = new Courtesy({
       ...options,
@@ -110,6 +123,12 @@ export class Membership implements Service {
       ...options,
       remove: (rid) => {
         const isUnderWay = this.#farewells.isLeaving(rid) || this.roster.isBarred(rid);
+        if (!isUnderWay) this.#evict(rid).catch(options.onFatal);
+      },
+      removeEnded: (rid) => {
+        // A condemned member is barred too, and only waits for its lease to expire.
+        const isUnderWay =
+          this.#farewells.isLeaving(rid) || (this.roster.isBarred(rid) && !this.roster.isAwaited(rid));
         if (!isUnderWay) this.#evict(rid).catch(options.onFatal);
       },
       onLooked: () => options.compactor.freed(),
@@ -323,6 +342,7 @@ export class Membership implements Service {
   /** Stops all waiting and fails pending requests. */
   close(error: unknown): void {
     this.roster.close();
+    this.longWaits.close();
     this.#courtesy.close();
     this.#formerServer.close();
     this.#neighbours?.close();

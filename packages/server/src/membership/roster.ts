@@ -141,6 +141,12 @@ export class Roster {
     return !this.#deadlines.isEmpty || this.unreported.size > 0;
   }
 
+  /** The members that are waited for, each with the time at which it counts as silent. */
+  awaited(): ReadonlyMap<bigint, number> {
+    const unreported = Array.from(this.unreported, (rid) => [rid, this.#grace.dueMsOf(rid)] as const);
+    return new Map([...unreported, ...this.#deadlines.entries()]);
+  }
+
   /** Counts a silent member as away, until it connects or is removed. */
   excuse(rid: bigint): void {
     this.#away.add(rid);
@@ -191,7 +197,7 @@ export class Roster {
   /** Bars a member that may hold locks: it is silent once its lease must be over. False if it was barred already. */
   condemn(rid: bigint): boolean {
     if (this.#barred.has(rid)) return false;
-    const leaseEndsInMs = this.#away.has(rid) ? 0 : this.#timeoutMsOf(rid);
+    const leaseEndsInMs = this.#away.has(rid) ? 0 : this.#leaseEndsInMs(rid);
     this.bar(rid);
     this.#await(rid, leaseEndsInMs);
     return true;
@@ -226,6 +232,13 @@ export class Roster {
 
   #awaitReturn(rid: bigint): void {
     if (rid !== this.#options.own && !this.#away.has(rid)) this.#await(rid, this.#timeoutMsOf(rid));
+  }
+
+  /** A member that has not reported has no lease of this server, and the grace period outlasts an earlier one. */
+  #leaseEndsInMs(rid: bigint): number {
+    const timeoutMs = this.#timeoutMsOf(rid);
+    if (!this.unreported.has(rid)) return timeoutMs;
+    return Math.min(timeoutMs, Math.max(0, this.#grace.dueMsOf(rid) - this.#options.clock.now()));
   }
 
   #timeoutMsOf(rid: bigint): number {

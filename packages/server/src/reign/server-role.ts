@@ -317,8 +317,9 @@ export class ServerRole {
       served: this.#options.operationHost?.server?.servedRanges() ?? [],
       problemOf: (member) => this.#parts.membership.fencing.problemOf(member),
     });
+    const longWait = await this.#parts.membership.longWaits.current();
     await this.#leadership.check();
-    return StatusReply.encode(status);
+    return StatusReply.encode({ ...status, longWait, slowDeviceMs: this.#options.devicePace?.slowMs });
   }
 
   #end(error: unknown): void {

@@ -16,7 +16,7 @@ import { RETURN_SLACKS } from "../membership/roster.ts";
 import type { DeviceWatch } from "./device-watch.ts";
 
 /** What the voter has measured of the device, as of the moment of asking. */
-export type DevicePace = Pick<Voter, "slackMs" | "stallMs">;
+export type DevicePace = Pick<Voter, "slackMs" | "stallMs"> & Partial<Pick<Voter, "slowMs">>;
 
 /** What a watchdog needs. */
 export interface WatchdogOptions {

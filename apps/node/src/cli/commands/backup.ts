@@ -15,7 +15,7 @@ import { lostItemLines, lostItemsDocument, objectText } from "../loss-text.ts";
 import { isStandardOutput, type ObjectOutput, openOutput } from "../object-output.ts";
 import { print, printWarning } from "../output.ts";
 import { PatientAccess } from "../patient-access.ts";
-import { joinVolume, type ReachOptions, superForCommand, useAndLeave } from "../reach.ts";
+import { joinVolume, type ReachOptions, superForCommand, useAndLeave, voiceOf } from "../reach.ts";
 import { isWithoutRoom, readsAloneText } from "../read-alone.ts";
 import { timeText } from "../text-table.ts";
 import { bytesOf } from "../typed-words.ts";
@@ -149,7 +149,12 @@ async function saveFrom(
   ending: AbortSignal,
 ): Promise<readonly [BackupInfo, Transfer]> {
   const { path, waitMs, isJson, onDamage } = command;
-  const access = new PatientAccess(new VolumeAccess(volume), waitMs, ending);
+  const access = new PatientAccess(
+    new VolumeAccess(volume),
+    waitMs,
+    ending,
+    voiceOf(command.url, { isJson }),
+  );
   const seen: { info?: BackupInfo; isWhole?: true } = {};
   const [, transfer] = await useAndLeave(access, isJson, () =>
     withByteProgress("backup", command, (onProgress) => {

@@ -2,6 +2,7 @@
 import { BLOCK_BYTES } from "@holdfast/environment";
 import { blockCountOf, type DatasetSpace, type VolumeSpace } from "@holdfast/member";
 import { describeDatasets, measureSpace } from "../../calls/dataset-calls.ts";
+import { fullnessWarnings } from "../../monitoring/fullness.ts";
 import { superOf } from "../../super-of.ts";
 import { print } from "../output.ts";
 import { withReadAccess } from "../reach.ts";
@@ -21,15 +22,17 @@ export function runDf(
     // A mistyped name is refused before the long part.
     if (under !== undefined) await access.call(describeDatasets, { name: under, recursive: false });
     const whole = await access.call(measureSpace, { isExact });
+    const status = await access.status();
     const datasets = whole.datasets.filter(
       ({ name }) => under === undefined || `${name}/`.startsWith(`${under}/`),
     );
     const blockCount = blockCountOf(superBlock, BigInt(whole.totalBytes / BLOCK_BYTES));
     const space = { sizeBytes: Number(blockCount) * BLOCK_BYTES, ...whole, datasets };
-    await print(isJson, { url, ...space, via: access.via }, [
+    await print(isJson, { url, ...space, isFull: status.isFull, via: access.via }, [
       ...holderLines(space),
       "",
       ...totalLines(space),
+      ...fullnessWarnings(status, url).flatMap((warning) => ["", warning]),
     ]);
   });
 }

@@ -1,10 +1,11 @@
 /* The part of `holdfast fence` that works on the device: it needs no member of this host, no free block and no spare. */
 import { openBlockDevice, type OpenedBlockDevice } from "@holdfast/block-device";
-import { SILENT_LOGGER } from "@holdfast/environment";
+import { type Logger, type Processes, SILENT_LOGGER } from "@holdfast/environment";
 import {
   confirmEnds,
   type EndsChoice,
   type EndsReport,
+  exitedMembers,
   unconfirmedEnds,
   type UnconfirmedProcess,
 } from "@holdfast/member";
@@ -12,7 +13,7 @@ import { createNodeTransport, nodeClock, nodeRandom } from "@holdfast/platform-n
 import { openFencing } from "../../open-volume.ts";
 import { hostEvidence, isOneHost } from "../../host-evidence.ts";
 import type { LocalSuper } from "../../super-of.ts";
-import { joinWith, type ReachOptions } from "../reach.ts";
+import { joinWith, leave, type ReachOptions } from "../reach.ts";
 
 /** Whose end an operator confirms, and where. */
 export interface Confirmation extends ReachOptions {
@@ -20,6 +21,8 @@ export interface Confirmation extends ReachOptions {
   readonly found: LocalSuper;
   readonly choice: EndsChoice;
   readonly operator: string;
+  /** The operator promises that the processes have ended. */
+  readonly hasEnded: boolean;
 }
 
 /** The processes that the volume records as able to write. */
@@ -28,15 +31,22 @@ export async function unconfirmedOn(url: string): Promise<readonly UnconfirmedPr
   return await using(device, async () => (await unconfirmedEnds({ device, clock: nodeClock })).processes);
 }
 
+/** True if this host knows that the member's process has exited. */
+export async function hasExitedOn(url: string, rid: bigint): Promise<boolean> {
+  const device = await openBlockDevice(url, { isReadOnly: true });
+  return await using(device, async () =>
+    (await exitedMembers({ device, clock: nodeClock }, await processesOf(device))).has(rid),
+  );
+}
+
 /** Confirms the ends at the server. Where none runs, this process serves. */
 export async function confirmOn(confirmation: Confirmation, signal: AbortSignal): Promise<EndsReport> {
   const { url, choice, operator } = confirmation;
   const device = await openBlockDevice(url, { oneHost: isOneHost({}) });
   return await using(device, async () => {
-    const { processes } = await hostEvidence(device, {
-      transport: createNodeTransport(),
-      log: SILENT_LOGGER,
-    });
+    const processes = await processesOf(device);
+    const exited = await exitedMembers({ device, clock: nodeClock }, processes);
+    const hasEnded = (rid: bigint): boolean => confirmation.hasEnded || exited.has(rid);
     return await confirmEnds({
       device,
       clock: nodeClock,
@@ -45,14 +55,37 @@ export async function confirmOn(confirmation: Confirmation, signal: AbortSignal)
       choice,
       operator,
       signal,
-      open: (first) =>
-        joinWith(
-          (_url, options) => openFencing(url, { ...options, ...first }),
+      hasEnded,
+      open: async (first) => {
+        const volume = await joinWith(
+          // The signal ends the wait, which may have to outlast a lease. An operator's server never pauses before its election.
+          (_url, { openTimeoutMs: _limit, log = SILENT_LOGGER, ...options }) =>
+            openFencing(url, { ...options, ...first, log: withoutWaitsFor(hasEnded, log) }),
           { ...confirmation, purpose: "any" },
           signal,
-        ),
+        );
+        return {
+          fence: (rid, options) => volume.fence(rid, options),
+          close: () => leave(volume, confirmation.isJson),
+        };
+      },
     });
   });
+}
+
+/** The wait for a member that has ended needs no advice: this command is about to end it. */
+function withoutWaitsFor(hasEnded: (rid: bigint) => boolean, log: Logger): Logger {
+  return {
+    ...SILENT_LOGGER,
+    warn(facts, message) {
+      const { event, rid } = facts as Readonly<Record<string, unknown>>;
+      if (event !== "member.awaited" || typeof rid !== "bigint" || !hasEnded(rid)) log.warn(facts, message);
+    },
+  };
+}
+
+async function processesOf(device: OpenedBlockDevice): Promise<Processes> {
+  return (await hostEvidence(device, { transport: createNodeTransport(), log: SILENT_LOGGER })).processes;
 }
 
 async function using<T>(device: OpenedBlockDevice, work: () => Promise<T>): Promise<T> {

@@ -9,6 +9,7 @@ interface FenceFlags extends CommonOptions {
   readonly host?: string;
   readonly yes?: boolean;
   readonly force?: boolean;
+  readonly ended?: boolean;
 }
 
 /** Adds `fence`. */
@@ -23,6 +24,7 @@ export function addFenceCommand(program: Command): void {
     .option("--absent", "all members and former members that show no sign of life")
     .option("--host <name>", "those of them that ran on this host")
     .option("--yes", "promise that they can never write again")
+    .option("--ended", "promise too that their processes have ended: their leases are not waited for")
     .option("--force", "also if the member is connected: it is evicted")
     .action(async (url: string, rid: string | undefined, options: FenceFlags) => {
       const { list = false, absent = false, host, yes = false, force = false, json = false } = options;
@@ -35,7 +37,7 @@ export function addFenceCommand(program: Command): void {
       if (host === "")
         throw new UsageError('--host takes a name as "holdfast fence URL --absent --list" prints it');
       const { runFence, runFenceMany } = await import("./fence.ts");
-      const command = { url, isConfirmed: yes, isJson: json };
+      const command = { url, isConfirmed: yes, hasEnded: options.ended === true, isJson: json };
       return isMany
         ? await runFenceMany({ ...command, hostName: host, isListing: list }, reachOf(options))
         : await runFence({ ...command, rid, isForced: force }, reachOf(options));

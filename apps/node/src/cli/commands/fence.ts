@@ -29,6 +29,8 @@ export interface FenceCommand {
   readonly isConfirmed: boolean;
   /** Also if the member is connected. */
   readonly isForced: boolean;
+  /** The operator promises that the process has ended. */
+  readonly hasEnded: boolean;
   readonly isJson: boolean;
 }
 
@@ -38,7 +40,7 @@ export function runFence(command: FenceCommand, reach: ReachOptions): Promise<vo
 }
 
 /** Several members to fence. */
-export interface FenceManyCommand extends Pick<FenceCommand, "url" | "isConfirmed" | "isJson"> {
+export interface FenceManyCommand extends Pick<FenceCommand, "url" | "isConfirmed" | "hasEnded" | "isJson"> {
   /** Undefined: of any host. */
   readonly hostName: string | undefined;
   /** Only shows them. */
@@ -47,12 +49,12 @@ export interface FenceManyCommand extends Pick<FenceCommand, "url" | "isConfirme
 
 /** Fences all members that show no sign of life, or those of one host, and shows who they were. */
 export async function runFenceMany(command: FenceManyCommand, reach: ReachOptions): Promise<void> {
-  const { url, hostName, isConfirmed, isJson } = command;
+  const { url, hostName, isConfirmed, hasEnded, isJson } = command;
   if (isMemberAddress(url))
     throw new UsageError("--absent and --host need the volume itself, not a member's address");
   const choice: EndsChoice = hostName === undefined ? { type: "absent" } : { type: "host", hostName };
   if (!isConfirmed) return await showChosen(command);
-  const { fenced, living, shortage } = await confirm(url, choice, reach);
+  const { fenced, living, shortage } = await confirm(url, { choice, hasEnded }, reach);
   const blocks = fenced.reduce((sum, end) => sum + (end.isReleased ? end.blocks : 0), 0);
   await print(isJson, { url, blocks, fenced, living, hasRoom: shortage === undefined }, [
     `fenced ${counted(fenced.length, "member")}: ${sizeOf(BigInt(blocks))} came back`,
@@ -63,12 +65,17 @@ export async function runFenceMany(command: FenceManyCommand, reach: ReachOption
     printWarning(isJson, `the volume records no unconfirmed member of the host "${hostName}"`);
 }
 
+interface OperatorPromise {
+  readonly choice: EndsChoice;
+  readonly hasEnded: boolean;
+}
+
 /** Longest name that a record keeps. */
 const OPERATOR_LENGTH_MAX = 100;
 
 const WAITS_FOR_ROOM = "its blocks come back when there is room to replay its journal";
 
-async function showChosen({ url, hostName, isListing, isJson }: FenceManyCommand): Promise<void> {
+async function showChosen({ url, hostName, isListing, hasEnded, isJson }: FenceManyCommand): Promise<void> {
   const recorded = await (await import("./fence-ends.ts")).unconfirmedOn(url);
   const absent = recorded.filter(
     (other) => !other.isVoting && (hostName ?? other.hostName) === other.hostName,
@@ -80,7 +87,14 @@ async function showChosen({ url, hostName, isListing, isJson }: FenceManyCommand
     ]);
   if (isListing) return;
   const choice = hostName === undefined ? ["--absent"] : ["--host", hostName];
-  const again = suggestedCommand(["holdfast", "fence", pathOperand(url), ...choice, "--yes"]);
+  const again = suggestedCommand([
+    "holdfast",
+    "fence",
+    pathOperand(url),
+    ...choice,
+    ...(hasEnded ? ["--ended"] : []),
+    "--yes",
+  ]);
   throw new UsageError(
     `by fencing ${counted(absent.length, "member")} you promise that none can ever write to this volume again: each process has ended, ` +
       "or its host is off or cut off from the device, and nothing that it wrote is on its way any more. If that is wrong, data will be " +
@@ -113,17 +127,24 @@ function list({ url, isJson }: FenceCommand, reach: ReachOptions): Promise<void>
 }
 
 async function fence(
-  { url, isConfirmed, isForced, isJson }: FenceCommand,
+  { url, isConfirmed, isForced, hasEnded, isJson }: FenceCommand,
   rid: bigint,
   reach: ReachOptions,
 ): Promise<void> {
   if (!isConfirmed) throw new UsageError(promiseOf(rid));
+  const hasExited = async (): Promise<boolean> =>
+    !isMemberAddress(url) && (await (await import("./fence-ends.ts")).hasExitedOn(url, rid));
   const answered = await withRunningMember(url, reach, async (access) => ({
-    ...(await access.fence({ rid, isForced, operator: operator() })),
+    ...(await access.fence({
+      rid,
+      isForced,
+      hasEnded: hasEnded || (await hasExited()),
+      operator: operator(),
+    })),
     via: access.via,
   }));
   const { blocks, wasMember, via } =
-    answered ?? (await fenceAlone(url, { type: "member", rid, isForced }, reach));
+    answered ?? (await fenceAlone(url, { choice: { type: "member", rid, isForced }, hasEnded }, reach));
   const outcome = wasMember && blocks === 0 ? WAITS_FOR_ROOM : `${sizeOf(BigInt(blocks))} came back`;
   await print(isJson, { url, rid, blocks, wasMember, via }, [
     `fenced ${hex(rid)}: ${wasMember ? "evicted it; " : ""}${outcome}`,
@@ -132,10 +153,10 @@ async function fence(
 
 async function fenceAlone(
   url: string,
-  choice: EndsChoice,
+  promise: OperatorPromise,
   reach: ReachOptions,
 ): Promise<{ readonly blocks: number; readonly wasMember: boolean; readonly via: CommandAccess["via"] }> {
-  const [end] = (await confirm(url, choice, reach)).fenced;
+  const [end] = (await confirm(url, promise, reach)).fenced;
   return {
     blocks: end?.isReleased === true ? end.blocks : 0,
     wasMember: end?.wasMember === true,
@@ -143,11 +164,11 @@ async function fenceAlone(
   };
 }
 
-async function confirm(url: string, choice: EndsChoice, reach: ReachOptions): Promise<EndsReport> {
+async function confirm(url: string, promise: OperatorPromise, reach: ReachOptions): Promise<EndsReport> {
   const found = await superForCommand(url, reach);
   const { confirmOn } = await import("./fence-ends.ts");
   const report = await withEnding((signal) =>
-    confirmOn({ ...reach, url, found, choice, operator: operator() }, signal),
+    confirmOn({ ...reach, ...promise, url, found, operator: operator() }, signal),
   );
   if (report.shortage !== undefined)
     printWarning(reach.isJson, `no member can join yet: ${report.shortage.message}`);
@@ -195,7 +216,13 @@ function ownerLine(owner: QuarantineStatus): string {
       ? "not confirmed dead"
       : `confirmed by ${evidence}`;
   const agent = problem === "" ? "" : `; the fence agent: ${problem}`;
-  return `  ${hex(rid)}  ${sizeOf(BigInt(blocks))}  ${name || "nobody knows who"}${since}, ${state}${agent}`;
+  return `  ${hex(rid)}  ${sizeOf(BigInt(blocks))}  ${name || namelessText(owner)}${since}, ${state}${agent}`;
+}
+
+/** A name is recorded with the join, so its owner has either never joined, or has given none. */
+function namelessText({ hostName, pid, isMember }: QuarantineStatus): string {
+  const what = isMember ? "a member without a name" : "a former server that recorded no name";
+  return hostName === "" ? `${what} and no host` : `${what}, process ${pid} of the host ${hostName}`;
 }
 
 function promiseOf(rid: bigint): string {

@@ -5,7 +5,7 @@ import { withByteProgress } from "../byte-progress.ts";
 import { withEnding } from "../ending.ts";
 import { UsageError } from "../exit-codes.ts";
 import { print } from "../output.ts";
-import { joinWith, type ReachOptions, superForCommand } from "../reach.ts";
+import { joinWith, leave, type ReachOptions, superForCommand } from "../reach.ts";
 import { formatSize, parseSize } from "../size.ts";
 
 /** What `grow` is given. */
@@ -29,7 +29,7 @@ export async function runGrow({ url, size, isQuiet }: GrowCommand, reach: ReachO
         { ...reach, ...votes, url, found, purpose: "any" },
         signal,
       );
-      await volume.close();
+      await leave(volume, isJson);
     };
     return withByteProgress("grow", { isQuiet, isJson }, (onProgress) =>
       growDevice({ url, identity: found.device, commit }, { sizeBytes, signal, onProgress }),

@@ -5,7 +5,7 @@ import { deleteKeys, increment, type ItemCondition, putItem } from "../../calls/
 import { checkItem } from "../../check-item.ts";
 import { ConditionError, ExitCode, exitCodeFor } from "../exit-codes.ts";
 import { nameOfKey } from "../key-encoding.ts";
-import { print, printWarning } from "../output.ts";
+import { print } from "../output.ts";
 import { type ReachOptions, withAccess } from "../reach.ts";
 import { toExportedKey } from "../record-format.ts";
 import { readValue } from "../value-input.ts";
@@ -97,18 +97,13 @@ async function writeOnce<Reply extends object>(
   reach: ReachOptions,
   write: (access: CommandAccess) => Promise<Reply>,
 ): Promise<Reply> {
-  const state: { isSent: boolean; reply?: Reply } = { isSent: false };
+  const state = { isSent: false };
   try {
-    return await withAccess(url, reach, async (access) => {
+    return await withAccess(url, reach, (access) => {
       state.isSent = true;
-      state.reply = await write(access);
-      return state.reply;
+      return write(access);
     });
   } catch (error) {
-    if (state.reply !== undefined) {
-      printWarning(reach.isJson, `cannot leave in order: ${String(error)}`);
-      return state.reply;
-    }
     if (!state.isSent || !(error instanceof HoldfastError) || NOTHING_DONE.has(error.code)) throw error;
     const code = exitCodeFor(error);
     throw code === ExitCode.unavailable || code === ExitCode.fenced ? new UnansweredError(error) : error;

@@ -9,7 +9,7 @@ import { withEnding } from "../ending.ts";
 import { UsageError } from "../exit-codes.ts";
 import { print } from "../output.ts";
 import { PatientAccess } from "../patient-access.ts";
-import { joinVolume, superForCommand, useAndLeave } from "../reach.ts";
+import { joinVolume, superForCommand, useAndLeave, voiceOf } from "../reach.ts";
 import type { DatasetCommand } from "./dataset.ts";
 
 /** What both commands are given. */
@@ -65,7 +65,7 @@ function copy(
       { ...reach, purpose: "any" },
       ending,
     );
-    const access = new PatientAccess(new VolumeAccess(volume), reach.waitMs, ending);
+    const access = new PatientAccess(new VolumeAccess(volume), reach.waitMs, ending, voiceOf(url, reach));
     let items = 0;
     const [, transfer] = await useAndLeave(access, reach.isJson, () =>
       withByteProgress(snapshot, command, (report) =>

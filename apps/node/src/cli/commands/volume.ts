@@ -2,10 +2,11 @@
  * Commands on the volume as a whole: mkfs, status.
  */
 import { devicePath } from "@holdfast/block-device";
-import type { MemberStatus, StatusReply, SuperBlock } from "@holdfast/member";
+import { longWaitText, type MemberStatus, type StatusReply, type SuperBlock } from "@holdfast/member";
 import { defaultName } from "../../open-volume.ts";
 import { copyOnWriteOf } from "../../copy-on-write.ts";
 import { makeVolume } from "../../make-volume.ts";
+import { fullnessWarnings } from "../../monitoring/fullness.ts";
 import { withEnding } from "../ending.ts";
 import { hex, print, printWarning } from "../output.ts";
 import { startProgress } from "../progress.ts";
@@ -77,7 +78,9 @@ export async function runStatus(
     const status = await access.status();
     const server = status.members.find(({ rid }) => rid === status.server);
     const space = showsSpace ? await access.call(measureSpace, { isExact: false }) : undefined;
-    await print(reach.isJson, { url, fsid, label, ...numbers(status), space, via: access.via }, [
+    const warnings = warningsOf(status, url);
+    const state = { ...numbers(status), warnings };
+    await print(reach.isJson, { url, fsid, label, ...state, space, via: access.via }, [
       `volume    ${hex(fsid)}${label === "" ? "" : ` "${label}"`} on ${url}, format ${status.formatVersion}`,
       `server    ${serverText(status, server)}`,
       `terms     ${termsText(status)}`,
@@ -87,7 +90,7 @@ export async function runStatus(
       `used      ${usesText(status)}`,
       ...(status.quarantinedBlocks === 0n ? [] : quarantineLines(status)),
       `segments  ${segmentsText(status)}`,
-      ...(status.damage?.messages ?? []).map((message) => `warning   ${message}`),
+      ...warnings.map((message) => `warning   ${message}`),
       ...servedLines(status.served),
       `members   ${status.members.length}`,
       ...status.members.map(
@@ -97,6 +100,17 @@ export async function runStatus(
       ...(space === undefined ? [] : ["", ...holderLines(space)]),
     ]);
   });
+}
+
+function warningsOf(status: StatusReply, url: string): readonly string[] {
+  const { damage, longWait, slowDeviceMs } = status;
+  const slow = `The device is slow: a request of the server takes ${slowDeviceMs} ms, so calls and a fail-over take longer.`;
+  return [
+    ...(damage?.messages ?? []),
+    ...fullnessWarnings(status, url),
+    ...(longWait === undefined ? [] : [longWaitText(longWait, url)]),
+    ...(slowDeviceMs === undefined ? [] : [slow]),
+  ];
 }
 
 function serverText({ server, term, release }: StatusReply, member: MemberStatus | undefined): string {

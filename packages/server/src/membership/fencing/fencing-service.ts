@@ -31,6 +31,8 @@ export interface FencingServiceOptions {
   readonly roster: Pick<Roster, "isConnected" | "condemn"> & Partial<Pick<Roster, "isAwaited">>;
   /** Begins to remove a member that has ended, unless that is under way. By default the roster condemns it. */
   readonly remove?: (rid: bigint) => void;
+  /** Evicts a member whose process an operator has declared ended, without the wait for its lease. */
+  readonly removeEnded?: (rid: bigint) => void;
   /** Called after each attempt to release a former member's blocks. */
   readonly onLooked: () => void;
   /** True if a member's eviction cannot end for now. */
@@ -52,9 +54,16 @@ export class FencingService {
   readonly #opened: Deferred<void> = deferred();
 
   constructor(options: FencingServiceOptions) {
-    const { own, committer, roster, isStalled, log } = options;
+    const { own, committer, roster, isStalled, removeEnded, log } = options;
     this.#fencing = new Fencing({ ...options, onUnconfirmed: () => this.#alarm.unconfirmed() });
-    this.#operator = new OperatorFencing({ own, committer, fencing: this.#fencing, roster, isStalled });
+    this.#operator = new OperatorFencing({
+      own,
+      committer,
+      fencing: this.#fencing,
+      roster,
+      isStalled,
+      removeEnded,
+    });
     // The end of the reign rejects it, possibly without a waiter.
     this.#opened.promise.catch(() => {});
     const { remove = (rid: bigint): void => void roster.condemn(rid) } = options;

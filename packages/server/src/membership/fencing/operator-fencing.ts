@@ -3,7 +3,8 @@
  *
  * The server trusts the assertion, since it may have no other source. Two guards prevent mistakes: the server's own member is never fenced,
  * and a connected member only by force. A current member is evicted first, like one that broke the protocol: it is barred at once, and its
- * locks are released when its lease has expired. The server answers only when all steps are complete, so an interrupted request starts
+ * locks are released when its lease has expired, or at once if its process is declared ended.
+ * The server answers only when all steps are complete, so an interrupted request starts
  * again at the next server. If the member's journal cannot be replayed for lack of room, it answers once the evidence is committed.
  */
 import { type Deferred, deferred } from "@holdfast/environment";
@@ -21,6 +22,8 @@ export interface OperatorFencingOptions {
   readonly committer: Committer;
   readonly fencing: Fencing;
   readonly roster: Pick<Roster, "isConnected" | "condemn">;
+  /** Evicts a member without the wait for its lease. */
+  readonly removeEnded?: ((rid: bigint) => void) | undefined;
   /** True if a member's eviction cannot end for now. */
   readonly isStalled?: ((rid: bigint) => boolean) | undefined;
 }
@@ -48,13 +51,13 @@ export class OperatorFencing {
    */
   async fence(body: Uint8Array): Promise<Uint8Array> {
     const { own, committer, fencing } = this.#options;
-    const { rid, isForced, operator } = FenceRequest.decode(body);
+    const { rid, isForced, operator, hasEnded } = FenceRequest.decode(body);
     if (rid === own) throw new RefusedError(Refusal.serves, "the member serves");
     const found = await committer.read((trees) => lookUp(trees, rid));
     if (found === undefined) throw new RefusedError(Refusal.unknownMember, "no such member, no such owner");
     const { blocks, isMember } = found;
     const evidence = fencing.evidence("operator", operator);
-    if (isMember) await this.#evict(rid, { isForced, evidence });
+    if (isMember) await this.#evict(rid, { isForced, hasEnded, evidence });
     await fencing.confirm(rid, evidence);
     const isLeft = isMember && (await committer.read((trees) => trees.members.get(rid))) !== undefined;
     return FenceReply.encode({ blocks: isLeft ? 0 : blocks, wasMember: isMember });
@@ -90,7 +93,11 @@ export class OperatorFencing {
 
   async #evict(
     rid: bigint,
-    { isForced, evidence }: { readonly isForced: boolean; readonly evidence: Evidence },
+    {
+      isForced,
+      hasEnded,
+      evidence,
+    }: Pick<FenceRequest, "isForced" | "hasEnded"> & { readonly evidence: Evidence },
   ): Promise<void> {
     const { roster } = this.#options;
     if (roster.isConnected(rid) && !isForced)
@@ -100,6 +107,7 @@ export class OperatorFencing {
     this.#pending.set(rid, pending);
     // Does nothing if the member is already barred; its eviction is then under way.
     roster.condemn(rid);
+    if (hasEnded === true) this.#options.removeEnded?.(rid);
     if (this.#options.isStalled?.(rid) !== true) await pending.evicted.promise;
   }
 }

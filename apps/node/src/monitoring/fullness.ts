@@ -1,0 +1,17 @@
+/* Says that a volume is full, and what to do. */
+import { pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment";
+import { fenceRemedy, type StatusReply } from "@holdfast/member";
+
+/** The warning of a full volume; none if it has room. */
+export function fullnessWarnings(
+  { isFull, isQuarantineAlarming }: StatusReply,
+  url = "URL",
+): readonly string[] {
+  if (isFull !== true) return [];
+  const shown = withoutSecrets(url);
+  const grow = suggestedCommand(["holdfast", "grow", pathOperand(shown), "--size", "SIZE"]);
+  const remedy = isQuarantineAlarming
+    ? `Dead members may still write to much of it: ${fenceRemedy(shown)}.`
+    : `Delete data, destroy snapshots, or run "${grow}".`;
+  return [`The volume is full: it has no room for new data. ${remedy}`];
+}
