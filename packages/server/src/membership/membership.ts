@@ -46,7 +46,8 @@ export interface MembershipOptions
   readonly former: bigint;
   /** True if other members had lost the device too. The former server's silence then proves nothing. */
   readonly isBehindOutage: boolean;
-  readonly region: QuorumRegion;
+  /** Where the hints are. */
+  readonly region?: QuorumRegion | undefined;
   /** The server's host as the hints name it, if the server listens on that host only. */
   readonly onlyHost?: string | undefined;
   readonly services: Services;
@@ -354,11 +355,12 @@ export class Membership implements Service {
   }
 
   #makeNeighbours(): RunningNeighbours | undefined {
-    const { onlyHost: host } = this.#options;
-    if (host === undefined || host === "") return undefined;
+    const { onlyHost: host = "", region } = this.#options;
+    if (host === "" || region === undefined) return undefined;
     return new RunningNeighbours({
       ...this.#options,
       host,
+      region,
       missing: () => this.roster.unreported,
       onRunning: (rids) => {
         for (const rid of rids) this.roster.reporting(rid);
