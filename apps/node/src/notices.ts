@@ -1,6 +1,6 @@
 /*
- * Events that are told also where the other log lines of a member are dropped: an upgrade of the format, which cannot be undone, and states
- * that may need an operator.
+ * Events that are told also where the other log lines of a member are dropped: an upgrade of the format, which cannot be undone, a write
+ * that is left out, and states that may need an operator.
  */
 import { longWaitText } from "@holdfast/member";
 import {
@@ -15,7 +15,7 @@ import {
 
 /** What to tell people if these are the facts of such a log line. */
 export function noticeOf(url: string, facts: object): string | undefined {
-  const { event, from, to, blocks, roomBlocks, err } = facts as Readonly<Record<string, unknown>>;
+  const { event, from, to, blocks, roomBlocks, err, detail } = facts as Readonly<Record<string, unknown>>;
   if (event === "quarantine.lasts")
     return (
       `${mibOf(blocks)} MiB of ${withoutSecrets(url)} are kept for members whose end is not confirmed, and ${mibOf(roomBlocks)} MiB are left for data: ` +
@@ -24,6 +24,8 @@ export function noticeOf(url: string, facts: object): string | undefined {
   if (event === "member.awaited") return awaitedText(url, facts);
   if (event === "member.left-journal")
     return `all acknowledged writes are durable, but some stay in a journal, and others may have to wait for them until there is room: ${err instanceof Error ? err.message : String(err)}`;
+  if (event === "journal.cut-off")
+    return `the last write of a dead member of ${withoutSecrets(url)} is not whole, and is left out. If a crash cut it off, it was never acknowledged; if the device damaged it, older values are back. It had ${String(detail)}`;
   if (event !== "volume.upgraded") return undefined;
   return `${url} was upgraded from format ${String(from)} to ${String(to)}: earlier releases cannot open it any more`;
 }

@@ -16,6 +16,7 @@ import {
   checkText,
   type FenceScope,
   integerIn,
+  invariant,
   type Logger,
   numberIn,
   objectWith,
@@ -27,6 +28,7 @@ import {
   signalWithin,
   SILENT_LOGGER,
   U64_MAX,
+  unlessAborted,
   visible,
 } from "@holdfast/environment";
 import { CACHE_BYTES_MIN } from "@holdfast/item-store";
@@ -47,6 +49,7 @@ import {
   ClosedError,
   type CloseOptions,
   completeTiming,
+  damageOfEvicted,
   type CreateDatasetOptions,
   type Dataset,
   type DatasetInfo,
@@ -530,12 +533,24 @@ export function openFencing(
   return join(url, options);
 }
 
+/** Like {@link openVolume}, but the server replays what is left of these journals. */
+export async function openGivingUp(
+  url: string,
+  options: OpenVolumeOptions & Pick<OpenMemberOptions, "givesUpJournals">,
+): Promise<{ readonly volume: Volume; readonly member: Member }> {
+  const opened: { member?: Member } = {};
+  const volume = await join(url, { ...options, onMember: (member) => (opened.member = member) });
+  invariant(opened.member !== undefined, "a volume that may be written has a member");
+  return { volume, member: opened.member };
+}
+
 /** Like {@link openVolume} with `readOnly`, but also while members run. It is for a command, which reads once. */
 export function openBesideMembers(url: string, options: OpenVolumeOptions): Promise<Volume> {
   return join(url, { ...options, isReadOnly: true, isBesideMembers: true });
 }
 
-interface JoinOptions extends OpenVolumeOptions, Pick<OpenMemberOptions, "fencesFirst"> {
+interface JoinOptions extends OpenVolumeOptions, Pick<OpenMemberOptions, "fencesFirst" | "givesUpJournals"> {
+  readonly onMember?: (member: Member) => void;
   readonly growsToBlocks?: bigint;
   readonly isBesideMembers?: boolean;
 }
@@ -569,6 +584,14 @@ interface OpeningLimit {
   readonly signal: AbortSignal;
 }
 
+/** Gives up the search at the limit. The opening then fails with its own error. */
+function damageWithin<T>({ signal }: OpeningLimit, search: Promise<T>): Promise<T | undefined> {
+  return unlessAborted(search, signal, () => signal.reason).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+    return undefined;
+  });
+}
+
 async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit): Promise<Volume> {
   const { listen = DEFAULT_LISTEN_ADDRESS, fsid, timing, votes, pollMaxUs, signal, onLost } = options;
   checkLive(signal, "opening the volume");
@@ -596,6 +619,14 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       const read = options.isBesideMembers === true ? openNewestCommit : openReadOnly;
       return new Volume(await read(superBlock, { device, clock: nodePorts.clock }), device);
     }
+    const { growsToBlocks, fencesFirst, givesUpJournals } = options;
+    // An opening that is bound to fail would use up a term and a spare, and leave a journal behind.
+    const knownDamage =
+      givesUpJournals === undefined
+        ? await damageWithin(limit, damageOfEvicted(superBlock, { device, clock: nodePorts.clock }))
+        : undefined;
+    if (knownDamage !== undefined && growsToBlocks === undefined && fencesFirst === undefined)
+      throw knownDamage;
     const transport = createNodeTransport({
       key: superBlock.key,
       keepsAlive: options.keepsAlive ?? true,
@@ -620,8 +651,10 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       storeLimits: { cacheBytes: options.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },
       name: options.name ?? defaultName(),
       lockLeaseMs: options.lockLeaseMs,
-      growsToBlocks: options.growsToBlocks,
-      fencesFirst: options.fencesFirst,
+      growsToBlocks,
+      fencesFirst,
+      givesUpJournals,
+      knownDamage,
       ...(listen === false ? {} : { listenAddress: listen }),
       ...(fsid === undefined ? {} : { expectedFsid: fsid }),
       ...(timing === undefined ? {} : { timing: completeTiming(timing) }),
@@ -630,6 +663,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       openTimeoutMs: Math.max(0, limit.untilMs - nodePorts.clock.now()),
       ...(onLost === undefined ? {} : { onLost }),
     });
+    options.onMember?.(member);
     return new Volume(member, device, startTelemetry?.(member));
   } catch (error) {
     await device.close();

@@ -54,6 +54,15 @@ test("a dry run lists the loss and changes nothing; the repair gives up exactly 
   expect(await place.succeed(["repair", url])).toContain("has nothing to repair");
 });
 
+test("the help gives the exit code of a read that meets damage, and the error names a command that lists the keys", async () => {
+  const url = await damagedVolume("help.hf");
+
+  const { code, stderr } = await place.run(["count", url]);
+
+  expect(await place.succeed(["--help"])).toContain(`other commands fail at damage with ${code}`);
+  expect(stderr).toContain('"holdfast repair --dry-run" lists what is lost');
+});
+
 test("V21: the changes since a snapshot have the deletion of a key that a repair gave up", async () => {
   await using volume = await openVolume(await damagedVolume("replicated.hf"));
   const items = await volume.dataset();

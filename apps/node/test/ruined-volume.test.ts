@@ -57,6 +57,27 @@ test("a write is refused with one command, which brings the volume back whole an
   expect(await expectWhole(url)).toBe(0n);
 });
 
+test("without room to join, a dry run lists damage, and a backup and an export skip it", async () => {
+  const url = await ruined("damaged.hf");
+  const bytes = await readFile(url);
+  const [key = "", value = ""] =
+    [...itemsAfter(1)].findLast(([, text]) => text !== undefined && text.length > 8) ?? [];
+  for (let at = bytes.indexOf(value); at >= 0; at = bytes.indexOf(value, at + 1)) bytes[at] = 0;
+  await writeFile(url, bytes);
+
+  const results = [
+    await place.run(["repair", url, "--dry-run"]),
+    await place.run(["backup", url, `${url}.backup`, "--skip-damage"]),
+    await place.run(["export", url, `${url}.jsonl`, "--skip-damage"]),
+  ];
+
+  expect(results).toMatchObject(
+    results.map(() => ({ code: 6, stdout: expect.stringMatching(/^(lost|skipped) +main/m) })),
+  );
+  expect(await readFile(`${url}.jsonl`, "utf8")).toContain('{"key":"last","value":"word"}');
+  expect(await readFile(`${url}.jsonl`, "utf8")).not.toContain(`{"key":${JSON.stringify(key)},`);
+});
+
 test("a refused renewal prints the command that brings it back whole", async () => {
   const url = await ruined("renewed.hf");
   const refused = errorOf(await place.run(["renew", url, "--json"]));

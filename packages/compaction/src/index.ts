@@ -55,6 +55,6 @@ export type { Group, Groups } from "./versions/groups.ts";
 export type { DatasetBases, VolumeBases } from "./versions/bases.ts";
 export { type JobPast, PILES_MAX, type PlannedPast, SPARE_IDS, planPast } from "./versions/job-past.ts";
 export { GROUP_OVERLAP_MAX, Upkeep, type UpkeepState } from "./versions/upkeep.ts";
-export { type Assessment, assessSegment, type Readers, segmentsOf } from "./damage/assess.ts";
+export { type Assessment, assessSegment, LOST_KEYS_MAX, type Readers, segmentsOf } from "./damage/assess.ts";
 export { planRepair } from "./damage/plan-repair.ts";
 export { runRepair } from "./damage/repair.ts";

@@ -2,7 +2,7 @@
  * The errors of an item store. After a "fenced" error or a failed journal write the store is unusable: every later call fails with the same
  * error.
  */
-import { firstCause, HoldfastError } from "@holdfast/environment";
+import { firstCause, HoldfastError, pathOperand, suggestedCommand } from "@holdfast/environment";
 import { lostItemsText, lostRowsOf } from "./damage/lost-items.ts";
 import { LIFETIME_BYTES } from "@holdfast/segment";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
@@ -149,8 +149,20 @@ export class JournalDamagedError extends HoldfastError<
   "ERR_HOLDFAST_JOURNAL_DAMAGED",
   { readonly epoch: bigint; readonly block: bigint }
 > {
-  constructor(what: string, epoch: bigint, block: bigint) {
-    super("ERR_HOLDFAST_JOURNAL_DAMAGED", "corruption", `the journal is damaged: ${what}`, { epoch, block });
+  /** The message without the remedy. */
+  readonly reason: string;
+
+  /** @param url - The volume, for the command that the message suggests. */
+  constructor(what: string, epoch: bigint, block: bigint, url: string = "URL") {
+    const reason = `the journal is damaged: ${what}`;
+    const command = suggestedCommand(["holdfast", "repair", pathOperand(url)]);
+    super(
+      "ERR_HOLDFAST_JOURNAL_DAMAGED",
+      "corruption",
+      `${reason}; run "${command}", which gives up the lost writes and lists them (with --dry-run it only lists them)`,
+      { epoch, block },
+    );
+    this.reason = reason;
   }
 }
 
@@ -163,7 +175,7 @@ export class ManifestDamagedError extends HoldfastError<
     super(
       "ERR_HOLDFAST_MANIFEST_DAMAGED",
       "corruption",
-      `the volume is damaged${damageText(options?.cause)}; "holdfast check" names the damaged keys, and "holdfast repair" gives them up`,
+      `the volume is damaged${damageText(options?.cause)}; "holdfast repair --dry-run" lists what is lost, and "holdfast repair" gives it up`,
       { version },
       options,
     );

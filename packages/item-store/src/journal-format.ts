@@ -244,6 +244,20 @@ export function visitItems(
   }
 }
 
+/** The keys of an entry that need not be valid, up to the first item that cannot be one. */
+export function plausibleKeysOf(half: Uint8Array, { header, itemsOffset }: FoundEntry): readonly Key[] {
+  const view = new DataView(half.buffer, half.byteOffset, half.byteLength);
+  const keys: Key[] = [];
+  for (let offset = itemsOffset; keys.length < header.itemCount;) {
+    const end = itemEndAt(view, offset, half.length);
+    // No key has the zone 0, and a wiped block has nothing else.
+    if (end === undefined || end > half.length || half[offset] === 0) break;
+    keys.push(Uint8Array.from(keyAt(half, offset, tailLengthOf(lengthsAt(view, offset)))));
+    offset = end;
+  }
+  return keys;
+}
+
 function lengthsAt(view: DataView, itemOffset: number): number {
   const lengths = view.getUint32(itemOffset + LENGTHS_OFFSET, true);
   return lengths === TOMBSTONE ? NO_VALUE : lengths;
@@ -259,7 +273,8 @@ function keyAt(half: Uint8Array, itemOffset: number, tailBytes: number): Key {
   return key;
 }
 
-function openEntry(
+/** The header of the entry at `offset`, if that entry is whole and belongs to this journal. */
+export function openEntry(
   half: Uint8Array,
   offset: number,
   owner: { readonly fsid: bigint; readonly rid: bigint },
@@ -279,14 +294,21 @@ function openEntry(
 function itemsFill(view: DataView, start: number, end: number, itemCount: number): boolean {
   let offset = start;
   for (let item = 0; item < itemCount; item += 1) {
-    if (offset + JOURNAL_ITEM_BYTES > end) return false;
-    const lengths = lengthsAt(view, offset);
-    const tailBytes = tailLengthOf(lengths);
-    if (valueLengthOf(lengths) > ITEM_VALUE_BYTES_MAX || tailBytes > KEY_TAIL_BYTES_MAX) return false;
-    if (tailBytes > 0 && view.getUint8(offset + KEY_BYTES - 1) !== LONG_KEY_MARK) return false;
-    offset += JOURNAL_ITEM_BYTES + tailBytes + Math.max(0, valueLengthOf(lengths));
+    const next = itemEndAt(view, offset, end);
+    if (next === undefined) return false;
+    offset = next;
   }
   return offset === end;
+}
+
+/** Undefined if no item can begin at `offset`. */
+function itemEndAt(view: DataView, offset: number, end: number): number | undefined {
+  if (offset + JOURNAL_ITEM_BYTES > end) return undefined;
+  const lengths = lengthsAt(view, offset);
+  const tailBytes = tailLengthOf(lengths);
+  if (valueLengthOf(lengths) > ITEM_VALUE_BYTES_MAX || tailBytes > KEY_TAIL_BYTES_MAX) return undefined;
+  if (tailBytes > 0 && view.getUint8(offset + KEY_BYTES - 1) !== LONG_KEY_MARK) return undefined;
+  return offset + JOURNAL_ITEM_BYTES + tailBytes + Math.max(0, valueLengthOf(lengths));
 }
 
 function findStray(

@@ -1,14 +1,16 @@
 /*
  * Recovers the acknowledged writes of a dead member: all items of its unrecorded epochs.
  *
- * These may include a group that was written but not acknowledged, which is harmless. A torn last entry is ignored. A missing epoch or
+ * These may include a group that was written but not acknowledged, which is harmless. A torn last entry is left out, and reported:
+ * it may as well be an acknowledged one that is damaged. A missing epoch or
  * entry whose existence later ones prove is an error: treating it as the end of the journal would silently lose acknowledged writes.
  */
 import { BLOCK_BYTES, type BlockDevice, MIB, blockOffset } from "@holdfast/environment";
 import type { Key } from "@holdfast/wire-format";
+import { readBrokenEntry } from "./damage/broken-entry.ts";
 import { JournalDamagedError } from "./errors.ts";
 import { ItemTable } from "./item-table.ts";
-import { JOURNAL_HALF_BLOCKS_MAX, type JournalHalf, type JournalRegion } from "./journal.ts";
+import { halfOfEpoch, JOURNAL_HALF_BLOCKS_MAX, type JournalHalf, type JournalRegion } from "./journal.ts";
 import { cutsOfEntry, type ParsedHalf, parseJournalHalf, visitItems } from "./journal-format.ts";
 
 /** Bytes of one read of a replay. */
@@ -31,6 +33,16 @@ export interface ReplayedJournal {
   readonly lastEpoch: bigint;
   /** The items, newest version of each key in each cut, ready to be written as segments in key order. */
   readonly table: ItemTable;
+  /** The entry behind the last valid one, if a trace of it is left: its first block, and the keys that can be read. */
+  readonly cutOff?: { readonly block: bigint; readonly keys: readonly Key[] } | undefined;
+}
+
+/** The place behind the valid entries of an epoch. */
+interface EpochEnd {
+  readonly half: JournalHalf;
+  readonly bytes: Uint8Array;
+  readonly epoch: bigint;
+  readonly endBlock: number;
 }
 
 /**
@@ -40,16 +52,43 @@ export interface ReplayedJournal {
  * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_READ` when the device cannot be read.
  */
 export async function replayJournal(replay: JournalReplay): Promise<ReplayedJournal> {
-  const unrecorded = await unrecordedHalves(replay);
-  return { lastEpoch: unrecorded.at(-1)?.parsed.epoch ?? replay.sinceEpoch, table: tableOf(unrecorded) };
+  const { unrecorded, others } = await openHalves(replay);
+  const lastEpoch = unrecorded.at(-1)?.parsed.epoch ?? replay.sinceEpoch;
+  const epoch = lastEpoch + 1n;
+  const next = others.filter(({ half }) => half === halfOfEpoch(replay.region, epoch));
+  const ends = [...unrecorded.slice(-1).map(endOf), ...next.map((half) => ({ ...half, epoch, endBlock: 0 }))];
+  return { lastEpoch, table: tableOf(unrecorded), cutOff: cutOffIn(replay, ends) };
 }
 
 /** Reads a journal, and builds no table. @throws as {@link replayJournal}. */
 export async function verifyJournal(replay: JournalReplay): Promise<void> {
-  await unrecordedHalves(replay);
+  await openHalves(replay);
 }
 
-async function unrecordedHalves(replay: JournalReplay): Promise<readonly OpenedHalf[]> {
+/** The first broken entry that stands at one of these ends. */
+export function cutOffIn({ fsid, rid }: JournalReplay, ends: readonly EpochEnd[]): ReplayedJournal["cutOff"] {
+  for (const { half, bytes, epoch, endBlock } of ends) {
+    const entry = readBrokenEntry(bytes.subarray(endBlock * BLOCK_BYTES), { fsid, rid, epoch });
+    if (entry !== undefined) return { block: half.start + BigInt(endBlock), keys: entry.keys };
+  }
+  return undefined;
+}
+
+/** The bytes of one half. */
+export async function readHalf(device: BlockDevice, half: JournalHalf): Promise<Uint8Array> {
+  if (half.lengthBlocks > JOURNAL_HALF_BLOCKS_MAX)
+    throw new RangeError(`half a journal has at most ${JOURNAL_HALF_BLOCKS_MAX} blocks`);
+  const bytes = new Uint8Array(half.lengthBlocks * BLOCK_BYTES);
+  for (let offset = 0; offset < bytes.length; offset += READ_BYTES) {
+    const into = bytes.subarray(offset, Math.min(bytes.length, offset + READ_BYTES));
+    await device.read(blockOffset(half.start) + BigInt(offset), into);
+  }
+  return bytes;
+}
+
+async function openHalves(
+  replay: JournalReplay,
+): Promise<Readonly<Record<"unrecorded" | "others", readonly OpenedHalf[]>>> {
   const { region, sinceEpoch } = replay;
   const halves = await Promise.all([openHalf(replay, region.first), openHalf(replay, region.second)]);
   const unrecorded = halves
@@ -58,10 +97,29 @@ async function unrecordedHalves(replay: JournalReplay): Promise<readonly OpenedH
   let lastEpoch = sinceEpoch;
   for (const { half, parsed } of unrecorded) {
     if (parsed.epoch !== lastEpoch + 1n)
-      throw new JournalDamagedError(`epoch ${lastEpoch + 1n} is missing`, parsed.epoch, half.start);
+      throw new JournalDamagedError(
+        `epoch ${lastEpoch + 1n} is missing`,
+        parsed.epoch,
+        half.start,
+        replay.device.url,
+      );
     lastEpoch = parsed.epoch;
   }
-  return unrecorded;
+  const [older, newer] = unrecorded;
+  if (older !== undefined && newer !== undefined && cutOffIn(replay, [endOf(older)]) !== undefined) {
+    // The first read may have raced the write of that entry. This one follows the start of the next epoch, so it cannot.
+    const again = await openHalf(replay, older.half);
+    const { epoch } = older.parsed;
+    const block = again.parsed.epoch === epoch ? cutOffIn(replay, [endOf(again)])?.block : undefined;
+    const what = `the last entry of epoch ${epoch} is not valid, but the next epoch has begun`;
+    if (block !== undefined) throw new JournalDamagedError(what, epoch, block, replay.device.url);
+    if (again.parsed.epoch === epoch) unrecorded[0] = again;
+  }
+  return { unrecorded, others: halves.filter(({ parsed }) => parsed.epoch <= sinceEpoch) };
+}
+
+function endOf({ half, bytes, parsed }: OpenedHalf): EpochEnd {
+  return { half, bytes, epoch: parsed.epoch, endBlock: parsed.usedBlocks };
 }
 
 function tableOf(halves: readonly OpenedHalf[]): ItemTable {
@@ -84,26 +142,21 @@ interface OpenedHalf {
 }
 
 async function openHalf(replay: JournalReplay, half: JournalHalf): Promise<OpenedHalf> {
-  if (half.lengthBlocks > JOURNAL_HALF_BLOCKS_MAX)
-    throw new RangeError(`half a journal has at most ${JOURNAL_HALF_BLOCKS_MAX} blocks`);
-  const bytes = new Uint8Array(half.lengthBlocks * BLOCK_BYTES);
-  for (let offset = 0; offset < bytes.length; offset += READ_BYTES) {
-    const into = bytes.subarray(offset, Math.min(bytes.length, offset + READ_BYTES));
-    await replay.device.read(blockOffset(half.start) + BigInt(offset), into);
-  }
+  const bytes = await readHalf(replay.device, half);
   const parsed = parseJournalHalf(bytes, replay, replay.sinceEpoch);
   if (parsed.strayBlock !== undefined) {
     throw new JournalDamagedError(
       `an entry at block ${parsed.usedBlocks} of a half is not valid, but one behind it is`,
       parsed.epoch,
       half.start + BigInt(parsed.usedBlocks),
+      replay.device.url,
     );
   }
   return { half, bytes, parsed };
 }
 
 /** Newest `seq` wins; of equal ones, which have the same lock grant, the later. Rows with cuts have only the order of the journal. */
-function putNewest(table: ItemTable, key: Key, seq: bigint, value: Uint8Array | undefined): void {
+export function putNewest(table: ItemTable, key: Key, seq: bigint, value: Uint8Array | undefined): void {
   const row = table.find(key);
   if (row < 0 || table.cut > 0 || table.seqAt(row) <= seq) table.put(key, seq, value);
 }

@@ -5,6 +5,7 @@
  * there is no spare. If no term is left either, it renews the terms first.
  */
 import { type Processes, type Random, sleep } from "@holdfast/environment";
+import { JournalDamagedError } from "@holdfast/item-store";
 import { TermsExhaustedError } from "@holdfast/quorum";
 import { NoSpareError } from "@holdfast/server";
 import {
@@ -67,7 +68,7 @@ export interface EndsReport {
   /** Those of the choice that turned out to be alive. */
   readonly living: readonly UnconfirmedProcess[];
   /** Why the volume still admits no member; undefined if this process has joined and left. */
-  readonly shortage: NoSpaceError | undefined;
+  readonly shortage: NoSpaceError | JournalDamagedError | undefined;
 }
 
 /** Requests that are under way at a time, so that they share commits and the wait for leases. */
@@ -101,8 +102,8 @@ export function chosenOf(
 export async function confirmEnds(options: ConfirmEndsOptions): Promise<EndsReport> {
   const { processes, hasVoters } = await unconfirmedEnds(options);
   const fences = new Fences(options, chosenOf(processes, options.choice));
-  const open = (): Promise<NoSpaceError | undefined> => fences.send(hasVoters ? {} : { votes: 1 });
-  let shortage: NoSpaceError | undefined;
+  const open = (): Promise<EndsReport["shortage"]> => fences.send(hasVoters ? {} : { votes: 1 });
+  let shortage: EndsReport["shortage"];
   try {
     shortage = await open();
   } catch (error) {
@@ -134,15 +135,20 @@ class Fences {
     return new Set(this.#asked.filter(({ isVoting }) => !isVoting).map(({ rid }) => rid));
   }
 
-  /** Sends the requests, joins, and leaves. Resolves with the error if there is no room to join. */
-  async send(votes: Pick<OpenMemberOptions, "votes">): Promise<NoSpaceError | undefined> {
+  /** Sends the requests, joins, and leaves. Resolves with the error if there is no room to join, or a journal needs a repair first. */
+  async send(votes: Pick<OpenMemberOptions, "votes">): Promise<EndsReport["shortage"]> {
     const { open, operator, signal } = this.#options;
-    const fencesFirst: FirstFences = { fenced: this.fenced, ask: (request) => this.#askFirst(request) };
+    let hasAsked = false;
+    const ask: FirstFences["ask"] = async (request) => {
+      await this.#askFirst(request);
+      hasAsked = true;
+    };
+    const fencesFirst: FirstFences = { fenced: this.fenced, ask };
     let member: Pick<Member, "fence" | "close">;
     try {
       member = await open({ ...votes, fencesFirst });
     } catch (error) {
-      if (error instanceof NoSpaceError) return error;
+      if (error instanceof NoSpaceError || (error instanceof JournalDamagedError && hasAsked)) return error;
       throw error;
     }
     try {

@@ -220,3 +220,7 @@ export type * from "./receiving/types.ts";
 export { EndedMembers } from "./draining/ended-members.ts";
 export type { DamageStatus, DatasetLoss, SegmentLoss } from "@holdfast/volume";
 export type { SkippedDamage } from "./backup/backup-types.ts";
+export type { DamageCalls } from "./resting/damage-at-rest.ts";
+export { damageOfEvicted, type JournalLoss, journalLosses } from "./resting/damaged-journals.ts";
+export { PRESENT } from "./resting/past-at-rest.ts";
+export { openSalvaged } from "./resting/read-only-member.ts";

@@ -94,6 +94,8 @@ import {
   newerFormatError,
   readNewestHints,
   readSuper,
+  DamageCommand,
+  JournalRequest,
   VolumeState,
 } from "@holdfast/volume";
 import { Draining } from "./draining/draining.ts";
@@ -151,8 +153,9 @@ export async function openParts(options: OpenMemberOptions, timing: MemberTiming
   }
 }
 
-function rescueOf({ growsToBlocks, fencesFirst }: OpenMemberOptions): Rescue | undefined {
-  if (growsToBlocks === undefined && fencesFirst === undefined) return undefined;
+function rescueOf({ growsToBlocks, fencesFirst, givesUpJournals }: OpenMemberOptions): Rescue | undefined {
+  if (growsToBlocks === undefined && fencesFirst === undefined && givesUpJournals === undefined)
+    return undefined;
   return { fenced: fencesFirst?.fenced ?? new Set(), growsToBlocks };
 }
 
@@ -559,7 +562,7 @@ export class MemberParts {
   }
 
   #makeLink(timing: MemberTiming): ServerLink {
-    const { name = "", machineId, clock, device, growsToBlocks, fencesFirst } = this.#options;
+    const { name = "", machineId, clock, device } = this.#options;
     return new ServerLink(
       {
         superBlock: this.superBlock,
@@ -575,8 +578,7 @@ export class MemberParts {
         },
         timing,
         url: device.url,
-        beforeJoin:
-          growsToBlocks === undefined ? fencesFirst?.ask : (ask) => this.growth.request(growsToBlocks, ask),
+        beforeJoin: rescueOf(this.#options) && ((ask) => this.#rescue(ask)),
         findServer: (term) => this.#findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region: this.#region, rid: this.rid }, term),
         findBeacon: (id) => findBeacon(this.#region, device, id),
@@ -610,6 +612,16 @@ export class MemberParts {
         transport: this.#transportToServers(),
       },
     );
+  }
+
+  /** The requests of an operator who mends the volume. */
+  async #rescue(ask: (command: number, body: Uint8Array) => Promise<Uint8Array>): Promise<void> {
+    const { growsToBlocks, fencesFirst, givesUpJournals = [], knownDamage } = this.#options;
+    for (const request of givesUpJournals)
+      await ask(DamageCommand.giveUpJournal, JournalRequest.encode(request));
+    if (growsToBlocks === undefined) await fencesFirst?.ask(ask);
+    else await this.growth.request(growsToBlocks, ask);
+    if (knownDamage !== undefined) throw knownDamage;
   }
 
   /** Reaches this process's own server in memory, and any other server by its socket or its address. */
@@ -745,7 +757,8 @@ export class MemberParts {
     this.#objects?.fail(error);
     this.worker.cancel();
     // A process that was refused holds nothing. Its server resigns, or each refusal would leave a grant in quarantine.
-    const isRefused = !this.link.hasJoined && error instanceof NoSpaceError;
+    const isRefused =
+      !this.link.hasJoined && (error instanceof NoSpaceError || error === this.#options.knownDamage);
     const stopped = (isRefused ? this.reign?.resign() : this.reign?.stop())?.catch((cause: unknown) =>
       log.error({ event: "server.stop-failed", rid: this.rid, err: cause }, "the server did not stop"),
     );

@@ -23,6 +23,7 @@ import { checkLockLease } from "@holdfast/lock-client";
 import {
   type AnyChange,
   type BatchChanges,
+  type JournalDamagedError,
   Catalog,
   type CreateDatasetOptions,
   type Dataset,
@@ -64,6 +65,7 @@ import {
   VolumeStatfs,
   FenceReply,
   FenceRequest,
+  type JournalRequest,
   Refusal,
   StatusReply,
   TuneOperation,
@@ -131,6 +133,10 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly growsToBlocks?: bigint | undefined;
   /** Fences members before joining, for the same reason; see `confirmEnds`. */
   readonly fencesFirst?: FirstFences | undefined;
+  /** Accepts the loss of these journals before joining, since a server that replays one without that ends. */
+  readonly givesUpJournals?: readonly JournalRequest[] | undefined;
+  /** Ends the opening with this error after the growth and the fences, instead of joining. */
+  readonly knownDamage?: JournalDamagedError | undefined;
   readonly storeLimits?: Omit<ItemStoreOptions, "journal">;
   readonly objectLimits?: Partial<ObjectLimits>;
   readonly receiveLimits?: Partial<ReceiveLimits>;
@@ -178,8 +184,11 @@ export class Member {
   readonly receiving: Receiving;
   /** The figures behind a status page. */
   readonly monitoring: Pick<Monitoring, "meter" | "servers" | "activity" | "inventory">;
-  /** The steps of a repair of segments. */
-  readonly damage: Pick<DamageLink, "reportAt" | "segmentsAt" | "isInSegment" | "examine" | "repair">;
+  /** The steps of a repair. */
+  readonly damage: Pick<
+    DamageLink,
+    "reportAt" | "segmentsAt" | "isInSegment" | "examine" | "repair" | "giveUpJournal"
+  >;
   readonly #parts: MemberParts;
   readonly #catalog: Catalog;
   readonly #space: SpaceReader;

@@ -42,3 +42,5 @@ export { SnapshotService } from "./snapshots/snapshot-service.ts";
 export * from "./space/space-service.ts";
 export * from "./space/space-use.ts";
 export * from "./status.ts";
+export { describeLoss } from "./damage/describe-loss.ts";
+export { KnownBases } from "./manifest/known-bases.ts";

@@ -1,4 +1,4 @@
-/* The messages about damaged segments and objects (docs/protocols/damage.md). Each request may be repeated at any server. */
+/* The messages about damaged segments, objects and journals (docs/protocols/damage.md). Each request may be repeated at any server. */
 import {
   DATASET_NAME_LENGTH_MAX,
   type LostItems,
@@ -20,7 +20,13 @@ import {
 } from "@holdfast/wire-format";
 
 /** Their numbers. */
-export const DamageCommand = { report: 190, examine: 191, repair: 192, reportObject: 193 } as const;
+export const DamageCommand = {
+  report: 190,
+  examine: 191,
+  repair: 192,
+  reportObject: 193,
+  giveUpJournal: 194,
+} as const;
 
 /** Names a segment. */
 export interface DamageRequest {
@@ -54,7 +60,7 @@ export const DamagedObjectReport: MessageCodec<DamagedObjectReport> = message("D
 });
 
 /** What one damaged place has cost a dataset and its snapshots. */
-export interface DatasetLoss extends LostItems {
+export interface DatasetLoss extends Omit<LostItems, "isWholeRange"> {
   /** Its name. */
   readonly dataset: string;
   /** False if the dataset itself has newer values of these keys. */
@@ -108,6 +114,33 @@ export const RepairReply: MessageCodec<RepairReply> = message("RepairReply", {
   problem: optional(string(512)),
 });
 
+/** Lets a server replay what is left of a damaged journal. The asker need not be a member. */
+export interface JournalRequest {
+  readonly rid: bigint;
+  /** The mark of the loss that was listed. No other loss is accepted. */
+  readonly mark: number;
+}
+
+/** Codec of that request. */
+export const JournalRequest: MessageCodec<JournalRequest> = message("JournalRequest", {
+  rid: uint64,
+  mark: uint53,
+});
+
+/** The state of the journal's member. */
+export interface JournalReply {
+  /** False once its journal is replayed. */
+  readonly isRecorded: boolean;
+  /** True if it runs. Nothing is given up then. */
+  readonly isConnected: boolean;
+}
+
+/** Codec of that answer. */
+export const JournalReply: MessageCodec<JournalReply> = message("JournalReply", {
+  isRecorded: bool,
+  isConnected: bool,
+});
+
 /** Sentences of a status. */
 export const DAMAGE_MESSAGES_MAX = 16;
 
@@ -138,4 +171,6 @@ export const DAMAGE_MESSAGE_FORMATS: readonly MessageCodec<unknown>[] = [
   DamagedObjectReport,
   SegmentLoss,
   RepairReply,
+  JournalRequest,
+  JournalReply,
 ];

@@ -60,6 +60,8 @@ export {
   DamageRequest,
   type DamageStatus,
   type DatasetLoss,
+  JournalReply,
+  JournalRequest,
   RepairReply,
   SegmentLoss,
 } from "./damage-messages.ts";

@@ -72,4 +72,26 @@ export const DAMAGE_MUTATIONS: readonly Mutation[] = [
     omission: "watchers go on after a repair as if nothing had changed",
     edits: [{ file: SERVICE, text: "await endLogging(trees, dataset)", replacement: "void dataset" }],
   },
+  {
+    rule: "journal-repair-deletes",
+    omission: "the repair of a journal only drops the lost entries",
+    edits: [
+      {
+        file: "packages/item-store/src/damage/salvage-journal.ts",
+        text: "table.put(key, row < 0 ? 0n : table.seqAt(row), undefined)",
+        replacement: "table.find(key)",
+      },
+    ],
+  },
+  {
+    rule: "journal-repair-as-listed",
+    omission: "a server gives up whatever a journal has lost, once any loss is accepted",
+    edits: [
+      {
+        file: "packages/server/src/membership/evictions.ts",
+        text: "salvaged.mark === this.#accepted.get(rid)",
+        replacement: "true",
+      },
+    ],
+  },
 ];

@@ -74,7 +74,8 @@ First steps:
 
 Data goes to standard output, everything else to standard error. Exit codes: 0 done, 1 failure, 2 mistake in the call,
 3 no such key, dataset, snapshot, object or member, 4 no server in time, 5 evicted,
-6 damage found, 7 condition not met, 130 SIGINT, 143 SIGTERM.`;
+6 check, repair or --skip-damage reports damage (other commands fail at damage with 1),
+7 condition not met, 130 SIGINT, 143 SIGTERM.`;
 
 // Loaded on demand: help and mistakes need none of them.
 const volumeCommands = (): Promise<typeof import("./commands/volume.ts")> => import("./commands/volume.ts");

@@ -95,12 +95,13 @@ export function withRunningMember<T>(
 /** Like {@link withAccess}, for work that needs a membership of its own, also beside a running member. */
 export function withOwnVolume<T>(
   url: string,
-  options: ReachOptions,
+  options: ReachOptions & { readonly open?: (url: string, options: OpenVolumeOptions) => Promise<Volume> },
   use: (volume: Volume, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
   return withEnding(async (ending) => {
     const found = await superForCommand(url, options);
-    const volume = await joinVolume(url, found, { ...options, purpose: "any" }, ending);
+    const open = options.open ?? (await import("../open-volume.ts")).openVolume;
+    const volume = await joinWith(open, { ...options, purpose: "any", url, found }, ending);
     const access = new PatientAccess(new VolumeAccess(volume), options.waitMs, ending, voiceOf(url, options));
     return await useAndLeave(access, options.isJson, () =>
       access.whileServed((signal) => use(volume, signal)),

@@ -9,13 +9,13 @@ import {
   HoldfastError,
   strictOptionsOf,
 } from "@holdfast/environment";
-import type { DatasetLoss, Member } from "@holdfast/member";
+import type { DamageCalls, DatasetLoss, Member } from "@holdfast/member";
 import { ObjectDamagedError } from "@holdfast/object-store";
 import type { RepairOptions, RepairReport } from "./repair-types.ts";
 
 /** The volume to repair. */
 export interface RepairParts {
-  readonly member: Member;
+  readonly member: Pick<Member, "dataset" | "objects"> & { readonly damage: DamageCalls };
   readonly check: (options: CheckOptions) => Promise<CheckReport>;
 }
 
@@ -58,10 +58,10 @@ class Repair {
   readonly items: DatasetLoss[] = [];
   readonly removed: DamagedObject[] = [];
   readonly remaining: Finding[] = [];
-  readonly #member: Member;
+  readonly #member: RepairParts["member"];
   readonly #isDry: boolean;
 
-  constructor(member: Member, isDry: boolean) {
+  constructor(member: RepairParts["member"], isDry: boolean) {
     this.#member = member;
     this.#isDry = isDry;
   }

@@ -5,7 +5,7 @@
  * one more condition here: a second read must fail at the same place.
  */
 import { hexId, HoldfastError } from "@holdfast/environment";
-import { verifyJournal } from "@holdfast/item-store";
+import { JournalDamagedError, verifyJournal } from "@holdfast/item-store";
 import { MemberRecord } from "@holdfast/volume";
 import { equalBytes } from "@holdfast/wire-format";
 import { memberItem } from "../audit/tree-items.ts";
@@ -48,8 +48,8 @@ export async function checkJournals(
       severity: "damage",
       part: "journal",
       block: blockOf(first),
-      message: `the latest writes of member ${hexId(rid)} (${record.name}) cannot be replayed: ${first.message}`,
-      remedy: `if that member still runs, close it in order, which saves them from its memory; otherwise ${RESTORE}`,
+      message: `the latest writes of member ${hexId(rid)} (${record.name}) cannot be replayed: ${first instanceof JournalDamagedError ? first.reason : first.message}`,
+      remedy: `if that member still runs, close it in order, which saves them from its memory; otherwise "holdfast repair" gives up the lost writes, or ${RESTORE}`,
     });
   }
 }

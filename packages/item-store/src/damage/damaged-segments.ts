@@ -4,6 +4,7 @@
  * V15: it may if the keys of all lost rows are known, and each one that it asks for has a newer row in its own sources. The rule holds
  * whether the block is damaged or was given to something else, so nothing here needs the server.
  */
+import { LOST_KEYS_MAX } from "@holdfast/compaction";
 import { type BlockDevice, DeviceError } from "@holdfast/environment";
 import {
   type Gap,
@@ -33,6 +34,8 @@ export interface DamagedRead {
   readonly ref: SegmentRef;
   readonly range: KeyRange;
   readonly witnessesIn: (range: KeyRange) => readonly Witness[];
+  /** The other sources of a read that skips damage. Their rows with lost keys are left out, and so must be listed. */
+  readonly olderIn?: (range: KeyRange) => readonly Pick<Witness, "open">[];
   readonly skips?: Skips | undefined;
 }
 
@@ -102,21 +105,26 @@ export class DamagedSegments {
     const gap = gapOf(salvage, number);
     if (gap === undefined) throw error;
     const { witnessed, replaced } = await hearWitnesses(salvage, read, isSkipped || salvage.hasDigest);
-    const lost = salvage.identify(witnessed);
+    const older = isSkipped ? await olderKeys(salvage, read) : [];
+    const lost = salvage.identify([...witnessed, ...older]);
     const unreplaced = lost.known.filter((key) => isIn(gap.range, key) && !replaced.has(key.join()));
     const isHarmless =
       compareBytes(range.start, range.end) === 0
         ? !lost.mayInclude(range.start) || replaced.has(range.start.join())
         : lost.unknownCount === 0 && !unreplaced.some((key) => isIn(range, key));
     if (isHarmless) return gap;
-    const keys = isSkipped ? unreplaced.filter((key) => isIn(range, key)) : unreplaced;
-    const items = lostItemsOf(range.start, { keys, unknownCount: lost.unknownCount, bounds: gap.bounds });
+    const itemsOf = (keys: readonly Key[]): LostItems =>
+      lostItemsOf(range.start, { keys, unknownCount: lost.unknownCount, bounds: gap.bounds });
     if (isSkipped) {
       const hides = (key: Key): boolean =>
         isIn(gap.range, key) && lost.mayInclude(key) && !replaced.has(key.join());
+      const hidden = new Map([...unreplaced, ...older].map((key) => [key.join(), key]));
+      const keys = [...hidden.values()].filter((key) => isIn(range, key) && hides(key)).sort(compareBytes);
+      const items = { ...itemsOf(keys), ...(older.length > LOST_KEYS_MAX && { isWholeRange: true }) };
       skips?.skip(gap, { items, hides });
       return gap;
     }
+    const items = itemsOf(unreplaced);
     // Other reads keep the error of the device, which says more.
     if (error instanceof DeviceError && skips === undefined) throw error;
     throw withLostRows(staleOf(ref, error), { salvage, items });
@@ -182,6 +190,21 @@ async function hearWitnesses(
       if (!isBadRead(error)) throw error;
     }
   return { witnessed, replaced };
+}
+
+/** V17: the distinct keys of other rows that a lost one may have replaced; one more than the limit if there are more. */
+async function olderKeys(salvage: Salvage, { olderIn }: DamagedRead): Promise<readonly Key[]> {
+  const keys = new Map<string, Key>();
+  for (const { open } of salvage.gaps.flatMap(({ range }) => olderIn?.(range) ?? []))
+    try {
+      const rows = positioned(await open());
+      while (keys.size <= LOST_KEYS_MAX && (rows.nextSync() ?? (await rows.next())))
+        if (salvage.mayHaveLost(rows.key)) keys.set(rows.key.join(), Uint8Array.from(rows.key));
+    } catch (error) {
+      // The read lists that segment when it gets there.
+      if (!isBadRead(error)) throw error;
+    }
+  return [...keys.values()];
 }
 
 function staleOf({ id, extent }: SegmentRef, error: unknown): StaleSegmentError {

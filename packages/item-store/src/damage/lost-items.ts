@@ -8,6 +8,8 @@ export interface LostItems {
   readonly keys: readonly Uint8Array[];
   /** At most so many further items or deletions are lost, whose keys are not known. */
   readonly unknownCount: number;
+  /** True if there were too many to list: any key of the range may be left out. */
+  readonly isWholeRange?: boolean;
   /** No key below `from` or above `to` is concerned. Absent: up to that end of the dataset. */
   readonly from?: Uint8Array | undefined;
   readonly to?: Uint8Array | undefined;
@@ -39,8 +41,9 @@ export function lostRowsOf(error: unknown): LostRows | undefined {
 }
 
 /** `the keys "a", "b" and up to 3 unknown keys from "a" to "f"`. */
-export function lostItemsText({ keys, unknownCount, from, to }: LostItems): string {
+export function lostItemsText({ keys, unknownCount, from, to, isWholeRange }: LostItems): string {
   const range = `from ${from === undefined ? "the first" : shortKey(from)} to ${to === undefined ? "the last" : shortKey(to)}`;
+  if (isWholeRange === true) return `any key ${range}`;
   const more = keys.length > NAMED_KEYS_MAX ? ` and ${keys.length - NAMED_KEYS_MAX} more ${range}` : "";
   const named = `the key${keys.length === 1 ? "" : "s"} ${keys.slice(0, NAMED_KEYS_MAX).map(shortKey).join(", ")}${more}`;
   const unknown = `up to ${unknownCount} unknown key${unknownCount === 1 ? "" : "s"} ${range}`;

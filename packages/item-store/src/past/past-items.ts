@@ -127,7 +127,14 @@ export class PastItems {
           replaces: (position) => cutAt(other, position) < to,
         }));
     };
-    const pass = this.#readers.damage.passFor({ ref, range, witnessesIn, skips });
+    const olderIn = (gap: KeyRange): readonly Pick<Witness, "open">[] => {
+      const sources = runsOf(view, { range: gap, to }).flatMap((run) => Array.from(run));
+      const first = ref.level === ASIDE_LEVEL ? 0 : sources.findIndex(({ id }) => id === ref.id);
+      return sources
+        .filter((other, at) => at >= first && other.id !== ref.id && mayHaveRowsIn(other, { from: 0, to }))
+        .map((other) => ({ open: () => this.#readers.readableRows(other, gap) }));
+    };
+    const pass = this.#readers.damage.passFor({ ref, range, witnessesIn, olderIn, skips });
     return async (number, error) => {
       // V12: the index may show that the block has no row for this walk.
       if (number === undefined || (await this.#open(ref)).blocksIn(range, from, to).includes(number))

@@ -5,6 +5,7 @@
 import { BLOCK_BYTES, hexId, SILENT_LOGGER } from "@holdfast/environment";
 import type { Dataset } from "@holdfast/item-store";
 import type { ObjectKeep } from "../objects/object-keep.ts";
+import { PRESENT } from "../resting/past-at-rest.ts";
 import type { MemberCalls } from "../resting/read-only-member.ts";
 import type { BackupOptions } from "./backup-types.ts";
 import type { FixedDataset, VolumeContent } from "./volume-moment.ts";
@@ -58,11 +59,14 @@ async function contentOf(
   return { datasets, stores: await objects.listUnchanging(signal), keep };
 }
 
-/** The changes from nothing to the present are the items. Their size is unknown, so progress has no total. */
+/** The changes from nothing to the present are the items. Their size is unknown, so progress has no total. Only a salvaged volume can skip damage. */
 function asChanges(dataset: Dataset): FixedDataset["dataset"] {
   return {
     info: (options) => dataset.info(options),
-    changePages: ({ signal }) => dataset.pages({ signal }),
+    changePages: ({ signal, onDamage }) =>
+      onDamage === undefined
+        ? dataset.pages({ signal })
+        : dataset.changePages({ to: PRESENT, onDamage, signal }),
     estimateChanges: () => Promise.resolve({ itemCount: 0, sizeBytes: 0 }),
   };
 }

@@ -6,6 +6,8 @@ import {
   DamageCommand,
   DamagedObjectReport,
   DamageRequest,
+  JournalReply,
+  JournalRequest,
   RepairReply,
   SegmentLoss,
   SpacePart,
@@ -69,15 +71,12 @@ export class DamageLink {
 
   /** For each block, the segment of a dataset or a snapshot that has it. */
   async segmentsAt(blocks: readonly number[]): Promise<readonly (bigint | undefined)[]> {
-    const segments = segmentsOf(await this.newestView());
-    return blocks.map((block) => segments.find((ref) => hasBlock(ref, block))?.id);
+    return segmentsWith(await this.newestView(), blocks);
   }
 
   /** True if any segment has this block, also one of an unfinished receive. */
   async isInSegment(block: number): Promise<boolean> {
-    const view = await this.newestView();
-    const staged = [...view.staged.values()].flatMap((run) => run.slice(0));
-    return [...segmentsOf(view), ...staged].some((ref) => hasBlock(ref, block));
+    return isInAnySegment(await this.newestView(), block);
   }
 
   /** What a repair of a segment would give up; undefined if it is sound or gone. */
@@ -107,6 +106,24 @@ export class DamageLink {
     await this.#manifest.refresh();
     return problem;
   }
+
+  /** Accepts the loss of a journal, and tells whether its replay is still to come. */
+  async giveUpJournal(request: JournalRequest, signal?: AbortSignal): Promise<JournalReply> {
+    const body = JournalRequest.encode(request);
+    return JournalReply.decode(await this.#link.request(DamageCommand.giveUpJournal, body, signal));
+  }
+}
+
+/** See {@link DamageLink.segmentsAt}. */
+export function segmentsWith(view: ManifestView, blocks: readonly number[]): readonly (bigint | undefined)[] {
+  const segments = segmentsOf(view);
+  return blocks.map((block) => segments.find((ref) => hasBlock(ref, block))?.id);
+}
+
+/** See {@link DamageLink.isInSegment}. */
+export function isInAnySegment(view: ManifestView, block: number): boolean {
+  const staged = [...view.staged.values()].flatMap((run) => run.slice(0));
+  return [...segmentsOf(view), ...staged].some((ref) => hasBlock(ref, block));
 }
 
 /** True if a block of the device lies in this segment. */

@@ -11,7 +11,7 @@ import {
   deviceWith,
   invariant,
 } from "@holdfast/environment";
-import { replayJournal, type StoreSpace, writeSegments } from "@holdfast/item-store";
+import { type replayJournal, type StoreSpace, writeSegments } from "@holdfast/item-store";
 import { type MemberRecord, segmentsOfReplay } from "@holdfast/volume";
 
 /** A device and a manifest of it. */
@@ -25,6 +25,8 @@ export interface MemoryReplay extends StoredItems {
   readonly fsid: bigint;
   readonly clock: Clock;
   readonly members: ReadonlyMap<bigint, MemberRecord>;
+  /** Reads one journal. */
+  readonly read: typeof replayJournal;
 }
 
 /** No two journals have unrecorded writes to one key (G2), so their order does not matter. @throws {@link JournalDamagedError} */
@@ -34,12 +36,13 @@ export async function replayInMemory({
   fsid,
   clock,
   members,
+  read,
 }: MemoryReplay): Promise<StoredItems> {
   if (members.size === 0) return { device: stored, view: recorded };
   const { device, space } = withMemoryBehind(stored);
   let view = recorded;
   for (const [rid, { number, journal, journalEpoch }] of members) {
-    const { table } = await replayJournal({ device, fsid, rid, region: journal, sinceEpoch: journalEpoch });
+    const { table } = await read({ device, fsid, rid, region: journal, sinceEpoch: journalEpoch });
     let id = segmentsOfReplay(number);
     const nextSegmentId = (): bigint => (id += 1n);
     for (const ref of await writeSegments(table, {

@@ -43,3 +43,18 @@ export function pastAtRest(
     restore: refuseWrite,
   };
 }
+
+/** The name under which a salvaged volume shows all that a dataset has. No list of snapshots has it. */
+export const PRESENT = "present-7c41e09a5d2b86f3";
+
+/** These ports with the snapshot {@link PRESENT}. It never changes, because the reader keeps to one commit. */
+export function withPresent(ports: PastPorts, confirm: () => Promise<void>): PastPorts {
+  return {
+    ...ports,
+    async open(wanted) {
+      if (wanted.name !== PRESENT) return await ports.open(wanted);
+      await confirm();
+      return { guid: PRESENT, cut: Infinity, manifestVersion: 0n };
+    },
+  };
+}

@@ -11,6 +11,7 @@ import { LIST_LOCKS_OPTIONS } from "@holdfast/lock-client";
 import { ClosedError, type SuperBlock } from "@holdfast/volume";
 import { loadBackup } from "../backup/load-backup.ts";
 import type { Member } from "../member.ts";
+import { damageAtRest, type DamageCalls } from "./damage-at-rest.ts";
 import type { ObjectsAtRest } from "./objects-at-rest.ts";
 import { refuseWrite } from "./store-at-rest.ts";
 import { type RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
@@ -72,7 +73,23 @@ export async function openNewestCommit(
   superBlock: SuperBlock,
   ports: RestingPorts,
 ): Promise<MemberCalls & Pick<Member, "backup">> {
-  const volume = await VolumeAtRest.ofNewestCommit(superBlock, ports);
+  return withBackups(await VolumeAtRest.ofNewestCommit(superBlock, ports), superBlock, ports);
+}
+
+/** The same for {@link VolumeAtRest.salvage}: its backups can skip damage, and it lists what a repair would give up. */
+export async function openSalvaged(
+  superBlock: SuperBlock,
+  ports: RestingPorts,
+): Promise<MemberCalls & Pick<Member, "backup"> & { readonly damage: DamageCalls }> {
+  const volume = await VolumeAtRest.salvage(superBlock, ports);
+  return { ...withBackups(volume, superBlock, ports), damage: damageAtRest(volume, superBlock.fsid, ports) };
+}
+
+function withBackups(
+  volume: VolumeAtRest,
+  superBlock: SuperBlock,
+  ports: RestingPorts,
+): MemberCalls & Pick<Member, "backup"> {
   const { calls: reader, objects } = readOnlyMember(volume, superBlock, ports);
   return {
     ...reader,

@@ -13,6 +13,8 @@ import { ManifestMirror } from "@holdfast/compaction";
 import { type BlockDevice, blockOffset, checkLive, type Clock, HoldfastError } from "@holdfast/environment";
 import {
   ItemsAtRest,
+  replayJournal,
+  salvageJournal,
   Catalog,
   type Dataset,
   type DatasetInfo,
@@ -51,8 +53,8 @@ import {
 import { accountFor, volumeStatusOf, VolumeTrees } from "@holdfast/server";
 import { type SpaceOptions, spaceOptionsOf } from "../client/space-reader.ts";
 import { directoryAtRest } from "./directory-at-rest.ts";
-import { replayInMemory } from "./memory-replay.ts";
-import { pastAtRest } from "./past-at-rest.ts";
+import { replayInMemory, type StoredItems } from "./memory-replay.ts";
+import { pastAtRest, withPresent } from "./past-at-rest.ts";
 import { StoreAtRest } from "./store-at-rest.ts";
 
 export { ReadOnlyError } from "./store-at-rest.ts";
@@ -88,7 +90,10 @@ export class VolumeAtRest {
   #members: ReadonlyMap<bigint, MemberRecord> = new Map();
   /** True if a candidate that has committed nothing is no reason to stop. */
   #isAlone = false;
+  /** True if damaged journals are read as far as they can be. */
+  #isSalvaging = false;
   #isClosed = false;
+  #stored: StoredItems | undefined;
   #openTrees: VolumeTrees | undefined;
   #catalog: Promise<Catalog> | undefined;
 
@@ -148,6 +153,16 @@ export class VolumeAtRest {
     return rest;
   }
 
+  /**
+   * Like {@link ofNewestCommit}, but reads damaged journals as a repair would leave them. The caller must tell their loss. Each dataset
+   * has a snapshot {@link PRESENT}, whose changes can skip damage.
+   */
+  static async salvage(superBlock: SuperBlock, ports: RestingPorts): Promise<VolumeAtRest> {
+    const rest = await VolumeAtRest.ofNewestCommit(superBlock, ports);
+    rest.#isSalvaging = true;
+    return rest;
+  }
+
   /** The term of the commit that is read. */
   get term(): bigint {
     return this.#record.term;
@@ -161,6 +176,23 @@ export class VolumeAtRest {
   /** Runs `look` on the trees, which it must not change. */
   readTrees<T>(look: (trees: VolumeTrees) => Promise<T>): Promise<T> {
     return this.#read(() => look(this.#trees()));
+  }
+
+  /** The segments, with those of the replayed journals. */
+  async storedItems(): Promise<StoredItems> {
+    const { device, clock } = this.#ports;
+    const { fsid } = this.#region;
+    const manifest = new ManifestMirror(new NodeStore(device, fsid), clock);
+    this.#stored ??= await this.#read(async () =>
+      replayInMemory({
+        ...this.#ports,
+        fsid,
+        members: this.#members,
+        view: await manifest.follow(this.#state.manifestRoot),
+        read: this.#isSalvaging ? salvageJournal : replayJournal,
+      }),
+    );
+    return this.#stored;
   }
 
   /** Later reads reject with {@link ClosedError}. */
@@ -271,24 +303,16 @@ export class VolumeAtRest {
   async #makeCatalog(): Promise<Catalog> {
     const { clock } = this.#ports;
     const { fsid } = this.#region;
-    const { manifestRoot, manifestVersion } = this.#state;
-    const manifest = new ManifestMirror(new NodeStore(this.#ports.device, fsid), clock);
-    const { device, view } = await this.#read(async () =>
-      replayInMemory({
-        ...this.#ports,
-        fsid,
-        members: this.#members,
-        view: await manifest.follow(manifestRoot),
-      }),
-    );
-    const { datasetsRoot, hasItemCatalog } = this.#state;
+    const { device, view } = await this.storedItems();
+    const { datasetsRoot, hasItemCatalog, manifestVersion } = this.#state;
     const tree = new DatasetTree(new BTree(datasetsRoot, new NodeStore(device, fsid)));
+    const past = pastAtRest(tree.bases, { version: manifestVersion, view }, (look) => this.#read(look));
     const items = new ItemsAtRest({
       device,
       fsid,
       clock,
       manifest: { version: manifestVersion, view },
-      past: pastAtRest(tree.bases, { version: manifestVersion, view }, (look) => this.#read(look)),
+      past: this.#isSalvaging ? withPresent(past, () => this.#confirm()) : past,
       confirm: () => this.#confirm(),
     });
     const store = new StoreAtRest(items);

@@ -99,6 +99,45 @@ test.each([1, 2])(
   },
 );
 
+test("the warning comes back after all members have ended, as soon as a read meets the damage", async () => {
+  const volume = await DamagedVolume.format();
+  await volume.write("old", ALL);
+  volume.damage("old", 50, "flipped");
+  const warned = (): Promise<number | undefined> =>
+    volume.run(async (items, { member }) => {
+      await outcomeOf(items.get(keyOf(50)));
+      return (await member.status()).damage?.segmentsCount;
+    });
+
+  expect([await warned(), await warned()]).toEqual([1, 1]);
+});
+
+test("with an index and a data block damaged, skipping lists each key that it leaves out, and saves what a repair does", async () => {
+  const volume = await DamagedVolume.format();
+  const even = ALL.filter((number) => number % 2 === 0);
+  await volume.write("old", ALL);
+  await volume.write("new", even);
+  const [last = 0] = volume.dataBlocksWith("new", 98);
+  volume.damage("new", 50, "wiped");
+  volume.world.device.block(BigInt(last + 1)).fill(0);
+  const listed: string[] = [];
+
+  const { saved, kept } = await volume.run(async (items, { member }) => {
+    await items.snapshot("now");
+    const changes = items.changes({
+      to: "now",
+      onDamage: ({ keys }) => void listed.push(...keys.map((key) => utf8.decode(key))),
+    });
+    const rounds = await roundsIn(changes);
+    await repairAll(member);
+    return { saved: rounds, kept: await roundsIn(items.scan()) };
+  });
+
+  expect(listed).toEqual(even.map(keyOf));
+  expect([...saved.keys(), ...listed].sort()).toEqual(ALL.map(keyOf));
+  expect(saved).toEqual(kept);
+});
+
 test("merges fail once at a lost key, level 0 stays short, and they go on after the repair", async () => {
   const volume = await DamagedVolume.format();
   await volume.write("old", ALL);
@@ -113,6 +152,7 @@ test("merges fail once at a lost key, level 0 stays short, and they go on after 
   }
 
   expect(host.events.filter((event) => event === "compaction.failed")).toHaveLength(1);
+  expect((await world.finish(member.status())).damage?.segmentsCount).toBe(1);
   expect((await world.finish(member.status())).levels[0]).toBeLessThanOrEqual(12);
   await world.finish(repairAll(member));
   for (const round of numbersTo(8))

@@ -28,6 +28,18 @@ const RULES = [
     "ERR_HOLDFAST_WATCH_EXPIRED",
     "repair-ends-log",
   ],
+  [
+    "V22: no older value of a known key is back after the repair of a journal",
+    "journalRepaired",
+    "absent",
+    "journal-repair-deletes",
+  ],
+  [
+    "V23: a server gives up no other loss of a journal than the listed one",
+    "otherJournalLoss",
+    "ERR_HOLDFAST_JOURNAL_DAMAGED",
+    "journal-repair-as-listed",
+  ],
 ] as const;
 
 const without = await importMutants<{ play: typeof play }>(

@@ -1,5 +1,6 @@
 /* One story for each rule about damage (docs/protocols/damage.md). Each returns what a user has seen. */
 import { sleep } from "@holdfast/environment";
+import { killWithDamagedJournal, lossesOf } from "./damaged-journal.ts";
 import {
   changesOf,
   DamagedVolume,
@@ -31,7 +32,22 @@ async function allButOne(harm: Harm, others: readonly string[] = []): Promise<un
   return await volume.run((items) => outcomeOf(roundsIn(items.scan()).then((all) => all.get(keyOf(50)))));
 }
 
+/** The round of the key whose entry is lost, after a repair that names its loss with this mark. */
+async function afterJournalRepair(markOf: (listed: number) => number): Promise<unknown> {
+  const volume = await DamagedVolume.format();
+  await volume.write("old", [1, 2, 3]);
+  await killWithDamagedJournal(volume);
+  const givesUpJournals = (await lossesOf(volume)).map(({ rid, mark }) => ({ rid, mark: markOf(mark) }));
+  const read = volume.world.begin({ givesUpJournals }).opening.then(async (member) => {
+    return roundOf(await (await member.dataset()).get(keyOf(2))) ?? "absent";
+  });
+  return await volume.world.finish(outcomeOf(read));
+}
+
 const STORIES = {
+  journalRepaired: () => afterJournalRepair((mark) => mark),
+  otherJournalLoss: () => afterJournalRepair((mark) => mark + 1),
+
   knownKeyLeft: () => allButOne("flipped"),
   unknownKeyLeft: () => allButOne("wiped"),
   /** Hundreds of these pass the filter, so the numbers alone would fit. */

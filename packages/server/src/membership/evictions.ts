@@ -8,6 +8,8 @@
  *      member.
  *   4. The member's locks are released.
  *
+ * V23: a damaged journal ends the reign in step 2, unless an operator has accepted exactly its loss.
+ *
  * If the server dies, its successor can repeat any step, starting from the mark. A server runs steps 2 and 3 at most once at a time for
  * each member. They write to blocks of the server's own member, which therefore does not leave before they end. If that member cannot
  * join, the server still removes those whose journal is empty: their blocks may be the room that it lacks.
@@ -20,7 +22,18 @@ import {
   type Logger,
   Mutex,
 } from "@holdfast/environment";
-import { replayJournal, SpaceFragmentedError, type StoreSpace, writeSegments } from "@holdfast/item-store";
+import {
+  hasUserKey,
+  JournalDamagedError,
+  lostItemsText,
+  type ReplayedJournal,
+  replayJournal,
+  salvageJournal,
+  userKeyBytes,
+  SpaceFragmentedError,
+  type StoreSpace,
+  writeSegments,
+} from "@holdfast/item-store";
 import type { SegmentRef } from "@holdfast/segment";
 import {
   segmentsOfReplay,
@@ -33,6 +46,7 @@ import {
   NoSpaceError,
 } from "@holdfast/volume";
 import type { Committer } from "../commits/committer.ts";
+import { endLogging } from "../watches/logging.ts";
 import { Deadlines } from "./deadlines.ts";
 
 /** What evictions need. */
@@ -50,6 +64,8 @@ export interface EvictionsOptions {
   readonly onDone: (rid: bigint) => void;
   /** Called when an eviction has to wait for space, or for the server's own member. */
   readonly onStalled?: (rid: bigint) => void;
+  /** Called for each dataset after a damaged journal was given up. */
+  readonly onReplaced?: (dataset: bigint) => void;
   /** Called when a retried eviction fails. */
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
@@ -64,8 +80,14 @@ export const REPLAYS_MAX = 8;
 /** Members that one line of the log names. */
 const WAITING_LOGGED_MAX = 64;
 
+/** The contents of a journal. */
+interface ReadJournal extends ReplayedJournal {
+  /** True if entries are given up. */
+  readonly hasLoss: boolean;
+}
+
 /** The output of a replay. Only the grants of its blocks are committed so far. */
-interface Replayed {
+interface Replayed extends Omit<ReadJournal, "table" | "lastEpoch"> {
   readonly itemCount: number;
   readonly segments: readonly SegmentRef[];
   /** Granted blocks that hold nothing. */
@@ -87,6 +109,8 @@ export class Evictions {
   readonly #needingOwn: Set<bigint> = new Set();
   /** Lets one journal at a time be read without it. */
   readonly #looking: Mutex = new Mutex();
+  /** The marks of the losses that an operator has accepted, by member. */
+  readonly #accepted: Map<bigint, number> = new Map();
   #lookCount = 0;
   #hasOwn = false;
   #replayCount = 0;
@@ -129,6 +153,12 @@ export class Evictions {
   /** From now on, evictions that have nothing to write do not wait for the server's own member. */
   goOnAlone(): void {
     this.#mayBegin.resolve();
+  }
+
+  /** Lets the eviction of a member go on without the entries that `mark` names; undefined takes that back. */
+  acceptLoss(rid: bigint, mark: number | undefined): void {
+    if (mark === undefined) this.#accepted.delete(rid);
+    else this.#accepted.set(rid, mark);
   }
 
   /** True if a replay that is under way may write to these blocks of the server's own member. */
@@ -183,16 +213,26 @@ export class Evictions {
     try {
       return await this.#looking.run(async () => {
         const record = await this.#options.committer.read((trees) => trees.members.get(rid));
-        return record !== undefined && (await this.#readJournal(rid, record)).table.rowCount > 0;
+        if (record === undefined) return false;
+        const { table, hasLoss } = await this.#readJournal(rid, record);
+        return hasLoss || table.rowCount > 0;
       });
+    } catch (error) {
+      // This server may still release the blocks of others, which a repair may need.
+      if (error instanceof JournalDamagedError) return true;
+      throw error;
     } finally {
       this.#lookCount -= 1;
     }
   }
 
-  #readJournal(rid: bigint, record: MemberRecord): ReturnType<typeof replayJournal> {
+  async #readJournal(rid: bigint, record: MemberRecord): Promise<ReadJournal> {
     const { device, fsid } = this.#options;
-    return replayJournal({ device, fsid, rid, region: record.journal, sinceEpoch: record.journalEpoch });
+    const replay = { device, fsid, rid, region: record.journal, sinceEpoch: record.journalEpoch };
+    const salvaged = this.#accepted.has(rid) ? await salvageJournal(replay) : undefined;
+    if (salvaged !== undefined && salvaged.mark === this.#accepted.get(rid))
+      return { ...salvaged, hasLoss: salvaged.gaps.length > 0 };
+    return { ...(await replayJournal(replay)), hasLoss: false };
   }
 
   async #reclaim(rid: bigint): Promise<void> {
@@ -202,7 +242,8 @@ export class Evictions {
       const replayed = await this.#replayInTurn(rid, record);
       if (replayed === undefined) return this.#retries.arm(rid, RETRY_MS);
       await this.#quarantineGrants(rid);
-      await this.#remove(rid, record, replayed);
+      for (const dataset of await this.#remove(rid, record, replayed)) this.#options.onReplaced?.(dataset);
+      this.#logLoss(rid, replayed);
       const { itemCount, segments } = replayed;
       log.warn(
         { event: "member.evicted", rid, items: itemCount, segments: segments.length },
@@ -211,6 +252,7 @@ export class Evictions {
     }
     // Also when the record was already gone: only the first entry of this set logs for all, so it must not be stale.
     this.#waiting.delete(rid);
+    this.#accepted.delete(rid);
     onDone(rid);
   }
 
@@ -232,7 +274,7 @@ export class Evictions {
   /** Step 2. Undefined when there is no space; nothing is left of the attempt then. */
   async #replay(rid: bigint, record: MemberRecord): Promise<Replayed | undefined> {
     const { device, fsid, rid: server, term, clock } = this.#options;
-    const { table } = await this.#readJournal(rid, record);
+    const { table, hasLoss, cutOff } = await this.#readJournal(rid, record);
     const taken: StoredExtent[] = [];
     const written: StoredExtent[] = [];
     this.#written.set(rid, written);
@@ -258,7 +300,7 @@ export class Evictions {
     try {
       const target = { device, fsid, rid: server, clock, space, term: () => term, nextSegmentId };
       const segments = await writeSegments(table, target);
-      return { itemCount: table.rowCount, segments, unused };
+      return { itemCount: table.rowCount, segments, unused, hasLoss, cutOff };
     } catch (error) {
       if (!(error instanceof NoSpaceError) && !(error instanceof SpaceFragmentedError)) throw error;
       // All writes to these blocks have completed.
@@ -267,6 +309,19 @@ export class Evictions {
       this.#options.onStalled?.(rid);
       return undefined;
     }
+  }
+
+  #logLoss(rid: bigint, { hasLoss, cutOff }: Replayed): void {
+    const { log } = this.#options;
+    if (hasLoss)
+      log.warn({ event: "journal.repaired", rid }, "the damaged entries of a journal are given up");
+    if (cutOff === undefined) return;
+    const keys = cutOff.keys.filter(hasUserKey).map(userKeyBytes);
+    const detail = lostItemsText({ keys, unknownCount: 0 });
+    log.warn(
+      { event: "journal.cut-off", rid, block: cutOff.block, detail },
+      "the last write of a dead member is not whole, and is left out",
+    );
   }
 
   /** Logs one line with all waiting evictions and the remedy, instead of one line per dead member and second. */
@@ -333,7 +388,8 @@ export class Evictions {
     }
   }
 
-  #remove(rid: bigint, record: MemberRecord, { segments, unused }: Replayed): Promise<void> {
+  /** Resolves with the datasets that may have lost items. */
+  #remove(rid: bigint, record: MemberRecord, { segments, unused, hasLoss }: Replayed): Promise<bigint[]> {
     const { committer, rid: server, term } = this.#options;
     return committer.mutate(async (trees) => {
       for (const segment of segments) {
@@ -348,6 +404,11 @@ export class Evictions {
       const { first, second } = record.journal;
       for (const extent of [first, second]) await trees.quarantine(extent, rid, term);
       await trees.members.remove(rid);
+      const datasets: bigint[] = [];
+      if (hasLoss) for await (const { id } of trees.datasets.all()) datasets.push(id);
+      // V20: the lost entries may have had rows of any log.
+      for (const dataset of datasets) await endLogging(trees, dataset);
+      return datasets;
     });
   }
 }

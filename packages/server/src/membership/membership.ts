@@ -13,9 +13,12 @@ import { copyBytes, type Deferred, deferred } from "@holdfast/environment";
 import type { QuorumRegion } from "@holdfast/quorum";
 import {
   Command,
+  DamageCommand,
   EMPTY_BODY,
   FarewellRequest,
   JoinRequest,
+  JournalReply,
+  JournalRequest,
   LongWait,
   Refusal,
   type MemberRecord,
@@ -59,8 +62,8 @@ export interface MembershipOptions
 export class Membership implements Service {
   /** The requests of present members. Joins, reports and farewells have methods of their own. */
   readonly commands: ReadonlyMap<number, Handler>;
-  /** A full volume may have no room for the journal of the process that comes to release blocks. */
-  readonly openCommands: ReadonlySet<number> = new Set([Command.fence]);
+  /** A full volume may have no room for the journal of the process that comes to release blocks. A damaged journal must be given up before its replay. */
+  readonly openCommands: ReadonlySet<number> = new Set([Command.fence, DamageCommand.giveUpJournal]);
   readonly roster: Roster;
   readonly fencing: FencingService;
   readonly longWaits: LongWaits;
@@ -149,6 +152,7 @@ export class Membership implements Service {
       ownMember: this.#ownMember.promise,
       onDone: (rid) => this.#evicted(rid),
       onStalled: (rid) => this.fencing.stalled(rid),
+      onReplaced: (dataset) => options.services.datasetReplaced(dataset),
     });
     this.#processWatch = new ProcessWatch({
       clock,
@@ -196,6 +200,7 @@ export class Membership implements Service {
       ...this.#members.commands,
       [Command.tune, (rid, body) => this.tune(rid, body)],
       [Command.fence, (rid, body) => this.#fence(rid, copyBytes(body))],
+      [DamageCommand.giveUpJournal, (_rid, body) => this.#giveUpJournal(JournalRequest.decode(body))],
     ]);
   }
 
@@ -385,6 +390,15 @@ export class Membership implements Service {
     this.#assertNotBarred(asker);
     this.#goOnAlone();
     return await this.fencing.fence(request);
+  }
+
+  /** It evicts no member that may still come back: that one saves its writes from its memory. */
+  async #giveUpJournal({ rid, mark }: JournalRequest): Promise<Uint8Array> {
+    const isRecorded = (await this.#options.committer.read((trees) => trees.members.get(rid))) !== undefined;
+    const isConnected = this.roster.isConnected(rid) && !this.roster.isBarred(rid);
+    this.#evictions.acceptLoss(rid, isRecorded && !isConnected ? mark : undefined);
+    if (isRecorded) this.roster.want(rid);
+    return JournalReply.encode({ isRecorded, isConnected });
   }
 
   /** Gives former members that still live the time to connect and return their blocks, before the own member is refused. */

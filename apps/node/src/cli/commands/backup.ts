@@ -11,12 +11,13 @@ import { type Transfer, transferText, withByteProgress } from "../byte-progress.
 import { counted } from "../../monitoring/figures.ts";
 import { withEnding } from "../ending.ts";
 import { ExitCode, FileError, UsageError } from "../exit-codes.ts";
-import { lostItemLines, lostItemsDocument, objectText } from "../loss-text.ts";
+import { journalDocument, journalLines, lostItemLines, lostItemsDocument, objectText } from "../loss-text.ts";
 import { isStandardOutput, type ObjectOutput, openOutput } from "../object-output.ts";
 import { print, printWarning } from "../output.ts";
 import { PatientAccess } from "../patient-access.ts";
 import { joinVolume, type ReachOptions, superForCommand, useAndLeave, voiceOf } from "../reach.ts";
 import { isWithoutRoom, readsAloneText } from "../read-alone.ts";
+import { lostJournals, openSalvage } from "../salvage.ts";
 import { timeText } from "../text-table.ts";
 import { bytesOf } from "../typed-words.ts";
 import { writeWholeFile } from "../whole-file.ts";
@@ -38,16 +39,27 @@ export async function runBackup(command: BackupCommand): Promise<number> {
   const output = await outputFor(command);
   const skipped: SkippedDamage[] = [];
   const onDamage = command.skipsDamage ? (damage: SkippedDamage) => void skipped.push(damage) : undefined;
-  const [info, transfer] = await withEnding((ending) => save({ ...command, onDamage }, output, ending));
-  const lines = skipped.flatMap(skippedLines);
-  const listed = command.skipsDamage && { skipped: skipped.map(skippedDocument) };
+  const journals = command.skipsDamage ? await lostJournals(url) : [];
+  const [info, transfer] = await withEnding(async (ending) =>
+    journals.length === 0
+      ? await save({ ...command, onDamage }, output, ending)
+      : await saveFrom((await openSalvage(url)).volume, { ...command, onDamage }, output, ending),
+  );
+  const lines = [
+    ...journals.flatMap((loss) => journalLines("skipped", loss)),
+    ...skipped.flatMap(skippedLines),
+  ];
+  const listed = command.skipsDamage && {
+    skipped: skipped.map(skippedDocument),
+    journals: journals.map(journalDocument),
+  };
   if (isStandardOutput(path)) for (const line of lines) printWarning(isJson, line);
   else
     await print(isJson, { url, path, ...info, ...transfer, ...listed }, [
       ...lines,
       `backed up ${url} to ${path}${lines.length === 0 ? "" : ", without what is listed above"}: ${backupText(info, transfer)}`,
     ]);
-  return skipped.length === 0 ? ExitCode.ok : ExitCode.damaged;
+  return skipped.length + journals.length === 0 ? ExitCode.ok : ExitCode.damaged;
 }
 
 function skippedLines(damage: SkippedDamage): readonly string[] {
@@ -136,6 +148,7 @@ async function save(
   } catch (error) {
     if (begun.hasOutput || !isWithoutRoom(error)) throw error;
     printWarning(isJson, readsAloneText(error));
+    if (command.skipsDamage) return await saveFrom((await openSalvage(url)).volume, command, output, ending);
     const { openBesideMembers } = await import("../../open-volume.ts");
     const volume = await openBesideMembers(url, { fsid: found.superBlock.fsid, device: found.device });
     return await saveFrom(volume, command, output, ending);

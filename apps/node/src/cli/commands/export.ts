@@ -3,15 +3,18 @@ import { randomUUID } from "node:crypto";
 import { devicePath } from "@holdfast/block-device";
 import { visibleJson } from "@holdfast/environment";
 import type { ChangedEntry, Entry, LostItems } from "@holdfast/item-store";
+import { type JournalLoss, PRESENT } from "@holdfast/member";
 import { modeOfCopy } from "../../file-privacy.ts";
 import { isMemberAddress } from "../../remote/address.ts";
 import { needsDisk } from "../../remote/errors.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { pinnedSource } from "../find-moments.ts";
-import { lostItemLines, lostItemsDocument } from "../loss-text.ts";
+import { journalDocument, journalLines, lostItemLines, lostItemsDocument } from "../loss-text.ts";
 import { print, printWarning, writeOut } from "../output.ts";
 import { type ReachOptions, withOwnVolume, withReadAccess } from "../reach.ts";
+import { isWithoutRoom, readsAloneText } from "../read-alone.ts";
 import { toExported } from "../record-format.ts";
+import { lostJournals, withSalvage } from "../salvage.ts";
 import { writeWholeFile } from "../whole-file.ts";
 import type { ItemsTarget } from "./items.ts";
 
@@ -26,15 +29,19 @@ type Write = (text: string) => Promise<boolean>;
 /** Writes a new file, or standard output for `-`. Returns the exit code. */
 export async function runExport(target: ItemsTarget, path: string, options: ExportOptions): Promise<number> {
   const { url, dataset, isJson } = target;
+  if (options.skipsDamage && isMemberAddress(url)) throw needsDisk("an export that skips damage");
+  const journals = options.skipsDamage ? await lostJournals(url) : [];
   const skipped: LostItems[] = [];
   const writeAll = (write: Write): Promise<number> =>
     options.skipsDamage
-      ? writeSound(target, options, { write, onDamage: (lost) => void skipped.push(lost) })
+      ? writeSound(target, options, { write, journals, onDamage: (lost) => void skipped.push(lost) })
       : withReadAccess(url, options, async (access) =>
           writePages(access.pages(await pinnedSource(access, dataset), {}), write),
         );
-  const skippedLines = (): readonly string[] =>
-    skipped.flatMap((lost) => lostItemLines("skipped", dataset, lost));
+  const skippedLines = (): readonly string[] => [
+    ...journals.flatMap((loss) => journalLines("skipped", loss)),
+    ...skipped.flatMap((lost) => lostItemLines("skipped", dataset, lost)),
+  ];
   if (path === "-") {
     await writeAll((text) => writeOut(process.stdout.isTTY ? visibleJson(text) : text));
     for (const line of skippedLines()) printWarning(isJson, line);
@@ -44,29 +51,52 @@ export async function runExport(target: ItemsTarget, path: string, options: Expo
     const records = await writeWholeFile({ path, mode, replaces: false }, (write) =>
       writeAll((text) => write(text).then(() => true)),
     );
-    const listed = options.skipsDamage && { skipped: skipped.map(lostItemsDocument) };
+    const listed = options.skipsDamage && {
+      skipped: skipped.map(lostItemsDocument),
+      journals: journals.map(journalDocument),
+    };
     await print(isJson, { records, dataset, path, ...listed }, [
       ...skippedLines(),
-      `exported ${records} records of "${dataset}" to ${path}${skipped.length === 0 ? "" : ", without what is listed above"}`,
+      `exported ${records} records of "${dataset}" to ${path}${skipped.length + journals.length === 0 ? "" : ", without what is listed above"}`,
     ]);
   }
-  return skipped.length === 0 ? ExitCode.ok : ExitCode.damaged;
+  return skipped.length + journals.length === 0 ? ExitCode.ok : ExitCode.damaged;
 }
 
-/** Only the list of a snapshot can skip damage. One that this command takes ends with its member. */
-function writeSound(
+/** Where an export that skips damage goes, and the journals that keep it from joining. */
+interface SoundOutput {
+  readonly write: Write;
+  readonly journals: readonly JournalLoss[];
+  readonly onDamage: (lost: LostItems) => void;
+}
+
+/** Only the list of a snapshot can skip damage. One that this command takes ends with its member. Without one it reads the device alone. */
+async function writeSound(
   { url, dataset: source }: ItemsTarget,
   reach: ReachOptions,
-  { write, onDamage }: { readonly write: Write; readonly onDamage: (lost: LostItems) => void },
+  { write, journals, onDamage }: SoundOutput,
 ): Promise<number> {
-  if (isMemberAddress(url)) throw needsDisk("an export that skips damage");
-  return withOwnVolume(url, reach, async (volume, signal) => {
-    const [name, given] = source.split("@");
-    const dataset = await volume.dataset(name, signal);
-    const to = given ?? `export-${randomUUID()}`;
-    if (given === undefined) await dataset.snapshot(to, { ephemeral: true });
-    return await writePages(dataset.changePages({ to, onDamage, signal }), write);
-  });
+  const [name, given] = source.split("@");
+  const alone = (): Promise<number> =>
+    withSalvage(url, async ({ volume }, signal) => {
+      const dataset = await volume.dataset(name, signal);
+      return await writePages(dataset.changePages({ to: given ?? PRESENT, onDamage, signal }), write);
+    });
+  if (journals.length > 0) return await alone();
+  const begun = { hasOutput: false };
+  try {
+    return await withOwnVolume(url, reach, async (volume, signal) => {
+      const dataset = await volume.dataset(name, signal);
+      const to = given ?? `export-${randomUUID()}`;
+      if (given === undefined) await dataset.snapshot(to, { ephemeral: true });
+      begun.hasOutput = true;
+      return await writePages(dataset.changePages({ to, onDamage, signal }), write);
+    });
+  } catch (error) {
+    if (begun.hasOutput || !isWithoutRoom(error)) throw error;
+    printWarning(reach.isJson, readsAloneText(error));
+    return await alone();
+  }
 }
 
 /** Gives the number of lines. */

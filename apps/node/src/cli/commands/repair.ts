@@ -1,15 +1,28 @@
 /* `holdfast repair`: prints what it has given up. */
-import { pathOperand, suggestedCommand } from "@holdfast/environment";
-import type { DatasetLoss } from "@holdfast/member";
+import type { Finding } from "@holdfast/check";
+import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment";
+import type { DatasetLoss, JournalLoss } from "@holdfast/member";
 import { counted } from "../../monitoring/figures.ts";
+import type { Volume } from "../../open-volume.ts";
 import { isMemberAddress } from "../../remote/address.ts";
 import { needsDisk } from "../../remote/errors.ts";
 import type { RepairReport } from "../../repairing/repair-types.ts";
+import { repairVolume } from "../../repairing/repair-volume.ts";
 import { withByteProgress } from "../byte-progress.ts";
 import { ExitCode } from "../exit-codes.ts";
-import { lostItemLines, lostItemsDocument, objectText } from "../loss-text.ts";
-import { print } from "../output.ts";
+import { withJournalsGivenUp } from "../give-up-journals.ts";
+import {
+  holdersOf,
+  journalDocument,
+  journalLines,
+  lostItemLines,
+  lostItemsDocument,
+  objectText,
+} from "../loss-text.ts";
+import { print, printWarning } from "../output.ts";
 import { type ReachOptions, withOwnVolume } from "../reach.ts";
+import { isWithoutRoom, readsAloneText } from "../read-alone.ts";
+import { lostJournals, withSalvage } from "../salvage.ts";
 import { findingDocument, findingLines } from "./check.ts";
 
 /** What to repair. */
@@ -19,33 +32,97 @@ export interface RepairCommand extends ReachOptions {
   readonly isQuiet: boolean;
 }
 
+/** A report with the journals that are given up. */
+interface WholeReport extends RepairReport {
+  readonly journals: readonly JournalLoss[];
+}
+
 /** Repairs a volume, and returns the exit code. */
 export async function runRepair(command: RepairCommand): Promise<number> {
   const { url, isDry, isJson } = command;
   if (isMemberAddress(url)) throw needsDisk("a repair");
-  return await withOwnVolume(url, command, async (volume, signal) => {
+  const journals = await lostJournals(url);
+  if (journals.length > 0)
+    return await (isDry ? listAlone(command, journals) : repairJournals(command, journals));
+  const begun = { hasJoined: false };
+  try {
+    return await withOwnVolume(url, command, async (volume, signal) => {
+      begun.hasJoined = true;
+      // Before the member leaves, which may fail.
+      return await printReport(command, { ...(await repairOpen(command, volume, signal)), journals });
+    });
+  } catch (error) {
+    if (!isDry || begun.hasJoined || !isWithoutRoom(error)) throw error;
+    printWarning(isJson, readsAloneText(error));
+    return await listAlone(command, journals);
+  }
+}
+
+async function repairOpen(
+  command: RepairCommand,
+  volume: Volume,
+  signal: AbortSignal,
+): Promise<RepairReport> {
+  const [report] = await withByteProgress("check", command, (onProgress) =>
+    volume.repair({ dryRun: command.isDry, onProgress, signal }),
+  );
+  return report;
+}
+
+async function repairJournals(command: RepairCommand, listed: readonly JournalLoss[]): Promise<number> {
+  const told = { isListed: false };
+  try {
+    return await withJournalsGivenUp({ ...command, journals: listed }, async (volume, signal, journals) => {
+      const code = await printReport(command, { ...(await repairOpen(command, volume, signal)), journals });
+      told.isListed = true;
+      return code;
+    });
+  } catch (error) {
+    if (told.isListed) throw error;
+    // A server may have given them up already, and then no later run can list them.
+    printWarning(command.isJson, "the repair has not ended, but may have given up the following");
+    for (const line of listed.flatMap((loss) => journalLines("lost", loss)))
+      printWarning(command.isJson, line);
+    throw error;
+  }
+}
+
+/** A dry run on the device alone. */
+function listAlone(command: RepairCommand, journals: readonly JournalLoss[]): Promise<number> {
+  return withSalvage(command.url, async ({ volume, member }, signal) => {
     const [report] = await withByteProgress("check", command, (onProgress) =>
-      volume.repair({ dryRun: isDry, onProgress, signal }),
-    );
-    const { items, objects, remaining } = report;
-    const document = { items: items.map(lostItemsDocument), remaining: remaining.map(findingDocument) };
-    // Before the member leaves, which may fail.
-    await print(isJson, { url, isDryRun: isDry, ...report, ...document }, [
-      ...items.flatMap((loss) => lostItemLines("lost", holdersOf(loss), loss)),
-      ...objects.map(
-        (object) =>
-          `lost      object ${objectText(object)}; the whole object ${isDry ? "would be" : "is"} removed`,
+      repairVolume(
+        { member, check: (options) => volume.check(options) },
+        { dryRun: true, onProgress, signal },
       ),
-      ...notesOn(items),
-      ...remaining.flatMap(findingLines),
-      `result    ${verdict(command, report)}`,
-    ]);
-    return report.isSound ? ExitCode.ok : ExitCode.damaged;
+    );
+    const isListed = ({ part, message }: Finding): boolean =>
+      part === "journal" && journals.some(({ rid }) => message.includes(hexId(rid)));
+    const remaining = report.remaining.filter((finding) => !isListed(finding));
+    return await printReport(command, { ...report, remaining, journals });
   });
 }
 
-function holdersOf({ dataset, isLive, snapshots }: DatasetLoss): string {
-  return [...(isLive ? [dataset] : []), ...snapshots.map((name) => `${dataset}@${name}`)].join(", ");
+async function printReport(command: RepairCommand, report: WholeReport): Promise<number> {
+  const { url, isDry, isJson } = command;
+  const { items, objects, journals, remaining } = report;
+  const document = {
+    items: items.map(lostItemsDocument),
+    journals: journals.map(journalDocument),
+    remaining: remaining.map(findingDocument),
+  };
+  await print(isJson, { url, isDryRun: isDry, ...report, ...document }, [
+    ...journals.flatMap((loss) => journalLines("lost", loss)),
+    ...items.flatMap((loss) => lostItemLines("lost", holdersOf(loss), loss)),
+    ...objects.map(
+      (object) =>
+        `lost      object ${objectText(object)}; the whole object ${isDry ? "would be" : "is"} removed`,
+    ),
+    ...notesOn(items),
+    ...remaining.flatMap(findingLines),
+    `result    ${verdict(command, report)}`,
+  ]);
+  return report.isSound ? ExitCode.ok : ExitCode.damaged;
 }
 
 function notesOn(items: readonly DatasetLoss[]): readonly string[] {
@@ -59,12 +136,14 @@ function notesOn(items: readonly DatasetLoss[]): readonly string[] {
 
 function verdict(
   { url, isDry }: RepairCommand,
-  { segmentsCount, items, objects, remaining }: RepairReport,
+  { segmentsCount, items, objects, journals, remaining }: WholeReport,
 ): string {
   const left = remaining.length === 0 ? "" : `; damage stays in ${counted(remaining.length, "place")}`;
-  if (segmentsCount + objects.length === 0) return `${url} has nothing to repair${left}`;
-  const loss = items.length + objects.length === 0 ? "nothing is lost" : "what is listed above is lost";
-  const work = `${counted(segmentsCount, "segment")} and ${counted(objects.length, "object")}`;
+  if (segmentsCount + objects.length + journals.length === 0) return `${url} has nothing to repair${left}`;
+  const hasEntries = journals.some(({ entryCount }) => entryCount > 0);
+  const loss =
+    items.length + objects.length === 0 && !hasEntries ? "nothing is lost" : "what is listed above is lost";
+  const work = `${journals.length === 0 ? "" : `${counted(journals.length, "journal")}, `}${counted(segmentsCount, "segment")} and ${counted(objects.length, "object")}`;
   return isDry
     ? `nothing was changed; ${suggestedCommand(["holdfast", "repair", pathOperand(url)])} would repair ${work}, and ${loss}${left}`
     : `repaired ${work} of ${url}; ${loss}${left}`;

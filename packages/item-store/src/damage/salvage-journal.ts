@@ -1,0 +1,184 @@
+/*
+ * Replays what is left of a damaged journal (docs/protocols/damage.md).
+ *
+ * V22: each valid entry is kept, also behind a gap, since it is whole by its own checksum. Each key that can be read in a lost entry gets
+ * a deletion at that place. A gap whose keys are not certain says so. A broken last entry is no gap: it may never have been acknowledged.
+ */
+import { BLOCK_BYTES, type BlockDevice, blockOffset, DeviceError, utf8 } from "@holdfast/environment";
+import { crc32c, type Key } from "@holdfast/wire-format";
+import { ItemTable } from "../item-table.ts";
+import { halfOfEpoch, type JournalHalf } from "../journal.ts";
+import {
+  cutsOfEntry,
+  entrySizeBlocks,
+  type FoundEntry,
+  JournalEntryHeader,
+  openEntry,
+  visitItems,
+} from "../journal-format.ts";
+import { cutOffIn, type JournalReplay, putNewest, readHalf, type ReplayedJournal } from "../replay.ts";
+import { hasUserKey } from "../user-key.ts";
+import { type BrokenEntry, type EpochPlace, readBrokenEntry } from "./broken-entry.ts";
+
+/** Lost entries that follow each other. */
+export interface JournalGap {
+  /** Its first block on the device. */
+  readonly block: bigint;
+  /** Entries, at least. */
+  readonly entryCount: number;
+  /** The keys of users that get a deletion. */
+  readonly keys: readonly Key[];
+  /** False if the entries may have had other keys. Those keep their older values. */
+  readonly isExact: boolean;
+  /** No snapshot up to this cut has seen the entries. */
+  readonly sinceCut: number;
+}
+
+/** What is left of a journal. */
+export interface SalvagedJournal extends ReplayedJournal {
+  readonly gaps: readonly JournalGap[];
+  /** Equal for equal gaps, so that a server gives up only what was listed. */
+  readonly mark: number;
+}
+
+/** A half, with zeros for the blocks that cannot be read. */
+interface HalfImage {
+  readonly half: JournalHalf;
+  readonly bytes: Uint8Array;
+  readonly unreadable: ReadonlySet<number>;
+}
+
+interface Hole {
+  readonly block: bigint;
+  readonly broken: readonly BrokenEntry[];
+  /** Undefined if no later entry of the epoch tells it. */
+  readonly lostCount: number | undefined;
+}
+
+type Piece = { readonly bytes: Uint8Array; readonly entry: FoundEntry } | Hole;
+
+/** Changes nothing, so it can be repeated. @throws {@link DeviceError} when no block of a half can be read. */
+export async function salvageJournal(replay: JournalReplay): Promise<SalvagedJournal> {
+  const { device, region, sinceEpoch } = replay;
+  const epochs = [];
+  // W3: at most two epochs are unrecorded.
+  for (const epoch of [sinceEpoch + 1n, sinceEpoch + 2n]) {
+    const image = await imageOf(device, halfOfEpoch(region, epoch));
+    epochs.push({ epoch, image, ...piecesOf(image, { ...replay, epoch }) });
+  }
+  const last = epochs.findLast(({ pieces }) => pieces.length > 0);
+  const lastEpoch = last?.epoch ?? sinceEpoch;
+  const all = epochs.flatMap(({ epoch, image, pieces, endBlock }): readonly Piece[] => {
+    const end = { from: endBlock, to: image.half.lengthBlocks, lostCount: undefined };
+    const hole = holeIn(image, { ...replay, epoch }, end);
+    const isMissing = epoch < lastEpoch && (pieces.length === 0 || hole.broken.length > 0);
+    return isMissing || image.unreadable.has(endBlock) ? [...pieces, hole] : pieces;
+  });
+  const { table, gaps } = replayPieces(all);
+  const text = gaps.map(({ block, entryCount, keys, isExact }) => [block, entryCount, isExact, ...keys]);
+  const cutOff = cutOffIn(
+    replay,
+    epochs
+      .filter(({ epoch }) => epoch >= lastEpoch)
+      .map(({ epoch, image, endBlock }) => ({ ...image, epoch, endBlock })),
+  );
+  return { lastEpoch, table, cutOff, gaps, mark: crc32c(utf8.encode(text.join(";"))) };
+}
+
+async function imageOf(device: BlockDevice, half: JournalHalf): Promise<HalfImage> {
+  const unreadable = new Set<number>();
+  try {
+    return { half, bytes: await readHalf(device, half), unreadable };
+  } catch (error) {
+    if (!isUnreadable(error)) throw error;
+    const bytes = new Uint8Array(half.lengthBlocks * BLOCK_BYTES);
+    for (let block = 0; block < half.lengthBlocks; block += 1) {
+      const into = bytes.subarray(block * BLOCK_BYTES, (block + 1) * BLOCK_BYTES);
+      await device.read(blockOffset(half.start + BigInt(block)), into).catch((cause: unknown) => {
+        if (!isUnreadable(cause)) throw cause;
+        into.fill(0);
+        unreadable.add(block);
+      });
+    }
+    if (unreadable.size === half.lengthBlocks) throw error;
+    return { half, bytes, unreadable };
+  }
+}
+
+function isUnreadable(error: unknown): boolean {
+  return error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_READ";
+}
+
+/** The valid entries of an epoch and the holes between them, and the block behind the last one. */
+function piecesOf(
+  image: HalfImage,
+  place: EpochPlace,
+): { readonly pieces: readonly Piece[]; readonly endBlock: number } {
+  const { bytes, half } = image;
+  const pieces: Piece[] = [];
+  let [endBlock, index] = [0, 0];
+  for (let block = 0; block < half.lengthBlocks; block = Math.max(block + 1, endBlock)) {
+    const header = openEntry(bytes, block * BLOCK_BYTES, place);
+    // A value may hold the copy of an earlier entry.
+    if (header?.epoch !== place.epoch || header.index < index) continue;
+    if (header.index > index)
+      pieces.push(holeIn(image, place, { from: endBlock, to: block, lostCount: header.index - index }));
+    pieces.push({
+      bytes,
+      entry: { header, itemsOffset: block * BLOCK_BYTES + JournalEntryHeader.sizeBytes },
+    });
+    [endBlock, index] = [block + entrySizeBlocks(header.length), header.index + 1];
+  }
+  return { pieces, endBlock };
+}
+
+function holeIn(
+  { bytes, half }: HalfImage,
+  place: EpochPlace,
+  { from, to, lostCount }: { readonly from: number; readonly to: number } & Pick<Hole, "lostCount">,
+): Hole {
+  const broken: BrokenEntry[] = [];
+  for (let block = from; block < to; block += 1) {
+    const entry = readBrokenEntry(bytes.subarray(block * BLOCK_BYTES, to * BLOCK_BYTES), place);
+    if (entry !== undefined) broken.push(entry);
+  }
+  return { block: half.start + BigInt(from), broken, lostCount };
+}
+
+function replayPieces(pieces: readonly Piece[]): Pick<SalvagedJournal, "table" | "gaps"> {
+  const table = new ItemTable();
+  const gaps: JournalGap[] = [];
+  for (const [index, piece] of pieces.entries()) {
+    // U2: the next entry knows the outcome of this one's check.
+    const checkedCut = previousCutOf(pieces[index + 1]);
+    if ("entry" in piece) {
+      table.enterCut(Math.max(table.cut, cutsOfEntry(piece.entry).cut, checkedCut));
+      visitItems(piece.bytes, piece.entry, (key, seq, value) => putNewest(table, key, seq, value));
+      continue;
+    }
+    const { block, broken, lostCount } = piece;
+    const entryCount = lostCount ?? Math.max(1, broken.length);
+    const isExact = broken.length === entryCount && broken.every(({ cuts }) => cuts !== undefined);
+    const sinceCut = Math.max(table.cut, isExact ? (broken[0]?.cuts?.cut ?? 0) : 0);
+    const successor = pieces.slice(index + 1).find((later) => "entry" in later);
+    const keys: Key[] = [];
+    for (const [at, entry] of broken.entries()) {
+      // A deletion must not have a lower cut than the rows that it hides, so an uncertain one takes the greatest that it can have had.
+      const next = isExact ? broken[at + 1]?.cuts?.previousCut : undefined;
+      table.enterCut(Math.max(table.cut, entry.cuts?.cut ?? 0, next ?? previousCutOf(successor)));
+      for (const key of entry.keys.filter(hasUserKey)) {
+        const row = table.find(key);
+        table.put(key, row < 0 ? 0n : table.seqAt(row), undefined);
+        keys.push(key);
+      }
+    }
+    gaps.push({ block, entryCount, keys, isExact, sinceCut });
+  }
+  return { table, gaps };
+}
+
+function previousCutOf(piece: Piece | undefined): number {
+  if (piece === undefined) return 0;
+  if ("entry" in piece) return cutsOfEntry(piece.entry).previousCut;
+  return piece.broken.length === piece.lostCount ? (piece.broken[0]?.cuts?.previousCut ?? 0) : 0;
+}

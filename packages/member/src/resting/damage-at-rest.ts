@@ -1,0 +1,28 @@
+/* What a repair of segments would give up, as a server would list it, for a volume that cannot be joined. */
+import { assessSegment } from "@holdfast/compaction";
+import { describeLoss, KnownBases } from "@holdfast/server";
+import { type DamageLink, isInAnySegment, segmentsWith } from "../client/damage-link.ts";
+import { refuseWrite } from "./store-at-rest.ts";
+import type { RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
+
+/** The steps of a repair of segments. */
+export type DamageCalls = Pick<DamageLink, "segmentsAt" | "isInSegment" | "examine" | "repair">;
+
+/** They refuse to repair. */
+export function damageAtRest(volume: VolumeAtRest, fsid: bigint, { clock }: RestingPorts): DamageCalls {
+  return {
+    segmentsAt: async (blocks) => segmentsWith((await volume.storedItems()).view, blocks),
+    isInSegment: async (block) => isInAnySegment((await volume.storedItems()).view, block),
+    async examine(segment) {
+      const { device, view } = await volume.storedItems();
+      return await volume.readTrees(async (trees) => {
+        const bases = new KnownBases(() => {});
+        await bases.follow(trees);
+        const look = async () => ({ view, bases: bases.current });
+        const assessment = await assessSegment(segment, { device, fsid, look, pause: () => clock.yield() });
+        return assessment && (await describeLoss(trees, assessment));
+      });
+    },
+    repair: refuseWrite,
+  };
+}

@@ -1,0 +1,174 @@
+/* Finds the journals that cannot be replayed, and says what giving them up costs. It reads the device alone, also beside a server. */
+import { BTree } from "@holdfast/btree";
+import { DeviceError, HoldfastError } from "@holdfast/environment";
+import {
+  datasetOf,
+  JournalDamagedError,
+  type JournalGap,
+  type JournalReplay,
+  salvageJournal,
+  userKeyBytes,
+  verifyJournal,
+} from "@holdfast/item-store";
+import {
+  type DatasetLoss,
+  DatasetTree,
+  livingVoters,
+  type MemberRecord,
+  MemberRecords,
+  NodeStore,
+  readCurrentCommit,
+  type SuperBlock,
+  type VolumeCommit,
+} from "@holdfast/volume";
+import { compareBytes, equalBytes } from "@holdfast/wire-format";
+import { type RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
+
+/** What the damage of one journal has cost. */
+export interface JournalLoss {
+  /** Its member. */
+  readonly rid: bigint;
+  readonly name: string;
+  /** Lost entries, at least. Each had one or more transactions. */
+  readonly entryCount: number;
+  /** The keys that are given up. */
+  readonly items: readonly DatasetLoss[];
+  /** Datasets and snapshots in which any other key may have an older value. Empty if all lost keys are known. */
+  readonly uncertain: readonly string[];
+  /** Names this loss to a server. */
+  readonly mark: number;
+}
+
+interface DamagedJournal {
+  readonly replay: JournalReplay;
+  readonly record: MemberRecord;
+  readonly error: JournalDamagedError | DeviceError;
+}
+
+interface Holder {
+  readonly id: bigint;
+  readonly name: string;
+  readonly snapshots: readonly { readonly name: string; readonly cut: number }[];
+}
+
+/** The error that the next server would end with, if the journal of an evicted member is damaged. */
+export async function damageOfEvicted(
+  superBlock: SuperBlock,
+  ports: RestingPorts,
+): Promise<JournalDamagedError | undefined> {
+  const found = await findDamaged(superBlock, ports, ({ isEvicted }) => isEvicted);
+  return found.map(({ error }) => error).find((error) => error instanceof JournalDamagedError);
+}
+
+/** The losses of all damaged journals, except those of members that are seen to run. */
+export async function journalLosses(
+  superBlock: SuperBlock,
+  ports: RestingPorts,
+): Promise<readonly JournalLoss[]> {
+  const found = await findDamaged(superBlock, ports, () => true);
+  if (found.length === 0) return [];
+  const { region } = await readCurrentCommit(superBlock, ports);
+  const living = new Set((await livingVoters(region, ports)).map(({ rid }) => rid));
+  const holders = await holdersIn(superBlock, ports);
+  const losses: JournalLoss[] = [];
+  for (const { replay, record } of found) {
+    if (living.has(replay.rid) && !record.isEvicted) continue;
+    const { gaps, mark, table } = await salvageJournal(replay);
+    const isLive = (key: Uint8Array): boolean => table.valueAt(table.find(key)) === undefined;
+    losses.push({
+      rid: replay.rid,
+      name: record.name,
+      entryCount: gaps.reduce((sum, { entryCount }) => sum + entryCount, 0),
+      items: holders.flatMap((holder) => itemsLostIn(holder, gaps, isLive)),
+      uncertain: holders.flatMap((holder) => uncertainIn(holder, gaps)),
+      mark,
+    });
+  }
+  return losses;
+}
+
+/** A read may race the writer, or a server that frees the journal. So damage counts only if a later commit shows the same. */
+async function findDamaged(
+  superBlock: SuperBlock,
+  ports: RestingPorts,
+  isWanted: (record: MemberRecord) => boolean,
+): Promise<readonly DamagedJournal[]> {
+  const look = async (): Promise<readonly DamagedJournal[]> => {
+    const found: DamagedJournal[] = [];
+    for (const [rid, record] of await membersIn(superBlock, ports)) {
+      if (!isWanted(record)) continue;
+      const { journal: region, journalEpoch: sinceEpoch } = record;
+      const replay = { device: ports.device, fsid: superBlock.fsid, rid, region, sinceEpoch };
+      await verifyJournal(replay).catch((error: unknown) => {
+        if (!(error instanceof JournalDamagedError || error instanceof DeviceError)) throw error;
+        found.push({ replay, record, error });
+      });
+    }
+    return found;
+  };
+  const first = await look();
+  if (first.length === 0) return [];
+  return (await look()).filter(({ replay, error }) =>
+    first.some((before) => before.replay.rid === replay.rid && before.error.message === error.message),
+  );
+}
+
+/** None if the records cannot be read: a server has replaced them meanwhile, or the opening that follows reports the cause. */
+async function membersIn(
+  superBlock: SuperBlock,
+  ports: RestingPorts,
+): Promise<ReadonlyMap<bigint, MemberRecord>> {
+  try {
+    const { state } = await readCurrentCommit(superBlock, ports);
+    const nodes = new NodeStore(ports.device, superBlock.fsid);
+    return await new MemberRecords(new BTree(state.membersRoot, nodes)).list();
+  } catch (error) {
+    if (error instanceof HoldfastError) return new Map();
+    throw error;
+  }
+}
+
+async function holdersIn(superBlock: SuperBlock, ports: RestingPorts): Promise<readonly Holder[]> {
+  const { state }: VolumeCommit = await readCurrentCommit(superBlock, ports);
+  if (state.hasItemCatalog) {
+    const infos = await (await VolumeAtRest.salvage(superBlock, ports)).datasetInfos();
+    return infos.map(({ id, name }) => ({ id, name, snapshots: [] }));
+  }
+  const tree = new DatasetTree(new BTree(state.datasetsRoot, new NodeStore(ports.device, superBlock.fsid)));
+  const holders: Holder[] = [];
+  for await (const { id, name } of tree.all()) {
+    const snapshots = (await tree.bases.of(id)).filter(({ kind }) => kind === "snapshot");
+    holders.push({ id, name, snapshots: snapshots.toSorted((a, b) => a.cut - b.cut) });
+  }
+  return holders;
+}
+
+/** A key that a later entry has written again is lost in snapshots at most. */
+function itemsLostIn(
+  holder: Holder,
+  gaps: readonly JournalGap[],
+  isLive: (key: Uint8Array) => boolean,
+): readonly DatasetLoss[] {
+  const own = gaps.flatMap(({ keys }) => keys.filter((key) => datasetOf(key) === holder.id));
+  const distinct = own.toSorted(compareBytes).filter((key, at, all) => !equalBytes(key, all[at - 1] ?? NONE));
+  const snapshots = snapshotsAfter(holder, gaps);
+  return [true, false].flatMap((wanted) => {
+    const keys = distinct.filter((key) => isLive(key) === wanted).map(userKeyBytes);
+    if (keys.length === 0 || (!wanted && snapshots.length === 0)) return [];
+    const [from, to] = [keys[0], keys.at(-1)];
+    return [{ dataset: holder.name, isLive: wanted, snapshots, keys, unknownCount: 0, from, to }];
+  });
+}
+
+const NONE = new Uint8Array(0);
+
+/** No record says which locks the member held, so a lost entry may have written to any dataset. */
+function uncertainIn(holder: Holder, gaps: readonly JournalGap[]): readonly string[] {
+  const unknown = gaps.filter(({ isExact }) => !isExact);
+  if (unknown.length === 0) return [];
+  return [holder.name, ...snapshotsAfter(holder, unknown).map((name) => `${holder.name}@${name}`)];
+}
+
+function snapshotsAfter({ snapshots }: Holder, gaps: readonly JournalGap[]): readonly string[] {
+  return snapshots.filter(({ cut }) => gaps.some(({ sinceCut }) => sinceCut < cut)).map(({ name }) => name);
+}
