@@ -14,7 +14,7 @@ import {
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openBlockDevice, openNbdDevice } from "../../src/index.ts";
-import { describeWith, freePort, NbdWorkplace } from "./servers.ts";
+import { describeWith, freePort, NbdWorkplace, PATIENT } from "./servers.ts";
 
 const place = new NbdWorkplace();
 afterAll(() => place.close());
@@ -23,12 +23,13 @@ function unixUrl(name: string, query = "", exportName = ""): string {
   return `nbd+unix:///${exportName}?socket=${place.path(name)}${query}`;
 }
 
-/** A server that has just started may get no processor for seconds on a busy machine. */
-const PATIENT = { nbd: { connectTimeoutMs: 120_000, requestTimeoutMs: 120_000, giveUpMs: 240_000 } };
-
 async function fixture(url: string): Promise<BlockDeviceFixture> {
   await place.clear();
-  return { open: () => openBlockDevice(url, PATIENT), settle: settleByWaiting, dispose: async () => {} };
+  return {
+    open: () => openBlockDevice(url, { nbd: PATIENT }),
+    settle: settleByWaiting,
+    dispose: async () => {},
+  };
 }
 
 describeWith(["nbdkit"], "nbdkit", () => {
@@ -284,7 +285,7 @@ describeWith(["nbd-server"], "nbd-server that stores nothing on demand", () => {
     const port = await freePort();
     const server = await place.nbdServer(port, []);
 
-    await expect(openBlockDevice(`nbd://127.0.0.1:${port}/disk`, PATIENT)).rejects.toMatchObject({
+    await expect(openBlockDevice(`nbd://127.0.0.1:${port}/disk`, { nbd: PATIENT })).rejects.toMatchObject({
       message: expect.stringContaining("set flush = true and fua = true") as unknown,
     });
     await server.end();

@@ -180,3 +180,10 @@ async function listening(target: { readonly path: string } | { readonly port: nu
     { interval: 20 },
   );
 }
+
+/** On a busy machine a server may get no processor for seconds. */
+export const PATIENT: Readonly<Record<"connectTimeoutMs" | "requestTimeoutMs" | "giveUpMs", number>> = {
+  connectTimeoutMs: 120_000,
+  requestTimeoutMs: 120_000,
+  giveUpMs: 240_000,
+};

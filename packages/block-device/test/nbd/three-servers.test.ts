@@ -6,7 +6,14 @@ import { connect, createServer } from "node:net";
 import { pattern, sameBytes } from "@holdfast/conformance";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { openNbdDevice } from "../../src/index.ts";
-import { describeWith, freePort, NbdWorkplace, type Program, type RunningServer } from "./servers.ts";
+import {
+  describeWith,
+  freePort,
+  NbdWorkplace,
+  PATIENT,
+  type Program,
+  type RunningServer,
+} from "./servers.ts";
 
 const place = new NbdWorkplace();
 afterAll(() => place.close());
@@ -53,7 +60,7 @@ for (const { program, start } of SERVERS)
     test("is zeroed and trimmed where it is told to, and keeps what is beside it", async () => {
       await place.clear();
       const { server, url } = await start();
-      const device = await openNbdDevice(url);
+      const device = await openNbdDevice(url, PATIENT);
       const [before, behind] = [pattern(4096, 1), pattern(4096, 2)];
       await device.write(0n, before, { isDurable: true });
       await device.write(4096n, pattern(LONG_BYTES, 3), { isDurable: false });
@@ -81,7 +88,7 @@ for (const { program, start } of SERVERS)
       const lost: unknown[] = [];
       const note = (facts: object): void => void lost.push(facts);
       const log = { debug: note, info: note, warn: note, error: note };
-      const device = await openNbdDevice(url, { log });
+      const device = await openNbdDevice(url, { ...PATIENT, log });
       const places = Array.from({ length: 800 }, (_, index) => index);
       const answered: number[] = [];
 

@@ -12,7 +12,7 @@ import { openBlockDevice, type OpenedBlockDevice } from "../../src/index.ts";
 import { parseNbdUrl } from "../../src/nbd/nbd-url.ts";
 import { tlsOptions } from "../../src/nbd/tls-options.ts";
 import { makeCertificates } from "./certificates.ts";
-import { describeWith, freePort, NbdWorkplace } from "./servers.ts";
+import { describeWith, freePort, NbdWorkplace, PATIENT } from "./servers.ts";
 
 const place = new NbdWorkplace();
 afterAll(() => place.close());
@@ -27,7 +27,7 @@ function urlOf(name: string, query: string, exportName = "", user = ""): string 
 async function outcomeOf(url: string): Promise<string> {
   let device: OpenedBlockDevice;
   try {
-    device = await openBlockDevice(url);
+    device = await openBlockDevice(url, { nbd: PATIENT });
   } catch (error) {
     if (error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_OPEN") return error.message;
     throw error;
