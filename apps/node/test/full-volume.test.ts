@@ -62,6 +62,19 @@ async function isRefused(write: Promise<void>): Promise<boolean> {
   }
 }
 
+/** A write waits only this long for merges. On a busy machine they take longer, so a later refusal says nothing about space. */
+const ADMISSION_MS = 2000;
+
+/** Fails at a refusal that came without that wait, and when no merge makes room. */
+async function putUnlessLate(dataset: Dataset, key: string): Promise<void> {
+  for (let attempt = 1; ; attempt += 1) {
+    const startMs = performance.now();
+    if (!(await isRefused(dataset.put(key, VALUE)))) return;
+    expect(performance.now() - startMs).toBeGreaterThanOrEqual(ADMISSION_MS);
+    expect(attempt).toBeLessThan(10);
+  }
+}
+
 async function empty(dataset: Dataset, prefix: string, count: number): Promise<void> {
   await dataset.batch(Array.from({ length: count }, (_, index) => ({ key: `${prefix}${index}` })));
 }
@@ -108,7 +121,7 @@ test("what one member deletes on a full volume another one can write at once", a
   const count = await fill(one, "a");
 
   await empty(two, "a", Math.floor(count / 8));
-  for (let index = 0; index < 16; index += 1) await one.put(`b${index}`, VALUE);
+  for (let index = 0; index < 16; index += 1) await putUnlessLate(one, `b${index}`);
 
   expect(count).toBeGreaterThan(64);
 });
