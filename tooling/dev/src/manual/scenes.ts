@@ -43,6 +43,10 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     standIns: WEB,
     before: 'const models = await volume.objects("models", { origin: "http://127.0.0.1:8000/models/" });',
   },
+  "copies.md": {
+    given: VOLUME,
+    before: "const [dataset, greatestUsedId] = [await volume.dataset(), 2n ** 33n];",
+  },
   "datasets.md": {
     given: `${VOLUME}\nholdfast dataset create volume.hf orders`,
     before: 'const orders = await volume.dataset("orders");',
@@ -77,7 +81,10 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   "replication.md": { test: "apps/node/test/replication/replication-page.test.ts" },
   "restoring.md": { test: "apps/node/test/replication/restoring.test.ts" },
   "scans.md": { given: "holdfast mkfs scans.hf --size 64M" },
-  "scripts.md": { given: VOLUME },
+  "scripts.md": {
+    given: `${VOLUME}\n(holdfast run volume.hf --json >member.json &)\nuntil [ -s member.json ]; do sleep 0.05; done`,
+    args: `"$(node -p 'require("./member.json").socket')"`,
+  },
   "serving.md": {
     given: ORIGIN,
     standIns: {
