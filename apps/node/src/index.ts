@@ -181,6 +181,25 @@ export { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "./restor
 export { BackupError, type BackupInfo, type BackupOptions } from "@holdfast/member";
 export { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 export { renewTerms, type RenewTermsOptions } from "./renew-terms.ts";
+export { open } from "./open/open.ts";
+export type { ItemChange } from "./open/arguments.ts";
+export type { Database, DatabaseListener } from "./open/database.ts";
+export { LocationError } from "./open/errors.ts";
+export type { Items, KeyWatchOptions } from "./open/items.ts";
+export type { DatabaseLock, Lead, LeadOptions, TakeLockOptions } from "./open/locks.ts";
+export type {
+  CountOptions,
+  ItemsOptions,
+  KeyRangeOptions,
+  Life,
+  MemberOptions,
+  OpenOptions,
+  SetOptions,
+  ValueEncoding,
+} from "./open/options.ts";
+export type { PastItems } from "./open/past.ts";
+export type { DatabaseEvents } from "./open/shared-volume.ts";
+export type { Transaction } from "./open/transaction.ts";
 export { openVolume, type OpenVolumeOptions, Volume } from "./open-volume.ts";
 export type { Access, AccessFence, AccessScan } from "./access.ts";
 export { MemberGoneError, RemoteError } from "./admin/admin-client.ts";

@@ -1,0 +1,131 @@
+/*
+ * Handles that outlast a membership: each is opened from its parent, once for each membership.
+ *
+ * The caller says what kind of work it has, because only that tells what is right when the membership ends in the middle of it.
+ */
+import type { Cancel } from "@holdfast/environment";
+import { cancellable } from "@holdfast/object-store";
+import type { Membership } from "./membership.ts";
+
+/** A handle and its membership. */
+export interface Tenure<T> {
+  readonly value: T;
+  readonly membership: Membership;
+}
+
+/** Work on the handle of one membership. */
+export type Work<T, R> = (value: T, membership: Membership) => R;
+
+/** A handle through one membership after another. */
+export abstract class Lasting<T> {
+  /** The handle of the present membership, if it is open. */
+  abstract get now(): Tenure<T> | undefined;
+
+  /** Waits while this process is no member. */
+  abstract current(signal: AbortSignal | undefined): Promise<Tenure<T>>;
+
+  /** Counts as a call under way until the result is called, once. */
+  abstract hold(): Cancel;
+
+  /** A handle that is opened from this one. */
+  derive<Child>(open: Work<T, Promise<Child>>): Lasting<Child> {
+    return new Derived(this, open);
+  }
+
+  /** For a change whose outcome cannot be found out: if the membership ends meanwhile, the caller gets the error. */
+  async once<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+    const release = this.hold();
+    try {
+      const { value, membership } = this.now ?? (await this.current(signal));
+      return await work(value, membership);
+    } finally {
+      release();
+    }
+  }
+
+  /** For work that makes one write of items: a put, a batch, an increment or a transaction. */
+  write<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+    return this.once(work, signal);
+  }
+
+  /** For work that may be done twice. */
+  async repeat<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+    const release = this.hold();
+    try {
+      for (;;) {
+        const { value, membership } = this.now ?? (await this.current(signal));
+        try {
+          return await work(value, membership);
+        } catch (error) {
+          if (!(await membership.isLostWith(error))) throw error;
+        }
+      }
+    } finally {
+      release();
+    }
+  }
+
+  /** For iterators. `rest` returns the items that have not been yielded yet. */
+  async *resume<R>(
+    rest: Work<T, AsyncIterable<R>>,
+    signal: AbortSignal | undefined,
+  ): AsyncGenerator<R, void, void> {
+    let steps: { readonly iterator: AsyncIterator<R>; readonly membership: Membership } | undefined;
+    const step = (value: T, membership: Membership): Promise<IteratorResult<R>> => {
+      if (steps?.membership !== membership)
+        steps = { iterator: rest(value, membership)[Symbol.asyncIterator](), membership };
+      return steps.iterator.next();
+    };
+    const leave = async (): Promise<void> => void (await steps?.iterator.return?.());
+    try {
+      for (;;) {
+        const result = await this.repeat(async (value, membership) => {
+          if (steps !== undefined && steps.membership !== membership) await leave();
+          return await step(value, membership);
+        }, signal);
+        if (result.done === true) return;
+        yield result.value;
+      }
+    } finally {
+      await leave();
+    }
+  }
+}
+
+class Derived<Parent, T> extends Lasting<T> {
+  readonly #parent: Lasting<Parent>;
+  readonly #open: Work<Parent, Promise<T>>;
+  #opening: Tenure<Promise<T>> | undefined;
+  #opened: Tenure<T> | undefined;
+
+  constructor(parent: Lasting<Parent>, open: Work<Parent, Promise<T>>) {
+    super();
+    this.#parent = parent;
+    this.#open = open;
+  }
+
+  get now(): Tenure<T> | undefined {
+    return this.#opened?.membership.isOver === false ? this.#opened : undefined;
+  }
+
+  hold(): Cancel {
+    return this.#parent.hold();
+  }
+
+  async current(signal: AbortSignal | undefined): Promise<Tenure<T>> {
+    for (;;) {
+      const { value: parent, membership } = await this.#parent.current(signal);
+      if (this.#opening?.membership !== membership)
+        this.#opening = { value: this.#open(parent, membership), membership };
+      const opening = this.#opening;
+      try {
+        const value = await cancellable(opening.value, signal, "opening again");
+        if (!membership.isOver) return (this.#opened = { value, membership });
+      } catch (error) {
+        if (signal?.aborted === true) throw error;
+        if (this.#opening === opening) this.#opening = undefined;
+        if (!(await membership.isLostWith(error))) throw error;
+      }
+    }
+  }
+}

@@ -1,0 +1,36 @@
+/* One opening of a volume, among those that follow each other. */
+import { HoldfastError } from "@holdfast/environment";
+import type { Volume } from "../open-volume.ts";
+
+/** One membership of several. */
+export class Membership {
+  readonly volume: Volume;
+  #isLeft = false;
+
+  constructor(volume: Volume) {
+    this.volume = volume;
+  }
+
+  /** True once it was lost or left. */
+  get isOver(): boolean {
+    return this.#isLeft || this.volume.hasEnded;
+  }
+
+  /** True if it has ended by itself. */
+  get isLost(): boolean {
+    return !this.#isLeft && this.volume.hasEnded;
+  }
+
+  /** Notes that this process ends it on purpose. A membership that was lost before stays lost. */
+  leave(): void {
+    if (!this.volume.hasEnded) this.#isLeft = true;
+  }
+
+  /** True if a call has failed because this membership is over, so that the next one may do better. */
+  async isLostWith(error: unknown): Promise<boolean> {
+    if (!(error instanceof HoldfastError)) return false;
+    // A call may learn of an eviction before the member does. The server's answer tells the member, whatever it is.
+    if (!this.isOver && error.category === "fenced") await Promise.allSettled([this.volume.statfs()]);
+    return this.isOver;
+  }
+}

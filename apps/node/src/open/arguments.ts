@@ -1,0 +1,66 @@
+/* Turns the arguments of a database's calls into those of the store. */
+import { checkText, type OptionChecks, strictOptionsOf, wrongType } from "@holdfast/environment";
+import type { EncodedChange, PutOptions } from "@holdfast/item-store";
+import {
+  checkedLater,
+  COUNT_OPTIONS,
+  type CountOptions,
+  type Life,
+  LIFE_OPTIONS,
+  SET_OPTIONS,
+  type SetOptions,
+  timeMsOf,
+} from "./options.ts";
+
+/** One change in a batch: a value to put, or no field `value` to delete. */
+export interface ItemChange<T> extends Life {
+  readonly key: string;
+  readonly value?: T;
+}
+
+const CHANGE_FIELDS: OptionChecks<ItemChange<unknown>> = {
+  key: checkedLater,
+  value: checkedLater,
+  ...LIFE_OPTIONS,
+};
+
+/** The key itself. @throws TypeError if it is no text. */
+export function keyOf(key: string, name: string = "key"): string {
+  checkText(name, key);
+  return key;
+}
+
+/** A copy of the keys. */
+export function keysOf(keys: readonly string[]): readonly string[] {
+  if (!Array.isArray(keys)) throw wrongType("keys", "an array", keys);
+  return Array.from(keys, (key: string, index) => keyOf(key, `keys[${index}]`));
+}
+
+/** The options of a put. */
+export function setOptionsOf(given: SetOptions | AbortSignal | undefined): PutOptions | undefined {
+  return given === undefined ? undefined : withTime(strictOptionsOf(given, SET_OPTIONS));
+}
+
+/** The options of an increment. */
+export function countOptionsOf(given: CountOptions | AbortSignal | undefined): PutOptions | undefined {
+  return given === undefined ? undefined : withTime(strictOptionsOf(given, COUNT_OPTIONS));
+}
+
+/** A copy of the changes. A variable that is undefined by mistake must not delete a key. */
+export function changesOf<T>(changes: readonly ItemChange<T>[]): readonly EncodedChange<T>[] {
+  if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
+  return Array.from(changes, (change: ItemChange<T>, index) => {
+    const name = `changes[${index}]`;
+    const own = strictOptionsOf<ItemChange<T>>(change, CHANGE_FIELDS, name);
+    const key = keyOf(own.key, `${name}.key`);
+    if (own.value === undefined && "value" in change)
+      throw new TypeError(
+        `${name}.value is undefined, which cannot be stored: omit the field to delete the key`,
+      );
+    return { ...withTime(own), key };
+  });
+}
+
+function withTime<T extends Life>(options: T): Omit<T, "expiresAtMs"> & { expiresAtMs: number | undefined } {
+  return { ...options, expiresAtMs: timeMsOf(options.expiresAtMs) };
+}

@@ -1,0 +1,126 @@
+/* The handle that `open` gives: the dataset "main", and the calls on the whole location. */
+import { EventEmitter } from "node:events";
+import { checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment";
+import { hasCode } from "./errors.ts";
+import { Items } from "./items.ts";
+import {
+  type DatabaseLock,
+  DatabaseLocks,
+  type Lead,
+  type LeadOptions,
+  type TakeLockOptions,
+} from "./locks.ts";
+import { MAIN, openItems } from "./open-dataset.ts";
+import { ITEMS_OPTIONS, type ItemsOptions, onlySignal } from "./options.ts";
+import type { Scope } from "./scope.ts";
+import type { DatabaseEvents } from "./shared-volume.ts";
+import type { ItemsParts } from "./transaction.ts";
+
+/** A listener of one event. */
+export type DatabaseListener<Event extends keyof DatabaseEvents> = (...facts: DatabaseEvents[Event]) => void;
+
+/** An open database. A pause of its process makes calls late, and does not make them fail. */
+export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
+  readonly #scope: Scope;
+  readonly #locks: DatabaseLocks;
+  readonly #events: EventEmitter = new EventEmitter();
+
+  /** @internal */
+  constructor(parts: ItemsParts<T>) {
+    super(MAIN, parts);
+    this.#scope = parts.bytes.scope;
+    this.#locks = new DatabaseLocks(this.#scope);
+    const { events } = this.#scope.shared;
+    const onLost = (error: Error): void => void this.#events.emit("lost", error);
+    const onRejoined = (): void => void this.#events.emit("rejoined");
+    events.on("lost", onLost).on("rejoined", onRejoined);
+    this.#scope.addHolding(() => void events.off("lost", onLost).off("rejoined", onRejoined));
+  }
+
+  /** Another dataset, which is made if it is missing. */
+  dataset(name: string, options: ItemsOptions & { readonly encoding: "bytes" }): Promise<Items<Uint8Array>>;
+  dataset(name: string, options: ItemsOptions & { readonly encoding: "text" }): Promise<Items<string>>;
+  dataset<Value = unknown>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>>;
+  async dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
+    checkText("name", name);
+    const own = strictOptionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
+    return new Items(name, await openItems(this.#scope, name, own));
+  }
+
+  /** The names of all datasets, in order. */
+  async datasets(options?: SignalOptions): Promise<readonly string[]> {
+    const signal = onlySignal(options);
+    const { lasting } = this.#scope.shared;
+    return await this.#scope.call(() => lasting.repeat((volume) => volume.datasets({ signal }), signal));
+  }
+
+  /** Destroys a dataset with all its items, for good. */
+  async destroyDataset(name: string, options?: SignalOptions): Promise<void> {
+    const signal = onlySignal(options);
+    let attemptsCount = 0;
+    await this.#scope.call(() =>
+      this.#scope.shared.lasting.repeat(async (volume) => {
+        attemptsCount += 1;
+        await volume.destroyDataset(name, { signal }).catch((error: unknown) => {
+          // The former membership may have done it.
+          if (attemptsCount === 1 || !hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) throw error;
+        });
+      }, signal),
+    );
+  }
+
+  /** Waits for a named lock. It excludes all other callers, also those of this process. */
+  lock(name: string, options?: TakeLockOptions): Promise<DatabaseLock> {
+    return this.#locks.lock(name, options);
+  }
+
+  /** Takes a named lock if it is free, and resolves with undefined otherwise. */
+  tryLock(name: string, options?: TakeLockOptions): Promise<DatabaseLock | undefined> {
+    return this.#locks.tryLock(name, options);
+  }
+
+  /** Waits until the caller leads: it holds the lock `name` until it releases it, loses it, or `signal` aborts. */
+  leader(name: string, options?: LeadOptions): Promise<DatabaseLock>;
+  /** Runs `lead` as the leader, and campaigns again if the leadership is lost. Resolves when `lead` has ended as the leader, or `signal` aborts. */
+  leader(name: string, lead: Lead, options?: LeadOptions): Promise<void>;
+  leader(name: string, second?: Lead | LeadOptions, options?: LeadOptions): Promise<DatabaseLock | void> {
+    return typeof second === "function"
+      ? this.#locks.lead(name, second, options)
+      : this.#locks.leader(name, second);
+  }
+
+  /** Listens to "lost" or "rejoined". */
+  on<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
+    this.#events.on(eventOf(event), listener);
+    return this;
+  }
+
+  /** Listens once. */
+  once<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
+    this.#events.once(eventOf(event), listener);
+    return this;
+  }
+
+  /** Stops listening. */
+  off<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
+    this.#events.off(event, listener);
+    return this;
+  }
+
+  /** Waits for the calls and jobs under way, and ends this handle's locks, watches and ephemeral items. A process may also just exit. */
+  async close(options?: SignalOptions): Promise<void> {
+    await this.#scope.close({ signal: onlySignal(options) });
+  }
+
+  /** For `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}
+
+/** Programs listen to "error" by habit, which never comes. Any other name is a slip. */
+function eventOf(event: string): string {
+  if (!["lost", "rejoined", "error"].includes(event))
+    throw new RangeError(`a database has the events "lost" and "rejoined", not ${JSON.stringify(event)}`);
+  return event;
+}

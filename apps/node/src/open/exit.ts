@@ -1,0 +1,57 @@
+/*
+ * Lets a process with nothing to do exit. Only calls under way keep it alive; when it has nothing else, it leaves its volumes in order.
+ */
+import { clearInterval, setImmediate, setInterval } from "node:timers";
+import type { LastingVolume } from "../lasting/lasting-volume.ts";
+
+const TIMER_MS_MAX = 0x7fff_ffff;
+
+/** They share one listener: Node.js warns of more than ten. */
+const all: Set<ExitWatch> = new Set();
+
+/** Ties one volume to the life of the process. */
+export class ExitWatch {
+  readonly #volume: LastingVolume;
+  readonly #keeper: NodeJS.Timeout = setInterval(() => {}, TIMER_MS_MAX).unref();
+
+  constructor(volume: LastingVolume) {
+    this.#volume = volume;
+    if (all.size === 0) process.on("beforeExit", leaveAll);
+    all.add(this);
+  }
+
+  /** Keeps the process alive, or lets it go. */
+  keep(isBusy: boolean): void {
+    if (isBusy) this.#keeper.ref();
+    else this.#keeper.unref();
+  }
+
+  /** True if the process is a member that no call uses. */
+  get isIdleMember(): boolean {
+    return !this.#volume.isBusy && this.#volume.now !== undefined;
+  }
+
+  /** Leaves, unless an earlier listener of `beforeExit` has begun a call. The event then comes again. */
+  leaveIfIdle(): void {
+    if (!this.isIdleMember) return;
+    const release = this.#volume.hold();
+    this.#volume
+      .leave()
+      .catch((error: Error) => process.emitWarning(error))
+      .finally(release);
+  }
+
+  close(): void {
+    clearInterval(this.#keeper);
+    all.delete(this);
+    if (all.size === 0) process.off("beforeExit", leaveAll);
+  }
+}
+
+function leaveAll(): void {
+  if (![...all].some((watch) => watch.isIdleMember)) return;
+  // Behind the program's own listeners, which may still use the database.
+  setImmediate(() => {
+    for (const watch of all) watch.leaveIfIdle();
+  });
+}

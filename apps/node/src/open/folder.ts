@@ -1,0 +1,106 @@
+/*
+ * The volume in a folder, which is made if there is none.
+ *
+ * A new volume is made under a name of its own, as a draft, and then linked to its final name. link(2) replaces nothing, so of several
+ * processes one wins, and no process sees half a volume. That a process waits for another one's draft only saves work.
+ */
+import { randomUUID } from "node:crypto";
+import type { Stats } from "node:fs";
+import { link, mkdir, open, readdir, rm, stat, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { sleep, VOLUME_MODE } from "@holdfast/environment";
+import { nodeClock } from "@holdfast/platform-node";
+import { makeVolume } from "../make-volume.ts";
+import { hasCode, LocationError } from "./errors.ts";
+
+/** The name of the volume in its folder. */
+export const VOLUME_NAME = "volume.hf";
+
+const DRAFT_PREFIX = ".holdfast-draft-";
+
+/** A draft that was not written for so long is not waited for. */
+const DRAFT_SILENCE_MS = 3000;
+const POLL_MS = 20;
+
+/** How a missing volume is made. */
+export interface Creation {
+  /** False: it is not made. */
+  readonly create: boolean;
+  readonly sizeBytes: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Makes sure that the folder has a volume. True if this call has made it. @throws {@link LocationError} */
+export async function prepareFolder(path: string, creation: Creation): Promise<boolean> {
+  const file = join(path, VOLUME_NAME);
+  let isNew = false;
+  if ((await statOf(file)) === undefined) {
+    if ((await statOf(join(path, "CURRENT"))) !== undefined) throw new LocationError(path, "leveldb");
+    if (!creation.create) throw new LocationError(path, "missing");
+    await makeFolder(path);
+    isNew = await create(file, creation);
+  }
+  // Each process does this, because the creator may have been killed before.
+  for (const draft of await draftsIn(path)) await rm(draft, { force: true });
+  await syncFolder(path);
+  return isNew;
+}
+
+/** Undefined if nothing is there. */
+export async function statOf(path: string): Promise<Stats | undefined> {
+  try {
+    return await stat(path);
+  } catch (error) {
+    if (hasCode(error, "ENOENT")) return undefined;
+    throw error;
+  }
+}
+
+/** False if another process was faster. */
+async function create(file: string, { sizeBytes, signal }: Creation): Promise<boolean> {
+  const draft = join(dirname(file), `${DRAFT_PREFIX}${Math.floor(nodeClock.wallMs())}-${randomUUID()}`);
+  // The mode of a new volume from the start: a file that was opened once stays open.
+  await writeFile(draft, "", { mode: VOLUME_MODE });
+  try {
+    while (await isBehindAnother(draft)) await sleep(nodeClock, POLL_MS, signal);
+    if ((await statOf(file)) !== undefined) return false;
+    await makeVolume(draft, { sizeBytes, ...(signal === undefined ? {} : { signal }) });
+    await link(draft, file);
+    return true;
+  } catch (error) {
+    // The winner has taken the name, or has removed this draft.
+    if ((await statOf(file)) !== undefined) return false;
+    throw error;
+  } finally {
+    await rm(draft, { force: true });
+  }
+}
+
+async function isBehindAnother(own: string): Promise<boolean> {
+  const earlier = (await draftsIn(dirname(own))).filter((draft) => draft < own);
+  const all = await Promise.all(earlier.map(statOf));
+  const nowMs = nodeClock.wallMs();
+  return all.some((facts) => facts !== undefined && Math.abs(nowMs - facts.mtimeMs) < DRAFT_SILENCE_MS);
+}
+
+async function draftsIn(folder: string): Promise<readonly string[]> {
+  return (await readdir(folder))
+    .filter((name) => name.startsWith(DRAFT_PREFIX))
+    .map((name) => join(folder, name));
+}
+
+async function makeFolder(path: string): Promise<void> {
+  const first = await mkdir(path, { recursive: true });
+  if (first === undefined) return;
+  for (let made = path; made.startsWith(first); made = dirname(made)) await syncFolder(dirname(made));
+}
+
+/** A new name is durable only when its folder is. */
+async function syncFolder(path: string): Promise<void> {
+  const folder = await open(path, "r");
+  try {
+    await folder.sync();
+  } finally {
+    await folder.close();
+  }
+}

@@ -1,0 +1,161 @@
+/* One dataset of a database, with text keys and decoded values. */
+import {
+  checkSignal,
+  checkText,
+  type OptionChecks,
+  type SignalOptions,
+  strictOptionsOf,
+} from "@holdfast/environment";
+import {
+  EncodedDataset,
+  type EncodedEntry,
+  type ItemLifetime,
+  type SnapshotInfo,
+  type Watcher,
+  type WatchEvent,
+} from "@holdfast/item-store";
+import { changesOf, countOptionsOf, type ItemChange, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
+import { type CountOptions, type KeyRangeOptions, onlySignal, rangeOf, type SetOptions } from "./options.ts";
+import { destroySnapshot, PastItems, takeSnapshot } from "./past.ts";
+import { type ItemsParts, type PartsOf, transact, type Transaction } from "./transaction.ts";
+
+/** Which changes to watch. */
+export interface KeyWatchOptions extends SignalOptions {
+  /** Only keys that begin with it. */
+  readonly prefix?: string | undefined;
+  /** A position, from any process: the watch begins behind it. By default it begins when it is `ready`. */
+  readonly from?: string | undefined;
+}
+
+const WATCH_OPTIONS: OptionChecks<KeyWatchOptions> = {
+  prefix: checkText,
+  from: checkText,
+  signal: checkSignal,
+};
+
+/** Only code within the class can reach a handle's parts. */
+let partsOf: PartsOf;
+
+/** An ordered map from text keys, of 1 to 1,024 bytes, to values. A write resolves when it is durable. */
+export class Items<T = unknown> {
+  /** The name of the dataset. */
+  readonly name: string;
+  readonly #parts: ItemsParts<T>;
+  readonly #view: EncodedDataset<T>;
+
+  static {
+    partsOf = (items) => (#parts in Object(items) ? items.#parts : undefined);
+  }
+
+  /** @internal */
+  constructor(name: string, parts: ItemsParts<T>) {
+    this.name = name;
+    this.#parts = parts;
+    this.#view = new EncodedDataset(parts.bytes, parts.encoding);
+  }
+
+  /** The value of a key; undefined if there is none. */
+  async get(key: string, options?: SignalOptions): Promise<T | undefined> {
+    return await this.#view.get(keyOf(key), onlySignal(options));
+  }
+
+  /** The values of several keys, in their order. For values of one moment, use a {@link transaction}. */
+  async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
+    return await this.#view.getMany(keysOf(keys), onlySignal(options));
+  }
+
+  /** True if the key has a value. */
+  async has(key: string, options?: SignalOptions): Promise<boolean> {
+    return (await this.lifetime(key, options)) !== undefined;
+  }
+
+  /** How long an item will live; undefined if there is none. */
+  async lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined> {
+    return await this.#view.lifetime(keyOf(key), onlySignal(options));
+  }
+
+  /** Stores a value. */
+  async put(key: string, value: T, options?: SetOptions): Promise<void> {
+    await this.#view.put(keyOf(key), value, setOptionsOf(options));
+  }
+
+  /** Deletes a key. It need not exist. */
+  async delete(key: string, options?: SignalOptions): Promise<void> {
+    await this.#view.delete(keyOf(key), onlySignal(options));
+  }
+
+  /** Makes all changes at once, or none. A change without the field `value` deletes its key. */
+  async batch(changes: readonly ItemChange<T>[], options?: SignalOptions): Promise<void> {
+    await this.#view.batch(changesOf(changes), onlySignal(options));
+  }
+
+  /** Writes `value` if the key holds `expected`; false if it does not. Undefined stands for no item. It compares the stored bytes. */
+  async compareAndSet(
+    key: string,
+    expected: T | undefined,
+    value: T | undefined,
+    options?: SetOptions,
+  ): Promise<boolean> {
+    return await this.#view.compareAndSet(keyOf(key), expected, value, setOptionsOf(options));
+  }
+
+  /** Adds a whole number, and resolves with the sum. An absent key counts as 0 and gets the lifetime of this call; an existing one keeps its own. */
+  async increment(key: string, by?: number, options?: CountOptions): Promise<number> {
+    return await this.#view.increment(keyOf(key), by, countOptionsOf(options));
+  }
+
+  /** The items in key order, all as of the moment of the first step. A scan stops no writer. */
+  async *scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
+    yield* this.#view.scan(rangeOf(options));
+  }
+
+  /** The number of items that a scan would find. It takes as long as that scan. */
+  async count(options?: KeyRangeOptions): Promise<number> {
+    return await this.#view.count(rangeOf(options));
+  }
+
+  /** Deletes the items that a scan finds, and resolves with their number. It is atomic only within a {@link transaction}. */
+  async deleteRange(options: KeyRangeOptions): Promise<number> {
+    return await this.#view.deleteRange(rangeOf(options));
+  }
+
+  /** Runs `run` so that all that it read and wrote happened at one moment. It may run several times, so it must have no other effects. */
+  async transaction<R>(
+    run: (transaction: Transaction<T>) => R | Promise<R>,
+    options?: SignalOptions,
+  ): Promise<R> {
+    return await transact(this.#parts, run, { partsOf, signal: onlySignal(options) });
+  }
+
+  /** Every put and deletion by any process, once each and in one order. The process stays alive until the watch ends. */
+  watch(options?: KeyWatchOptions): Watcher<WatchEvent<string, T>> {
+    return this.#view.watch(strictOptionsOf(options, WATCH_OPTIONS));
+  }
+
+  /** Names the present state of this dataset. */
+  async snapshot(name: string, options?: SignalOptions): Promise<SnapshotInfo> {
+    return await takeSnapshot(this.#parts.bytes, name, onlySignal(options));
+  }
+
+  /** The snapshots, oldest first. */
+  async snapshots(options?: SignalOptions): Promise<readonly SnapshotInfo[]> {
+    const signal = onlySignal(options);
+    return await this.#parts.bytes.read((dataset) => dataset.snapshots({ signal }), signal);
+  }
+
+  /** A handle for reading a snapshot. */
+  at(snapshot: string): PastItems<T> {
+    return new PastItems(this.#parts, snapshot);
+  }
+
+  /** Gives the dataset the content of a snapshot, all at once. Writes fail meanwhile. */
+  async rollback(snapshot: string, options?: SignalOptions): Promise<void> {
+    const signal = onlySignal(options);
+    await this.#parts.bytes.read((dataset) => dataset.rollback(snapshot, { signal }), signal);
+  }
+
+  /** Destroys a snapshot for good. */
+  async destroySnapshot(name: string, options?: SignalOptions): Promise<void> {
+    await destroySnapshot(this.#parts.bytes, name, onlySignal(options));
+  }
+}

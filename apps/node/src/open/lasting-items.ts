@@ -1,0 +1,126 @@
+/* The calls on the bytes of one dataset, through one membership after another. */
+import { type Cancellation, signalOf } from "@holdfast/environment";
+import {
+  type ByteItems,
+  type Bytes,
+  type Change,
+  type Dataset,
+  type Entry,
+  type ItemLifetime,
+  type ItemRangeOptions,
+  type LifetimeOptions,
+  type PutOptions,
+  type Watcher,
+  type WatchOptions,
+  type WriteOptions,
+} from "@holdfast/item-store";
+import type { ScanOptions } from "@holdfast/member";
+import type { Lasting, Work } from "../lasting/lasting.ts";
+import type { Membership } from "../lasting/membership.ts";
+import { lastingScan } from "./lasting-scan.ts";
+import { lastingWatch } from "./lasting-watch.ts";
+import type { Scope } from "./scope.ts";
+
+/** About what an item takes beside its value. */
+const ITEM_BYTES = 64;
+
+/** Arguments are checked and are the caller's no more. */
+export class LastingItems implements ByteItems {
+  readonly scope: Scope;
+  readonly dataset: Lasting<Dataset>;
+
+  constructor(scope: Scope, dataset: Lasting<Dataset>) {
+    this.scope = scope;
+    this.dataset = dataset;
+  }
+
+  get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
+    return this.read((dataset) => dataset.get(key, options), signalOf(options));
+  }
+
+  getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
+    return this.read((dataset) => dataset.getMany(keys, options), signalOf(options));
+  }
+
+  lifetime(key: Bytes, options?: Cancellation): Promise<ItemLifetime | undefined> {
+    return this.read((dataset) => dataset.lifetime(key, options), signalOf(options));
+  }
+
+  count(options: ItemRangeOptions = {}): Promise<number> {
+    return this.read((dataset) => dataset.count(options), options.signal);
+  }
+
+  scan(options: ScanOptions = {}): AsyncGenerator<Entry, void, void> {
+    return lastingScan(this.scope, this.dataset, options);
+  }
+
+  watch(options?: WatchOptions | AbortSignal): Watcher {
+    return lastingWatch(this.scope, this.dataset, options);
+  }
+
+  put(key: Bytes, value: Bytes, options: PutOptions = {}): Promise<void> {
+    return this.#write(sizeOf(value), options.signal, (dataset, membership) =>
+      dataset.put(key, value, owned(this.scope, membership, options)),
+    );
+  }
+
+  delete(key: Bytes, options?: Cancellation): Promise<void> {
+    return this.#write(sizeOf(undefined), signalOf(options), (dataset) => dataset.delete(key, options));
+  }
+
+  batch(changes: readonly Change[], options?: Cancellation): Promise<void> {
+    const sizeBytes = changes.reduce((sum, { value }) => sum + sizeOf(value), 0);
+    return this.#write(sizeBytes, signalOf(options), (dataset, membership) =>
+      dataset.batch(
+        changes.map((change) => owned(this.scope, membership, change)),
+        options,
+      ),
+    );
+  }
+
+  compareAndSet(
+    key: Bytes,
+    expected: Bytes | undefined,
+    value: Bytes | undefined,
+    options: PutOptions = {},
+  ): Promise<boolean> {
+    return this.#write(sizeOf(value), options.signal, (dataset, membership) =>
+      dataset.compareAndSet(key, expected, value, owned(this.scope, membership, options)),
+    );
+  }
+
+  increment(key: Bytes, by?: number, options: WriteOptions = {}): Promise<number> {
+    return this.#write(sizeOf(undefined), options.signal, (dataset, membership) =>
+      dataset.increment(key, by, owned(this.scope, membership, options)),
+    );
+  }
+
+  /** It is not atomic anyway, so it goes on with the items that are left. */
+  deleteRange(options: ItemRangeOptions): Promise<number> {
+    const { limit = Infinity, signal } = options;
+    let doneCount = 0;
+    return this.read(async (dataset) => {
+      const before = doneCount;
+      const onProgress = (count: number): void => void (doneCount = before + count);
+      return before + (await dataset.deleteRange({ ...options, limit: limit - before, onProgress }));
+    }, signal);
+  }
+
+  /** Work that may be done twice. */
+  read<R>(work: Work<Dataset, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+    return this.scope.call(() => this.dataset.repeat(work, signal));
+  }
+
+  #write<R>(sizeBytes: number, signal: AbortSignal | undefined, work: Work<Dataset, Promise<R>>): Promise<R> {
+    return this.scope.call(() => this.scope.shared.write(this.dataset, work, { sizeBytes, signal }));
+  }
+}
+
+/** The same options, with the handle as the owner of an ephemeral item. */
+export function owned<T extends LifetimeOptions>(scope: Scope, membership: Membership, options: T): T {
+  return options.ephemeral === true ? { ...options, ephemeral: scope.ownerIn(membership) } : options;
+}
+
+function sizeOf(value: Bytes | undefined): number {
+  return ITEM_BYTES + (value?.length ?? 0);
+}

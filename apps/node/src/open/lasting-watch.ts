@@ -1,0 +1,80 @@
+/* A watch of a database. Under the next membership it goes on from its position. It keeps the process alive until it ends. */
+import { type Cancel, invariant, onAbort } from "@holdfast/environment";
+import {
+  type Dataset,
+  PagedWatcher,
+  type Watcher,
+  type WatchOptions,
+  type WatchPage,
+  type WatchSource,
+  type WatchWish,
+} from "@holdfast/item-store";
+import type { Lasting } from "../lasting/lasting.ts";
+import type { Scope } from "./scope.ts";
+
+/** Begins a watch. It ends without an error when its handle closes. */
+export function lastingWatch(
+  scope: Scope,
+  dataset: Lasting<Dataset>,
+  options: WatchOptions | AbortSignal | undefined,
+): Watcher {
+  const source = new Source(dataset);
+  const forget = scope.addHolding(() => watcher.close());
+  const end = (): void => {
+    forget();
+    source.stop();
+  };
+  const begin = async (wish: WatchWish): Promise<WatchSource> => {
+    const start = await scope.wait(wish.signal, (signal) => source.begin(wish, signal));
+    return { start, next: () => source.next(), stop: end };
+  };
+  const watcher = new PagedWatcher(options, begin, end);
+  // The loop and `ready` have the error.
+  watcher.ready.catch(end);
+  return watcher;
+}
+
+class Source {
+  readonly #dataset: Lasting<Dataset>;
+  readonly #ending: AbortController = new AbortController();
+  #pages: AsyncGenerator<WatchPage, void, void> | undefined;
+  #release: Cancel | undefined;
+  #unwatch: Cancel | undefined;
+
+  constructor(dataset: Lasting<Dataset>) {
+    this.#dataset = dataset;
+  }
+
+  async begin({ prefix, from, signal: lasting }: WatchWish, signal: AbortSignal): Promise<string> {
+    let position = await this.#dataset.repeat(async (dataset) => {
+      const first = dataset.watch({ prefix, from, signal });
+      return await first.ready.finally(() => first.close());
+    }, signal);
+    if (this.#ending.signal.aborted) return position;
+    this.#release = this.#dataset.hold();
+    this.#unwatch = onAbort(lasting, () => this.stop());
+    const ending = this.#ending.signal;
+    this.#pages = this.#dataset.resume(async function* (dataset) {
+      const watcher = dataset.watch({ prefix, from: position, signal: ending });
+      invariant(watcher instanceof PagedWatcher, "a member's watcher has pages");
+      for await (const page of watcher.steps()) {
+        position = page.position;
+        yield page;
+      }
+    }, ending);
+    return position;
+  }
+
+  async next(): Promise<WatchPage> {
+    const step = await this.#pages?.next();
+    invariant(step?.done === false, "a watch ends only with an error");
+    return step.value;
+  }
+
+  stop(): void {
+    this.#ending.abort();
+    this.#unwatch?.();
+    this.#release?.();
+    this.#release = undefined;
+  }
+}

@@ -1,0 +1,71 @@
+/* Finds the volume that a location names: a folder, a volume's path or URL, or ":memory:". */
+import { randomUUID } from "node:crypto";
+import { realpath } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { devicePath, removeMemoryDevice } from "@holdfast/block-device";
+import { HoldfastError, wrongType } from "@holdfast/environment";
+import { makeVolume } from "../make-volume.ts";
+import { LocationError } from "./errors.ts";
+import { type Creation, prepareFolder, statOf, VOLUME_NAME } from "./folder.ts";
+
+/** The location of a database that is private to its handle. */
+export const MEMORY = ":memory:";
+
+/** A memory device cannot grow. Pages that were never written take no memory. */
+const MEMORY_BYTES = 1024 ** 3;
+
+const VOLUME_URL = /^(?:memory:|[a-z][a-z0-9+]*:\/\/)/;
+
+/** The volume of a location. */
+export interface FoundVolume {
+  /** The same for all spellings of one location. */
+  readonly url: string;
+  /** True if this call has created it. */
+  readonly isNew: boolean;
+  /** False if the location names the volume itself, whose size its owner has chosen. */
+  readonly grows: boolean;
+  /** Frees a volume that nobody else can open. */
+  readonly free?: () => void;
+}
+
+/** @throws {@link LocationError}; TypeError for anything but text or a `file:` URL. */
+export async function findVolume(location: string | URL, creation: Creation): Promise<FoundVolume> {
+  const text = textOf(location);
+  if (text === MEMORY) return await makeInMemory(creation);
+  const path = text.startsWith("file:") ? devicePath(text) : VOLUME_URL.test(text) ? undefined : text;
+  if (path === undefined) return { url: text, isNew: false, grows: false };
+  try {
+    return await findAt(resolve(path), creation);
+  } catch (error) {
+    const isOfSystem = !(error instanceof HoldfastError) && Reflect.has(Object(error), "syscall");
+    // An error of the system may be of another realm, as under Jest.
+    throw isOfSystem ? new LocationError(path, "unusable", error as Error) : error;
+  }
+}
+
+function textOf(location: string | URL): string {
+  if (typeof location === "string" && location !== "") return location;
+  if (typeof location === "object" && location?.protocol === "file:") return fileURLToPath(location.href);
+  throw wrongType("location", `a folder, a volume's path or URL, or "${MEMORY}"`, location);
+}
+
+async function findAt(path: string, creation: Creation): Promise<FoundVolume> {
+  if ((await statOf(path))?.isDirectory() === false)
+    return { url: await realpath(path), isNew: false, grows: false };
+  const isNew = await prepareFolder(path, creation);
+  return { url: await realpath(join(path, VOLUME_NAME)), isNew, grows: true };
+}
+
+async function makeInMemory({ signal }: Creation): Promise<FoundVolume> {
+  const name = randomUUID();
+  const url = `memory:${name}?size=${MEMORY_BYTES}`;
+  const free = (): void => void removeMemoryDevice(name);
+  try {
+    await makeVolume(url, signal);
+  } catch (error) {
+    free();
+    throw error;
+  }
+  return { url, isNew: true, grows: false, free };
+}

@@ -1,0 +1,161 @@
+/* The named locks of a database. A wait goes on under the next membership; a lock that was held is lost, and its signal says so. */
+import {
+  checkFunction,
+  checkSignal,
+  numberIn,
+  onAbort,
+  oneOf,
+  type OptionChecks,
+  type SignalOptions,
+  strictOptionsOf,
+} from "@holdfast/environment";
+import type { Lock } from "@holdfast/lock-client";
+import { nodeClock } from "@holdfast/platform-node";
+import type { Volume } from "../open-volume.ts";
+import type { Scope } from "./scope.ts";
+
+/** A lock that was granted. */
+export interface DatabaseLock extends AsyncDisposable {
+  readonly name: string;
+  readonly mode: "exclusive" | "shared";
+  /** The fencing token: greater than that of every earlier grant. It exceeds a number, so it is 32 decimal digits, which compare as text. */
+  readonly token: string;
+  /** Aborts when the lock is released or lost. */
+  readonly signal: AbortSignal;
+  /** True until the lock is released or lost. It reads the clock, so it is right after a pause too. */
+  readonly isHeld: boolean;
+  /** Gives the lock up. It is idempotent and never rejects. */
+  release(): Promise<void>;
+}
+
+/** How to wait for the lead. */
+export interface LeadOptions extends SignalOptions {
+  /** Limits the wait, in milliseconds. */
+  readonly timeoutMs?: number | undefined;
+}
+
+/** How to take a lock. */
+export interface TakeLockOptions extends LeadOptions {
+  /** "exclusive" by default. */
+  readonly mode?: "exclusive" | "shared" | undefined;
+}
+
+/** The work of a leader. It should end when `lock.signal` aborts. */
+export type Lead = (lock: DatabaseLock) => unknown;
+
+const LEAD_OPTIONS: OptionChecks<LeadOptions> = { signal: checkSignal, timeoutMs: numberIn(0, Infinity) };
+
+const LOCK_OPTIONS: OptionChecks<TakeLockOptions> = { ...LEAD_OPTIONS, mode: oneOf("exclusive", "shared") };
+
+/** A token has 104 bits. */
+const TOKEN_DIGITS = 32;
+
+/** The locks of one handle. They are released when it closes. */
+export class DatabaseLocks {
+  readonly #scope: Scope;
+
+  constructor(scope: Scope) {
+    this.#scope = scope;
+  }
+
+  async lock(name: string, given: TakeLockOptions | undefined): Promise<DatabaseLock> {
+    const options = strictOptionsOf(given, LOCK_OPTIONS);
+    return this.#own(await this.#take(options, (volume, rest) => volume.lock(name, rest)));
+  }
+
+  async tryLock(name: string, given: TakeLockOptions | undefined): Promise<DatabaseLock | undefined> {
+    const options = strictOptionsOf(given, LOCK_OPTIONS);
+    const lock = await this.#take(options, (volume, rest) => volume.tryLock(name, rest));
+    return lock && this.#own(lock);
+  }
+
+  /** `signal` ends the leadership too. */
+  async leader(name: string, given: LeadOptions | undefined): Promise<DatabaseLock> {
+    const options = strictOptionsOf(given, LEAD_OPTIONS);
+    const lock = await this.lock(name, options);
+    if (options.signal?.aborted === true) await lock.release();
+    else
+      onAbort(
+        lock.signal,
+        onAbort(options.signal, () => void lock.release()),
+      );
+    return lock;
+  }
+
+  /** Runs `lead` each time that this process leads, until it has ended with the lock still held, or `signal` aborts. */
+  async lead(name: string, lead: Lead, given: LeadOptions | undefined): Promise<void> {
+    checkFunction("lead", lead);
+    const options = strictOptionsOf(given, LEAD_OPTIONS);
+    const isEnded = (): boolean => options.signal?.aborted === true || this.#scope.isClosed;
+    const release = this.#scope.shared.lasting.hold();
+    try {
+      while (!isEnded()) if (await this.#leadOnce(name, lead, { options, isEnded })) return;
+    } finally {
+      release();
+    }
+  }
+
+  /** False if the leadership was lost. */
+  async #leadOnce(
+    name: string,
+    lead: Lead,
+    { options, isEnded }: { readonly options: LeadOptions; readonly isEnded: () => boolean },
+  ): Promise<boolean> {
+    let lock: DatabaseLock | undefined;
+    try {
+      lock = await this.leader(name, options);
+      await lead(lock);
+      return lock.isHeld;
+    } catch (error) {
+      // Work that has passed the lock's signal on fails when the lock ends.
+      if (lock === undefined ? !isEnded() : lock.isHeld) throw error;
+      return false;
+    } finally {
+      await lock?.release();
+    }
+  }
+
+  #take<R>(
+    options: TakeLockOptions,
+    take: (volume: Volume, options: TakeLockOptions) => Promise<R>,
+  ): Promise<R> {
+    const untilMs = options.timeoutMs === undefined ? undefined : nodeClock.now() + options.timeoutMs;
+    let attemptsCount = 0;
+    const timeoutMs = (): number | undefined => {
+      attemptsCount += 1;
+      return untilMs === undefined || attemptsCount === 1
+        ? options.timeoutMs
+        : Math.max(0, Math.ceil(untilMs - nodeClock.now()));
+    };
+    return this.#scope.wait(options.signal, (signal) =>
+      this.#scope.shared.lasting.repeat(
+        (volume) => take(volume, { ...options, signal, timeoutMs: timeoutMs() }),
+        signal,
+      ),
+    );
+  }
+
+  #own(lock: Lock): DatabaseLock {
+    const { lasting } = this.#scope.shared;
+    const release = (): Promise<void> => {
+      forget();
+      return lock.release().finally(lasting.hold());
+    };
+    const forget = this.#scope.addHolding(release);
+    const own = {
+      name: lock.name,
+      mode: lock.mode,
+      token: lock.token.toString().padStart(TOKEN_DIGITS, "0"),
+      get signal() {
+        return lock.signal;
+      },
+      get isHeld() {
+        return lock.isHeld;
+      },
+      release,
+      [Symbol.asyncDispose]: release,
+    };
+    if (this.#scope.isClosed) void release();
+    return own;
+  }
+}

@@ -1,0 +1,183 @@
+/* The options of `open` and of its calls. Unknown ones are refused. The values of those that the store knows are checked there. */
+import { types } from "node:util";
+import {
+  type Check,
+  checkBoolean,
+  checkSignal,
+  checkText,
+  numberIn,
+  objectWith,
+  type OptionChecks,
+  outOfRange,
+  ownBytes,
+  SIGNAL_OPTIONS,
+  type SignalOptions,
+  strictOptionsOf,
+  wrongType,
+} from "@holdfast/environment";
+import type { Codec, Encoding } from "@holdfast/item-store";
+import type { OpenVolumeOptions } from "../open-volume.ts";
+import { FIRST_SIZE_BYTES } from "./growth.ts";
+
+/** How values are stored. */
+export type ValueEncoding<T> = "json" | "text" | "bytes" | Codec<T>;
+
+/** How to open a dataset. */
+export interface ItemsOptions<T = unknown> extends SignalOptions {
+  /** "json" by default. */
+  readonly encoding?: ValueEncoding<T> | undefined;
+  /** False: what is missing is not made. Default true. */
+  readonly create?: boolean | undefined;
+}
+
+/** The options of `openVolume` that `open` does not set itself. */
+export type MemberOptions = Omit<OpenVolumeOptions, (typeof OWN_NAMES)[number]>;
+
+/** How to open a database. */
+export interface OpenOptions<T = unknown> extends ItemsOptions<T> {
+  /** The volume of a folder never grows beyond this; at least 16 MiB. */
+  readonly maxSizeBytes?: number | undefined;
+  /** For several hosts, logs and times. All handles of a process on one location share them. */
+  readonly volume?: MemberOptions | undefined;
+}
+
+/** How long an item lives. Without these options it is permanent, whatever it was before. */
+export interface Life {
+  /** The item ends so many milliseconds after the call; at least 1. */
+  readonly expiresMs?: number | undefined;
+  /** The item ends at this time. */
+  readonly expiresAtMs?: number | Date | undefined;
+  /** The item ends when this handle closes, or its process dies or is given up. */
+  readonly ephemeral?: boolean | undefined;
+}
+
+/** Options of `increment`. */
+export interface CountOptions extends Life, SignalOptions {}
+
+/** Options of `put` and `compareAndSet`. */
+export interface SetOptions extends CountOptions {
+  /** An existing item keeps its lifetime. The other options then count only if the key is new. */
+  readonly keepLifetime?: boolean | undefined;
+}
+
+/** Which items a call visits. */
+export interface KeyRangeOptions extends SignalOptions {
+  /** First key, included. */
+  readonly from?: string | undefined;
+  /** Last key, included. */
+  readonly to?: string | undefined;
+  /** Only keys that begin with it. */
+  readonly prefix?: string | undefined;
+  /** At most so many items. */
+  readonly limit?: number | undefined;
+  /** From the greatest key down. */
+  readonly reverse?: boolean | undefined;
+}
+
+const OWN_NAMES = ["signal", "onLost", "keepsAlive", "readOnly", "isReadOnly"] as const;
+
+/** For a value that a lower layer checks. */
+export const checkedLater: Check = () => {};
+
+/** The checks of {@link ItemsOptions}. */
+export const ITEMS_OPTIONS: OptionChecks<ItemsOptions> = {
+  encoding: (_name, value) => void encodingOf(value as ValueEncoding<unknown>),
+  create: checkBoolean,
+  signal: checkSignal,
+};
+
+/** The checks of {@link OpenOptions}. */
+export const OPEN_OPTIONS: OptionChecks<OpenOptions> = {
+  ...ITEMS_OPTIONS,
+  maxSizeBytes: numberIn(FIRST_SIZE_BYTES, Infinity),
+  volume(name, value) {
+    objectWith()(name, value);
+    const own = OWN_NAMES.find((field) => Reflect.get(Object(value), field) !== undefined);
+    if (own !== undefined) throw new TypeError(`${name} has no "${own}": it belongs to openVolume`);
+  },
+};
+
+/** The checks of {@link Life}. */
+export const LIFE_OPTIONS: OptionChecks<Life> = {
+  expiresMs: checkedLater,
+  expiresAtMs: checkedLater,
+  ephemeral: checkBoolean,
+};
+
+/** The checks of {@link CountOptions}. */
+export const COUNT_OPTIONS: OptionChecks<CountOptions> = { ...LIFE_OPTIONS, signal: checkSignal };
+
+/** The checks of {@link SetOptions}. */
+export const SET_OPTIONS: OptionChecks<SetOptions> = { ...COUNT_OPTIONS, keepLifetime: checkBoolean };
+
+const RANGE_OPTIONS: OptionChecks<KeyRangeOptions> = {
+  from: checkText,
+  to: checkText,
+  prefix: checkText,
+  limit: checkedLater,
+  reverse: checkBoolean,
+  signal: checkSignal,
+};
+
+/** The signal of a call that has no other options. */
+export function onlySignal(given: SignalOptions | AbortSignal | undefined): AbortSignal | undefined {
+  return given === undefined ? undefined : strictOptionsOf(given, SIGNAL_OPTIONS).signal;
+}
+
+/** A checked range, without the fields that are undefined. */
+export function rangeOf(given: KeyRangeOptions | AbortSignal | undefined): Defined<KeyRangeOptions> {
+  // The checked copy has only the fields with a value.
+  return strictOptionsOf(given, RANGE_OPTIONS) as Defined<KeyRangeOptions>;
+}
+
+/** The same fields, which are absent where they have no value. */
+export type Defined<T> = { readonly [Name in keyof T]?: Exclude<T[Name], undefined> };
+
+/** A time in milliseconds since 1970. */
+export function timeMsOf(time: number | Date | undefined): number | undefined {
+  return types.isDate(time) ? time.getTime() : time;
+}
+
+const BYTES: Codec<Uint8Array> = {
+  encode(value) {
+    if (!types.isUint8Array(value)) throw wrongType("value", "a Uint8Array", value);
+    // The write may have to wait for a membership, and the caller may change its array meanwhile.
+    return ownBytes("value", value);
+  },
+  decode: (bytes) => bytes,
+};
+
+const decoder = new TextDecoder("utf-8", { fatal: true });
+
+const JSON_VALUES: Codec<unknown> = {
+  encode(value) {
+    // JSON would turn these into null or {} without a word.
+    const isLost =
+      typeof value === "number" ? !Number.isFinite(value) : types.isMap(value) || types.isSet(value);
+    const text: string | undefined = isLost ? undefined : jsonOf(value);
+    if (text === undefined) throw wrongType("value", "a value that JSON can hold", value);
+    return text;
+  },
+  decode: (bytes): unknown => JSON.parse(decoder.decode(bytes)),
+};
+
+function jsonOf(value: unknown): string {
+  try {
+    return JSON.stringify(value);
+  } catch (cause) {
+    const reason = String(Reflect.get(Object(cause), "message")).split("\n")[0];
+    throw new TypeError(`value must be a value that JSON can hold: ${reason}`, { cause });
+  }
+}
+
+/** The store's form of an encoding. */
+export function encodingOf<T>(encoding: ValueEncoding<T> = "json"): Encoding<T> {
+  // The caller says what its items hold.
+  if (encoding === "json") return JSON_VALUES as Codec<T>;
+  if (encoding === "bytes") return BYTES as Codec<unknown> as Codec<T>;
+  if (encoding === "text") return encoding;
+  if (typeof encoding === "string")
+    throw outOfRange("encoding", '"json", "text", "bytes" or a codec', encoding);
+  objectWith("encode", "decode")("encoding", encoding);
+  return encoding;
+}

@@ -1,0 +1,91 @@
+/* The snapshots of a database's dataset. A change that is made again under the next membership may find itself done. */
+import { checkText, type SignalOptions } from "@holdfast/environment";
+import {
+  type EncodedEntry,
+  type EncodedSnapshot,
+  type Snapshot,
+  type SnapshotInfo,
+  snapshotView,
+} from "@holdfast/item-store";
+import type { ScanOptions } from "@holdfast/member";
+import { keyOf, keysOf } from "./arguments.ts";
+import { hasCode } from "./errors.ts";
+import type { LastingItems } from "./lasting-items.ts";
+import { lastingScan } from "./lasting-scan.ts";
+import { type KeyRangeOptions, onlySignal, rangeOf } from "./options.ts";
+import type { ItemsParts } from "./transaction.ts";
+
+/** Takes a snapshot. */
+export function takeSnapshot(
+  items: LastingItems,
+  name: string,
+  signal: AbortSignal | undefined,
+): Promise<SnapshotInfo> {
+  let hasBegun = false;
+  return items.read(async (dataset) => {
+    const find = async (): Promise<SnapshotInfo | undefined> =>
+      (await dataset.snapshots({ signal })).find((snapshot) => snapshot.name === name);
+    const found = await find();
+    if (found !== undefined && hasBegun) return found;
+    hasBegun = found === undefined;
+    return await dataset.snapshot(name, { signal });
+  }, signal);
+}
+
+/** Destroys a snapshot. */
+export function destroySnapshot(
+  items: LastingItems,
+  name: string,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  let attemptsCount = 0;
+  return items.read(async (dataset) => {
+    attemptsCount += 1;
+    await dataset.destroySnapshot(name, { signal }).catch((error: unknown) => {
+      if (attemptsCount === 1 || !hasCode(error, "ERR_HOLDFAST_SNAPSHOT_UNKNOWN")) throw error;
+    });
+  }, signal);
+}
+
+/** The items of a snapshot. */
+export class PastItems<T = unknown> {
+  readonly #view: EncodedSnapshot<T>;
+
+  /** @internal */
+  constructor({ bytes: { scope, dataset }, encoding }: ItemsParts<T>, name: string) {
+    checkText("snapshot", name);
+    const past = dataset.derive(async (current) => current.at(name));
+    const read = <R>(work: (snapshot: Snapshot) => Promise<R>, signal: unknown): Promise<R> =>
+      // The calls of this class pass a bare signal, or options with one.
+      scope.call(() => past.repeat(work, signal as AbortSignal | undefined));
+    this.#view = snapshotView(
+      {
+        get: (key, signal) => read((snapshot) => snapshot.get(key, signal), signal),
+        getMany: (keys, signal) => read((snapshot) => snapshot.getMany(keys, signal), signal),
+        count: (options: ScanOptions = {}) => read((snapshot) => snapshot.count(options), options.signal),
+        scan: (options: ScanOptions = {}) => lastingScan(scope, past, options),
+      },
+      encoding,
+    );
+  }
+
+  /** The value that a key had. */
+  async get(key: string, options?: SignalOptions): Promise<T | undefined> {
+    return await this.#view.get(keyOf(key), onlySignal(options));
+  }
+
+  /** The values that several keys had, in their order. */
+  async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
+    return await this.#view.getMany(keysOf(keys), onlySignal(options));
+  }
+
+  /** The items in key order. */
+  async *scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
+    yield* this.#view.scan(rangeOf(options));
+  }
+
+  /** The number of items that a scan would find. */
+  async count(options?: KeyRangeOptions): Promise<number> {
+    return await this.#view.count(rangeOf(options));
+  }
+}

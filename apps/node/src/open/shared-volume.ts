@@ -1,0 +1,101 @@
+/* The one membership that all handles of this thread on one location share. */
+import { EventEmitter } from "node:events";
+import { isDeepStrictEqual } from "node:util";
+import type { CloseOptions } from "@holdfast/member";
+import type { Lasting, Work } from "../lasting/lasting.ts";
+import { LastingVolume } from "../lasting/lasting-volume.ts";
+import { openVolume } from "../open-volume.ts";
+import { ExitWatch } from "./exit.ts";
+import { Growth } from "./growth.ts";
+import type { FoundVolume } from "./location.ts";
+import type { MemberOptions } from "./options.ts";
+
+/** What happens to the membership of a database. */
+export interface DatabaseEvents {
+  /** The others have given this process up. Its locks and ephemeral items have ended. */
+  lost: [error: Error];
+  /** It is a member again: the time to write ephemeral items again. */
+  rejoined: [];
+}
+
+/** What one handle asks of the volume. */
+export interface Wishes {
+  readonly member: MemberOptions | undefined;
+  readonly maxSizeBytes: number | undefined;
+}
+
+/** A write, as growth sees it. */
+export interface Writing {
+  /** About so many bytes. */
+  readonly sizeBytes: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+const byUrl: Map<string, SharedVolume> = new Map();
+
+/** A volume with the handles that use it. */
+export class SharedVolume {
+  readonly found: FoundVolume;
+  readonly lasting: LastingVolume;
+  readonly events: EventEmitter<DatabaseEvents> = new EventEmitter<DatabaseEvents>().setMaxListeners(0);
+  readonly #member: MemberOptions;
+  readonly #exit: ExitWatch;
+  readonly #growth: Growth | undefined;
+  #handlesCount = 0;
+  #hasJoined = false;
+
+  private constructor(found: FoundVolume, member: MemberOptions) {
+    this.found = found;
+    this.#member = member;
+    this.#growth = found.grows ? new Growth() : undefined;
+    this.lasting = new LastingVolume({
+      open: (opening) => openVolume(found.url, { ...member, ...opening, keepsAlive: false }),
+      onBusy: (isBusy) => this.#exit.keep(isBusy),
+      // A listener that throws must not break the membership.
+      onLost: (error) => queueMicrotask(() => this.events.emit("lost", error)),
+      onJoined: () => {
+        if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
+        this.#hasJoined = true;
+      },
+    });
+    this.#exit = new ExitWatch(this.lasting);
+  }
+
+  /** Counts one more handle. @throws TypeError if it wants other options than the membership has. */
+  static take(found: FoundVolume, { member, maxSizeBytes = Infinity }: Wishes): SharedVolume {
+    const shared = byUrl.get(found.url) ?? new SharedVolume(found, member ?? {});
+    if (member !== undefined && !isDeepStrictEqual(member, shared.#member))
+      throw new TypeError(
+        'this process has the location open with other "volume" options: give them to the first open, and pass its handle on',
+      );
+    byUrl.set(found.url, shared);
+    shared.#handlesCount += 1;
+    if (shared.#growth !== undefined)
+      shared.#growth.maxSizeBytes = Math.min(shared.#growth.maxSizeBytes, maxSizeBytes);
+    return shared;
+  }
+
+  /** One write of items. It happens once, and the volume grows for it. */
+  write<T, R>(handle: Lasting<T>, work: Work<T, Promise<R>>, { sizeBytes, signal }: Writing): Promise<R> {
+    const growth = this.#growth;
+    if (growth === undefined) return handle.write(work, signal);
+    return handle.write(
+      (value, membership) => growth.around(membership.volume, sizeBytes, () => work(value, membership)),
+      signal,
+    );
+  }
+
+  /** Counts one handle less. The last one ends the membership. */
+  async release(options?: CloseOptions): Promise<void> {
+    this.#handlesCount -= 1;
+    if (this.#handlesCount > 0) return;
+    byUrl.delete(this.found.url);
+    this.lasting.hold();
+    try {
+      await this.lasting.close(options);
+    } finally {
+      this.#exit.close();
+      this.found.free?.();
+    }
+  }
+}

@@ -1,0 +1,145 @@
+/*
+ * Transactions of a database.
+ *
+ * `in` answers at once, so it needs a dataset that is open under the present membership. If it meets one that is not, the run is given up,
+ * the dataset is opened, and the body runs again.
+ */
+import { checkFunction, type SignalOptions, wrongType } from "@holdfast/environment";
+import {
+  type Dataset,
+  EncodedDataset,
+  type EncodedEntry,
+  type EncodedTransaction,
+  type Encoding,
+  type ItemLifetime,
+  type VolumeTransaction,
+} from "@holdfast/item-store";
+import type { Lasting } from "../lasting/lasting.ts";
+import type { Membership } from "../lasting/membership.ts";
+import { countOptionsOf, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
+import type { Items } from "./items.ts";
+import { type LastingItems, owned } from "./lasting-items.ts";
+import { type CountOptions, type KeyRangeOptions, onlySignal, rangeOf, type SetOptions } from "./options.ts";
+
+/** The reads and writes of a transaction in one dataset. They take effect in their order, and each sees the writes before it. */
+export interface Transaction<T = unknown> {
+  get(key: string, options?: SignalOptions): Promise<T | undefined>;
+  getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
+  has(key: string, options?: SignalOptions): Promise<boolean>;
+  /** How long an item will live; undefined if there is none. */
+  lifetime(key: string, options?: SignalOptions): Promise<ItemLifetime | undefined>;
+  /** No other item appears before the commit in the part of the range that the loop has taken. */
+  scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void>;
+  count(options?: KeyRangeOptions): Promise<number>;
+  put(key: string, value: T, options?: SetOptions): void;
+  delete(key: string, options?: SignalOptions): void;
+  increment(key: string, by?: number, options?: CountOptions): Promise<number>;
+  deleteRange(options: KeyRangeOptions): Promise<number>;
+  /** The same transaction in another dataset of the same location. */
+  in<Other>(dataset: Items<Other>): Transaction<Other>;
+}
+
+/** What a transaction needs of a dataset's handle. */
+export interface ItemsParts<T> {
+  readonly bytes: LastingItems;
+  readonly encoding: Encoding<T>;
+}
+
+/** Finds the parts of a handle; undefined for anything else. */
+export type PartsOf = <T>(items: Items<T>) => ItemsParts<T> | undefined;
+
+/** What a transaction is taken to write, since that is known only afterwards. */
+const USUAL_BYTES = 4096;
+
+class NotOpenSignal extends Error {}
+
+/** Runs a transaction that begins in `home`. */
+export async function transact<T, R>(
+  home: ItemsParts<T>,
+  body: (transaction: Transaction<T>) => R | Promise<R>,
+  { partsOf, signal }: { readonly partsOf: PartsOf; readonly signal: AbortSignal | undefined },
+): Promise<R> {
+  checkFunction("run", body);
+  const { scope, dataset } = home.bytes;
+  const missing = new Set<Lasting<Dataset>>();
+  const attempt = (_dataset: Dataset, membership: Membership): Promise<R> =>
+    membership.volume.transaction(
+      async (inner) => {
+        const result = await body(new Run({ inner, membership, home, partsOf, missing }).in(home));
+        // The body may have caught the signal, and gone on without some of its writes.
+        if (missing.size > 0) throw new NotOpenSignal();
+        return result;
+      },
+      { signal },
+    );
+  return await scope.call(async () => {
+    for (;;) {
+      try {
+        return await scope.shared.write(dataset, attempt, { sizeBytes: USUAL_BYTES, signal });
+      } catch (error) {
+        if (missing.size === 0) throw error;
+      }
+      for (const other of missing) await other.current(signal).finally(other.hold());
+      missing.clear();
+    }
+  });
+}
+
+interface RunOptions {
+  readonly inner: VolumeTransaction;
+  readonly membership: Membership;
+  readonly home: Pick<ItemsParts<unknown>, "bytes">;
+  readonly partsOf: PartsOf;
+  /** Gathers the datasets that are not open. */
+  readonly missing: Set<Lasting<Dataset>>;
+}
+
+/** One run of a body. */
+class Run {
+  readonly #options: RunOptions;
+
+  constructor(options: RunOptions) {
+    this.#options = options;
+  }
+
+  in<T>({ bytes, encoding }: ItemsParts<T>): Transaction<T> {
+    const { inner, membership, missing } = this.#options;
+    const { now } = bytes.dataset;
+    if (now?.membership !== membership) {
+      missing.add(bytes.dataset);
+      throw new NotOpenSignal("the transaction runs again when this dataset is open");
+    }
+    return this.#callsOf(inner.in(new EncodedDataset(now.value, encoding)), bytes);
+  }
+
+  #callsOf<T>(part: EncodedTransaction<T>, { scope }: LastingItems): Transaction<T> {
+    const { membership } = this.#options;
+    return {
+      get: async (key, options) => await part.get(keyOf(key), within(options)),
+      getMany: async (keys, options) => await part.getMany(keysOf(keys), within(options)),
+      has: async (key, options) => (await part.lifetime(keyOf(key), within(options))) !== undefined,
+      lifetime: async (key, options) => await part.lifetime(keyOf(key), within(options)),
+      scan: (options) => part.scan(rangeOf(options)),
+      count: async (options) => await part.count(rangeOf(options)),
+      put: (key, value, options) =>
+        part.put(keyOf(key), value, owned(scope, membership, setOptionsOf(options) ?? {})),
+      delete: (key, options) => part.delete(keyOf(key), within(options)),
+      increment: async (key, by, options) =>
+        await part.increment(keyOf(key), by, owned(scope, membership, countOptionsOf(options) ?? {})),
+      deleteRange: async (options) => await part.deleteRange(rangeOf(options)),
+      in: (other) => this.in(this.#partsOf(other)),
+    };
+  }
+
+  #partsOf<T>(items: Items<T>): ItemsParts<T> {
+    const parts = this.#options.partsOf(items);
+    if (parts?.bytes.scope.shared !== this.#options.home.bytes.scope.shared)
+      throw wrongType("dataset", "a database or a dataset of the same location", items);
+    parts.bytes.scope.check();
+    return parts;
+  }
+}
+
+function within(options: SignalOptions | undefined): SignalOptions {
+  return { signal: onlySignal(options) };
+}

@@ -1,0 +1,81 @@
+/* The same handle goes on after the others have given its process up. */
+import { expect, test } from "vitest";
+import { evictable } from "./stage.ts";
+
+test("reads, writes and transactions go on", async () => {
+  const { db, evict } = await evictable();
+  const other = await db.dataset("other");
+  await db.put("a", 1);
+
+  await evict();
+
+  expect(await db.get("a")).toBe(1);
+  await db.transaction((transaction) => {
+    transaction.put("a", 2);
+    try {
+      transaction.in(other).put("b", 2);
+    } catch {
+      // A careless body must not commit half of its writes.
+    }
+  });
+  expect([await db.get("a"), await other.get("b")]).toEqual([2, 2]);
+});
+
+test("a watch goes on from its position", async () => {
+  const { db, server, evict } = await evictable();
+  const main = await server.dataset();
+  await using watcher = db.watch();
+  await watcher.ready;
+  await main.put("a", "1");
+  expect((await watcher.next()).value).toMatchObject({ key: "a", value: 1 });
+  await main.put("b", "2");
+
+  await evict();
+  await main.put("c", "3");
+
+  expect([(await watcher.next()).value, (await watcher.next()).value]).toMatchObject([
+    { key: "b" },
+    { key: "c" },
+  ]);
+});
+
+test("a held lock is lost, and a wait for one goes on", async () => {
+  const { db, server, evict } = await evictable();
+  const blocker = await server.lock("wanted");
+  const held = await db.lock("held");
+  const waiting = db.lock("wanted");
+
+  await evict();
+  await blocker.release();
+
+  expect([(await waiting).isHeld, held.signal.aborted]).toEqual([true, true]);
+});
+
+test("a leader campaigns again", async () => {
+  const { db, evict } = await evictable();
+  const tokens: string[] = [];
+
+  await db.leader("cron", async (lock) => {
+    tokens.push(lock.token);
+    if (tokens.length > 1) return;
+    await evict();
+    await db.get("anything");
+    lock.signal.throwIfAborted();
+  });
+
+  expect(tokens).toHaveLength(2);
+  expect(tokens.toSorted()).toEqual(tokens);
+});
+
+test("an event tells when to write ephemeral items again", async () => {
+  const { db, evict } = await evictable();
+  await db.put("online", true, { ephemeral: true });
+  const rejoined = new Promise<void>((resolve) => db.once("rejoined", resolve));
+
+  await evict();
+  await rejoined;
+
+  expect(await db.has("online")).toBe(false);
+  await db.put("online", true, { ephemeral: true });
+  expect(await db.has("online")).toBe(true);
+});

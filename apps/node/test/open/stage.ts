@@ -1,0 +1,87 @@
+/* What the tests of `open` begin with. Everything is taken away when a test has finished. */
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { onTestFinished } from "vitest";
+import { type Database, open, type OpenOptions, openVolume, type Volume } from "../../src/index.ts";
+
+const HOLDFAST = new URL("../../dist/index.js", import.meta.url).href;
+
+/** A folder that does not exist yet. */
+export async function newFolder(): Promise<string> {
+  const parent = await mkdtemp(join(tmpdir(), "holdfast-open-"));
+  onTestFinished(() => rm(parent, { recursive: true, force: true }));
+  return join(parent, "data");
+}
+
+/** A handle that is closed after the test. */
+export async function openHere<T = unknown>(
+  location: string,
+  options?: OpenOptions<T>,
+): Promise<Database<T>> {
+  const db = await open<T>(location, options);
+  onTestFinished(() => db.close());
+  return db;
+}
+
+/** A database whose server is another member, which can evict it. */
+export async function evictable(): Promise<{
+  readonly db: Database;
+  readonly folder: string;
+  readonly server: Volume;
+  readonly evict: () => Promise<void>;
+}> {
+  const folder = await newFolder();
+  await (await open(folder)).close();
+  const server = await openVolume(join(folder, "volume.hf"));
+  onTestFinished(() => server.close());
+  const db = await openHere(folder, { volume: { listen: false, name: "evictable" } });
+  const evict = async (): Promise<void> => {
+    for (const { rid, name } of (await server.status()).members)
+      if (name === "evictable") await server.fence(rid, { isForced: true, operator: "test" });
+  };
+  return { db, folder, server, evict };
+}
+
+/** A program in a process of its own. Its text sees `open` and `folder`. */
+export class Program {
+  readonly child: ChildProcess;
+  readonly #lines: AsyncIterator<string>;
+  readonly #exit: Promise<unknown[]>;
+
+  constructor(folder: string, text: string) {
+    const source = `import { open } from ${JSON.stringify(HOLDFAST)}; const folder = process.argv[1];\n${text}`;
+    const child = spawn(process.execPath, ["--input-type=module", "-e", source, folder], {
+      stdio: ["pipe", "pipe", "inherit"],
+    });
+    this.child = child;
+    this.#lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+    this.#exit = once(child, "exit");
+    onTestFinished(async () => {
+      child.kill("SIGKILL");
+      await this.#exit;
+    });
+  }
+
+  /** The next line that it prints; undefined at its end. */
+  async line(): Promise<string | undefined> {
+    const step = await this.#lines.next();
+    return step.done === true ? undefined : step.value;
+  }
+
+  /** Its exit code, or the signal that ended it. */
+  async exit(): Promise<unknown> {
+    const [code, signal] = await this.#exit;
+    return code ?? signal;
+  }
+}
+
+/** All that an iterator gives. */
+export async function all<T>(steps: AsyncIterable<T>): Promise<T[]> {
+  const items: T[] = [];
+  for await (const item of steps) items.push(item);
+  return items;
+}
