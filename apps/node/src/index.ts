@@ -186,6 +186,11 @@ export type { ItemChange } from "./open/arguments.ts";
 export type { Database, DatabaseListener } from "./open/database.ts";
 export { LocationError } from "./open/errors.ts";
 export type { Items, KeyWatchOptions } from "./open/items.ts";
+export {
+  type LastingDataset,
+  type LastingDatasetOptions,
+  openLastingDataset,
+} from "./open/lasting-dataset.ts";
 export type { DatabaseLock, Lead, LeadOptions, TakeLockOptions } from "./open/locks.ts";
 export type {
   CountOptions,

@@ -1,4 +1,14 @@
-import type { Change, Dataset } from "holdfast";
+import { type Change, type Dataset, LocationError, openLastingDataset, type Volume } from "holdfast";
+import { LevelLocationError } from "./errors.ts";
+import { sizeOf } from "./formats.ts";
+import { MAIN, openDataset } from "./open-dataset.ts";
+import type { HoldfastLevelOptions } from "./options.ts";
+
+/** The first size of a volume in a folder. */
+const DEFAULT_SIZE_BYTES = 256 * 1024 * 1024;
+
+/** After such a pause the process may have stood still and been evicted. A question to the server shows that before a write is risked. */
+const SUSPECT_PAUSE_MS = 250;
 
 /** How a database reaches its dataset. */
 export interface Connection {
@@ -18,4 +28,47 @@ export function borrowed(dataset: Dataset): Connection {
     write: (changes) => dataset.batch(changes),
     close: () => Promise.resolve(),
   };
+}
+
+/** The connection to a path or a URL. It outlasts evictions, and lets the process exit. @throws {@link LevelLocationError} */
+export async function lasting(location: string, options: HoldfastLevelOptions): Promise<Connection> {
+  const isMain = (options.dataset ?? MAIN) === MAIN;
+  let opening = isMain ? { ...options, errorIfExists: false } : options;
+  const open = async (volume: Volume): Promise<Dataset> => {
+    const dataset = await openDataset(volume, opening);
+    opening = { ...options, createIfMissing: false, errorIfExists: false };
+    return dataset;
+  };
+  const handle = await openLastingDataset(location, open, {
+    create: options.createIfMissing !== false,
+    sizeBytes: Number(options.sizeBytes ?? DEFAULT_SIZE_BYTES),
+    volume: options.volume,
+    onFound(isNew) {
+      if (isMain && options.errorIfExists === true && !isNew)
+        throw new LevelLocationError(location, "exists");
+    },
+  }).catch((error: unknown) => {
+    throw inWordsOfLevel(error, location);
+  });
+  let wroteMs = -Infinity;
+  return {
+    get dataset() {
+      return handle.dataset;
+    },
+    read: (work) => handle.read(work),
+    async write(changes) {
+      if (performance.now() - wroteMs > SUSPECT_PAUSE_MS) await handle.read((dataset) => dataset.info());
+      await handle.write((dataset) => dataset.batch(changes), sizeOf(changes));
+      wroteMs = performance.now();
+    },
+    close: () => handle.close(),
+  };
+}
+
+function inWordsOfLevel(error: unknown, location: string): unknown {
+  if (!(error instanceof LocationError)) return error;
+  const { problem } = error.facts;
+  if (problem === "missing" || problem === "leveldb") return new LevelLocationError(location, problem);
+  // Programs look at the code of the file system's error.
+  return error.cause ?? error;
 }

@@ -4,7 +4,7 @@
 import { AbstractLevel } from "abstract-level";
 import { type Bytes, type Change, ClosedError, Dataset, Volume } from "holdfast";
 import { checkClearOptions, clearRange } from "./clear-range.ts";
-import { borrowed, type Connection } from "./connection.ts";
+import { borrowed, type Connection, lasting } from "./connection.ts";
 import { Cursor, type CursorOptions } from "./cursor.ts";
 import { LevelLocationError } from "./errors.ts";
 import { canExist, type Format, inFormat, storedKey } from "./formats.ts";
@@ -18,7 +18,6 @@ import { type EntryOptions, LevelIterator } from "./level-iterator.ts";
 import { LevelSnapshot } from "./level-snapshot.ts";
 import { openDataset } from "./open-dataset.ts";
 import type { HoldfastLevelOptions } from "./options.ts";
-import { OwnVolume } from "./own-volume.ts";
 import { Range, type RangeOptions } from "./range.ts";
 import { readKeys } from "./read-keys.ts";
 import { Rounds } from "./rounds.ts";
@@ -202,7 +201,7 @@ async function connect(
   location: string | Volume | Dataset,
   options: HoldfastLevelOptions,
 ): Promise<Connection> {
-  if (typeof location === "string") return await OwnVolume.open(location, options);
+  if (typeof location === "string") return await lasting(location, options);
   if (location instanceof Volume) return borrowed(await openDataset(location, options));
   if (options.errorIfExists === true) throw new LevelLocationError(location.name, "exists");
   return borrowed(location);

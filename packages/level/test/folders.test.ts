@@ -1,6 +1,7 @@
-import { readdir, stat, utimes, writeFile } from "node:fs/promises";
+import { readdir, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ClassicLevel } from "classic-level";
+import { open, openVolume } from "holdfast";
 import { expect, test } from "vitest";
 import { HoldfastLevel } from "../src/index.ts";
 import { closing, MIB, newFolder, newVolume, puts } from "./rig.ts";
@@ -46,11 +47,11 @@ test("the half-made volume of a killed process is removed", async () => {
 });
 
 test.each([
-  ["many writes", 10, 100],
-  ["one large batch", 1, 200],
+  ["many writes", 10, 100, 64],
+  ["one large batch", 1, 200, 32],
 ])(
   "the volume of a folder grows for %s, but not for a value that no volume takes",
-  async (_, batchCount, count) => {
+  async (_, batchCount, count, sizeMib) => {
     const folder = await newFolder();
     const db = closing(new HoldfastLevel(folder, { sizeBytes }));
 
@@ -61,7 +62,7 @@ test.each([
     });
 
     expect(await db.keys({ gt: "!", lt: "#" }).all()).toHaveLength(batchCount * count);
-    expect((await stat(join(folder, "volume.hf"))).size).toBe(64 * MIB);
+    expect((await stat(join(folder, "volume.hf"))).size).toBe(sizeMib * MIB);
   },
 );
 
@@ -109,4 +110,35 @@ test("a LevelDB folder is not taken for an empty database, and is imported byte 
   expect((await db.iterator(hex).all()).join()).toBe((await old.iterator(hex).all()).join());
   await old.put("film", "x".repeat(MIB + 1));
   await expect(db.import(old)).rejects.toThrow('the key that begins with "film"');
+});
+
+test("a database shares the membership of open, unless its options differ", async () => {
+  const folder = await newFolder();
+  const named = closing(new HoldfastLevel(folder, { sizeBytes: 64 * MIB, volume: { name: "named" } }));
+  await named.open();
+  const [level, db] = [closing(new HoldfastLevel(folder)), closing(await open(folder))];
+  await level.put("a", "1");
+  const observer = closing(await openVolume(join(folder, "volume.hf")));
+
+  expect((await observer.status()).members).toHaveLength(3);
+  await level.close();
+  expect(await db.get("a")).toBe(1);
+});
+
+test("a folder that was deleted under an open database gets a new, empty one", async () => {
+  const folder = join(await newFolder(), "db");
+  await closing(new HoldfastLevel(folder, { sizeBytes })).put("a", "1");
+
+  await rm(folder, { recursive: true });
+
+  expect(await closing(new HoldfastLevel(folder, { sizeBytes })).get("a")).toBeUndefined();
+});
+
+test("a folder that cannot be made is refused with the error of the file system", async () => {
+  const file = join(await newFolder(), "file");
+  await writeFile(file, "");
+
+  await expect(new HoldfastLevel(join(file, "db")).open()).rejects.toMatchObject({
+    cause: { code: "ENOTDIR" },
+  });
 });

@@ -38,6 +38,10 @@ const NOT_CALLED = { Volume: "openVolume makes it", Dataset: "Volume.dataset mak
 
 const calls: Readonly<Record<string, PublicCall>> = {
   openVolume: { call: holdfast.openVolume, arguments: [url, options] },
+  openLastingDataset: {
+    call: holdfast.openLastingDataset,
+    arguments: [argument("location", URL, "text"), argument("openDataset", () => volume.dataset()), options],
+  },
   makeVolume: { call: holdfast.makeVolume, arguments: [url, options] },
   restoreVolume: {
     call: holdfast.restoreVolume,

@@ -9,6 +9,7 @@ import { ExitWatch } from "./exit.ts";
 import { Growth } from "./growth.ts";
 import type { FoundVolume } from "./location.ts";
 import type { MemberOptions } from "./options.ts";
+import { VolumeFile } from "./volume-file.ts";
 
 /** What happens to the membership of a database. */
 export interface DatabaseEvents {
@@ -31,7 +32,7 @@ export interface Writing {
   readonly signal: AbortSignal | undefined;
 }
 
-const byUrl: Map<string, SharedVolume> = new Map();
+const inUse: Set<SharedVolume> = new Set();
 
 /** A volume with the handles that use it. */
 export class SharedVolume {
@@ -40,14 +41,16 @@ export class SharedVolume {
   readonly events: EventEmitter<DatabaseEvents> = new EventEmitter<DatabaseEvents>().setMaxListeners(0);
   readonly #member: MemberOptions;
   readonly #exit: ExitWatch;
-  readonly #growth: Growth | undefined;
+  readonly #file: VolumeFile;
+  #growth: Growth | undefined;
+  #isOfOpen = false;
   #handlesCount = 0;
   #hasJoined = false;
 
   private constructor(found: FoundVolume, member: MemberOptions) {
     this.found = found;
     this.#member = member;
-    this.#growth = found.grows ? new Growth() : undefined;
+    this.#file = new VolumeFile(found.url);
     this.lasting = new LastingVolume({
       open: (opening) => openVolume(found.url, { ...member, ...opening, keepsAlive: false }),
       onBusy: (isBusy) => this.#exit.keep(isBusy),
@@ -61,18 +64,34 @@ export class SharedVolume {
     this.#exit = new ExitWatch(this.lasting);
   }
 
-  /** Counts one more handle. @throws TypeError if it wants other options than the membership has. */
+  /** Counts one more handle of `open`. They all share one membership. @throws TypeError if it wants other options than that has. */
   static take(found: FoundVolume, { member, maxSizeBytes = Infinity }: Wishes): SharedVolume {
-    const shared = byUrl.get(found.url) ?? new SharedVolume(found, member ?? {});
-    if (member !== undefined && !isDeepStrictEqual(member, shared.#member))
+    const first = SharedVolume.#at(found).find((shared) => shared.#isOfOpen);
+    if (first !== undefined && member !== undefined && !isDeepStrictEqual(member, first.#member))
       throw new TypeError(
         'this process has the location open with other "volume" options: give them to the first open, and pass its handle on',
       );
-    byUrl.set(found.url, shared);
-    shared.#handlesCount += 1;
+    const shared = SharedVolume.takeEqual(found, first === undefined ? (member ?? {}) : first.#member);
+    shared.#isOfOpen = true;
     if (shared.#growth !== undefined)
       shared.#growth.maxSizeBytes = Math.min(shared.#growth.maxSizeBytes, maxSizeBytes);
     return shared;
+  }
+
+  /** Counts one more handle of the membership with just these options. */
+  static takeEqual(found: FoundVolume, member: MemberOptions): SharedVolume {
+    const shared =
+      SharedVolume.#at(found).find((other) => isDeepStrictEqual(member, other.#member)) ??
+      new SharedVolume(found, member);
+    inUse.add(shared);
+    shared.#handlesCount += 1;
+    if (found.grows) shared.#growth ??= new Growth();
+    return shared;
+  }
+
+  /** A folder that was deleted and made again has another volume under the same name. */
+  static #at({ url }: FoundVolume): readonly SharedVolume[] {
+    return [...inUse].filter((shared) => shared.found.url === url && shared.#file.isInPlace());
   }
 
   /** One write of items. It happens once, and the volume grows for it. */
@@ -89,7 +108,7 @@ export class SharedVolume {
   async release(options?: CloseOptions): Promise<void> {
     this.#handlesCount -= 1;
     if (this.#handlesCount > 0) return;
-    byUrl.delete(this.found.url);
+    inUse.delete(this);
     this.lasting.hold();
     try {
       await this.lasting.close(options);

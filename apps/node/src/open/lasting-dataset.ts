@@ -1,0 +1,136 @@
+/* What `holdfast/level` takes of `open`: the folder, its growth, the exit, and one membership after another. */
+import { resolve } from "node:path";
+import {
+  checkBoolean,
+  checkFunction,
+  checkSignal,
+  checkText,
+  objectWith,
+  type OptionChecks,
+  strictOptionsOf,
+} from "@holdfast/environment";
+import type { Dataset } from "@holdfast/item-store";
+import type { Lasting } from "../lasting/lasting.ts";
+import type { OpenVolumeOptions, Volume } from "../open-volume.ts";
+import { FIRST_SIZE_BYTES } from "./growth.ts";
+import { findVolume, type FoundVolume, MEMORY } from "./location.ts";
+import { checkedLater } from "./options.ts";
+import { SharedVolume } from "./shared-volume.ts";
+
+/** How to open a {@link LastingDataset}. */
+export interface LastingDatasetOptions {
+  /** False: a missing volume is not made. Default true. */
+  readonly create?: boolean | undefined;
+  /** The first size of a volume that is made in a folder. */
+  readonly sizeBytes?: number | undefined;
+  /** Handles of one process with equal options share a membership. `signal` concerns only this opening, and `onLost` only this handle. */
+  readonly volume?: Omit<OpenVolumeOptions, "keepsAlive"> | undefined;
+  /** Called before the volume is opened, with true if this call has made it. It may throw to refuse the volume. */
+  readonly onFound?: ((isNew: boolean) => void) | undefined;
+}
+
+/** A dataset through one membership after another. Only calls under way keep the process alive. */
+export interface LastingDataset {
+  /** Undefined while this process is no member. */
+  readonly dataset: Dataset | undefined;
+  /** Runs work that may be done twice. */
+  read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R>;
+  /** Runs work that makes one write of about `sizeBytes`. The volume of a folder grows for it. */
+  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R>;
+  /** It does not wait for calls under way. If it fails, the handle stays open. */
+  close(): Promise<void>;
+}
+
+const OPTIONS: OptionChecks<LastingDatasetOptions> = {
+  create: checkBoolean,
+  sizeBytes: checkedLater,
+  volume: objectWith(),
+  onFound: checkFunction,
+};
+
+/**
+ * For adapters that need a dataset itself, as `holdfast/level` does. Programs use `open`.
+ *
+ * @param location - A folder, or a volume's path or URL.
+ * @param openDataset - Called for each membership.
+ * @throws as `open`.
+ */
+export async function openLastingDataset(
+  location: string,
+  openDataset: (volume: Volume) => Promise<Dataset>,
+  given?: LastingDatasetOptions,
+): Promise<LastingDataset> {
+  checkText("location", location);
+  checkFunction("openDataset", openDataset);
+  const { create = true, sizeBytes = FIRST_SIZE_BYTES, volume, onFound } = strictOptionsOf(given, OPTIONS);
+  const { signal, onLost, ...member } = volume ?? {};
+  if (signal !== undefined) checkSignal("volume.signal", signal);
+  if (onLost !== undefined) checkFunction("volume.onLost", onLost);
+  const found: FoundVolume = location.startsWith("file:")
+    ? { url: location, isNew: false, grows: false }
+    : await findVolume(location === MEMORY ? resolve(location) : location, { create, sizeBytes, signal });
+  onFound?.(found.isNew);
+  const handle = new Handle(() => {
+    const shared = SharedVolume.takeEqual(found, member);
+    // A function of its own: two handles may have the same listener.
+    const listener = (error: Error): void => onLost?.(error);
+    shared.events.on("lost", listener);
+    return { shared, listener, dataset: shared.lasting.derive(openDataset) };
+  });
+  try {
+    await handle.open(signal);
+    return handle;
+  } catch (error) {
+    // The first error says more.
+    await Promise.allSettled([handle.release()]);
+    throw error;
+  }
+}
+
+interface Share {
+  readonly shared: SharedVolume;
+  readonly listener: (error: Error) => void;
+  readonly dataset: Lasting<Dataset>;
+}
+
+class Handle implements LastingDataset {
+  readonly #take: () => Share;
+  #share: Share;
+  #closing: Promise<void> | undefined;
+
+  constructor(take: () => Share) {
+    this.#take = take;
+    this.#share = take();
+  }
+
+  get dataset(): Dataset | undefined {
+    return this.#share.dataset.now?.value;
+  }
+
+  async open(signal: AbortSignal | undefined): Promise<void> {
+    await this.#share.dataset.repeat(() => Promise.resolve(), signal);
+  }
+
+  read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R> {
+    return this.#share.dataset.repeat(work, undefined);
+  }
+
+  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R> {
+    const { shared, dataset } = this.#share;
+    return shared.write(dataset, work, { sizeBytes, signal: undefined });
+  }
+
+  close(): Promise<void> {
+    return (this.#closing ??= this.release().catch((error: unknown) => {
+      this.#share = this.#take();
+      this.#closing = undefined;
+      throw error;
+    }));
+  }
+
+  release(): Promise<void> {
+    const { shared, listener } = this.#share;
+    shared.events.off("lost", listener);
+    return shared.release();
+  }
+}
