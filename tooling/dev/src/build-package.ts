@@ -27,7 +27,8 @@ try {
   if (error !== undefined) throw error;
   if (status !== 0) throw new Error("the compiler refused its sources, see above");
   rmSync(DIST, { recursive: true, force: true });
-  copyTypes(["node", "level"], join(DIST, "types"));
+  const adapters = ["express-rate-limit", "express-session"].map((name) => `node/adapters/${name}`);
+  copyTypes(["node/index", "level/index", ...adapters], join(DIST, "types"));
   const command = await writePackageCode(DIST);
   execFileSync(process.execPath, [command, "man", join(DIST, "man", "man1")]);
 } catch (error) {

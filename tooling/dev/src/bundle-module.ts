@@ -10,6 +10,8 @@ import { installedFolders, isDependency, ROOT } from "./workspace.ts";
 const ENTRIES = {
   index: "apps/node/dist/index.js",
   level: "packages/level/dist/index.js",
+  "express-rate-limit": "apps/node/dist/adapters/express-rate-limit.js",
+  "express-session": "apps/node/dist/adapters/express-session.js",
   // start-worker.ts looks for it beside its own chunk.
   "thread-main": "apps/node/dist/merges/thread-main.js",
 };

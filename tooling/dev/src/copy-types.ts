@@ -13,13 +13,13 @@ const IMPORT_STATEMENT = /^(?:(?:import|export)\b[^"\n]*\bfrom |import )"([^"\n]
 const IMPORT_CALL = /\bimport\("([^"\n]+)"\)/g;
 const MAP_REFERENCE = /^\/\/# sourceMappingURL=.*$/m;
 
-/** Writes `NAME/index.d.ts` for each package's folder NAME, and what these import. @throws Error for an import that would not work where it is installed. */
-export function copyTypes(names: readonly string[], target: string): void {
+/** Writes each entry, such as `node/index` of the package's folder `node`, and what these import. @throws Error for an import that would not work where it is installed. */
+export function copyTypes(entries: readonly string[], target: string): void {
   const folders = installedFolders();
   const sources = new Map([...folders.values()].map((folder) => [basename(folder), folder]));
 
   // Files are named by their place in the target. The set grows while it is gone through.
-  const files = new Set(names.map((name) => `${name}/index.d.ts`));
+  const files = new Set(entries.map((entry) => `${entry}.d.ts`));
   for (const file of files) {
     const [name = "", ...path] = file.split("/");
     const text = readFileSync(join(ROOT, sources.get(name) ?? name, "dist", ...path), "utf8");

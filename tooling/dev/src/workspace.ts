@@ -11,6 +11,7 @@ export interface PackageManifest {
   readonly version: string;
   readonly private?: boolean;
   readonly dependencies?: Readonly<Record<string, string>>;
+  readonly peerDependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
@@ -38,7 +39,8 @@ export function installedFolders(): ReadonlyMap<string, string> {
 
 /** True if the installed package finds this import outside itself. */
 export function isDependency(specifier: string): boolean {
-  const names = Object.keys(readManifest(".").dependencies ?? {});
+  const { dependencies, peerDependencies } = readManifest(".");
+  const names = Object.keys({ ...dependencies, ...peerDependencies });
   return specifier.startsWith("node:") || names.some((name) => `${specifier}/`.startsWith(`${name}/`));
 }
 

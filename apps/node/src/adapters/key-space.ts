@@ -1,0 +1,48 @@
+/*
+ * The keys of one store among those of others in a dataset.
+ *
+ * A framework's key may be any string, such as a long URL. One that cannot be a key of an item is stored as its start, a NUL and its hash.
+ * Keys with a NUL are hashed too, so no key can pose as another one.
+ */
+import { Buffer } from "node:buffer";
+import { createHash } from "node:crypto";
+import { wrongType } from "@holdfast/environment";
+
+/** A name and a key fit the 1,024 bytes of an item's key together. */
+const NAME_BYTES_MAX = 255;
+const KEY_BYTES_MAX = 768;
+
+/** So much of a hashed key stays readable. */
+const START_LENGTH = 64;
+
+const NUL = "\0";
+const LONE_SURROGATES = /\p{Surrogate}/gu;
+
+/** The keys under one name. */
+export class KeySpace {
+  /** No key of another name begins with it. */
+  readonly prefix: string;
+
+  constructor(name: string) {
+    this.prefix = `${fitted(name.replaceAll("%", "%25").replaceAll("/", "%2F"), NAME_BYTES_MAX)}/`;
+  }
+
+  /** The key of the item. */
+  itemKeyOf(key: string): string {
+    if (typeof key !== "string") throw wrongType("key", "a string", key);
+    return this.prefix + fitted(key, KEY_BYTES_MAX);
+  }
+
+  /** The framework's key; undefined if the item's key has only its hash. */
+  keyOf(itemKey: string): string | undefined {
+    const key = itemKey.slice(this.prefix.length);
+    return key.includes(NUL) ? undefined : key;
+  }
+}
+
+function fitted(text: string, bytesMax: number): string {
+  const isPlain = !text.includes(NUL) && text.search(LONE_SURROGATES) === -1;
+  if (isPlain && Buffer.byteLength(text) <= bytesMax) return text;
+  const start = text.slice(0, START_LENGTH).replaceAll(LONE_SURROGATES, "?");
+  return start + NUL + createHash("sha256").update(text, "utf16le").digest("base64url");
+}
