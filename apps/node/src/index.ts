@@ -181,6 +181,7 @@ export { restoreVolume, type RestoreVolumeOptions, verifyBackup } from "./restor
 export { BackupError, type BackupInfo, type BackupOptions } from "@holdfast/member";
 export { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 export { renewTerms, type RenewTermsOptions } from "./renew-terms.ts";
+export { ReopeningError } from "./lasting/errors.ts";
 export { open } from "./open/open.ts";
 export type { ItemChange } from "./open/arguments.ts";
 export type { Database, DatabaseListener } from "./open/database.ts";

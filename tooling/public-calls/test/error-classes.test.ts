@@ -19,7 +19,6 @@ const NOT_THROWN: Readonly<Record<string, string>> = {
   Refusal: "it becomes an HTTP status",
   RefusedError: "the server answers with its number",
   RelayedError: "it ends a merge, which no caller waits for",
-  ReopeningError: "only commands wait for another membership",
   ReplacedError: "a client gets it as a MemberError",
   SocketDirectoryError: "only commands listen there",
   StoppedSignal: "the voter catches it",

@@ -4,14 +4,17 @@
  * A member cannot go on after an eviction, or behind a write that the device refused, since that may land at any later time. So this
  * process opens the volume again under another rid. What was acknowledged is in the former journal, which the server replays.
  *
- * No failure is final: the calls that waited for a failed opening get its error, and the next call tries again.
+ * Only for a service is a failure final. Otherwise the calls that waited for a failed opening get its error, and the next call tries again.
  */
-import type { Cancel } from "@holdfast/environment";
+import { type Cancel, type Deferred, deferred, unlessAborted } from "@holdfast/environment";
 import { ClosedError, type CloseOptions, EvictedError } from "@holdfast/member";
 import { cancellable } from "@holdfast/object-store";
+import { nodeClock } from "@holdfast/platform-node";
 import type { Volume } from "../open-volume.ts";
+import { isOfDevice, ReopeningError } from "./errors.ts";
 import { Lasting, type Tenure } from "./lasting.ts";
 import { Membership } from "./membership.ts";
+import { Rejoining, type RejoiningOptions } from "./rejoining.ts";
 
 /** What each opening passes on to `openVolume`. */
 export interface Opening {
@@ -25,6 +28,14 @@ export interface Opening {
 /** Options of {@link LastingVolume}. */
 export interface LastingOptions {
   readonly open: (opening: Opening) => Promise<Volume>;
+  /** Ends a membership; by default the volume is just closed. */
+  readonly close?: (membership: Membership, options: CloseOptions | undefined) => Promise<void>;
+  /** With it the volume is opened again as soon as a membership is lost. Without it the next call does that, and tries once. */
+  readonly rejoining?: RejoiningOptions;
+  /** While the device fails, a call gets {@link ReopeningError} after this time. By default it waits. */
+  readonly patienceMs?: number;
+  /** The membership ends when no call has used it for so long. If that fails, `onError` is called. */
+  readonly idle?: { readonly afterMs: number; readonly onError: (error: unknown) => void };
   /** Called when the first call begins, and when the last one has ended. */
   readonly onBusy?: (isBusy: boolean) => void;
   /** Called when a membership has ended by itself. */
@@ -36,20 +47,35 @@ export interface LastingOptions {
 /** A volume that opens with the first call, and again after each loss. */
 export class LastingVolume extends Lasting<Volume> {
   readonly #options: LastingOptions;
-  readonly #closing: AbortController = new AbortController();
+  readonly #rejoining: Rejoining | undefined;
+  /** Aborts with the error for all later calls. */
+  readonly #ending: AbortController = new AbortController();
+  readonly #failure: Deferred<never> = deferred();
   #tenure: Tenure<Volume> | undefined;
-  #opening: Promise<Tenure<Volume>> | undefined;
+  #opening: Promise<void> | undefined;
   #leaving: Promise<unknown> = Promise.resolve();
+  #closing: Promise<void> | undefined;
+  /** Why this process is no member: the loss, or the failure of the latest opening since then. */
+  #trouble: Error | undefined;
   #fsid: bigint | undefined;
   #callsCount = 0;
+  #cancelIdle: Cancel | undefined;
 
   constructor(options: LastingOptions) {
     super();
     this.#options = options;
+    this.#rejoining = options.rejoining && new Rejoining(options.rejoining);
+    // Later calls get this error too.
+    void Promise.allSettled([this.#failure.promise]);
   }
 
   get now(): Tenure<Volume> | undefined {
     return this.#tenure?.membership.isOver === false ? this.#tenure : undefined;
+  }
+
+  /** Rejects with the reason when a service cannot be a member any more. */
+  get ended(): Promise<never> {
+    return this.#failure.promise;
   }
 
   /** True while a call is under way. */
@@ -59,16 +85,19 @@ export class LastingVolume extends Lasting<Volume> {
 
   hold(): Cancel {
     this.#callsCount += 1;
-    if (this.#callsCount === 1) this.#options.onBusy?.(true);
+    if (this.#callsCount === 1) {
+      this.#cancelIdle?.();
+      this.#options.onBusy?.(true);
+    }
     return this.#release;
   }
 
   async current(signal: AbortSignal | undefined): Promise<Tenure<Volume>> {
     for (;;) {
-      if (this.#closing.signal.aborted) throw new ClosedError();
+      this.#ending.signal.throwIfAborted();
       const { now } = this;
       if (now !== undefined) return now;
-      await cancellable(this.#open(), signal, "the wait for a membership");
+      await this.#awaitOpening(signal);
     }
   }
 
@@ -83,9 +112,14 @@ export class LastingVolume extends Lasting<Volume> {
     return closed;
   }
 
-  /** Leaves for good. */
-  async close(options?: CloseOptions): Promise<void> {
-    this.#closing.abort(new ClosedError());
+  /** Leaves for good. Idempotent. */
+  close(options?: CloseOptions): Promise<void> {
+    return (this.#closing ??= this.#close(options));
+  }
+
+  async #close(options: CloseOptions | undefined): Promise<void> {
+    this.#ending.abort(new ClosedError());
+    this.#cancelIdle?.();
     // The calls that waited for an opening have its error.
     await Promise.allSettled([this.#opening]);
     await this.leave(options);
@@ -93,50 +127,103 @@ export class LastingVolume extends Lasting<Volume> {
 
   readonly #release = (): void => {
     this.#callsCount -= 1;
-    if (this.#callsCount === 0) this.#options.onBusy?.(false);
+    if (this.#callsCount > 0) return;
+    const { idle, onBusy } = this.#options;
+    onBusy?.(false);
+    if (idle !== undefined && this.#tenure !== undefined && !this.#ending.signal.aborted)
+      this.#cancelIdle = nodeClock.at(nodeClock.now() + idle.afterMs, () => {
+        this.leave().catch(idle.onError);
+      });
   };
 
-  #open(): Promise<Tenure<Volume>> {
-    return (this.#opening ??= this.#join().finally(() => (this.#opening = undefined)));
+  async #awaitOpening(signal: AbortSignal | undefined): Promise<void> {
+    const { patienceMs } = this.#options;
+    const opening = cancellable(this.#open(), signal, "the wait for a membership");
+    if (patienceMs === undefined) return await opening;
+    const patience = new AbortController();
+    const arm = (): Cancel =>
+      nodeClock.at(nodeClock.now() + patienceMs, () => {
+        const trouble = this.#trouble;
+        if (trouble !== undefined && isOfDevice(trouble)) patience.abort(new ReopeningError(trouble));
+        else cancel = arm();
+      });
+    let cancel = arm();
+    await unlessAborted(opening, patience.signal, () => patience.signal.reason).finally(() => cancel());
   }
 
-  async #join(): Promise<Tenure<Volume>> {
-    await this.leave();
-    const volume = await this.#openVolume();
-    const membership = new Membership(volume);
-    this.#fsid = volume.fsid;
-    this.#tenure = { value: volume, membership };
-    this.#options.onJoined?.(membership);
-    return { value: volume, membership };
+  #open(): Promise<void> {
+    if (this.#opening !== undefined) return this.#opening;
+    const opening = this.#join().finally(() => (this.#opening = undefined));
+    // No call may be waiting. The next one then makes another opening, and gets its error.
+    void Promise.allSettled([opening]);
+    return (this.#opening = opening);
+  }
+
+  async #join(): Promise<void> {
+    const { signal } = this.#ending;
+    try {
+      do {
+        await this.leave();
+        const volume = await this.#openVolume();
+        const membership = new Membership(volume);
+        this.#fsid = volume.fsid;
+        this.#tenure = { value: volume, membership };
+        if (!membership.isOver) this.#trouble = undefined;
+        this.#rejoining?.joined(volume);
+        this.#options.onJoined?.(membership);
+      } while (this.now === undefined && !signal.aborted);
+    } catch (error) {
+      signal.throwIfAborted();
+      if (this.#fsid !== undefined && this.#rejoining?.isFailureFinal === true) {
+        this.#ending.abort(error);
+        this.#failure.reject(error);
+      }
+      throw error;
+    }
   }
 
   async #openVolume(): Promise<Volume> {
-    const { signal } = this.#closing;
+    const { signal } = this.#ending;
+    const rejoining = this.#rejoining;
+    const fsid = this.#fsid === undefined ? {} : { fsid: this.#fsid };
+    const loss = this.#trouble;
+    if (rejoining !== undefined && loss !== undefined) {
+      if (rejoining.isExhausted || (rejoining.isFailureFinal && !rejoining.outlasts(loss))) throw loss;
+      await rejoining.pause(loss, signal);
+    }
     for (;;) {
+      signal.throwIfAborted();
       try {
-        const fsid = this.#fsid === undefined ? {} : { fsid: this.#fsid };
         return await this.#options.open({ onLost: (error) => this.#lost(error), signal, ...fsid });
       } catch (error) {
-        if (signal.aborted) throw new ClosedError();
-        // This process has stood still during the opening too.
-        if (!(error instanceof EvictedError)) throw error;
+        if (rejoining === undefined || !(error instanceof Error)) throw error;
+        // A first opening outlasts only a pause of a program. Its other failures are most often mistakes.
+        const isPause = error instanceof EvictedError && !rejoining.isFailureFinal;
+        if (!isPause && this.#fsid === undefined) throw error;
+        this.#trouble = error;
+        if (!rejoining.outlasts(error)) throw error;
+        await rejoining.pause(error, signal);
       }
     }
   }
 
   #lost(error: Error): void {
+    this.#trouble = error;
     this.#options.onLost?.(error);
-    // If this opening fails, the next call makes another one and gets its error.
-    if (!this.#closing.signal.aborted) void Promise.allSettled([this.#open()]);
+    if (this.#ending.signal.aborted) return;
+    // Closing a lost membership does not fail.
+    void (this.#rejoining === undefined ? this.leave() : this.#open());
   }
 
   async #closeMembership(membership: Membership, options: CloseOptions | undefined): Promise<void> {
+    const { close } = this.#options;
     membership.leave();
     try {
-      await membership.volume.close(options);
+      await (close === undefined ? membership.volume.close(options) : close(membership, options));
     } catch (error) {
       // A lost member only repeats why it was lost, and an evicted one has nothing left to do.
       if (!membership.isLost && !(error instanceof EvictedError)) throw error;
     }
+    if (membership.isLost) this.#rejoining?.lost(membership.volume);
   }
 }

@@ -9,22 +9,27 @@ import {
   type OpenObject,
   type OpenObjectOptions,
 } from "@holdfast/object-store";
+import type { Lasting } from "../lasting/lasting.ts";
 import type { Volume } from "../open-volume.ts";
-import { Renewed, type Successive } from "./renewed.ts";
 
-type Stores = Renewed<Volume, ObjectStore>;
+type Stores = Lasting<ObjectStore>;
 
 /** Opens a store under the current membership, and again under each later one. */
-export async function lastingStore(
-  volumes: Successive<Volume>,
+export async function openStores(
+  volumes: Lasting<Volume>,
   storeName: string,
   first: ObjectStoreOptions,
-): Promise<ObjectStore> {
+): Promise<Stores> {
   let opening = first;
-  const stores: Stores = new Renewed(volumes, (volume) => volume.objects(storeName, opening));
-  await stores.current(first.signal);
+  const stores = volumes.derive((volume) => volume.objects(storeName, opening));
+  await stores.current(first.signal).finally(stores.hold());
   // A later opening must not undo what others have changed since.
   opening = { ...first, create: false, limitBytes: undefined, maxAgeMs: undefined, signal: undefined };
+  return stores;
+}
+
+/** The calls of a store. A change that is under way at the end of a membership fails. */
+export function lastingStore(stores: Stores, storeName: string): ObjectStore {
   return {
     name: storeName,
     put: (name, source, options) => stores.once((store) => store.put(name, source, options), options?.signal),
@@ -77,15 +82,18 @@ async function lastingObject(stores: Stores, name: string, first: OpenObjectOpti
     isClosed = true;
     await latest?.close();
   };
-  const objects = new Renewed(stores, async (store) => {
+  const objects = stores.derive(async (store) => {
     latest = await (latest === undefined ? store.open(name, first) : openAgain(store, latest));
     if (isClosed) await latest.close();
     return latest;
   });
-  const { value: info } = await objects.current(first.signal).catch(async (error: unknown) => {
-    await close();
-    throw error;
-  });
+  const { value: info } = await objects
+    .current(first.signal)
+    .finally(objects.hold())
+    .catch(async (error: unknown) => {
+      await close();
+      throw error;
+    });
   return {
     ...info,
     read: (offset, into, options) =>

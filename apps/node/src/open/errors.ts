@@ -3,6 +3,8 @@ import { HoldfastError } from "@holdfast/environment";
 
 const PROBLEMS = {
   missing: "does not exist, and create is false",
+  replaced:
+    "was deleted, moved or replaced while it was open: close this handle, and open the location again",
   leveldb: "holds a LevelDB database: open another folder",
   unusable: "cannot be used as the folder of a database",
 } as const;

@@ -70,10 +70,9 @@ export async function openLastingDataset(
     ? { url: location, isNew: false, grows: false }
     : await findVolume(location === MEMORY ? resolve(location) : location, { create, sizeBytes, signal });
   onFound?.(found.isNew);
+  const listener = (error: Error): void => onLost?.(error);
   const handle = new Handle(() => {
     const shared = SharedVolume.takeEqual(found, member);
-    // A function of its own: two handles may have the same listener.
-    const listener = (error: Error): void => onLost?.(error);
     shared.events.on("lost", listener);
     return { shared, listener, dataset: shared.lasting.derive(openDataset) };
   });
@@ -115,9 +114,9 @@ class Handle implements LastingDataset {
     return this.#share.dataset.repeat(work, undefined);
   }
 
-  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R> {
+  async write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R> {
     const { shared, dataset } = this.#share;
-    return shared.write(dataset, work, { sizeBytes, signal: undefined });
+    return await shared.write(dataset, work, { sizeBytes, signal: undefined });
   }
 
   close(): Promise<void> {

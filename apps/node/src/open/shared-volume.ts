@@ -1,6 +1,7 @@
 /* The one membership that all handles of this thread on one location share. */
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
+import { SILENT_LOGGER } from "@holdfast/environment";
 import type { CloseOptions } from "@holdfast/member";
 import type { Lasting, Work } from "../lasting/lasting.ts";
 import { LastingVolume } from "../lasting/lasting-volume.ts";
@@ -32,6 +33,9 @@ export interface Writing {
   readonly signal: AbortSignal | undefined;
 }
 
+/** While the device fails, a call waits so long for it. */
+const PATIENCE_MS = 10_000;
+
 const inUse: Set<SharedVolume> = new Set();
 
 /** A volume with the handles that use it. */
@@ -52,7 +56,12 @@ export class SharedVolume {
     this.#member = member;
     this.#file = new VolumeFile(found.url);
     this.lasting = new LastingVolume({
-      open: (opening) => openVolume(found.url, { ...member, ...opening, keepsAlive: false }),
+      open: (opening) => {
+        this.#file.check();
+        return openVolume(found.url, { ...member, ...opening, keepsAlive: false });
+      },
+      rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },
+      patienceMs: PATIENCE_MS,
       onBusy: (isBusy) => this.#exit.keep(isBusy),
       // A listener that throws must not break the membership.
       onLost: (error) => queueMicrotask(() => this.events.emit("lost", error)),

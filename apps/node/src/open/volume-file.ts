@@ -1,7 +1,7 @@
-/* A volume's file may be deleted or replaced while it is open. The kernel then goes on taking writes that no other process will read. */
+/* A volume's file may be deleted or replaced while it is open. A handle must not go on with other data in silence, even with a copy. */
 import { statSync } from "node:fs";
 import { isAbsolute } from "node:path";
-import { hasCode } from "./errors.ts";
+import { hasCode, LocationError } from "./errors.ts";
 
 /** The file that a path led to when the volume was found. */
 export class VolumeFile {
@@ -16,6 +16,11 @@ export class VolumeFile {
   /** True if the path still leads to it, or the volume is no plain file. */
   isInPlace(): boolean {
     return this.#inode === undefined || inodeOf(this.#url) === this.#inode;
+  }
+
+  /** @throws {@link LocationError} unless it is in place. */
+  check(): void {
+    if (!this.isInPlace()) throw new LocationError(this.#url, "replaced");
   }
 }
 

@@ -1,9 +1,9 @@
 /*
- * Keeps this process a member of the volume that is an origin. After an eviction the next request joins it again.
+ * A store of another volume as an origin. After an eviction the next request joins that volume again.
  */
 import { HoldfastError, type Origin } from "@holdfast/environment";
-import { lazyOrigin } from "@holdfast/origins";
-import { openVolume, type Volume } from "../open-volume.ts";
+import { LastingVolume } from "../lasting/lasting-volume.ts";
+import { openVolume } from "../open-volume.ts";
 import { failureOf, storeDriver } from "./store-driver.ts";
 
 /** The driver behind `volumeOrigin(url, store)`. */
@@ -16,22 +16,35 @@ export function volumeDriver({
   readonly url: string;
   readonly store: string;
 }): Origin {
-  const origin = lazyOrigin(address, async (signal) => {
-    let volume: Volume | undefined;
+  // The URL may lead to another volume by the next opening.
+  const volume = new LastingVolume({ open: ({ onLost, signal }) => openVolume(url, { onLost, signal }) });
+  const drivers = volume.derive(async (current) =>
+    storeDriver(await current.objects(store, { create: false }), address, () => void leave()),
+  );
+  return {
+    describe: async (name, signal, onProgress) => (await driver(signal)).describe(name, signal, onProgress),
+    async *read(name, version, start, end, signal) {
+      yield* (await driver(signal)).read(name, version, start, end, signal);
+    },
+    async *list(folder, signal) {
+      yield* (await driver(signal)).list?.(folder, signal) ?? [];
+    },
+    close: () => volume.close(),
+  };
+
+  async function driver(signal: AbortSignal): Promise<Origin> {
     try {
-      volume = await openVolume(url, { signal, onLost: leave });
-      const driver = storeDriver(await volume.objects(store, { create: false, signal }), address, leave);
-      return { ...driver, close: volume.close.bind(volume) };
+      return (await drivers.current(signal)).value;
     } catch (error) {
-      await volume?.close();
+      if (!signal.aborted) await leave();
       throw failureOf(error, { origin: address });
     }
-  });
-  return origin;
+  }
 
-  function leave(): void {
-    origin.close().catch((error: unknown) => {
-      // A lost member cannot say farewell. Its requests have reported the loss.
+  /** A volume without the store is of no use. */
+  function leave(): Promise<void> {
+    return volume.leave().catch((error: unknown) => {
+      // The requests report the missing store, which says more than a failed farewell.
       if (!(error instanceof HoldfastError)) throw error;
     });
   }

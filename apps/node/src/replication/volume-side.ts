@@ -12,7 +12,7 @@ import { volumeSizeOf } from "../growing/volume-size.ts";
 import { makeVolumeBy } from "../make-volume.ts";
 import { superOf } from "../super-of.ts";
 import { sideText, type VolumeSide } from "./side-address.ts";
-import { type MembershipOptions, SideMembership } from "./side-membership.ts";
+import { type MembershipOptions, sideCalls } from "./side-membership.ts";
 
 /** How a volume is opened as a side. */
 export interface VolumeSideOptions extends MembershipOptions {
@@ -23,7 +23,7 @@ export interface VolumeSideOptions extends MembershipOptions {
 /** Makes the side. Its first call opens the volume. */
 export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSideOptions): VolumeEndpoint {
   const { url, root } = side;
-  const membership = new SideMembership(side, options);
+  const membership = sideCalls(side, options);
   return {
     nameOf: (path) => sideText({ ...side, root: [root, path].filter((part) => part !== "").join("/") }),
     traits: async () => VOLUME_TRAITS,

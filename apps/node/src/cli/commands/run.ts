@@ -6,8 +6,6 @@ import type { Logger } from "pino";
 import { adminIdentity } from "../../admin/admin-identity.ts";
 import { startAdminServers } from "../../admin/admin-servers.ts";
 import { newSocketAddresses } from "../../admin/admin-socket.ts";
-import { LastingMembership } from "../../lasting-membership.ts";
-import { openVolume, type Volume } from "../../open-volume.ts";
 import { startShortcut } from "../../shortcut/shortcut-server.ts";
 import { type LocalSuper, superOf } from "../../super-of.ts";
 import { END_SIGNALS } from "../ending.ts";
@@ -16,6 +14,7 @@ import { LogOutput } from "../log-output.ts";
 import { makeLog } from "../make-log.ts";
 import { hex, textOf } from "../output.ts";
 import type { HttpCommand } from "./run-http.ts";
+import { joinToRun, type RunMembership } from "./run-membership.ts";
 import { timingOf } from "./run-times.ts";
 
 /** How to run. */
@@ -44,7 +43,7 @@ export interface RunCommand {
 /** What a service works with. */
 export interface RunningMember {
   readonly command: RunCommand;
-  readonly membership: LastingMembership;
+  readonly membership: RunMembership;
   readonly found: LocalSuper;
   /** Where the commands of this host look for the member. */
   readonly addresses: readonly string[];
@@ -113,11 +112,7 @@ export async function runMember(command: RunCommand): Promise<number> {
       ...(openTimeoutMs === undefined ? {} : { openTimeoutMs }),
     };
     const waiting = setInterval(() => sayWaiting(log, listen !== false), WAITING_MS);
-    const open = (onLost: (error: Error) => void): Promise<Volume> =>
-      openVolume(url, { ...settings, onLost });
-    const membership = await LastingMembership.open({ open, log, signal }).finally(() =>
-      clearInterval(waiting),
-    );
+    const membership = await joinToRun(url, settings).finally(() => clearInterval(waiting));
     try {
       const member = { command, membership, found, addresses, log, signal };
       await withServices(page === undefined ? SERVICES : [page.show, ...SERVICES], member, (services) => {
@@ -167,7 +162,7 @@ async function withServices(
 function announce({ command, membership, found }: RunningMember, services: readonly RunService[]): void {
   const { fsid, label } = found.superBlock;
   const { pid } = process;
-  const { rid } = membership;
+  const { rid } = membership.volume;
   // Nobody has to read it.
   new LogOutput(1).write(
     textOf(command.isJson, Object.assign({ fsid, rid, label, pid }, ...services.map(({ facts }) => facts)), [

@@ -1,0 +1,44 @@
+/* The membership of `holdfast run`. It outlasts a failure of the device. An eviction ends it. */
+import type { Logger } from "@holdfast/environment";
+import type { CommandAccess } from "../../access.ts";
+import { lastingAccess } from "../../lasting/lasting-access.ts";
+import { LastingVolume } from "../../lasting/lasting-volume.ts";
+import { openVolume, type OpenVolumeOptions, type Volume } from "../../open-volume.ts";
+
+/** A caller gets `ReopeningError` after this time, well before a command gives up by itself. */
+const PATIENCE_MS = 5000;
+
+/** A member of a volume, for as long as the device lets it be one. */
+export interface RunMembership {
+  /** Between two memberships it is the one that has ended. */
+  readonly volume: Volume;
+  readonly access: CommandAccess;
+  /** Rejects with the reason when this process cannot be a member any more. */
+  readonly ended: Promise<never>;
+  /** Leaves in order. @throws what ended the last membership, if that was not this call. */
+  close(): Promise<void>;
+}
+
+/** Resolves when this process is a member. @throws what `openVolume` throws. */
+export async function joinToRun(
+  url: string,
+  options: OpenVolumeOptions & { readonly log: Logger },
+): Promise<RunMembership> {
+  let latest: Volume;
+  const lasting = new LastingVolume({
+    open: ({ onLost, signal, fsid }) =>
+      openVolume(url, { ...options, onLost, ...(fsid === undefined ? {} : { signal }) }),
+    rejoining: { role: "service", outlastsEvictions: false, log: options.log },
+    patienceMs: PATIENCE_MS,
+    onJoined: ({ volume }) => (latest = volume),
+  });
+  await lasting.current(undefined);
+  return {
+    get volume() {
+      return latest;
+    },
+    access: lastingAccess(lasting),
+    ended: lasting.ended,
+    close: () => lasting.close().then(() => latest.close()),
+  };
+}

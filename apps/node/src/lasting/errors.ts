@@ -1,0 +1,30 @@
+/* The errors of a volume between two memberships. */
+import { DeviceError, firstCause, HoldfastError } from "@holdfast/environment";
+
+/** What the device may refuse today and take tomorrow. */
+const DEVICE_TROUBLES: ReadonlySet<string> = new Set([
+  "ERR_HOLDFAST_DEVICE_OPEN",
+  "ERR_HOLDFAST_DEVICE_READ",
+  "ERR_HOLDFAST_DEVICE_WRITE",
+  "ERR_HOLDFAST_DEVICE_FLUSH",
+]);
+
+/** This process is no member at the moment, and opens the volume again. */
+export class ReopeningError extends HoldfastError<"ERR_HOLDFAST_REOPENING", Record<string, never>> {
+  constructor(reason: Error) {
+    super(
+      "ERR_HOLDFAST_REOPENING",
+      "retry",
+      `the local member has left the volume${firstCause(reason)} and opens it again: nothing of this call was done, try it later`,
+      {},
+      { cause: reason },
+    );
+  }
+}
+
+/** True if the first cause is a device that did not do what it was asked. */
+export function isOfDevice(error: unknown): boolean {
+  for (let cause = error; cause instanceof Error; cause = cause.cause)
+    if (cause instanceof DeviceError) return DEVICE_TROUBLES.has(cause.code);
+  return false;
+}

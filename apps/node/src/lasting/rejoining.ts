@@ -1,0 +1,92 @@
+/*
+ * Whether and when a volume is opened again without a call that asks for it.
+ *
+ * A disk without space for a second, as thin storage is until it is extended, must not end a service for good. But a failed write may keep
+ * its blocks in quarantine until this process has ended, so a process leaves only so many such memberships behind.
+ */
+import { type Clock, doubledPause, type Logger, sleep } from "@holdfast/environment";
+import { EvictedError } from "@holdfast/member";
+import { backgroundClock, nodeClock } from "@holdfast/platform-node";
+import type { Volume } from "../open-volume.ts";
+import { isOfDevice } from "./errors.ts";
+
+/** Memberships that left blocks in quarantine before the process has to end, which gives them back. */
+export const MEMBERSHIPS_MAX = 8;
+
+/** The first pause before the volume is opened again. It doubles with each failure in a row. */
+const PAUSE_MIN_MS = 100;
+
+/** The longest pauses. The calls of a program wait behind its pause, so that is the shorter one. */
+const PAUSE_MAX_MS = { service: 10_000, program: 2000 } as const;
+
+/** After a membership that lasted so long, the next pause is the first one again. */
+const CALM_MS = 60_000;
+
+/** How a volume joins again by itself. */
+export interface RejoiningOptions {
+  /**
+   * A service stays alive while it waits, and ends at a failure that will not pass. A program may exit meanwhile, joins again at once after
+   * an eviction, and tries again with its next call after any failure.
+   */
+  readonly role: "service" | "program";
+  /** False: only a failure of the device is outlasted. */
+  readonly outlastsEvictions: boolean;
+  readonly log: Logger;
+}
+
+/** The pauses and limits between the memberships of one volume. */
+export class Rejoining {
+  readonly #options: RejoiningOptions;
+  readonly #clock: Clock;
+  #writers: readonly Pick<Volume, "mayStillWrite">[] = [];
+  #pauseMs = PAUSE_MIN_MS;
+  #joinedMs = 0;
+  #formerRid: bigint | undefined;
+
+  constructor(options: RejoiningOptions) {
+    this.#options = options;
+    this.#clock = options.role === "service" ? nodeClock : backgroundClock;
+  }
+
+  /** True if no call tries again after a failure. */
+  get isFailureFinal(): boolean {
+    return this.#options.role === "service";
+  }
+
+  /** True while too many former memberships may still write. */
+  get isExhausted(): boolean {
+    this.#writers = this.#writers.filter((volume) => volume.mayStillWrite);
+    return this.#writers.length >= MEMBERSHIPS_MAX;
+  }
+
+  /** Notes a new membership. */
+  joined({ rid }: Pick<Volume, "rid">): void {
+    const formerRid = this.#formerRid;
+    this.#formerRid = undefined;
+    this.#joinedMs = this.#clock.now();
+    if (formerRid !== undefined)
+      this.#options.log.warn({ event: "run.reopened", rid, formerRid }, "this process is a member again");
+  }
+
+  /** Notes a membership that was lost, once it is closed. */
+  lost(volume: Pick<Volume, "rid" | "mayStillWrite">): void {
+    this.#formerRid = volume.rid;
+    if (this.#clock.now() - this.#joinedMs > CALM_MS) this.#pauseMs = PAUSE_MIN_MS;
+    if (volume.mayStillWrite) this.#writers = [...this.#writers, volume];
+  }
+
+  /** True if this trouble may pass by itself. */
+  outlasts(error: unknown): boolean {
+    return isOfDevice(error) || (this.#options.outlastsEvictions && error instanceof EvictedError);
+  }
+
+  /** Waits for the time of the next opening. */
+  async pause(error: unknown, signal: AbortSignal): Promise<void> {
+    const { role, log } = this.#options;
+    const pauseMs = role === "program" && !isOfDevice(error) ? 0 : this.#pauseMs;
+    log.warn({ event: "run.reopens", err: error, pauseMs }, "the volume is opened again");
+    if (pauseMs === 0) return;
+    this.#pauseMs = doubledPause(pauseMs, PAUSE_MAX_MS[role]);
+    await sleep(this.#clock, pauseMs, signal);
+  }
+}
