@@ -34,6 +34,13 @@ export interface HostEvidence {
   readonly processes: Processes;
 }
 
+interface EvidencePorts {
+  readonly transport: NodeTransport;
+  readonly log: Logger;
+  /** For sockets of others than members. Each purpose has names of its own, which the others never remove. */
+  readonly purpose?: string;
+}
+
 /** Whether one host is declared. @throws RangeError when the variable is neither 0 nor 1. */
 export function isOneHost({ oneHost }: HostOptions): boolean {
   const setting = process.env["HOLDFAST_ONE_HOST"] ?? "";
@@ -48,8 +55,8 @@ export function isOneHost({ oneHost }: HostOptions): boolean {
  * @throws RangeError when the option `oneHost` meets a device behind a network, or the folder for sockets is unfit.
  */
 export async function hostEvidence(
-  device: OpenedBlockDevice,
-  options: HostOptions & { readonly transport: NodeTransport; readonly log: Logger },
+  device: Pick<OpenedBlockDevice, "url" | "identity" | "isLocal">,
+  options: HostOptions & EvidencePorts,
 ): Promise<HostEvidence> {
   // The variable covers all volumes of a process, so it passes over those behind a network.
   if (options.oneHost === true && !device.isLocal)
@@ -73,11 +80,13 @@ function isOfEarlierBoot(other: ProcessIdentity, own: ProcessIdentity): boolean 
 }
 
 async function socketsOf(
-  { url, identity }: OpenedBlockDevice,
-  { socketFolder, transport, log }: Parameters<typeof hostEvidence>[1],
+  { url, identity: ofDevice }: Parameters<typeof hostEvidence>[0],
+  { socketFolder, transport, log, purpose }: Parameters<typeof hostEvidence>[1],
 ): Promise<NodeMemberSockets | undefined> {
   const path = devicePath(url);
   if (path === undefined) return undefined;
+  const suffix = purpose === undefined ? "" : ` ${purpose}`;
+  const identity = ofDevice + suffix;
   const folder = socketFolder ?? process.env["HOLDFAST_SOCKET_FOLDER"] ?? "";
   if (folder !== "") {
     const facts = await stat(folder, { bigint: true }).catch((cause: unknown) => {
@@ -92,7 +101,7 @@ async function socketsOf(
   const lasting = await lastingIdentity(path);
   const file = {
     path,
-    identity: lasting ?? identity,
+    identity: (lasting ?? ofDevice) + suffix,
     formerIdentity: identity,
     isOnLocalDisk: await isOnLocalDisk(path),
     provesEnds: await keepsSockets(dirname(await realpath(path))),

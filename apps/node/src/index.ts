@@ -206,6 +206,19 @@ export type {
 export type { PastItems } from "./open/past.ts";
 export type { DatabaseEvents } from "./open/shared-volume.ts";
 export type { Transaction } from "./open/transaction.ts";
+export type { AddedJob } from "./queue/adding.ts";
+export type { Job, JobHandler } from "./queue/attempts.ts";
+export type { FailedJob } from "./queue/failed-jobs.ts";
+export type {
+  AddJobOptions,
+  FailedJobsOptions,
+  JobOptions,
+  JobRules,
+  QueueOptions,
+  WorkOptions,
+} from "./queue/options.ts";
+export type { JobCounts, Queue, QueueTransaction } from "./queue/queue.ts";
+export type { QueueWorker } from "./queue/worker.ts";
 export { openVolume, type OpenVolumeOptions, Volume } from "./open-volume.ts";
 export type { Access, AccessFence, AccessScan } from "./access.ts";
 export { MemberGoneError, RemoteError } from "./admin/admin-client.ts";

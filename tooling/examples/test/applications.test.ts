@@ -65,14 +65,14 @@ describe.concurrent("the examples", () => {
   });
 
   test("a queue gives the job of a killed worker to another one, and not before", async () => {
-    const url = await volume("queue.hf");
+    const url = join(folder, "queue");
     const first = start("job-queue/worker.mjs", [url]);
     start("job-queue/add.mjs", [url, "long", "600000"]);
     await first.printed(/started long/);
     const second = start("job-queue/worker.mjs", [url]);
     await second.printed(/waiting/);
     start("job-queue/add.mjs", [url, "short", "0"]);
-    await second.printed(/finished short\nwaiting/);
+    await second.printed(/finished short/);
 
     first.process.kill("SIGKILL");
     await second.printed(/started long/);

@@ -1,6 +1,8 @@
 /* The handle that `open` gives: the dataset "main", and the calls on the whole location. */
 import { EventEmitter } from "node:events";
 import { checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment";
+import type { QueueOptions } from "../queue/options.ts";
+import { openQueue, type Queue } from "../queue/queue.ts";
 import { hasCode } from "./errors.ts";
 import { Items } from "./items.ts";
 import {
@@ -45,6 +47,11 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     checkText("name", name);
     const own = strictOptionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
     return new Items(name, await openItems(this.#scope, name, own));
+  }
+
+  /** A queue of jobs, which is made if it is missing. */
+  queue<Data = unknown>(name: string, options?: QueueOptions): Promise<Queue<Data>> {
+    return openQueue(this.#scope, name, options);
   }
 
   /** The names of all datasets, in order. */

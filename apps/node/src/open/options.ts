@@ -150,23 +150,26 @@ const BYTES: Codec<Uint8Array> = {
 const decoder = new TextDecoder("utf-8", { fatal: true });
 
 const JSON_VALUES: Codec<unknown> = {
-  encode(value) {
-    // JSON would turn these into null or {} without a word.
-    const isLost =
-      typeof value === "number" ? !Number.isFinite(value) : types.isMap(value) || types.isSet(value);
-    const text: string | undefined = isLost ? undefined : jsonOf(value);
-    if (text === undefined) throw wrongType("value", "a value that JSON can hold", value);
-    return text;
-  },
+  encode: (value) => jsonTextOf(value, "value"),
   decode: (bytes): unknown => JSON.parse(decoder.decode(bytes)),
 };
 
-function jsonOf(value: unknown): string {
+/** @throws TypeError, which calls the value `name`, if JSON cannot hold it. */
+export function jsonTextOf(value: unknown, name: string): string {
+  // JSON would turn these into null or {} without a word.
+  const isLost =
+    typeof value === "number" ? !Number.isFinite(value) : types.isMap(value) || types.isSet(value);
+  const text: string | undefined = isLost ? undefined : jsonOf(value, name);
+  if (text === undefined) throw wrongType(name, "a value that JSON can hold", value);
+  return text;
+}
+
+function jsonOf(value: unknown, name: string): string {
   try {
     return JSON.stringify(value);
   } catch (cause) {
     const reason = String(Reflect.get(Object(cause), "message")).split("\n")[0];
-    throw new TypeError(`value must be a value that JSON can hold: ${reason}`, { cause });
+    throw new TypeError(`${name} must be a value that JSON can hold: ${reason}`, { cause });
   }
 }
 

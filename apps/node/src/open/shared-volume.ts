@@ -43,7 +43,7 @@ export class SharedVolume {
   readonly found: FoundVolume;
   readonly lasting: LastingVolume;
   readonly events: EventEmitter<DatabaseEvents> = new EventEmitter<DatabaseEvents>().setMaxListeners(0);
-  readonly #member: MemberOptions;
+  readonly member: MemberOptions;
   readonly #exit: ExitWatch;
   readonly #file: VolumeFile;
   #growth: Growth | undefined;
@@ -53,7 +53,7 @@ export class SharedVolume {
 
   private constructor(found: FoundVolume, member: MemberOptions) {
     this.found = found;
-    this.#member = member;
+    this.member = member;
     this.#file = new VolumeFile(found.url);
     this.lasting = new LastingVolume({
       open: (opening) => {
@@ -76,11 +76,11 @@ export class SharedVolume {
   /** Counts one more handle of `open`. They all share one membership. @throws TypeError if it wants other options than that has. */
   static take(found: FoundVolume, { member, maxSizeBytes = Infinity }: Wishes): SharedVolume {
     const first = SharedVolume.#at(found).find((shared) => shared.#isOfOpen);
-    if (first !== undefined && member !== undefined && !isDeepStrictEqual(member, first.#member))
+    if (first !== undefined && member !== undefined && !isDeepStrictEqual(member, first.member))
       throw new TypeError(
         'this process has the location open with other "volume" options: give them to the first open, and pass its handle on',
       );
-    const shared = SharedVolume.takeEqual(found, first === undefined ? (member ?? {}) : first.#member);
+    const shared = SharedVolume.takeEqual(found, first === undefined ? (member ?? {}) : first.member);
     shared.#isOfOpen = true;
     if (shared.#growth !== undefined)
       shared.#growth.maxSizeBytes = Math.min(shared.#growth.maxSizeBytes, maxSizeBytes);
@@ -90,7 +90,7 @@ export class SharedVolume {
   /** Counts one more handle of the membership with just these options. */
   static takeEqual(found: FoundVolume, member: MemberOptions): SharedVolume {
     const shared =
-      SharedVolume.#at(found).find((other) => isDeepStrictEqual(member, other.#member)) ??
+      SharedVolume.#at(found).find((other) => isDeepStrictEqual(member, other.member)) ??
       new SharedVolume(found, member);
     inUse.add(shared);
     shared.#handlesCount += 1;

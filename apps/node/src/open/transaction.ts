@@ -16,8 +16,10 @@ import {
 } from "@holdfast/item-store";
 import type { Lasting } from "../lasting/lasting.ts";
 import type { Membership } from "../lasting/membership.ts";
+import type { Queue, QueueTransaction } from "../queue/queue.ts";
 import { countOptionsOf, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import type { Items } from "./items.ts";
+import { isJoiner, JOIN, LaterWork } from "./joining.ts";
 import { type LastingItems, owned } from "./lasting-items.ts";
 import { type CountOptions, type KeyRangeOptions, onlySignal, rangeOf, type SetOptions } from "./options.ts";
 
@@ -37,6 +39,8 @@ export interface Transaction<T = unknown> {
   deleteRange(options: KeyRangeOptions): Promise<number>;
   /** The same transaction in another dataset of the same location. */
   in<Other>(dataset: Items<Other>): Transaction<Other>;
+  /** The same transaction in a queue of the same location. */
+  in<Data>(queue: Queue<Data>): QueueTransaction<Data>;
 }
 
 /** What a transaction needs of a dataset's handle. */
@@ -65,7 +69,8 @@ export async function transact<T, R>(
   const attempt = (_dataset: Dataset, membership: Membership): Promise<R> =>
     membership.volume.transaction(
       async (inner) => {
-        const result = await body(new Run({ inner, membership, home, partsOf, missing }).in(home));
+        const run = new Run({ inner, membership, home, partsOf, missing });
+        const result = await run.later.behind(() => body(run.in(home)));
         // The body may have caught the signal, and gone on without some of its writes.
         if (missing.size > 0) throw new NotOpenSignal();
         return result;
@@ -96,6 +101,7 @@ interface RunOptions {
 
 /** One run of a body. */
 class Run {
+  readonly later: LaterWork = new LaterWork();
   readonly #options: RunOptions;
 
   constructor(options: RunOptions) {
@@ -127,8 +133,15 @@ class Run {
       increment: async (key, by, options) =>
         await part.increment(keyOf(key), by, owned(scope, membership, countOptionsOf(options) ?? {})),
       deleteRange: async (options) => await part.deleteRange(rangeOf(options)),
-      in: (other) => this.in(this.#partsOf(other)),
+      in: this.#enter.bind(this),
     };
+  }
+
+  #enter<T>(dataset: Items<T>): Transaction<T>;
+  #enter<Data>(queue: Queue<Data>): QueueTransaction<Data>;
+  #enter<T>(other: Items<T> | Queue<T>): Transaction<T> | QueueTransaction<T> {
+    if (!isJoiner(other)) return this.in(this.#partsOf(other));
+    return other[JOIN]({ in: (items) => this.in(this.#partsOf(items)), later: this.later });
   }
 
   #partsOf<T>(items: Items<T>): ItemsParts<T> {

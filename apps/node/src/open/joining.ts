@@ -1,0 +1,44 @@
+/* How something that is built on datasets, such as a queue, takes part in a transaction through `in`. */
+import { Mutex } from "@holdfast/environment";
+import type { Items } from "./items.ts";
+import type { Transaction } from "./transaction.ts";
+
+/** The method that `in` calls. */
+export const JOIN: unique symbol = Symbol("join");
+
+/** One run of a transaction's body. */
+export interface Joining {
+  in<T>(dataset: Items<T>): Transaction<T>;
+  readonly later: LaterWork;
+}
+
+/** True for something that has that method. */
+export function isJoiner(value: unknown): value is { readonly [JOIN]: unknown } {
+  return JOIN in Object(value);
+}
+
+/** Writes that need reads. The body need not wait for them, as it need not for a `put`. */
+export class LaterWork {
+  readonly #mutex: Mutex = new Mutex();
+  readonly #endings: (() => Promise<void>)[] = [];
+  #isOver = false;
+
+  /** Runs `begin` behind the earlier ones, and `end` behind the body. An error of either fails the transaction. */
+  add<R>(begin: () => Promise<R>, end: (result: R) => Promise<void>): Promise<R> {
+    if (this.#isOver) throw new TypeError("the transaction has ended: make this call within its body");
+    const begun = this.#mutex.run(begin);
+    this.#endings.push(async () => await end(await begun));
+    return begun;
+  }
+
+  /** Runs the body, and then the endings. */
+  async behind<R>(body: () => R | Promise<R>): Promise<R> {
+    try {
+      const result = await body();
+      for (const end of this.#endings) await end();
+      return result;
+    } finally {
+      this.#isOver = true;
+    }
+  }
+}
