@@ -8,6 +8,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { copyTypes } from "./copy-types.ts";
+import { FORMATS } from "./entries.ts";
 import { installedFolders, ROOT } from "./workspace.ts";
 import { writePackageCode } from "./write-package.ts";
 
@@ -27,8 +28,7 @@ try {
   if (error !== undefined) throw error;
   if (status !== 0) throw new Error("the compiler refused its sources, see above");
   rmSync(DIST, { recursive: true, force: true });
-  const adapters = ["express-rate-limit", "express-session"].map((name) => `node/adapters/${name}`);
-  copyTypes(["node/index", "level/index", ...adapters], join(DIST, "types"));
+  for (const format of FORMATS) copyTypes(join(DIST, format));
   const command = await writePackageCode(DIST);
   execFileSync(process.execPath, [command, "man", join(DIST, "man", "man1")]);
 } catch (error) {

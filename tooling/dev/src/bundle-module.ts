@@ -3,35 +3,64 @@
  *
  * The code is not minified and keeps its names, so stack traces stay readable. Code that the sources load on demand stays in chunks of its own.
  */
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { build } from "rolldown";
+import { type Plugin, rolldown } from "rolldown";
+import { ENTRIES, FORMATS } from "./entries.ts";
 import { installedFolders, isDependency, ROOT } from "./workspace.ts";
 
-const ENTRIES = {
-  index: "apps/node/dist/index.js",
-  level: "packages/level/dist/index.js",
-  "express-rate-limit": "apps/node/dist/adapters/express-rate-limit.js",
-  "express-session": "apps/node/dist/adapters/express-session.js",
-  // start-worker.ts looks for it beside its own chunk.
-  "thread-main": "apps/node/dist/merges/thread-main.js",
-};
+/** start-worker.ts looks for it beside its own chunk. */
+const THREADS = { "thread-main": "apps/node/dist/merges/thread-main" };
 
 /** A path, or a helper that the bundler adds. */
 const OWN_FILE = /^(?:[./]|@oxc-project\/runtime\/)/;
 
-/** Writes `index.js`, `level.js` and their chunks. @throws Error for an import that would not work where it is installed. */
-export async function bundleModule(target: string): Promise<void> {
+/** The bundle drops all comments, but the user's bundler needs these: it must not look for an optional package. */
+const keepOptionalImports: Plugin = {
+  name: "keep-optional-imports",
+  generateBundle(_, files) {
+    for (const file of Object.values(files))
+      if (file.type === "chunk")
+        file.code = file.code.replaceAll(
+          /\b(import|require)\(\s*(?=\w+_PACKAGE\b)/g,
+          "$1(/* webpackIgnore: true */ /* turbopackIgnore: true */ /* @vite-ignore */ ",
+        );
+  },
+};
+
+/** Writes `NAME.js` for each entry, and the chunks, in each format. @throws Error for an import that would not work where it is installed. */
+export async function bundleModule(dist: string): Promise<void> {
   const folders = installedFolders();
-  await build({
-    input: Object.fromEntries(Object.entries(ENTRIES).map(([name, path]) => [name, join(ROOT, path)])),
+  const inputs = Object.entries({ ...ENTRIES, ...THREADS });
+  const bundle = await rolldown({
+    input: Object.fromEntries(inputs.map(([name, path]) => [name, join(ROOT, `${path}.js`)])),
     cwd: ROOT,
     platform: "node",
+    plugins: [keepOptionalImports],
     external(specifier, importer) {
-      if (OWN_FILE.test(specifier) || folders.has(specifier)) return false;
+      if (OWN_FILE.test(specifier) || folders.has(specifier.split("/", 2).join("/"))) return false;
       if (isDependency(specifier)) return true;
       throw new Error(`${importer} imports ${specifier}, which the package.json at the root does not name`);
     },
-    // An error takes its name from its class.
-    output: { dir: target, comments: false, keepNames: true, minifyInternalExports: false },
   });
+  try {
+    for (const format of FORMATS) {
+      await bundle.write({
+        dir: join(dist, format),
+        format,
+        // The package's `exports` hide these.
+        chunkFileNames: "_[name]-[hash].js",
+        comments: false,
+        // An error takes its name from its class.
+        keepNames: true,
+        minifyInternalExports: false,
+        // Jest has no `import()` without a flag.
+        ...(format === "commonjs" ? { dynamicImportInCjs: false, exports: "named", strict: true } : {}),
+      });
+      const manifest = { type: format, sideEffects: false };
+      writeFileSync(join(dist, format, "package.json"), `${JSON.stringify(manifest)}\n`);
+    }
+  } finally {
+    await bundle.close();
+  }
 }

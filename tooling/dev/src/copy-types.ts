@@ -6,24 +6,35 @@
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, posix } from "node:path";
+import { ENTRIES } from "./entries.ts";
 import { installedFolders, isDependency, ROOT } from "./workspace.ts";
 
 // The compiler writes each of these statements on one line.
 const IMPORT_STATEMENT = /^(?:(?:import|export)\b[^"\n]*\bfrom |import )"([^"\n]+)";/gm;
 const IMPORT_CALL = /\bimport\("([^"\n]+)"\)/g;
+const DEFAULT_EXPORT = /^export (?:default\b|\{[^}]*\bdefault\s*[,}])/m;
 const MAP_REFERENCE = /^\/\/# sourceMappingURL=.*$/m;
 
-/** Writes each entry, such as `node/index` of the package's folder `node`, and what these import. @throws Error for an import that would not work where it is installed. */
-export function copyTypes(entries: readonly string[], target: string): void {
+/** Writes `NAME.d.ts` for each entry, and what these import in `types`. @throws Error for an import that would not work where it is installed. */
+export function copyTypes(target: string): void {
   const folders = installedFolders();
   const sources = new Map([...folders.values()].map((folder) => [basename(folder), folder]));
 
   // Files are named by their place in the target. The set grows while it is gone through.
-  const files = new Set(entries.map((entry) => `${entry}.d.ts`));
+  const files = new Set<string>();
+  mkdirSync(target, { recursive: true });
+  for (const [name, path] of Object.entries(ENTRIES)) {
+    const module = path.replace(/^\w+\/([^/]+)\/dist\//, "$1/");
+    const hasDefault = DEFAULT_EXPORT.test(readFileSync(join(ROOT, `${path}.d.ts`), "utf8"));
+    const exported = hasDefault ? ["*", "{ default }"] : ["*"];
+    const lines = exported.map((names) => `export ${names} from "./types/${module}.js";\n`);
+    writeFileSync(join(target, `${name}.d.ts`), lines.join(""));
+    files.add(`${module}.d.ts`);
+  }
   for (const file of files) {
     const [name = "", ...path] = file.split("/");
     const text = readFileSync(join(ROOT, sources.get(name) ?? name, "dist", ...path), "utf8");
-    const into = join(target, file);
+    const into = join(target, "types", file);
     mkdirSync(dirname(into), { recursive: true });
     writeFileSync(into, rewriteImports(text.replace(MAP_REFERENCE, ""), file));
   }
@@ -44,8 +55,9 @@ export function copyTypes(entries: readonly string[], target: string): void {
     // Type declarations name the sources that they were made of.
     if (specifier.startsWith("."))
       return posix.join(posix.dirname(importer), specifier.replace(/\.ts$/, ".js"));
-    const folder = folders.get(specifier);
-    if (folder !== undefined) return `${basename(folder)}/index.js`;
+    const [scope, name, subpath = "index"] = specifier.split("/");
+    const folder = folders.get(name === undefined ? specifier : `${scope}/${name}`);
+    if (folder !== undefined) return `${basename(folder)}/${subpath}.js`;
     if (isDependency(specifier)) return undefined;
     throw new Error(`${importer} imports ${specifier}, which the package.json at the root does not name`);
   }

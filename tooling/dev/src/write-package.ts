@@ -8,7 +8,7 @@ export async function writePackageCode(
   dist: string,
   programs: CommandBundle["programs"] = {},
 ): Promise<string> {
-  await bundleModule(join(dist, "module"));
+  await bundleModule(dist);
   // The command starts the module's merge thread.
   return await bundleCommand({ target: join(dist, "command"), programs, modulePath: "../module/index.js" });
 }

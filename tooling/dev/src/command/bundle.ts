@@ -69,11 +69,11 @@ function throughLauncher(modulePath: string): Plugin {
   return {
     name: "through-launcher",
     transform: {
-      filter: { code: /import\.meta\.url|\bimport\(\w/, id: { exclude: /\/node_modules\// } },
+      filter: { code: /import\.meta\.url|\bimport\([\w\s/]/, id: { exclude: /\/node_modules\// } },
       handler: (code) =>
         code
           .replaceAll("import.meta.url", () => `launcher.urlOf(${JSON.stringify(modulePath)})`)
-          .replaceAll(/\bimport\((?=\w)/g, "launcher.import("),
+          .replaceAll(/\bimport\((?=[\w\s/])/g, "launcher.import("),
     },
   };
 }

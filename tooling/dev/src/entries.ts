@@ -1,0 +1,18 @@
+/* What programs import from the installed package. The `exports` of the root's package.json lead to each line by a pattern. */
+
+/** The compiled module behind `holdfast/NAME`, from the root and without its ending. `index` is `holdfast` itself. */
+export const ENTRIES: Readonly<Record<string, string>> = {
+  index: "apps/node/dist/index",
+  level: "packages/level/dist/index",
+  "express-rate-limit": "apps/node/dist/adapters/express-rate-limit",
+  "express-session": "apps/node/dist/adapters/express-session",
+};
+
+/**
+ * Folders in `dist`, each with all entries and their types. Node.js loads `module` for `require` too, so a process has one copy. `commonjs`
+ * is for loaders that cannot do that, such as Jest's.
+ */
+export const FORMATS = ["module", "commonjs"] as const;
+
+/** One of {@link FORMATS}, and the `type` of a package.json. */
+export type Format = (typeof FORMATS)[number];
