@@ -9,7 +9,7 @@
 import type { BigIntStats } from "node:fs";
 import { stat } from "node:fs/promises";
 import { type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device";
-import { Mutex, type ProcessIdentity, type Processes } from "@holdfast/environment";
+import { isError, Mutex, type ProcessIdentity, type Processes } from "@holdfast/environment";
 import { DeviceComparison, type SuperBlock } from "@holdfast/member";
 import { nodeClock, nodeRandom, openFilesOf } from "@holdfast/platform-node";
 
@@ -119,7 +119,7 @@ async function factsAt(path: string): Promise<BigIntStats | undefined> {
   try {
     return await stat(path, { bigint: true });
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
+    if (isError(error) && "code" in error && error.code === "ENOENT") return undefined;
     throw error;
   }
 }

@@ -7,7 +7,7 @@
 import { realpathSync, statSync } from "node:fs";
 import { chmod, stat } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
-import { modeText, OWNER_MODE } from "@holdfast/environment";
+import { isError, modeText, OWNER_MODE } from "@holdfast/environment";
 import { processWarnings } from "@holdfast/platform-node";
 
 const READ_BY_ALL = 0o044;
@@ -33,7 +33,7 @@ export function modeOfCopy({
     return (file.mode & 0o666) | OWNER_MODE;
   } catch (error) {
     // What cannot be judged is private. Opening the two files reports what is wrong with them.
-    if (error instanceof Error && "syscall" in error) return OWNER_MODE;
+    if (isError(error) && "syscall" in error) return OWNER_MODE;
     throw error;
   }
 }

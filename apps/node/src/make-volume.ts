@@ -20,6 +20,7 @@ import {
   checkSignal,
   checkText,
   DeviceError,
+  isError,
   type OptionChecks,
   optionsOf,
   sizeUpTo,
@@ -319,7 +320,7 @@ function isAbsent(error: unknown): boolean {
 }
 
 function isSystemError(error: unknown): error is Error {
-  return error instanceof Error && "syscall" in error;
+  return isError(error) && "syscall" in error;
 }
 
 /** For places that have one. */

@@ -6,7 +6,7 @@
  * memory of a resizable buffer serves, which starts on a page too. There are three sizes of slots, so that a burst of
  * large requests does not starve the small ones; who finds none waits in line.
  */
-import { type Deferred, deferred, invariant } from "@holdfast/environment";
+import { type Deferred, deferred, invariant, isRangeError } from "@holdfast/environment";
 import { webAssemblyHost } from "@holdfast/wire-format";
 
 /** One piece of a pool's memory, in use by one request. */
@@ -118,7 +118,7 @@ function alignedMemory(pages: number): ArrayBuffer {
   try {
     if (host !== undefined) return new host.Memory({ initial: pages, maximum: pages }).buffer;
   } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
+    if (!isRangeError(error)) throw error;
   }
   return new ResizableBuffer(pages * PAGE_BYTES, { maxByteLength: pages * PAGE_BYTES });
 }

@@ -7,6 +7,7 @@ import {
   checkOptions,
   DeviceError,
   type DeviceErrorCode,
+  isError,
   isOutOfSpace,
   mayHavePassword,
   type OptionChecks,
@@ -114,12 +115,12 @@ export function graver<E extends Error>(first: E | undefined, second: E | undefi
 
 /** The text of whatever was thrown. */
 export function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return isError(error) ? error.message : String(error);
 }
 
 /** The system's name of an error, such as `EINVAL`, if it has one. */
 export function systemCode(error: unknown): string | undefined {
-  return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
+  return isError(error) && "code" in error && typeof error.code === "string" ? error.code : undefined;
 }
 
 /** EINVAL is Linux's; the other two are of FUSE and of old network file systems. */

@@ -5,9 +5,8 @@
  * thread, for a limited time in each turn of the event loop.
  */
 import { readSync } from "node:fs";
-import { performance } from "node:perf_hooks";
-import { setImmediate } from "node:timers/promises";
-import type { PageCache } from "@holdfast/environment";
+import { isError, type PageCache } from "@holdfast/environment";
+import { monotonicMs, nextTurn } from "@holdfast/environment/real-time";
 import { ResidentPages } from "./resident-pages.ts";
 import { usableMemoryBytes } from "./system-facts.ts";
 
@@ -42,26 +41,26 @@ export class FilePageCache implements PageCache {
 
   async read(offsetBytes: bigint, into: Uint8Array): Promise<void> {
     const range = { position: Number(offsetBytes), lengthBytes: into.length };
-    if (this.#turnEndMs !== undefined && this.#pages.has(range, performance.now())) {
+    if (this.#turnEndMs !== undefined && this.#pages.has(range, monotonicMs())) {
       // Only this turn's time is used up, and the next turn is nearer than a thread.
       await this.#nextTurn;
       if (this.tryRead(offsetBytes, into)) return;
     }
     await this.#file.read(offsetBytes, into);
-    this.#pages.add(range, performance.now());
+    this.#pages.add(range, monotonicMs());
   }
 
   tryRead(offsetBytes: bigint, into: Uint8Array): boolean {
     if (into.length > COPY_BYTES_MAX || this.#file.isClosed()) return false;
     const range = { position: Number(offsetBytes), lengthBytes: into.length };
-    const nowMs = performance.now();
+    const nowMs = monotonicMs();
     if (!this.#pages.has(range, nowMs) || nowMs > (this.#turnEndMs ?? this.#beginTurn(nowMs))) return false;
     if (!this.#copy(range.position, into)) {
       this.#pages.delete(range);
       return false;
     }
     this.#pages.add(range, nowMs);
-    this.#pages.judge(performance.now() - nowMs);
+    this.#pages.judge(monotonicMs() - nowMs);
     return true;
   }
 
@@ -74,13 +73,13 @@ export class FilePageCache implements PageCache {
       return readSync(this.#file.descriptor, into, 0, into.length, position) === into.length;
     } catch (error) {
       // The caller goes on with `read`, which reports a failure of the system.
-      if (error instanceof Error && "syscall" in error) return false;
+      if (isError(error) && "syscall" in error) return false;
       throw error;
     }
   }
 
   #beginTurn(nowMs: number): number {
-    this.#nextTurn = setImmediate().then(() => {
+    this.#nextTurn = nextTurn().then(() => {
       this.#turnEndMs = undefined;
     });
     this.#turnEndMs = nowMs + TURN_MS;

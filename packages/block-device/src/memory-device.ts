@@ -6,6 +6,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { checkBytes, checkText } from "@holdfast/environment";
+import { setImmediate } from "@holdfast/environment/real-time";
 import { checkRequest, checkWriteOptions, openError } from "./device-request.ts";
 import type { OpenedBlockDevice } from "./opened-block-device.ts";
 

@@ -11,6 +11,7 @@
 import { type BigIntStats, fstat, readlinkSync, stat, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { DeviceError, type Logger } from "@holdfast/environment";
+import { monotonicMs } from "@holdfast/environment/real-time";
 
 /**
  * How long an open file's own path is enough. It does not tell that something was mounted over the file, which hides what is
@@ -55,7 +56,7 @@ export class NamedFile {
   /** @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_REPLACED` when the file was deleted or cut off, or another one has its name. */
   async check(): Promise<void> {
     const { isLocal, descriptor } = this.#options;
-    const now = performance.now();
+    const now = monotonicMs();
     // A path with a symbolic link in it is never the file's own, and is followed each time: the link may lead elsewhere.
     if (isLocal && now - this.#followedMs < OWN_PATH_MS && ownPathOf(descriptor) === this.#path) return;
     const found = isLocal ? factsNow(this.#path) : await factsAt(this.#path);

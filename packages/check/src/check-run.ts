@@ -7,6 +7,7 @@ import {
   type Clock,
   DeviceError,
   HoldfastError,
+  isRangeError,
 } from "@holdfast/environment";
 import { StaleSegmentError } from "@holdfast/segment";
 import { HINTS_BLOCK, SUPER_BLOCK } from "@holdfast/volume";
@@ -27,8 +28,7 @@ const WIDTH = 8;
 
 /** True if an error says that stored bytes are not what they should be. */
 export function isDamage(error: unknown): error is Error {
-  if (error instanceof RangeError || error instanceof MessageError || error instanceof StaleSegmentError)
-    return true;
+  if (isRangeError(error) || error instanceof MessageError || error instanceof StaleSegmentError) return true;
   return error instanceof HoldfastError && error.category === "corruption";
 }
 

@@ -1,6 +1,6 @@
 /* The trees of one commit, as a check has copied them. Unlike a `BTree`, a walk passes over damaged nodes. */
 import { BTree, decodeNode, type TreeEntry } from "@holdfast/btree";
-import { invariant } from "@holdfast/environment";
+import { invariant, isError } from "@holdfast/environment";
 import type { VolumeCommit } from "@holdfast/volume";
 import type { BlockRef } from "@holdfast/wire-format";
 import { type CheckRun, isDamage } from "./check-run.ts";
@@ -76,7 +76,7 @@ export class CommitCopy {
     const read = async (ref: BlockRef): Promise<Uint8Array> => {
       await this.#sources.run.pause();
       const payload = this.#payloadOf(ref);
-      if (payload instanceof Error) throw payload;
+      if (isError(payload)) throw payload;
       return payload;
     };
     return new BTree(this.commit.state[`${tree}Root`], { read });
@@ -85,7 +85,7 @@ export class CommitCopy {
   *#walk(ref: BlockRef, bounds: Pick<WalkedNode, "lower" | "upper">): Generator<WalkedNode, void, void> {
     const walked = { ...bounds, block: ref.address, entries: [] };
     const payload = this.#payloadOf(ref);
-    if (payload instanceof Error) return yield { ...walked, damage: payload };
+    if (isError(payload)) return yield { ...walked, damage: payload };
     // A decoded node has a value or a reference for each key.
     const node = decodeNode(payload, ref.address);
     if (node.type === "leaf")
@@ -105,7 +105,7 @@ export class CommitCopy {
     const { shelf, nodes, failed } = this.#sources;
     const found = failed.get(nameOfRef(ref)) ?? nodes.get(nameOfRef(ref));
     invariant(found !== undefined, "each node of a copied commit was read or has failed");
-    return found instanceof Error ? found : shelf.get(found.number);
+    return isError(found) ? found : shelf.get(found.number);
   }
 }
 

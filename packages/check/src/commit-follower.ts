@@ -7,6 +7,7 @@
  * volume returns to it, so the blocks were in use all the time.
  */
 import { decodeNode, type TreeNode } from "@holdfast/btree";
+import { isError } from "@holdfast/environment";
 import {
   CheckOutrunError,
   NodeStore,
@@ -88,7 +89,7 @@ export class CommitFollower {
   async #copy(ref: BlockRef, pass: Pass): Promise<void> {
     const name = nameOfRef(ref);
     const read = pass.failedBefore.get(name) ?? (await this.#run.attempt(() => this.#read(ref)));
-    if (read instanceof Error) return void pass.failed.set(name, read);
+    if (isError(read)) return void pass.failed.set(name, read);
     const { node, number } = read;
     // A decoded branch has only references as children.
     const isWhole = node.type === "leaf" || (await this.#copyAll(node.children as readonly BlockRef[], pass));

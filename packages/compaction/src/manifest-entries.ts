@@ -11,6 +11,7 @@
  * A segment that was set aside has its id and its order in place of the first key. So the many small outputs of one merge share leaves.
  */
 import { TREE_VALUE_BYTES_MAX } from "@holdfast/btree";
+import { isRangeError } from "@holdfast/environment";
 import { SegmentRef } from "@holdfast/segment";
 import { KEY_BYTES, type Key, equalBytes } from "@holdfast/wire-format";
 import { ManifestError } from "./errors.ts";
@@ -124,7 +125,7 @@ function decodeEntry({ key, value }: ManifestEntry): SegmentRef {
   try {
     ref = SegmentRef.decode(value);
   } catch (cause) {
-    throw cause instanceof RangeError ? corrupt(key, { cause }) : cause;
+    throw isRangeError(cause) ? corrupt(key, { cause }) : cause;
   }
   if (!equalBytes(key, manifestKey(ref))) throw corrupt(key);
   return ref;

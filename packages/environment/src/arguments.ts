@@ -57,14 +57,19 @@ export function outOfRange(name: string, expected: string, value: unknown): Rang
   return new RangeError(`${name} must be ${expected}, not ${described(value)}`);
 }
 
+/** True for a `Uint8Array` of any realm, including a `Buffer`. */
+export function isBytes(value: unknown): value is Uint8Array {
+  return typedArrayKind.call(value) === "Uint8Array";
+}
+
 /** Accepts a `Uint8Array`, including a `Buffer`, unless its memory was transferred. */
 export function checkBytes(
   name: string,
   value: unknown,
   expected: string = "a Uint8Array",
 ): asserts value is Uint8Array {
-  if (typedArrayKind.call(value) !== "Uint8Array") throw wrongType(name, expected, value);
-  checkAttached(name, value as Uint8Array);
+  if (!isBytes(value)) throw wrongType(name, expected, value);
+  checkAttached(name, value);
 }
 
 /** Copies bytes into new memory. `slice` would not copy a `Buffer`. */

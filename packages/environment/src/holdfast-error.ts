@@ -4,6 +4,7 @@
  * Each has a stable `code`, facts that a log can index, and a `category` that says what a caller may do: only
  * "retry" is ever retried by a library. Errors reach logs and other processes, so the addresses in them lose their secrets.
  */
+import { isError } from "./any-realm.ts";
 import { withoutPasswords, withoutSecrets } from "./secrets.ts";
 
 /** Facts about one occurrence of an error, ready for a structured log. */
@@ -55,8 +56,8 @@ function withoutSecretAddresses<F extends Facts>(message: string, facts: F): { m
 /** The message of the root cause in parentheses, after a space; empty without a cause. For errors that are shown without their causes. */
 export function firstCause(cause: unknown): string {
   let first = cause;
-  while (first instanceof Error && first.cause instanceof Error) first = first.cause;
-  return first instanceof Error ? ` (${first.message})` : "";
+  while (isError(first) && isError(first.cause)) first = first.cause;
+  return isError(first) ? ` (${first.message})` : "";
 }
 
 /** Codes of {@link DeviceError}. */

@@ -1,3 +1,4 @@
+export * from "./any-realm.ts";
 export * from "./arguments.ts";
 export type * from "./block-extent.ts";
 export type * from "./dataset-endpoint.ts";

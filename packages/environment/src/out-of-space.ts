@@ -1,3 +1,4 @@
+import { isError } from "./any-realm.ts";
 import { HoldfastError } from "./holdfast-error.ts";
 
 /** The codes with which systems and NBD servers report that a write found no space. */
@@ -5,7 +6,7 @@ const OUT_OF_SPACE: ReadonlySet<unknown> = new Set(["ENOSPC", "EDQUOT"]);
 
 /** True if a device refused a write for lack of space. Unlike other errors, this is a definite answer: the write cannot land later. */
 export function isOutOfSpace(error: unknown): boolean {
-  for (let cause = error; cause instanceof Error; cause = cause.cause) {
+  for (let cause = error; isError(cause); cause = cause.cause) {
     if ("code" in cause && OUT_OF_SPACE.has(cause.code)) return true;
     if (cause instanceof HoldfastError && OUT_OF_SPACE.has(cause.facts["errno"])) return true;
   }

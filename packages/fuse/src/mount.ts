@@ -14,6 +14,7 @@ import {
   unlessAborted,
   wrongType,
 } from "@holdfast/environment";
+import { wallClockMs } from "@holdfast/environment/real-time";
 import type { Backend } from "./backend.ts";
 import type { FileSystem } from "./file-system.ts";
 import type { Device } from "./kernel/device.ts";
@@ -142,7 +143,7 @@ async function mountBackend(
     const defaults = {
       uid: process.geteuid?.() ?? 0,
       gid: process.getegid?.() ?? 0,
-      mountedMs: Date.now(),
+      mountedMs: wallClockMs(),
       nameCacheMs,
     };
     const mounted = new LiveMount({ directory, mounter, device, backend, defaults, knownFilesMax, log });

@@ -2,7 +2,7 @@
  * The errors of an item store. After a "fenced" error or a failed journal write the store is unusable: every later call fails with the same
  * error.
  */
-import { firstCause, HoldfastError, pathOperand, suggestedCommand } from "@holdfast/environment";
+import { firstCause, HoldfastError, isError, pathOperand, suggestedCommand } from "@holdfast/environment";
 import { lostItemsText, lostRowsOf } from "./damage/lost-items.ts";
 import { LIFETIME_BYTES } from "@holdfast/segment";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
@@ -207,5 +207,5 @@ export class StoreClosedError extends HoldfastError<"ERR_HOLDFAST_STORE_CLOSED",
 function damageText(cause: unknown): string {
   const items = lostRowsOf(cause)?.items;
   const keys = items === undefined ? "" : `, which concerns ${lostItemsText(items)}`;
-  return cause instanceof Error ? `: ${cause.message}${keys}` : "";
+  return isError(cause) ? `: ${cause.message}${keys}` : "";
 }

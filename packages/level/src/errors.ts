@@ -1,3 +1,4 @@
+import { types } from "node:util";
 import { HoldfastError } from "holdfast";
 
 /** A database is missing, exists already, or is one of LevelDB. */
@@ -27,7 +28,7 @@ export function throwIfAborted(signal: AbortSignal | undefined): void {
 
 /** True if the error has one of these codes. */
 export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
-  return error instanceof Error && "code" in error && codes.includes(String(error.code));
+  return types.isNativeError(error) && "code" in error && codes.includes(String(error.code));
 }
 
 /** True if the membership is over. */

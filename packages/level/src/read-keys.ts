@@ -1,7 +1,8 @@
 /*
  * Reads stored keys at one moment: from the cache without a wait if all are there, otherwise before any later write of this database.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
+// No test runner fakes `scheduler.yield`.
+import { scheduler } from "node:timers/promises";
 import type { Bytes, Dataset } from "holdfast";
 import { hasCode, isFenced } from "./errors.ts";
 import { canExist } from "./formats.ts";
@@ -31,7 +32,10 @@ export function readKeys(
   if (values === undefined) return rounds.during(connection.read((dataset) => fetched(dataset, keys)));
   readCount += keys.length;
   if (readCount < READS_PER_TURN) return values;
-  return nextTurn(values).finally(() => (readCount = 0));
+  return scheduler
+    .yield()
+    .then(() => values)
+    .finally(() => (readCount = 0));
 }
 
 async function withoutLongKeys(

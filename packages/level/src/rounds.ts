@@ -5,7 +5,8 @@
  * Writes go in rounds, one at a time. A round first fixes its writes. Then it waits for the reads, takes the snapshot and keeps the images of
  * the views that were called for until then. Then it writes. A view that opens during a round waits for its end, and includes its writes.
  */
-import { setImmediate as nextTurn } from "node:timers/promises";
+// No test runner fakes `scheduler.yield`.
+import { scheduler } from "node:timers/promises";
 import type { Change } from "holdfast";
 import type { Connection } from "./connection.ts";
 import { hasCode, isFull } from "./errors.ts";
@@ -96,7 +97,7 @@ export class Rounds {
       await this.#round;
       this.#round = undefined;
       // Callers that were just answered can join the next round.
-      if (writes.length > 1 || this.#waiting.length > 0) await nextTurn();
+      if (writes.length > 1 || this.#waiting.length > 0) await scheduler.yield();
     }
     this.#running = undefined;
   }

@@ -5,6 +5,7 @@
  *   INVALIDATE  server → member   Invalidate, answered by InvalidateDone
  *   RECLAIM     member → server   ReclaimRequest
  */
+import { isBytes } from "@holdfast/environment";
 import {
   array,
   bool,
@@ -124,7 +125,7 @@ const lockReport: Kind<LockReport> = {
   kind: LockReport.signature,
   pack: (value) => LockReport.encode(value),
   unpack(data) {
-    if (!(data instanceof Uint8Array)) throw new RangeError("not binary");
+    if (!isBytes(data)) throw new RangeError("not binary");
     return LockReport.decode(data);
   },
 };

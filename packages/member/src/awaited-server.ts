@@ -1,7 +1,7 @@
 /*
  * Derives from the log what an opening is waiting for, so that a timeout or a cancellation can give the reason.
  */
-import type { Logger } from "@holdfast/environment";
+import { isError, type Logger } from "@holdfast/environment";
 
 /** The part that this process has in elections. */
 export interface OwnVote {
@@ -95,5 +95,5 @@ export class AwaitedServer implements Logger {
 }
 
 function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return isError(error) ? error.message : String(error);
 }

@@ -13,6 +13,7 @@ import {
   DeviceError,
   hexId,
   invariant,
+  isError,
   type Logger,
   makeAborter,
   onAbort,
@@ -867,7 +868,7 @@ export class MemberParts {
   /** This process cannot be elected. If no other server appears, the opening fails with the reason, or the member leaves. */
   #halted(error: unknown, isForGood: boolean): void {
     const { link } = this;
-    if (!(error instanceof Error)) return;
+    if (!isError(error)) return;
     // The volume is gone, so no server will ever appear.
     if (error instanceof CorruptionError && error.code === "ERR_HOLDFAST_TERMS_FOREIGN") link.close(error);
     if (isForGood) this.#leaveIfAlone(error, false);

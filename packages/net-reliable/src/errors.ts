@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/environment";
+import { HoldfastError, isRangeError } from "@holdfast/environment";
 import { CALL_OVERLOADED, callErrorName } from "./codes.ts";
 
 /** Codes of {@link SessionError}. */
@@ -59,7 +59,7 @@ export function overLimit(what: string, limit: number): SessionError {
 
 /** True for errors that say something about the peer's bytes, not about this program. */
 export function isPeersFault(error: unknown): boolean {
-  return error instanceof RangeError || (error instanceof HoldfastError && error.category === "protocol");
+  return isRangeError(error) || (error instanceof HoldfastError && error.category === "protocol");
 }
 
 /** Why a connection was cut because of what the peer sent. */

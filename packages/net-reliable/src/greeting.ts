@@ -9,7 +9,15 @@
  * its last field; the labels differ, so no side's proof can be played back as the other's. Whoever can read the volume
  * knows the key. A refusal is proven too: an unproven one may come from a stranger at a reused address.
  */
-import { bigintIn, checkBytes, copyBytes, U64_MAX, type Cryptography, utf8 } from "@holdfast/environment";
+import {
+  bigintIn,
+  checkBytes,
+  copyBytes,
+  isRangeError,
+  U64_MAX,
+  type Cryptography,
+  utf8,
+} from "@holdfast/environment";
 import {
   LONE_FRAME_BYTES,
   type StructCodec,
@@ -215,7 +223,7 @@ export function decodeGreetingPart<V>(codec: StructCodec<V>, body: Uint8Array): 
   try {
     return codec.decode(body);
   } catch (cause) {
-    if (!(cause instanceof RangeError)) throw cause;
+    if (!isRangeError(cause)) throw cause;
     throw new SessionError("ERR_HOLDFAST_SESSION_GREETING", cause.message, body.length);
   }
 }

@@ -2,7 +2,7 @@
  * References: item values that name one version of an object. A magic number and a checksum make them recognizable among other values
  * (docs/formats/object-extents.md).
  */
-import { checkBytes, objectWith, utf8 } from "@holdfast/environment";
+import { checkBytes, isRangeError, isTypeError, objectWith, utf8 } from "@holdfast/environment";
 import { crc32c, frameSpace } from "@holdfast/wire-format";
 import { checkLabel, checkObjectName, checkStoreName } from "./names.ts";
 
@@ -62,7 +62,7 @@ export function parseObjectReference(value: Uint8Array): ObjectReference | undef
     return at === end ? reference : undefined;
   } catch (error) {
     // A length points beyond the value, or a field is not UTF-8.
-    if (error instanceof RangeError || error instanceof TypeError) return undefined;
+    if (isRangeError(error) || isTypeError(error)) return undefined;
     throw error;
   }
 }

@@ -3,6 +3,7 @@
  */
 import type { IncomingMessage } from "node:http";
 import { onAbort } from "@holdfast/environment";
+import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import type { Failures } from "./failures.ts";
 
 /** Longer than a cache's own patience, so that it matters only to direct callers. */

@@ -1,4 +1,5 @@
-import { OriginError, type OriginErrorCode, type OriginFacts } from "@holdfast/environment";
+import { isError, OriginError, type OriginErrorCode, type OriginFacts } from "@holdfast/environment";
+import { wallClockMs } from "@holdfast/environment/real-time";
 
 /** A server cannot stop a cache for longer than this with one answer. */
 const RETRY_AFTER_MS_MAX = 3_600_000;
@@ -55,7 +56,7 @@ export class Failures {
   ofTransfer(error: unknown): OriginError {
     if (error instanceof OriginError) return error;
     const code = codeOf(error);
-    const why = (error instanceof Error && error.message.trim()) || code;
+    const why = (isError(error) && error.message.trim()) || code;
     if (UNTRUSTED.test(code))
       return this.denied(
         `the server's certificate is not trusted (${code}); name its authority in a CA file`,
@@ -76,7 +77,7 @@ export class Failures {
 
 /** The `code` of a system error, or "". */
 export function codeOf(error: unknown): string {
-  return error instanceof Error && "code" in error ? String(error.code) : "";
+  return isError(error) && "code" in error ? String(error.code) : "";
 }
 
 /** Reads `Retry-After` (RFC 9110, 10.2.3). A date is measured against the server's own clock. */
@@ -89,6 +90,6 @@ function pauseAskedFor({
   if (typeof after !== "string") return undefined;
   const ms = /^\d+$/.test(after)
     ? Number(after) * 1000
-    : Date.parse(after) - (Date.parse(String(date)) || Date.now());
+    : Date.parse(after) - (Date.parse(String(date)) || wallClockMs());
   return Number.isNaN(ms) ? undefined : Math.min(Math.max(ms, 0), RETRY_AFTER_MS_MAX);
 }

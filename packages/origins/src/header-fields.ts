@@ -3,6 +3,7 @@
  */
 import type { IncomingHttpHeaders } from "node:http";
 import { ORIGIN_TEXT_BYTES_MAX } from "@holdfast/environment";
+import { wallClockMs } from "@holdfast/environment/real-time";
 
 /** `Content-Digest` is not among them: it covers only the bytes of one answer (RFC 9530). */
 const DIGEST_FIELDS: readonly (readonly [field: string, form: RegExp, encoding: "hex" | "base64"])[] = [
@@ -51,7 +52,7 @@ export function freshness({
   const seconds = (/\bs-maxage="?(\d+)/i.exec(control) ?? /\bmax-age="?(\d+)/i.exec(control))?.[1];
   if (seconds === undefined && expires === undefined) return undefined;
   const lifeMs =
-    seconds === undefined ? (timeOf(expires) ?? 0) - (timeOf(date) ?? Date.now()) : Number(seconds) * 1000;
+    seconds === undefined ? (timeOf(expires) ?? 0) - (timeOf(date) ?? wallClockMs()) : Number(seconds) * 1000;
   const ageMs = /^\d+$/.test(age ?? "") ? Number(age) * 1000 : 0;
   return Math.max(0, Math.min(lifeMs, AGE_SECONDS_MAX * 1000) - ageMs);
 }

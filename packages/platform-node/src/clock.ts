@@ -1,66 +1,85 @@
 import { uptime } from "node:os";
 import { type Cancel, type Clock, invariant } from "@holdfast/environment";
+import {
+  clearTimeout,
+  monotonicMs,
+  nextTurn,
+  setTimeout,
+  type Timer,
+  wallClockMs,
+} from "@holdfast/environment/real-time";
 import { ElapsedTime } from "./elapsed-time.ts";
+
+/** What a clock takes from its process. */
+export interface ProcessTime {
+  readonly monotonicMs: () => number;
+  readonly wallMs: () => number;
+  readonly setTimeout: (action: () => void, ms: number) => Timer;
+  readonly clearTimeout: (timer: Timer | undefined) => void;
+}
 
 /** The longest delay of `setTimeout`; a longer one would fire at once. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
-const elapsedTime = new ElapsedTime({
-  monotonicMs: () => performance.now(),
-  wallMs: () => Date.now(),
-  bootMs: () => uptime() * 1000,
-});
+const REAL_TIME: ProcessTime = { monotonicMs, wallMs: wallClockMs, setTimeout, clearTimeout };
 
 /**
- * Time of this process: `performance.now`, `setTimeout` and `setImmediate`. A timer that is armed keeps the process alive. Timers
+ * Time of this process, which the fake timers of a test do not change. A timer that is armed keeps the process alive. Timers
  * stand still while the machine is suspended, and go on behind it.
  */
-export const nodeClock: Clock = {
-  now: () => performance.now(),
-  elapsed: () => elapsedTime.nowMs(),
-  wallMs: () => Date.now(),
-  at: (deadlineMs, action) => new Alarm(deadlineMs, action, "foreground").cancel,
-  yield: () =>
-    new Promise((resolve) => {
-      setImmediate(resolve);
-    }),
-};
+export const nodeClock: Clock = clockOf(REAL_TIME);
 
 /** Like {@link nodeClock}, but its timers do not keep the process alive. */
 export const backgroundClock: Clock = {
   ...nodeClock,
-  at: (deadlineMs, action) => new Alarm(deadlineMs, action, "background").cancel,
+  at: (deadlineMs, action) => new Alarm(REAL_TIME, { deadlineMs, action, keepsAlive: false }).cancel,
 };
+
+/** A clock whose timers keep the process alive. */
+export function clockOf(time: ProcessTime): Clock {
+  const elapsedTime = new ElapsedTime({ ...time, bootMs: () => uptime() * 1000 });
+  return {
+    now: time.monotonicMs,
+    elapsed: () => elapsedTime.nowMs(),
+    wallMs: time.wallMs,
+    at: (deadlineMs, action) => new Alarm(time, { deadlineMs, action, keepsAlive: true }).cancel,
+    yield: nextTurn,
+  };
+}
+
+interface AlarmSetting {
+  readonly deadlineMs: number;
+  readonly action: () => void;
+  readonly keepsAlive: boolean;
+}
 
 /** One deadline. Timers wake up to a millisecond early and reach 2^31 ms at most; it goes back to sleep then. */
 class Alarm {
-  readonly #deadlineMs: number;
-  readonly #action: () => void;
-  readonly #keepsAlive: boolean;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  readonly #time: ProcessTime;
+  readonly #setting: AlarmSetting;
+  #timer: Timer | undefined;
 
-  constructor(deadlineMs: number, action: () => void, kind: "foreground" | "background") {
-    invariant(!Number.isNaN(deadlineMs), "a deadline is a number");
-    this.#keepsAlive = kind === "foreground";
-    this.#deadlineMs = deadlineMs;
-    this.#action = action;
+  constructor(time: ProcessTime, setting: AlarmSetting) {
+    invariant(!Number.isNaN(setting.deadlineMs), "a deadline is a number");
+    this.#time = time;
+    this.#setting = setting;
     this.#arm();
   }
 
   readonly cancel: Cancel = () => {
-    clearTimeout(this.#timer);
+    this.#time.clearTimeout(this.#timer);
     this.#timer = undefined;
   };
 
   #arm(): void {
-    const leftMs = this.#deadlineMs - performance.now();
+    const leftMs = this.#setting.deadlineMs - this.#time.monotonicMs();
     if (leftMs === Number.POSITIVE_INFINITY) return;
-    this.#timer = setTimeout(this.#fire, Math.min(Math.max(Math.ceil(leftMs), 0), DELAY_MS_MAX));
-    if (!this.#keepsAlive) this.#timer.unref();
+    this.#timer = this.#time.setTimeout(this.#fire, Math.min(Math.max(Math.ceil(leftMs), 0), DELAY_MS_MAX));
+    if (!this.#setting.keepsAlive) this.#timer.unref();
   }
 
   readonly #fire = (): void => {
-    if (performance.now() < this.#deadlineMs) this.#arm();
-    else this.#action();
+    if (this.#time.monotonicMs() < this.#setting.deadlineMs) this.#arm();
+    else this.#setting.action();
   };
 }

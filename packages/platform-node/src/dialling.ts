@@ -3,6 +3,7 @@
  */
 import type { Socket } from "node:net";
 import { type Cancel, onAbort } from "@holdfast/environment";
+import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { cancelledDial, reasonOf, transportError } from "./failures.ts";
 
 /** A dial that nobody answers, not even to refuse it, is given up after this; the system would try for minutes. */

@@ -1,7 +1,7 @@
 /*
  * Errors of dialling and listening, in words that say what to write instead.
  */
-import { CancelledError, TransportError, type TransportErrorCode } from "@holdfast/environment";
+import { CancelledError, isError, TransportError, type TransportErrorCode } from "@holdfast/environment";
 import { type HostAddress, formatHostAddress } from "./address.ts";
 
 const VERBS: Readonly<Record<TransportErrorCode, string>> = {
@@ -47,10 +47,10 @@ export function cancelledDial(address: string, signal: AbortSignal | undefined):
 
 /** What an error says. */
 export function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return isError(error) ? error.message : String(error);
 }
 
 /** The system's name of an error, `ECONNREFUSED` for one. */
 export function systemCode(error: unknown): string | undefined {
-  return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
+  return isError(error) && "code" in error && typeof error.code === "string" ? error.code : undefined;
 }

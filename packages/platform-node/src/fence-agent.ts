@@ -15,8 +15,10 @@ import {
   type FenceTarget,
   hexId,
   checkText,
+  isError,
   numberIn,
 } from "@holdfast/environment";
+import { clearTimeout, setImmediate, setTimeout } from "@holdfast/environment/real-time";
 import { AgentOutput } from "./agent-output.ts";
 import { reasonOf } from "./failures.ts";
 
@@ -130,7 +132,7 @@ function killGroup({ pid }: ChildProcess): void {
     process.kill(-pid, "SIGKILL");
   } catch (error) {
     // It ended by itself in this moment, or runs as somebody whom we may not signal: its answer does not count any more.
-    const code = error instanceof Error && "code" in error ? error.code : undefined;
+    const code = isError(error) && "code" in error ? error.code : undefined;
     if (code !== "ESRCH" && code !== "EPERM") throw error;
   }
 }

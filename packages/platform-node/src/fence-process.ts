@@ -10,7 +10,7 @@
  * until it has left the kernel.
  */
 import { readFile, readdir } from "node:fs/promises";
-import type { ProcessIdentity, Processes } from "@holdfast/environment";
+import { isError, type ProcessIdentity, type Processes } from "@holdfast/environment";
 import { systemCode } from "./failures.ts";
 import { hasGuard } from "./process-guards.ts";
 import {
@@ -100,6 +100,6 @@ function isThere(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    return !(error instanceof Error && "code" in error && error.code === "ESRCH");
+    return !(isError(error) && "code" in error && error.code === "ESRCH");
   }
 }

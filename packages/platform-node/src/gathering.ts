@@ -3,6 +3,7 @@
  *
  * For streams that hand memory on to somebody who keeps it: a chunk is never written again once it has been given away.
  */
+import { nextTick } from "@holdfast/environment/real-time";
 
 /** Bytes of a chunk; what is longer goes alone. */
 const CHUNK_BYTES = 64 * 1024;
@@ -37,7 +38,7 @@ export class Gathering {
     this.#length += bytes.length;
     if (this.#isFlushPlanned) return;
     this.#isFlushPlanned = true;
-    process.nextTick(() => {
+    nextTick(() => {
       this.#isFlushPlanned = false;
       this.flush();
     });

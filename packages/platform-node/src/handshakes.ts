@@ -6,6 +6,7 @@
  */
 import type { Socket } from "node:net";
 import type { Logger } from "@holdfast/environment";
+import { monotonicMs } from "@holdfast/environment/real-time";
 import { systemCode } from "./failures.ts";
 
 /** A handshake that takes longer is cut off. */
@@ -71,7 +72,7 @@ export class Handshakes {
   failed(from: string, error: Error): void {
     this.#onRefused();
     this.#unloggedCount += 1;
-    const now = performance.now();
+    const now = monotonicMs();
     if (now - this.#loggedAt < LOG_EVERY_MS) return;
     this.#log.warn(
       {

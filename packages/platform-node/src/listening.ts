@@ -3,6 +3,7 @@
  */
 import { lstat, unlink } from "node:fs/promises";
 import { connect, type ListenOptions, type Server } from "node:net";
+import { setImmediate } from "@holdfast/environment/real-time";
 import type { StreamAddress } from "./address.ts";
 import { reasonOf, systemCode, transportError } from "./failures.ts";
 import { shortSocketPath } from "./socket-path.ts";

@@ -23,6 +23,7 @@ import {
   type ProcessIdentity,
   type Processes,
 } from "@holdfast/environment";
+import { wallClockMs } from "@holdfast/environment/real-time";
 import { systemCode } from "./failures.ts";
 import { nodeProcesses } from "./fence-process.ts";
 import { isAnswered } from "./listening.ts";
@@ -154,7 +155,7 @@ export class NodeMemberSockets implements MemberSockets {
 
   async #removeIfLeftOver(path: string): Promise<void> {
     const socket = await socketAt(path);
-    const isOld = socket !== undefined && Date.now() - Number(socket.mtimeMs) > LEFT_OVER_AGE_MS;
+    const isOld = socket !== undefined && wallClockMs() - Number(socket.mtimeMs) > LEFT_OVER_AGE_MS;
     if (isOld && !(await isAnswered(path))) await this.#isRemoved(path);
   }
 

@@ -12,6 +12,7 @@ import {
   objectWith,
   type OptionChecks,
 } from "@holdfast/environment";
+import { clearTimeout, nextTick, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { Gathering } from "./gathering.ts";
 import { LINGER_MS, QUEUE_HIGH_BYTES, QUEUE_LOW_BYTES } from "./stream-limits.ts";
 
@@ -59,7 +60,7 @@ class PipeStream implements ByteStream {
   #isWriteOver = false;
   #hasEnded = false;
   #error: Error | undefined;
-  #linger: ReturnType<typeof setTimeout> | undefined;
+  #linger: Timer | undefined;
 
   constructor({ readable, writable, peer }: PipeEnds) {
     this.peer = peer;
@@ -85,7 +86,7 @@ class PipeStream implements ByteStream {
     invariant(this.#handlers === undefined, "a stream is started once");
     this.#handlers = handlers;
     if (this.#hasEnded) {
-      process.nextTick(() => handlers.closed(this.#error));
+      nextTick(() => handlers.closed(this.#error));
       return;
     }
     this.#readable.on("data", (bytes: Buffer) => {
@@ -145,7 +146,7 @@ class PipeStream implements ByteStream {
     this.#readable.destroy();
     this.#writable.destroy();
     // The standard streams of a process never close.
-    process.nextTick(() => {
+    nextTick(() => {
       this.#isReadOver = true;
       this.#isWriteOver = true;
       this.#endIfOver();

@@ -7,8 +7,7 @@
  * Linux's adaptive halt polling does (Documentation/virt/kvm/halt-polling.rst): a wait that turns out short lengthens
  * the next look, a long one ends looking at once. Rare messages, heartbeats above all, are never waited for awake.
  */
-// Not the global: it is a getter, and this is asked for millions of times a second.
-import { performance } from "node:perf_hooks";
+import { monotonicMs, setImmediate } from "@holdfast/environment/real-time";
 
 /** The first look, and each that follows in a row is twice as long. */
 const START_US = 10;
@@ -23,7 +22,7 @@ export interface LoopTurns {
 
 /** This thread's event loop. */
 export const THIS_LOOP: LoopTurns = {
-  nowUs: () => performance.now() * 1000,
+  nowUs: () => monotonicMs() * 1000,
   afterNextLook: (callback) => void setImmediate(callback),
 };
 

@@ -13,8 +13,10 @@ import {
   invariant,
   checkBytes,
   checkText,
+  isBytes,
   objectWith,
 } from "@holdfast/environment";
+import { clearTimeout, nextTick, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { Gathering } from "./gathering.ts";
 import { LINGER_MS, QUEUE_HIGH_BYTES, QUEUE_LOW_BYTES } from "./stream-limits.ts";
 
@@ -40,7 +42,7 @@ class PortStream implements ByteStream {
   #isEnding = false;
   #hasEnded = false;
   #error: Error | undefined;
-  #linger: ReturnType<typeof setTimeout> | undefined;
+  #linger: Timer | undefined;
 
   constructor(port: MessagePort, peer: string) {
     this.peer = peer;
@@ -55,7 +57,7 @@ class PortStream implements ByteStream {
   start(handlers: ByteStreamHandlers): void {
     invariant(this.#handlers === undefined, "a stream is started once");
     this.#handlers = handlers;
-    if (this.#hasEnded) process.nextTick(() => handlers.closed(this.#error));
+    if (this.#hasEnded) nextTick(() => handlers.closed(this.#error));
     // Listening starts the port; what was posted before has waited in it.
     else this.#port.on("message", (message: unknown) => this.#take(message, handlers));
   }
@@ -83,7 +85,7 @@ class PortStream implements ByteStream {
   }
 
   #take(message: unknown, handlers: ByteStreamHandlers): void {
-    if (message instanceof Uint8Array) {
+    if (isBytes(message)) {
       this.#port.postMessage(message.length);
       if (!this.#isEnding) handlers.data(message);
     } else if (typeof message === "number" && message >= 0 && message <= this.#postedBytes) {

@@ -4,8 +4,8 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ProcessIdentity } from "@holdfast/environment";
+import { nextTurn } from "@holdfast/environment/real-time";
 import { systemCode } from "./failures.ts";
 
 /** A guard's word is this, the number of its process, a dot, and the start time of that process. */

@@ -9,7 +9,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import { isMainThread } from "node:worker_threads";
-import { type ProcessIdentity, UNKNOWN_PROCESS } from "@holdfast/environment";
+import { isError, type ProcessIdentity, UNKNOWN_PROCESS } from "@holdfast/environment";
 
 /** What `/proc/PID/stat` says. */
 export interface ProcessStat {
@@ -112,7 +112,7 @@ function linkOf(path: string): string | undefined {
   try {
     return readlinkSync(path);
   } catch (error) {
-    if (error instanceof Error && "code" in error && error.code === "ENOENT") return undefined;
+    if (isError(error) && "code" in error && error.code === "ENOENT") return undefined;
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { type Logger, visible } from "@holdfast/environment";
+import { isError, type Logger, visible } from "@holdfast/environment";
 
 /**
  * A logger for programs that have none: what somebody should look at becomes a warning of the process
@@ -16,7 +16,7 @@ function warn(facts: object, message: string): void {
 }
 
 function textOf(value: unknown): string {
-  return value instanceof Error ? `"${value.message}"` : String(value);
+  return isError(value) ? `"${value.message}"` : String(value);
 }
 
 function drop(): void {}

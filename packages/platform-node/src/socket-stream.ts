@@ -9,6 +9,7 @@
  */
 import type { Socket } from "node:net";
 import { type ByteStream, type ByteStreamHandlers, invariant } from "@holdfast/environment";
+import { clearTimeout, nextTick, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Polling } from "./polling.ts";
 import type { ReadTarget } from "./reading.ts";
 import { SLAB_BYTES, giveSlab, takeSlab } from "./slabs.ts";
@@ -42,7 +43,7 @@ export class SocketStream implements ByteStream {
   #isEnding = false;
   #hasEnded = false;
   #error: Error | undefined;
-  #linger: ReturnType<typeof setTimeout> | undefined;
+  #linger: Timer | undefined;
 
   /** @param readTarget - Of a socket that does not emit its bytes as data. */
   constructor(socket: Socket, peer: string, polling: Polling, readTarget?: ReadTarget) {
@@ -68,7 +69,7 @@ export class SocketStream implements ByteStream {
     invariant(this.#handlers === undefined, "a stream is started once");
     this.#handlers = handlers;
     if (this.#hasEnded) {
-      process.nextTick(() => handlers.closed(this.#error));
+      nextTick(() => handlers.closed(this.#error));
       return;
     }
     const take = (bytes: Uint8Array): void => {
@@ -157,7 +158,7 @@ export class SocketStream implements ByteStream {
     }
     if (this.#isFlushPlanned || this.#isTaking) return;
     this.#isFlushPlanned = true;
-    process.nextTick(() => {
+    nextTick(() => {
       this.#isFlushPlanned = false;
       this.#flush();
     });

@@ -1,6 +1,15 @@
 import { clockSuite, settleByWaiting } from "@holdfast/conformance";
 import { afterEach, expect, test, vi } from "vitest";
+import { clockOf } from "../src/clock.ts";
 import { nodeClock } from "../src/index.ts";
+
+/** The process's clock on the globals, which a test can move. */
+const movable = clockOf({
+  monotonicMs: () => performance.now(),
+  wallMs: () => Date.now(),
+  setTimeout: (action, ms) => setTimeout(action, ms),
+  clearTimeout: (timer) => clearTimeout(timer as NodeJS.Timeout | undefined),
+});
 
 afterEach(() => {
   vi.useRealTimers();
@@ -9,7 +18,7 @@ afterEach(() => {
 clockSuite("the process's clock", () => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance", "Date"] });
   return {
-    clock: nodeClock,
+    clock: movable,
     advance: async (ms) => {
       await vi.advanceTimersByTimeAsync(ms);
     },
@@ -24,7 +33,7 @@ test("a timer that wakes early goes back to sleep until the deadline", async () 
   // Only the timers are moved; the clock that is read stands still beside them.
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   let runs = 0;
-  const cancel = nodeClock.at(nodeClock.now() + 3_600_000, () => (runs += 1));
+  const cancel = movable.at(movable.now() + 3_600_000, () => (runs += 1));
 
   await vi.advanceTimersByTimeAsync(3_600_001);
 

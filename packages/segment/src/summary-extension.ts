@@ -1,6 +1,7 @@
 /*
  * What format 2 adds to the summary of a segment, in its reference and in its footer: a struct, then the tails of the first and the last key.
  */
+import { isBytes } from "@holdfast/environment";
 import {
   KEY_BYTES,
   KEY_BYTES_MAX,
@@ -115,7 +116,7 @@ export function extended<Fixed extends Pick<ExtendedFields, "first" | "last">>(
   }
 
   function decode(bytes: Uint8Array): Fixed & ExtendedFields {
-    if (!(bytes instanceof Uint8Array) || bytes.length < tailsStart) return fixed.decode(bytes);
+    if (!isBytes(bytes) || bytes.length < tailsStart) return fixed.decode(bytes);
     const value = fixed.decode(bytes.subarray(0, fixed.sizeBytes));
     const extension = SummaryExtension.decode(bytes.subarray(fixed.sizeBytes, tailsStart));
     const { cutMin, cutMax, hasRowCuts, largeItemBlocks, firstTailBytes, lastTailBytes } = extension;

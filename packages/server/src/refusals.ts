@@ -1,6 +1,6 @@
 /* Refusals: the error codes with which the server answers requests that it cannot carry out. */
 import { CompactionRefusedError } from "@holdfast/compaction";
-import { HoldfastError } from "@holdfast/environment";
+import { HoldfastError, isRangeError } from "@holdfast/environment";
 import { MessageError } from "@holdfast/wire-format";
 import { Refusal, NotGrantedError, NoSpaceError } from "@holdfast/volume";
 
@@ -18,5 +18,5 @@ export function refusalFor(error: unknown): number {
     return error.code === "ERR_HOLDFAST_NO_SPACE" ? Refusal.noSpace : Refusal.quarantined;
   if (error instanceof NotGrantedError) return Refusal.notYours;
   if (error instanceof CompactionRefusedError) return Refusal.resultRefused;
-  return error instanceof MessageError || error instanceof RangeError ? Refusal.malformed : Refusal.internal;
+  return error instanceof MessageError || isRangeError(error) ? Refusal.malformed : Refusal.internal;
 }

@@ -1,3 +1,4 @@
+import { isRangeError } from "@holdfast/environment";
 import { MessageError } from "@holdfast/wire-format";
 
 /** Decodes `bytes`; undefined if they are malformed. */
@@ -5,7 +6,7 @@ export function decodeIfValid<V>(codec: { decode(bytes: Uint8Array): V }, bytes:
   try {
     return codec.decode(bytes);
   } catch (error) {
-    if (error instanceof RangeError || error instanceof MessageError) return undefined;
+    if (isRangeError(error) || error instanceof MessageError) return undefined;
     throw error;
   }
 }

@@ -11,6 +11,8 @@ import {
   DeviceError,
   hexId,
   HoldfastError,
+  isError,
+  isRangeError,
 } from "@holdfast/environment";
 import {
   BlockError,
@@ -192,15 +194,15 @@ export async function readSuperToRenew(
   const first = await readCopy(device, SUPER_BLOCK);
   const lastBlock = device.sizeBytes / BigInt(BLOCK_BYTES) - 1n;
   // The last block holds the second copy, or a signpost to it if the volume has grown.
-  const guide = first instanceof Error ? await readCopy(device, lastBlock) : first;
-  const copyBlock = guide instanceof Error ? lastBlock : guide.blockCount - 1n;
+  const guide = isError(first) ? await readCopy(device, lastBlock) : first;
+  const copyBlock = isError(guide) ? lastBlock : guide.blockCount - 1n;
   const second = await readCopy(device, copyBlock);
-  const superBlock = first instanceof Error ? second : first;
-  if (superBlock instanceof Error) throw unusable(device, [first, second]);
+  const superBlock = isError(first) ? second : first;
+  if (isError(superBlock)) throw unusable(device, [first, second]);
   check(superBlock, device, formatHash, expectedFsid);
   const damagedCopies: bigint[] = [];
-  if (first instanceof Error) damagedCopies.push(SUPER_BLOCK);
-  if (second instanceof Error || !isSame(superBlock, second)) damagedCopies.push(copyBlock);
+  if (isError(first)) damagedCopies.push(SUPER_BLOCK);
+  if (isError(second) || !isSame(superBlock, second)) damagedCopies.push(copyBlock);
   return { superBlock, damagedCopies };
 }
 
@@ -247,7 +249,7 @@ function releaseOf(payload: Uint8Array): string {
   try {
     return SuperBlock.decode(payload.subarray(0, SuperBlock.sizeBytes)).release;
   } catch (error) {
-    if (error instanceof RangeError) return "";
+    if (isRangeError(error)) return "";
     throw error;
   }
 }
@@ -294,7 +296,7 @@ function isSame(first: SuperBlock, second: SuperBlock): boolean {
 
 /** Why no copy serves: the device if it failed, else another version, else damage, else there never was a volume. */
 function unusable(device: BlockDevice, reasons: readonly (SuperBlock | Error)[]): Error {
-  const errors = reasons.filter((reason) => reason instanceof Error);
+  const errors = reasons.filter((reason) => isError(reason));
   const plain = errors.find((error) => error instanceof VolumeError || error instanceof DeviceError);
   if (plain !== undefined) return plain;
   const damage = errors.find((error) => error instanceof BlockError && !NOT_OURS.has(error.code));
@@ -351,7 +353,7 @@ function checkGeometry({ blockCount, termsMax, votes }: SuperBlock, device: Bloc
     layoutFor(blockOffset(blockCount), termsMax);
     if (votes > 0) return;
   } catch (error) {
-    if (!(error instanceof VolumeTooSmallError || error instanceof RangeError)) throw error;
+    if (!(error instanceof VolumeTooSmallError || isRangeError(error))) throw error;
   }
   throw new VolumeError(
     "ERR_HOLDFAST_SUPER_CORRUPT",

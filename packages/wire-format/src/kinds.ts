@@ -1,6 +1,7 @@
 /*
  * Kinds of values in messages, each with its limit.
  */
+import { isBytes } from "@holdfast/environment";
 import type { Kind } from "./message.ts";
 
 /** Unsigned integer up to 2^32−1, a number. */
@@ -53,7 +54,7 @@ export function binary(bytesMax: number): Kind<Uint8Array> {
   };
 
   function check(value: unknown): Uint8Array {
-    if (!(value instanceof Uint8Array)) throw new RangeError("not binary");
+    if (!isBytes(value)) throw new RangeError("not binary");
     if (value.length > bytesMax) throw new RangeError(`${value.length} bytes, ${bytesMax} are allowed`);
     return value;
   }

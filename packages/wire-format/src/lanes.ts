@@ -5,6 +5,7 @@
  * A vector instruction reaches only the memory of its module. So the lanes lie in a memory of their own, bytes that do
  * not are copied there, which takes less time than it saves, and whoever can choose puts them there at once.
  */
+import { isRangeError } from "@holdfast/environment";
 import type { FrameSpace } from "./frame-space.ts";
 import { STRIPE_BYTES, type Vector, lanesModule } from "./lanes-module.ts";
 import { P2 } from "./xxhash32.ts";
@@ -103,7 +104,7 @@ function memoryOf(host: WebAssemblyHost, pages: number): { readonly buffer: Arra
   try {
     return new host.Memory({ initial: pages, maximum: pages });
   } catch (error) {
-    if (error instanceof RangeError) return undefined;
+    if (isRangeError(error)) return undefined;
     throw error;
   }
 }

@@ -6,6 +6,7 @@
  * @msgpack/msgpack carries them because it is the field's best kept codec (docs/decisions/0003); the limit of
  * nesting, and that nothing is allocated beyond what arrived, are ours: the library has neither (measured).
  */
+import { isError } from "@holdfast/environment";
 import { Decoder, Encoder, ExtensionCodec } from "@msgpack/msgpack";
 import { MessageError } from "./errors.ts";
 
@@ -211,5 +212,5 @@ function shapeError(name: string, cause: unknown): MessageError {
 }
 
 function text(cause: unknown): string {
-  return cause instanceof Error ? cause.message : String(cause);
+  return isError(cause) ? cause.message : String(cause);
 }

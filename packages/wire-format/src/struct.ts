@@ -4,7 +4,7 @@
  * The declaration gives the codec, the size, the documentation table and the struct's part of the format hash.
  * The interface is written beside it; the compiler wants one field per property, so the two cannot drift.
  */
-import { checkBytes } from "@holdfast/environment";
+import { checkBytes, isRangeError, isTypeError } from "@holdfast/environment";
 import type { Field } from "./fields.ts";
 
 /** The codec of one struct; it is itself a field, so structs nest. */
@@ -90,6 +90,6 @@ export function struct<V>(name: string, layout: { readonly [K in keyof V]-?: Fie
 
 /** The same error with the name of the field that it is about. */
 function misfit(field: string, cause: unknown): unknown {
-  if (cause instanceof RangeError) return new RangeError(`${field}: ${cause.message}`, { cause });
-  return cause instanceof TypeError ? new TypeError(`${field}: ${cause.message}`, { cause }) : cause;
+  if (isRangeError(cause)) return new RangeError(`${field}: ${cause.message}`, { cause });
+  return isTypeError(cause) ? new TypeError(`${field}: ${cause.message}`, { cause }) : cause;
 }

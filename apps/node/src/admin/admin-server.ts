@@ -1,7 +1,15 @@
 /*
  * Serves one-shot commands of the same user from a running member.
  */
-import { copyBytes, HoldfastError, type Logger, utf8 } from "@holdfast/environment";
+import {
+  copyBytes,
+  HoldfastError,
+  isError,
+  isRangeError,
+  isTypeError,
+  type Logger,
+  utf8,
+} from "@holdfast/environment";
 import { LockList, NamesQuery } from "@holdfast/lock-protocol";
 import { StatusReply, TuneRequest, FenceReply, FenceRequest } from "@holdfast/member";
 import { type Respond, type SessionIdentity, startServerSessions } from "@holdfast/net-reliable";
@@ -157,9 +165,9 @@ async function answer(
 }
 
 function failureOf(error: unknown): AdminFailure {
-  const message = (error instanceof Error ? error.message : String(error)).slice(0, 4096);
+  const message = (isError(error) ? error.message : String(error)).slice(0, 4096);
   if (error instanceof HoldfastError) return { code: error.code, category: error.category, message };
-  return error instanceof RangeError || error instanceof TypeError
+  return isRangeError(error) || isTypeError(error)
     ? { code: "ERR_HOLDFAST_USAGE", category: "usage", message }
     : { code: "ERR_HOLDFAST_INTERNAL", category: "io", message };
 }

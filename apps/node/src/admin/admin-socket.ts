@@ -11,7 +11,8 @@ import { lstat, mkdir, readdir, realpath, rmdir, stat, unlink } from "node:fs/pr
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { devicePath } from "@holdfast/block-device";
-import { HoldfastError } from "@holdfast/environment";
+import { HoldfastError, isError } from "@holdfast/environment";
+import { wallClockMs } from "@holdfast/environment/real-time";
 import { nodeRandom, nodeTransport } from "@holdfast/platform-node";
 import {
   directoryBeside,
@@ -87,7 +88,7 @@ export async function isAbandoned(address: string): Promise<boolean> {
     (await nodeTransport.dial(address)).destroy();
     return false;
   } catch (error) {
-    const reason = error instanceof Error ? codeOf(error.cause) : undefined;
+    const reason = isError(error) ? codeOf(error.cause) : undefined;
     return reason === "ECONNREFUSED" || reason === "ENOENT";
   }
 }
@@ -140,7 +141,7 @@ async function removeLeftOvers(directory: string): Promise<void> {
 async function isOld(path: string): Promise<boolean> {
   // What is gone, or cannot be looked at, is let alone.
   const facts = await lstat(path).catch(() => undefined);
-  return facts !== undefined && Date.now() - facts.mtimeMs > LEFT_OVER_AGE_MS;
+  return facts !== undefined && wallClockMs() - facts.mtimeMs > LEFT_OVER_AGE_MS;
 }
 
 /** The shortcut goes first: only its admin socket leads to it. */
@@ -176,7 +177,7 @@ async function make(directory: string): Promise<SocketDirectoryError | undefined
     if (isPrivate(await lstat(directory))) return undefined;
     return new SocketDirectoryError(directory, "others than you can enter it");
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = isError(error) ? error.message : String(error);
     return new SocketDirectoryError(directory, reason, { cause: error });
   }
 }
@@ -193,5 +194,5 @@ async function namesIn(directory: string): Promise<readonly string[]> {
 }
 
 function codeOf(error: unknown): string | undefined {
-  return error instanceof Error && "code" in error ? String(error.code) : undefined;
+  return isError(error) && "code" in error ? String(error.code) : undefined;
 }

@@ -2,6 +2,7 @@
  * A watch through a socket. Each call brings its position, so the member keeps nothing between calls, and any member can answer the next.
  */
 import { invariant, onAbort } from "@holdfast/environment";
+import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import {
   PagedWatcher,
   type Watcher,

@@ -5,7 +5,7 @@
  */
 import { constants } from "node:fs";
 import { open, statfs } from "node:fs/promises";
-import { checkLive, MIB } from "@holdfast/environment";
+import { checkLive, isError, MIB } from "@holdfast/environment";
 import { GrowRefusedError } from "@holdfast/member";
 import { formatSize } from "../cli/size.ts";
 import type { GrowOptions } from "./grow-options.ts";
@@ -18,7 +18,7 @@ export async function extendFile(path: string, sizeBytes: number, options: GrowO
   try {
     await appendZeros(path, sizeBytes, options);
   } catch (cause) {
-    if (!(cause instanceof Error && "syscall" in cause)) throw cause;
+    if (!(isError(cause) && "syscall" in cause)) throw cause;
     throw new GrowRefusedError(`${path} cannot be extended: ${cause.message}`, { cause });
   }
 }

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { type IncomingMessage, type OutgoingHttpHeaders, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { CancelledError, onAbort } from "@holdfast/environment";
+import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { CacheWait, FetchOptions, RangeOptions } from "@holdfast/object-store";
 import { isNotableWait } from "../objects/notable-wait.ts";
 import { reusedMemory } from "./chunk-memory.ts";
@@ -36,7 +37,7 @@ export class Exchange {
   readonly #patience: Patience;
   readonly #ending: AbortController = new AbortController();
   readonly #unwatch: () => void;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #sentBytes = 0;
 
   constructor(

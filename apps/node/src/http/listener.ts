@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createServer, type RequestListener, type ServerResponse } from "node:http";
 import { type AddressInfo, type Socket, Server as TcpServer } from "node:net";
 import { type Logger, TransportError } from "@holdfast/environment";
+import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 
 /** Where to listen. Port 0 is any free port. */
 export interface HttpAddress {

@@ -1,5 +1,5 @@
 /* Which status an error gets, and how much of it a client is told. */
-import { HoldfastError } from "@holdfast/environment";
+import { HoldfastError, isRangeError } from "@holdfast/environment";
 
 /** An answer other than the content. Its message is meant for the client. */
 export class Refusal extends Error {
@@ -15,7 +15,7 @@ export class Refusal extends Error {
 export function refusalFor(error: unknown): Refusal {
   if (error instanceof Refusal) return error;
   // The store refuses a name that it cannot have.
-  if (error instanceof RangeError) return new Refusal(400, error.message);
+  if (isRangeError(error)) return new Refusal(400, error.message);
   if (isMissingStore(error)) return new Refusal(404, "there is no such store");
   if (isMissingObject(error)) return new Refusal(404, "there is no such object");
   if (!(error instanceof HoldfastError)) return new Refusal(500, "internal error; see the server's log");

@@ -1,6 +1,7 @@
 /* Admits requests, and turns failures into answers. A response that fails after its head is cut off, so that no client takes it for whole. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { CancelledError, type Logger, SILENT_LOGGER, visible } from "@holdfast/environment";
+import { monotonicMs } from "@holdfast/environment/real-time";
 import { prefersJson } from "./content-type.ts";
 import { Exchange, type Patience } from "./exchange.ts";
 import { checkHost } from "./host-check.ts";
@@ -51,7 +52,7 @@ export class Responder {
   }
 
   async respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const startMs = performance.now();
+    const startMs = monotonicMs();
     // A query may hold a client's token.
     const facts = { method: request.method, path: request.url?.split("?", 1)[0] };
     const exchange = new Exchange(request, response, {
@@ -76,7 +77,7 @@ export class Responder {
         status: response.headersSent ? response.statusCode : undefined,
         isComplete: response.writableEnded,
         sentBytes: exchange.sentBytes,
-        elapsedMs: Math.round(performance.now() - startMs),
+        elapsedMs: Math.round(monotonicMs() - startMs),
       };
       this.#log.debug({ event: "http.answered", ...facts, ...outcome }, "a request has ended");
     }

@@ -1,6 +1,7 @@
 /* The response for one object. Head and content come from one open version, whatever happens to its name meanwhile. */
 import { randomUUID } from "node:crypto";
 import type { OutgoingHttpHeaders } from "node:http";
+import { wallClockMs } from "@holdfast/environment/real-time";
 import type { OpenObject } from "@holdfast/object-store";
 import { type ByteRange, requestedRanges } from "./byte-ranges.ts";
 import { contentHeaders, contentTypeOf } from "./content-type.ts";
@@ -16,7 +17,7 @@ export async function sendObject(exchange: Exchange, object: OpenObject, links?:
   const validators = {
     entityTag: entityTagOf(links === undefined ? version : JSON.stringify([version, ...links])),
     // The writer's clock may be ahead of ours.
-    modifiedMs: Math.min(object.modifiedMs, Date.now()),
+    modifiedMs: Math.min(object.modifiedMs, wallClockMs()),
   };
   const failed = failedCondition(request.headers, validators);
   if (failed !== undefined) return exchange.answer(failed, { ETag: validators.entityTag });

@@ -1,4 +1,5 @@
 /* The stores that a handler answers for. A request never creates one, and a store that is not served looks like a missing one. */
+import { isRangeError } from "@holdfast/environment";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
 import { Refusal } from "./refusal.ts";
 
@@ -29,7 +30,7 @@ export class ServedStores {
     if (known !== undefined) return known;
     if (!this.#serves(name)) throw new Refusal(404, "there is no such store");
     const store = await this.#source.objects(name, { create: false, signal }).catch((error: unknown) => {
-      throw error instanceof RangeError ? new Refusal(404, "there is no such store") : error;
+      throw isRangeError(error) ? new Refusal(404, "there is no such store") : error;
     });
     this.#opened.set(name, store);
     return store;

@@ -2,7 +2,7 @@
  * Writes to fast clients finish at once, so many downloads could fill one turn of the event loop for longer than the volume's server waits
  * for a sign of life. All responses therefore share a budget for each turn, in the order in which they ask.
  */
-import { setImmediate } from "node:timers";
+import { setImmediate } from "@holdfast/environment/real-time";
 
 /** A few milliseconds of copying. */
 const TURN_BYTES = 4 * 1024 * 1024;

@@ -1,5 +1,5 @@
 /* The errors of a volume between two memberships. */
-import { DeviceError, firstCause, HoldfastError } from "@holdfast/environment";
+import { DeviceError, firstCause, HoldfastError, isError } from "@holdfast/environment";
 
 /** What the device may refuse today and take tomorrow. */
 const DEVICE_TROUBLES: ReadonlySet<string> = new Set([
@@ -24,7 +24,7 @@ export class ReopeningError extends HoldfastError<"ERR_HOLDFAST_REOPENING", Reco
 
 /** True if the first cause is a device that did not do what it was asked. */
 export function isOfDevice(error: unknown): boolean {
-  for (let cause = error; cause instanceof Error; cause = cause.cause)
+  for (let cause = error; isError(cause); cause = cause.cause)
     if (cause instanceof DeviceError) return DEVICE_TROUBLES.has(cause.code);
   return false;
 }

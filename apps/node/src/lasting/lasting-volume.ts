@@ -6,7 +6,7 @@
  *
  * Only for a service is a failure final. Otherwise the calls that waited for a failed opening get its error, and the next call tries again.
  */
-import { type Cancel, type Deferred, deferred, unlessAborted } from "@holdfast/environment";
+import { type Cancel, type Deferred, deferred, isError, unlessAborted } from "@holdfast/environment";
 import { ClosedError, type CloseOptions, EvictedError } from "@holdfast/member";
 import { cancellable } from "@holdfast/object-store";
 import { nodeClock } from "@holdfast/platform-node";
@@ -196,7 +196,7 @@ export class LastingVolume extends Lasting<Volume> {
       try {
         return await this.#options.open({ onLost: (error) => this.#lost(error), signal, ...fsid });
       } catch (error) {
-        if (rejoining === undefined || !(error instanceof Error)) throw error;
+        if (rejoining === undefined || !isError(error)) throw error;
         // A first opening outlasts only a pause of a program. Its other failures are most often mistakes.
         const isPause = error instanceof EvictedError && !rejoining.isFailureFinal;
         if (!isPause && this.#fsid === undefined) throw error;

@@ -10,6 +10,7 @@ import {
   deferred,
   HoldfastError,
 } from "@holdfast/environment";
+import { setImmediate } from "@holdfast/environment/real-time";
 import { nodeClock } from "@holdfast/platform-node";
 import { Slots } from "./slots.ts";
 import {

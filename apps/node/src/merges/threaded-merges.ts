@@ -9,6 +9,7 @@ import {
   runCompaction,
 } from "@holdfast/compaction";
 import type { Logger } from "@holdfast/environment";
+import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { MergeRunner } from "@holdfast/member";
 import { MergeThread, type StartWorker } from "./merge-thread.ts";
 import { startWorker } from "./start-worker.ts";
@@ -35,7 +36,7 @@ export class ThreadedMerges implements MergeRunner {
   readonly #start: StartWorker;
   readonly #limits: ThreadLimits;
   #thread: MergeThread | undefined;
-  #idleTimer: NodeJS.Timeout | undefined;
+  #idleTimer: Timer | undefined;
   #blocksWithoutThread = 0;
   #runningCount = 0;
   #deathCount = 0;

@@ -1,4 +1,5 @@
 /* Counts datasets, stores and caches: the part of an overview whose cost grows with the volume. */
+import { wallClockMs } from "@holdfast/environment/real-time";
 import { INVENTORY_ROWS_MAX, type Member } from "@holdfast/member";
 import { isMissingStore } from "../http/refusal.ts";
 import type { CacheOverview, Holdings } from "./overview.ts";
@@ -25,7 +26,7 @@ export async function countHoldings(member: Member): Promise<Holdings> {
   }
   return {
     ...inventory,
-    timeMs: Date.now(),
+    timeMs: wallClockMs(),
     stores: stores.slice(0, INVENTORY_ROWS_MAX).map(({ name, usedBytes }) => ({ name, usedBytes })),
     storesCount: stores.length,
     caches,

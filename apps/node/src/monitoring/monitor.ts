@@ -1,15 +1,17 @@
 /* Makes the overviews of one member. It has no timer of its own: a cluster that nobody looks at is not asked. */
-import { setTimeout as sleep } from "node:timers/promises";
 import {
   BLOCK_BYTES,
   CancelledError,
   checkLive,
   hexId,
   HoldfastError,
+  sleep,
   unlessAborted,
 } from "@holdfast/environment";
+import { wallClockMs } from "@holdfast/environment/real-time";
 import type { ListedLock, LockList } from "@holdfast/lock-protocol";
 import type { ClusterActivity, Member, MemberStatus, StatusReply } from "@holdfast/member";
+import { backgroundClock } from "@holdfast/platform-node";
 import { countHoldings } from "./holdings.ts";
 import type {
   Claimant,
@@ -66,11 +68,11 @@ export class Monitor {
     const member = this.#member;
     // First, so that the wait for a server does not count as the cost of the holdings.
     const activity = await member.monitoring.activity();
-    const timeMs = Date.now();
+    const timeMs = wallClockMs();
     const [status, locks] = await Promise.all([
       member.status(),
       member.namedLocks.locks(),
-      Promise.race([this.#recount(), sleep(HOLDINGS_WAIT_MS, undefined, { ref: false })]),
+      Promise.race([this.#recount(), sleep(backgroundClock, HOLDINGS_WAIT_MS)]),
     ]);
     if (status.term !== activity.term) return await this.#look();
     this.#rates.add(activity, timeMs);

@@ -1,4 +1,5 @@
 /* Shares one answer among callers, so that the cost for the cluster does not grow with the number of people who look. */
+import { monotonicMs } from "@holdfast/environment/real-time";
 
 /**
  * Makes a function that calls `ask` unless a call is under way or has ended lately. Failures are shared too.
@@ -9,11 +10,11 @@ export function reused<T>(ask: () => Promise<T>, restMs: (tookMs: number) => num
   let answer: Promise<T> | undefined;
   let untilMs = 0;
   return () => {
-    const beganMs = performance.now();
+    const beganMs = monotonicMs();
     if (answer !== undefined && beganMs < untilMs) return answer;
     untilMs = Infinity;
     answer = ask().finally(() => {
-      untilMs = performance.now() + restMs(performance.now() - beganMs);
+      untilMs = monotonicMs() + restMs(monotonicMs() - beganMs);
     });
     return answer;
   };

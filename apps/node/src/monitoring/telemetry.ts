@@ -1,5 +1,6 @@
 /* Reports the calls of this process to OpenTelemetry, by its conventions for database clients. Keys and values never go there. */
-import { hexId, HoldfastError, RELEASE } from "@holdfast/environment";
+import { hexId, HoldfastError, isError, RELEASE } from "@holdfast/environment";
+import { monotonicMs } from "@holdfast/environment/real-time";
 import { BUCKET_BOUNDS_MS, byCallKind } from "@holdfast/item-store";
 import type { Member } from "@holdfast/member";
 import type * as Api from "@opentelemetry/api";
@@ -26,7 +27,7 @@ export function startTelemetry(api: TelemetryApi, member: Member): () => void {
       durations.record(durationMs / 1000, attributes);
       // A trace of its own for each write of an import would flood the exporter.
       if (api.trace.getActiveSpan()?.isRecording() !== true) return;
-      const endMs = performance.now();
+      const endMs = monotonicMs();
       const span = tracer.startSpan(`${kind} ${namespace}`, {
         kind: api.SpanKind.CLIENT,
         attributes,
@@ -87,5 +88,5 @@ function observeMember(meter: Api.Meter, member: Member, attributes: Api.Attribu
 
 function typeOf(error: unknown): string {
   if (error instanceof HoldfastError) return error.code;
-  return error instanceof Error ? error.name : "_OTHER";
+  return isError(error) ? error.name : "_OTHER";
 }

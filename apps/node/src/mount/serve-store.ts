@@ -2,6 +2,7 @@
  * The serving process of `holdfast mount`: a member of the volume. If its membership ends for good it exits, and the supervisor starts another one.
  */
 import type { Logger, Origin } from "@holdfast/environment";
+import { clearInterval, setInterval } from "@holdfast/environment/real-time";
 import { type CallOptions, type FileSystem, serveMount } from "@holdfast/fuse";
 import { type LastingObjects, openLastingObjects } from "../objects/lasting-objects.ts";
 import { StoreFileSystem } from "./store-file-system.ts";

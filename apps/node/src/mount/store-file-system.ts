@@ -1,4 +1,5 @@
 import { invariant, type Logger } from "@holdfast/environment";
+import { monotonicMs } from "@holdfast/environment/real-time";
 import type { Attributes, CallOptions, FileSystem, FolderEntry, OpenFile, Usage } from "@holdfast/fuse";
 import {
   type CacheWait,
@@ -113,8 +114,8 @@ export class StoreFileSystem implements FileSystem {
   }
 
   #noticeWait(path: string, { message, waitedMs }: CacheWait): void {
-    if (performance.now() - this.#noticedMs < WAIT_NOTICE_MS) return;
-    this.#noticedMs = performance.now();
+    if (monotonicMs() - this.#noticedMs < WAIT_NOTICE_MS) return;
+    this.#noticedMs = monotonicMs();
     this.#options.log.warn(
       { event: "mount.waiting", path, reason: message, waitedMs },
       "a program waits for the cache",

@@ -1,7 +1,7 @@
 /*
  * Lets a process with nothing to do exit. Only calls under way keep it alive; when it has nothing else, it leaves its volumes in order.
  */
-import { clearInterval, setImmediate, setInterval } from "node:timers";
+import { clearInterval, setImmediate, setInterval, type Timer } from "@holdfast/environment/real-time";
 import type { LastingVolume } from "../lasting/lasting-volume.ts";
 
 const TIMER_MS_MAX = 0x7fff_ffff;
@@ -12,7 +12,7 @@ const all: Set<ExitWatch> = new Set();
 /** Ties one volume to the life of the process. */
 export class ExitWatch {
   readonly #volume: LastingVolume;
-  readonly #keeper: NodeJS.Timeout = setInterval(() => {}, TIMER_MS_MAX).unref();
+  readonly #keeper: Timer = setInterval(() => {}, TIMER_MS_MAX).unref();
 
   constructor(volume: LastingVolume) {
     this.#volume = volume;

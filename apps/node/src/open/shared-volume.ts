@@ -2,6 +2,7 @@
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
 import { SILENT_LOGGER } from "@holdfast/environment";
+import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CloseOptions } from "@holdfast/member";
 import type { Lasting, Work } from "../lasting/lasting.ts";
 import { LastingVolume } from "../lasting/lasting-volume.ts";

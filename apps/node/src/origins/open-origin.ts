@@ -7,7 +7,9 @@
  */
 import {
   checkText,
+  isRangeError,
   isSameOrigin,
+  isTypeError,
   optionsOf,
   type Origin,
   OriginError,
@@ -57,7 +59,7 @@ export function storedOrigin(address: string, volumeUrl?: string): Origin {
     try {
       return listedOrigin(address) ?? (await unlistedOrigin(address, volumeUrl));
     } catch (cause) {
-      if (!(cause instanceof RangeError || cause instanceof TypeError)) throw cause;
+      if (!(isRangeError(cause) || isTypeError(cause))) throw cause;
       throw denied(address, `it or an entry of HOLDFAST_ORIGINS is malformed (${cause.message})`);
     }
   });

@@ -4,6 +4,7 @@
 import {
   HoldfastError,
   integerIn,
+  isRangeError,
   type Origin,
   OriginError,
   type OriginErrorCode,
@@ -36,7 +37,7 @@ export function storeDriver(store: ObjectStore, origin: string, onDropped?: () =
     async describe(name, signal) {
       const info = await store.stat(name, { signal }).catch((error: unknown) => {
         // No object can have a name that the store refuses.
-        if (error instanceof RangeError) return undefined;
+        if (isRangeError(error)) return undefined;
         throw failure(error, name);
       });
       if (info === undefined)

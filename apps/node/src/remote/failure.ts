@@ -1,5 +1,11 @@
 /* Errors on their way from a member to a client. They keep their code, category, message and facts. */
-import { type ErrorCategory, type Facts, HoldfastError } from "@holdfast/environment";
+import {
+  type ErrorCategory,
+  type Facts,
+  HoldfastError,
+  isRangeError,
+  isTypeError,
+} from "@holdfast/environment";
 import { array, bool, type MessageCodec, message, optional, string } from "@holdfast/wire-format";
 import { ClientError, isClientErrorCode } from "./errors.ts";
 
@@ -37,7 +43,7 @@ export class MemberError extends HoldfastError {}
 
 /** False for an error that shows a fault of the member. Its text stays there. */
 export function isForClients(error: unknown): error is Error {
-  return error instanceof HoldfastError || error instanceof RangeError || error instanceof TypeError;
+  return error instanceof HoldfastError || isRangeError(error) || isTypeError(error);
 }
 
 /** The bytes that tell an error. */
@@ -48,7 +54,7 @@ export function encodeFailure(thrown: unknown): Uint8Array {
   const { code, category = "usage", facts = {} } = error as Partial<HoldfastError>;
   return Failure.encode({
     code: error instanceof HoldfastError ? code : undefined,
-    isOfType: error instanceof TypeError,
+    isOfType: isTypeError(error),
     category,
     message: fitted(error.message),
     facts: Object.entries(facts)

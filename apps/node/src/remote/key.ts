@@ -3,7 +3,7 @@
  * quotes a key.
  */
 import { randomBytes } from "node:crypto";
-import { checkText, withoutSecrets } from "@holdfast/environment";
+import { checkText, isBytes, withoutSecrets } from "@holdfast/environment";
 
 /** The parts of a key. */
 export interface ClientKey {
@@ -26,7 +26,7 @@ export function makeClientKey(name: string): string {
 
 /** Reads a key, or the content of its file. @throws TypeError or RangeError that names `what`. */
 export function parseClientKey(what: string, key: unknown): ClientKey {
-  if (typeof key !== "string" && !(key instanceof Uint8Array))
+  if (typeof key !== "string" && !isBytes(key))
     throw new TypeError(`${what} must be a string or a Uint8Array: the content of a key file`);
   const [, name = "", secret = ""] = KEY.exec(Buffer.from(key).toString().trim()) ?? [];
   if (!NAME.test(name))

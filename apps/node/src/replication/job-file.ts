@@ -13,6 +13,7 @@
 import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { isError } from "@holdfast/environment";
 import { FileError, UsageError } from "../cli/exit-codes.ts";
 import { checkJobName, JOB_FIELDS, readJob, type ReplicationJob } from "./job.ts";
 import { type FieldPair, type Fields, SettingsFile, settingsText, startOf } from "./settings-file.ts";
@@ -42,8 +43,7 @@ export async function readJobFile(path: string | undefined): Promise<JobFile> {
     try {
       bytes = await readFile(place);
     } catch (cause) {
-      if (path === undefined && cause instanceof Error && "code" in cause && cause.code === "ENOENT")
-        continue;
+      if (path === undefined && isError(cause) && "code" in cause && cause.code === "ENOENT") continue;
       throw new FileError("read", place, cause);
     }
     return { path: place, jobs: await parseJobs(place, bytes) };

@@ -5,7 +5,7 @@
 import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { OWNER_MODE } from "@holdfast/environment";
+import { isError, OWNER_MODE } from "@holdfast/environment";
 import type { OutcomeState } from "@holdfast/replication";
 import { FileError } from "../cli/exit-codes.ts";
 import { claimFile } from "../file-claim.ts";
@@ -177,7 +177,7 @@ export function begun(job: ReplicationJob, before: KnownJob | undefined, nowMs: 
 
 /** A run has ended with a report, or with the error that kept it from having one. */
 export function ended(known: KnownJob, result: JobReport | Error, nowMs: number): KnownJob {
-  if (result instanceof Error) return { ...known, endedMs: nowMs, failure: result.message };
+  if (isError(result)) return { ...known, endedMs: nowMs, failure: result.message };
   const before = new Map(known.datasets.map((dataset) => [dataset.source, dataset]));
   const { arrived: _, ...lasting } = known;
   return {
@@ -214,5 +214,5 @@ function isKnownJob(value: unknown): value is KnownJob {
 }
 
 function isAbsent(error: unknown): boolean {
-  return error instanceof Error && "code" in error && error.code === "ENOENT";
+  return isError(error) && "code" in error && error.code === "ENOENT";
 }

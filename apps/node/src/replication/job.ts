@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { basename } from "node:path";
-import { HoldfastError } from "@holdfast/environment";
+import { HoldfastError, isTypeError } from "@holdfast/environment";
 import { type InitialPolicy, type KeepRule, parseKeepRules } from "@holdfast/replication";
 import { UsageError } from "../cli/exit-codes.ts";
 import { parseCount, parseSize } from "../cli/size.ts";
@@ -207,7 +207,7 @@ function reader(values: JobValues, fail: FieldFailure): Reader {
     try {
       return read(value);
     } catch (error) {
-      if (!(error instanceof HoldfastError || error instanceof TypeError)) throw error;
+      if (!(error instanceof HoldfastError || isTypeError(error))) throw error;
       throw fail(field, error.message, error);
     }
   };

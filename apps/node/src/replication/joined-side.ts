@@ -4,6 +4,7 @@
  */
 import { realpath } from "node:fs/promises";
 import { posix } from "node:path";
+import { isError } from "@holdfast/environment";
 import { UsageError } from "../cli/exit-codes.ts";
 import { type LocalSide, parseLocalSide, pathWithin, sideText, withStores } from "./side-address.ts";
 
@@ -75,7 +76,7 @@ async function realPlace(path: string): Promise<string> {
   try {
     return await realpath(path);
   } catch (error) {
-    if (!(error instanceof Error && "code" in error && error.code === "ENOENT")) throw error;
+    if (!(isError(error) && "code" in error && error.code === "ENOENT")) throw error;
     return posix.join(await realPlace(posix.dirname(path)), posix.basename(path));
   }
 }

@@ -2,7 +2,7 @@
  * A run that leaves a trace: what is known of its job is written down when it begins and when it ends, and two processes never run one job
  * at the same time. Where nothing can be written, data is still replicated.
  */
-import { HoldfastError } from "@holdfast/environment";
+import { HoldfastError, isError } from "@holdfast/environment";
 import type { ReplicationEvent } from "@holdfast/replication";
 import type { ReplicationJob } from "./job.ts";
 import { basesOf, begun, ended, type JobStates, type KnownJob } from "./job-state.ts";
@@ -66,7 +66,7 @@ export async function recordRun(
       await keep(ended(arrivals.known, report, clock.wallMs()));
       return report;
     } catch (error) {
-      const failure = error instanceof Error ? error : new Error(String(error));
+      const failure = isError(error) ? error : new Error(String(error));
       await arrivals.written;
       await keep(ended(arrivals.known, failure, clock.wallMs()));
       throw error;
@@ -116,5 +116,5 @@ function isElsewhere(job: ReplicationJob, before: KnownJob): boolean {
 }
 
 function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return isError(error) ? error.message : String(error);
 }

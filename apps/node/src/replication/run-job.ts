@@ -8,6 +8,7 @@ import {
   type DatasetState,
   type DatasetVersion,
   deferred,
+  isError,
   Mutex,
   type TransferStep,
 } from "@holdfast/environment";
@@ -348,7 +349,7 @@ class JobRun {
           this.#options.signal.throwIfAborted();
           return pruneDataset(this.#pruner, outcome);
         })
-        .catch((error: unknown) => (error instanceof Error ? error : new Error(String(error)))),
+        .catch((error: unknown) => (isError(error) ? error : new Error(String(error)))),
     );
   }
 
@@ -366,8 +367,7 @@ class JobRun {
     const { path, targetPath, state, snapshotsCount, bytes, reason } = outcome;
     const { isDryRun } = this.#options;
     const pruned = isDryRun ? await this.#foreseen(outcome) : ((await this.#prunings.get(path)) ?? []);
-    const problem =
-      pruned instanceof Error ? `old snapshots could not be destroyed: ${pruned.message}` : undefined;
+    const problem = isError(pruned) ? `old snapshots could not be destroyed: ${pruned.message}` : undefined;
     const why = problem ?? reason;
     const { newest, missing } = this.#lagOf(outcome);
     const expectedBytes = state === "planned" ? await this.#estimate(outcome) : undefined;
@@ -383,7 +383,7 @@ class JobRun {
       ...given("omittedObjects", outcome.omittedObjects),
       ...given("newest", newest),
       missing,
-      prunings: pruned instanceof Error ? [] : pruned,
+      prunings: isError(pruned) ? [] : pruned,
     };
   }
 

@@ -5,6 +5,7 @@
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { deferred, HoldfastError } from "@holdfast/environment";
+import { setImmediate } from "@holdfast/environment/real-time";
 import { type ClientSession, startClientSession } from "@holdfast/net-reliable";
 import { nodePorts, nodeRandom, pipeStream, Switchboard } from "@holdfast/platform-node";
 import { REMOTE_TIMING } from "./remote-timing.ts";

@@ -3,6 +3,7 @@
  * To put that off, it looks out for a writer, also while its consumer pauses, and then has the segments spared like any long scan.
  */
 import type { Cancel } from "@holdfast/environment";
+import { clearInterval, setInterval, type Timer } from "@holdfast/environment/real-time";
 import { ScanExpiredError } from "@holdfast/item-store";
 import { type Entry, NoRestError } from "@holdfast/member";
 
@@ -37,7 +38,7 @@ export async function* restingPages(scan: RestingScan): AsyncGenerator<readonly 
 /** Its failures cost only the sparing: the scan meets a failed device itself, and a process that cannot join may still read on. */
 class Lookout {
   readonly #scan: RestingScan;
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Timer;
   #looking: Promise<void> | undefined;
   #sparing: Promise<Cancel | undefined> | undefined;
   #isEnded = false;

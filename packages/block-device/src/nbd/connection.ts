@@ -5,6 +5,7 @@
  * its requests before it closes a connection, and qemu-nbd closes first.
  */
 import type { Duplex } from "node:stream";
+import { monotonicMs, setTimeout } from "@holdfast/environment/real-time";
 import { InFlight, type ReplyTarget } from "./in-flight.ts";
 import { NbdProtocolError } from "./nbd-error.ts";
 import type { NbdExport } from "./negotiation.ts";
@@ -241,7 +242,7 @@ export class Connection {
     const covers = this.#unflushed;
     this.#unflushed = [];
     this.#isFlushing = true;
-    this.#put(new Entry(undefined, covers, performance.now()), COMMAND.flush, 0, undefined);
+    this.#put(new Entry(undefined, covers, monotonicMs()), COMMAND.flush, 0, undefined);
   }
 
   #flushed(covers: readonly Piece[], errno: number, said: string): void {

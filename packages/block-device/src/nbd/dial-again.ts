@@ -5,6 +5,7 @@
  * goes on, for as long as a slow server may take, others ask whoever answers by now. Two at most are under way.
  */
 import { type Cancel, onAbort } from "@holdfast/environment";
+import { clearInterval, setInterval } from "@holdfast/environment/real-time";
 import { NbdProtocolError } from "./nbd-error.ts";
 
 /** What is dialled here: it is left when another one was faster. */

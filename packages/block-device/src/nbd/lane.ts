@@ -5,7 +5,8 @@
  * (docs/decisions/0016). Where a connection does not answer in time it is retired: what may be repeated goes elsewhere, the rest
  * waits for its answer. Where it ends, the rest fails.
  */
-import { doublingPause, type Logger } from "@holdfast/environment";
+import { doublingPause, isError, type Logger } from "@holdfast/environment";
+import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Connection, ConnectionEnd } from "./connection.ts";
 import { NbdProtocolError } from "./nbd-error.ts";
 import type { Piece } from "./piece.ts";
@@ -50,7 +51,7 @@ export class Lane {
   #active: Connection | undefined;
   #isDialling = false;
   #failuresCount = 0;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: Timer | undefined;
   #lastFailure: Error | undefined;
   #left: (() => void) | undefined;
 
@@ -140,7 +141,7 @@ export class Lane {
       this.adopt(connection);
     } catch (error) {
       this.#failuresCount += 1;
-      this.#lastFailure = error instanceof Error ? error : new Error(String(error));
+      this.#lastFailure = isError(error) ? error : new Error(String(error));
     } finally {
       this.#isDialling = false;
     }

@@ -6,7 +6,8 @@
  * Requests that are longer than a server takes go in pieces. Each piece is sent over any connection with room, waits
  * in line while there is none, and fails at its deadline. After a new connection, a write first waits for its guard.
  */
-import { type DeviceError, type Logger, type WriteOptions, checkBytes } from "@holdfast/environment";
+import { type DeviceError, isError, type Logger, type WriteOptions, checkBytes } from "@holdfast/environment";
+import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import {
   checkRequest,
   checkWriteOptions,
@@ -100,7 +101,7 @@ export class NbdDevice implements OpenedBlockDevice {
   readonly #guarded: GuardedPieces = new GuardedPieces({
     passed: (pieces) => this.#again(pieces),
     refused: (pieces, cause) => {
-      const error = cause instanceof Error ? cause : new Error(String(cause));
+      const error = isError(cause) ? cause : new Error(String(cause));
       for (const piece of pieces) this.#fail(piece, error, piece.isSent ? FATE_UNKNOWN : "");
     },
   });
@@ -109,7 +110,7 @@ export class NbdDevice implements OpenedBlockDevice {
   /** True if anything was answered since the last look at the deadlines. */
   #hasAnswered = false;
   #lastAnswerMs = Number.NEGATIVE_INFINITY;
-  #sweepTimer: NodeJS.Timeout | undefined;
+  #sweepTimer: Timer | undefined;
   #closing: Promise<void> | undefined;
   #measuring: Promise<void> | undefined;
   #isQuiet: (() => void) | undefined;
@@ -276,7 +277,7 @@ export class NbdDevice implements OpenedBlockDevice {
     readonly settle: (error: DeviceError | undefined) => void;
   }): void {
     const { verb, offsetBytes, lengthBytes, memory, pieceBytesMax, repeated, guard, settle } = request;
-    const deadlineMs = performance.now() + this.#limitMs(repeated);
+    const deadlineMs = monotonicMs() + this.#limitMs(repeated);
     const isDurable = verb === "write" || verb === "zeroing";
     let start = 0;
     do {
@@ -309,7 +310,7 @@ export class NbdDevice implements OpenedBlockDevice {
 
   #send(piece: Piece, connection: Connection): void {
     if (this.#guarded.hold(piece)) return;
-    const nowMs = performance.now();
+    const nowMs = monotonicMs();
     if (!piece.isSent) piece.deadlineMs = nowMs + this.#limitMs(piece.repeated);
     piece.isSent = true;
     connection.send(piece, nowMs);
@@ -371,7 +372,7 @@ export class NbdDevice implements OpenedBlockDevice {
     const periodMs = Math.min(SWEEP_MS_MAX, requestTimeoutMs / 4, giveUpMs / 4);
     this.#sweepTimer = setTimeout(() => {
       this.#sweepTimer = undefined;
-      this.#sweep(performance.now());
+      this.#sweep(monotonicMs());
       if (this.#unsettledCount > 0) this.#armSweep();
     }, periodMs);
   }
@@ -401,7 +402,7 @@ export class NbdDevice implements OpenedBlockDevice {
   async #close(): Promise<void> {
     if (this.#lanes.every(({ active }) => active === undefined)) this.#failQueue();
     if (this.#unsettledCount > 0) {
-      let timer: NodeJS.Timeout | undefined;
+      let timer: Timer | undefined;
       await new Promise<void>((resolve) => {
         this.#isQuiet = resolve;
         timer = setTimeout(resolve, Math.min(CLOSE_LIMIT_MS, this.#facts.giveUpMs));
@@ -423,7 +424,7 @@ export class NbdDevice implements OpenedBlockDevice {
 
 /** The server's error behind an error of this device: 0 if there is none. */
 function errnoOf(error: unknown): number {
-  const cause = error instanceof Error ? error.cause : undefined;
+  const cause = isError(error) ? error.cause : undefined;
   return cause instanceof NbdServerError ? cause.facts.number : 0;
 }
 

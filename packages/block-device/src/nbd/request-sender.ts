@@ -4,6 +4,7 @@
  * Short payloads are copied behind their header, long ones go out from where they are, in the same call.
  */
 import type { Duplex } from "node:stream";
+import { nextTick } from "@holdfast/environment/real-time";
 import { REQUEST_BYTES, REQUEST_MAGIC } from "./protocol.ts";
 
 /** Bytes of a slab. */
@@ -99,7 +100,7 @@ export class RequestSender {
   #startGathering(): void {
     this.#isGathering = true;
     this.#stream.cork();
-    process.nextTick(() => {
+    nextTick(() => {
       this.#isGathering = false;
       this.#sendSlab();
       this.#stream.uncork();

@@ -1,6 +1,6 @@
 /* Turns keys of segments into datasets, users' keys and snapshots. */
 import { ASIDE_LEVEL, datasetOf, groupCutOf, Manifest } from "@holdfast/compaction";
-import { U64_MAX, utf8 } from "@holdfast/environment";
+import { isError, U64_MAX, utf8 } from "@holdfast/environment";
 import {
   CatalogEntry,
   datasetRange,
@@ -34,7 +34,7 @@ export class DatasetNames {
       hasItemCatalog ? names.#readCatalog(run, copy) : names.#readTree(copy),
     );
     // The newest entries of a catalog may be in a journal.
-    names.#isWhole = !hasItemCatalog && !(error instanceof Error);
+    names.#isWhole = !hasItemCatalog && !isError(error);
     for (const item of copy.items("datasets", datasetItem))
       if (item.type === "base" && item.kind === "snapshot")
         names.#snapshots.set(item.dataset, [...(names.#snapshots.get(item.dataset) ?? []), item]);

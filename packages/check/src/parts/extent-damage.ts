@@ -1,5 +1,5 @@
 /* Reads the extents of objects, with both copies of their checksums. */
-import { BLOCK_BYTES, MIB } from "@holdfast/environment";
+import { BLOCK_BYTES, isError, MIB } from "@holdfast/environment";
 import { BufferPool, type ObjectExtent, PIECE_BYTES, PieceReader } from "@holdfast/object-store";
 import type { CheckRun } from "../check-run.ts";
 
@@ -51,7 +51,7 @@ export class ExtentVerifier {
 
   async #isSound(extent: ObjectExtent, start: number, end: number): Promise<boolean> {
     const pieces = await this.#run.attempt(() => this.#pieces.read(extent, start, end));
-    if (pieces === undefined || pieces instanceof Error) return false;
+    if (pieces === undefined || isError(pieces)) return false;
     this.#buffers.give(pieces.buffer);
     return pieces.verifiedBytes === end - start;
   }

@@ -3,7 +3,7 @@
  *
  * No finding here is damage: the newest commit was read before, so each of these blocks has a sound copy or is not needed.
  */
-import { BLOCK_BYTES, sleep } from "@holdfast/environment";
+import { BLOCK_BYTES, isError, sleep } from "@holdfast/environment";
 import { extentArea, type QuorumRegion, readSlot } from "@holdfast/quorum";
 import type { SuperReading, VolumeCommit } from "@holdfast/volume";
 import { BlockType, openBlock } from "@holdfast/wire-format";
@@ -74,7 +74,7 @@ async function damagedBlocks(run: CheckRun, area: QuorumRegion, start: bigint): 
   const failing = async (first: bigint, count: number): Promise<readonly bigint[]> => {
     const bytes = await run.attempt(() => run.read(first, count));
     return Array.from({ length: count }, (_, index) => first + BigInt(index)).filter((address, index) => {
-      if (bytes instanceof Error) return true;
+      if (isError(bytes)) return true;
       const slot = readSlot(area, address, bytes.subarray(index * BLOCK_BYTES, (index + 1) * BLOCK_BYTES));
       return slot.state === "misplaced" || (slot.state === "unreadable" && slot.lap === undefined);
     });

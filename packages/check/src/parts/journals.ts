@@ -4,7 +4,7 @@
  * A read that races the writer may miss an entry and see a later one. But the missed entry was complete before the later one began. So A5 has
  * one more condition here: a second read must fail at the same place.
  */
-import { hexId, HoldfastError } from "@holdfast/environment";
+import { hexId, HoldfastError, isError } from "@holdfast/environment";
 import { JournalDamagedError, verifyJournal } from "@holdfast/item-store";
 import { MemberRecord } from "@holdfast/volume";
 import { equalBytes } from "@holdfast/wire-format";
@@ -35,10 +35,9 @@ export async function checkJournals(
     const first = await run.attempt(() => verifyJournal(journal));
     run.counts.journals += 1;
     run.advance(blocksOf(record));
-    if (!(first instanceof Error)) continue;
+    if (!isError(first)) continue;
     const second = await run.attempt(() => verifyJournal(journal));
-    if (!(second instanceof Error) || second.message !== first.message || blockOf(second) !== blockOf(first))
-      continue;
+    if (!isError(second) || second.message !== first.message || blockOf(second) !== blockOf(first)) continue;
     const later = membersOf(await follower.newest()).get(rid);
     if (later === undefined || !equalBytes(MemberRecord.encode(later), MemberRecord.encode(record))) {
       run.counts.replaced += 1;

@@ -1,5 +1,5 @@
 /* Reads one segment past all caches, and finds the keys around its damaged blocks. */
-import { BLOCK_BYTES, copyBytes } from "@holdfast/environment";
+import { BLOCK_BYTES, copyBytes, isError } from "@holdfast/environment";
 import { keyAt, noPosition, SegmentReader, type SegmentRef, StaleSegmentError } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { CheckRun } from "../check-run.ts";
@@ -28,7 +28,7 @@ export async function findSegmentDamage(
 ): Promise<SegmentDamage | undefined> {
   const whole = { start: ref.first, end: ref.last };
   const reader = await run.attempt(() => SegmentReader.open(run.device, fsid, ref));
-  if (reader instanceof Error)
+  if (isError(reader))
     return {
       message: reader.message,
       range: whole,
@@ -37,7 +37,7 @@ export async function findSegmentDamage(
   let itemCount = 0;
   for (const [from, to] of spansOf(reader, buffer.length)) {
     const blocks = await run.attempt(() => reader.readBlocks(from, to, buffer));
-    if (blocks instanceof Error) return await narrowDown(run, reader);
+    if (isError(blocks)) return await narrowDown(run, reader);
     for (const block of blocks) itemCount += block.itemCount;
   }
   if (itemCount === ref.itemCount) return undefined;
@@ -69,7 +69,7 @@ async function narrowDown(run: CheckRun, reader: SegmentReader): Promise<Segment
   let error: Error | undefined;
   for (let number = 0; number < reader.blockCount; number += 1) {
     const data = await run.attempt(async () => (await reader.readBlocks(number, number))[0]);
-    if (data instanceof Error || data === undefined) {
+    if (isError(data) || data === undefined) {
       error ??= data;
       end = undefined;
       damagedCount += 1;

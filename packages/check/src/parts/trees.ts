@@ -2,6 +2,7 @@
 import { quarantineEntry } from "@holdfast/alloc-extent";
 import type { TreeEntry } from "@holdfast/btree";
 import { Manifest } from "@holdfast/compaction";
+import { isError } from "@holdfast/environment";
 import { objectTreeEntry } from "@holdfast/object-store";
 import { DatasetTree } from "@holdfast/volume";
 import { datasetItem, freeItem, memberItem } from "../audit/tree-items.ts";
@@ -72,7 +73,7 @@ async function checkTree(run: CheckRun, work: TreeWork): Promise<void> {
   }
   if (lost.length === 0) {
     const error = await run.attempt(() => feed(work));
-    if (error instanceof Error) report(error.message);
+    if (isError(error)) report(error.message);
   } else if (tree === "objects") {
     for await (const object of objectsUnder(run, copy, lost))
       run.find({

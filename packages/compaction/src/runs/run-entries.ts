@@ -8,6 +8,7 @@
  * Numbers in keys are big-endian. I3: the first entry alone makes all segments of a run part of level 0.
  */
 import { TREE_VALUE_BYTES_MAX, type TreeEntry } from "@holdfast/btree";
+import { isRangeError } from "@holdfast/environment";
 import { SegmentRef } from "@holdfast/segment";
 import { type StructCodec, equalBytes, struct, u32, u64 } from "@holdfast/wire-format";
 import { ManifestError } from "../errors.ts";
@@ -130,7 +131,7 @@ function decodeRecord({ key, value }: TreeEntry): RunRecord {
     const record = { run, ref: SegmentRef.decode(value) };
     if (record.ref.level === 0 && equalBytes(key, segmentKey(record, 0))) return record;
   } catch (cause) {
-    throw cause instanceof RangeError ? corrupt({ cause }) : cause;
+    throw isRangeError(cause) ? corrupt({ cause }) : cause;
   }
   throw corrupt();
 }

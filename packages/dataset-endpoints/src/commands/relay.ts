@@ -13,6 +13,13 @@ import { text } from "node:stream/consumers";
 
 import { onAbort, type StreamBypass } from "@holdfast/environment";
 
+import {
+  clearInterval,
+  clearTimeout,
+  setInterval,
+  setTimeout,
+  type Timer,
+} from "@holdfast/environment/real-time";
 import { EndpointError } from "../endpoint-error.ts";
 import type { StartedCommand } from "./start-command.ts";
 
@@ -101,7 +108,7 @@ async function relayRest(
   const restBytes = begun.reduce((sum, { length }) => sum + length, 0);
   const kill = (): unknown => child.kill("SIGKILL");
   const unwatch = onAbort(signal, kill);
-  let killer: NodeJS.Timeout | undefined;
+  let killer: Timer | undefined;
   const killSoon = (): void => {
     killer = setTimeout(kill, NOTICE_MS);
   };
@@ -139,7 +146,7 @@ async function relayRest(
 class Meter {
   readonly #path: string;
   readonly #moved: (bytes: number) => void;
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Timer;
   /** What Node.js writes in a new process before it becomes the command. */
   readonly #before: number;
   #toldBytes = 0;

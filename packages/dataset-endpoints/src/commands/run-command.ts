@@ -7,6 +7,7 @@ import { StringDecoder } from "node:string_decoder";
 
 import type { StreamBypass } from "@holdfast/environment";
 
+import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { EndpointError } from "../endpoint-error.ts";
 import { canRelay, Inlet, relay } from "./relay.ts";
 import { type CommandOptions, type CommandResult, RunningCommand } from "./running-command.ts";

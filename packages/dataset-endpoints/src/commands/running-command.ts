@@ -4,8 +4,9 @@
  * The end is the exit of the process together with the end of its stdout. Stderr is not waited for: an ssh that stays behind to share
  * its connection keeps it open for hours.
  */
-import { CancelledError, onAbort, quoteForShell } from "@holdfast/environment";
+import { CancelledError, isError, onAbort, quoteForShell } from "@holdfast/environment";
 
+import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { EndpointError } from "../endpoint-error.ts";
 import { startHere, type StartCommand, type StartedCommand } from "./start-command.ts";
 
@@ -169,7 +170,7 @@ export class RunningCommand {
   }
 
   async #lastWords(): Promise<void> {
-    let timer: NodeJS.Timeout | undefined;
+    let timer: Timer | undefined;
     const limit = new Promise<void>((resolve) => {
       timer = setTimeout(resolve, LAST_WORDS_MS);
     });
@@ -192,7 +193,7 @@ function notStarted(words: readonly string[], cause: unknown): EndpointError {
   const remedy = debianPackage === undefined ? "" : `; on Debian: apt install ${debianPackage}`;
   const reason = isMissing
     ? `the command ${name} is not installed, or not in PATH${remedy}`
-    : `the command ${name} can't be run: ${cause instanceof Error ? cause.message : String(cause)}`;
+    : `the command ${name} can't be run: ${isError(cause) ? cause.message : String(cause)}`;
   return new EndpointError("ERR_HOLDFAST_ENDPOINT_COMMAND", reason, { command: shortened(words) }, { cause });
 }
 

@@ -6,6 +6,7 @@
  */
 import { readFileSync } from "node:fs";
 import { constants } from "node:os";
+import { monotonicMs, setInterval, type Timer } from "@holdfast/environment/real-time";
 
 const POLL_MS = 50;
 
@@ -19,10 +20,10 @@ const ENDING_MASK = (["SIGHUP", "SIGINT", "SIGQUIT", "SIGKILL", "SIGTERM"] as co
 );
 
 /** Calls `giveUp` when thread `pid` is asked to end. Clear the returned interval when the request is over. */
-export function watchInterrupted(pid: number, giveUp: () => void): NodeJS.Timeout {
-  const startedMs = performance.now();
+export function watchInterrupted(pid: number, giveUp: () => void): Timer {
+  const startedMs = monotonicMs();
   return setInterval(() => {
-    if (isAskedToEnd(pid) ?? performance.now() - startedMs >= UNSEEN_MS) giveUp();
+    if (isAskedToEnd(pid) ?? monotonicMs() - startedMs >= UNSEEN_MS) giveUp();
   }, POLL_MS);
 }
 

@@ -3,6 +3,7 @@
  *
  * An offset is the count of entries before it. A reply never spans two pages, because the kernel may use only a part of it and ask for the rest again.
  */
+import { monotonicMs } from "@holdfast/environment/real-time";
 import type { Backend } from "../backend.ts";
 import type { FolderEntry } from "../file-system.ts";
 import { inodeOf, type Node, type NodeTable, pathIn } from "./node-table.ts";
@@ -47,7 +48,7 @@ export class OpenFolder {
     const page = await this.#pageAt(offset, signal);
     const isPlus = type === "readdirplus";
     // Old attributes would bring a replaced version back.
-    const givesNodes = isPlus && performance.now() - page.listedMs < defaults.nameCacheMs;
+    const givesNodes = isPlus && monotonicMs() - page.listedMs < defaults.nameCacheMs;
     const pieces: Buffer[] = [];
     let freeBytes = size;
     let nextOffset = offset;
@@ -93,6 +94,6 @@ export class OpenFolder {
       signal,
     );
     const entries = former === undefined ? [...DOTS, ...listed] : listed;
-    return { offset, entries, isLast: listed.length < limit, listedMs: performance.now() };
+    return { offset, entries, isLast: listed.length < limit, listedMs: monotonicMs() };
   }
 }

@@ -4,6 +4,7 @@
  * open(2) is two requests, LOOKUP and OPEN, and the file may be replaced between them. OPEN then answers ESTALE and the kernel starts over, but only once.
  * So after an ESTALE the lookups of that path open the version that they report, and keep it open for the OPEN that follows.
  */
+import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Backend } from "../backend.ts";
 import { errnoOf, Refusal } from "../errno.ts";
 import type { Node, NodeTable } from "./node-table.ts";
@@ -26,7 +27,7 @@ export interface ResolverParts {
 export class PathResolver {
   readonly #parts: ResolverParts;
   /** Paths that got ESTALE lately. */
-  readonly #changing: Map<string, NodeJS.Timeout> = new Map();
+  readonly #changing: Map<string, Timer> = new Map();
 
   constructor(parts: ResolverParts) {
     this.#parts = parts;

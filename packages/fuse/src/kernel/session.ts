@@ -2,6 +2,7 @@
  * The conversation with the kernel. All its state is here: nodes, open files and folders, unanswered requests. The backend has none that it cannot rebuild.
  */
 import { type Deferred, deferred, type Logger } from "@holdfast/environment";
+import { clearInterval, type Timer } from "@holdfast/environment/real-time";
 import type { Backend } from "../backend.ts";
 import { type Errno, Refusal } from "../errno.ts";
 import type { Device } from "./device.ts";
@@ -43,7 +44,7 @@ export interface MountStatus {
 interface Waiting {
   readonly pid: number;
   readonly aborter: AbortController;
-  watch?: NodeJS.Timeout;
+  watch?: Timer;
 }
 
 /** Gives each request of the kernel one reply. */

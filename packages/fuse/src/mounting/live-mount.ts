@@ -4,6 +4,7 @@
 import { spawnSync } from "node:child_process";
 import { writeFile } from "node:fs/promises";
 import { checkSignal, integerIn, onAbort, type OptionChecks, optionsOf } from "@holdfast/environment";
+import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { readRequests, type RequestReader } from "../kernel/request-reader.ts";
 import { type MountStatus, Session, type SessionOptions } from "../kernel/session.ts";
 import { MountError } from "../mount-error.ts";

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 
 /** A program with its arguments. */
 export type CommandLine = readonly [string, ...string[]];

@@ -12,6 +12,7 @@ import {
   optionsOf,
   SILENT_LOGGER,
 } from "@holdfast/environment";
+import { setTimeout } from "@holdfast/environment/real-time";
 import type { Backend } from "../backend.ts";
 import { errnoOf } from "../errno.ts";
 import type { CallOptions, FileSystem } from "../file-system.ts";

@@ -1,5 +1,12 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { deferred, HoldfastError } from "@holdfast/environment";
+import {
+  clearInterval,
+  clearTimeout,
+  setImmediate,
+  setInterval,
+  setTimeout,
+} from "@holdfast/environment/real-time";
 import type { Device } from "../kernel/device.ts";
 import { MountError } from "../mount-error.ts";
 import { type Answer, DEVICE_VARIABLE, LEAVING_MS, type Order, type Report } from "./messages.ts";

@@ -5,6 +5,7 @@
  * read, the kernel refuses the second reply. So a take-over needs nothing from the kernel, not even FUSE_NOTIFY_RESEND of Linux 6.9.
  */
 import { type Deferred, deferred, doublingPause, type Logger, onAbort } from "@holdfast/environment";
+import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Backend, Call, Results } from "../backend.ts";
 import { Refusal } from "../errno.ts";
 import type { Answer } from "./messages.ts";
@@ -41,7 +42,7 @@ export class Supervisor implements Backend {
   readonly #started: Deferred<void> = deferred();
   #state: "starting" | "serving" | "replacing" | "stopped" = "starting";
   #process: ServingProcess | undefined;
-  #pause: NodeJS.Timeout | undefined;
+  #pause: Timer | undefined;
   #failureCount = 0;
   #lastId = UNAWAITED;
 
@@ -92,7 +93,7 @@ export class Supervisor implements Backend {
   }
 
   async #runProcess(): Promise<void> {
-    const startedMs = performance.now();
+    const startedMs = monotonicMs();
     let end: ProcessEnd;
     try {
       this.#process = new ServingProcess(this.#options, {
@@ -106,7 +107,7 @@ export class Supervisor implements Backend {
     }
     if (this.#state === "stopped") return;
     if (this.#state === "starting") return this.#started.reject(end.error);
-    if (performance.now() - startedMs > CALM_MS) this.#failureCount = 0;
+    if (monotonicMs() - startedMs > CALM_MS) this.#failureCount = 0;
     this.#replace(end);
   }
 

@@ -1,4 +1,5 @@
 /* What a damaged place held, and the words for it. */
+import { isError } from "@holdfast/environment";
 import { StaleSegmentError, type Salvage } from "@holdfast/segment";
 import { shownKey } from "../values/shown-key.ts";
 
@@ -37,7 +38,7 @@ export function withLostRows(cause: StaleSegmentError, found: LostRows): StaleSe
 
 /** What {@link withLostRows} has given an error. */
 export function lostRowsOf(error: unknown): LostRows | undefined {
-  return error instanceof Error ? FOUND.get(error) : undefined;
+  return isError(error) ? FOUND.get(error) : undefined;
 }
 
 /** `the keys "a", "b" and up to 3 unknown keys from "a" to "f"`. */

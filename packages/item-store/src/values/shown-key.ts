@@ -1,5 +1,5 @@
 /* Names a user's key in a message. */
-import { utf8 } from "@holdfast/environment";
+import { isTypeError, utf8 } from "@holdfast/environment";
 
 /** The key in quotes if it is printable text; otherwise its bytes in hexadecimal. */
 export function shownKey(key: Uint8Array | string): string {
@@ -8,7 +8,7 @@ export function shownKey(key: Uint8Array | string): string {
     const text = utf8.decode(bytes);
     if (!/\p{C}/u.test(text)) return JSON.stringify(text);
   } catch (error) {
-    if (!(error instanceof TypeError)) throw error;
+    if (!isTypeError(error)) throw error;
   }
   return `0x${Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("")}`;
 }

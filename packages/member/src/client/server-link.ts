@@ -9,6 +9,7 @@ import {
   type Deferred,
   DeviceError,
   deferred,
+  isError,
 } from "@holdfast/environment";
 import { RECLAIM_LOCKS_MAX, ReclaimRequest } from "@holdfast/lock-protocol";
 import {
@@ -347,7 +348,7 @@ export class ServerLink {
       this.#joined.resolve(reply);
     } catch (error) {
       // A server's refusal to let a process join is final. A broken connection is not a refusal.
-      if (error instanceof Error && !isUnanswered(error)) this.fail(error);
+      if (isError(error) && !isUnanswered(error)) this.fail(error);
       throw error;
     }
     return askedMs;
@@ -412,8 +413,7 @@ export class ServerLink {
       if (await this.#options.isServerHere()) this.#refused(code);
     } catch (error) {
       // An unreadable device proves nothing. The session goes on searching and is refused again.
-      if (!(error instanceof DeviceError))
-        this.fail(error instanceof Error ? error : new Error(String(error)));
+      if (!(error instanceof DeviceError)) this.fail(isError(error) ? error : new Error(String(error)));
     } finally {
       this.#isVerifyingRefusal = false;
     }

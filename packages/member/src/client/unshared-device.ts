@@ -7,7 +7,7 @@
  * Hints may overwrite a beacon on a device that is shared after all. So the member first watches the hints, and does not campaign
  * meanwhile. It goes on if the server's hints change, or if enough voters write to explain the loss.
  */
-import { type BlockDevice, type Cancel, type Clock, DeviceError } from "@holdfast/environment";
+import { type BlockDevice, type Cancel, type Clock, DeviceError, isError } from "@holdfast/environment";
 import type { QuorumRegion } from "@holdfast/quorum";
 import { DeviceNotSharedError, livingVoters } from "@holdfast/volume";
 
@@ -62,7 +62,7 @@ export class UnsharedDevice {
     this.#postpone(server.term);
     if (this.#isWatching) return;
     this.#watch(server).catch((error: unknown) =>
-      this.#options.leave(error instanceof Error ? error : new Error(String(error))),
+      this.#options.leave(isError(error) ? error : new Error(String(error))),
     );
   }
 

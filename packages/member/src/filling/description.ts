@@ -1,4 +1,4 @@
-import { firstCause, OriginError, type OriginObject } from "@holdfast/environment";
+import { firstCause, isRangeError, OriginError, type OriginObject } from "@holdfast/environment";
 import { Description } from "@holdfast/on-demand";
 import { digestOf } from "./digests.ts";
 import { wholeMs } from "./failures.ts";
@@ -19,7 +19,7 @@ export function descriptionOf(name: string, answer: OriginObject): Description {
     Description.pack(description);
     return description;
   } catch (cause) {
-    const why = cause instanceof RangeError ? ` (${cause.message})` : firstCause(cause);
+    const why = isRangeError(cause) ? ` (${cause.message})` : firstCause(cause);
     throw new OriginError(
       "ERR_HOLDFAST_ORIGIN_INVALID",
       `the origin's description of ${JSON.stringify(name)} cannot be used${why}`,

@@ -3,7 +3,7 @@
  *
  * P6: the origin is asked for the version of the object that the bytes are recorded in. Another version is another object.
  */
-import { type Clock, type Cryptography, type Origin, OriginError } from "@holdfast/environment";
+import { type Clock, type Cryptography, isBytes, type Origin, OriginError } from "@holdfast/environment";
 import type { ClaimedRange } from "@holdfast/on-demand";
 import { equalBytes } from "@holdfast/wire-format";
 import { abandon, type Attempt } from "./attempt.ts";
@@ -69,7 +69,7 @@ async function* chunksOf({ origin, name, range, attempt }: RangeJob): AsyncGener
       next.done !== true;
       next = await attempt.within(iterator.next())
     ) {
-      if (!(next.value instanceof Uint8Array))
+      if (!isBytes(next.value))
         throw new OriginError(
           "ERR_HOLDFAST_ORIGIN_INVALID",
           `the origin yielded no Uint8Array for ${asked}`,

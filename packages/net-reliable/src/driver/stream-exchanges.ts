@@ -4,6 +4,7 @@
 import {
   CancelledError,
   HoldfastError,
+  isError,
   type Logger,
   SILENT_LOGGER,
   type ByteStream,
@@ -112,7 +113,7 @@ export class StreamExchanges {
       const { body } = await connection.heading;
       return { body, stream: readerOf(connection) };
     } catch (error) {
-      connection.abort(error instanceof Error ? error : cut("the request failed", error));
+      connection.abort(isError(error) ? error : cut("the request failed", error));
       throw sourceError ?? error;
     }
   }

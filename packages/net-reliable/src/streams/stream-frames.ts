@@ -3,7 +3,7 @@
  *
  * Data carries no checksum of its own: the trailer has one over all of it. Everything else does.
  */
-import { utf8 } from "@holdfast/environment";
+import { isRangeError, utf8 } from "@holdfast/environment";
 import {
   FRAME_BODY_BYTES_MAX,
   type StructCodec,
@@ -215,7 +215,7 @@ export function decodePart<V>(codec: StructCodec<V>, part: Uint8Array): V {
   try {
     return codec.decode(part);
   } catch (cause) {
-    if (cause instanceof RangeError) throw broken(cause.message);
+    if (isRangeError(cause)) throw broken(cause.message);
     throw cause;
   }
 }

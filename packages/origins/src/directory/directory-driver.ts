@@ -15,6 +15,7 @@ import {
   OriginError,
   type OriginObject,
 } from "@holdfast/environment";
+import { wallClockMs } from "@holdfast/environment/real-time";
 import { codeOf, Failures } from "../failures.ts";
 import { fileChunks } from "../file-chunks.ts";
 import { checkName, inByteOrder, staysInside } from "../names.ts";
@@ -49,7 +50,7 @@ export class DirectoryDriver implements Origin {
       const stats = await file.stat({ bigint: true });
       const version = versionOf(stats);
       const stepMs = stats.ctimeNs % 1_000_000_000n === 0n ? TIME_STEP_MS.coarse : TIME_STEP_MS.fine;
-      if (Math.abs(Date.now() - Number(stats.ctimeMs)) < stepMs) {
+      if (Math.abs(wallClockMs() - Number(stats.ctimeMs)) < stepMs) {
         await pause(stepMs, signal);
         if (versionOf(await file.stat({ bigint: true })) !== version)
           throw failures.unavailable("the file is being written");

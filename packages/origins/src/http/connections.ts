@@ -7,6 +7,7 @@
 import { readFile } from "node:fs/promises";
 import http, { type IncomingHttpHeaders, type IncomingMessage } from "node:http";
 import { onAbort, OriginError, RELEASE, withoutKey, withoutSecrets } from "@holdfast/environment";
+import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { type Call, discard, silence } from "../body.ts";
 import { codeOf } from "../failures.ts";
 import type { HttpOriginOptions } from "../origins.ts";

@@ -9,6 +9,7 @@ import { type FileHandle, open, unlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { OriginError } from "@holdfast/environment";
+import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { type Call, PROGRESS } from "../body.ts";
 import { codeOf } from "../failures.ts";
 
@@ -29,7 +30,7 @@ export interface Copy {
 export class Spool {
   readonly #limitBytes: number;
   /** Copies that are not in use, the oldest first. */
-  readonly #kept: Map<Copy, NodeJS.Timeout> = new Map();
+  readonly #kept: Map<Copy, Timer> = new Map();
   #usedBytes = 0;
   #isClosed = false;
 

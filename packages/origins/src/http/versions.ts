@@ -4,6 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import type { IncomingHttpHeaders } from "node:http";
+import { wallClockMs } from "@holdfast/environment/real-time";
 import { codingOf, statedDigest, timeOf } from "../header-fields.ts";
 import { digestInPath } from "./registry.ts";
 
@@ -71,7 +72,7 @@ export function validatorOf(
 
 /** For how long the object had not changed when the server answered; NaN if the answer does not say. */
 export function unchangedMs(headers: IncomingHttpHeaders): number {
-  return (timeOf(headers.date) ?? Date.now()) - (timeOf(headers["last-modified"]) ?? NaN);
+  return (timeOf(headers.date) ?? wallClockMs()) - (timeOf(headers["last-modified"]) ?? NaN);
 }
 
 function storable(value: string): string {

@@ -11,6 +11,7 @@ import {
   type OriginObject,
   unlessAborted,
 } from "@holdfast/environment";
+import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import { type Call, DEFAULT_SILENCE_MS, discard, partOf, silence } from "../body.ts";
 import { Failures } from "../failures.ts";
 import { freshness, mediaType, statedDigest } from "../header-fields.ts";

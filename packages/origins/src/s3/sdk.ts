@@ -40,7 +40,9 @@ export interface SdkError extends Error {
 
 /** Makes a client that tries each request once. */
 export async function openClient({ endpoint, region, credentials }: S3OriginOptions): Promise<S3Client> {
-  const { S3 } = (await import(/* webpackIgnore: true */ /* turbopackIgnore: true */ /* @vite-ignore */ SDK_PACKAGE).catch((cause: unknown) => {
+  const { S3 } = (await import(
+    /* webpackIgnore: true */ /* turbopackIgnore: true */ /* @vite-ignore */ SDK_PACKAGE
+  ).catch((cause: unknown) => {
     // The CommonJS build requires it, and gets the code without its prefix.
     if (!codeOf(cause).endsWith("MODULE_NOT_FOUND")) throw cause;
     const message = `S3 origins need one more package beside holdfast: npm install ${SDK_PACKAGE}`;

@@ -10,6 +10,8 @@ import {
   type Cancel,
   CancelledError,
   type Clock,
+  isError,
+  isRangeError,
   type Logger,
   Mutex,
   type Random,
@@ -240,7 +242,7 @@ class ElectedLeader implements Leader {
     try {
       return await task;
     } catch (error) {
-      if (!(error instanceof RangeError)) this.#lose(error);
+      if (!isRangeError(error)) this.#lose(error);
       throw error;
     }
   }
@@ -253,7 +255,7 @@ class ElectedLeader implements Leader {
 }
 
 function asError(error: unknown): Error {
-  return error instanceof Error ? error : new Error("the leadership ended", { cause: error });
+  return isError(error) ? error : new Error("the leadership ended", { cause: error });
 }
 
 function newRid(random: Random): bigint {

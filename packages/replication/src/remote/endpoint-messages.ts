@@ -9,6 +9,7 @@ import {
   type ErrorCategory,
   type Facts,
   HoldfastError,
+  isError,
   type TransferStep,
   utf8,
   type WantedObject,
@@ -102,7 +103,7 @@ export function encodeFailure(error: unknown): Uint8Array {
     error: {
       code: known ? error.code : "ERR_HOLDFAST_REPLICATION_PEER",
       category: known ? error.category : "io",
-      message: error instanceof Error ? error.message : String(error),
+      message: isError(error) ? error.message : String(error),
     },
   });
 }

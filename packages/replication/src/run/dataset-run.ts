@@ -9,6 +9,7 @@ import {
   type DatasetState,
   type DatasetVersion,
   HoldfastError,
+  isError,
   makeAborter,
   sleep,
   type TransferStep,
@@ -68,7 +69,7 @@ async function outcomeOf(context: RunContext, pair: DatasetPair, tally: Tally): 
       ...(reason === undefined ? {} : { reason }),
     };
   } catch (cause) {
-    const error = cause instanceof Error ? cause : new Error(String(cause));
+    const error = isError(cause) ? cause : new Error(String(cause));
     const isCancelled = context.options.signal.aborted;
     return {
       path,
@@ -225,8 +226,8 @@ async function released(
     });
     return error;
   } catch (cause) {
-    const message = error instanceof Error ? error.message : String(error);
-    const left = cause instanceof Error ? cause.message : String(cause);
+    const message = isError(error) ? error.message : String(error);
+    const left = isError(cause) ? cause.message : String(cause);
     return new Error(`${message}; what is held for it at the source is released by the next run (${left})`, {
       cause: error,
     });

@@ -5,7 +5,7 @@
  * examined again from time to time, since its keys may have been replaced.
  */
 import { type Assessment, assessSegment } from "@holdfast/compaction";
-import { type Cancel, HoldfastError, Mutex } from "@holdfast/environment";
+import { type Cancel, HoldfastError, isRangeError, Mutex } from "@holdfast/environment";
 import {
   DamageCommand,
   DamagedObjectReport,
@@ -167,7 +167,7 @@ export class DamageService implements Service {
       await this.#turns.run(work);
     } catch (err) {
       if (this.#failure !== undefined) return;
-      if (!(err instanceof HoldfastError || err instanceof RangeError)) return onFatal(err);
+      if (!(err instanceof HoldfastError || isRangeError(err))) return onFatal(err);
       log.warn(
         { event: "segment.not-examined", segment, err },
         "a segment that may be damaged cannot be examined",

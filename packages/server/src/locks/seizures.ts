@@ -4,7 +4,7 @@
  * X9: it takes its locks one at a time, in key order, as members do. In another order it could wait for a transaction that waits for it.
  * It ignores revocations until its work is done.
  */
-import { CancelledError, type Deferred, deferred } from "@holdfast/environment";
+import { CancelledError, type Deferred, deferred, isError } from "@holdfast/environment";
 import { lockErrorOf, type LockRange } from "@holdfast/lock-protocol";
 import type { LockServerEffect, LockServerEvent } from "@holdfast/lock-server";
 
@@ -47,7 +47,7 @@ export class Seizures {
 
   /** Ends all waits. @param error - Why the reign is over. */
   close(error: unknown): void {
-    this.#failure ??= error instanceof Error ? error : new CancelledError("the server's wait for locks");
+    this.#failure ??= isError(error) ? error : new CancelledError("the server's wait for locks");
     for (const wait of this.#waits.values()) wait.reject(this.#failure);
   }
 

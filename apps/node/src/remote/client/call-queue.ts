@@ -11,6 +11,7 @@ import {
   deferred,
   onAbort,
 } from "@holdfast/environment";
+import { monotonicMs } from "@holdfast/environment/real-time";
 import { TransactionTooLargeError } from "@holdfast/item-store";
 import type { CallKind, ClientCall } from "../calls/client-call.ts";
 import { outcomeUnknown, overLimit, SessionEndedError } from "../errors.ts";
@@ -106,7 +107,7 @@ export class CallQueue {
       link,
       outcome,
       isEphemeral: call.isEphemeral?.(request) ?? false,
-      sinceMs: performance.now(),
+      sinceMs: monotonicMs(),
       drop: undefined,
     };
     const unwatch = onAbort(signal, () => {

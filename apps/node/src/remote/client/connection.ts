@@ -7,11 +7,21 @@ import {
   type Deferred,
   deferred,
   doublingPause,
+  isError,
   onAbort,
   signalWithin,
   sleep,
   unlessAborted,
 } from "@holdfast/environment";
+import {
+  clearInterval,
+  clearTimeout,
+  monotonicMs,
+  queueMicrotask,
+  setInterval,
+  setTimeout,
+  type Timer,
+} from "@holdfast/environment/real-time";
 import { RelayedLocks } from "@holdfast/lock-client";
 import { ClosedError } from "@holdfast/member";
 import { nodeClock, nodeRandom } from "@holdfast/platform-node";
@@ -67,7 +77,7 @@ export class Connection {
   #dialCount = 0;
   #fsid: bigint | undefined;
   #link: Link | undefined;
-  #expiry: NodeJS.Timeout | undefined;
+  #expiry: Timer | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(settings: ConnectSettings) {
@@ -162,7 +172,7 @@ export class Connection {
       );
     } catch (error) {
       await link.leave();
-      const isOwn = error instanceof Error && !(error instanceof SessionEndedError);
+      const isOwn = isError(error) && !(error instanceof SessionEndedError);
       this.#failures.set(address, isOwn ? error : await link.ended);
       return false;
     }
@@ -221,9 +231,9 @@ export class Connection {
   }
 
   #expireCalls(): void {
-    const lostMs = performance.now();
+    const lostMs = monotonicMs();
     this.#expiry = setInterval(() => {
-      const dueMs = performance.now() - this.#settings.connectTimeoutMs;
+      const dueMs = monotonicMs() - this.#settings.connectTimeoutMs;
       if (dueMs >= lostMs) this.calls.expire(dueMs, this.#timedOut());
     }, EXPIRY_EVERY_MS);
   }

@@ -17,9 +17,11 @@ export function takeDialTurn(signal: AbortSignal): Promise<() => void> {
   return new Promise((resolve, reject) => {
     const turn = async (): Promise<void> => {
       const over = deferred<void>();
+      // oxlint-disable-next-line no-restricted-globals -- under fake timers a turn lasts as long as its dial, which has a real limit
       const timer = setTimeout(() => over.resolve(), TURN_MS_MAX);
       resolve(() => over.resolve());
       await over.promise;
+      // oxlint-disable-next-line no-restricted-globals -- as above
       clearTimeout(timer);
     };
     places.run(turn, signal).catch(reject);

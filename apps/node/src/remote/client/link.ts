@@ -5,6 +5,7 @@
  * address: a call is never given to a second process.
  */
 import { copyBytes, type Deferred, deferred, type Logger, type Transport } from "@holdfast/environment";
+import { clearTimeout, queueMicrotask, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { CALL_ABORTED, type ClientSession, RequestError, startClientSession } from "@holdfast/net-reliable";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import { CLIENT_FORMAT_HASH } from "../calls/call-list.ts";
@@ -41,7 +42,7 @@ export class Link {
   #state: "dialling" | "ready" | "resuming" | "ended" = "dialling";
   #isDismissed = false;
   #leaving: Promise<void> | undefined;
-  #deadline: NodeJS.Timeout | undefined;
+  #deadline: Timer | undefined;
   #term: bigint | undefined;
   #parts: Uint8Array[] = [];
   #callCount = 0;

@@ -1,4 +1,5 @@
 /* Says why a member gave no session. */
+import { isError } from "@holdfast/environment";
 import { REFUSAL, refusalName } from "@holdfast/net-reliable";
 import { ClientError } from "../errors.ts";
 import { REFUSAL_CROWDED } from "../protocol.ts";
@@ -45,6 +46,6 @@ function isAlert(error: unknown): boolean {
 }
 
 function codeOf(error: unknown): string | undefined {
-  const cause = error instanceof Error ? error.cause : undefined;
-  return cause instanceof Error && "code" in cause ? String(cause.code) : undefined;
+  const cause = isError(error) ? error.cause : undefined;
+  return isError(cause) && "code" in cause ? String(cause.code) : undefined;
 }

@@ -4,8 +4,8 @@
  * The client gives a session up earlier than a silent member does. Until then the items of that session would keep the client from claiming
  * their keys, and vanish afterwards. So the client learns each owner before its first write, and awaits its end in the next session.
  */
-import { setTimeout as sleep } from "node:timers/promises";
-import type { Logger } from "@holdfast/environment";
+import { type Logger, sleep } from "@holdfast/environment";
+import { nodeClock } from "@holdfast/platform-node";
 import { checkOwners, claimOwner, type SessionOwner } from "../calls/volume-calls.ts";
 import { FORMER_OWNERS_MAX } from "../limits.ts";
 import type { Link } from "./link.ts";
@@ -36,7 +36,7 @@ export class SessionOwners {
       if (former.length === 0) return;
       const ended = await this.#endedOf(former, link);
       this.#owners = this.#owners.filter(({ owner }) => !ended.includes(owner));
-      if (ended.length < former.length) await sleep(ASK_EVERY_MS);
+      if (ended.length < former.length) await sleep(nodeClock, ASK_EVERY_MS);
     }
   }
 

@@ -5,6 +5,7 @@
  * catches the error. Each call is queued before it returns, so the member gets the calls in their order.
  */
 import { copyBytes } from "@holdfast/environment";
+import { wallClockMs } from "@holdfast/environment/real-time";
 import type { Entry } from "@holdfast/item-store";
 import type { AdminChange, PageRange } from "../../admin/admin-protocol.ts";
 import type { ClientCall } from "../calls/client-call.ts";
@@ -180,7 +181,7 @@ export class TransactionRun {
 }
 
 function valueOf({ value, expiresAtMs = Infinity }: AdminChange): Uint8Array | undefined {
-  return value === undefined || expiresAtMs <= Date.now() ? undefined : copyBytes(value);
+  return value === undefined || expiresAtMs <= wallClockMs() ? undefined : copyBytes(value);
 }
 
 function nameOf(key: Uint8Array): string {

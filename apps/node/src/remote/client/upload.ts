@@ -1,5 +1,5 @@
 /* Sends an object to a member: a short one in its request, any other as a stream whose window holds the source back. */
-import { checkBytes, ownBytes } from "@holdfast/environment";
+import { checkBytes, isBytes, ownBytes } from "@holdfast/environment";
 import { StreamError } from "@holdfast/net-reliable";
 import type { ObjectInfo, ObjectSource, PutOptions } from "@holdfast/object-store";
 import { type Place, putObject, type PutRequest } from "../calls/object-calls.ts";
@@ -19,7 +19,7 @@ export interface Upload extends Place, PutOptions {
 export async function upload(connection: Connection, given: Upload): Promise<ObjectInfo> {
   const { source, signal, onProgress } = given;
   const { calls, uploads } = connection;
-  if (!(source instanceof Uint8Array) || source.length > PAGE_BYTES)
+  if (!isBytes(source) || source.length > PAGE_BYTES)
     return await calls.inSteps(() => uploads.run(() => stream(connection, given), signal));
   const info = await calls.ask(putObject, requestOf(given, source), { signal });
   onProgress?.({ doneBytes: source.length, totalBytes: source.length });
@@ -76,7 +76,7 @@ function requestOf(
 }
 
 async function* piecesOf(source: ObjectSource): AsyncGenerator<Uint8Array, void, void> {
-  for await (const chunk of typeof source === "string" || source instanceof Uint8Array ? [source] : source) {
+  for await (const chunk of typeof source === "string" || isBytes(source) ? [source] : source) {
     const bytes = typeof chunk === "string" ? ownBytes("each chunk of source", chunk) : chunk;
     checkBytes("each chunk of source", bytes, "a string or a Uint8Array");
     yield* partsOf(bytes);

@@ -2,6 +2,7 @@
  * The sessions of one key. They know no other key and no other rights, so a client cannot enter the session of another key.
  */
 import { type ByteStream, deferred } from "@holdfast/environment";
+import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { type Respond, type ServerSessions, startServerSessions } from "@holdfast/net-reliable";
 import { nodePorts, Switchboard } from "@holdfast/platform-node";
 import { CLIENT_FORMAT_HASH } from "../calls/call-list.ts";
@@ -29,7 +30,7 @@ export class KeySessions {
   readonly #rights: Rights;
   readonly #board: Switchboard = new Switchboard();
   readonly #served: Map<bigint, ServedSession> = new Map();
-  readonly #absences: Map<bigint, NodeJS.Timeout> = new Map();
+  readonly #absences: Map<bigint, Timer> = new Map();
   #sessions: ServerSessions | undefined;
   /** Set while the clients are asked to leave. */
   #onEmpty: (() => void) | undefined;

@@ -2,6 +2,7 @@
  * Fair turns: the clients with waiting calls begin them in a circle, each about the same amount of work in a turn. A new call thus waits for
  * one turn of each busy client, however long their queues are.
  */
+import { setImmediate } from "@holdfast/environment/real-time";
 
 /** The work of one turn, in small calls. */
 export const TURN_COST = 16;
