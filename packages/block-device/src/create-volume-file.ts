@@ -18,6 +18,7 @@ import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { AlignedPool } from "./aligned-pool.ts";
 import { openError, reasonOf, refusesDirect, systemCode } from "./device-request.ts";
+import { checkOperatingSystem, writeFlags } from "./operating-system.ts";
 
 /** How to make a file. */
 export interface CreateOptions {
@@ -70,6 +71,7 @@ export async function createVolumeFile(
   const sizeBytes = BigInt(size);
   const options = optionsOf(given, CREATE_OPTIONS);
   checkLive(options.signal, MAKING);
+  checkOperatingSystem(path);
   if (sizeBytes < SIZE_GRANULE_BYTES || sizeBytes % SIZE_GRANULE_BYTES !== 0n)
     throw new RangeError(
       `sizeBytes, a volume's size, is a multiple of ${SIZE_GRANULE_BYTES}, not ${sizeBytes}`,
@@ -89,9 +91,9 @@ export async function createVolumeFile(
 
 /** Past the page cache where that is possible: gigabytes of zeros would push out what other programs of the host have there. */
 async function growFile(path: string, sizeBytes: number, options: CreateOptions): Promise<void> {
-  const { O_CREAT, O_DIRECT, O_RDWR } = constants;
+  const { O_CREAT, O_RDWR } = constants;
   try {
-    await growAndClose(await open(path, O_RDWR | O_CREAT | O_DIRECT, VOLUME_MODE), sizeBytes, options);
+    await growAndClose(await open(path, O_RDWR | O_CREAT | writeFlags().direct, VOLUME_MODE), sizeBytes, options);
   } catch (error) {
     // The file system has no O_DIRECT, or the file ends within a sector.
     if (!refusesDirect(error)) throw error;

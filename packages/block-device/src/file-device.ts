@@ -36,6 +36,8 @@ export interface FileDeviceFacts {
   readonly descriptor: number;
   /** For durable writes; undefined on a device that is open for reading only. */
   readonly durableDescriptor: number | undefined;
+  /** True if a write to that one is durable only after a sync. */
+  readonly needsSync?: boolean;
   /** For reads through the page cache; undefined if there are none. */
   readonly cachedDescriptor?: number | undefined;
   /** Undefined for a disk. */
@@ -57,6 +59,7 @@ export class FileDevice implements OpenedBlockDevice {
   readonly #cachedDescriptor: number | undefined;
   readonly #descriptor: number;
   readonly #durableDescriptor: number | undefined;
+  readonly #needsSync: boolean;
   readonly #pool: AlignedPool;
   readonly #name: NamedFile | undefined;
   readonly #measure: FileDeviceFacts["measure"];
@@ -73,6 +76,7 @@ export class FileDevice implements OpenedBlockDevice {
     this.isReadOnly = facts.durableDescriptor === undefined;
     this.#descriptor = facts.descriptor;
     this.#durableDescriptor = facts.durableDescriptor;
+    this.#needsSync = facts.needsSync ?? false;
     this.#pool = pool;
     this.#name = facts.name;
     this.#measure = facts.measure;
@@ -112,6 +116,8 @@ export class FileDevice implements OpenedBlockDevice {
     const isLocalFile = this.isLocal && this.isDirect && this.#name !== undefined;
     if (isDurable && visible !== undefined && isLocalFile)
       await this.#track(this.#writeThenSync(offsetBytes, bytes, { descriptor, visible }));
+    else if (isDurable && this.#needsSync)
+      await this.#track(this.#writeThenSync(offsetBytes, bytes, { descriptor }));
     else await this.#track(this.#inPieces(offsetBytes, bytes, "write", descriptor));
   }
 
@@ -139,7 +145,7 @@ export class FileDevice implements OpenedBlockDevice {
   async #writeThenSync(
     offsetBytes: bigint,
     bytes: Uint8Array,
-    { descriptor, visible }: { readonly descriptor: number; readonly visible: () => void },
+    { descriptor, visible }: { readonly descriptor: number; readonly visible?: () => void },
   ): Promise<void> {
     await this.#inPieces(offsetBytes, bytes, "write", this.#descriptor);
     const synced = syncDescriptor(descriptor).catch((cause: unknown) => {
@@ -147,7 +153,7 @@ export class FileDevice implements OpenedBlockDevice {
       throw requestError("ERR_HOLDFAST_DEVICE_WRITE", this.url, request, reasonOf(cause), cause);
     });
     try {
-      visible();
+      visible?.();
     } finally {
       await synced;
     }

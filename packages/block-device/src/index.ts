@@ -14,6 +14,7 @@ export { isNbdUrl } from "./nbd/nbd-url.ts";
 export { type NbdOptions, openNbdDevice } from "./nbd/open-nbd-device.ts";
 export { type Answered, ReplyParser } from "./nbd/reply-parser.ts";
 export { openBlockDevice } from "./open-block-device.ts";
+export { checkOperatingSystem } from "./operating-system.ts";
 export { keepsSockets, lastingIdentity } from "./file-place.ts";
 export { isOnLocalDisk, usableMemoryBytes } from "./system-facts.ts";
 export type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";

@@ -21,10 +21,12 @@ import { devicePath } from "./device-path.ts";
 import { openError, reasonOf, refusesDirect, systemCode } from "./device-request.ts";
 import { FileDevice } from "./file-device.ts";
 import { closeDescriptor, openDescriptor, readWhole } from "./file-handle.ts";
+import { fileSystemKind } from "./file-systems.ts";
 import { openMemoryDevice } from "./memory-device.ts";
 import { NamedFile } from "./named-file.ts";
 import { isNbdUrl } from "./nbd/nbd-url.ts";
 import type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";
+import { checkOperatingSystem, writeFlags } from "./operating-system.ts";
 import { allowsCachedReads, diskFacts, isLocalFile, isReadOnlyDisk } from "./system-facts.ts";
 
 const SECTOR_BYTES_MIN = 512;
@@ -84,6 +86,7 @@ export async function openBlockDevice(
     const settings = { ...options.nbd, ...options };
     return (await import("./nbd/open-nbd-device.ts")).openNbdDevice(url, settings);
   }
+  checkOperatingSystem(url);
   const path = devicePath(url);
   if (path === undefined) {
     const asFile = suggestedCommand([`./${withoutSecrets(url)}`]);
@@ -114,6 +117,7 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
   const facts = await stat(path, { bigint: true });
   if (!facts.isFile() && !facts.isBlockDevice())
     throw openError(url, "it is neither a file nor a block device");
+  if (process.platform !== "linux") await checkOneHost(url, path, { isFile: facts.isFile(), ...options });
   if (facts.isFile() && facts.size < SECTOR_BYTES_MAX) throw openError(url, "it has less than 4096 bytes");
   if (options.isReadOnly !== true && facts.isBlockDevice() && (await isReadOnlyDisk(facts.rdev)))
     throw openError(url, `the disk is ${READ_ONLY}`);
@@ -150,10 +154,22 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
   }
 }
 
+/** Other systems than Linux cannot read past the page cache, so they would not see what another host writes. */
+async function checkOneHost(
+  url: string,
+  path: string,
+  { isFile, isReadOnly }: OpenOptions & { readonly isFile: boolean },
+): Promise<void> {
+  if (!isFile) throw openError(url, "a disk as the volume needs Linux: use a file");
+  if (isReadOnly !== true && (await fileSystemKind(path)) === "network")
+    throw openError(url, "a volume on a network file system needs Linux: use a local disk");
+}
+
 interface Descriptors {
   readonly descriptor: number;
   readonly durableDescriptor: number | undefined;
   readonly isDirect: boolean;
+  readonly needsSync: boolean;
 }
 
 /** Opens both descriptors with O_DIRECT, or both without where that is impossible. */
@@ -162,16 +178,18 @@ async function openDescriptors(
   options: OpenOptions,
   isBlockDevice: boolean,
 ): Promise<Descriptors> {
-  const { O_DIRECT, O_DSYNC, O_EXCL, O_RDONLY, O_RDWR } = constants;
+  const { O_EXCL, O_RDONLY, O_RDWR } = constants;
+  const { direct, durable } = writeFlags();
+  const needsSync = durable === 0;
   const access = options.isReadOnly === true ? O_RDONLY : O_RDWR;
   // The claim of the first descriptor would refuse a second one; and O_EXCL means nothing for an existing file.
   const claim = options.isExclusive === true && isBlockDevice ? O_EXCL : 0;
-  const first = await openDirect(path, access | claim, O_DIRECT);
+  const first = await openDirect(path, access | claim, direct);
   const { descriptor, isDirect } = first;
-  if (access === O_RDONLY) return { descriptor, isDirect, durableDescriptor: undefined };
+  if (access === O_RDONLY) return { descriptor, isDirect, needsSync, durableDescriptor: undefined };
   try {
-    const durableDescriptor = await openDescriptor(path, access | O_DSYNC | (isDirect ? O_DIRECT : 0));
-    return { descriptor, isDirect, durableDescriptor };
+    const durableDescriptor = await openDescriptor(path, access | durable | (isDirect ? direct : 0));
+    return { descriptor, isDirect, needsSync, durableDescriptor };
   } catch (error) {
     await closeDescriptor(descriptor);
     throw error;
@@ -184,7 +202,7 @@ async function openDirect(
   direct: number,
 ): Promise<{ readonly descriptor: number; readonly isDirect: boolean }> {
   try {
-    return { descriptor: await openDescriptor(path, flags | direct), isDirect: true };
+    return { descriptor: await openDescriptor(path, flags | direct), isDirect: direct !== 0 };
   } catch (error) {
     if (!refusesDirect(error)) throw error;
     return { descriptor: await openDescriptor(path, flags), isDirect: false };

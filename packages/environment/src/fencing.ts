@@ -29,6 +29,19 @@ export const UNKNOWN_PROCESS: ProcessIdentity = {
   startTime: 0n,
 };
 
+/** The `namespace` of a process whose system tells no boot id. No kernel has such a one. */
+export const BOOTLESS_NAMESPACE = 1n;
+
+/** True for a process on a system without boot id. Only its socket beside the volume can tell its end. */
+export function isBootless({ bootId, namespace }: ProcessIdentity): boolean {
+  return bootId === "" && namespace === BOOTLESS_NAMESPACE;
+}
+
+/** False for a process whose end nothing on its host can prove. */
+export function isTraceable(process: ProcessIdentity): boolean {
+  return process.bootId !== "" || isBootless(process);
+}
+
 /** Looks at the processes of this host. */
 export interface Processes {
   /** This process. */

@@ -1,7 +1,7 @@
 /* Lists the processes whose end is not confirmed. It reads the device alone, so it needs no server and no free block. */
 import { quarantineEntry } from "@holdfast/alloc-extent";
 import { BTree } from "@holdfast/btree";
-import type { BlockDevice, Clock, Processes } from "@holdfast/environment";
+import { type BlockDevice, type Clock, isTraceable, type Processes } from "@holdfast/environment";
 import { factsOfServer } from "@holdfast/server";
 import {
   livingVoters,
@@ -58,7 +58,7 @@ export async function exitedMembers(ports: DevicePorts, processes: Processes): P
   );
   const exited = new Set<bigint>();
   for (const [rid, { process }] of members)
-    if (process.pid !== 0 && process.bootId !== "" && (await processes.isGone(process, rid))) exited.add(rid);
+    if (process.pid !== 0 && isTraceable(process) && (await processes.isGone(process, rid))) exited.add(rid);
   return exited;
 }
 

@@ -95,7 +95,7 @@ async function statOf(directory: string): Promise<ProcessStat> {
 }
 
 /** Signal 0 tells whether a process exists, also one that /proc hides; it does nothing to it. */
-function isThere(pid: number): boolean {
+export function isThere(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;

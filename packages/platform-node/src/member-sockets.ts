@@ -9,23 +9,19 @@
  * That holds for who sees the same file system through the same kernel. The name holds the file's identity, which differs for a view
  * through another file system. If the process ran on another start of the kernel, that start is over: a file system on a disk of this host
  * is mounted by one kernel at a time. Of file systems on other disks nothing is said then.
+ *
+ * Without a boot id it is not known which start of the kernel a process ran on, and on a disk of this host both cases hold. But the kernels
+ * of macOS and BSD also refuse a connection when the queue of a socket is full (`unp_connect`), as that of a paused process may be. There
+ * the process id must be free too.
  */
 import { createHash } from "node:crypto";
 import type { BigIntStats } from "node:fs";
 import { chmod, lstat, open, opendir, realpath, unlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import {
-  type ByteStream,
-  hexId,
-  type Logger,
-  type MemberSocket,
-  type MemberSockets,
-  type ProcessIdentity,
-  type Processes,
-} from "@holdfast/environment";
+import { type ByteStream, hexId, isBootless, isTraceable, type Logger, type MemberSocket, type MemberSockets, type ProcessIdentity, type Processes } from "@holdfast/environment";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { systemCode } from "./failures.ts";
-import { nodeProcesses } from "./fence-process.ts";
+import { isThere, nodeProcesses } from "./fence-process.ts";
 import { isAnswered } from "./listening.ts";
 import { namespaceOf } from "./process-identity.ts";
 import type { NodeTransport } from "./transport.ts";
@@ -160,11 +156,7 @@ export class NodeMemberSockets implements MemberSockets {
   }
 
   async #isDead(process: ProcessIdentity, rid: bigint): Promise<boolean> {
-    const { own } = nodeProcesses;
-    if (!this.#provesEnds || own.bootId === "" || process.bootId === "") return false;
-    const isOfThisStart = process.bootId === own.bootId;
-    // What /proc shows is for /proc to tell.
-    if (isOfThisStart ? namespaceOf(process) === namespaceOf(own) : !this.#isOnLocalDisk) return false;
+    if (!this.#provesEnds || !this.#isSocketProof(process)) return false;
     for (const prefix of this.#prefixes) {
       const path = this.#pathOf(rid, prefix);
       const socket = await socketAt(path);
@@ -172,6 +164,16 @@ export class NodeMemberSockets implements MemberSockets {
         return !(await isAnswered(path)) && (await socketAt(path))?.ino === socket.ino;
     }
     return false;
+  }
+
+  /** True if a socket that refuses connections proves the end of this process. */
+  #isSocketProof(other: ProcessIdentity): boolean {
+    const { own } = nodeProcesses;
+    if (!isTraceable(own) || !isTraceable(other)) return false;
+    if (isBootless(own) || isBootless(other))
+      return this.#isOnLocalDisk && (process.platform === "linux" || !isThere(other.pid));
+    // What /proc shows is for /proc to tell.
+    return other.bootId === own.bootId ? namespaceOf(other) !== namespaceOf(own) : this.#isOnLocalDisk;
   }
 
   /** A socket whose file stays must stay too: closed, it would say that its process is dead. */

@@ -9,7 +9,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 import { isMainThread } from "node:worker_threads";
-import { isError, type ProcessIdentity, UNKNOWN_PROCESS } from "@holdfast/environment";
+import { BOOTLESS_NAMESPACE, isError, type ProcessIdentity, UNKNOWN_PROCESS } from "@holdfast/environment";
 
 /** What `/proc/PID/stat` says. */
 export interface ProcessStat {
@@ -63,8 +63,9 @@ export function ownIdentity(): ProcessIdentity {
     const startTime = (BigInt(thread) << START_TIME_BITS) | startOf("/proc/thread-self");
     return { ...identity, namespace: inverted(namespace), startTime };
   } catch {
-    // No Linux, or no /proc: nothing is known, so nothing is ever confirmed by it.
-    return unknown;
+    // No /proc, or a system that tells no boot id.
+    if (isIoUringSetting(process.env["UV_USE_IO_URING"])) return unknown;
+    return { ...unknown, namespace: BOOTLESS_NAMESPACE, pid: process.pid };
   }
 }
 
@@ -81,14 +82,18 @@ export function namespaceOf(identity: ProcessIdentity): bigint {
 
 /** macOS has no namespaces. Without a start time, a process is gone only while no other one has its id. */
 function bootOfMacOs(): string {
-  return execFileSync("/usr/sbin/sysctl", ["-n", "kern.bootsessionuuid"], { encoding: "utf8" }).trim();
+  return execFileSync("/usr/sbin/sysctl", ["-n", "kern.bootsessionuuid"], { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();
 }
 
 /** The kernel ends the rings of a dead process behind its back: a write in one may outlive it. */
 function usesIoUring(): boolean {
   // A worker may have been given another environment than libuv sees.
   const given = /(?:^|\0)UV_USE_IO_URING=([^\0]*)/.exec(readFileSync("/proc/self/environ", "latin1"))?.[1];
-  return [process.env["UV_USE_IO_URING"], given].some((setting) => (setting ?? "0") !== "0");
+  return [process.env["UV_USE_IO_URING"], given].some(isIoUringSetting);
+}
+
+function isIoUringSetting(setting: string | undefined): boolean {
+  return (setting ?? "0") !== "0";
 }
 
 function startOf(directory: string): bigint {

@@ -1,16 +1,21 @@
 /*
- * Paths of Unix sockets. Linux has room for 107 bytes; a socket in a folder with a longer path is reached through a
- * descriptor of that folder.
+ * Paths of Unix sockets. Linux has room for 107 bytes, macOS for 103. A socket in a folder with a longer path is reached through a
+ * descriptor of that folder, or, without /proc, through a symbolic link to it.
  */
-import { close, constants, open } from "node:fs";
-import { basename, dirname } from "node:path";
+import { close, constants, existsSync, open, rmdirSync, unlinkSync } from "node:fs";
+import { mkdtemp, symlink } from "node:fs/promises";
+import { basename, dirname, resolve } from "node:path";
 import { promisify } from "node:util";
+import { systemCode } from "./failures.ts";
 
-/** 108 bytes with the zero behind it. Node.js would cut a longer path short. */
-const PATH_BYTES_MAX = 107;
+/** `sun_path` without the zero behind it. Node.js would cut a longer path short. */
+const PATH_BYTES_MAX = process.platform === "linux" ? 107 : 103;
 
-/** What stands before the name at most: Linux gives a process no more than 2^30 descriptors. */
-const DESCRIPTOR_BYTES_MAX = "/proc/self/fd/1073741824/".length;
+/** What stands before the name at most: Linux gives a process no more than 2^30 descriptors. A link's path is no longer. */
+const PREFIX_BYTES_MAX = "/proc/self/fd/1073741824/".length;
+
+/** Not `os.tmpdir()`, which has 48 bytes on macOS. */
+const LINK_FOLDER_PREFIX = "/tmp/holdfast-";
 
 /** A path that the system takes, until it is released. */
 export interface SocketPath {
@@ -22,17 +27,48 @@ export interface SocketPath {
 export function isSocketPath(path: string): boolean {
   if (path === "" || path.includes("\0")) return false;
   if (Buffer.byteLength(path) <= PATH_BYTES_MAX) return true;
-  const nameBytes = Buffer.byteLength(basename(path));
-  return process.platform === "linux" && DESCRIPTOR_BYTES_MAX + nameBytes <= PATH_BYTES_MAX;
+  return PREFIX_BYTES_MAX + Buffer.byteLength(basename(path)) <= PATH_BYTES_MAX;
 }
 
-/** Makes a path short enough. @throws what opening its folder throws. */
+/** Makes a path short enough. @throws what opening its folder, or making the link, throws. */
 export async function shortSocketPath(path: string): Promise<SocketPath> {
   if (Buffer.byteLength(path) <= PATH_BYTES_MAX) return { path, release: () => {} };
+  const hasDescriptors = process.platform === "linux" && existsSync("/proc/self/fd");
+  return await (hasDescriptors ? throughDescriptor(path) : throughLink(path));
+}
+
+async function throughDescriptor(path: string): Promise<SocketPath> {
   const folder = await promisify(open)(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
   return {
     path: `/proc/self/fd/${folder}/${basename(path)}`,
     // Nothing can be wrong with a descriptor that was only opened.
     release: () => close(folder),
   };
+}
+
+/** The link stands in a new folder that only this user can enter, so that nobody can turn it elsewhere. */
+async function throughLink(path: string): Promise<SocketPath> {
+  const folder = await mkdtemp(LINK_FOLDER_PREFIX);
+  const link = `${folder}/to`;
+  // Synchronous, since the process may be about to exit.
+  const release = (): void => {
+    removeIfThere(() => unlinkSync(link));
+    removeIfThere(() => rmdirSync(folder));
+  };
+  try {
+    await symlink(resolve(dirname(path)), link);
+  } catch (error) {
+    release();
+    throw error;
+  }
+  return { path: `${link}/${basename(path)}`, release };
+}
+
+/** The system clears old files out of /tmp. */
+function removeIfThere(remove: () => void): void {
+  try {
+    remove();
+  } catch (error) {
+    if (systemCode(error) !== "ENOENT") throw error;
+  }
 }

@@ -3,7 +3,7 @@
  *
  * The exit of a process is evidence only if its device is local. Writes to a network device may still be in flight after the exit.
  */
-import { type Processes, type ProcessIdentity, UNKNOWN_PROCESS } from "@holdfast/environment";
+import { isTraceable, type Processes, type ProcessIdentity, UNKNOWN_PROCESS } from "@holdfast/environment";
 import {
   bool,
   flag,
@@ -65,13 +65,14 @@ export function ownProcess(
  * one has exited.
  */
 export function canJudge(judge: ProcessRecord, other: ProcessRecord): boolean {
-  const isKnown = judge.bootId !== "" && other.bootId !== "" && other.pid !== 0;
+  const isKnown = isTraceable(judge) && isTraceable(other) && other.pid !== 0;
   return isKnown && judge.isDeviceLocal && other.isDeviceLocal;
 }
 
 /** True if the host of `judge` will see it when the other process is gone: both run there, since the same boot. */
 export function willSeeEnd(judge: ProcessRecord, other: ProcessRecord): boolean {
-  return canJudge(judge, other) && judge.bootId === other.bootId && judge.namespace === other.namespace;
+  const isOfThisBoot = judge.bootId !== "" && judge.bootId === other.bootId;
+  return canJudge(judge, other) && isOfThisBoot && judge.namespace === other.namespace;
 }
 
 /** A member and its process. */

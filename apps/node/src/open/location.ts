@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { realpath } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { devicePath, removeMemoryDevice } from "@holdfast/block-device";
+import { checkOperatingSystem, devicePath, removeMemoryDevice } from "@holdfast/block-device";
 import { HoldfastError, wrongType } from "@holdfast/environment";
 import { makeVolume } from "../make-volume.ts";
 import { LocationError } from "./errors.ts";
@@ -35,6 +35,7 @@ export async function findVolume(location: string | URL, creation: Creation): Pr
   if (text === MEMORY) return await makeInMemory(creation);
   const path = text.startsWith("file:") ? devicePath(text) : VOLUME_URL.test(text) ? undefined : text;
   if (path === undefined) return { url: text, isNew: false, grows: false };
+  checkOperatingSystem(path);
   try {
     return await findAt(resolve(path), creation);
   } catch (error) {

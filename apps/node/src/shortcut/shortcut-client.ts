@@ -34,7 +34,7 @@ const KEY_BYTES = 32;
 const SILENCE_MS = 500;
 
 /** Node.js would cut a longer path of a socket short. */
-const PATH_BYTES_MAX = 107;
+const PATH_BYTES_MAX = process.platform === "linux" ? 107 : 103;
 
 /** Prints the answer and resolves with the exit code; undefined if nothing was printed and the whole program has to run. */
 export async function answerByShortcut([command, ...words]: readonly string[]): Promise<number | undefined> {
