@@ -93,7 +93,11 @@ export async function createVolumeFile(
 async function growFile(path: string, sizeBytes: number, options: CreateOptions): Promise<void> {
   const { O_CREAT, O_RDWR } = constants;
   try {
-    await growAndClose(await open(path, O_RDWR | O_CREAT | writeFlags().direct, VOLUME_MODE), sizeBytes, options);
+    await growAndClose(
+      await open(path, O_RDWR | O_CREAT | writeFlags().direct, VOLUME_MODE),
+      sizeBytes,
+      options,
+    );
   } catch (error) {
     // The file system has no O_DIRECT, or the file ends within a sector.
     if (!refusesDirect(error)) throw error;

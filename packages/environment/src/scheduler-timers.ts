@@ -27,7 +27,10 @@ export interface Timers {
 
 /** The `scheduler` of `node:timers/promises`. */
 export interface Scheduler {
-  wait(ms: number, options: { readonly signal: AbortSignal; readonly ref: boolean }): Promise<void>;
+  readonly wait: (
+    ms: number,
+    options: { readonly signal: AbortSignal; readonly ref: boolean },
+  ) => Promise<void>;
   yield(): Promise<void>;
 }
 

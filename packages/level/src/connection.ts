@@ -1,3 +1,4 @@
+import { performance } from "node:perf_hooks";
 import { type Change, type Dataset, LocationError, openLastingDataset, type Volume } from "holdfast";
 import { LevelLocationError } from "./errors.ts";
 import { sizeOf } from "./formats.ts";

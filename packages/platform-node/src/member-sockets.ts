@@ -18,7 +18,17 @@ import { createHash } from "node:crypto";
 import type { BigIntStats } from "node:fs";
 import { chmod, lstat, open, opendir, realpath, unlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type ByteStream, hexId, isBootless, isTraceable, type Logger, type MemberSocket, type MemberSockets, type ProcessIdentity, type Processes } from "@holdfast/environment";
+import {
+  type ByteStream,
+  hexId,
+  isBootless,
+  isTraceable,
+  type Logger,
+  type MemberSocket,
+  type MemberSockets,
+  type ProcessIdentity,
+  type Processes,
+} from "@holdfast/environment";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { systemCode } from "./failures.ts";
 import { isThere, nodeProcesses } from "./fence-process.ts";

@@ -82,7 +82,10 @@ export function namespaceOf(identity: ProcessIdentity): bigint {
 
 /** macOS has no namespaces. Without a start time, a process is gone only while no other one has its id. */
 function bootOfMacOs(): string {
-  return execFileSync("/usr/sbin/sysctl", ["-n", "kern.bootsessionuuid"], { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] }).trim();
+  return execFileSync("/usr/sbin/sysctl", ["-n", "kern.bootsessionuuid"], {
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "ignore"],
+  }).trim();
 }
 
 /** The kernel ends the rings of a dead process behind its back: a write in one may outlive it. */

@@ -6,7 +6,7 @@ import { close, constants, existsSync, open, rmdirSync, unlinkSync } from "node:
 import { mkdtemp, symlink } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { promisify } from "node:util";
-import { systemCode } from "./failures.ts";
+import { isError } from "@holdfast/environment";
 
 /** `sun_path` without the zero behind it. Node.js would cut a longer path short. */
 const PATH_BYTES_MAX = process.platform === "linux" ? 107 : 103;
@@ -69,6 +69,6 @@ function removeIfThere(remove: () => void): void {
   try {
     remove();
   } catch (error) {
-    if (systemCode(error) !== "ENOENT") throw error;
+    if (!(isError(error) && "code" in error && error.code === "ENOENT")) throw error;
   }
 }

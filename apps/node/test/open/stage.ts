@@ -46,15 +46,31 @@ export async function evictable(): Promise<{
   return { db, folder, server, evict };
 }
 
-/** A program in a process of its own. Its text sees `open` and `folder`. */
+/** How a {@link Program} starts. */
+export interface Launch {
+  /** Code that runs before Holdfast is loaded. */
+  readonly before?: string;
+  /** What runs the text that follows it. */
+  readonly command?: readonly string[];
+  readonly env?: Readonly<Record<string, string>> | undefined;
+}
+
+const NODE = [process.execPath, "--input-type=module", "-e"];
+
+/** A program in a process of its own. Its text sees `open`, `folder` and `HOLDFAST`, the URL of the module. */
 export class Program {
   readonly child: ChildProcess;
   readonly #lines: AsyncIterator<string>;
   readonly #exit: Promise<unknown[]>;
 
-  constructor(folder: string, text: string) {
-    const source = `import { open } from ${JSON.stringify(HOLDFAST)}; const folder = process.argv[1];\n${text}`;
-    const child = spawn(process.execPath, ["--input-type=module", "-e", source, folder], {
+  constructor(folder: string, text: string, { before = "", command = NODE, env }: Launch = {}) {
+    const source = `const HOLDFAST = ${JSON.stringify(HOLDFAST)}; const folder = ${JSON.stringify(folder)};
+      ${before}
+      const { open } = await import(HOLDFAST);
+      ${text}`;
+    const [program = "", ...words] = command;
+    const child = spawn(program, [...words, source, folder], {
+      env: { ...process.env, ...env },
       stdio: ["pipe", "pipe", "inherit"],
     });
     this.child = child;
