@@ -13,6 +13,7 @@ import {
   type SignalOptions,
   sleep,
 } from "@holdfast/environment";
+import { queueMicrotask } from "@holdfast/environment/real-time";
 import { nodeClock } from "@holdfast/platform-node";
 import { hasCode } from "../open/errors.ts";
 import type { Items } from "../open/items.ts";
