@@ -29,9 +29,7 @@ const SINON = `
   globalThis.Date = class extends Date { static now() { return 0; } };`;
 
 /** The errors of Node.js stay those of the process. */
-const OTHER_REALM = `
-  const realm = (await import("node:vm")).runInNewContext("({ Error, TypeError, RangeError })");
-  Object.assign(globalThis, realm);`;
+const OTHER_REALM = `globalThis.Error = (await import("node:vm")).runInNewContext("Error");`;
 
 test.each([
   ["node:test switches on after the import", { after: NODE_TEST }],
