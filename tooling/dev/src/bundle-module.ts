@@ -15,15 +15,18 @@ const THREADS = { "thread-main": "apps/node/dist/merges/thread-main" };
 /** A path, or a helper that the bundler adds. */
 const OWN_FILE = /^(?:[./]|@oxc-project\/runtime\/)/;
 
-/** The bundle drops all comments, but the user's bundler needs these: it must not look for an optional package. */
+/**
+ * The user's bundler must not look for an optional package. The marks in the sources do not reach it: the compiler moves them into the call
+ * of a helper, and this bundle drops all comments.
+ */
 const keepOptionalImports: Plugin = {
   name: "keep-optional-imports",
   generateBundle(_, files) {
     for (const file of Object.values(files))
       if (file.type === "chunk")
         file.code = file.code.replaceAll(
-          /\b(import|require)\(\s*(?=\w+_PACKAGE\b)/g,
-          "$1(/* webpackIgnore: true */ /* turbopackIgnore: true */ /* @vite-ignore */ ",
+          /\b(import|require)\(__rewriteRelativeImportExtension\((\w+_PACKAGE)\)/g,
+          "$1(/* webpackIgnore: true */ /* turbopackIgnore: true */ /* @vite-ignore */ $2",
         );
   },
 };
