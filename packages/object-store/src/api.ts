@@ -76,6 +76,8 @@ export interface AppendOptions extends TransferOptions {
   readonly contentType?: string | undefined;
   /** Fails unless the name has this version. */
   readonly ifVersion?: string | undefined;
+  /** Called with the new version before its commit is asked for. A call that has failed without this has changed nothing. */
+  readonly onCommit?: ((version: string) => void) | undefined;
 }
 
 /** How to store an object. */

@@ -3,6 +3,7 @@ import { EventEmitter } from "node:events";
 import { checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment";
 import type { QueueOptions } from "../queue/options.ts";
 import { openQueue, type Queue } from "../queue/queue.ts";
+import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
 import { hasCode } from "./errors.ts";
 import { Items } from "./items.ts";
 import {
@@ -12,6 +13,7 @@ import {
   type LeadOptions,
   type TakeLockOptions,
 } from "./locks.ts";
+import { type Objects, type ObjectsOptions, openObjects } from "./objects.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
 import { ITEMS_OPTIONS, type ItemsOptions, onlySignal } from "./options.ts";
 import type { Scope } from "./scope.ts";
@@ -74,6 +76,21 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
         });
       }, signal),
     );
+  }
+
+  /** A store of objects of any size, such as uploaded files. It is made if it is missing. */
+  objects(name: string, options?: ObjectsOptions): Promise<Objects> {
+    return openObjects(this.#scope, name, options);
+  }
+
+  /**
+   * Writes one moment of all datasets and objects to a file, while all processes go on. The file appears when it is whole and durable.
+   * `holdfast restore` and `restoreVolume` read it.
+   *
+   * @throws {@link FileError} when the file exists or cannot be written.
+   */
+  backup(path: string | URL, options?: SaveOptions): Promise<SavedBackup> {
+    return saveBackup(this.#scope, path, options);
   }
 
   /** Waits for a named lock. It excludes all other callers, also those of this process. */

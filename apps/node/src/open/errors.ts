@@ -28,6 +28,26 @@ export class LocationError extends HoldfastError<
   }
 }
 
+const INTERRUPTIONS = {
+  stream: "a stream cannot be read twice: write it again",
+  changed: "another process has changed it since: read it to see whether the bytes were appended",
+} as const;
+
+/** A membership has ended during the write of an object, and the write cannot be made again. */
+export class ObjectInterruptedError extends HoldfastError<
+  "ERR_HOLDFAST_OBJECT_INTERRUPTED",
+  { readonly store: string; readonly name: string; readonly reason: keyof typeof INTERRUPTIONS }
+> {
+  constructor(place: { readonly store: string; readonly name: string }, reason: keyof typeof INTERRUPTIONS) {
+    super(
+      "ERR_HOLDFAST_OBJECT_INTERRUPTED",
+      reason === "stream" ? "retry" : "conflict",
+      `this process lost its membership while it wrote ${JSON.stringify(place.name)} in the store ${JSON.stringify(place.store)}, and ${INTERRUPTIONS[reason]}`,
+      { ...place, reason },
+    );
+  }
+}
+
 /** True if the error has one of these codes. It may be of another realm, as under Jest. */
 export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
   return typeof error === "object" && error !== null && "code" in error && codes.includes(String(error.code));

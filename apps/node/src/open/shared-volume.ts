@@ -6,7 +6,7 @@ import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CloseOptions } from "@holdfast/member";
 import type { Lasting, Work } from "../lasting/lasting.ts";
 import { LastingVolume } from "../lasting/lasting-volume.ts";
-import { openVolume } from "../open-volume.ts";
+import { openVolume, type Volume } from "../open-volume.ts";
 import { ExitWatch } from "./exit.ts";
 import { Growth } from "./growth.ts";
 import type { FoundVolume } from "./location.ts";
@@ -112,6 +112,16 @@ export class SharedVolume {
       (value, membership) => growth.around(membership.volume, sizeBytes, () => work(value, membership)),
       signal,
     );
+  }
+
+  /** True if the volume grows by itself. */
+  get grows(): boolean {
+    return this.#growth !== undefined;
+  }
+
+  /** Runs work that needs about `sizeBytes`, and again on a larger volume if it is refused for its size. */
+  withRoom<R>(volume: Volume, sizeBytes: number, work: () => Promise<R>): Promise<R> {
+    return this.#growth?.around(volume, sizeBytes, work) ?? work();
   }
 
   /** Counts one handle less. The last one ends the membership. */

@@ -63,6 +63,7 @@ export const LIST: OptionChecks<ListObjectsOptions> = { ...FOLDER, prefix: check
 export const APPEND: OptionChecks<AppendOptions> = {
   ...DELETE,
   size: checkOffset,
+  onCommit: checkFunction,
   onProgress: checkFunction,
   contentType: (name, value) => {
     checkLabel(name, value);

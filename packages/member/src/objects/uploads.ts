@@ -186,6 +186,12 @@ export class Uploads {
         contentType,
         sha256,
       };
+      try {
+        upload.onCommit?.(attributes.version);
+      } catch (error) {
+        for (const extent of extents) blocks.put(extent);
+        throw error;
+      }
       const request = {
         store,
         name: place.name,

@@ -1,11 +1,8 @@
 /* `holdfast backup`. It becomes a member also beside a running one, so that its snapshots end with it. */
-import { statSync } from "node:fs";
-import { resolve } from "node:path";
-import { devicePath } from "@holdfast/block-device";
-import { DeviceError, invariant, OWNER_MODE } from "@holdfast/environment";
-import { type BackupInfo, type BackupOptions, type SkippedDamage, VolumeError } from "@holdfast/member";
+import { invariant, OWNER_MODE } from "@holdfast/environment";
+import type { BackupInfo, BackupOptions, SkippedDamage } from "@holdfast/member";
+import { checkBackupTarget, isSameFile } from "../../backup-target.ts";
 import type { Volume } from "../../open-volume.ts";
-import { superOf } from "../../super-of.ts";
 import { VolumeAccess } from "../../volume-access.ts";
 import { type Transfer, transferText, withByteProgress } from "../byte-progress.ts";
 import { counted } from "../../monitoring/figures.ts";
@@ -19,7 +16,6 @@ import { joinVolume, type ReachOptions, superForCommand, useAndLeave, voiceOf } 
 import { isWithoutRoom, readsAloneText } from "../read-alone.ts";
 import { lostJournals, openSalvage } from "../salvage.ts";
 import { timeText } from "../text-table.ts";
-import { bytesOf } from "../typed-words.ts";
 import { writeWholeFile } from "../whole-file.ts";
 
 /** What to back up, and where to. */
@@ -82,47 +78,18 @@ export function backupText(
 
 /** @throws {@link UsageError} if writing one of the two would destroy the other. */
 export function checkDistinct({ path, url }: { readonly path: string; readonly url: string }): void {
-  const [file, volume] = [bytesOf(path), devicePath(url) ?? ""].map((name) =>
-    statSync(name, { bigint: true, throwIfNoEntry: false }),
-  );
-  if (file !== undefined && file.dev === volume?.dev && file.ino === volume.ino)
-    throw new UsageError(`${path} cannot be both the backup and the volume`);
+  if (isSameFile({ path, url })) throw new UsageError(`${path} cannot be both the backup and the volume`);
 }
 
 async function outputFor({ url, path, isForced }: BackupCommand): Promise<ObjectOutput> {
   if (isStandardOutput(path)) return await openOutput(path, url);
   checkDistinct({ path, url });
-  const found = statSync(bytesOf(path), { throwIfNoEntry: false });
-  if (found?.isBlockDevice() === true) throw new FileError("write", path, "it is a disk: name a file");
-  if (found?.isFile() === false) return await openOutput(path, url);
-  if (found !== undefined && (await isVolume(path)))
-    throw new FileError(
-      "write",
-      path,
-      'it is a volume: give the name of a new file; "holdfast replicate" copies into a volume',
-    );
-  if (found !== undefined && !isForced)
-    throw new FileError(
-      "write",
-      path,
-      "it is there already: give the name of a new file, or add --force to replace it",
-    );
+  if ((await checkBackupTarget({ path, url, isForced }, "add --force")) === "other")
+    return await openOutput(path, url);
   return (chunks) =>
     writeWholeFile({ path, mode: OWNER_MODE, replaces: isForced }, async (write) => {
       for await (const chunk of chunks) await write(chunk);
     });
-}
-
-/** Its members would go on writing to a file without a name. */
-function isVolume(path: string): Promise<boolean> {
-  return superOf(resolve(path)).then(
-    () => true,
-    (error: unknown) => {
-      if (error instanceof VolumeError) return error.code !== "ERR_HOLDFAST_NOT_A_VOLUME";
-      if (error instanceof DeviceError) return false;
-      throw error;
-    },
-  );
 }
 
 /** A volume without room for a member or a snapshot is backed up from the device alone. */

@@ -1,0 +1,115 @@
+/* A backup of a database into a file. A moment ends with its membership, so after an eviction the whole file is written again. */
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import {
+  checkBoolean,
+  checkFunction,
+  checkSignal,
+  HoldfastError,
+  invariant,
+  type OptionChecks,
+  OWNER_MODE,
+  type SignalOptions,
+  strictOptionsOf,
+  wrongType,
+} from "@holdfast/environment";
+import type { BackupInfo } from "@holdfast/member";
+import type { ObjectProgress } from "@holdfast/object-store";
+import { FileError } from "../cli/exit-codes.ts";
+import type { Volume } from "../open-volume.ts";
+import { hasCode } from "./errors.ts";
+import type { Scope } from "./scope.ts";
+import type { SharedVolume } from "./shared-volume.ts";
+
+/** Options of `backup`. */
+export interface SaveOptions extends SignalOptions {
+  /** True: a file of that name is replaced, once the new one is whole. A volume never is. */
+  readonly force?: boolean | undefined;
+  /** Called for each chunk. The total is an estimate, and the count begins again if the backup does. */
+  readonly onProgress?: ((progress: ObjectProgress) => void) | undefined;
+}
+
+/** A backup that is whole and durable. */
+export interface SavedBackup {
+  /** The absolute path of the file. */
+  readonly path: string;
+  /** The size of the file. */
+  readonly sizeBytes: number;
+  /** The moment that it holds, in milliseconds since 1970. */
+  readonly createdMs: number;
+  readonly datasetsCount: number;
+  readonly storesCount: number;
+  readonly objectsCount: number;
+}
+
+const SAVE_OPTIONS: OptionChecks<SaveOptions> = {
+  force: checkBoolean,
+  onProgress: checkFunction,
+  signal: checkSignal,
+};
+
+/** Another process disturbs a backup if it stops serving or destroys a dataset. A reload of all workers does so several times. */
+const DISTURBANCES_MAX = 8;
+
+/** See `Database.backup`. */
+export async function saveBackup(
+  scope: Scope,
+  target: string | URL,
+  given: SaveOptions | undefined,
+): Promise<SavedBackup> {
+  const path = pathOf(target);
+  const options = strictOptionsOf(given, SAVE_OPTIONS);
+  const { shared } = scope;
+  return await scope.call(async () => {
+    await checkTarget({ path, url: shared.found.url, isForced: options.force === true });
+    return await saveUndisturbed(shared, path, options);
+  });
+}
+
+function pathOf(target: string | URL): string {
+  if (typeof target === "string" && target !== "") return resolve(target);
+  if (typeof target === "object" && target?.protocol === "file:") return fileURLToPath(target.href);
+  throw wrongType("path", "the path or the URL of a file", target);
+}
+
+async function checkTarget(target: { path: string; url: string; isForced: boolean }): Promise<void> {
+  const { checkBackupTarget } = await import("../backup-target.ts");
+  const kind = await checkBackupTarget(target, "pass force: true").catch((error: unknown) => {
+    throw error instanceof HoldfastError ? error : new FileError("write", target.path, error);
+  });
+  if (kind !== "file")
+    throw new FileError("write", target.path, "it is no plain file: give the name of a new file");
+}
+
+async function saveUndisturbed(
+  shared: SharedVolume,
+  path: string,
+  options: SaveOptions,
+): Promise<SavedBackup> {
+  for (let disturbedCount = 0; ; disturbedCount += 1) {
+    try {
+      return await shared.lasting.repeat(
+        (volume) => shared.withRoom(volume, 0, () => save(volume, path, options)),
+        options.signal,
+      );
+    } catch (error) {
+      if (disturbedCount === DISTURBANCES_MAX || !hasCode(error, "ERR_HOLDFAST_BACKUP_DISTURBED"))
+        throw error;
+    }
+  }
+}
+
+async function save(volume: Volume, path: string, { force, ...options }: SaveOptions): Promise<SavedBackup> {
+  const { writeWholeFile } = await import("../cli/whole-file.ts");
+  const seen: { info?: BackupInfo } = {};
+  let sizeBytes = 0;
+  await writeWholeFile({ path, mode: OWNER_MODE, replaces: force === true }, async (write) => {
+    for await (const chunk of volume.backup({ ...options, onBegin: (info) => (seen.info = info) })) {
+      await write(chunk);
+      sizeBytes += chunk.length;
+    }
+  });
+  invariant(seen.info !== undefined, "a whole backup has begun");
+  const { createdMs, datasetsCount, storesCount, objectsCount } = seen.info;
+  return { path, sizeBytes, createdMs, datasetsCount, storesCount, objectsCount };
+}

@@ -1,0 +1,128 @@
+/* An object store of a database: strict options, and calls that the handle's `close` waits for. */
+import {
+  checkBoolean,
+  checkFunction,
+  checkSignal,
+  keepOutcome,
+  type OptionChecks,
+  SIGNAL_OPTIONS,
+  type SignalOptions,
+  strictOptionsOf,
+} from "@holdfast/environment";
+import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
+import { lastingStore, openStores } from "../objects/lasting-store.ts";
+import { ObjectWrites } from "./object-writes.ts";
+import { checkedLater } from "./options.ts";
+import type { Scope } from "./scope.ts";
+
+/** Named objects of any size, such as uploaded files. A write resolves when it is durable. */
+export type Objects = Pick<
+  ObjectStore,
+  "name" | "put" | "append" | "stat" | "list" | "listFolder" | "open" | "read" | "stream" | "delete" | "usage"
+>;
+
+/** How to open an object store. */
+export interface ObjectsOptions extends SignalOptions {
+  /** False: a missing store is not made. Default true. */
+  readonly create?: boolean | undefined;
+  /** The most bytes that the store may hold; `Infinity` removes the limit. It is kept on the volume. */
+  readonly limitBytes?: number | undefined;
+}
+
+const STORE: OptionChecks<ObjectsOptions> = {
+  create: checkBoolean,
+  limitBytes: checkedLater,
+  signal: checkSignal,
+};
+const FETCH = { onWait: checkFunction, signal: checkSignal };
+const OPEN = { ...FETCH, version: checkedLater };
+const RANGE = { ...FETCH, start: checkedLater, end: checkedLater, allocate: checkFunction };
+const READ = { ...OPEN, ...RANGE };
+const FOLDER = { ...FETCH, after: checkedLater, limit: checkedLater, cached: checkBoolean };
+const LIST = { ...FOLDER, prefix: checkedLater };
+const DELETE = { ifVersion: checkedLater, signal: checkSignal };
+const APPEND: OptionChecks<AppendOptions> = {
+  ...DELETE,
+  size: checkedLater,
+  contentType: checkedLater,
+  onProgress: checkFunction,
+  onCommit: checkFunction,
+};
+const PUT: OptionChecks<PutOptions> = { ...APPEND, sha256: checkedLater, ifAbsent: checkBoolean };
+
+/** See `Database.objects`. */
+export async function openObjects(
+  scope: Scope,
+  name: string,
+  given: ObjectsOptions | undefined,
+): Promise<Objects> {
+  const stores = await scope.call(() =>
+    openStores(scope.shared.lasting, name, strictOptionsOf(given, STORE)),
+  );
+  const store = lastingStore(stores, name);
+  const writes = new ObjectWrites(scope.shared, stores);
+  return {
+    name,
+    put: (object, source, options) =>
+      scope.call(() => writes.put(object, source, strictOptionsOf(options, PUT))),
+    append: (object, source, options) =>
+      scope.call(() => writes.append(object, source, strictOptionsOf(options, APPEND))),
+    delete: (object, options) => scope.call(() => writes.delete(object, strictOptionsOf(options, DELETE))),
+    stat: (object, options) => scope.call(() => store.stat(object, strictOptionsOf(options, FETCH))),
+    read: (object, options) => scope.call(() => store.read(object, strictOptionsOf(options, READ))),
+    usage: (options) => scope.call(() => store.usage(strictOptionsOf(options, SIGNAL_OPTIONS))),
+    list: (options) =>
+      steps(
+        scope,
+        keepOutcome(() => store.list(strictOptionsOf(options, LIST))),
+      ),
+    listFolder: (prefix, options) =>
+      steps(
+        scope,
+        keepOutcome(() => store.listFolder(prefix, strictOptionsOf(options, FOLDER))),
+      ),
+    stream: (object, options) =>
+      steps(
+        scope,
+        keepOutcome(() => store.stream(object, strictOptionsOf(options, READ))),
+      ),
+    open: (object, options) =>
+      scope.call(async () => owned(scope, await store.open(object, strictOptionsOf(options, OPEN)))),
+  };
+}
+
+/** The same object, which closes with its handle. */
+function owned(scope: Scope, object: OpenObject): OpenObject {
+  const close = (): Promise<void> => {
+    forget();
+    return object.close().finally(scope.shared.lasting.hold());
+  };
+  const forget = scope.addHolding(close);
+  return {
+    ...object,
+    read: (offset, into, options) =>
+      scope.call(() => object.read(offset, into, strictOptionsOf(options, FETCH))),
+    stream: (options) =>
+      steps(
+        scope,
+        keepOutcome(() => object.stream(strictOptionsOf(options, RANGE))),
+      ),
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+/** Only a step under way counts as a call: a loop may be left without `return`. */
+async function* steps<T>(scope: Scope, begin: () => AsyncIterator<T>): AsyncGenerator<T, void, void> {
+  const { lasting } = scope.shared;
+  const iterator = begin();
+  const next = (): Promise<IteratorResult<T>> => scope.call(() => iterator.next().finally(lasting.hold()));
+  const end = async (): Promise<void> => void (await iterator.return?.().finally(lasting.hold()));
+  const forget = scope.addHolding(end);
+  try {
+    for (let step = await next(); step.done !== true; step = await next()) yield step.value;
+  } finally {
+    forget();
+    await end();
+  }
+}
