@@ -40,11 +40,12 @@ import {
   VOLUME_FORMAT_HASH,
   VolumeError,
 } from "@holdfast/member";
-import { nodeClock, nodeRandom } from "@holdfast/platform-node";
+import { nodeRandom } from "@holdfast/platform-node";
 import { makeWrittenInPlace } from "./copy-on-write.ts";
 import { claimFile, type FileClaim } from "./file-claim.ts";
 import { narrowMode } from "./file-privacy.ts";
 import { findForeignData } from "./foreign-data.ts";
+import { watchPorts } from "./watch-ports.ts";
 
 /** What the volume is to be like. */
 export interface MakeVolumeOptions {
@@ -263,7 +264,7 @@ async function refuseOpen(url: string, place: Place): Promise<void> {
   try {
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
     const layout = layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax);
-    const voters = await livingVoters(quorumRegionOf(superBlock, layout), { device, clock: nodeClock });
+    const voters = await livingVoters(quorumRegionOf(superBlock, layout), watchPorts(device));
     if (voters.length === 0) return;
     const members = voters.map(({ rid }) => rid.toString(16).padStart(16, "0")).join(", ");
     throw new VolumeError(

@@ -105,6 +105,7 @@ import { noticeLog } from "./notices.ts";
 import { withWaitNotices } from "./wait-notice.ts";
 import { DEFAULT_LISTEN_ADDRESS, checkListenAddress } from "./listen-address.ts";
 import { backgroundClock, createNodeTransport, nodePorts, readMachineId } from "@holdfast/platform-node";
+import { watchPorts } from "./watch-ports.ts";
 
 /** How to open a volume. */
 export interface OpenVolumeOptions extends HostOptions {
@@ -520,6 +521,19 @@ export async function openVolume(url: string, given?: OpenVolumeOptions | AbortS
   return await join(url, options);
 }
 
+/**
+ * Like {@link openVolume}, but the member rests if others can wake it: see docs/protocols/rest.md.
+ *
+ * @param place.isPrivate - No other opening can find the device.
+ */
+export async function openResting(
+  url: string,
+  given: OpenVolumeOptions,
+  place: { readonly isPrivate: boolean },
+): Promise<Volume> {
+  return await join(url, { ...optionsOf<OpenVolumeOptions>(given, OPEN_OPTIONS), rest: place });
+}
+
 /** Like {@link openVolume}, but the volume grows to `blockCount` blocks before this process needs any. */
 export function openGrown(url: string, options: OpenVolumeOptions, blockCount: bigint): Promise<Volume> {
   return join(url, { ...options, growsToBlocks: blockCount });
@@ -553,6 +567,7 @@ interface JoinOptions extends OpenVolumeOptions, Pick<OpenMemberOptions, "fences
   readonly onMember?: (member: Member) => void;
   readonly growsToBlocks?: bigint;
   readonly isBesideMembers?: boolean;
+  readonly rest?: { readonly isPrivate: boolean };
 }
 
 async function join(url: string, options: JoinOptions): Promise<Volume> {
@@ -617,7 +632,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
     if (options.isReadOnly === true) {
       const read = options.isBesideMembers === true ? openNewestCommit : openReadOnly;
-      return new Volume(await read(superBlock, { device, clock: nodePorts.clock }), device);
+      return new Volume(await read(superBlock, watchPorts(device)), device);
     }
     const { growsToBlocks, fencesFirst, givesUpJournals } = options;
     // An opening that is bound to fail would use up a term and a spare, and leave a journal behind.
@@ -634,6 +649,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       ...(pollMaxUs === undefined ? {} : { pollMaxUs }),
     });
     const { sockets, processes } = await hostEvidence(device, { ...options, transport, log });
+    const canBeWoken = device.isLocal && sockets?.areBesideVolume === true;
     const member = await openMember({
       ...nodePorts,
       ...(options.keepsAlive === false ? { clock: backgroundClock } : {}),
@@ -651,6 +667,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       storeLimits: { cacheBytes: options.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },
       name: options.name ?? defaultName(),
       lockLeaseMs: options.lockLeaseMs,
+      rests: options.rest !== undefined && (options.rest.isPrivate || canBeWoken),
       growsToBlocks,
       fencesFirst,
       givesUpJournals,

@@ -16,6 +16,7 @@ import { createNodeTransport, nodeClock, nodeRandom, readMachineId } from "@hold
 import { cancellable } from "./renewal-cancellation.ts";
 import { withRenewalGuard } from "./renewal-guard.ts";
 import { hostEvidence, isOneHost } from "./host-evidence.ts";
+import { watchPorts } from "./watch-ports.ts";
 
 /** How to renew. */
 export interface RenewTermsOptions {
@@ -72,6 +73,7 @@ async function renew(url: string, options: RenewTermsOptions, isUnattended: bool
     const rid = nodeRandom.u64() | 1n;
     return await renewVolume({
       ...cancellable({ device: await withRenewalGuard(device, rid), clock: nodeClock }, signal),
+      wakeVoters: watchPorts(device).wakeVoters,
       rid,
       processes,
       machineId: await readMachineId(),

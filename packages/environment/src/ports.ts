@@ -138,6 +138,8 @@ export interface ByteStream {
   readonly peer: string;
   /** True if no byte can change on the way unnoticed, as behind TLS. */
   readonly isAuthenticated?: boolean;
+  /** True if both ends are in one thread, so that neither can fall silent alone: a session sends no heartbeats then. */
+  readonly needsNoHeartbeat?: boolean;
   /** Name of the other side, where each has a key of its own and has proved to know it. */
   readonly identity?: string;
   /** Begins delivery; before it nothing is lost. Called exactly once. */

@@ -193,6 +193,7 @@ export {
   layoutFor,
   leaseIsOverMs,
   livingVoters,
+  type WatchPorts,
   newerFormatError,
   ownProcess,
   ownerOf,

@@ -116,7 +116,7 @@ import { Reign } from "./reign.ts";
 import { SnapshotClient } from "./snapshots/snapshot-client.ts";
 import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch, type Rescue } from "@holdfast/server";
 import { spareHoldMs } from "./spare-hold.ts";
-import { probeAnswerOf, probeVoter } from "./voter-probe.ts";
+import { knockAt, probeAnswerOf, probeVoter } from "./voter-probe.ts";
 
 /** Idle locks kept before the oldest is given back, one per acquire. */
 const IDLE_LOCKS_MAX = 4096;
@@ -578,6 +578,7 @@ export class MemberParts {
           machineId: machineId === "" ? undefined : machineId,
         },
         timing,
+        rests: this.#options.rests ?? false,
         url: device.url,
         beforeJoin: rescueOf(this.#options) && ((ask) => this.#rescue(ask)),
         findServer: (term) => this.#findServer(term),
@@ -627,7 +628,7 @@ export class MemberParts {
 
   /** Reaches this process's own server in memory, and any other server by its socket or its address. */
   #transportToServers(): Transport {
-    const { clock, transport, sockets } = this.#options;
+    const { clock, transport, sockets, rests = false } = this.#options;
     const ridAt = (address: string): bigint | undefined =>
       this.#serverAt?.address === address ? this.#serverAt.rid : undefined;
     const remote = sockets === undefined ? transport : nearTransport(transport, sockets, ridAt);
@@ -636,7 +637,7 @@ export class MemberParts {
     return {
       // The rid decides: servers in two containers may have the same address.
       dial: (address, signal) =>
-        ridAt(address) === this.rid ? listener.connectInMemory(clock, signal) : remote.dial(address, signal),
+        ridAt(address) === this.rid ? listener.connectInMemory(clock, signal, { needsNoHeartbeat: rests }) : remote.dial(address, signal),
       listen: (address, accept) => remote.listen(address, accept),
     };
   }
@@ -813,7 +814,10 @@ export class MemberParts {
     // Containers of one host have names of their own, but one boot.
     const host = bootId === "" ? hostName : bootId;
     listener.answerWith(() => (this.reign?.isProbing === true ? probeAnswerOf(rid) : undefined));
+    listener.watchArrivals(() => this.reign?.wake());
     return Reign.start({
+      mayRest: this.#options.rests === true ? () => this.#mayRest() : undefined,
+      knock: async (server) => knockAt(this.#options.transport, await sockets?.addressOf(server.rid)),
       network: {
         host,
         isHostOnly: listener.isHostOnly,
@@ -856,6 +860,16 @@ export class MemberParts {
       },
       onHalted: (error, isForGood) => this.#halted(error, isForGood),
     });
+  }
+
+  /** A member that a new server still waits for must go on writing hints (Y9). */
+  async #mayRest(): Promise<boolean> {
+    const { sockets } = this.#options;
+    const server = this.#serverAt?.rid;
+    if (server === undefined || !this.link.isCountedIn) return false;
+    if (sockets === undefined) return true;
+    const addresses = await Promise.all([...new Set([this.rid, server])].map((rid) => sockets.addressOf(rid)));
+    return !addresses.includes(undefined);
   }
 
   /** Dials a voter as this member would if that voter served. */

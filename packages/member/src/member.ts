@@ -113,6 +113,11 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly merges?: MergeRunner;
   /** Sockets beside the volume: members reach each other there first, and by their addresses otherwise. */
   readonly sockets?: MemberSockets;
+  /**
+   * True: writes hints, and renews its lease, only while they are needed; see docs/protocols/rest.md. With `sockets`, it rests only while
+   * it has one and sees the server's. Without them, the caller knows that no other process opens the device.
+   */
+  readonly rests?: boolean;
   /** Where this member listens, so that it can serve; a member without one never votes. */
   readonly listenAddress?: string;
   /** Refuses a volume with another fsid. */

@@ -36,7 +36,7 @@ const DEVICE_PAUSE_MS = 1000;
 const HEAD_START_HEARTBEATS = 2;
 
 /** The settings and callbacks of a {@link Reign}. */
-export interface ReignOptions extends Pick<VoterOptions, "network" | "holdMs"> {
+export interface ReignOptions extends Pick<VoterOptions, "network" | "holdMs" | "mayRest" | "knock"> {
   readonly server: Omit<ServerRoleOptions, "onEnded" | "formerQuiet" | "isBehindOutage" | "devicePace">;
   readonly region: QuorumRegion;
   /** Voters that must agree before one campaigns; asked each time. */
@@ -135,6 +135,11 @@ export class Reign {
     if (await release()) for (const [own] of former) this.#unreleased.delete(own);
   }
 
+  /** See {@link Voter.wake}. */
+  wake(): void {
+    this.#voter.wake?.();
+  }
+
   /** A frame came from the server of this term. */
   heard(term: bigint): void {
     this.#voter.heard(term);
@@ -196,7 +201,7 @@ export class Reign {
   }
 
   #vote(): Voter {
-    const { server, region, votes, network, holdMs, onWon, onHalted } = this.#options;
+    const { server, region, votes, network, holdMs, mayRest, knock, onWon, onHalted } = this.#options;
     const { clock, random, log, rid, listenAddress, timing } = server;
     const { device } = this.#outage;
     return startVoter(
@@ -207,6 +212,8 @@ export class Reign {
         votes,
         network,
         holdMs,
+        mayRest,
+        knock,
         timing: timing.quorum,
         onElected: (leadership) => {
           this.#wonTerm = leadership.term;
@@ -287,6 +294,7 @@ export class Reign {
         formerQuiet,
         isBehindOutage,
         devicePace: this.#voter,
+        onPeerDown: () => this.wake(),
       };
       role = await ServerRole.start(options, leadership);
       if (role.isEnded) return this.#trackWrites(role);

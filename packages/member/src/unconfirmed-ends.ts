@@ -5,6 +5,7 @@ import { type BlockDevice, type Clock, isTraceable, type Processes } from "@hold
 import { factsOfServer } from "@holdfast/server";
 import {
   livingVoters,
+  type WatchPorts,
   MemberRecords,
   NodeStore,
   orphansAfter,
@@ -42,7 +43,7 @@ export interface UnconfirmedEnds {
 }
 
 /** The device and a clock. */
-export interface DevicePorts {
+export interface DevicePorts extends Pick<WatchPorts, "wakeVoters"> {
   readonly device: BlockDevice;
   readonly clock: Clock;
 }

@@ -22,6 +22,18 @@ export function probeAnswerOf(rid: bigint): Uint8Array {
   return bytes;
 }
 
+/** Wakes a voter that rests. True if its socket has taken the connection: an address may lead to another process. */
+export async function knockAt(transport: Transport, socket: string | undefined): Promise<boolean> {
+  if (socket === undefined) return false;
+  try {
+    (await transport.dial(socket)).destroy();
+    return true;
+  } catch (error) {
+    if (error instanceof TransportError) return false;
+    throw error;
+  }
+}
+
 /** True if that voter answers at its address before `signal` aborts. */
 export async function probeVoter(transport: Transport, peer: Peer, signal: AbortSignal): Promise<boolean> {
   let stream: ByteStream;

@@ -142,6 +142,7 @@ interface Peer {
 export class ServerMachine {
   readonly #config: ServerMachineConfig;
   readonly #events: ServerMachineEvents;
+  readonly #exempt: WeakSet<ServerConnection> = new WeakSet();
   readonly #peers: Map<bigint, Peer> = new Map();
   /** Connections without an accepted greeting, and the greeting that waits for a beacon. */
   readonly #greeting: Map<ServerConnection, Greeting | undefined> = new Map();
@@ -203,6 +204,11 @@ export class ServerMachine {
     return connection;
   }
 
+  /** The connection gets no heartbeats, and its silence means nothing. */
+  exempt(connection: ServerConnection): void {
+    this.#exempt.add(connection);
+  }
+
   /** The beacon that a connection waits for was left after {@link ServerMachineEvents.beaconWanted}. */
   beaconLeft(connection: ServerConnection, beacon: Beacon): void {
     connection.beaconLeft(beacon);
@@ -229,8 +235,9 @@ export class ServerMachine {
     this.#events.down(peer.rid);
   }
 
-  /** The time from one {@link tick} to the next: the shortest heartbeat of this server and its members. */
+  /** The time from one {@link tick} to the next: the shortest heartbeat of this server and its members, if any needs one. */
   get tickMs(): number {
+    if (this.#areAllExempt()) return this.#config.timing.forgetMs;
     let { heartbeatMs } = this.#config.timing;
     for (const rid of this.#peers.keys())
       heartbeatMs = Math.min(heartbeatMs, this.#paceWith(rid).heartbeatMs);
@@ -253,7 +260,7 @@ export class ServerMachine {
         if (peer.isExpired || now - peer.awaySince < forgetMs) continue;
         peer.isExpired = true;
         this.#events.expired(peer.rid);
-      } else {
+      } else if (!this.#exempt.has(connection)) {
         const verdict = connection.liveness.tick(now, this.#paceWith(peer.rid));
         if (verdict === "beat") beating.push(connection);
         if (verdict !== "dead") continue;
@@ -323,6 +330,16 @@ export class ServerMachine {
     if (!isHostCrowded && !isCrowded) return;
     const [oldest] = isHostCrowded ? sameHost : this.#greeting.keys();
     if (oldest !== undefined) this.#end(oldest, "crowded");
+  }
+
+  #areAllExempt(): boolean {
+    let hasExempt = false;
+    for (const { connection } of this.#peers.values()) {
+      if (connection === undefined) continue;
+      if (!this.#exempt.has(connection)) return false;
+      hasExempt = true;
+    }
+    return hasExempt && this.#greeting.size === 0;
   }
 
   #paceWith(rid: bigint): SessionPace {

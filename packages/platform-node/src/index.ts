@@ -5,7 +5,7 @@ export { readMachineId } from "./machine-id.ts";
 export { nodeProcesses } from "./fence-process.ts";
 export { parseProcessStat } from "./process-identity.ts";
 export type { ProcessStat } from "./process-identity.ts";
-export { NodeMemberSockets } from "./member-sockets.ts";
+export { NodeMemberSockets, wakeMembers } from "./member-sockets.ts";
 export type { VolumeFile } from "./member-sockets.ts";
 export { openFilesOf } from "./open-files.ts";
 export { nodePorts } from "./node-ports.ts";

@@ -16,7 +16,7 @@
  */
 import { createHash } from "node:crypto";
 import type { BigIntStats } from "node:fs";
-import { chmod, lstat, open, opendir, realpath, unlink } from "node:fs/promises";
+import { chmod, lstat, open, opendir, readdir, realpath, unlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import {
   type ByteStream,
@@ -74,6 +74,7 @@ export class NodeMemberSockets implements MemberSockets {
   readonly #prefixes: readonly string[];
   readonly #transport: NodeTransport;
   readonly #log: Logger;
+  #isBeside = false;
 
   private constructor(folder: string, file: Omit<VolumeFile, "path">, { transport, log }: SocketPorts) {
     const { identity, formerIdentity = identity, isOnLocalDisk, provesEnds = true } = file;
@@ -100,12 +101,19 @@ export class NodeMemberSockets implements MemberSockets {
   ): Promise<NodeMemberSockets | undefined> {
     const path = await realpath(file.path);
     if (!(await lstat(path)).isFile()) return undefined;
-    return new NodeMemberSockets(dirname(path), file, { transport, log });
+    const sockets = new NodeMemberSockets(dirname(path), file, { transport, log });
+    sockets.#isBeside = true;
+    return sockets;
   }
 
   /** Sockets in a folder of their own, for a disk or a file whose folder the members do not share. */
   static inFolder(folder: string, volume: Omit<VolumeFile, "path">, ports: SocketPorts): NodeMemberSockets {
     return new NodeMemberSockets(folder, volume, ports);
+  }
+
+  /** True if every process that sees the volume's folder can connect to these sockets, so that {@link wakeMembers} reaches them. */
+  get areBesideVolume(): boolean {
+    return this.#isBeside && this.#provesEnds;
   }
 
   /** True if the member's socket takes a connection, so its process lives. */
@@ -207,6 +215,20 @@ export class NodeMemberSockets implements MemberSockets {
     const digits = prefix === undefined ? "" : name.slice(prefix.length);
     return /^[0-9a-f]{16}\.sock$/.test(digits) ? BigInt(`0x${digits.slice(0, 16)}`) : undefined;
   }
+}
+
+/** Connects to each member that has a socket beside the file, which wakes one that rests. `rids` serve where the folder cannot be listed. */
+export async function wakeMembers(
+  file: Pick<VolumeFile, "path" | "identity">,
+  rids: readonly bigint[],
+): Promise<void> {
+  const folder = dirname(await realpath(file.path));
+  const prefix = prefixOf(file.identity);
+  const names = await readdir(folder).catch((error: unknown) => {
+    if (systemCode(error) !== "EACCES") throw error;
+    return rids.map((rid) => `${prefix}${hexId(rid)}.sock`);
+  });
+  for (const name of names) if (name.startsWith(prefix)) await isAnswered(join(folder, name));
 }
 
 function prefixOf(identity: string): string {

@@ -10,6 +10,8 @@
  * find out by probes. So each such election enlarges the server's side, and a partition of any shape ends in one server that stays.
  * A voter whose address works on its own host only does not try while a member lives on another host.
  *
+ * The hints of a server that may rest (rest.ts) show nothing until it was woken, or has had the time to see this voter's hints.
+ *
  * Every wait grows with the latency of the device, as this voter measures it and as the server's hints tell it (latency.ts).
  *
  * A server that is over for certain (it resigned, its process is gone) is not waited for. The voter with the smallest rid goes
@@ -20,6 +22,7 @@ import type { Hint, VoterPlace } from "./hint.ts";
 import { type Latency, NO_LATENCY, slackMsOf, slowestMs } from "./latency.ts";
 import type { QuorumTiming } from "./quorum-timing.ts";
 import { FlapHold } from "./flap-hold.ts";
+import { REST_LOOK_MS } from "./rest.ts";
 import { PATIENCE_TIMEOUTS_MAX, type Sides, Sightings } from "./sightings.ts";
 
 /** Settings of a campaign. */
@@ -39,6 +42,8 @@ export interface CampaignConfig {
   readonly latency?: () => Latency;
   /** So much longer, in milliseconds, the server must have been missed; asked at each decision. */
   readonly holdMs?: (() => number) | undefined;
+  /** True while no hints are needed of a voter that reaches a server; {@link Campaign.deadline} depends on it. */
+  readonly isResting?: () => boolean;
 }
 
 /** What the driver may tell a campaign. `random` is uniform in [0, 1). */
@@ -56,6 +61,8 @@ export type CampaignEvent =
   | { readonly type: "surveyed"; readonly term: bigint }
   /** A probe has brought news, which the other voters wait for. */
   | { readonly type: "probed" }
+  /** The driver has tried to wake {@link Campaign.sleeper}; `isReached`: its process has the connection. */
+  | { readonly type: "knocked"; readonly isReached: boolean }
   /** The device did not let the hints be read. */
   | { readonly type: "hints-unreadable" }
   /** This member began, or ceased, to be the server. */
@@ -131,6 +138,9 @@ export class Campaign {
   #wait: CampaignWait | undefined;
   /** Drawn with each silence, in [0, 1): spreads the voters on a slow device. */
   #spread = 0;
+  #sleeper: Hint | undefined;
+  /** From when on a server that may rest is awake if it runs; undefined until one is met in this silence. */
+  #awakeAt: number | undefined;
 
   constructor(config: CampaignConfig, now: number) {
     this.#config = config;
@@ -146,7 +156,7 @@ export class Campaign {
   /** When the driver must send the next `tick`, in milliseconds of its clock. */
   get deadline(): number {
     const { electionTimeoutMs } = this.#config.timing;
-    let deadline = this.#nextHintAt;
+    let deadline = this.#hintDue;
     if (this.#saidReaching && this.#role !== "server")
       deadline = Math.min(deadline, this.#heardAt + electionTimeoutMs);
     if (this.#role === "voter" && !this.#isReading) deadline = Math.min(deadline, this.#readDue());
@@ -161,6 +171,11 @@ export class Campaign {
   /** While it matters which voters reach each other: those to probe. The driver names those that answer in the hints, and answers probes. */
   get peers(): readonly Hint[] | undefined {
     return this.#peers;
+  }
+
+  /** A server that the latest reading of the hints has found to need waking; given once in each silence. */
+  get sleeper(): Hint | undefined {
+    return this.#sleeper;
   }
 
   /** Why the latest reading of the hints led to no attempt, if that is worth telling. */
@@ -179,6 +194,11 @@ export class Campaign {
         return this.#consider(event, now);
       case "probed":
         return [this.#writeHint(now)];
+      case "knocked":
+        // A server also wakes when it loses the connection of a member.
+        if (this.#awakeAt !== undefined && (event.isReached || this.isMember))
+          this.#awakeAt = Math.min(this.#awakeAt, now);
+        return [];
       case "hints-unreadable":
         this.#isReading = false;
         this.#nextReadAt = now + this.#config.timing.electionTimeoutMs;
@@ -200,7 +220,7 @@ export class Campaign {
 
   #tick(now: number, random: number): readonly CampaignEffect[] {
     const effects: CampaignEffect[] = [];
-    if (now >= this.#nextHintAt || this.#reaches(now) !== this.#saidReaching)
+    if (now >= this.#hintDue || this.#reaches(now) !== this.#saidReaching)
       effects.push(this.#writeHint(now));
     if (this.#role === "voter" && !this.#isReading && now >= this.#readDue()) {
       // Voters whose time runs out together spread a little, so that most elections have one candidate.
@@ -212,6 +232,10 @@ export class Campaign {
       effects.push({ type: "read-hints" });
     }
     return effects;
+  }
+
+  get #hintDue(): number {
+    return this.#saidReaching && this.#config.isResting?.() === true ? Number.POSITIVE_INFINITY : this.#nextHintAt;
   }
 
   #writeHint(now: number): CampaignEffect {
@@ -276,6 +300,7 @@ export class Campaign {
   ): readonly CampaignEffect[] {
     const { rid, terms } = this.#config;
     this.#wait = undefined;
+    this.#sleeper = undefined;
     this.#isReading = false;
     this.#nextReadAt = now + this.#readIntervalMs(now);
     this.#sightings.update(
@@ -311,7 +336,7 @@ export class Campaign {
     const stranger = this.#strangerAmong(this.#sightings.fresh(now));
     const due = Math.max(
       this.#isOver() ? this.#dueAfterServer() : this.#dueAfterSilence(this.#firstReadAt, now),
-      server === undefined ? Number.NEGATIVE_INFINITY : this.#dueAgainst(server),
+      server === undefined ? this.#dueAfterWaking(now) : this.#dueAgainst(server),
     );
     const isContested = server !== undefined && now >= due - this.#config.timing.electionTimeoutMs;
     this.#peers = this.#peersToProbe(now, isContested);
@@ -411,6 +436,16 @@ export class Campaign {
     return this.#silentSince + openingMs;
   }
 
+  /** When a server that may rest has written a hint if it runs. */
+  #dueAfterWaking(now: number): number {
+    const server = this.#sightings.lastServer(this.#servedTerm);
+    if (server?.note?.mayRest !== true || this.#isOver()) return Number.NEGATIVE_INFINITY;
+    const { electionTimeoutMs, heartbeatMs } = this.#config.timing;
+    if (this.#awakeAt === undefined) this.#sleeper = server;
+    this.#awakeAt ??= now + REST_LOOK_MS + electionTimeoutMs;
+    return this.#awakeAt + 1.5 * heartbeatMs + this.#hintSlackMs(server);
+  }
+
   /** When a reading may decide to campaign against a server that has fallen silent. */
   #dueAfterSilence(firstReadAt: number, now: number): number {
     const { electionTimeoutMs, heartbeatMs } = this.#config.timing;
@@ -506,6 +541,7 @@ export class Campaign {
     this.#firstReadAt = undefined;
     this.#notBefore = undefined;
     this.#peers = undefined;
+    this.#awakeAt = undefined;
   }
 
   #reaches(now: number): boolean {

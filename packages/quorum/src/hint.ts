@@ -52,6 +52,8 @@ export interface VoterPlace {
 export interface HintNote extends VoterPlace, Latency {
   /** True if it has heard the server of the hint's term, or was that server. */
   readonly isMember: boolean;
+  /** True if its hints may stand still while it lives. */
+  readonly mayRest: boolean;
   /** Voters that have answered its probes. */
   readonly reached: readonly bigint[];
 }
@@ -68,6 +70,7 @@ export const HintNote: StructCodec<HintNote> = struct("HintNote", {
   durableMs: u16,
   isMember: flag,
   isHostOnly: flag,
+  mayRest: flag,
   host: text(HOST_BYTES_MAX),
   reached: list(u64, REACHED_VOTERS_MAX),
 });

@@ -36,6 +36,7 @@ export * from "./record.ts";
 export * from "./record-search.ts";
 export * from "./region.ts";
 export * from "./renewal.ts";
+export { REST_LOOK_MS } from "./rest.ts";
 export * from "./sightings.ts";
 export * from "./slot.ts";
 export * from "./term-usage.ts";

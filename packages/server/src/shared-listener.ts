@@ -21,7 +21,7 @@ import {
   type Transport,
   unlessAborted,
 } from "@holdfast/environment";
-import { streamPair } from "./stream-pair.ts";
+import { type PairOptions, streamPair } from "./stream-pair.ts";
 
 /** A listener that the successive servers of one process share. */
 export class SharedListener {
@@ -52,7 +52,7 @@ export class SharedListener {
    * @throws {@link TransportError} `ERR_HOLDFAST_ADDRESS_IN_USE`, `ERR_HOLDFAST_ADDRESS_INVALID`, `ERR_HOLDFAST_LISTEN`.
    */
   static async open(transport: Transport, address: string): Promise<SharedListener> {
-    const routing: Routing = { server: undefined, checks: new Set(), answer: () => undefined };
+    const routing: Routing = { server: undefined, checks: new Set(), answer: () => undefined, onArrival: () => {} };
     const listener = await transport.listen(address, (stream) => {
       for (const check of routing.checks) check.resolve();
       routeFromOutside(routing, stream);
@@ -70,18 +70,23 @@ export class SharedListener {
     this.#routing.answer = answer;
   }
 
+  /** Calls `onArrival` for each connection at the address or the socket. */
+  watchArrivals(onArrival: () => void): void {
+    this.#routing.onArrival = onArrival;
+  }
+
   /**
    * Connects to the server of this process without a socket. If the process does not serve, the stream closes at once.
    *
    * @throws as {@link checkAddress}, until one check of this reign has passed.
    */
-  async connectInMemory(clock: Clock, signal?: AbortSignal): Promise<ByteStream> {
+  async connectInMemory(clock: Clock, signal?: AbortSignal, options?: PairOptions): Promise<ByteStream> {
     const { server } = this.#routing;
     if (server?.isAddressChecked === false) {
       await this.checkAddress(signal);
       server.isAddressChecked = true;
     }
-    const [near, far] = streamPair(clock);
+    const [near, far] = streamPair(clock, options);
     // The reign may have ended during the check.
     route(server === this.#routing.server ? server : undefined, far);
     return near;
@@ -155,9 +160,11 @@ interface Routing {
   /** Checks of the address that wait for a connection. */
   readonly checks: Set<Deferred<void>>;
   answer: () => Uint8Array | undefined;
+  onArrival: () => void;
 }
 
-function routeFromOutside({ server, answer }: Routing, stream: ByteStream): void {
+function routeFromOutside({ server, answer, onArrival }: Routing, stream: ByteStream): void {
+  onArrival();
   const bytes = server === undefined ? answer() : undefined;
   if (bytes === undefined) return route(server, stream);
   stream.start({ data: () => stream.destroy(), closed: () => {}, drained: () => {} });

@@ -16,14 +16,18 @@ import {
 /** A writer is told to stop when more than this is undelivered; sockets have the same limit. */
 const QUEUE_HIGH_BYTES = MIB;
 
+/** What both ends say of themselves. */
+export type PairOptions = Pick<ByteStream, "needsNoHeartbeat">;
+
 /** Returns the two ends of a new connection. */
-export function streamPair(clock: Pick<Clock, "yield">): readonly [ByteStream, ByteStream] {
-  const near = new PairedStream(clock);
+export function streamPair(clock: Pick<Clock, "yield">, options: PairOptions = {}): readonly [ByteStream, ByteStream] {
+  const near = new PairedStream(clock, options);
   return [near, near.other];
 }
 
 class PairedStream implements ByteStream {
   readonly peer = "this process";
+  readonly needsNoHeartbeat: boolean;
   readonly other: PairedStream;
   readonly #clock: Pick<Clock, "yield">;
   readonly #inbox: Uint8Array[] = [];
@@ -34,9 +38,10 @@ class PairedStream implements ByteStream {
   #isFull = false;
   #isScheduled = false;
 
-  constructor(clock: Pick<Clock, "yield">, other?: PairedStream) {
+  constructor(clock: Pick<Clock, "yield">, options: PairOptions, other?: PairedStream) {
+    this.needsNoHeartbeat = options.needsNoHeartbeat ?? false;
     this.#clock = clock;
-    this.other = other ?? new PairedStream(clock, this);
+    this.other = other ?? new PairedStream(clock, options, this);
   }
 
   get queuedBytes(): number {

@@ -1,5 +1,5 @@
 /*
- * Finds the running voters of a volume without joining it: a voter's hints change while it runs.
+ * Finds the running voters of a volume without joining it: a voter's hints change while it runs, once it is awake.
  *
  * The result proves no voter dead: a paused voter, or one with a stalled device, is not found.
  */
@@ -13,6 +13,14 @@ export interface LivingVoter {
   readonly isServing: boolean;
 }
 
+/** What watching the voters needs. */
+export interface WatchPorts {
+  readonly device: BlockDevice;
+  readonly clock: Clock;
+  /** Wakes the voters that rest, at least those with these rids. Without it, a voter that rests is not found. */
+  readonly wakeVoters?: (rids: readonly bigint[]) => Promise<void>;
+}
+
 /** Ten hints of every living voter at default times: enough for each to land where no other one overwrote it. */
 const WATCH_MS = 1000;
 
@@ -23,10 +31,11 @@ const WATCH_MS = 1000;
  */
 export async function livingVoters(
   region: QuorumRegion,
-  { device, clock }: { readonly device: BlockDevice; readonly clock: Clock },
+  { device, clock, wakeVoters }: WatchPorts,
   watchMs: number = WATCH_MS,
 ): Promise<readonly LivingVoter[]> {
   const before = await readNewestHints(region, device);
+  await wakeVoters?.([...before.keys()]);
   await sleep(clock, watchMs);
   const after = await readNewestHints(region, device);
   return [...after.values()]

@@ -45,7 +45,7 @@ import { fenceRemedy, growCommand, renewCommand } from "./remedies.ts";
 import { type RenewalSource, renewedState } from "./renewed-state.ts";
 import { FIRST_FORMAT_VERSION } from "./format-version.ts";
 import { layoutFor, type VolumeLayout } from "./layout.ts";
-import { livingVoters } from "./living-voters.ts";
+import { livingVoters, type WatchPorts } from "./living-voters.ts";
 import { NodeBatch, NodeStore } from "./node-store.ts";
 import { isProvenGone, NO_PROCESS, ownProcess, willSeeEnd } from "./process-record.ts";
 import { quorumRegionOf } from "./quorum-region.ts";
@@ -55,7 +55,7 @@ import { canOpen } from "./spares.ts";
 import { VolumeState } from "./volume-state.ts";
 
 /** The renewing process, and what it knows of the others. */
-export interface RenewOptions {
+export interface RenewOptions extends Pick<WatchPorts, "wakeVoters"> {
   /** The volume. No other process on this host should have it open. */
   readonly device: BlockDevice;
   readonly clock: Clock;
@@ -226,7 +226,7 @@ interface BeforeRenewal {
 async function lookAt(options: RenewOptions, superBlock: SuperBlock): Promise<BeforeRenewal> {
   const { device, clock } = options;
   const region = regionOf(superBlock);
-  const voters = await livingVoters(region, { device, clock });
+  const voters = await livingVoters(region, options);
   if (voters.length > 0) throw new RenewRefusedError(voters.map(asSuspect), "alive");
   const record = superBlock.isRenewing ? undefined : await readNewest(superBlock, { device, clock });
   const { possible, confirmed } =

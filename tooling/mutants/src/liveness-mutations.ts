@@ -14,6 +14,17 @@ export const LIVENESS_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "resting-server-stays",
+    omission: "a voter takes a server that rests for a dead one",
+    edits: [
+      {
+        file: "packages/quorum/src/campaign.ts",
+        text: "server?.note?.mayRest !== true || this.#isOver()",
+        replacement: "true",
+      },
+    ],
+  },
+  {
     rule: "fence-before-join",
     omission: "an operator has to become a member before it confirms ends",
     edits: [

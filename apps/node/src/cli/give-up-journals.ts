@@ -6,6 +6,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { openGivingUp, type OpenVolumeOptions, type Volume } from "../open-volume.ts";
 import { UnavailableError } from "./exit-codes.ts";
 import { type ReachOptions, withOwnVolume } from "./reach.ts";
+import { watchPorts } from "../watch-ports.ts";
 
 /** The pause between two questions about a replay. */
 const POLL_MS = 100;
@@ -39,7 +40,7 @@ export async function withJournalsGivenUp<T>(
 async function hasVoters(url: string): Promise<boolean> {
   const device = await openBlockDevice(url, { isReadOnly: true });
   try {
-    return (await unconfirmedEnds({ device, clock: nodeClock })).hasVoters;
+    return (await unconfirmedEnds(watchPorts(device))).hasVoters;
   } finally {
     await device.close();
   }

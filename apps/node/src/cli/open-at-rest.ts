@@ -8,11 +8,11 @@ import {
   type SuperBlock,
   VolumeAtRest,
 } from "@holdfast/member";
-import { nodePorts } from "@holdfast/platform-node";
 import type { CommandAccess } from "../access.ts";
 import { RestingAccess } from "../resting-access.ts";
 import type { LocalSuper } from "../super-of.ts";
 import type { VolumeAccess } from "../volume-access.ts";
+import { watchPorts } from "../watch-ports.ts";
 
 /** The volume as it stands there, if nobody has it open. */
 export async function openAtRest(
@@ -24,7 +24,7 @@ export async function openAtRest(
   let volume: VolumeAtRest | undefined;
   try {
     if (device.identity === identity)
-      volume = await find(superBlock, { device, clock: nodePorts.clock }, tell);
+      volume = await find(superBlock, watchPorts(device), tell);
   } finally {
     if (volume === undefined) await device.close();
   }

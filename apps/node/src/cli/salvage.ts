@@ -12,6 +12,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { Volume } from "../open-volume.ts";
 import type { RepairParts } from "../repairing/repair-volume.ts";
 import { withEnding } from "./ending.ts";
+import { watchPorts } from "../watch-ports.ts";
 
 /** A volume as a repair of its journals would leave it. Closing `volume` closes the device. */
 export interface Salvage {
@@ -23,7 +24,7 @@ export interface Salvage {
 export async function lostJournals(url: string): Promise<readonly JournalLoss[]> {
   const device = await openBlockDevice(url, { isReadOnly: true });
   try {
-    return await journalLosses(await superBlockOf(device), { device, clock: nodeClock });
+    return await journalLosses(await superBlockOf(device), watchPorts(device));
   } finally {
     await device.close();
   }

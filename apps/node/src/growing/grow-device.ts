@@ -16,6 +16,7 @@ import { formatSize } from "../cli/size.ts";
 import { claimFile, type FileClaim } from "../file-claim.ts";
 import { extendFile } from "./extend-file.ts";
 import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./grow-options.ts";
+import { watchPorts } from "../watch-ports.ts";
 
 /** The volume to grow. */
 export interface GrowTarget {
@@ -66,7 +67,7 @@ interface ClaimedTarget extends GrowTarget {
 
 async function growClaimed(target: ClaimedTarget, options: GrowOptions): Promise<GrowReport> {
   const { device, file, commit } = target;
-  const ports = { device, clock: nodeClock };
+  const ports = watchPorts(device);
   await device.remeasure?.();
   const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
   const { layout, region, state } = await readCurrentCommit(superBlock, ports);

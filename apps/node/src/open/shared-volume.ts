@@ -6,7 +6,7 @@ import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CloseOptions } from "@holdfast/member";
 import type { Lasting, Work } from "../lasting/lasting.ts";
 import { LastingVolume } from "../lasting/lasting-volume.ts";
-import { openVolume, type Volume } from "../open-volume.ts";
+import { openResting, type Volume } from "../open-volume.ts";
 import { ExitWatch } from "./exit.ts";
 import { Growth } from "./growth.ts";
 import type { FoundVolume } from "./location.ts";
@@ -59,7 +59,7 @@ export class SharedVolume {
     this.lasting = new LastingVolume({
       open: (opening) => {
         this.#file.check();
-        return openVolume(found.url, { ...member, ...opening, keepsAlive: false });
+        return openResting(found.url, { ...member, ...opening, keepsAlive: false }, { isPrivate: found.free !== undefined });
       },
       rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },
       patienceMs: PATIENCE_MS,

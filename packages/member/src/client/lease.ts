@@ -11,7 +11,7 @@
  * short lease. The normal length returns when a later server counts the member in.
  *
  * The short lease is renewed only while it is used, and for one normal lease after that. So it is still valid at the end of a slow
- * read, and an idle server does not read the device to renew it.
+ * read, and an idle server does not read the device to renew it. A member that rests does the same with the normal lease, later.
  *
  * Slow renewals stretch both lengths (G5). A stretch counts once a server has recorded it, and ends before a server is told so. At every
  * moment the lease is therefore no longer than the volume says.
@@ -29,12 +29,17 @@ import { LeaseStretch } from "./lease-stretch.ts";
 /** Renewals requested within one lease, so that one late or lost renewal does no harm. */
 const RENEWALS_PER_LEASE = 4;
 
+/** A member that rests renews an unused lease for so long, in milliseconds. A read after that waits for one answer of the server. */
+const UNUSED_MS_MAX = 5000;
+
 /** The settings and ports of a {@link Lease}. */
 export interface LeaseOptions {
   readonly clock: Clock;
   readonly leaseMs: number;
   /** The length of the lease while this member serves. */
   readonly ownLeaseMs: number;
+  /** True: the normal lease too is renewed only while it is used. */
+  readonly rests?: boolean;
   /** Requests a renewal. `answered` is called once with the server's answer, however late. */
   readonly ask: (answered: (isGranted: boolean) => void) => void;
   /** The same, and the server first records that this member's leases are so much longer. Without it a lease is never stretched. */
@@ -154,13 +159,13 @@ export class Lease {
   }
 
   #renewLater(): void {
-    const { clock, leaseMs } = this.#options;
+    const { clock, leaseMs, rests = false } = this.#options;
     if (this.#isAsking) return;
     this.#cancelTimer();
     this.#cancelTimer = clock.at(clock.now() + this.#lengthMs / RENEWALS_PER_LEASE, () => {
       // Only renewals show that a stretch can end.
-      const isUnused = this.time() - this.#usedMs > leaseMs && this.#stretchMs === 0;
-      this.#isSuspended = this.#isShort && isUnused && this.#waiters.size === 0;
+      const isUnused = this.time() - this.#usedMs > (this.#isShort ? leaseMs : UNUSED_MS_MAX) && this.#stretchMs === 0;
+      this.#isSuspended = (this.#isShort || rests) && isUnused && this.#waiters.size === 0;
       if (!this.#isSuspended) this.#renew();
     });
   }

@@ -79,6 +79,8 @@ export interface ServerLinkOptions {
   readonly scopeReport?: () => Uint8Array | undefined;
   /** The blocks that it must spare for running scans. */
   readonly sparedReport?: () => Uint8Array | undefined;
+  /** See `LeaseOptions.rests`. */
+  readonly rests?: boolean;
   /** The volume, for the commands that errors suggest. */
   readonly url?: string;
   /** Runs before each attempt to join. Its error ends the opening. */
@@ -127,6 +129,7 @@ export class ServerLink {
       clock: ports.clock,
       leaseMs: options.timing.leaseMs,
       ownLeaseMs: options.timing.ownLeaseMs,
+      rests: options.rests ?? false,
       ask: (answered) => this.#renew(EMPTY_BODY, answered),
       askStretch: (stretchMs, answered) =>
         this.#renew(MemberTimes.encode(memberTimesOf(options.timing, stretchMs)), answered),
@@ -175,6 +178,11 @@ export class ServerLink {
   /** True while a server is connected. */
   get isConnected(): boolean {
     return this.#session.isConnected;
+  }
+
+  /** True while a server is connected that has counted this member in. */
+  get isCountedIn(): boolean {
+    return this.#session.isConnected && this.#session.term === this.#term;
   }
 
   /** The number of evictions that are known not to concern this member. */

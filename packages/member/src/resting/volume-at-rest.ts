@@ -33,6 +33,7 @@ import {
   DatasetTree,
   ClosedError,
   livingVoters,
+  type WatchPorts,
   readCurrentCommit,
   type MemberRecord,
   type VolumeCommit,
@@ -72,7 +73,7 @@ export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<st
 }
 
 /** The ports for reading. The device is open for reading, and the caller closes it. */
-export interface RestingPorts {
+export interface RestingPorts extends Pick<WatchPorts, "wakeVoters"> {
   readonly device: BlockDevice;
   readonly clock: Clock;
 }

@@ -432,6 +432,7 @@ export class ClientDriver implements ClientSession {
   }
 
   #armTick(): void {
+    if (this.#stream?.needsNoHeartbeat === true) return;
     const { clock } = this.#ports;
     this.#cancelTimer = clock.at(clock.now() + this.#timing.heartbeatMs, () => this.#tick());
   }

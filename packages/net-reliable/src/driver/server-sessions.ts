@@ -281,6 +281,11 @@ class ServerDriver implements ServerSessions {
       },
     };
     this.#wires.set(connection, wire);
+    if (stream.needsNoHeartbeat === true) this.#machine.exempt(connection);
+    if (this.#tickMs > (this.#options.timing ?? DEFAULT_SESSION_TIMING).heartbeatMs) {
+      this.#cancelTick();
+      this.#armTick();
+    }
     stream.start({
       data: (bytes) => (wire.inside === undefined ? this.#received(wire, bytes) : wire.inside.data(bytes)),
       closed: (error) => (wire.inside === undefined ? this.#lost(wire) : wire.inside.closed(error)),

@@ -130,10 +130,11 @@ export class LatencyMeter {
     const tookMs = now - since;
     samples.add(since, now);
     if (tookMs >= this.#peak.tookMs || now - this.#peak.at >= MEMORY_MS) this.#peak = { tookMs, at: now };
-    if (samples === this.#hints) this.#review(now);
+    if (samples === this.#hints) this.review(now);
   }
 
-  #review(now: number): void {
+  /** Warns, or ends the warning. Each hint does this; a voter that writes none calls it. */
+  review(now: number): void {
     const { device, log } = this.#ports;
     const latencyMs = Math.round(slowestMs(this.usual));
     const isSlow = latencyMs >= 2 * this.#timing.heartbeatMs;

@@ -19,7 +19,9 @@ import { CorruptionError, SplitterReadError, SplitterWriteError, TermsExhaustedE
 import { type Hint, type HintNote, readHint, sealHint, type VoterPlace } from "../hint.ts";
 import { slackMsOf, slowestMs } from "../latency.ts";
 import { firstTerm, type QuorumRegion } from "../region.ts";
+import { Rest, REST_LOOK_MS } from "../rest.ts";
 import { type QuorumPorts, driveToOutcome } from "./block-io.ts";
+import { HintNews } from "./hint-news.ts";
 import { ReadMemory } from "./read-memory.ts";
 import { type TermUsage, termUsage } from "../term-usage.ts";
 import { type Leadership, startLeadership } from "./leadership.ts";
@@ -44,6 +46,13 @@ export interface VoterOptions extends RetiredOptions {
   readonly hearsByHints?: boolean;
   /** Where this voter runs, and how it dials others. Without it, voters that miss a living server replace it without asking each other. */
   readonly network?: (VoterPlace & { readonly probe: Probe }) | undefined;
+  /**
+   * Given: this voter writes hints only while somebody may need them. Asked once a second; resolves true if this member has a server,
+   * and others can cause a call of {@link Voter.wake}.
+   */
+  readonly mayRest?: (() => Promise<boolean>) | undefined;
+  /** Connects to a server that may rest; resolves true if that has woken it. Without it, the server is waited for a second longer. */
+  readonly knock?: ((server: Hint) => Promise<boolean>) | undefined;
   /** So much longer, in milliseconds, the server must have been missed; asked at each decision. Default none. */
   readonly holdMs?: (() => number) | undefined;
   /** This member has won a term and is the server until it calls {@link Voter.serving} with false. */
@@ -71,6 +80,10 @@ export interface Voter {
   readonly stallMs: number;
   /** What a request takes, in milliseconds, while the device counts as slow. */
   readonly slowMs?: number | undefined;
+  /** True while it writes no hints. */
+  readonly isResting?: boolean;
+  /** Makes a voter that may rest write hints for a few seconds. */
+  wake?(): void;
   /** A frame came from the server of that term. */
   heard(term: bigint): void;
   /**
@@ -118,7 +131,10 @@ class VoterDriver implements Voter {
   readonly #waits: WaitWarnings;
   readonly #meter: LatencyMeter;
   readonly #probes: Probes | undefined;
+  readonly #rest: Rest;
+  readonly #news: HintNews;
   #cancelTimer: Cancel | undefined;
+  #cancelLook: Cancel | undefined;
   #armedFor: number | undefined;
   /** When this voter found no term to run for, and has heard no server since. */
   #withoutTermsSinceMs: number | undefined;
@@ -145,12 +161,15 @@ class VoterDriver implements Voter {
         onChange: () => this.#post({ type: "probed" }),
         onError: (error) => this.#waits.probeFailed(error),
       });
+    this.#rest = new Rest(ports.clock.now());
     const terms = { first: firstTerm(region), last: TERM_MAX };
     this.#campaign = new Campaign(
-      { rid, votes, timing, terms, hearsByHints, place: network, holdMs, latency: () => this.#meter.current },
+      { rid, votes, timing, terms, hearsByHints, place: network, holdMs, latency: () => this.#meter.current, isResting: () => this.#rest.isResting },
       ports.clock.now(),
     );
+    this.#news = new HintNews(region, this.#meter.device);
     this.#arm();
+    this.#lookLater();
     this.#run(this.#survey());
   }
 
@@ -168,6 +187,15 @@ class VoterDriver implements Voter {
 
   get slowMs(): number | undefined {
     return this.#meter.slowMs;
+  }
+
+  get isResting(): boolean {
+    return this.#rest.isResting;
+  }
+
+  wake(): void {
+    this.#rest.wake(this.#ports.clock.now());
+    if (!this.#isStopped) this.#arm();
   }
 
   heard(term: bigint): void {
@@ -205,6 +233,7 @@ class VoterDriver implements Voter {
     this.#isStopped = true;
     this.#probes?.clear();
     this.#cancelTimer?.();
+    this.#cancelLook?.();
   }
 
   #post(event: CampaignEvent): void {
@@ -217,7 +246,7 @@ class VoterDriver implements Voter {
   #arm(): void {
     const { deadline } = this.#campaign;
     // Deadlines mostly move away (a frame was heard). A tick that comes early does nothing, so the timer may stay.
-    if (this.#armedFor !== undefined && this.#armedFor <= deadline) return;
+    if ((this.#armedFor ?? Number.POSITIVE_INFINITY) <= deadline) return;
     this.#cancelTimer?.();
     this.#armedFor = deadline;
     this.#cancelTimer = this.#ports.clock.at(deadline, () => {
@@ -229,6 +258,7 @@ class VoterDriver implements Voter {
   #perform(effect: CampaignEffect): void {
     switch (effect.type) {
       case "write-hint":
+        this.#rest.writes(effect.hint, this.#ports.clock.now());
         // A device that is slower than the heartbeat gets fewer hints, not a queue of them.
         this.#nextHint = effect.hint;
         if (!this.#isWritingHint) this.#run(this.#writeHints());
@@ -293,6 +323,7 @@ class VoterDriver implements Voter {
       durableMs: Math.floor(usual.durableMs),
       isMember: this.#campaign.isMember,
       isHostOnly: network?.isHostOnly ?? false,
+      mayRest: this.#rest.mayRest(this.#ports.clock.now()),
       host: network?.host ?? "",
       reached: this.#probes?.reached ?? [],
     };
@@ -320,9 +351,37 @@ class VoterDriver implements Voter {
     memory.release();
     this.#post({ type: "hints", hints, random: this.#drawRandom() });
     if (this.#isStopped) return;
-    const { peers, wait } = this.#campaign;
+    const { peers, wait, sleeper } = this.#campaign;
+    if (sleeper !== undefined) this.#run(this.#knock(sleeper));
     if (peers !== undefined) this.#probes?.want(peers);
     if (wait !== undefined) this.#waits.warn(wait);
+  }
+
+  async #knock(server: Hint): Promise<void> {
+    this.#post({ type: "knocked", isReached: (await this.#options.knock?.(server)) ?? false });
+  }
+
+  #lookLater(): void {
+    const { mayRest } = this.#options;
+    if (mayRest === undefined || this.#isStopped) return;
+    const { clock } = this.#ports;
+    this.#cancelLook = clock.at(clock.now() + REST_LOOK_MS, () => this.#run(this.#look(mayRest)));
+  }
+
+  async #look(mayRest: () => Promise<boolean>): Promise<void> {
+    const { clock } = this.#ports;
+    try {
+      const [all, isAllowed] = await Promise.all([this.#news.read(), mayRest()]);
+      this.#rest.look({ news: all.filter(({ rid }) => rid !== this.#options.rid), isAllowed }, clock.now());
+    } catch (error) {
+      this.#rest.look({ news: [], isAllowed: false }, clock.now());
+      if (!(error instanceof DeviceError)) throw error;
+      this.#readFailures.warn({ event: "hints.read-failed", err: error }, "the hints could not be read");
+    } finally {
+      if (!this.#isStopped) this.#arm();
+    }
+    this.#meter.review(clock.now());
+    this.#lookLater();
   }
 
   /** So that a candidate of voters that start together knows its rival's term from an old one, and yields. */

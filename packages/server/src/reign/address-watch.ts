@@ -6,7 +6,7 @@
  * costs one check at most.
  */
 import { type Cancel, type Clock, DeviceError, makeAborter } from "@holdfast/environment";
-import type { Hint } from "@holdfast/quorum";
+import type { Hint, Voter } from "@holdfast/quorum";
 import { type MemberTiming, OwnAddressError } from "@holdfast/volume";
 
 /** The settings and ports of an {@link AddressWatch}. */
@@ -17,6 +17,8 @@ export interface AddressWatchOptions {
   readonly address: string;
   /** Reads the newest hint of each voter, by rid. */
   readonly readHints: () => Promise<ReadonlyMap<bigint, Hint>>;
+  /** While the voter rests, it has seen no report. */
+  readonly devicePace?: Pick<Voter, "isResting"> | undefined;
   /** Resolves if the address leads to this server. */
   readonly checkAddress: (signal: AbortSignal) => Promise<void>;
   /** Ends the reign. */
@@ -54,6 +56,7 @@ export class AddressWatch {
 
   /** A hint counts only if it is newer than the previous reading: hints of dead voters stay on the device. */
   async #hasReport(): Promise<boolean> {
+    if (this.#options.devicePace?.isResting === true) return false;
     const previous = this.#hints;
     try {
       this.#hints = await this.#options.readHints();

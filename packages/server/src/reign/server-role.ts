@@ -73,6 +73,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly isBehindOutage: boolean;
   /** How much a slow device lengthens the waits of this server; not at all unless given. */
   readonly devicePace?: DevicePace | undefined;
+  /** Called when the connection of a member has ended. */
+  readonly onPeerDown?: () => void;
   /** The server's host as the hints name it, if the server listens on that host only. */
   readonly onlyHost?: string | undefined;
   /** Resolves when earlier reigns of this process have no write in flight. */
@@ -161,7 +163,10 @@ export class ServerRole {
           whenBuilt((built) => built.#parts.router.receive(rid, command, kept, respond));
         },
         onPeerUp: (rid) => whenBuilt((built) => built.#parts.membership.connected(rid)),
-        onPeerDown: (rid) => whenBuilt((built) => built.#parts.membership.disconnected(rid)),
+        onPeerDown: (rid) => {
+ options.onPeerDown?.();
+ whenBuilt((built) => built.#parts.membership.disconnected(rid));
+},
         onPeerExpired: (rid) => whenBuilt((built) => built.#forgetExpiredSession(rid)),
       },
       options,

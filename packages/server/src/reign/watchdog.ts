@@ -10,13 +10,13 @@
  * Times are counted in checks, so that a pause of the process is not mistaken for a wait. A slow device lengthens them.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
-import { DeviceStalledError, type Leadership, type Voter } from "@holdfast/quorum";
+import { DeviceStalledError, type Leadership, REST_LOOK_MS, type Voter } from "@holdfast/quorum";
 import { OwnAddressError, type MemberTiming } from "@holdfast/volume";
 import { RETURN_SLACKS } from "../membership/roster.ts";
 import type { DeviceWatch } from "./device-watch.ts";
 
 /** What the voter has measured of the device, as of the moment of asking. */
-export type DevicePace = Pick<Voter, "slackMs" | "stallMs"> & Partial<Pick<Voter, "slowMs">>;
+export type DevicePace = Pick<Voter, "slackMs" | "stallMs"> & Partial<Pick<Voter, "slowMs" | "isResting">>;
 
 /** What a watchdog needs. */
 export interface WatchdogOptions {
@@ -60,8 +60,10 @@ export class Watchdog {
 
   #arm(): void {
     if (this.#isStopped) return;
-    const { clock, timing } = this.#options;
-    this.#cancel = clock.at(clock.now() + timing.watchMs, () => this.#look());
+    const { clock, timing, devicePace, watch } = this.#options;
+    // No voter campaigns without waking this one.
+    const isCalm = devicePace?.isResting === true && watch.waitingTicks === 0 && this.#missingTicks === 0;
+    this.#cancel = clock.at(clock.now() + Math.max(timing.watchMs, isCalm ? REST_LOOK_MS : 0), () => this.#look());
   }
 
   #look(): void {

@@ -14,6 +14,7 @@ import { openFencing } from "../../open-volume.ts";
 import { hostEvidence, isOneHost } from "../../host-evidence.ts";
 import type { LocalSuper } from "../../super-of.ts";
 import { joinWith, leave, type ReachOptions } from "../reach.ts";
+import { watchPorts } from "../../watch-ports.ts";
 
 /** Whose end an operator confirms, and where. */
 export interface Confirmation extends ReachOptions {
@@ -28,7 +29,7 @@ export interface Confirmation extends ReachOptions {
 /** The processes that the volume records as able to write. */
 export async function unconfirmedOn(url: string): Promise<readonly UnconfirmedProcess[]> {
   const device = await openBlockDevice(url, { isReadOnly: true });
-  return await using(device, async () => (await unconfirmedEnds({ device, clock: nodeClock })).processes);
+  return await using(device, async () => (await unconfirmedEnds(watchPorts(device))).processes);
 }
 
 /** True if this host knows that the member's process has exited. */
@@ -48,8 +49,7 @@ export async function confirmOn(confirmation: Confirmation, signal: AbortSignal)
     const exited = await exitedMembers({ device, clock: nodeClock }, processes);
     const hasEnded = (rid: bigint): boolean => confirmation.hasEnded || exited.has(rid);
     return await confirmEnds({
-      device,
-      clock: nodeClock,
+      ...watchPorts(device),
       random: nodeRandom,
       processes,
       choice,

@@ -7,10 +7,10 @@
 import { openBlockDevice } from "@holdfast/block-device";
 import { blockOffset } from "@holdfast/environment";
 import { layoutFor, livingVoters, quorumRegionOf, type SuperBlock } from "@holdfast/member";
-import { nodeClock } from "@holdfast/platform-node";
 import { superOf } from "../../super-of.ts";
 import { print } from "../output.ts";
 import { type ReachOptions, withAccess } from "../reach.ts";
+import { watchPorts } from "../../watch-ports.ts";
 
 /** What is to be changed. */
 export interface TuneCommand {
@@ -42,7 +42,7 @@ async function isDeserted(url: string, superBlock: SuperBlock): Promise<boolean>
   const device = await openBlockDevice(url, { isReadOnly: true });
   try {
     const layout = layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax);
-    const voters = await livingVoters(quorumRegionOf(superBlock, layout), { device, clock: nodeClock });
+    const voters = await livingVoters(quorumRegionOf(superBlock, layout), watchPorts(device));
     return voters.length === 0;
   } finally {
     await device.close();
