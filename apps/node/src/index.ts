@@ -160,6 +160,8 @@ export { volumeOrigin } from "./origins/volume-origin.ts";
 export { createObjectHandler } from "./http/object-handler.ts";
 export type { ObjectHandlerOptions } from "./http/responder.ts";
 export type { Overview } from "./monitoring/overview.ts";
+export type { RecentError } from "@holdfast/member";
+export type { DatabaseStatus, ProcessStatus } from "./monitoring/health.ts";
 export { createStatusHandler } from "./monitoring/status-handler.ts";
 export type { StatusHandlerOptions } from "./monitoring/status-site.ts";
 export type {

@@ -397,7 +397,9 @@ export class Volume implements AsyncDisposable {
   /** The figures of the status page, for the whole cluster; waits until there is a server. See docs/operations/monitoring.md. */
   async overview(options?: Cancellation): Promise<Overview> {
     const signal = signalOf(options);
-    this.#monitor ??= import("./monitoring/monitor.ts").then(({ Monitor }) => new Monitor(this.#joined()));
+    this.#monitor ??= import("./monitoring/monitor.ts").then(
+      ({ Monitor }) => new Monitor(this.#joined(), this.#device.url),
+    );
     return await (await this.#monitor).overview(signal);
   }
 

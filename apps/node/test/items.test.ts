@@ -79,7 +79,7 @@ describe.each([
       rid === undefined ? [] : [{ rid, isVoter: true, isConnected: true }],
     );
     expect(await place.succeed(["status", url])).toMatch(
-      /^volume {4}[0-9a-f]{16} "volume.hf" on .*\nserver /,
+      /^health {4}healthy\n(?:.+\n)+\nvolume {4}[0-9a-f]{16} "volume.hf" on .*\nserver /,
     );
   });
 });

@@ -193,6 +193,7 @@ export {
   layoutFor,
   leaseIsOverMs,
   livingVoters,
+  type RecentError,
   type WatchPorts,
   newerFormatError,
   ownProcess,

@@ -99,6 +99,7 @@ import {
   JournalRequest,
   VolumeState,
 } from "@holdfast/volume";
+import { ErrorMemory } from "./client/error-memory.ts";
 import { Draining } from "./draining/draining.ts";
 import { EndedMembers } from "./draining/ended-members.ts";
 import { WriteGate } from "./draining/write-gate.ts";
@@ -209,6 +210,7 @@ export class MemberParts {
   readonly #termStatus: TermStatusReader;
   readonly #newestSeen: NewestSeen = new NewestSeen();
   readonly #recordedServer: RecordedServer = new RecordedServer();
+  readonly #errors: ErrorMemory;
   readonly #longWaits: LongWaitNotices;
   readonly #unshared: UnsharedDevice;
   readonly #manifest: ManifestFollower;
@@ -268,7 +270,8 @@ export class MemberParts {
       grownFromBytes: blockOffset(layout.blockCount),
     });
     const gate = new WriteGate(this.#writes.device);
-    const options = { ...given, device: gate.device };
+    this.#errors = new ErrorMemory(given.log, given.clock);
+    const options = { ...given, device: gate.device, log: this.#errors.log };
     const { device, clock, log, processes } = options;
     this.#options = options;
     this.#device = given.device;
@@ -637,7 +640,9 @@ export class MemberParts {
     return {
       // The rid decides: servers in two containers may have the same address.
       dial: (address, signal) =>
-        ridAt(address) === this.rid ? listener.connectInMemory(clock, signal, { needsNoHeartbeat: rests }) : remote.dial(address, signal),
+        ridAt(address) === this.rid
+          ? listener.connectInMemory(clock, signal, { needsNoHeartbeat: rests })
+          : remote.dial(address, signal),
       listen: (address, accept) => remote.listen(address, accept),
     };
   }
@@ -841,6 +846,7 @@ export class MemberParts {
         timing,
         compactorLimits,
         operationHost: this.#operations,
+        recentErrors: () => this.#errors.recent,
         name,
         process: ownProcess(processes, device),
         processes,
@@ -868,7 +874,9 @@ export class MemberParts {
     const server = this.#serverAt?.rid;
     if (server === undefined || !this.link.isCountedIn) return false;
     if (sockets === undefined) return true;
-    const addresses = await Promise.all([...new Set([this.rid, server])].map((rid) => sockets.addressOf(rid)));
+    const addresses = await Promise.all(
+      [...new Set([this.rid, server])].map((rid) => sockets.addressOf(rid)),
+    );
     return !addresses.includes(undefined);
   }
 

@@ -188,7 +188,7 @@ export class Member {
   /** Takes streams of changes from other volumes. */
   readonly receiving: Receiving;
   /** The figures behind a status page. */
-  readonly monitoring: Pick<Monitoring, "meter" | "servers" | "activity" | "inventory">;
+  readonly monitoring: Pick<Monitoring, "meter" | "servers" | "activity" | "backedUp" | "inventory">;
   /** The steps of a repair. */
   readonly damage: Pick<
     DamageLink,

@@ -220,8 +220,7 @@ export class Campaign {
 
   #tick(now: number, random: number): readonly CampaignEffect[] {
     const effects: CampaignEffect[] = [];
-    if (now >= this.#hintDue || this.#reaches(now) !== this.#saidReaching)
-      effects.push(this.#writeHint(now));
+    if (now >= this.#hintDue || this.#reaches(now) !== this.#saidReaching) effects.push(this.#writeHint(now));
     if (this.#role === "voter" && !this.#isReading && now >= this.#readDue()) {
       // Voters whose time runs out together spread a little, so that most elections have one candidate.
       if (!this.#isOver())
@@ -235,7 +234,9 @@ export class Campaign {
   }
 
   get #hintDue(): number {
-    return this.#saidReaching && this.#config.isResting?.() === true ? Number.POSITIVE_INFINITY : this.#nextHintAt;
+    return this.#saidReaching && this.#config.isResting?.() === true
+      ? Number.POSITIVE_INFINITY
+      : this.#nextHintAt;
   }
 
   #writeHint(now: number): CampaignEffect {

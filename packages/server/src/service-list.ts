@@ -8,6 +8,7 @@ import { DatasetService } from "./datasets/dataset-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
 import { ItemOwnerService } from "./membership/item-owner-service.ts";
 import { ActivityService } from "./monitoring/activity-service.ts";
+import { BackupService } from "./monitoring/backup-service.ts";
 import { InventoryService } from "./monitoring/inventory-service.ts";
 import { NamedLockService } from "./named-locks/named-lock-service.ts";
 import { ObjectReaderService } from "./objects/reader-service.ts";
@@ -31,6 +32,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   GrowthService,
   AccountService,
   ActivityService,
+  BackupService,
   InventoryService,
   CatalogService,
   DatasetService,

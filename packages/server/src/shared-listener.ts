@@ -52,7 +52,12 @@ export class SharedListener {
    * @throws {@link TransportError} `ERR_HOLDFAST_ADDRESS_IN_USE`, `ERR_HOLDFAST_ADDRESS_INVALID`, `ERR_HOLDFAST_LISTEN`.
    */
   static async open(transport: Transport, address: string): Promise<SharedListener> {
-    const routing: Routing = { server: undefined, checks: new Set(), answer: () => undefined, onArrival: () => {} };
+    const routing: Routing = {
+      server: undefined,
+      checks: new Set(),
+      answer: () => undefined,
+      onArrival: () => {},
+    };
     const listener = await transport.listen(address, (stream) => {
       for (const check of routing.checks) check.resolve();
       routeFromOutside(routing, stream);

@@ -67,7 +67,7 @@ export async function statusOf(sources: StatusSources): Promise<StatusReply> {
  */
 export async function volumeStatusOf(
   { trees, view }: { readonly trees: VolumeTrees; readonly view: ManifestView },
-  { manifestVersion, votes, formatVersion, release }: VolumeState,
+  { manifestVersion, votes, formatVersion, release, lastBackupMs = 0 }: VolumeState,
   {
     term,
     terms,
@@ -107,5 +107,6 @@ export async function volumeStatusOf(
     votes,
     formatVersion,
     release,
+    ...(lastBackupMs === 0 ? {} : { lastBackupMs }),
   };
 }

@@ -20,7 +20,10 @@ const QUEUE_HIGH_BYTES = MIB;
 export type PairOptions = Pick<ByteStream, "needsNoHeartbeat">;
 
 /** Returns the two ends of a new connection. */
-export function streamPair(clock: Pick<Clock, "yield">, options: PairOptions = {}): readonly [ByteStream, ByteStream] {
+export function streamPair(
+  clock: Pick<Clock, "yield">,
+  options: PairOptions = {},
+): readonly [ByteStream, ByteStream] {
   const near = new PairedStream(clock, options);
   return [near, near.other];
 }

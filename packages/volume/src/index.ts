@@ -22,6 +22,7 @@ export * from "./geometry.ts";
 export * from "./growth-messages.ts";
 export * from "./layout.ts";
 export * from "./living-voters.ts";
+export * from "./recent-error.ts";
 export * from "./loans.ts";
 export * from "./node-store.ts";
 export * from "./recorded-writers.ts";

@@ -25,6 +25,7 @@ import {
   uint64,
 } from "@holdfast/wire-format";
 import { DamageStatus } from "./damage-messages.ts";
+import { RECENT_ERRORS_MAX, RecentError } from "./recent-error.ts";
 import { WATCHED_DATASETS_MAX } from "@holdfast/item-store";
 
 /** Numbers of the requests; a number is never given twice. Named locks have 23 to 27 (`NAMED_LOCK_COMMANDS`), objects 40 to 59. */
@@ -58,6 +59,7 @@ export const Command = {
   reportActivity: 135,
   lastActivity: 136,
   inventory: 137,
+  backedUp: 233,
   grow: 142,
   measureDevice: 143,
   grown: 144,
@@ -469,6 +471,10 @@ export interface StatusReply {
   readonly longWait?: LongWait | undefined;
   /** What a request of the server to the device takes, in milliseconds; absent unless the device is slow. */
   readonly slowDeviceMs?: number | undefined;
+  /** When the last backup was completed, in milliseconds since 1970; absent if none is recorded. */
+  readonly lastBackupMs?: number | undefined;
+  /** Of the server's process, newest first; absent if there are none. */
+  readonly recentErrors?: readonly RecentError[] | undefined;
   /** The damaged segments that members have met; absent if there are none. */
   readonly damage?: DamageStatus | undefined;
   readonly term: bigint;
@@ -544,6 +550,8 @@ export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   isFull: optional(bool),
   longWait: optional(LongWait),
   slowDeviceMs: optional(uint53),
+  lastBackupMs: optional(uint53),
+  recentErrors: optional(array(RecentError, RECENT_ERRORS_MAX)),
   commits: uint,
   served: array(ServedRangeStatus, SERVED_RANGES_MAX),
   formatVersion: uint,

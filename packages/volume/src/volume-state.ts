@@ -20,6 +20,7 @@ import {
   text,
   u16,
   u32,
+  u53,
   u64,
 } from "@holdfast/wire-format";
 import {
@@ -73,6 +74,8 @@ export const ORPHANS_MAX = 64;
 export interface VolumeState extends SecondVolumeState {
   /** All tokens of named locks so far belong to this epoch or an earlier one (token-epochs.ts). Absent before format 3. */
   readonly tokenEpoch?: bigint;
+  /** When the last backup was completed, in milliseconds since 1970; 0: never. Absent before format 3. */
+  readonly lastBackupMs?: number;
 }
 
 /** The fields that the state has since format 2. */
@@ -170,6 +173,7 @@ const second: StructCodec<SecondVolumeState> = struct("VolumeState", SECOND_LAYO
 const newest: StructCodec<Required<VolumeState>> = struct("VolumeState", {
   ...SECOND_LAYOUT,
   tokenEpoch: u64,
+  lastBackupMs: u53,
 });
 
 /** Layout of the state. Writes each state in the layout of its format version, and reads older and later ones. */
@@ -178,7 +182,7 @@ export const VolumeState: StructCodec<VolumeState> = { ...newest, encode: encode
 function encodeState(state: VolumeState): Uint8Array {
   if (state.formatVersion === FIRST_FORMAT_VERSION) return FirstVolumeState.encode(state);
   if (state.formatVersion === SECOND_FORMAT_VERSION) return second.encode(state);
-  return newest.encode({ tokenEpoch: 0n, ...state });
+  return newest.encode({ tokenEpoch: 0n, lastBackupMs: 0, ...state });
 }
 
 function decodeState(payload: Uint8Array): VolumeState {
@@ -224,6 +228,7 @@ export const EMPTY_STATE: VolumeState = {
   hasItemCatalog: false,
   addedBlocks: 0n,
   tokenEpoch: 0n,
+  lastBackupMs: 0,
 };
 
 const CUT_OFFSET = FirstVolumeState.sizeBytes + u32.sizeBytes + text(RELEASE_BYTES_MAX).sizeBytes;

@@ -33,6 +33,7 @@ const FULL: VolumeState = {
   nextMember: 0xffff_ffff,
   nextJob: LARGEST,
   tokenEpoch: LARGEST,
+  lastBackupMs: Number.MAX_SAFE_INTEGER,
   free: { freeBlocks: Number.MAX_SAFE_INTEGER, extentCount: Number.MAX_SAFE_INTEGER, cursor: LARGEST },
   quarantine: { blocks: Number.MAX_SAFE_INTEGER, extentCount: Number.MAX_SAFE_INTEGER },
   retained: { blocks: Number.MAX_SAFE_INTEGER, extentCount: Number.MAX_SAFE_INTEGER },
@@ -53,7 +54,7 @@ test("the fullest state there can be fits a commit record", () => {
   const bytes = VolumeState.encode(FULL);
 
   expect(bytes.length).toBe(VolumeState.sizeBytes);
-  expect(VolumeState.sizeBytes).toBe(3091);
+  expect(VolumeState.sizeBytes).toBe(3099);
   expect(VolumeState.sizeBytes).toBeLessThanOrEqual(RECORD_PAYLOAD_BYTES_MAX);
   expect(VolumeState.decode(bytes)).toEqual(FULL);
 });

@@ -133,7 +133,7 @@ describe("platform-node", () => {
     platformNode,
     calls,
     `
-    NodeMemberSockets guardWordOf openFilesOf parseProcessStat
+    NodeMemberSockets guardWordOf openFilesOf parseProcessStat wakeMembers
   `,
   );
 });

@@ -14,7 +14,7 @@ export interface CommonOptions {
 }
 
 /** Describes the volume in the help. */
-export const URL_TEXT = "path of a file or block device, or nbd://HOST/EXPORT";
+export const URL_TEXT = "folder of a database, path of a file or block device, or nbd://HOST/EXPORT";
 
 /** Describes `--copy` in the help. */
 export const COPY_TEXT = "this disk or export is a copy of a volume that is in use";

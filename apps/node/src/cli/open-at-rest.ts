@@ -23,8 +23,7 @@ export async function openAtRest(
   const device = await openBlockDevice(url, { isReadOnly: true });
   let volume: VolumeAtRest | undefined;
   try {
-    if (device.identity === identity)
-      volume = await find(superBlock, watchPorts(device), tell);
+    if (device.identity === identity) volume = await find(superBlock, watchPorts(device), tell);
   } finally {
     if (volume === undefined) await device.close();
   }

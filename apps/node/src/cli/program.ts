@@ -24,6 +24,7 @@ import { addStatusCommand } from "./commands/status-options.ts";
 import { common, type CommonOptions, fenceScopeOption, reachOf, URL_TEXT } from "./common-options.ts";
 import { addConnectOption, withConnect } from "./connect-option.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
+import { acceptFolders } from "./folder-argument.ts";
 import { atSnapshot, type ItemOptions, onItems, target } from "./item-flags.ts";
 import { refuseMistakes } from "./mistakes.ts";
 import { printError } from "./output.ts";
@@ -116,6 +117,7 @@ function makeProgram(isJson: boolean, exit: (code: number) => void): Command {
   addRunCommand(program, exit);
   addSetupCommands(program);
   refuseMistakes(program);
+  acceptFolders(program);
   return program;
 }
 

@@ -1,4 +1,6 @@
 /* Makes the overviews of one member. It has no timer of its own: a cluster that nobody looks at is not asked. */
+import { resolve, sep } from "node:path";
+import { devicePath } from "@holdfast/block-device";
 import {
   BLOCK_BYTES,
   CancelledError,
@@ -45,6 +47,7 @@ export class Monitor {
     () => OVERVIEW_REST_MS,
   );
   readonly #member: Member;
+  readonly #location: string | undefined;
   readonly #rates = new RateHistory();
   readonly #recount = reused(
     () => this.#count(),
@@ -53,8 +56,11 @@ export class Monitor {
   #counted: { readonly holdings?: Holdings; readonly warning?: string } = {};
   #elections: readonly Election[] = [];
 
-  constructor(member: Member) {
+  /** @param url - Of the member's device. The page asks for no credentials, so it shows only the end of a path. */
+  constructor(member: Member, url: string) {
     this.#member = member;
+    const path = devicePath(url);
+    this.#location = path === undefined ? undefined : resolve(path).split(sep).slice(-2).join(sep);
   }
 
   /** Waits until there is a server. */
@@ -85,6 +91,9 @@ export class Monitor {
       timeMs,
       fsid: hexId(member.fsid),
       label: member.label,
+      location: this.#location,
+      lastBackupMs: status.lastBackupMs,
+      recentErrors: status.recentErrors ?? [],
       warnings: warningsOf(status, locks).concat(warning),
       ...(status.damage && { damage: { segmentsCount, objectsCount, lostItemsCount } }),
       server: {

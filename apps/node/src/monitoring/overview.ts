@@ -1,6 +1,6 @@
 /* A cluster at one look. It is plain JSON: identities are 16 hexadecimal digits, and times are milliseconds since 1970. */
 import type { CallKind, Tally } from "@holdfast/item-store";
-import type { Inventory } from "@holdfast/member";
+import type { Inventory, RecentError } from "@holdfast/member";
 import type { CacheStatus } from "@holdfast/object-store";
 
 /** What the status page, the metrics and `holdfast status --watch` show. */
@@ -8,6 +8,12 @@ export interface Overview {
   readonly timeMs: number;
   readonly fsid: string;
   readonly label: string;
+  /** The last two parts of the volume's path, such as "data/volume.hf"; absent for a device behind a network. */
+  readonly location?: string | undefined;
+  /** When the last backup was completed; absent if none is recorded. */
+  readonly lastBackupMs?: number | undefined;
+  /** Of the server's process, newest first. */
+  readonly recentErrors?: readonly RecentError[];
   /** What needs an operator, in sentences. */
   readonly warnings: readonly string[];
   /** The damaged segments and objects that members have met, and the items that are lost at most. Absent if there are none. */

@@ -5,28 +5,45 @@ import { fullnessWarnings } from "./fullness.ts";
 
 /** The warnings of one look. */
 export function warningsOf(status: StatusReply, { cycles, recoveryMs }: LockList): readonly string[] {
+  return [
+    ...problemsOf(status),
+    ...(recoveryMs > 0
+      ? ["The new server grants no named lock until the earlier holders have reported."]
+      : []),
+    ...cycles.map(({ steps }) => `Possible deadlock: ${describeCycle(steps)}.`),
+  ];
+}
+
+/** The warnings that a status alone shows. Members and terms are no problem while nobody has the volume open. */
+export function problemsOf(status: StatusReply, url?: string): readonly string[] {
+  const isServed = status.server !== 0n;
   const { members, votes, freeBlocks, reservedBlocks, totalBlocks, termsUsed, termsMax } = status;
   const missing = members.filter(({ isConnected }) => !isConnected).length;
   const voters = members.filter(({ isVoter, isConnected }) => isVoter && isConnected).length;
   const isQuarantineLarge =
     status.quarantinedBlocks > 0n && 9n * status.quarantinedBlocks >= freeBlocks - reservedBlocks;
   const rules: readonly (readonly [applies: boolean, text: string])[] = [
-    [missing > 0, `${missing === 1 ? "1 member is" : `${missing} members are`} not connected.`],
-    [voters < votes, "Too few voters are connected to elect the next server: start more members."],
+    [isServed && missing > 0, `${missing === 1 ? "1 member is" : `${missing} members are`} not connected.`],
     [
-      10n * (freeBlocks - reservedBlocks) < totalBlocks,
+      isServed && voters < votes,
+      "Too few voters are connected to elect the next server: start more members.",
+    ],
+    [
+      // The volume of a folder keeps a quarter free by growing, and most of that may be reserved while it is small.
+      10n * (freeBlocks - reservedBlocks) < totalBlocks && 4n * freeBlocks < totalBlocks,
       "Less than a tenth of the volume is left for new data.",
     ],
     [status.isQuarantineAlarming || isQuarantineLarge, 'Much space is in quarantine: see "holdfast fence".'],
-    [100 * termsUsed >= 95 * termsMax, "The terms are nearly used up: fence the servers that died."],
+    [
+      isServed && 100 * termsUsed >= 95 * termsMax,
+      "The terms are nearly used up: fence the servers that died.",
+    ],
     [status.longWait !== undefined, 'Locks wait for the lease of a silent member: see "holdfast status".'],
     [status.slowDeviceMs !== undefined, "The device is slow: calls take longer, and so does a fail-over."],
-    [recoveryMs > 0, "The new server grants no named lock until the earlier holders have reported."],
   ];
   return [
     ...new Set(status.damage?.summaries),
-    ...fullnessWarnings(status),
+    ...fullnessWarnings(status, url),
     ...rules.filter(([applies]) => applies).map(([, text]) => text),
-    ...cycles.map(({ steps }) => `Possible deadlock: ${describeCycle(steps)}.`),
   ];
 }

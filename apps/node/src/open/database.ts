@@ -1,6 +1,7 @@
 /* The handle that `open` gives: the dataset "main", and the calls on the whole location. */
 import { EventEmitter } from "node:events";
 import { checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment";
+import { type DatabaseStatus, healthOf } from "../monitoring/health.ts";
 import type { QueueOptions } from "../queue/options.ts";
 import { openQueue, type Queue } from "../queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
@@ -13,6 +14,7 @@ import {
   type LeadOptions,
   type TakeLockOptions,
 } from "./locks.ts";
+import { MEMORY } from "./location.ts";
 import { type Objects, type ObjectsOptions, openObjects } from "./objects.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
 import { ITEMS_OPTIONS, type ItemsOptions, onlySignal } from "./options.ts";
@@ -91,6 +93,17 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
    */
   backup(path: string | URL, options?: SaveOptions): Promise<SavedBackup> {
     return saveBackup(this.#scope, path, options);
+  }
+
+  /** Health, size, processes, last backup and recent errors, as `holdfast status` shows them. */
+  async status(options?: SignalOptions): Promise<DatabaseStatus> {
+    const signal = onlySignal(options);
+    const { lasting, found } = this.#scope.shared;
+    const status = await this.#scope.call(() =>
+      lasting.repeat((volume) => volume.status({ signal }), signal),
+    );
+    const health = healthOf(status, found.url);
+    return found.free === undefined ? health : { ...health, location: MEMORY };
   }
 
   /** Waits for a named lock. It excludes all other callers, also those of this process. */

@@ -11,10 +11,8 @@ import { dirname, join } from "node:path";
 import { sleep, VOLUME_MODE } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { makeVolume } from "../make-volume.ts";
+import { VOLUME_NAME } from "../volume-in-folder.ts";
 import { hasCode, LocationError } from "./errors.ts";
-
-/** The name of the volume in its folder. */
-export const VOLUME_NAME = "volume.hf";
 
 const DRAFT_PREFIX = ".holdfast-draft-";
 

@@ -6,8 +6,9 @@ import { fileURLToPath } from "node:url";
 import { checkOperatingSystem, devicePath, removeMemoryDevice } from "@holdfast/block-device";
 import { HoldfastError, wrongType } from "@holdfast/environment";
 import { makeVolume } from "../make-volume.ts";
+import { VOLUME_NAME } from "../volume-in-folder.ts";
 import { LocationError } from "./errors.ts";
-import { type Creation, prepareFolder, statOf, VOLUME_NAME } from "./folder.ts";
+import { type Creation, prepareFolder, statOf } from "./folder.ts";
 
 /** The location of a database that is private to its handle. */
 export const MEMORY = ":memory:";

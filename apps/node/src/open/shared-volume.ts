@@ -59,7 +59,11 @@ export class SharedVolume {
     this.lasting = new LastingVolume({
       open: (opening) => {
         this.#file.check();
-        return openResting(found.url, { ...member, ...opening, keepsAlive: false }, { isPrivate: found.free !== undefined });
+        return openResting(
+          found.url,
+          { ...member, ...opening, keepsAlive: false },
+          { isPrivate: found.free !== undefined },
+        );
       },
       rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },
       patienceMs: PATIENCE_MS,

@@ -13,6 +13,7 @@ import { devicePath, isNbdUrl } from "@holdfast/block-device";
 import { hasSecrets, withoutSecrets } from "@holdfast/environment";
 import { isDatasetName } from "@holdfast/item-store";
 import { checkStoreName } from "@holdfast/object-store";
+import { volumeInFolder } from "../volume-in-folder.ts";
 import { UsageError } from "../cli/exit-codes.ts";
 
 /** A side on the host where it is opened. */
@@ -91,7 +92,11 @@ export function parseLocalSide(text: string): LocalSide {
   refuseSecrets(text);
   const local = /^(zfs|btrfs):(.*)$/s.exec(text);
   if (local === null)
-    return parseVolumeSide(text, (path) => existsSync(path) && !statSync(path).isDirectory());
+    return parseVolumeSide(
+      text,
+      (path) => existsSync(path) && !statSync(path).isDirectory(),
+      volumeOfDatabase,
+    );
   const [, type, root = ""] = local;
   if (root === "") throw new UsageError(`"${text}" names nothing: write it like ${EXAMPLES}`);
   if (type === "btrfs" && !root.startsWith("/"))
@@ -149,9 +154,20 @@ function parseRemoteSide(text: string): LocalSide {
   return { ...side, url: side.url.startsWith("~/") ? side.url.slice(2) : resolve("/", side.url) };
 }
 
+/** A folder without a volume may be a file system that lacks its "zfs:" or "btrfs:". */
+function volumeOfDatabase(url: string): string {
+  const path = volumeInFolder(url);
+  return path !== undefined && existsSync(path) ? path : url;
+}
+
 /** A bare "tank/home" more likely lacks its "zfs:" than it names a new volume: a plain path must have an extension, or exist. */
-function parseVolumeSide(text: string, exists: (path: string) => boolean): VolumeSide {
-  const [, url = text, root = ""] = /^(.*)#([^#]*)$/s.exec(text) ?? [];
+function parseVolumeSide(
+  text: string,
+  exists: (path: string) => boolean,
+  volumeOf = (url: string): string => url,
+): VolumeSide {
+  const [, named = text, root = ""] = /^(.*)#([^#]*)$/s.exec(text) ?? [];
+  const url = volumeOf(named);
   const path = devicePath(url);
   const isVolume =
     path === undefined ? isNbdUrl(url) : path !== url || /^\/dev\/|[^/]\.\w+$/.test(path) || exists(path);

@@ -37,6 +37,8 @@ export interface BackupSource {
   readonly log: Logger;
   readonly moment: Pick<VolumeMoment, "take" | "release">;
   readonly tokenEpoch: (signal: AbortSignal | undefined) => Promise<bigint>;
+  /** Called after the last frame of a backup that has left nothing out. */
+  readonly onWhole?: (signal: AbortSignal | undefined) => Promise<void>;
   /** The size of the volume, and the part of it that a restored one does not need. */
   readonly measure: (
     signal: AbortSignal | undefined,
@@ -55,7 +57,12 @@ export function writeBackup(
     return { sizeBytes, unusedBytes: Number(availableBlocks) * blockBytes };
   };
   const tokenEpoch: BackupSource["tokenEpoch"] = (signal) => member.receiving.tokenEpoch(signal);
-  return writeMoment({ member, log, moment: new VolumeMoment(parts), tokenEpoch, measure }, options);
+  // The backup is whole, whatever becomes of its record.
+  const onWhole: BackupSource["onWhole"] = (signal) =>
+    member.monitoring.backedUp(signal).catch((error: unknown) => {
+      log.warn({ event: "backup.not-recorded", err: error }, "the status does not show this backup");
+    });
+  return writeMoment({ member, log, moment: new VolumeMoment(parts), tokenEpoch, measure, onWhole }, options);
 }
 
 /** Takes the moment of a source, writes it, and gives it up. */
@@ -63,12 +70,24 @@ export async function* writeMoment(
   parts: BackupSource,
   options: BackupOptions | AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array, void, void> {
-  const { onBegin, onProgress, onDamage, signal } = optionsOf<BackupOptions>(options, {
+  const {
+    onBegin,
+    onProgress,
+    onDamage: tellDamage,
+    signal,
+  } = optionsOf<BackupOptions>(options, {
     onBegin: checkFunction,
     onProgress: checkFunction,
     onDamage: checkFunction,
     signal: checkSignal,
   });
+  const skipped = { count: 0 };
+  const onDamage: BackupOptions["onDamage"] =
+    tellDamage &&
+    ((damage) => {
+      skipped.count += 1;
+      tellDamage(damage);
+    });
   const { moment } = parts;
   const taking = moment.take(signal);
   try {
@@ -84,6 +103,7 @@ export async function* writeMoment(
       onProgress?.({ doneBytes, totalBytes: Math.max(totalBytes, doneBytes) });
       yield copyBytes(piece);
     }
+    if (skipped.count === 0) await parts.onWhole?.(signal);
   } catch (cause) {
     if (!(cause instanceof HoldfastError) || ![...GONE, "ERR_HOLDFAST_OBJECT_GONE"].includes(cause.code))
       throw cause;

@@ -164,7 +164,8 @@ export class Lease {
     this.#cancelTimer();
     this.#cancelTimer = clock.at(clock.now() + this.#lengthMs / RENEWALS_PER_LEASE, () => {
       // Only renewals show that a stretch can end.
-      const isUnused = this.time() - this.#usedMs > (this.#isShort ? leaseMs : UNUSED_MS_MAX) && this.#stretchMs === 0;
+      const isUnused =
+        this.time() - this.#usedMs > (this.#isShort ? leaseMs : UNUSED_MS_MAX) && this.#stretchMs === 0;
       this.#isSuspended = (this.#isShort || rests) && isUnused && this.#waiters.size === 0;
       if (!this.#isSuspended) this.#renew();
     });

@@ -55,6 +55,11 @@ export class Monitoring {
     );
   }
 
+  /** Has the volume record that a backup was completed just now. */
+  async backedUp(signal?: AbortSignal): Promise<void> {
+    await this.#parts.link.request(Command.backedUp, EMPTY_BODY, signal);
+  }
+
   /** Notes the server of a term. */
   meet(server: Omit<MetServer, "metMs">): void {
     if (this.#servers[0]?.term === server.term) return;

@@ -23,19 +23,20 @@ describe("at rest", () => {
   });
 
   test("members together write nothing, renew no lease, and read current values afterwards", async () => {
-    const place = await RestingWorld.of(3);
-    const { world, members } = place;
-    const [first, second] = await world.finish(Promise.all(members.map(({ member }) => member.dataset())));
-    await world.finish(first!.put("key", "old"));
-    await world.finish(second!.get("key"));
+    const place = await RestingWorld.of(1);
+    const { world } = place;
+    const first = await world.finish((await place.open()).member.dataset());
+    const second = await world.finish((await place.open()).member.dataset());
+    await world.finish(first.put("key", "old"));
+    await world.finish(second.get("key"));
     await world.clock.advance(60_000);
 
     const done = await place.doneIn(20_000);
-    await world.finish(first!.put("key", "new"));
+    await world.finish(first.put("key", "new"));
 
     expect(done.writes).toBe(0);
     expect(done.reads).toBeLessThan(6 * 20);
-    expect(textOf(await world.finish(second!.get("key")))).toBe("new");
+    expect(textOf(await world.finish(second.get("key")))).toBe("new");
     expect(place.electionsCount).toBe(1);
   });
 
@@ -86,9 +87,12 @@ describe("a server that rests stays", () => {
     expect((await place.doneIn(5000)).writes).toBe(0);
   });
 
-  test.each([0, 250, 500, 750])("when a voter comes that cannot reach it, %i ms into a second", async (ms) => {
-    expect(await electionsOfStranger(RestingWorld, ms)).toBe(0);
-  });
+  test.each([0, 250, 500, 750])(
+    "when a voter comes that cannot reach it, %i ms into a second",
+    async (ms) => {
+      expect(await electionsOfStranger(RestingWorld, ms)).toBe(0);
+    },
+  );
 
   test("but not if that voter takes rest for death", async () => {
     const mutant = await importMutant<{ RestingWorld: typeof RestingWorld }>(

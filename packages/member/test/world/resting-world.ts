@@ -25,7 +25,10 @@ export class RestingWorld {
   }
 
   /** So many members, at rest. The first one serves. */
-  static async of(count: number, options: (index: number) => TestOptions = () => ({})): Promise<RestingWorld> {
+  static async of(
+    count: number,
+    options: (index: number) => TestOptions = () => ({}),
+  ): Promise<RestingWorld> {
     const place = new RestingWorld(await MemberWorld.format({ sizeBytes: 16 * MIB }));
     while (place.members.length < count) await place.open(options(place.members.length));
     await place.world.clock.advance(CALM_MS);
@@ -74,9 +77,14 @@ export class RestingWorld {
   async livingRids(): Promise<ReadonlySet<bigint>> {
     const { device, clock, network } = this.world;
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH);
-    const region = quorumRegionOf(superBlock, layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax));
+    const region = quorumRegionOf(
+      superBlock,
+      layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax),
+    );
     const wakeVoters = async (): Promise<void> => {
-      await Promise.allSettled([...this.folder].map(async (rid) => (await network.dial(socketOf(rid))).destroy()));
+      await Promise.allSettled(
+        [...this.folder].map(async (rid) => (await network.dial(socketOf(rid))).destroy()),
+      );
     };
     const voters = await this.world.finish(livingVoters(region, { device, clock, wakeVoters }));
     return new Set(voters.map(({ rid }) => rid));

@@ -164,7 +164,17 @@ class VoterDriver implements Voter {
     this.#rest = new Rest(ports.clock.now());
     const terms = { first: firstTerm(region), last: TERM_MAX };
     this.#campaign = new Campaign(
-      { rid, votes, timing, terms, hearsByHints, place: network, holdMs, latency: () => this.#meter.current, isResting: () => this.#rest.isResting },
+      {
+        rid,
+        votes,
+        timing,
+        terms,
+        hearsByHints,
+        place: network,
+        holdMs,
+        latency: () => this.#meter.current,
+        isResting: () => this.#rest.isResting,
+      },
       ports.clock.now(),
     );
     this.#news = new HintNews(region, this.#meter.device);

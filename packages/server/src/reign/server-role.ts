@@ -27,6 +27,7 @@ import {
   newerFormatError,
   truncationOf,
   readNewestHints,
+  type RecentError,
   ServerLeaves,
   StatusReply,
   sessionIdentityOf,
@@ -73,6 +74,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly isBehindOutage: boolean;
   /** How much a slow device lengthens the waits of this server; not at all unless given. */
   readonly devicePace?: DevicePace | undefined;
+  /** The latest warnings and errors of this process, for the status. */
+  readonly recentErrors?: () => readonly RecentError[];
   /** Called when the connection of a member has ended. */
   readonly onPeerDown?: () => void;
   /** The server's host as the hints name it, if the server listens on that host only. */
@@ -164,9 +167,9 @@ export class ServerRole {
         },
         onPeerUp: (rid) => whenBuilt((built) => built.#parts.membership.connected(rid)),
         onPeerDown: (rid) => {
- options.onPeerDown?.();
- whenBuilt((built) => built.#parts.membership.disconnected(rid));
-},
+          options.onPeerDown?.();
+          whenBuilt((built) => built.#parts.membership.disconnected(rid));
+        },
         onPeerExpired: (rid) => whenBuilt((built) => built.#forgetExpiredSession(rid)),
       },
       options,
@@ -324,7 +327,13 @@ export class ServerRole {
     });
     const longWait = await this.#parts.membership.longWaits.current();
     await this.#leadership.check();
-    return StatusReply.encode({ ...status, longWait, slowDeviceMs: this.#options.devicePace?.slowMs });
+    const errors = this.#options.recentErrors?.() ?? [];
+    return StatusReply.encode({
+      ...status,
+      longWait,
+      slowDeviceMs: this.#options.devicePace?.slowMs,
+      recentErrors: errors.length === 0 ? undefined : errors,
+    });
   }
 
   #end(error: unknown): void {

@@ -63,7 +63,9 @@ export class Watchdog {
     const { clock, timing, devicePace, watch } = this.#options;
     // No voter campaigns without waking this one.
     const isCalm = devicePace?.isResting === true && watch.waitingTicks === 0 && this.#missingTicks === 0;
-    this.#cancel = clock.at(clock.now() + Math.max(timing.watchMs, isCalm ? REST_LOOK_MS : 0), () => this.#look());
+    this.#cancel = clock.at(clock.now() + Math.max(timing.watchMs, isCalm ? REST_LOOK_MS : 0), () =>
+      this.#look(),
+    );
   }
 
   #look(): void {

@@ -10,7 +10,11 @@ interface StatusFlags extends CommonOptions {
 
 /** Declares the command. */
 export function addStatusCommand(program: Command): void {
-  common(program.command("status").description("show the volume, its server and its members"))
+  common(
+    program
+      .command("status")
+      .description("show health, size, processes, last backup and recent errors, then details"),
+  )
     .option("--space", "also what each dataset and snapshot holds, as df shows it")
     .addOption(
       new Option("--watch", "keep showing it, with rates, latencies and locks, until Ctrl-C").conflicts(

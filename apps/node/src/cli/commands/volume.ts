@@ -7,7 +7,9 @@ import { defaultName } from "../../open-volume.ts";
 import { copyOnWriteOf } from "../../copy-on-write.ts";
 import { makeVolume } from "../../make-volume.ts";
 import { fullnessWarnings } from "../../monitoring/fullness.ts";
+import { healthOf } from "../../monitoring/health.ts";
 import { withEnding } from "../ending.ts";
+import { healthLines } from "../health-text.ts";
 import { hex, print, printWarning } from "../output.ts";
 import { startProgress } from "../progress.ts";
 import { type ReachOptions, withReadAccess } from "../reach.ts";
@@ -79,8 +81,13 @@ export async function runStatus(
     const server = status.members.find(({ rid }) => rid === status.server);
     const space = showsSpace ? await access.call(measureSpace, { isExact: false }) : undefined;
     const warnings = warningsOf(status, url);
-    const state = { ...numbers(status), warnings };
+    // This command is none of the user's processes.
+    const whole = healthOf(status, url);
+    const health = { ...whole, processes: whole.processes.filter((process) => !isOwn(process)) };
+    const state = { ...numbers(status), ...health, warnings };
     await print(reach.isJson, { url, fsid, label, ...state, space, via: access.via }, [
+      ...healthLines(health, Date.now()),
+      "",
       `volume    ${hex(fsid)}${label === "" ? "" : ` "${label}"`} on ${url}, format ${status.formatVersion}`,
       `server    ${serverText(status, server)}`,
       `terms     ${termsText(status)}`,

@@ -1,5 +1,6 @@
-/* Members, elections and locks. */
+/* The summary, errors, members, elections and locks. */
 import { formatSize } from "../../cli/size.ts";
+import { timeText } from "../../cli/text-table.ts";
 import { formatDuration } from "../../replication/duration.ts";
 import { counted, formatLatency, formatRate } from "../figures.ts";
 import type { Claimant, MemberRates, Overview } from "../overview.ts";
@@ -13,22 +14,46 @@ const MEMBERS_SHOWN_MAX = 100;
 const CLAIMANTS_SHOWN_MAX = 4;
 
 /** The figures at the top. */
-export function summary({ server, members, space, locks }: Overview): Markup {
+export function summary({
+  warnings,
+  server,
+  members,
+  space,
+  lastBackupMs,
+  recentErrors = [],
+  timeMs,
+}: Overview): Markup {
   const connected = members.filter(({ state }) => state === "connected" || state === "slow").length;
+  const [newest] = recentErrors;
   const tiles: readonly (readonly [string, string, string])[] = [
-    ["Server", server.name, `term ${server.term}, for ${formatDuration(server.servedMs)}`],
-    ["Members", `${connected} of ${members.length}`, "connected"],
-    ["Free space", formatSize(space.freeBytes), `of ${formatSize(space.totalBytes)}`],
+    ["Health", warnings.length === 0 ? "Healthy" : "Not healthy", counted(warnings.length, "problem")],
+    ["Size", formatSize(space.totalBytes - space.freeBytes), `used of ${formatSize(space.totalBytes)}`],
+    ["Processes", `${connected} of ${members.length}`, `connected; ${server.name} serves`],
+    lastBackupMs === undefined
+      ? ["Last backup", "None", "recorded"]
+      : ["Last backup", ago(lastBackupMs, timeMs), timeText(lastBackupMs)],
     [
-      "Waiting for locks",
-      `${locks.waitersCount}`,
-      locks.waitersCount === 0 ? "nobody waits" : `longest ${formatDuration(locks.longestWaitMs)}`,
+      "Recent errors",
+      `${recentErrors.reduce((sum, { count }) => sum + count, 0)}`,
+      newest === undefined ? "on this server" : `the last ${ago(newest.timeMs, timeMs)}`,
     ],
   ];
   return markup`<dl class="summary">${tiles.map(
     ([title, figure, note]) =>
-      markup`<div><dt>${title}</dt><dd><b class="large"><bdi>${figure}</bdi></b> <small>${note}</small></dd></div>`,
+      markup`<div><dt>${title}</dt><dd><b class="large"><bdi>${figure}</bdi></b> <small><bdi>${note}</bdi></small></dd></div>`,
   )}</dl>`;
+}
+
+/** What the server has logged as warnings and errors. */
+export function errorsSection({ recentErrors = [], timeMs: nowMs }: Overview): Markup | undefined {
+  if (recentErrors.length === 0) return undefined;
+  const rows = recentErrors.map(
+    ({ timeMs, event, message, count }) => markup`<li class="pair">
+      <span>${message} <small><code>${event}</code>${count > 1 && `, ${count} times`}</small></span>
+      <span>${ago(timeMs, nowMs)}</span>
+    </li>`,
+  );
+  return list(rows, { of: "errors" });
 }
 
 /** Each member, with its share of the cluster's work. */
@@ -74,7 +99,8 @@ export function electionsSection({ elections, server, timeMs }: Overview): Marku
 }
 
 /** Each lock with its queue. */
-export function locksSection({ locks }: Overview): Markup {
+export function locksSection({ locks }: Overview): Markup | undefined {
+  if (locks.listed.length === 0) return undefined;
   const rows = locks.listed.map(
     ({ name, holders, waiters }) => markup`<li>
       <h3><bdi>${name}</bdi></h3>
@@ -95,4 +121,9 @@ function queue(claimants: readonly Claimant[], verb: "holds" | "waits"): Markup 
         markup`<li class="${style}"><b><bdi>${member}</bdi></b> ${verb} ${formatDuration(forMs)}${mode === "shared" && ", shared"}</li>`,
     );
   return markup`${shown}${restCount > 0 && markup`<li class="${style}">and ${restCount} more</li>`}`;
+}
+
+/** The clocks of two hosts may differ. */
+function ago(timeMs: number, nowMs: number): string {
+  return `${formatDuration(Math.max(0, nowMs - timeMs))} ago`;
 }

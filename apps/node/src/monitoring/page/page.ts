@@ -8,7 +8,13 @@ import { keepCurrent } from "../browser/keep-current.ts";
 import { patch } from "../browser/patch.ts";
 import type { Overview } from "../overview.ts";
 import { callsSection } from "./call-sections.ts";
-import { electionsSection, locksSection, membersSection, summary } from "./cluster-sections.ts";
+import {
+  electionsSection,
+  errorsSection,
+  locksSection,
+  membersSection,
+  summary,
+} from "./cluster-sections.ts";
 import { type Content, type Markup, markup } from "./markup.ts";
 import {
   cachesSection,
@@ -34,12 +40,14 @@ export const CONTENT_SECURITY_POLICY: string = [
   "frame-ancestors 'none'",
 ].join("; ");
 
+/** A card that draws nothing is left out. */
 const SECTIONS: readonly (readonly [
   id: string,
   title: string,
   width: "whole" | "half" | "third",
-  draw: (overview: Overview) => Markup,
+  draw: (overview: Overview) => Markup | undefined,
 ])[] = [
+  ["errors", "Recent errors", "whole", errorsSection],
   ["members", "Members", "whole", membersSection],
   ["calls", "Rates and latencies", "whole", callsSection],
   ["locks", "Locks", "half", locksSection],
@@ -53,18 +61,24 @@ const SECTIONS: readonly (readonly [
 
 /** The page of a cluster that answers. */
 export function statusPage(overview: Overview): string {
-  const { label, fsid, warnings, server, timeMs } = overview;
-  const sections = SECTIONS.map(
-    ([id, title, width, draw]) =>
-      markup`<section id="${id}" class="${width}" tabindex="-1" aria-labelledby="${id}-title"><h2 id="${id}-title">${title}</h2>${draw(overview)}</section>`,
+  const { label, location, fsid, warnings, server, timeMs } = overview;
+  const cards = SECTIONS.map(([id, title, width, draw]) => ({ id, title, width, content: draw(overview) }));
+  // An empty card keeps its place, so that the others keep their nodes, and with them the focus.
+  const sections = cards.map(({ id, title, width, content }) =>
+    content === undefined
+      ? markup`<section hidden></section>`
+      : markup`<section id="${id}" class="${width}" tabindex="-1" aria-labelledby="${id}-title"><h2 id="${id}-title">${title}</h2>${content}</section>`,
+  );
+  const links = cards.map(
+    ({ id, title, content }) => content !== undefined && markup`<a href="#${id}">${title}</a>`,
   );
   return pageOf({
-    name: label || fsid,
+    name: [label, location].filter(Boolean).join(" · ") || fsid,
     tone: warnings.length === 0 ? "good" : "warning",
     state: warnings.join(" ") || "The volume is served, and all members are connected.",
     facts: markup`Volume <code>${fsid}</code> · release ${server.release} · figures of <time>${timeText(timeMs).replace("T", " ").replace("Z", " UTC")}</time>`,
-    main: markup`<nav aria-label="Sections">${SECTIONS.map(([id, title]) => markup`<a href="#${id}">${title}</a>`)}</nav>
-      ${summary(overview)}${sections}`,
+    main: markup`${summary(overview)}
+      <nav aria-label="Sections">${links}</nav>${sections}`,
   });
 }
 

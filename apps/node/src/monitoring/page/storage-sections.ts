@@ -20,8 +20,6 @@ const USES: readonly (readonly [use: keyof SpaceOverview["usedBytes"], title: st
 /** Otherwise a single segment, or a copy of a second ago, would fill its bar. */
 const SCALE_MIN = { segments: 8, lagMs: 60_000 };
 
-const UNCOUNTED = markup`<p class="empty">Not counted yet.</p>`;
-
 /** The volume by use. */
 export function spaceSection({
   space: { usedBytes, totalBytes, freeBytes, reservedBytes },
@@ -41,8 +39,8 @@ export function spaceSection({
 }
 
 /** Datasets and stores by size. */
-export function ownersSection({ holdings }: Overview): Markup {
-  if (holdings === undefined) return UNCOUNTED;
+export function ownersSection({ holdings }: Overview): Markup | undefined {
+  if (holdings === undefined) return undefined;
   const owners = [
     ...holdings.datasets.map(({ name, usedBytes }) => ({ name, usedBytes, note: "dataset" })),
     ...holdings.stores.map(({ name, usedBytes }) => ({ name, usedBytes, note: "store" })),
@@ -55,7 +53,8 @@ export function ownersSection({ holdings }: Overview): Markup {
 }
 
 /** Segments by level. */
-export function levelsSection({ levels }: Overview): Markup {
+export function levelsSection({ levels }: Overview): Markup | undefined {
+  if (levels.every((count) => count === 0)) return undefined;
   const most = Math.max(SCALE_MIN.segments, ...levels);
   const rows = levels.map((count, level) =>
     barRow({ name: `Level ${level}`, figure: counted(count, "segment"), share: count / most }),
@@ -64,8 +63,8 @@ export function levelsSection({ levels }: Overview): Markup {
 }
 
 /** The age of each copy. */
-export function replicationSection({ holdings, timeMs }: Overview): Markup {
-  if (holdings === undefined) return UNCOUNTED;
+export function replicationSection({ holdings, timeMs }: Overview): Markup | undefined {
+  if (holdings === undefined || holdings.marks.length === 0) return undefined;
   const longestMs = Math.max(SCALE_MIN.lagMs, timeMs - (holdings.marks[0]?.createdMs ?? timeMs));
   const rows = holdings.marks.map(({ dataset, job, createdMs, pendingCount = 0 }) =>
     barRow({
@@ -82,8 +81,8 @@ export function replicationSection({ holdings, timeMs }: Overview): Markup {
 }
 
 /** The caches of objects. */
-export function cachesSection({ holdings, members, space }: Overview): Markup {
-  if (holdings === undefined) return UNCOUNTED;
+export function cachesSection({ holdings, members, space }: Overview): Markup | undefined {
+  if (holdings === undefined || holdings.caches.length === 0) return undefined;
   const rows = holdings.caches.map(
     ({ name, usedBytes, limitBytes, ...counts }) => markup`<li>
       <p class="pair"><bdi>${name}</bdi> <b>${formatSize(usedBytes)}${limitBytes !== undefined && ` of ${formatSize(limitBytes)}`}</b></p>

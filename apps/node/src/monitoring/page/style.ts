@@ -48,19 +48,21 @@ header { display: flex; justify-content: space-between; align-items: start; gap:
 .bad { background: var(--bad-back); color: var(--bad); }
 .paused { background: var(--track); }
 
-main { display: grid; grid-template-columns: repeat(6, 1fr); gap: .75rem; }
-main > * { grid-column: span 6; }
+main { display: flex; flex-wrap: wrap; gap: .75rem; }
+main > * { flex: 1 1 100%; min-width: 0; }
 nav { display: flex; flex-wrap: wrap; gap: 0 1.25rem; }
 nav a { padding: .2rem 0; }
 nav a:not(:hover) { text-decoration: none; }
 section, .summary > div { padding: .9rem 1rem; border: 1px solid var(--line); border-radius: .65rem; background: var(--card); }
 .summary { display: grid; grid-template-columns: 1fr 1fr; gap: .75rem; }
+.summary > :first-child { grid-column: span 2; }
 .summary b { display: block; }
 .calls { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(19rem, 100%), 1fr)); gap: 1.5rem 1.75rem; }
 @media (min-width: 56rem) {
-  .half { grid-column: span 3; }
-  .third { grid-column: span 2; }
-  .summary { grid-template-columns: repeat(4, 1fr); }
+  .half { flex-basis: 40%; }
+  .third { flex-basis: 30%; }
+  .summary { grid-template-columns: repeat(5, 1fr); }
+  .summary > :first-child { grid-column: auto; }
 }
 
 .note { margin-bottom: .75rem; }

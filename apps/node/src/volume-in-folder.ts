@@ -1,0 +1,21 @@
+/* The folder of a database stands for its volume. */
+import { existsSync, statSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import { devicePath } from "@holdfast/block-device";
+
+/** The name of the volume in its folder. */
+export const VOLUME_NAME = "volume.hf";
+
+/** If the URL names a folder: the path of the volume in it, whether that exists or not. */
+export function volumeInFolder(url: string): string | undefined {
+  const path = devicePath(url);
+  if (path === undefined || !existsSync(path) || !statSync(path).isDirectory()) return undefined;
+  // `join` would drop the "./" that keeps a name with a colon from being a URL.
+  return `${path}${path.endsWith("/") ? "" : "/"}${VOLUME_NAME}`;
+}
+
+/** What people call a volume: the folder of a database, else the URL. */
+export function locationOf(url: string): string {
+  const path = devicePath(url);
+  return path !== undefined && basename(path) === VOLUME_NAME && dirname(path) !== "." ? dirname(path) : url;
+}

@@ -1,0 +1,32 @@
+/* A real process that rests is still found by those that must not disturb it. */
+import { stat } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { makeVolume, openVolume } from "../../src/index.ts";
+import { newFolder, openHere } from "./stage.ts";
+
+/** Polls that find the file unchanged, in a row. An awake voter writes between any two of them. */
+const QUIET_POLLS = 5;
+
+async function untilQuiet(file: string): Promise<void> {
+  const last = { mtimeMs: 0, count: 0 };
+  const quietCount = async (): Promise<number> => {
+    const { mtimeMs } = await stat(file);
+    return Object.assign(last, { mtimeMs, count: mtimeMs === last.mtimeMs ? last.count + 1 : 0 }).count;
+  };
+  await expect.poll(quietCount, { interval: 200 }).toBeGreaterThanOrEqual(QUIET_POLLS);
+}
+
+test("an idle database is not written, and is neither formatted nor read as if it were closed", async () => {
+  const folder = await newFolder();
+  const file = join(folder, "volume.hf");
+  const db = await openHere(folder);
+  await db.put("ada", 1815);
+
+  await untilQuiet(file);
+  await expect(makeVolume(file, { force: true })).rejects.toThrow(/is open: stop member/);
+  await untilQuiet(file);
+  await expect(openVolume(file, { readOnly: true })).rejects.toMatchObject({ name: "NoRestError" });
+
+  expect(await db.get("ada")).toBe(1815);
+});

@@ -1,0 +1,50 @@
+/* Remembers the warnings and errors of a member's log for the status, since most programs give no log. It keeps no facts: they may name private things. */
+import type { Clock, Logger } from "@holdfast/environment";
+import { RECENT_ERROR_TEXT_MAX, RECENT_ERRORS_MAX, type RecentError } from "@holdfast/volume";
+
+/** An error is recent for a day. */
+const RECENT_MS = 86_400_000;
+
+/** The latest warnings and errors, one entry for each event. */
+export class ErrorMemory {
+  /** The log, watched. */
+  readonly log: Logger;
+  readonly #clock: Clock;
+  #errors: readonly RecentError[] = [];
+
+  constructor(log: Logger, clock: Clock) {
+    this.#clock = clock;
+    const noting =
+      (level: "warn" | "error"): Logger["warn"] =>
+      (facts, message) => {
+        this.#note(facts, message);
+        log[level](facts, message);
+      };
+    this.log = {
+      debug: (facts, message) => log.debug(facts, message),
+      info: (facts, message) => log.info(facts, message),
+      warn: noting("warn"),
+      error: noting("error"),
+    };
+  }
+
+  /** Newest first. */
+  get recent(): readonly RecentError[] {
+    const nowMs = this.#clock.wallMs();
+    return this.#errors.filter(({ timeMs }) => nowMs - timeMs < RECENT_MS);
+  }
+
+  #note(facts: object, message: string): void {
+    const event = shortened("event" in facts ? String(facts.event) : "");
+    const { recent } = this;
+    const count = 1 + (recent.find((error) => error.event === event)?.count ?? 0);
+    const timeMs = Math.max(0, Math.floor(this.#clock.wallMs()));
+    const others = recent.filter((error) => error.event !== event).slice(0, RECENT_ERRORS_MAX - 1);
+    this.#errors = [{ timeMs, event, message: shortened(message), count }, ...others];
+  }
+}
+
+function shortened(text: string): string {
+  // Half a pair of surrogates cannot be encoded.
+  return text.slice(0, RECENT_ERROR_TEXT_MAX).replace(/[\uD800-\uDBFF]$/, "");
+}

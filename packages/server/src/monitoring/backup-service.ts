@@ -1,0 +1,24 @@
+/* Records when the last backup was completed. */
+import { Command, EMPTY_BODY } from "@holdfast/volume";
+import type { Handler, Service, ServiceContext } from "../service.ts";
+
+/** A repeated request only moves the time by the length of a fail-over. */
+export class BackupService implements Service {
+  readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
+    [Command.backedUp, () => this.#record()],
+  ]);
+  readonly #context: ServiceContext;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  async #record(): Promise<Uint8Array> {
+    const { committer, clock } = this.#context;
+    await committer.mutate((trees) => {
+      trees.amend({ lastBackupMs: Math.max(1, Math.floor(clock.wallMs())) });
+      return Promise.resolve();
+    });
+    return EMPTY_BODY;
+  }
+}

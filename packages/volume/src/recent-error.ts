@@ -1,0 +1,26 @@
+import { message, type MessageCodec, string, uint53 } from "@holdfast/wire-format";
+
+/** A warning or an error in the log of a process. */
+export interface RecentError {
+  /** When it was last logged, in milliseconds since 1970. */
+  readonly timeMs: number;
+  /** Its name in docs/operations/logs.md. */
+  readonly event: string;
+  readonly message: string;
+  /** How often it was logged, with less than a day in between. */
+  readonly count: number;
+}
+
+/** A status has at most so many. */
+export const RECENT_ERRORS_MAX = 8;
+
+/** Longest event and message, in UTF-16 code units; each takes at most three bytes. */
+export const RECENT_ERROR_TEXT_MAX = 200;
+
+/** Codec of a recent error. */
+export const RecentError: MessageCodec<RecentError> = message("RecentError", {
+  timeMs: uint53,
+  event: string(3 * RECENT_ERROR_TEXT_MAX),
+  message: string(3 * RECENT_ERROR_TEXT_MAX),
+  count: uint53,
+});
