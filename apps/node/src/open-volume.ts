@@ -70,6 +70,7 @@ import {
   OpenTimeoutError,
   ReadOnlyError,
   readSuper,
+  type Receipts,
   type RenameDatasetOptions,
   type SnapshotInfo,
   type SnapshotOptions,
@@ -527,13 +528,14 @@ export async function openVolume(url: string, given?: OpenVolumeOptions | AbortS
  * Like {@link openVolume}, but the member rests if others can wake it: see docs/protocols/rest.md.
  *
  * @param place.isPrivate - No other opening can find the device.
+ * @param place.receipts - Shared by the openings that follow each other.
  */
 export async function openResting(
   url: string,
   given: OpenVolumeOptions,
-  place: { readonly isPrivate: boolean },
+  { receipts, ...place }: { readonly isPrivate: boolean; readonly receipts?: Receipts },
 ): Promise<Volume> {
-  return await join(url, { ...optionsOf<OpenVolumeOptions>(given, OPEN_OPTIONS), rest: place });
+  return await join(url, { ...optionsOf<OpenVolumeOptions>(given, OPEN_OPTIONS), rest: place, receipts });
 }
 
 /** Like {@link openVolume}, but the volume grows to `blockCount` blocks before this process needs any. */
@@ -565,7 +567,8 @@ export function openBesideMembers(url: string, options: OpenVolumeOptions): Prom
   return join(url, { ...options, isReadOnly: true, isBesideMembers: true });
 }
 
-interface JoinOptions extends OpenVolumeOptions, Pick<OpenMemberOptions, "fencesFirst" | "givesUpJournals"> {
+interface JoinOptions
+  extends OpenVolumeOptions, Pick<OpenMemberOptions, "fencesFirst" | "givesUpJournals" | "receipts"> {
   readonly onMember?: (member: Member) => void;
   readonly growsToBlocks?: bigint;
   readonly isBesideMembers?: boolean;
@@ -659,6 +662,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       transport,
       log,
       endedMembers,
+      receipts: options.receipts,
       merges: new ThreadedMerges(log),
       origins: { given: openOrigin, stored: (address) => storedOrigin(address, url) },
       processes: processesBeside(device, superBlock, processes),

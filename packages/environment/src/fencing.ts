@@ -53,6 +53,8 @@ export interface Processes {
    * @param rid - The member that ran in the process, which may have left evidence behind.
    */
   isGone(process: ProcessIdentity, rid?: bigint): Promise<boolean>;
+  /** Like {@link isGone}, which may also count a living process that has closed the device. This never does. */
+  readonly hasExited?: ((process: ProcessIdentity, rid?: bigint) => Promise<boolean>) | undefined;
   /** True if a process that is gone has left a guard, which is still ending the work that ran under its named locks. */
   readonly hasGuard?: ((process: ProcessIdentity) => Promise<boolean>) | undefined;
 }

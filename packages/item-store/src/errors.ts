@@ -113,16 +113,16 @@ export class JournalWriteError extends HoldfastError<
   }
 }
 
-/** A write went to the server, and this member could not find out whether it was executed. The store goes on. */
+/** A write was under way, and this process could not find out whether it took effect. */
 export class OutcomeUnknownError extends HoldfastError<
   "ERR_HOLDFAST_OUTCOME_UNKNOWN",
   { readonly term: bigint }
 > {
-  constructor(term: bigint, options?: ErrorOptions) {
+  constructor(term: bigint, options?: ErrorOptions, what: string = `sent to the server of term ${term}`) {
     super(
       "ERR_HOLDFAST_OUTCOME_UNKNOWN",
       "io",
-      `a write was sent to the server of term ${term}, and its outcome is unknown${firstCause(options?.cause)}: read to see`,
+      `a write was ${what}, and its outcome is unknown${firstCause(options?.cause)}: read to see`,
       { term },
       options,
     );

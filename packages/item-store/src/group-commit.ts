@@ -6,7 +6,9 @@
  * an unacknowledged write. A group takes the cut that is known after its check (U1 in docs/protocols/snapshots.md).
  *
  * A failed write or check ends the commit permanently. The outcome of that group is unknown, and later transactions were certainly not
- * written. If the journal has no room because the volume is full, only the affected transaction is refused, before any of it is written.
+ * written. A receipt can tell the outcome (W12).
+ *
+ * If the journal has no room because the volume is full, only the affected transaction is refused, before any of it is written.
  *
  * The first transaction may have to wait for space. It does so without the turn, so that locks can be written back, and transactions under
  * other locks pass it (overtaking.ts). Those calls that cannot pass limit its wait (hold-up.ts).
@@ -21,6 +23,7 @@ import type { Journal } from "./journal.ts";
 import type { EntrySize, Memtables } from "./memtables.ts";
 import { overtakers } from "./overtaking.ts";
 import type { StorePool } from "./ports.ts";
+import { type JournalEnd, type Receipt, wasReplayed } from "./receipt.ts";
 import { isShortOfSpace } from "./shortage.ts";
 import type { HeldLocks } from "./submit.ts";
 
@@ -100,6 +103,8 @@ export class GroupCommit {
   readonly #options: GroupCommitOptions;
   #queue: Queued[] = [];
   #group: Queued[] = [];
+  /** Where the entry of that group ends. */
+  #groupEnd: JournalEnd = { epoch: 0n, entryCount: 0 };
   #queuedBytes = 0;
   #position = 0;
   readonly #waiters: { readonly position: number; readonly resolve: () => void }[] = [];
@@ -192,16 +197,22 @@ export class GroupCommit {
     if (!(await turn.run(() => this.#noteCut()))) await memtables.flush();
   }
 
-  /** Fails everything that waits, now and later. */
-  fail(error: unknown): void {
+  /** Fails everything that waits, now and later. With a `receipt`, the group under way gets the outcome that it tells. */
+  fail(error: unknown, receipt?: Promise<Receipt>): void {
     this.#failure ??= error;
     this.#waiting?.wait.abandon();
     this.#waiting = undefined;
-    const failed = [...this.#group, ...this.#queue];
+    const [group, queue, end] = [this.#group, this.#queue, this.#groupEnd];
     this.#group = [];
     this.#queue = [];
-    this.#finish(failed);
-    for (const { submission } of failed) submission.done(this.#failure);
+    this.#finish([...group, ...queue]);
+    if (receipt === undefined) answer(group, this.#failure);
+    else
+      receipt.then(
+        (found) => answer(group, wasReplayed(found, end) ? undefined : this.#failure),
+        (unknown: unknown) => answer(group, unknown),
+      );
+    answer(queue, this.#failure);
   }
 
   async #pump(): Promise<void> {
@@ -267,6 +278,7 @@ export class GroupCommit {
     const group = this.#takeGroup();
     this.#wasPassed = this.#waiting !== undefined && group.length > 0;
     if (group.length === 0) return;
+    this.#groupEnd = { epoch: journal.epoch, entryCount: journal.entryCount + 1 };
     await this.#orFail(this.#appendAndCheck());
     // The store may have failed during the wait; this group has then been rejected already.
     if (this.#failure !== undefined) return;
@@ -423,6 +435,10 @@ export class GroupCommit {
       waiter.resolve();
     }
   }
+}
+
+function answer(answered: readonly Queued[], error: unknown): void {
+  for (const { submission } of answered) submission.done(error);
 }
 
 function isDemanded(held: HeldLocks): boolean {

@@ -82,6 +82,7 @@ export {
   UNKNOWN,
 } from "./read-cache.ts";
 export { type JournalReplay, type ReplayedJournal, replayJournal, verifyJournal } from "./replay.ts";
+export type { JournalEnd, Receipt } from "./receipt.ts";
 export { SCAN_PREFETCH_MAX, type ScanOptions } from "./scans/scan.ts";
 export type { OperationCaller, OperationExecutor } from "./served/executor.ts";
 export {
@@ -147,6 +148,7 @@ export type * from "./datasets/any-dataset.ts";
 export type { VolumeChange } from "./datasets/changes.ts";
 export { DatasetDestroyedError } from "./datasets/life.ts";
 export { deleteRemains } from "./datasets/remains.ts";
+export { ResumableScan } from "./datasets/resumable-scan.ts";
 export { spareMoment } from "./datasets/spare-moment.ts";
 export { type PartOptions, partSignalOf, readWith } from "./datasets/part-options.ts";
 export { openCursor, type TransactionPart } from "./datasets/transaction-part.ts";

@@ -25,7 +25,7 @@ import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-for
 import { checkStoreOptions, guardedTransaction, ownOperations, ownScanOptions } from "./arguments.ts";
 import { DatasetGates } from "./datasets/gates.ts";
 import { CacheBudget, type CacheLimits } from "./cache-budget.ts";
-import { StoreClosedError } from "./errors.ts";
+import { OutcomeUnknownError, StoreClosedError } from "./errors.ts";
 import { COMMIT_QUEUE_BYTES_MAX, GroupCommit, type Operation } from "./group-commit.ts";
 import { Journal, type JournalRegion } from "./journal.ts";
 import { JournalSize } from "./journal-size.ts";
@@ -42,6 +42,7 @@ import { PastItems } from "./past/past-items.ts";
 import type { StoreManifestView, StorePorts } from "./ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
 import { Reads } from "./reads.ts";
+import type { Receipt } from "./receipt.ts";
 import { ScanPace } from "./scan-pace.ts";
 import { type Scan, type ScanOptions, scanPages, type ScanSources, stepwisePages } from "./scans/scan.ts";
 import { SparedSegments } from "./scans/spared-segments.ts";
@@ -431,6 +432,11 @@ export class ItemStore {
     return (await this.#spared.hold(manifest, range, undefined)).release;
   }
 
+  /** The values of slots of a member that is removed, for its receipt. */
+  readSlots(rid: bigint, slots: readonly number[]): Promise<Receipt["slots"]> {
+    return this.#shipping.readSlots(rid, slots);
+  }
+
   /** Takes the higher limits of a volume that has grown. */
   raiseLimits(
     limits: Pick<ItemStoreOptions, "journalHalfBlocksMax" | "transactionBlocksMax" | "valueBytesMax">,
@@ -488,8 +494,21 @@ export class ItemStore {
     isReverse,
     signal,
     onKeyless,
+    moment,
+    onMoment,
   }: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]> {
-    return this.#scan(() => ({ range, limit, expectedItems, isReverse, signal, onKeyless, isLiving: true }));
+    const scan = {
+      range,
+      limit,
+      expectedItems,
+      isReverse,
+      signal,
+      onKeyless,
+      moment,
+      onMoment,
+      isLiving: true,
+    };
+    return this.#scan(() => scan);
   }
 
   /** All rows of a range, each page as of its own moment. It cannot expire, so it suits work that frees space. */
@@ -622,8 +641,16 @@ export class ItemStore {
     this.#executor.close();
     this.reaper?.stop();
     this.#spared.close();
-    this.#commits.fail(error);
+    const receipt = this.#claimReceipt(error);
+    this.#shipping.relyOn(receipt);
+    this.#commits.fail(error, receipt);
     this.#memtables.ended();
+  }
+
+  #claimReceipt(failure: unknown): Promise<Receipt> | undefined {
+    return this.#ports.claimReceipt?.(failure, this.#shipping.openSlots).catch((cause: unknown) => {
+      throw new OutcomeUnknownError(this.#ports.term(), { cause }, "under way when its member ended");
+    });
   }
 
   /** The sources for a call that goes on for a while, and so checks the caller's signal too. */

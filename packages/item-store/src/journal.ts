@@ -130,6 +130,11 @@ export class Journal {
     return this.#epoch;
   }
 
+  /** Entries of that epoch so far. */
+  get entryCount(): number {
+    return this.#index;
+  }
+
   /** The last epoch whose items are in a committed manifest; 0 before the first. */
   get recordedEpoch(): bigint {
     return this.#recordedEpoch;

@@ -12,6 +12,7 @@ import type { JournalHalf } from "./journal.ts";
 import type { LifetimePorts } from "./lifetimes/types.ts";
 import type { CallMeter } from "./metering/call-meter.ts";
 import type { PastPorts } from "./past/ports.ts";
+import type { Receipt } from "./receipt.ts";
 import type { OperationExecutor } from "./served/executor.ts";
 import type { OperateReply, OperateRequest } from "./served/messages.ts";
 import type { WatchPorts } from "./watch/ports.ts";
@@ -150,6 +151,13 @@ export interface StorePorts extends RetiredOptions {
    * write was done; waits through a fail-over. A rejection ends the store.
    */
   checkCommitted(): Promise<void>;
+  /**
+   * Called once, when the store ends with `failure`. The writes that may have taken effect then wait for the receipt instead of failing.
+   * If it rejects, their outcome is unknown. Any other error of a write, except a cancellation, means that nothing was written.
+   *
+   * @param slots - Those of the unanswered writes.
+   */
+  claimReceipt?: ((failure: unknown, slots: readonly number[]) => Promise<Receipt>) | undefined;
   /**
    * The newest cut that this member knows; it never falls. It is at least that of the last {@link checkCommitted} and of each lock that
    * was granted. Always 0 by default.

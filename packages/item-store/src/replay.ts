@@ -31,6 +31,8 @@ export interface JournalReplay {
 export interface ReplayedJournal {
   /** The newest epoch found; `sinceEpoch` if none is newer. Record the segments under it. */
   readonly lastEpoch: bigint;
+  /** The replayed entries of `lastEpoch`; undefined for a damaged journal. */
+  readonly entryCount?: number | undefined;
   /** The items, newest version of each key in each cut, ready to be written as segments in key order. */
   readonly table: ItemTable;
   /** The entry behind the last valid one, if a trace of it is left: its first block, and the keys that can be read. */
@@ -57,7 +59,8 @@ export async function replayJournal(replay: JournalReplay): Promise<ReplayedJour
   const epoch = lastEpoch + 1n;
   const next = others.filter(({ half }) => half === halfOfEpoch(replay.region, epoch));
   const ends = [...unrecorded.slice(-1).map(endOf), ...next.map((half) => ({ ...half, epoch, endBlock: 0 }))];
-  return { lastEpoch, table: tableOf(unrecorded), cutOff: cutOffIn(replay, ends) };
+  const entryCount = unrecorded.at(-1)?.parsed.entries.length ?? 0;
+  return { lastEpoch, entryCount, table: tableOf(unrecorded), cutOff: cutOffIn(replay, ends) };
 }
 
 /** Reads a journal, and builds no table. @throws as {@link replayJournal}. */

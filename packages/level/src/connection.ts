@@ -1,4 +1,3 @@
-import { performance } from "node:perf_hooks";
 import { type Change, type Dataset, LocationError, openLastingDataset, type Volume } from "holdfast";
 import { LevelLocationError } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
@@ -7,9 +6,6 @@ import type { HoldfastLevelOptions } from "./options.ts";
 
 /** The first size of a volume in a folder. */
 const DEFAULT_SIZE_BYTES = 256 * 1024 * 1024;
-
-/** After such a pause the process may have stood still and been evicted. A question to the server shows that before a write is risked. */
-const SUSPECT_PAUSE_MS = 250;
 
 /** How a database reaches its dataset. */
 export interface Connection {
@@ -51,17 +47,12 @@ export async function lasting(location: string, options: HoldfastLevelOptions): 
   }).catch((error: unknown) => {
     throw inWordsOfLevel(error, location);
   });
-  let wroteMs = -Infinity;
   return {
     get dataset() {
       return handle.dataset;
     },
     read: (work) => handle.read(work),
-    async write(changes) {
-      if (performance.now() - wroteMs > SUSPECT_PAUSE_MS) await handle.read((dataset) => dataset.info());
-      await handle.write((dataset) => dataset.batch(changes), sizeOf(changes));
-      wroteMs = performance.now();
-    },
+    write: (changes) => handle.write((dataset) => dataset.batch(changes), sizeOf(changes)),
     close: () => handle.close(),
   };
 }

@@ -131,6 +131,7 @@ export {
   METADATA_GRANTS_MAX,
   type MemberProcess,
   LeaseRecord,
+  ReceiptRecord,
   MemberRecord,
   MemberRecords,
   MemberStatus,
@@ -220,6 +221,7 @@ export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
 export type { Receiving } from "./receiving/receiving.ts";
 export type * from "./receiving/types.ts";
 export { EndedMembers } from "./draining/ended-members.ts";
+export { Receipts } from "./receipts/receipts.ts";
 export type { DamageStatus, DatasetLoss, SegmentLoss } from "@holdfast/volume";
 export type { SkippedDamage } from "./backup/backup-types.ts";
 export type { DamageCalls } from "./resting/damage-at-rest.ts";

@@ -21,7 +21,7 @@ import {
   blockOffset,
   utf8,
 } from "@holdfast/environment";
-import { ItemStore, JournalLostError, type JournalRegion } from "@holdfast/item-store";
+import { ItemStore, JournalLostError, type JournalRegion, type Receipt } from "@holdfast/item-store";
 import type { NamedLockClient } from "@holdfast/lock-client";
 import type { Respond } from "@holdfast/net-reliable";
 import { ObjectCommand, PinReport } from "@holdfast/object-store";
@@ -66,6 +66,7 @@ import { WriteWatch } from "./client/write-watch.ts";
 import {
   segmentsOfMember,
   ClosedError,
+  EvictedError,
   FlushFailedError,
   NoSpaceError,
   VOLUME_FORMAT_HASH,
@@ -112,6 +113,8 @@ import type { OpenMemberOptions } from "./member.ts";
 import { type Listening, openWitness } from "./member-socket.ts";
 import { loadObjects } from "./objects/load-objects.ts";
 import type { MemberObjects } from "./objects/member-objects.ts";
+import { fetchReceipt } from "./receipts/fetch-receipt.ts";
+import type { Receipts } from "./receipts/receipts.ts";
 import { MemberRuns } from "./receiving/member-runs.ts";
 import { Reign } from "./reign.ts";
 import { SnapshotClient } from "./snapshots/snapshot-client.ts";
@@ -242,6 +245,7 @@ export class MemberParts {
   #store: ItemStore | undefined;
   #objects: MemberObjects | undefined;
   #areObjectsClosed = false;
+  #awaitsReceipt = false;
   #cancelCheck: Cancel = () => {};
   /** True once the farewell was answered and no write of this member can still land. */
   #isForgotten = false;
@@ -371,7 +375,7 @@ export class MemberParts {
 
   /** Creates the store after the member has joined. */
   makeStore(reply: JoinReply): ItemStore {
-    const { device, clock, random } = this.#options;
+    const { device, clock, random, receipts } = this.#options;
     this.growth.follow(reply.addedBlocks ?? 0n);
     const { link, rid, space, log } = this;
     const restingBlocks = device.isLocal ? 0 : this.#sizes.restingHalfBlocks;
@@ -402,6 +406,7 @@ export class MemberParts {
         reportDamage: (segment) => this.damage.report(segment),
         spareBlocks: (extents) => this.#spared.replace(extents),
         checkCommitted: () => this.#checkCommitted(),
+        claimReceipt: receipts && ((failure, slots) => this.#claimReceipt(receipts, failure, slots)),
         moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
         moveJournalTo: (half, run) => journal.moveTo(half, run),
         resizeJournal: (half, lengthBlocks) => journal.resize(half, lengthBlocks),
@@ -418,6 +423,7 @@ export class MemberParts {
       },
     );
     this.#store = store;
+    receipts?.joined(rid, (claim) => fetchReceipt({ link, store }, claim));
     this.sweeper.start(store);
     if (this.reapsSegments) store.reaper?.wake();
     return store;
@@ -477,6 +483,11 @@ export class MemberParts {
     return this.#reapingTerm === this.link.term;
   }
 
+  /** True if this member was evicted, and its last writes may wait for the next one. */
+  get awaitsReceipt(): boolean {
+    return this.#awaitsReceipt;
+  }
+
   /** True while a write of this member may still land. */
   get mayStillWrite(): boolean {
     return this.#writes.mayStillLand;
@@ -501,6 +512,25 @@ export class MemberParts {
     this.#draining.giveUp();
     await this.#end();
     await (this.link.hasJoined ? this.#listening?.abandon() : this.#listening?.close());
+  }
+
+  /**
+   * Only an eviction makes writes wait. A device that has failed may fail the next member too, and none follows one that closes. The claim
+   * then only has the receipt dropped.
+   */
+  #claimReceipt(receipts: Receipts, failure: unknown, slots: readonly number[]): Promise<Receipt> {
+    if (failure instanceof ClosedError) return Promise.reject(failure);
+    this.#awaitsReceipt = failure instanceof EvictedError && this.ending.signal.reason === failure;
+    const receipt = receipts.claim(this.rid, this.#awaitsReceipt ? slots : []);
+    return this.#awaitsReceipt ? receipt : Promise.reject(failure);
+  }
+
+  /** With receipts, the membership ends before the call gets the error: only then are the writes under way claimed. */
+  #goneError(): Error {
+    const error = this.link.goneError();
+    if (this.#options.receipts !== undefined && error instanceof EvictedError)
+      void Promise.resolve().then(() => this.link.fail(error));
+    return error;
   }
 
   #storeLimits(): NonNullable<OpenMemberOptions["storeLimits"]> {
@@ -579,6 +609,7 @@ export class MemberParts {
           times: memberTimesOf(timing),
           wantsShortJournal: !device.isLocal,
           machineId: machineId === "" ? undefined : machineId,
+          wantsReceipt: this.#options.receipts === undefined ? undefined : true,
         },
         timing,
         rests: this.#options.rests ?? false,
@@ -784,7 +815,7 @@ export class MemberParts {
       commandLock: Command.lock,
       commandLockUnlessServed: Command.lockUnlessServed,
       checkWritable: (range) => this.directory.checkWritable(range),
-      goneError: () => link.goneError(),
+      goneError: () => this.#goneError(),
       obstacle: () => this.#longWaits.text,
       tenureMs: TENURE_MS,
       idleLimit: IDLE_LOCKS_MAX,

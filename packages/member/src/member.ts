@@ -84,6 +84,7 @@ import type { LockRelay } from "./locks/lock-relay.ts";
 import type { NamedLocks } from "./locks/named-locks.ts";
 import { type MemberParts, openParts } from "./member-parts.ts";
 import { type FenceOptions, fenceOptionsOf, type TuneChange, tuneRequestOf } from "./operator-arguments.ts";
+import type { Receipts } from "./receipts/receipts.ts";
 import type { Receiving } from "./receiving/receiving.ts";
 import type { ReceiveLimits } from "./receiving/types.ts";
 import { withDatasetNames } from "./served-names.ts";
@@ -105,6 +106,11 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly processes?: Processes;
   /** Shared by all openings of a process, so that a later member gives back the blocks of a former one that found no server. */
   readonly endedMembers?: EndedMembers;
+  /**
+   * Shared by the openings of one volume that follow each other. After an eviction, the writes that may have taken effect wait until the
+   * next opening has found their outcome, or until `receipts.giveUp`. `ERR_HOLDFAST_EVICTED` then means that nothing was written.
+   */
+  readonly receipts?: Receipts | undefined;
   /** Cuts dead members off from the volume, when this member serves. */
   readonly fenceAgent?: FenceAgent;
   /** The machine id of this host, which fence agents are told; at most 32 bytes. */
@@ -504,6 +510,8 @@ export class Member {
     ];
     const facts = (): object => ({ rid: this.rid, term: link.term, isConnected: link.isConnected });
     try {
+      // A step could wait for a write whose outcome only the next member finds.
+      if (this.#parts.awaitsReceipt) throw link.failure;
       await leaveInOrder(steps, { clock, log, waitMs: timing.closeMs, signal, facts });
     } catch (error) {
       // The caller's time is used up.

@@ -7,6 +7,7 @@ import { SweepService } from "./datasets/sweep-service.ts";
 import { DatasetService } from "./datasets/dataset-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
 import { ItemOwnerService } from "./membership/item-owner-service.ts";
+import { ReceiptService } from "./membership/receipt-service.ts";
 import { ActivityService } from "./monitoring/activity-service.ts";
 import { BackupService } from "./monitoring/backup-service.ts";
 import { InventoryService } from "./monitoring/inventory-service.ts";
@@ -42,6 +43,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   SnapshotService,
   ReceiveService,
   OperationService,
+  ReceiptService,
   WatchService,
   ObjectReaderService,
   ObjectWriterService,

@@ -83,6 +83,8 @@ export interface ServiceHooks {
   datasetReplaced(dataset: bigint): void;
   /** Removes what the service keeps of a destroyed dataset, whose bases are gone by now. A later server may call it again. */
   datasetDestroyed(dataset: bigint): Promise<void>;
+  /** The removal of a receipt is committed. */
+  receiptDropped?(): void;
 }
 
 /** One service of a server. */
@@ -187,6 +189,10 @@ export class Services implements Service, ServiceHooks {
 
   async datasetDestroyed(dataset: bigint): Promise<void> {
     for (const service of this.#services) await service.datasetDestroyed?.(dataset);
+  }
+
+  receiptDropped(): void {
+    for (const service of this.#services) service.receiptDropped?.();
   }
 
   tidied(): Promise<unknown> | undefined {

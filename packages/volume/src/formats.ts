@@ -45,6 +45,8 @@ import { MONITORING_MESSAGE_FORMATS } from "./monitoring-messages.ts";
 import { RECEIVE_MESSAGE_FORMATS } from "./receives/receive-messages.ts";
 import { ReceiveRecord } from "./receives/receive-table.ts";
 import { LeaseRecord } from "./records/lease-record.ts";
+import { ReceiptReply, ReceiptRequest } from "./receipt-messages.ts";
+import { ReceiptRecord } from "./records/receipt-record.ts";
 import { OwnerRecord } from "./records/owner-record.ts";
 import { MemberRecord } from "./records/member-records.ts";
 import { MemberTimes } from "./records/member-times.ts";
@@ -71,6 +73,7 @@ export const VOLUME_FORMATS: readonly Format[] = [
   MemberTimes,
   OwnerRecord,
   LeaseRecord,
+  ReceiptRecord,
   TicketMark,
   CatalogEntry,
   FREE_SPACE_FORMAT,
@@ -132,6 +135,8 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   CompactedRequest,
   FarewellRequest,
   DrainNotice,
+  ReceiptRequest,
+  ReceiptReply,
   ServerLeaves,
   Growth,
   GrowReply,

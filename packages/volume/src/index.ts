@@ -36,6 +36,8 @@ export * from "./records/lease-record.ts";
 export * from "./records/member-times.ts";
 export * from "./records/member-records.ts";
 export * from "./records/owner-record.ts";
+export { ReceiptRecord, RECEIPTS_MAX } from "./records/receipt-record.ts";
+export { ReceiptReply, ReceiptRequest } from "./receipt-messages.ts";
 export * from "./renew-volume.ts";
 export * from "./renewal-ticket.ts";
 export * from "./segment-ids.ts";

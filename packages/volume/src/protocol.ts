@@ -66,6 +66,8 @@ export const Command = {
   drained: 160,
   checkShortage: 171,
   awaited: 175,
+  readReceipt: 210,
+  dropReceipt: 211,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */
@@ -129,6 +131,8 @@ export interface JoinRequest {
   readonly wantsShortJournal?: boolean | undefined;
   /** The machine id of its host, for fence agents. */
   readonly machineId?: string | undefined;
+  /** True if its process will ask what became of its last writes, should it be evicted. */
+  readonly wantsReceipt?: boolean | undefined;
 }
 
 /** Codec of a join. */
@@ -140,6 +144,7 @@ export const JoinRequest: MessageCodec<JoinRequest> = message("JoinRequest", {
   times: optional(MemberTimes),
   wantsShortJournal: optional(bool),
   machineId: optional(string(MACHINE_ID_BYTES_MAX)),
+  wantsReceipt: optional(bool),
 });
 
 /** The answer to a join. */

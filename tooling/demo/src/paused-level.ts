@@ -7,12 +7,9 @@ const db = new HoldfastLevel(process.argv[2] ?? "");
 await db.open();
 process.on("disconnect", () => process.exit(0));
 process.on("message", ({ key, value }: { readonly key: string; readonly value: string }) => {
-  // A read is repeated after an eviction, and a write is not.
-  db.get(key)
-    .then(() => db.put(key, value))
-    .then(
-      () => process.send?.("ok"),
-      (error: unknown) => process.send?.(String(error)),
-    );
+  db.put(key, value).then(
+    () => process.send?.("ok"),
+    (error: unknown) => process.send?.(String(error)),
+  );
 });
 process.send?.("ok");

@@ -13,6 +13,7 @@ import { DRAIN_MUTATIONS } from "./drain-mutations.ts";
 import { LIVENESS_MUTATIONS } from "./liveness-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { OBJECT_MUTATIONS } from "./object-mutations.ts";
+import { OUTCOME_MUTATIONS } from "./outcome-mutations.ts";
 import { SCAN_MUTATIONS } from "./scan-mutations.ts";
 import { SEGMENT_MUTATIONS } from "./segment-mutations.ts";
 import { TRANSACTION_MUTATIONS } from "./transaction-mutations.ts";
@@ -29,6 +30,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...NAMED_LOCK_MUTATIONS,
   ...SNAPSHOT_MUTATIONS,
   ...DRAIN_MUTATIONS,
+  ...OUTCOME_MUTATIONS,
   {
     rule: "splitter",
     omission: "a candidate does not back off from a term that another one announced",

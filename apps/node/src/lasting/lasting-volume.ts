@@ -7,7 +7,7 @@
  * Only for a service is a failure final. Otherwise the calls that waited for a failed opening get its error, and the next call tries again.
  */
 import { type Cancel, type Deferred, deferred, isError, unlessAborted } from "@holdfast/environment";
-import { ClosedError, type CloseOptions, EvictedError } from "@holdfast/member";
+import { ClosedError, type CloseOptions, EvictedError, type Receipts } from "@holdfast/member";
 import { cancellable } from "@holdfast/object-store";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Volume } from "../open-volume.ts";
@@ -36,6 +36,8 @@ export interface LastingOptions {
   readonly patienceMs?: number;
   /** The membership ends when no call has used it for so long. If that fails, `onError` is called. */
   readonly idle?: { readonly afterMs: number; readonly onError: (error: unknown) => void };
+  /** What `open` passes to each member; it needs `rejoining`. Without it, `write` is like `once`. */
+  readonly receipts?: Receipts;
   /** Called when the first call begins, and when the last one has ended. */
   readonly onBusy?: (isBusy: boolean) => void;
   /** Called when a membership has ended by itself. */
@@ -122,7 +124,7 @@ export class LastingVolume extends Lasting<Volume> {
     this.#cancelIdle?.();
     // The calls that waited for an opening have its error.
     await Promise.allSettled([this.#opening]);
-    await this.leave(options);
+    await this.leave(options).finally(() => this.#options.receipts?.giveUp(this.#ending.signal.reason));
   }
 
   readonly #release = (): void => {
@@ -165,7 +167,7 @@ export class LastingVolume extends Lasting<Volume> {
       do {
         await this.leave();
         const volume = await this.#openVolume();
-        const membership = new Membership(volume);
+        const membership = new Membership(volume, this.#options.receipts);
         this.#fsid = volume.fsid;
         this.#tenure = { value: volume, membership };
         if (!membership.isOver) this.#trouble = undefined;
@@ -174,6 +176,7 @@ export class LastingVolume extends Lasting<Volume> {
       } while (this.now === undefined && !signal.aborted);
     } catch (error) {
       signal.throwIfAborted();
+      this.#options.receipts?.giveUp(error);
       if (this.#fsid !== undefined && this.#rejoining?.isFailureFinal === true) {
         this.#ending.abort(error);
         this.#failure.reject(error);
@@ -187,6 +190,8 @@ export class LastingVolume extends Lasting<Volume> {
     const rejoining = this.#rejoining;
     const fsid = this.#fsid === undefined ? {} : { fsid: this.#fsid };
     const loss = this.#trouble;
+    const { receipts, patienceMs = Infinity } = this.#options;
+    const patientUntilMs = nodeClock.now() + patienceMs;
     if (rejoining !== undefined && loss !== undefined) {
       if (rejoining.isExhausted || (rejoining.isFailureFinal && !rejoining.outlasts(loss))) throw loss;
       await rejoining.pause(loss, signal);
@@ -202,6 +207,7 @@ export class LastingVolume extends Lasting<Volume> {
         if (!isPause && this.#fsid === undefined) throw error;
         this.#trouble = error;
         if (!rejoining.outlasts(error)) throw error;
+        if (isOfDevice(error) && nodeClock.now() >= patientUntilMs) receipts?.giveUp(error);
         await rejoining.pause(error, signal);
       }
     }

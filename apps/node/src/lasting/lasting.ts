@@ -6,6 +6,7 @@
 import type { Cancel } from "@holdfast/environment";
 import { cancellable } from "@holdfast/object-store";
 import type { Membership } from "./membership.ts";
+import { WriteLine } from "./write-line.ts";
 
 /** A handle and its membership. */
 export interface Tenure<T> {
@@ -18,6 +19,8 @@ export type Work<T, R> = (value: T, membership: Membership) => R;
 
 /** A handle through one membership after another. */
 export abstract class Lasting<T> {
+  #line: WriteLine | undefined;
+
   /** The handle of the present membership, if it is open. */
   abstract get now(): Tenure<T> | undefined;
 
@@ -43,26 +46,35 @@ export abstract class Lasting<T> {
     }
   }
 
-  /** For work that makes one write of items: a put, a batch, an increment or a transaction. */
+  /**
+   * For work that makes one write of items: a put, a batch, an increment or a transaction. It is done again only if that write is known
+   * not to have taken effect (docs/protocols/outcomes.md). So no step that can fail may follow the write.
+   */
   write<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
-    return this.once(work, signal);
+    return this.#retry(work, signal, isUnwritten);
+  }
+
+  /** Like {@link write}, and such writes of one handle begin in the order of their calls. `work` must not wait for a later one. */
+  async writeInOrder<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+    const line = (this.#line ??= new WriteLine());
+    const place = line.enter();
+    const inTurn: typeof work = (value, membership) =>
+      cancellable(
+        line.inTurn(place, membership, () => work(value, membership)),
+        // A write that has begun reports its own cancellation.
+        place.begin && signal,
+        "the wait for earlier writes",
+      );
+    try {
+      return await this.write(inTurn, signal);
+    } finally {
+      line.leave(place);
+    }
   }
 
   /** For work that may be done twice. */
-  async repeat<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
-    const release = this.hold();
-    try {
-      for (;;) {
-        const { value, membership } = this.now ?? (await this.current(signal));
-        try {
-          return await work(value, membership);
-        } catch (error) {
-          if (!(await membership.isLostWith(error))) throw error;
-        }
-      }
-    } finally {
-      release();
-    }
+  repeat<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+    return this.#retry(work, signal, isLost);
   }
 
   /** For iterators. `rest` returns the items that have not been yielded yet. */
@@ -90,6 +102,34 @@ export abstract class Lasting<T> {
       await leave();
     }
   }
+
+  async #retry<R>(
+    work: Work<T, Promise<R>>,
+    signal: AbortSignal | undefined,
+    mayRetry: (membership: Membership, error: unknown) => Promise<boolean>,
+  ): Promise<R> {
+    const release = this.hold();
+    try {
+      for (;;) {
+        const { value, membership } = this.now ?? (await this.current(signal));
+        try {
+          return await work(value, membership);
+        } catch (error) {
+          if (!(await mayRetry(membership, error))) throw error;
+        }
+      }
+    } finally {
+      release();
+    }
+  }
+}
+
+function isLost(membership: Membership, error: unknown): Promise<boolean> {
+  return membership.isLostWith(error);
+}
+
+function isUnwritten(membership: Membership, error: unknown): Promise<boolean> {
+  return membership.isUnwrittenWith(error);
 }
 
 class Derived<Parent, T> extends Lasting<T> {

@@ -1,14 +1,18 @@
 /* One opening of a volume, among those that follow each other. */
-import { HoldfastError } from "@holdfast/environment";
+import { CancelledError, HoldfastError } from "@holdfast/environment";
+import { OutcomeUnknownError } from "@holdfast/item-store";
+import type { Receipts } from "@holdfast/member";
 import type { Volume } from "../open-volume.ts";
 
 /** One membership of several. */
 export class Membership {
   readonly volume: Volume;
+  readonly #knowsOutcomes: boolean;
   #isLeft = false;
 
-  constructor(volume: Volume) {
+  constructor(volume: Volume, receipts?: Receipts) {
     this.volume = volume;
+    this.#knowsOutcomes = receipts?.covers(volume.rid) === true;
   }
 
   /** True once it was lost or left. */
@@ -32,5 +36,11 @@ export class Membership {
     // A call may learn of an eviction before the member does. The server's answer tells the member, whatever it is.
     if (!this.isOver && error.category === "fenced") await Promise.allSettled([this.volume.statfs()]);
     return this.isOver;
+  }
+
+  /** Like {@link isLostWith}, and the write of that call has certainly not taken effect. */
+  async isUnwrittenWith(error: unknown): Promise<boolean> {
+    const mayBeWritten = error instanceof OutcomeUnknownError || error instanceof CancelledError;
+    return this.#knowsOutcomes && !mayBeWritten && (await this.isLostWith(error));
   }
 }

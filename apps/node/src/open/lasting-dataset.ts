@@ -35,7 +35,7 @@ export interface LastingDataset {
   readonly dataset: Dataset | undefined;
   /** Runs work that may be done twice. */
   read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R>;
-  /** Runs work that makes one write of about `sizeBytes`. The volume of a folder grows for it. */
+  /** Runs work that makes one write of about `sizeBytes`, in the order of the calls. The volume of a folder grows for it. */
   write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R>;
   /** It does not wait for calls under way. If it fails, the handle stays open. */
   close(): Promise<void>;
@@ -116,7 +116,7 @@ class Handle implements LastingDataset {
 
   async write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R> {
     const { shared, dataset } = this.#share;
-    return await shared.write(dataset, work, { sizeBytes, signal: undefined });
+    return await shared.write(dataset, work, { sizeBytes, signal: undefined, isInOrder: true });
   }
 
   close(): Promise<void> {

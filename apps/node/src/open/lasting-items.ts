@@ -112,7 +112,9 @@ export class LastingItems implements ByteItems {
   }
 
   #write<R>(sizeBytes: number, signal: AbortSignal | undefined, work: Work<Dataset, Promise<R>>): Promise<R> {
-    return this.scope.call(() => this.scope.shared.write(this.dataset, work, { sizeBytes, signal }));
+    return this.scope.call(() =>
+      this.scope.shared.write(this.dataset, work, { sizeBytes, signal, isInOrder: true }),
+    );
   }
 }
 

@@ -11,7 +11,7 @@ import type { ScanOptions } from "@holdfast/member";
 import { keyOf, keysOf } from "./arguments.ts";
 import { hasCode } from "./errors.ts";
 import type { LastingItems } from "./lasting-items.ts";
-import { lastingScan } from "./lasting-scan.ts";
+import { lastingPastScan } from "./lasting-scan.ts";
 import { type KeyRangeOptions, onlySignal, rangeOf } from "./options.ts";
 import type { ItemsParts } from "./transaction.ts";
 
@@ -54,7 +54,13 @@ export class PastItems<T = unknown> {
   /** @internal */
   constructor({ bytes: { scope, dataset }, encoding }: ItemsParts<T>, name: string) {
     checkText("snapshot", name);
-    const past = dataset.derive(async (current) => current.at(name));
+    let guid: string | undefined;
+    // The name may mean another snapshot under the next membership.
+    const past = dataset.derive(async (current) => {
+      const snapshot = current.at(name, guid === undefined ? {} : { guid });
+      guid ??= (await snapshot.info()).guid;
+      return snapshot;
+    });
     const read = <R>(work: (snapshot: Snapshot) => Promise<R>, signal: unknown): Promise<R> =>
       // The calls of this class pass a bare signal, or options with one.
       scope.call(() => past.repeat(work, signal as AbortSignal | undefined));
@@ -63,7 +69,7 @@ export class PastItems<T = unknown> {
         get: (key, signal) => read((snapshot) => snapshot.get(key, signal), signal),
         getMany: (keys, signal) => read((snapshot) => snapshot.getMany(keys, signal), signal),
         count: (options: ScanOptions = {}) => read((snapshot) => snapshot.count(options), options.signal),
-        scan: (options: ScanOptions = {}) => lastingScan(scope, past, options),
+        scan: (options: ScanOptions = {}) => lastingPastScan(scope, past, options),
       },
       encoding,
     );

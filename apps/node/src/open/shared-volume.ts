@@ -3,7 +3,7 @@ import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { queueMicrotask } from "@holdfast/environment/real-time";
-import type { CloseOptions } from "@holdfast/member";
+import { type CloseOptions, Receipts } from "@holdfast/member";
 import type { Lasting, Work } from "../lasting/lasting.ts";
 import { LastingVolume } from "../lasting/lasting-volume.ts";
 import { openResting, type Volume } from "../open-volume.ts";
@@ -32,6 +32,8 @@ export interface Writing {
   /** About so many bytes. */
   readonly sizeBytes: number;
   readonly signal: AbortSignal | undefined;
+  /** True if it runs no code of the user, and so can keep its place among the writes of its handle. */
+  readonly isInOrder?: boolean;
 }
 
 /** While the device fails, a call waits so long for it. */
@@ -56,15 +58,17 @@ export class SharedVolume {
     this.found = found;
     this.member = member;
     this.#file = new VolumeFile(found.url);
+    const receipts = new Receipts();
     this.lasting = new LastingVolume({
       open: (opening) => {
         this.#file.check();
         return openResting(
           found.url,
           { ...member, ...opening, keepsAlive: false },
-          { isPrivate: found.free !== undefined },
+          { isPrivate: found.free !== undefined, receipts },
         );
       },
+      receipts,
       rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },
       patienceMs: PATIENCE_MS,
       onBusy: (isBusy) => this.#exit.keep(isBusy),
@@ -109,13 +113,17 @@ export class SharedVolume {
   }
 
   /** One write of items. It happens once, and the volume grows for it. */
-  write<T, R>(handle: Lasting<T>, work: Work<T, Promise<R>>, { sizeBytes, signal }: Writing): Promise<R> {
+  write<T, R>(
+    handle: Lasting<T>,
+    work: Work<T, Promise<R>>,
+    { sizeBytes, signal, isInOrder }: Writing,
+  ): Promise<R> {
     const growth = this.#growth;
-    if (growth === undefined) return handle.write(work, signal);
-    return handle.write(
-      (value, membership) => growth.around(membership.volume, sizeBytes, () => work(value, membership)),
-      signal,
-    );
+    const growing: typeof work =
+      growth === undefined
+        ? work
+        : (value, membership) => growth.around(membership.volume, sizeBytes, () => work(value, membership));
+    return isInOrder === true ? handle.writeInOrder(growing, signal) : handle.write(growing, signal);
   }
 
   /** True if the volume grows by itself. */

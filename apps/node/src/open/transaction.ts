@@ -6,12 +6,14 @@
  */
 import { checkFunction, type SignalOptions, wrongType } from "@holdfast/environment";
 import {
+  ConflictError,
   type Dataset,
   EncodedDataset,
   type EncodedEntry,
   type EncodedTransaction,
   type Encoding,
   type ItemLifetime,
+  TRANSACTION_ATTEMPTS_MAX,
   type VolumeTransaction,
 } from "@holdfast/item-store";
 import type { Lasting } from "../lasting/lasting.ts";
@@ -66,8 +68,13 @@ export async function transact<T, R>(
   checkFunction("run", body);
   const { scope, dataset } = home.bytes;
   const missing = new Set<Lasting<Dataset>>();
-  const attempt = (_dataset: Dataset, membership: Membership): Promise<R> =>
-    membership.volume.transaction(
+  const rids: bigint[] = [];
+  const attempt = async (_dataset: Dataset, membership: Membership): Promise<R> => {
+    // A body that computes for long, while others need its locks, causes an eviction in each run.
+    const { rid } = membership.volume;
+    if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
+      throw new ConflictError(TRANSACTION_ATTEMPTS_MAX);
+    return await membership.volume.transaction(
       async (inner) => {
         const run = new Run({ inner, membership, home, partsOf, missing });
         const result = await run.later.behind(() => body(run.in(home)));
@@ -77,6 +84,7 @@ export async function transact<T, R>(
       },
       { signal },
     );
+  };
   return await scope.call(async () => {
     for (;;) {
       try {

@@ -4,8 +4,9 @@
 import { wrongType } from "@holdfast/environment";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { DatasetKeys } from "../user-key.ts";
-import type { DatasetStore } from "./dataset.ts";
+import type { DatasetStore, Entry } from "./dataset.ts";
 import type { Life } from "./life.ts";
+import type { ScanPlan } from "./scan-options.ts";
 
 /** What a handle stands for. */
 export interface Binding {
@@ -15,6 +16,8 @@ export interface Binding {
   readonly lifetimes: Lifetimes;
   /** Undefined if the dataset cannot be destroyed. */
   readonly life: Life | undefined;
+  /** Scans by a plan, which it asks for at the first step. */
+  readonly pages?: (plan: () => ScanPlan) => AsyncGenerator<readonly Entry[], void, void>;
 }
 
 /** The binding of each handle. */

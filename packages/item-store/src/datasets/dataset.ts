@@ -163,7 +163,14 @@ export class Dataset {
     this.#id = id;
     this.#keys = new DatasetKeys(id);
     this.#log = log;
-    this.#binding = { store, id, keys: this.#keys, life, lifetimes: store.lifetimes ?? Lifetimes.NONE };
+    this.#binding = {
+      store,
+      id,
+      keys: this.#keys,
+      life,
+      lifetimes: store.lifetimes ?? Lifetimes.NONE,
+      pages: (plan) => this.#pages(plan),
+    };
     BINDINGS.set(this, this.#binding);
   }
 
@@ -484,7 +491,7 @@ export class Dataset {
   }
 
   async *#pages(plan: () => ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
-    const { range, limit, expectedItems, isReverse, signal } = plan();
+    const { range, limit, expectedItems, isReverse, signal, moment, onMoment, onPage } = plan();
     const { life, store } = this.#binding;
     const scan = range && {
       range,
@@ -492,12 +499,15 @@ export class Dataset {
       expectedItems,
       isReverse,
       signal,
+      moment,
+      onMoment,
       onKeyless: (bytes: number) => this.#warn(bytes),
     };
     const pages = scan && (store.scanLiving?.(scan) ?? unchangingPages(this.#binding, scan));
     try {
       for await (const page of pages ?? []) {
         if (life?.isCertain === false) await life.confirm(signal);
+        onPage?.(page);
         yield page.map(storedEntryOf);
       }
     } catch (error) {

@@ -11,6 +11,8 @@ import {
 } from "@holdfast/environment";
 import { compareBytes, type KeyRange } from "@holdfast/wire-format";
 import { KeyTooLongError } from "../errors.ts";
+import type { ScanItem } from "../page.ts";
+import type { Scan } from "../scans/scan.ts";
 import { type DatasetKeys, datasetRange, prefixRange, USER_KEY_BYTES_MAX } from "../user-key.ts";
 import type { ScanOptions } from "./dataset.ts";
 
@@ -42,13 +44,15 @@ export function scanOptionsOf(
 }
 
 /** The request for a scan, in keys of the store. */
-export interface ScanPlan {
+export interface ScanPlan extends Pick<Scan, "moment" | "onMoment"> {
   /** Undefined: no key can be in it. */
   readonly range: KeyRange | undefined;
   readonly limit: number;
   readonly expectedItems: number | undefined;
   readonly isReverse: boolean;
   readonly signal: AbortSignal | undefined;
+  /** Told of each page as the caller gets it. */
+  readonly onPage?: (page: readonly ScanItem[]) => void;
 }
 
 /** The checked request for a scan of a dataset. */

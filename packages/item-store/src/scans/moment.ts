@@ -49,18 +49,25 @@ export class Moment {
   readonly signal: AbortSignal | undefined;
   readonly view: StoreManifestView;
   readonly version: bigint;
-  /** Of the read cache. */
-  readonly stamp: number;
+  /** Of the read cache. A moment of another store has none, and caches nothing. */
+  readonly stamp: number | undefined;
   readonly ends: MomentEnds;
   readonly #tables: readonly ReturnType<ItemTable["snapshot"]>[];
   #assumed: Set<bigint> | undefined;
   /** The owners that the census left open. Each is judged once, so that all its items agree. */
   #asked: Map<bigint, boolean> | undefined;
 
-  constructor(sources: MomentSources, ends: MomentEnds, signal: AbortSignal | undefined) {
+  /** @param when - The present, or a moment of another store of the volume, which is read through `sources` from now on. */
+  constructor(sources: MomentSources, when: MomentEnds | Moment, signal: AbortSignal | undefined) {
     this.sources = sources;
     this.signal = signal;
-    this.ends = ends;
+    if (when instanceof Moment) {
+      ({ ends: this.ends, view: this.view, version: this.version } = when);
+      this.#tables = when.#tables;
+      this.#asked = when.#asked;
+      return;
+    }
+    this.ends = when;
     this.#tables = sources.memtables.tables.map((table) => table.snapshot());
     ({ view: this.view, version: this.version } = sources.ports.manifest());
     this.stamp = sources.cache.stamp;

@@ -15,7 +15,7 @@ import { SCAN_PAGE_ITEMS_MAX, type ScanItem } from "../page.ts";
 import type { Call, Route } from "../served/router.ts";
 import { releaseAll } from "../submit.ts";
 import { hullOf, overlapOf, rest } from "./key-ranges.ts";
-import type { Moment, MomentSources } from "./moment.ts";
+import { Moment, type MomentSources } from "./moment.ts";
 import { MomentTaker } from "./moment-taker.ts";
 import { Walk, type WalkOptions } from "./walk.ts";
 
@@ -39,6 +39,10 @@ export interface Scan extends ScanOptions, WalkOptions {
   readonly isReverse: boolean;
   /** Items in the first page, if that is read here. */
   readonly expectedItems?: number | undefined;
+  /** W15: the moment of a scan that has begun in another store of the volume. */
+  readonly moment?: Moment | undefined;
+  /** Told of the moment before the first page; of undefined if there is no further page. */
+  readonly onMoment?: ((moment: Moment | undefined) => void) | undefined;
 }
 
 /** What a scan works with. */
@@ -59,8 +63,11 @@ export interface FirstPage {
 /** Pages of the items of a scan, in order. */
 export async function* scanPages(sources: ScanSources, scan: Scan): AsyncGenerator<readonly ScanItem[]> {
   const { limit = Infinity, pageItemsMax = Infinity } = scan;
-  const { items, walk, release } = await firstPage(sources, scan, "lasting");
+  const { items, walk, release } = await (scan.moment === undefined
+    ? firstPage(sources, scan, "lasting")
+    : adopted(sources, scan, scan.moment));
   try {
+    scan.onMoment?.(walk?.moment);
     const missing = limit - items.length;
     // The server's answer is one page, whatever the caller's size.
     if (items.length > pageItemsMax)
@@ -135,6 +142,13 @@ export async function firstPage(
       await taker.after(error, moment);
     }
   }
+}
+
+/** The server has forgotten the spared blocks with the former member. A segment that has lost its space since ends the scan (W7). */
+async function adopted(sources: ScanSources, scan: Scan, former: Moment): Promise<FirstPage> {
+  const moment = new Moment(sources, former, scan.signal);
+  const { release } = await sources.spared.hold(moment, scan.range, scan.signal);
+  return { items: [], walk: new Walk(moment, scan.range, scan), release };
 }
 
 function callOf(

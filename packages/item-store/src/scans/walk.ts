@@ -90,8 +90,8 @@ export class Walk {
    * scan does not fill share after share. A row that was left out must not pass for absent.
    */
   #keep({ items }: Page, covered: KeyRange): void {
-    if (this.#hasOmitted || this.#keptBytesLeft <= 0) return;
     const { sources, stamp } = this.moment;
+    if (this.#hasOmitted || this.#keptBytesLeft <= 0 || stamp === undefined) return;
     const ordered = this.#options.isReverse ? items.toReversed() : items;
     let to = 0;
     for (const part of sources.ranges.within(covered)) {

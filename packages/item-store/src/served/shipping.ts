@@ -4,15 +4,18 @@
  * Only the server of the term that a write names executes it, and stores its sequence number in the caller's slot in the same transaction
  * (D6). If a later server answers instead, the caller reads the slot. The lock for that read waits for the former server's journal, and
  * without that lock the former server can execute nothing more (D9). A slot is reused only when its outcome is known (D7).
+ *
+ * If the member is evicted meanwhile, its receipt has the slot (W14).
  */
 import { checkLive } from "@holdfast/environment";
 import type { Key } from "@holdfast/wire-format";
 import { OutcomeUnknownError } from "../errors.ts";
 import { isSameValue } from "../one-moment.ts";
 import type { StoreServer } from "../ports.ts";
+import type { Receipt } from "../receipt.ts";
 import type { TransactionSources } from "../transactions/transaction.ts";
 import { OperateOutcome, type OperateReply, type OperateRequest, type Shipment } from "./messages.ts";
-import { slotItem } from "./slots.ts";
+import { slotItem, slotKey } from "./slots.ts";
 import { Window } from "./window.ts";
 
 /** What shipping works with. */
@@ -38,7 +41,9 @@ export class Shipping {
   readonly #slots: Window = new Window();
   /** Plain reads have their own window, because they never wait for a turn. */
   readonly #reads: Window = new Window();
-  readonly #writes: Set<Promise<unknown>> = new Set();
+  /** The unanswered writes, by slot. */
+  readonly #writes: Map<number, Promise<unknown>> = new Map();
+  #receipt: Promise<Receipt> | undefined;
   #sequence = 0n;
 
   constructor(sources: ShippingSources) {
@@ -58,7 +63,6 @@ export class Shipping {
     const isWrite = shipment.writes.length > 0;
     const window = isWrite || shipment.failureCount !== undefined ? this.#slots : this.#reads;
     const slot = await window.take(shipment.turn === undefined ? "ordinary" : "urgent");
-    let answered: Promise<OperateReply> | undefined;
     try {
       this.#sources.check();
       checkLive(signal, "the operation");
@@ -79,18 +83,35 @@ export class Shipping {
         sequence: this.#sequence,
       };
       if (!isWrite) return await server.operate(request);
-      answered = this.#write(server, request);
-      this.#writes.add(answered);
+      const answered = this.#write(server, request);
+      this.#writes.set(slot, answered);
       return await answered;
     } finally {
-      if (answered !== undefined) this.#writes.delete(answered);
+      if (isWrite) this.#writes.delete(slot);
       window.put(slot);
     }
   }
 
   /** Resolves when all writes that have left have an outcome. Their callers get the errors. */
   async settled(): Promise<void> {
-    await Promise.allSettled(this.#writes);
+    await Promise.allSettled(this.#writes.values());
+  }
+
+  /** The slots of the writes that have left and have no outcome. */
+  get openSlots(): readonly number[] {
+    return [...this.#writes.keys()];
+  }
+
+  /** The store has ended, and this receipt has the {@link openSlots}. */
+  relyOn(receipt: Promise<Receipt> | undefined): void {
+    this.#receipt = receipt;
+  }
+
+  /** The values of slots of a member that is removed. */
+  async readSlots(rid: bigint, slots: readonly number[]): Promise<Receipt["slots"]> {
+    const values = new Map<number, Uint8Array | undefined>();
+    for (const slot of slots) values.set(slot, await this.#readSlot(slotKey(rid, slot)));
+    return values;
   }
 
   async #write(server: StoreServer, request: OperateRequest): Promise<OperateReply> {
@@ -102,9 +123,16 @@ export class Shipping {
       server.onResolved?.({ term: request.term, wasExecuted });
       return wasExecuted ? { ...reply, outcome: OperateOutcome.done } : reply;
     } catch (cause) {
+      if (this.#receipt !== undefined && this.#wasExecuted(request, await this.#receipt))
+        return { outcome: OperateOutcome.done, items: [], served: [], parts: [] };
       this.#sources.checkFailure();
       throw new OutcomeUnknownError(request.term, { cause });
     }
+  }
+
+  /** A write to the server in this process has no slot. It has failed only if the receipt lacks its journal entry. */
+  #wasExecuted(request: OperateRequest, { slots }: Receipt): boolean {
+    return isSameValue(slotItem(this.#sources.ports.rid, request).value, slots.get(request.slot));
   }
 
   async #readSlot(key: Key): Promise<Uint8Array | undefined> {
@@ -112,7 +140,7 @@ export class Shipping {
     // The former server may have been this member. Its own lock would not wait for its journal.
     await commits.settled(commits.position);
     const range = ranges.of(key);
-    // No lease is needed: the slot can be stale only after an eviction, and then nothing is repeated.
+    // No lease is needed: the slot is final once its lock was granted, and stays as long as the member or its receipt.
     const hold = await ports.locks.acquire(range.range, "read");
     try {
       return await reads.get(key, range);

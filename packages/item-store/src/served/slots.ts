@@ -37,7 +37,8 @@ export function ownerOfSlot(key: Key): bigint {
   return new DataView(key.buffer, key.byteOffset).getBigUint64(LOCK_PREFIX_BYTES);
 }
 
-function slotKey(rid: bigint, slot: number): Key {
+/** The key of a member's slot. */
+export function slotKey(rid: bigint, slot: number): Key {
   const key = new Uint8Array(KEY_BYTES);
   key[0] = SERVED_ZONE;
   new DataView(key.buffer).setBigUint64(LOCK_PREFIX_BYTES, rid);

@@ -5,7 +5,7 @@
  *      be acknowledged: either its check finds the mark, or the write was on the device before step 2.
  *   2. The server reads the journal, and writes the items that no segment holds yet as level-0 segments.
  *   3. Every block that the member could write to goes into quarantine. The last commit of this step records the segments and removes the
- *      member.
+ *      member. It also records the receipt, if the member wants one (W12).
  *   4. The member's locks are released.
  *
  * V23: a damaged journal ends the reign in step 2, unless an operator has accepted exactly its loss.
@@ -21,6 +21,7 @@ import {
   deferred,
   type Logger,
   Mutex,
+  type Processes,
 } from "@holdfast/environment";
 import {
   hasUserKey,
@@ -46,6 +47,7 @@ import {
   NoSpaceError,
 } from "@holdfast/volume";
 import type { Committer } from "../commits/committer.ts";
+import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { endLogging } from "../watches/logging.ts";
 import { Deadlines } from "./deadlines.ts";
 
@@ -58,6 +60,7 @@ export interface EvictionsOptions {
   readonly term: bigint;
   readonly clock: Clock;
   readonly committer: Committer;
+  readonly processes?: Processes | undefined;
   /** Resolves when the server's own member is present. Replays write to blocks granted to that member. */
   readonly ownMember: Promise<void>;
   /** Step 4: called when the member is removed and its locks may be released. */
@@ -87,7 +90,7 @@ interface ReadJournal extends ReplayedJournal {
 }
 
 /** The output of a replay. Only the grants of its blocks are committed so far. */
-interface Replayed extends Omit<ReadJournal, "table" | "lastEpoch"> {
+interface Replayed extends Omit<ReadJournal, "table"> {
   readonly itemCount: number;
   readonly segments: readonly SegmentRef[];
   /** Granted blocks that hold nothing. */
@@ -274,7 +277,7 @@ export class Evictions {
   /** Step 2. Undefined when there is no space; nothing is left of the attempt then. */
   async #replay(rid: bigint, record: MemberRecord): Promise<Replayed | undefined> {
     const { device, fsid, rid: server, term, clock } = this.#options;
-    const { table, hasLoss, cutOff } = await this.#readJournal(rid, record);
+    const { table, ...found } = await this.#readJournal(rid, record);
     const taken: StoredExtent[] = [];
     const written: StoredExtent[] = [];
     this.#written.set(rid, written);
@@ -300,7 +303,7 @@ export class Evictions {
     try {
       const target = { device, fsid, rid: server, clock, space, term: () => term, nextSegmentId };
       const segments = await writeSegments(table, target);
-      return { itemCount: table.rowCount, segments, unused, hasLoss, cutOff };
+      return { ...found, itemCount: table.rowCount, segments, unused };
     } catch (error) {
       if (!(error instanceof NoSpaceError) && !(error instanceof SpaceFragmentedError)) throw error;
       // All writes to these blocks have completed.
@@ -388,10 +391,26 @@ export class Evictions {
     }
   }
 
+  /** The socket of a member proves the exit of its process only while the member is recorded. Later a living process closes it too. */
+  async #isReceiptAwaited(
+    { members }: VolumeTrees,
+    rid: bigint,
+    { process }: MemberRecord,
+  ): Promise<boolean> {
+    if (!(await members.wantsReceipt(rid))) return false;
+    return (await this.#options.processes?.hasExited?.(process, rid)) !== true;
+  }
+
   /** Resolves with the datasets that may have lost items. */
-  #remove(rid: bigint, record: MemberRecord, { segments, unused, hasLoss }: Replayed): Promise<bigint[]> {
+  #remove(rid: bigint, record: MemberRecord, replayed: Replayed): Promise<bigint[]> {
     const { committer, rid: server, term } = this.#options;
+    const { segments, unused, hasLoss, lastEpoch: epoch, entryCount } = replayed;
     return committer.mutate(async (trees) => {
+      // A damaged journal has no count of entries, and its writes no certain outcome.
+      if (entryCount !== undefined && (await this.#isReceiptAwaited(trees, rid, record))) {
+        const { evictGeneration } = trees.state;
+        await trees.members.putReceipt(rid, { epoch, entryCount, evictGeneration, process: record.process });
+      }
       for (const segment of segments) {
         await trees.members.revoke(server, segment.extent);
         await trees.manifest.add(segment);

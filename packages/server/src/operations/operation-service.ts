@@ -40,8 +40,9 @@ export class OperationService implements Service, NearServer {
   readonly #host: OperationHost | undefined;
   readonly #advice: Advice;
   readonly #callers: Map<bigint, OperationCaller & { readonly aborter: Aborter }> = new Map();
-  /** The members that may still look at their slots. */
   readonly #members: Set<bigint> = new Set();
+  /** The owners of the slots that the present sweep leaves alone. */
+  #spared: Set<bigint> | undefined;
   #executor: OperationExecutor | undefined;
   /** Undefined until this reign has written a slot. */
   #sweeping: Promise<void> | undefined;
@@ -61,6 +62,7 @@ export class OperationService implements Service, NearServer {
 
   memberEntered(rid: bigint): void {
     this.#members.add(rid);
+    this.#spared?.add(rid);
   }
 
   /** D9: what the member has not got into the journal's queue by now is dropped. */
@@ -74,6 +76,10 @@ export class OperationService implements Service, NearServer {
 
   memberRemoved(rid: bigint): void {
     if (this.#members.delete(rid) && this.#sweeping !== undefined) this.#sweepSoon();
+  }
+
+  receiptDropped(): void {
+    if (this.#sweeping !== undefined) this.#sweepSoon();
   }
 
   close(): void {
@@ -152,13 +158,22 @@ export class OperationService implements Service, NearServer {
     this.#isSweepDue = true;
     this.#sweeping = (this.#sweeping ?? Promise.resolve())
       .then(() => this.#sweep())
-      .catch(this.#context.onFatal);
+      .catch((error: unknown) => {
+        // After the last commit of the reign, the next server repeats the work.
+        if (!this.#context.committer.isStopped) this.#context.onFatal(error);
+      });
   }
 
   async #sweep(): Promise<void> {
     this.#isSweepDue = false;
     if (this.#isClosed || this.#host === undefined || this.#executor?.isOpen !== true) return;
-    await this.#executor.sweep(this.#members, this.#callerOf(this.#host.rid));
+    const spared = new Set(this.#members);
+    this.#spared = spared;
+    // W14. A member that is missing above is removed, so its receipt is recorded by now.
+    const receipts = await this.#context.committer.readCommitted(({ members }) => members.receipts());
+    for (const rid of receipts.keys()) spared.add(rid);
+    if (!this.#isClosed) await this.#executor.sweep(spared, this.#callerOf(this.#host.rid));
+    this.#spared = undefined;
   }
 }
 

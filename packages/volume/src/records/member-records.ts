@@ -8,9 +8,11 @@
  *   rid, 4                  its lease on named locks, until that is over
  *   rid, 5                  a note that it is away
  *   rid, 6                  its times
+ *   rid, 7                  a note that it wants a receipt
+ *   rid, 8                  the receipt of its eviction, until its process has read it
  *   rid, 9                  the machine id of its host, while it is a member or an owner
  *
- * One scan finds all entries of a member. They are removed together, the member's record last. Only the kinds 3, 4 and 9 outlive the
+ * One scan finds all entries of a member. They are removed together, the member's record last. Only the kinds 3, 4, 8 and 9 outlive the
  * membership, because a former member may still act.
  */
 import { JournalRegion } from "@holdfast/item-store";
@@ -23,6 +25,7 @@ import type { StoredExtent } from "../volume-state.ts";
 import { LeaseRecord } from "./lease-record.ts";
 import { MemberTimes } from "./member-times.ts";
 import { OwnerRecord } from "./owner-record.ts";
+import { ReceiptRecord } from "./receipt-record.ts";
 
 /** The committed record of one member. */
 export interface MemberRecord {
@@ -84,6 +87,8 @@ const OWNER = 3;
 const LEASE = 4;
 const AWAY = 5;
 const TIMES = 6;
+const WANTS_RECEIPT = 7;
+const RECEIPT = 8;
 const MACHINE = 9;
 
 /** Reads and writes the members tree; changes belong to the commit that is being made. */
@@ -213,6 +218,41 @@ export class MemberRecords {
     return leases;
   }
 
+  /** Notes that a member wants a receipt if it is evicted. */
+  noteWantsReceipt(rid: bigint): Promise<void> {
+    return this.#tree.put(keyOf(rid, WANTS_RECEIPT), new Uint8Array(0));
+  }
+
+  /** True if a member has that note. */
+  async wantsReceipt(rid: bigint): Promise<boolean> {
+    return (await this.#tree.get(keyOf(rid, WANTS_RECEIPT))) !== undefined;
+  }
+
+  /** The receipt of an evicted member. */
+  async receipt(rid: bigint): Promise<ReceiptRecord | undefined> {
+    const value = await this.#tree.get(keyOf(rid, RECEIPT));
+    return value === undefined ? undefined : ReceiptRecord.decode(value);
+  }
+
+  /** Records a receipt. */
+  putReceipt(rid: bigint, receipt: ReceiptRecord): Promise<void> {
+    return this.#tree.put(keyOf(rid, RECEIPT), ReceiptRecord.encode(receipt));
+  }
+
+  /** Forgets a receipt. */
+  async removeReceipt(rid: bigint): Promise<void> {
+    await this.#tree.delete(keyOf(rid, RECEIPT));
+  }
+
+  /** Every receipt, by rid. */
+  async receipts(): Promise<ReadonlyMap<bigint, ReceiptRecord>> {
+    const receipts = new Map<bigint, ReceiptRecord>();
+    for await (const { key, value } of this.#tree.scan()) {
+      if (key[8] === RECEIPT) receipts.set(wordAt(key, 0), ReceiptRecord.decode(value));
+    }
+    return receipts;
+  }
+
   /** The extents a member holds. */
   async grants(rid: bigint): Promise<readonly StoredExtent[]> {
     const extents: StoredExtent[] = [];
@@ -270,6 +310,7 @@ export class MemberRecords {
     await this.#deleteRange(keyOf(rid, GRANT, 0n), keyOf(rid, RESULT, LAST_WORD));
     await this.clearAway(rid);
     await this.#tree.delete(keyOf(rid, TIMES));
+    await this.#tree.delete(keyOf(rid, WANTS_RECEIPT));
     if ((await this.owner(rid)) === undefined) await this.#tree.delete(keyOf(rid, MACHINE));
     await this.#tree.delete(keyOf(rid, RECORD));
   }

@@ -1,0 +1,22 @@
+/*
+ * What the volume has kept of an evicted member's last writes (docs/protocols/outcomes.md).
+ */
+
+/** A place in a journal: behind so many entries of an epoch. */
+export interface JournalEnd {
+  readonly epoch: bigint;
+  readonly entryCount: number;
+}
+
+/** It is final: nothing that it lacks can still take effect. */
+export interface Receipt {
+  /** Where the replay of the journal has ended. */
+  readonly replayed: JournalEnd;
+  /** The values of the slots that were asked for, by number. */
+  readonly slots: ReadonlyMap<number, Uint8Array | undefined>;
+}
+
+/** True if the replay has taken the entry that ends at `end`. */
+export function wasReplayed({ replayed }: Receipt, end: JournalEnd): boolean {
+  return replayed.epoch === end.epoch && replayed.entryCount >= end.entryCount;
+}

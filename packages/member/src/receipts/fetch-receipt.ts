@@ -1,0 +1,39 @@
+/*
+ * Fetches the receipt of a former member, and then has the volume drop it (docs/protocols/outcomes.md).
+ */
+import type { ItemStore, JournalEnd, Receipt } from "@holdfast/item-store";
+import { Command, ReceiptReply, ReceiptRequest } from "@holdfast/volume";
+import type { ServerLink } from "../client/server-link.ts";
+import type { Claim } from "./receipts.ts";
+
+/** The member that fetches. */
+export interface Fetcher {
+  readonly link: Pick<ServerLink, "request" | "failure">;
+  readonly store: Pick<ItemStore, "readSlots">;
+}
+
+/** See `Fetch`. */
+export async function fetchReceipt(fetcher: Fetcher, claim: Claim): Promise<boolean> {
+  const { link } = fetcher;
+  try {
+    const receipt = await read(fetcher, claim);
+    if (receipt === undefined) claim.receipt.reject(new Error("the volume keeps no receipt of the member"));
+    else claim.receipt.resolve(receipt);
+    await link.request(Command.dropReceipt, ReceiptRequest.encode(claim));
+    return true;
+  } catch (error) {
+    if (link.failure === undefined) claim.receipt.reject(error);
+    return false;
+  }
+}
+
+async function read({ link, store }: Fetcher, { rid, slots }: Claim): Promise<Receipt | undefined> {
+  const ask = async (): Promise<JournalEnd | undefined> =>
+    ReceiptReply.decode(await link.request(Command.readReceipt, ReceiptRequest.encode({ rid }))).replayed;
+  const replayed = await ask();
+  if (replayed === undefined) return undefined;
+  if (slots.length === 0) return { replayed, slots: new Map() };
+  const values = await store.readSlots(rid, slots);
+  // W14: slots last only as long as the receipt.
+  return (await ask()) && { replayed, slots: values };
+}

@@ -1,0 +1,49 @@
+/*
+ * Connects the members that follow each other in one process. An evicted member claims its receipt here, and the next one fetches it
+ * (docs/protocols/outcomes.md).
+ */
+import { type Deferred, deferred } from "@holdfast/environment";
+import type { Receipt } from "@holdfast/item-store";
+
+/** What a former member waits for. */
+export interface Claim {
+  readonly rid: bigint;
+  /** The slots of its unanswered writes. */
+  readonly slots: readonly number[];
+  readonly receipt: Deferred<Receipt>;
+}
+
+/** Settles a claim. Resolves with false if a later member must try again, and never rejects. */
+export type Fetch = (claim: Claim) => Promise<boolean>;
+
+/** The open claims of the successive openings of one volume. */
+export class Receipts {
+  readonly #claims: Set<Claim> = new Set();
+  #newest: bigint | undefined;
+
+  /** True if the newest opening that was given this object is the member `rid`. */
+  covers(rid: bigint): boolean {
+    return this.#newest === rid;
+  }
+
+  /** Resolves when a later member has fetched the receipt. */
+  claim(rid: bigint, slots: readonly number[]): Promise<Receipt> {
+    const receipt = deferred<Receipt>();
+    // A member without a write under way has no waiter.
+    receipt.promise.catch(() => {});
+    this.#claims.add({ rid, slots, receipt });
+    return receipt.promise;
+  }
+
+  /** A member has joined, and fetches the receipts of those before it. */
+  joined(rid: bigint, fetch: Fetch): void {
+    this.#newest = rid;
+    for (const claim of this.#claims)
+      void fetch(claim).then((isSettled) => isSettled && this.#claims.delete(claim));
+  }
+
+  /** No member follows for now, so the writes that wait get an unknown outcome. A later member still drops their receipts. */
+  giveUp(cause: unknown): void {
+    for (const { receipt } of this.#claims) receipt.reject(cause);
+  }
+}

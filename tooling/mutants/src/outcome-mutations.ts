@@ -1,0 +1,71 @@
+import type { Mutation } from "./mutation.ts";
+
+/** The rules of calls under way at an eviction, broken. */
+export const OUTCOME_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: "receipt-finds-entry",
+    omission: "a write that the replay has found is made again",
+    edits: [
+      {
+        file: "packages/item-store/src/group-commit.ts",
+        text: "wasReplayed(found, end)",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "receipt-counts-entries",
+    omission: "a write that landed after the replay counts as done",
+    edits: [
+      {
+        file: "packages/item-store/src/receipt.ts",
+        text: "replayed.entryCount >= end.entryCount",
+        replacement: "true",
+      },
+    ],
+  },
+  {
+    rule: "receipt-after-removal",
+    omission: "the server answers before the replay has ended",
+    edits: [
+      {
+        file: "packages/server/src/membership/receipt-service.ts",
+        text: "await removal?.promise;",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "receipt-has-slots",
+    omission: "a shipped write that the server has executed is made again",
+    edits: [
+      {
+        file: "packages/item-store/src/served/shipping.ts",
+        text: "slots.get(request.slot)",
+        replacement: "undefined",
+      },
+    ],
+  },
+  {
+    rule: "slots-outlast-member",
+    omission: "the slots of an evicted member are swept before its process has read them",
+    edits: [
+      {
+        file: "packages/server/src/operations/operation-service.ts",
+        text: "for (const rid of receipts.keys()) spared.add(rid);",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "next-member-takes-moment",
+    omission: "a scan goes on in a new moment under the next member",
+    edits: [
+      {
+        file: "packages/item-store/src/scans/scan.ts",
+        text: "scan.moment === undefined",
+        replacement: "true",
+      },
+    ],
+  },
+];
