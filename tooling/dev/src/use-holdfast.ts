@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { checkInstalledPages } from "./installed-pages.ts";
 import type { NewMachine } from "./new-machine.ts";
 import { useLevel } from "./use-level.ts";
 import { readManifest, ROOT } from "./workspace.ts";
@@ -7,6 +8,8 @@ import { readManifest, ROOT } from "./workspace.ts";
 /** Compiler settings of projects that Node.js runs, and of those for bundlers. */
 const RESOLUTIONS = [
   ["nodenext", "nodenext"],
+  // It knows no `require` of a module.
+  ["node16", "node16"],
   ["esnext", "bundler"],
 ] as const;
 
@@ -21,6 +24,10 @@ const server = createServer(createStatusHandler(volume)).listen(0, "127.0.0.1", 
   await volume.close();
 });`;
 
+const REQUIRING_PROGRAM = `import { open } from "holdfast";
+import { HoldfastLevel } from "holdfast/level";
+void open<number>(":memory:").then((db): Promise<number | undefined> => db.get(HoldfastLevel.name));`;
+
 /** Does what the README shows, in a project that has Holdfast: the command, a member, the first program with its types. */
 export async function useHoldfast(machine: NewMachine, manager: "npm" | "pnpm"): Promise<void> {
   const { version, devDependencies = {} } = readManifest(".");
@@ -30,6 +37,7 @@ export async function useHoldfast(machine: NewMachine, manager: "npm" | "pnpm"):
   expect("the version", (await machine.run("npx", "holdfast", "--version")).trim(), version);
   if (!existsSync(join(machine.project, "node_modules/holdfast/dist/man/man1/holdfast-get.1")))
     throw new Error("the manual pages were not installed");
+  checkInstalledPages(join(machine.project, "node_modules/holdfast"));
 
   await machine.run(holdfast, "mkfs", "volume.hf", "--size", "64M");
   await machine.during([holdfast, "run", "volume.hf", "--log-level", "silent"], async () => {
@@ -50,12 +58,13 @@ export async function useHoldfast(machine: NewMachine, manager: "npm" | "pnpm"):
   expect("the status page", await machine.run(process.execPath, "page.mjs"), "200 true\n");
 
   machine.write("first.mts", program);
+  machine.write("required.cts", REQUIRING_PROGRAM);
   const tools = ["typescript", "@types/node"].map((name) => `${name}@${devDependencies[name] ?? ""}`);
   await machine.run(manager, manager === "npm" ? "install" : "add", "--save-dev", ...tools);
   for (const [module, moduleResolution] of RESOLUTIONS) {
     const how = ["--module", module, "--moduleResolution", moduleResolution, "--target", "es2022"];
     const strictly = ["--strict", "--noEmit", "--skipLibCheck", "false", "--types", "node"];
-    await machine.run("npx", "tsc", ...how, ...strictly, "first.mts", "level.mts");
+    await machine.run("npx", "tsc", ...how, ...strictly, "first.mts", "level.mts", "required.cts");
   }
 }
 
