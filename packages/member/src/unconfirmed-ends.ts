@@ -1,9 +1,17 @@
 /* Lists the processes whose end is not confirmed. It reads the device alone, so it needs no server and no free block. */
 import { quarantineEntry } from "@holdfast/alloc-extent";
 import { BTree } from "@holdfast/btree";
-import { type BlockDevice, type Clock, isTraceable, type Processes } from "@holdfast/environment";
+import {
+  type BlockDevice,
+  type Clock,
+  isTraceable,
+  type Processes,
+  type ProcessIdentity,
+  RELEASE,
+} from "@holdfast/environment";
 import { factsOfServer } from "@holdfast/server";
 import {
+  FORMAT_VERSION,
   livingVoters,
   type WatchPorts,
   MemberRecords,
@@ -74,6 +82,41 @@ export function unconfirmedEnds(ports: DevicePorts): Promise<UnconfirmedEnds> {
     const voting = new Set((await livingVoters(commit.region, ports)).map(({ rid }) => rid));
     const processes = recorded.map((process) => ({ ...process, isVoting: voting.has(process.rid) }));
     return { processes: processes.toSorted((a, b) => b.blocks - a.blocks), hasVoters: voting.size > 0 };
+  });
+}
+
+/** The running members of a release other than this one. */
+export interface OtherRelease {
+  readonly release: string;
+  readonly members: readonly {
+    readonly rid: bigint;
+    readonly name: string;
+    readonly process: ProcessIdentity;
+  }[];
+}
+
+/**
+ * Undefined if the last server was of this release, or none of its members runs.
+ *
+ * @param isRunning - Undefined if this host cannot tell. Such a member counts as running while it votes.
+ * @throws as {@link unconfirmedEnds}.
+ */
+export function otherRelease(
+  ports: DevicePorts,
+  isRunning: (process: ProcessIdentity, rid: bigint) => Promise<boolean | undefined>,
+): Promise<OtherRelease | undefined> {
+  return fromNewestCommit(ports, async ({ state, region }) => {
+    const { release, formatVersion } = state;
+    if (release === RELEASE && formatVersion === FORMAT_VERSION) return undefined;
+    const records = new MemberRecords(new BTree(state.membersRoot, new NodeStore(ports.device, region.fsid)));
+    const members: OtherRelease["members"][number][] = [];
+    let voters: Promise<readonly { readonly rid: bigint }[]> | undefined;
+    const isVoting = async (rid: bigint): Promise<boolean> =>
+      (await (voters ??= livingVoters(region, ports))).some((voter) => voter.rid === rid);
+    for (const [rid, { name, process, isEvicted }] of await records.list())
+      if (!isEvicted && ((await isRunning(process, rid)) ?? (await isVoting(rid))))
+        members.push({ rid, name, process });
+    return members.length === 0 ? undefined : { release, members };
   });
 }
 

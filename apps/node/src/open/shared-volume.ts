@@ -11,6 +11,7 @@ import { ExitWatch } from "./exit.ts";
 import { Growth } from "./growth.ts";
 import type { FoundVolume } from "./location.ts";
 import type { MemberOptions } from "./options.ts";
+import { openBehindOtherRelease } from "./other-release.ts";
 import { VolumeFile } from "./volume-file.ts";
 
 /** What happens to the membership of a database. */
@@ -62,10 +63,10 @@ export class SharedVolume {
     this.lasting = new LastingVolume({
       open: (opening) => {
         this.#file.check();
-        return openResting(
-          found.url,
-          { ...member, ...opening, keepsAlive: false },
-          { isPrivate: found.free !== undefined, receipts },
+        const options = { ...member, ...opening, keepsAlive: false };
+        if (found.free !== undefined) return openResting(found.url, options, { isPrivate: true, receipts });
+        return openBehindOtherRelease(found.url, options, (own) =>
+          openResting(found.url, own, { isPrivate: false, receipts }),
         );
       },
       receipts,

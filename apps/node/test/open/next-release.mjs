@@ -1,0 +1,21 @@
+// node --import next-release.mjs: makes this build pass for the next release, with other messages and a later format.
+import { register } from "node:module";
+import { isMainThread } from "node:worker_threads";
+
+const CHANGES = [
+  ["/environment/dist/release.js", /(?<=const RELEASE = )"[^"]+"/, '"99.0.0"'],
+  ["/volume/dist/formats.js", /formatHash\(MESSAGE_FORMATS\)/, "$& ^ 1n"],
+];
+const LATER_FORMAT = [["/volume/dist/format-version.js", /(?<=const FORMAT_VERSION = )\d+/, "$& + 1"]];
+
+if (isMainThread) register(import.meta.url);
+
+export async function load(url, context, next) {
+  const loaded = await next(url, context);
+  const changes = import.meta.url.endsWith("?format") ? [...CHANGES, ...LATER_FORMAT] : CHANGES;
+  const change = changes.find(([file]) => url.endsWith(file));
+  if (change === undefined) return loaded;
+  const [, pattern, replacement] = change;
+  if (!pattern.test(String(loaded.source))) throw new Error(`${url} has no ${pattern}`);
+  return { ...loaded, source: String(loaded.source).replace(pattern, replacement) };
+}
