@@ -207,7 +207,10 @@ export type {
   OpenOptions,
   SetOptions,
   ValueEncoding,
+  WhenFull,
 } from "./open/options.ts";
+export { DatasetFullError } from "./limits/errors.ts";
+export type { DatasetUsage } from "./limits/tally.ts";
 export type { PastItems } from "./open/past.ts";
 export type { DatabaseEvents } from "./open/shared-volume.ts";
 export type { Transaction } from "./open/transaction.ts";

@@ -6,6 +6,7 @@ export const ENTRIES: Readonly<Record<string, string>> = {
   level: "packages/level/dist/index",
   "express-rate-limit": "apps/node/dist/adapters/express-rate-limit",
   "express-session": "apps/node/dist/adapters/express-session",
+  keyv: "apps/node/dist/adapters/keyv",
 };
 
 /**

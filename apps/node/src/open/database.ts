@@ -1,6 +1,7 @@
 /* The handle that `open` gives: the dataset "main", and the calls on the whole location. */
 import { EventEmitter } from "node:events";
 import { checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment";
+import { hasOnlyLedger, isLedgerName } from "../limits/ledger-name.ts";
 import { type DatabaseStatus, healthOf } from "../monitoring/health.ts";
 import type { QueueOptions } from "../queue/options.ts";
 import { openQueue, type Queue } from "../queue/queue.ts";
@@ -62,7 +63,10 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   async datasets(options?: SignalOptions): Promise<readonly string[]> {
     const signal = onlySignal(options);
     const { lasting } = this.#scope.shared;
-    return await this.#scope.call(() => lasting.repeat((volume) => volume.datasets({ signal }), signal));
+    const names = await this.#scope.call(() =>
+      lasting.repeat((volume) => volume.datasets({ signal }), signal),
+    );
+    return names.filter((name) => !isLedgerName(name));
   }
 
   /** Destroys a dataset with all its items, for good. */
@@ -72,7 +76,8 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     await this.#scope.call(() =>
       this.#scope.shared.lasting.repeat(async (volume) => {
         attemptsCount += 1;
-        await volume.destroyDataset(name, { signal }).catch((error: unknown) => {
+        const recursive = await hasOnlyLedger(volume, name, signal);
+        await volume.destroyDataset(name, { recursive, signal }).catch((error: unknown) => {
           // The former membership may have done it.
           if (attemptsCount === 1 || !hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) throw error;
         });
@@ -104,6 +109,11 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     );
     const health = healthOf(status, found.url);
     return found.free === undefined ? health : { ...health, location: MEMORY };
+  }
+
+  /** The size that the volume has, or may grow to. @internal */
+  capacityBytes(): Promise<number> {
+    return this.#scope.call(() => this.#scope.shared.capacityBytes());
   }
 
   /** Waits for a named lock. It excludes all other callers, also those of this process. */

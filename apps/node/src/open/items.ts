@@ -14,6 +14,7 @@ import {
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store";
+import type { DatasetUsage } from "../limits/tally.ts";
 import { changesOf, countOptionsOf, type ItemChange, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import { type CountOptions, type KeyRangeOptions, onlySignal, rangeOf, type SetOptions } from "./options.ts";
 import { destroySnapshot, PastItems, takeSnapshot } from "./past.ts";
@@ -51,7 +52,7 @@ export class Items<T = unknown> {
   constructor(name: string, parts: ItemsParts<T>) {
     this.name = name;
     this.#parts = parts;
-    this.#view = new EncodedDataset(parts.bytes, parts.encoding);
+    this.#view = new EncodedDataset(parts.limit?.calls ?? parts.bytes, parts.encoding);
   }
 
   /** The value of a key; undefined if there is none. */
@@ -132,6 +133,13 @@ export class Items<T = unknown> {
     return this.#view.watch(strictOptionsOf(options, WATCH_OPTIONS));
   }
 
+  /** The limit of this dataset and how much of it is used; undefined if it has none. */
+  async usage(options?: SignalOptions): Promise<DatasetUsage | undefined> {
+    const signal = onlySignal(options);
+    this.#parts.bytes.scope.check();
+    return await this.#parts.limit?.usage(signal);
+  }
+
   /** Names the present state of this dataset. */
   async snapshot(name: string, options?: SignalOptions): Promise<SnapshotInfo> {
     return await takeSnapshot(this.#parts.bytes, name, onlySignal(options));
@@ -152,6 +160,7 @@ export class Items<T = unknown> {
   async rollback(snapshot: string, options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);
     await this.#parts.bytes.read((dataset) => dataset.rollback(snapshot, { signal }), signal);
+    await this.#parts.limit?.recount(signal);
   }
 
   /** Destroys a snapshot for good. */

@@ -1,5 +1,7 @@
 /* Opens a dataset of a database under each membership, and makes it if it is missing. */
 import type { Dataset } from "@holdfast/item-store";
+import { isLedgerName } from "../limits/ledger-name.ts";
+import { limitWishOf, openLimit } from "../limits/open-limit.ts";
 import type { Volume } from "../open-volume.ts";
 import { hasCode } from "./errors.ts";
 import { LastingItems } from "./lasting-items.ts";
@@ -16,6 +18,20 @@ export async function openItems<T>(
   name: string,
   options: ItemsOptions<T>,
 ): Promise<ItemsParts<T>> {
+  if (isLedgerName(name)) throw new RangeError(`"${name}" is the ledger of a limit: open its parent`);
+  const wish = limitWishOf(options);
+  return await scope.call(async () => {
+    const bytes = await openBytes(scope, name, options);
+    const limit = await openLimit({ name, bytes, openBytes }, wish, options.signal);
+    return { bytes, encoding: encodingOf(options.encoding), limit };
+  });
+}
+
+async function openBytes(
+  scope: Scope,
+  name: string,
+  options: Omit<ItemsOptions, "encoding">,
+): Promise<LastingItems> {
   let { create = true } = options;
   const dataset = scope.shared.lasting.derive((volume) =>
     create ? openOrCreate(volume, name) : volume.dataset(name),
@@ -23,7 +39,7 @@ export async function openItems<T>(
   await scope.call(() => dataset.current(options.signal).finally(dataset.hold()));
   // A later membership must not bring back what another process has destroyed.
   create = false;
-  return { bytes: new LastingItems(scope, dataset), encoding: encodingOf(options.encoding) };
+  return new LastingItems(scope, dataset);
 }
 
 async function openOrCreate(volume: Volume, name: string): Promise<Dataset> {

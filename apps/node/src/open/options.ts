@@ -5,8 +5,10 @@ import {
   checkBoolean,
   checkSignal,
   checkText,
+  integerIn,
   numberIn,
   objectWith,
+  oneOf,
   type OptionChecks,
   outOfRange,
   ownBytes,
@@ -22,12 +24,19 @@ import { FIRST_SIZE_BYTES } from "./growth.ts";
 /** How values are stored. */
 export type ValueEncoding<T> = "json" | "text" | "bytes" | Codec<T>;
 
+/** What happens to a write that does not fit the limit of its dataset. */
+export type WhenFull = "refuse" | "drop-oldest";
+
 /** How to open a dataset. */
 export interface ItemsOptions<T = unknown> extends SignalOptions {
   /** "json" by default. */
   readonly encoding?: ValueEncoding<T> | undefined;
   /** False: what is missing is not made. Default true. */
   readonly create?: boolean | undefined;
+  /** Limits keys and values, with 128 bytes for each item; at least 1,024. It is stored and holds for all processes, until `Infinity` removes it. */
+  readonly limitBytes?: number | undefined;
+  /** "refuse" (default): a write fails with `ERR_HOLDFAST_DATASET_FULL`. "drop-oldest": the items that were written longest ago are deleted. */
+  readonly whenFull?: WhenFull | undefined;
 }
 
 /** The options of `openVolume` that `open` does not set itself. */
@@ -79,10 +88,20 @@ const OWN_NAMES = ["signal", "onLost", "keepsAlive", "readOnly", "isReadOnly"] a
 /** For a value that a lower layer checks. */
 export const checkedLater: Check = () => {};
 
+/** A smaller limit was probably meant in another unit. */
+const LIMIT_BYTES_MIN = 1024;
+
+/** Checks the limit of a dataset. */
+export const checkLimit: Check = (name, value) => {
+  if (value !== Infinity) integerIn(LIMIT_BYTES_MIN, Number.MAX_SAFE_INTEGER)(name, value);
+};
+
 /** The checks of {@link ItemsOptions}. */
 export const ITEMS_OPTIONS: OptionChecks<ItemsOptions> = {
   encoding: (_name, value) => void encodingOf(value as ValueEncoding<unknown>),
   create: checkBoolean,
+  limitBytes: checkLimit,
+  whenFull: oneOf("refuse", "drop-oldest"),
   signal: checkSignal,
 };
 

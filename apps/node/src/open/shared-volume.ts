@@ -113,6 +113,13 @@ export class SharedVolume {
     return [...inUse].filter((shared) => shared.found.url === url && shared.#file.isInPlace());
   }
 
+  /** The size that the volume has, or may grow to. */
+  async capacityBytes(): Promise<number> {
+    if (this.#growth !== undefined) return this.#growth.maxSizeBytes;
+    const { totalBlocks, blockBytes } = await this.lasting.repeat((volume) => volume.statfs(), undefined);
+    return Number(totalBlocks) * blockBytes;
+  }
+
   /** One write of items. It happens once, and the volume grows for it. */
   write<T, R>(
     handle: Lasting<T>,

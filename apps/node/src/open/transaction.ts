@@ -18,6 +18,7 @@ import {
 } from "@holdfast/item-store";
 import type { Lasting } from "../lasting/lasting.ts";
 import type { Membership } from "../lasting/membership.ts";
+import { Lanes, type Limit, NoRoomSignal, Tally } from "../limits/tally.ts";
 import type { Queue, QueueTransaction } from "../queue/queue.ts";
 import { countOptionsOf, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import type { Items } from "./items.ts";
@@ -49,6 +50,19 @@ export interface Transaction<T = unknown> {
 export interface ItemsParts<T> {
   readonly bytes: LastingItems;
   readonly encoding: Encoding<T>;
+  readonly limit?: Limit | undefined;
+}
+
+/** Gives a run's calls in a dataset. */
+export type Within = <T>(parts: ItemsParts<T>) => Transaction<T>;
+
+/** How to run a transaction. */
+export interface Transacting {
+  /** For the handles that the body passes to `in`. */
+  readonly partsOf?: PartsOf;
+  /** About so many bytes are written. */
+  readonly sizeBytes?: number;
+  readonly signal: AbortSignal | undefined;
 }
 
 /** Finds the parts of a handle; undefined for anything else. */
@@ -63,9 +77,20 @@ class NotOpenSignal extends Error {}
 export async function transact<T, R>(
   home: ItemsParts<T>,
   body: (transaction: Transaction<T>) => R | Promise<R>,
-  { partsOf, signal }: { readonly partsOf: PartsOf; readonly signal: AbortSignal | undefined },
+  options: Transacting,
 ): Promise<R> {
   checkFunction("run", body);
+  return await transactWithin(home, (within) => body(within(home)), options);
+}
+
+/** The same for a body that has the parts of its datasets. */
+export async function transactWithin<R>(
+  home: Pick<ItemsParts<unknown>, "bytes">,
+  body: (within: Within) => R | Promise<R>,
+  { partsOf = () => undefined, sizeBytes = USUAL_BYTES, signal }: Transacting,
+): Promise<R> {
+  const lanes = new Lanes();
+  let shortagesCount = 0;
   const { scope, dataset } = home.bytes;
   const missing = new Set<Lasting<Dataset>>();
   const rids: bigint[] = [];
@@ -77,7 +102,8 @@ export async function transact<T, R>(
     return await membership.volume.transaction(
       async (inner) => {
         const run = new Run({ inner, membership, home, partsOf, missing });
-        const result = await run.later.behind(() => body(run.in(home)));
+        const result = await run.later.behind(() => body(run.within));
+        if (!run.tally.isEmpty) await run.tally.count(lanes);
         // The body may have caught the signal, and gone on without some of its writes.
         if (missing.size > 0) throw new NotOpenSignal();
         return result;
@@ -88,9 +114,10 @@ export async function transact<T, R>(
   return await scope.call(async () => {
     for (;;) {
       try {
-        return await scope.shared.write(dataset, attempt, { sizeBytes: USUAL_BYTES, signal });
+        return await scope.shared.write(dataset, attempt, { sizeBytes, signal });
       } catch (error) {
-        if (missing.size === 0) throw error;
+        if (error instanceof NoRoomSignal) await error.makeRoom((shortagesCount += 1), signal);
+        else if (missing.size === 0) throw error;
       }
       for (const other of missing) await other.current(signal).finally(other.hold());
       missing.clear();
@@ -109,6 +136,8 @@ interface RunOptions {
 
 /** One run of a body. */
 class Run {
+  readonly within: Within = (parts) => this.in(parts);
+  readonly tally: Tally = new Tally(this.within);
   readonly later: LaterWork = new LaterWork();
   readonly #options: RunOptions;
 
@@ -116,28 +145,29 @@ class Run {
     this.#options = options;
   }
 
-  in<T>({ bytes, encoding }: ItemsParts<T>): Transaction<T> {
+  in<T>({ bytes, encoding, limit }: ItemsParts<T>): Transaction<T> {
     const { inner, membership, missing } = this.#options;
     const { now } = bytes.dataset;
     if (now?.membership !== membership) {
       missing.add(bytes.dataset);
       throw new NotOpenSignal("the transaction runs again when this dataset is open");
     }
-    return this.#callsOf(inner.in(new EncodedDataset(now.value, encoding)), bytes);
+    const calls = this.#callsOf(inner.in(new EncodedDataset(now.value, encoding)), bytes);
+    return limit === undefined ? calls : this.tally.noting(calls, limit);
   }
 
   #callsOf<T>(part: EncodedTransaction<T>, { scope }: LastingItems): Transaction<T> {
     const { membership } = this.#options;
     return {
-      get: async (key, options) => await part.get(keyOf(key), within(options)),
-      getMany: async (keys, options) => await part.getMany(keysOf(keys), within(options)),
-      has: async (key, options) => (await part.lifetime(keyOf(key), within(options))) !== undefined,
-      lifetime: async (key, options) => await part.lifetime(keyOf(key), within(options)),
+      get: async (key, options) => await part.get(keyOf(key), signalWithin(options)),
+      getMany: async (keys, options) => await part.getMany(keysOf(keys), signalWithin(options)),
+      has: async (key, options) => (await part.lifetime(keyOf(key), signalWithin(options))) !== undefined,
+      lifetime: async (key, options) => await part.lifetime(keyOf(key), signalWithin(options)),
       scan: (options) => part.scan(rangeOf(options)),
       count: async (options) => await part.count(rangeOf(options)),
       put: (key, value, options) =>
         part.put(keyOf(key), value, owned(scope, membership, setOptionsOf(options) ?? {})),
-      delete: (key, options) => part.delete(keyOf(key), within(options)),
+      delete: (key, options) => part.delete(keyOf(key), signalWithin(options)),
       increment: async (key, by, options) =>
         await part.increment(keyOf(key), by, owned(scope, membership, countOptionsOf(options) ?? {})),
       deleteRange: async (options) => await part.deleteRange(rangeOf(options)),
@@ -161,6 +191,6 @@ class Run {
   }
 }
 
-function within(options: SignalOptions | undefined): SignalOptions {
+function signalWithin(options: SignalOptions | undefined): SignalOptions {
   return { signal: onlySignal(options) };
 }

@@ -16,7 +16,7 @@ export function imported(name: string): string {
 /** Serves an app until the test ends, and gives its address. */
 export async function serve(app: Express): Promise<string> {
   const server = app.listen(0, "127.0.0.1");
-  onTestFinished(() => void server.close().closeAllConnections());
+  onTestFinished(() => server.close().closeAllConnections());
   await once(server, "listening");
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }

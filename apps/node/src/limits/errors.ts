@@ -1,0 +1,24 @@
+/* The error of a dataset with a limit. */
+import { HoldfastError } from "@holdfast/environment";
+
+/** What a refusal tells. */
+export type FullFacts = {
+  readonly dataset: string;
+  readonly limitBytes: number;
+  /** What the write needs beyond the room that it frees, or in all if that alone exceeds the limit. */
+  readonly neededBytes: number;
+};
+
+/** A write does not fit the limit of its dataset. Nothing of it was written. */
+export class DatasetFullError extends HoldfastError<"ERR_HOLDFAST_DATASET_FULL", FullFacts> {
+  constructor(facts: FullFacts) {
+    const { dataset, limitBytes, neededBytes } = facts;
+    const advice = neededBytes > limitBytes ? "write less at once" : "delete items";
+    super(
+      "ERR_HOLDFAST_DATASET_FULL",
+      "conflict",
+      `the dataset "${dataset}" has no room for ${neededBytes} more bytes within its limit of ${limitBytes}: ${advice}, or raise limitBytes`,
+      facts,
+    );
+  }
+}

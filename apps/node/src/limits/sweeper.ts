@@ -1,0 +1,155 @@
+/*
+ * Goes through a ledger a page at a time: for items that have ended, for the oldest ones, and for what was written past the ledger.
+ *
+ * Pages are read outside of transactions, so they meet no writer. They are only hints: the ledger's transactions read each key again.
+ */
+import { EncodedDataset } from "@holdfast/item-store";
+import { nodeClock } from "@holdfast/platform-node";
+import { agree, BY_AGE, BY_END, endRowAfter, entriesOf, type Measure, sizeBytesOf } from "./entries.ts";
+import type { IndexRow, Ledger } from "./ledger.ts";
+
+/** Items in one transaction, which a write may have to wait for. */
+const PAGE_ITEMS = 128;
+
+/** A page of items ends behind so many bytes. */
+const PAGE_BYTES = 1024 * 1024;
+
+/** Items that one step of the patrol compares in each direction. */
+const PATROL_ITEMS = 32;
+
+/**
+ * A search for the oldest items begins behind the last one, because deleted rows slow a scan until they are merged away. A writer that
+ * stood still may put a row before that place, so every so many searches begin at the head.
+ */
+const SEARCHES_FROM_HEAD = 64;
+
+/** Where a comparison of items and ledger goes on. */
+interface Place {
+  itemKey: string | undefined;
+  ageRow: string | undefined;
+}
+
+/** The walks of one handle. */
+export class Sweeper {
+  readonly #ledger: Ledger;
+  readonly #rows: EncodedDataset<unknown>;
+  readonly #items: EncodedDataset<Uint8Array>;
+  readonly #patrol: Place = { itemKey: undefined, ageRow: undefined };
+  #endRow: string | undefined;
+  #oldestRow: string | undefined;
+  #searchesCount = 0;
+
+  constructor(ledger: Ledger) {
+    const { rows, items } = ledger.parts;
+    this.#ledger = ledger;
+    this.#rows = new EncodedDataset(rows.bytes, rows.encoding);
+    this.#items = new EncodedDataset(items.bytes, items.encoding);
+  }
+
+  /** Gives back the room of expired items until `wantedBytes` are free or none is left. Resolves with the bytes. */
+  async reclaimEnded(wantedBytes: number, signal: AbortSignal | undefined): Promise<number> {
+    const to = endRowAfter(nodeClock.wallMs());
+    let freedBytes = 0;
+    while (freedBytes < wantedBytes) {
+      const page = await this.#page({ prefix: BY_END, after: this.#endRow, to, signal });
+      if (page.length === 0) break;
+      freedBytes += await this.#ledger.correct(keysOf(page), signal);
+      // The patrol finds a row that arrives before this place.
+      this.#endRow = page.at(-1)?.row;
+    }
+    return freedBytes;
+  }
+
+  /** Deletes the items that were written longest ago, until `wantedBytes` are free or none is left. */
+  async dropOldest(wantedBytes: number, signal: AbortSignal | undefined): Promise<void> {
+    this.#searchesCount += 1;
+    if (this.#searchesCount % SEARCHES_FROM_HEAD === 0) this.#oldestRow = undefined;
+    for (let missingBytes = wantedBytes; missingBytes > 0;) {
+      const after = this.#oldestRow;
+      const page = await this.#page({ prefix: BY_AGE, after, signal });
+      const { freedBytes, lastRow } = await this.#ledger.drop(page, { wantedBytes: missingBytes, signal });
+      this.#oldestRow = lastRow;
+      missingBytes -= freedBytes;
+      // If these items were gone, another process has made room meanwhile.
+      if (freedBytes === 0 && (page.length > 0 || after === undefined)) return;
+    }
+  }
+
+  /** Compares the next few items and entries. Resolves with the bytes that this has freed. */
+  async patrol(signal: AbortSignal | undefined): Promise<number> {
+    const freedBytes = await this.#compareEntries(this.#patrol, { limit: PATROL_ITEMS, signal });
+    return freedBytes + (await this.#compareItems(this.#patrol, { limit: PATROL_ITEMS, signal }));
+  }
+
+  /** Compares all items and entries. */
+  async recount(signal: AbortSignal | undefined): Promise<void> {
+    const place: Place = { itemKey: undefined, ageRow: undefined };
+    do await this.#compareEntries(place, { limit: PAGE_ITEMS, signal });
+    while (place.ageRow !== undefined);
+    do await this.#compareItems(place, { limit: PAGE_ITEMS, signal });
+    while (place.itemKey !== undefined);
+  }
+
+  /** Removes the entries of a dataset whose limit was removed. */
+  async forgetAll(signal: AbortSignal | undefined): Promise<void> {
+    for (let after: string | undefined; ;) {
+      const page = await this.#page({ prefix: BY_AGE, after, signal });
+      if (page.length === 0 || !(await this.#ledger.forget(keysOf(page), signal))) return;
+      after = page.at(-1)?.row;
+    }
+  }
+
+  async #compareEntries(place: Place, { limit, signal }: Step): Promise<number> {
+    const page = await this.#page({ prefix: BY_AGE, after: place.ageRow, limit, signal });
+    place.ageRow = page.length < limit ? undefined : page.at(-1)?.row;
+    const lifetimes = await Promise.all(page.map(({ key }) => this.#items.lifetime(key, { signal })));
+    const gone = keysOf(page).filter((_key, index) => lifetimes[index] === undefined);
+    return await this.#ledger.correct(gone, signal);
+  }
+
+  async #compareItems(place: Place, { limit, signal }: Step): Promise<number> {
+    const after = place.itemKey;
+    const found: (Measure & { readonly key: string })[] = [];
+    let pageBytes = 0;
+    const isFull = (): boolean => found.length >= limit || pageBytes >= PAGE_BYTES;
+    const range = { ...(after === undefined ? {} : { from: after }), limit: limit + 1, signal };
+    for await (const { key, value, expiresAtMs } of this.#items.scan(range)) {
+      if (key === after) continue;
+      found.push({ key, sizeBytes: sizeBytesOf(key, value), endMs: expiresAtMs });
+      pageBytes += value.length;
+      if (isFull()) break;
+    }
+    place.itemKey = isFull() ? found.at(-1)?.key : undefined;
+    const entries = await entriesOf(this.#rows, keysOf(found));
+    return await this.#ledger.correct(
+      keysOf(found.filter((item, index) => !agree(entries[index], item))),
+      signal,
+    );
+  }
+
+  async #page({ prefix, after, to = `${prefix}~`, limit = PAGE_ITEMS, signal }: Page): Promise<IndexRow[]> {
+    const from = after === undefined ? prefix : `${after}\0`;
+    const page: IndexRow[] = [];
+    if (from > to) return page;
+    for await (const { key, value } of this.#rows.scan({ from, to, limit, signal }))
+      page.push({ row: key, key: String(value) });
+    return page;
+  }
+}
+
+interface Step {
+  readonly limit: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+interface Page {
+  readonly prefix: string;
+  readonly after: string | undefined;
+  readonly to?: string;
+  readonly limit?: number;
+  readonly signal: AbortSignal | undefined;
+}
+
+function keysOf(page: readonly { readonly key: string }[]): readonly string[] {
+  return page.map(({ key }) => key);
+}
