@@ -16,6 +16,8 @@ const IS_LOCKED = 1;
 
 /** A file that this process may make a volume on. */
 export interface FileClaim {
+  /** False where files cannot be locked: other processes may have a claim too. */
+  readonly isLocked: boolean;
   /** Removes the file if this claim has made it: itself, not a link to it, and nothing that stands in its place by now. */
   remove(): Promise<void>;
   /** Lets others have it. */
@@ -34,11 +36,13 @@ export async function claimFile(
   const file = await openFile(path, isAbsent ? "a" : "r+", mode);
   if (file === undefined) return undefined;
   try {
-    if ((await lock(file)) && (await isAt(path, file))) {
+    const outcome = await lock(file);
+    if (outcome !== "taken" && (await isAt(path, file))) {
       // Somebody else may have made it, and a volume on it, since it was looked for.
       const isMade = isAbsent && (await file.stat()).size === 0;
       const ownPath = await realpath(path);
       return {
+        isLocked: outcome === "locked",
         remove: async () => {
           if (isMade && (await isAt(ownPath, file))) await unlink(ownPath);
         },
@@ -62,15 +66,15 @@ async function openFile(path: string, flags: "a" | "r+", mode: number): Promise<
   }
 }
 
-/** False if somebody else has the lock. */
-async function lock(file: FileHandle): Promise<boolean> {
+async function lock(file: FileHandle): Promise<"locked" | "taken" | "impossible"> {
   try {
     const locking = spawn("flock", ["-x", "-n", "3"], { stdio: ["ignore", "ignore", "ignore", file.fd] });
     await once(locking, "exit");
-    return locking.exitCode !== IS_LOCKED;
+    if (locking.exitCode === IS_LOCKED) return "taken";
+    return locking.exitCode === 0 ? "locked" : "impossible";
   } catch {
     // There is no such program.
-    return true;
+    return "impossible";
   }
 }
 

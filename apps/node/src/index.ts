@@ -187,7 +187,7 @@ export { ReopeningError } from "./lasting/errors.ts";
 export { open } from "./open/open.ts";
 export type { ItemChange } from "./open/arguments.ts";
 export type { Database, DatabaseListener } from "./open/database.ts";
-export { LocationError, ObjectInterruptedError } from "./open/errors.ts";
+export { FullError, LocationError, ObjectInterruptedError } from "./open/errors.ts";
 export { FileError } from "./cli/exit-codes.ts";
 export type { SavedBackup, SaveOptions } from "./open/backup.ts";
 export type { Objects, ObjectsOptions } from "./open/objects.ts";

@@ -2,7 +2,7 @@
  * Makes a volume on a file or a device, and takes care not to destroy anything by mistake: whatever is not empty is
  * refused unless forced, and nothing is touched before everything that can be checked was checked.
  */
-import { stat, statfs } from "node:fs/promises";
+import { stat, statfs, truncate } from "node:fs/promises";
 import { dirname } from "node:path";
 import {
   createVolumeFile,
@@ -24,6 +24,7 @@ import {
   type OptionChecks,
   optionsOf,
   sizeUpTo,
+  sleep,
   strictOptionsOf,
   U64_MAX,
   VOLUME_MODE,
@@ -40,11 +41,12 @@ import {
   VOLUME_FORMAT_HASH,
   VolumeError,
 } from "@holdfast/member";
-import { nodeRandom } from "@holdfast/platform-node";
+import { nodeClock, nodeRandom } from "@holdfast/platform-node";
 import { makeWrittenInPlace } from "./copy-on-write.ts";
 import { claimFile, type FileClaim } from "./file-claim.ts";
 import { narrowMode } from "./file-privacy.ts";
 import { findForeignData } from "./foreign-data.ts";
+import { isRunning, makerOf, markFinished, markUnfinished } from "./unfinished-file.ts";
 import { watchPorts } from "./watch-ports.ts";
 
 /** What the volume is to be like. */
@@ -82,6 +84,9 @@ type Place =
 
 const MAKING = "making the volume";
 
+/** Pause before a file that another process is making is looked at again. */
+const LOOK_AGAIN_MS = 100;
+
 const LABEL_BYTES_MAX = 64;
 
 /** As much of a device as is looked at for data: what stands before the first block that mkfs writes. */
@@ -93,15 +98,29 @@ const DEVICE_BYTES_MIN = 4096n;
 /**
  * Formats a file or a device. A file is closed to users outside its group, also if it was there before.
  *
+ * Processes may call it together for one file: one makes the volume, and the others get `ERR_HOLDFAST_VOLUME_EXISTS` when it can be opened.
+ * If that one is killed, the next takes its place.
+ *
  * @throws {@link VolumeError} `ERR_HOLDFAST_VOLUME_EXISTS` when it holds anything and is not forced, a volume that a voter has
- *   open (to see that takes a second), or one that another process is making.
+ *   open (to see that takes a second), or, if forced, one that another process is making.
  * @throws {@link VolumeTooSmallError} `ERR_HOLDFAST_VOLUME_TOO_SMALL`.
  * @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_OPEN` when it cannot be opened or made, or a file has no room on its disk.
  * @throws {@link CancelledError} when `signal` aborts.
  * @throws RangeError when an option is out of range. After each of these errors but a cancelled one everything is as it was.
  */
 export function makeVolume(url: string, options?: MakeVolumeOptions | AbortSignal): Promise<SuperBlock> {
-  return makeVolumeBy(url, options, { format: formatVolume, mode: VOLUME_MODE });
+  return makeVolumeBy(url, options, { waits: true });
+}
+
+/** How a volume is written. */
+interface Making {
+  readonly format?: typeof formatVolume;
+  /** The most rights that a file gets or keeps. */
+  readonly mode?: number;
+  /** True: waits for another process that is making a volume there, unless forced. Otherwise that is refused at once. */
+  readonly waits?: boolean;
+  /** True: no other process uses this file, which has its mode already. It needs no lock, which would start a program. */
+  readonly isDraft?: boolean;
 }
 
 /** The checked options of making a volume. With `force` the call destroys what is there, so it refuses every unknown option. */
@@ -110,40 +129,86 @@ export function makeOptionsOf(given: MakeVolumeOptions | AbortSignal | undefined
   return (force === true || isForced === true ? strictOptionsOf : optionsOf)(given, MAKE_OPTIONS);
 }
 
-/** Like {@link makeVolume}, with another way to write the device. `mode` has the most rights that a file gets or keeps. */
+/** Like {@link makeVolume}, with another way to write the device. */
 export async function makeVolumeBy(
   url: string,
   given: MakeVolumeOptions | AbortSignal | undefined,
-  { format, mode }: { readonly format: typeof formatVolume; readonly mode: number },
+  { format = formatVolume, mode = VOLUME_MODE, waits = false, isDraft = false }: Making = {},
 ): Promise<SuperBlock> {
   checkText("url", url);
   const options = makeOptionsOf(given);
-  const { isForced = false, label = "", votes = 1, onProgress, signal } = options;
-  checkLive(signal, MAKING);
+  checkLive(options.signal, MAKING);
   await refuseUnknown(url);
+  for (;;) {
+    const made = (await clearUnfinished(url)) ?? (await makeIfFree(url, options, { format, mode, isDraft }));
+    if (made !== "taken") return made;
+    if (!waits || options.isForced === true)
+      throw new VolumeError(
+        "ERR_HOLDFAST_VOLUME_EXISTS",
+        `another process is making a volume on ${url}: use that one, or stop the process first`,
+        url,
+      );
+    await sleep(nodeClock, LOOK_AGAIN_MS, options.signal);
+  }
+}
+
+/** Empties a file whose maker has died. "taken" while that process lives. */
+async function clearUnfinished(url: string): Promise<"taken" | undefined> {
+  const path = pathOf(url);
+  if ((await placeAt(url)).type !== "file" || (await makerOf(path)) === undefined) return undefined;
+  const claim = await claimFile(path, { isAbsent: false });
+  if (claim === undefined || claim === "taken") return claim;
+  try {
+    const maker = await makerOf(path);
+    if (maker === undefined) return undefined;
+    if (!claim.isLocked && isRunning(maker)) return "taken";
+    const device = await openBlockDevice(url, { isReadOnly: true });
+    const volume = await volumeOn(device).finally(() => device.close());
+    // The maker may have died just behind its super blocks.
+    await (volume === undefined ? truncate(path) : markFinished(path));
+    return undefined;
+  } finally {
+    await claim.release();
+  }
+}
+
+/** "taken" while another process makes a volume there. */
+async function makeIfFree(
+  url: string,
+  options: MakeVolumeOptions,
+  { format, mode, isDraft }: Required<Omit<Making, "waits">>,
+): Promise<SuperBlock | "taken"> {
+  const { isForced = false, label = "", votes = 1, onProgress, signal } = options;
   const place = await placeAt(url);
   const sizeBytes = await sizeToMake(url, place, options.sizeBytes);
   checkPossible(url, place, { sizeBytes, label });
   if (sizeBytes !== undefined) await refuseLarge(url, place, sizeBytes);
-  const claim = await claimPlace(url, place, mode);
+  const claim = isDraft ? undefined : await claimPlace(url, place, mode);
+  if (claim === "taken") return claim;
   const report = (share: number): void => {
     checkLive(signal, MAKING);
     onProgress?.(share);
   };
   try {
+    // Another process may have made one, or begun to, before this one had the claim.
+    if (claim !== undefined && (await makerOf(pathOf(url))) !== undefined) return "taken";
+    const claimed = await placeAt(url);
     if (isForced) await refuseOpen(url, place);
-    // Another process may have made one before this one had the claim.
-    else await refuseUsed(url, await placeAt(url), signal);
-    const isEmpty = place.type === "nothing" || (place.type === "file" && place.sizeBytes === 0n);
+    else await refuseUsed(url, claimed, signal);
+    const isEmpty = claimed.type === "nothing" || (claimed.type === "file" && claimed.sizeBytes === 0n);
     if (isEmpty) await makeWrittenInPlace(pathOf(url));
+    const isMarked = isEmpty && claim !== undefined;
+    if (isMarked) await markUnfinished(pathOf(url));
     if (sizeBytes !== undefined)
       await createVolumeFile(pathOf(url), sizeBytes, signal === undefined ? {} : { signal });
     const device = await openBlockDevice(url, { isExclusive: true });
     try {
       // Disks are claimed by being opened, and exports not at all.
-      if (!isForced) await refuseContent(url, device);
+      if (!isForced && !isMarked && !isDraft) await refuseContent(url, device);
       if (claim !== undefined) await narrowMode(pathOf(url), mode);
-      return await format(device, { label, votes, onProgress: report }, nodeRandom);
+      const superBlock = await format(device, { label, votes, onProgress: report }, nodeRandom);
+      if (isMarked) await markFinished(pathOf(url));
+      return superBlock;
     } finally {
       await device.close();
     }
@@ -162,15 +227,13 @@ async function refuseUnknown(url: string): Promise<void> {
   if (!isKnown) await openBlockDevice(url);
 }
 
-async function claimPlace(url: string, { type }: Place, mode: number): Promise<FileClaim | undefined> {
+async function claimPlace(
+  url: string,
+  { type }: Place,
+  mode: number,
+): Promise<FileClaim | "taken" | undefined> {
   if (type !== "nothing" && type !== "file") return undefined;
-  const claim = await claimFile(pathOf(url), { isAbsent: type === "nothing", mode });
-  if (claim !== "taken") return claim;
-  throw new VolumeError(
-    "ERR_HOLDFAST_VOLUME_EXISTS",
-    `another process is making a volume on ${url}: use that one, or stop the process first`,
-    url,
-  );
+  return await claimFile(pathOf(url), { isAbsent: type === "nothing", mode });
 }
 
 /** The size that a file must be given; undefined if none is asked for, or a `memory:` URL states the same. */

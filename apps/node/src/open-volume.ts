@@ -102,6 +102,7 @@ import type { Overview } from "./monitoring/overview.ts";
 import { openFenceAgent } from "./open-fence-agent.ts";
 import { openWithTerms } from "./opening-renewal.ts";
 import type { ClientService, ServeClientsOptions } from "./remote/member/client-options.ts";
+import { privateTransport } from "./private-transport.ts";
 import { noticeLog } from "./notices.ts";
 import { withWaitNotices } from "./wait-notice.ts";
 import { DEFAULT_LISTEN_ADDRESS, checkListenAddress } from "./listen-address.ts";
@@ -159,6 +160,8 @@ export interface OpenVolumeOptions extends HostOptions {
    * its container has, from 8 MiB to 1 GiB. See docs/operations/memory.md.
    */
   readonly cacheBytes?: number;
+  /** True: this process writes values of up to 16 MiB, or an eighth of the volume, as `open` does. Default false: up to 1 MiB. Every process reads them. */
+  readonly longValues?: boolean;
   /** False: a volume in a local file is read past the kernel's page cache, as disks are. Default true. */
   readonly usesPageCache?: boolean;
   /**
@@ -199,6 +202,7 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = {
   fenceAgent: checkText,
   fenceScope: oneOf("host", "process"),
   cacheBytes: integerIn(CACHE_BYTES_MIN, Number.MAX_SAFE_INTEGER),
+  longValues: checkBoolean,
   usesPageCache: checkBoolean,
   oneHost: checkBoolean,
   socketFolder: checkText,
@@ -231,6 +235,11 @@ export class Volume implements AsyncDisposable {
   /** Identity of the volume. */
   get fsid(): bigint {
     return this.#member.fsid;
+  }
+
+  /** The size of the volume, as far as this process knows of its growth; that of the device if it is read-only. */
+  get sizeBytes(): number {
+    return this.#member instanceof Member ? this.#member.sizeBytes : Number(this.#device.sizeBytes);
   }
 
   /** True if it was opened with `readOnly`. */
@@ -527,15 +536,26 @@ export async function openVolume(url: string, given?: OpenVolumeOptions | AbortS
 /**
  * Like {@link openVolume}, but the member rests if others can wake it: see docs/protocols/rest.md.
  *
- * @param place.isPrivate - No other opening can find the device.
+ * @param place.isPrivate - No other opening can find the device. The member listens on no socket.
  * @param place.receipts - Shared by the openings that follow each other.
  */
 export async function openResting(
   url: string,
   given: OpenVolumeOptions,
-  { receipts, ...place }: { readonly isPrivate: boolean; readonly receipts?: Receipts },
+  place: {
+    readonly isPrivate: boolean;
+    readonly receipts?: Receipts | undefined;
+    readonly growsToBlocks?: bigint | undefined;
+  },
 ): Promise<Volume> {
-  return await join(url, { ...optionsOf<OpenVolumeOptions>(given, OPEN_OPTIONS), rest: place, receipts });
+  const { isPrivate, receipts, growsToBlocks } = place;
+  const options = optionsOf<OpenVolumeOptions>(given, OPEN_OPTIONS);
+  return await join(url, {
+    ...options,
+    rest: { isPrivate },
+    receipts,
+    ...(growsToBlocks !== undefined && { growsToBlocks }),
+  });
 }
 
 /** Like {@link openVolume}, but the volume grows to `blockCount` blocks before this process needs any. */
@@ -659,7 +679,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       ...nodePorts,
       ...(options.keepsAlive === false ? { clock: backgroundClock } : {}),
       device,
-      transport,
+      transport: options.rest?.isPrivate === true ? privateTransport(nodePorts.clock) : transport,
       log,
       endedMembers,
       receipts: options.receipts,
@@ -672,6 +692,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       machineId: await readMachineId(),
       storeLimits: { cacheBytes: options.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },
       name: options.name ?? defaultName(),
+      longValues: options.longValues,
       lockLeaseMs: options.lockLeaseMs,
       rests: options.rest !== undefined && (options.rest.isPrivate || canBeWoken),
       growsToBlocks,

@@ -9,6 +9,7 @@ import { checkBytes, checkText } from "@holdfast/environment";
 import { setImmediate } from "@holdfast/environment/real-time";
 import { checkRequest, checkWriteOptions, openError } from "./device-request.ts";
 import type { OpenedBlockDevice } from "./opened-block-device.ts";
+import { SparseBytes } from "./sparse-bytes.ts";
 
 /** Greatest memory device, 1 GiB. */
 export const MEMORY_DEVICE_BYTES_MAX: number = 1024 ** 3;
@@ -16,7 +17,7 @@ export const MEMORY_DEVICE_BYTES_MAX: number = 1024 ** 3;
 const SECTOR_BYTES = 512;
 /** Each thread has memory devices of its own. */
 const HERE = randomUUID();
-const contents = new Map<string, Uint8Array>();
+const contents = new Map<string, SparseBytes>();
 const SIZE = /^(\d{1,15})([KMG]?)$/;
 const UNITS = { "": 1, K: 1024, M: 1024 ** 2, G: 1024 ** 3 } as const;
 
@@ -42,9 +43,9 @@ export function removeMemoryDevice(name: string): boolean {
   return contents.delete(name);
 }
 
-function makeContents(url: string, name: string, size: number | undefined): Uint8Array {
+function makeContents(url: string, name: string, size: number | undefined): SparseBytes {
   if (size === undefined) throw openError(url, "its first opening needs ?size=");
-  const bytes = new Uint8Array(size);
+  const bytes = new SparseBytes(size);
   contents.set(name, bytes);
   return bytes;
 }
@@ -61,10 +62,11 @@ function sizeIn(url: string, text: string | null): number | undefined {
 
 function memoryDevice(
   { url, identity }: Pick<OpenedBlockDevice, "url" | "identity">,
-  bytes: Uint8Array,
+  content: SparseBytes,
 ): OpenedBlockDevice {
-  const target = { url, sizeBytes: BigInt(bytes.length), sectorBytes: SECTOR_BYTES };
-  let isClosed = false;
+  const target = { url, sizeBytes: BigInt(content.length), sectorBytes: SECTOR_BYTES };
+  // A closed handle keeps no memory.
+  let bytes: SparseBytes | undefined = content;
   return {
     ...target,
     isLocal: true,
@@ -73,24 +75,25 @@ function memoryDevice(
     identity,
     async read(offsetBytes, into) {
       checkBytes("into", into);
-      checkRequest(target, isClosed, "read", offsetBytes, into.length);
+      const source = bytes;
+      checkRequest(target, source === undefined, "read", offsetBytes, into.length);
       await nextTurn();
-      const start = Number(offsetBytes);
-      into.set(bytes.subarray(start, start + into.length));
+      source?.read(Number(offsetBytes), into);
     },
     async write(offsetBytes, data, options) {
       checkBytes("bytes", data);
       checkWriteOptions(options);
-      checkRequest(target, isClosed, "write", offsetBytes, data.length);
+      const sink = bytes;
+      checkRequest(target, sink === undefined, "write", offsetBytes, data.length);
       await nextTurn();
-      bytes.set(data, Number(offsetBytes));
+      sink?.write(Number(offsetBytes), data);
     },
     async flush() {
-      checkRequest(target, isClosed, "flush", 0n, 0);
+      checkRequest(target, bytes === undefined, "flush", 0n, 0);
       await nextTurn();
     },
     async close() {
-      isClosed = true;
+      bytes = undefined;
     },
   };
 }

@@ -13,7 +13,7 @@ import { CHUNK_BLOCKS, type SegmentRef } from "@holdfast/segment";
 import { FIRST_KEY, rangesOverlap } from "@holdfast/wire-format";
 import type { CompactionJob, CompactionResult } from "./job.ts";
 import { type ManifestView, blocksOf, hullOf, rangeOf } from "./manifest-view.ts";
-import { segmentBlocksOf } from "./output-room.ts";
+import { longItemBlocksOf, segmentBlocksOf } from "./output-room.ts";
 import { type CompactionPlan, JOB_INPUTS_MAX, type JobSpan } from "./plan.ts";
 
 /** Segments that one rewrite takes in: enough to make one of many small ones. */
@@ -174,7 +174,10 @@ export class Rewrites {
     if (ref.tombstoneCount > 0 && ref.keptDeletions === undefined && !hasOlder([ref], view))
       hiddenItems += ref.tombstoneCount;
     const liveShare = Math.max(0, 1 - hiddenItems / ref.itemCount);
-    const liveBlocks = (known?.liveBlocks ?? ref.extent.lengthBlocks) * liveShare;
+    const knownBlocks = known?.liveBlocks ?? ref.extent.lengthBlocks;
+    // Any hidden item may be the long one.
+    const longBlocks = hiddenItems > 0 ? longItemBlocksOf(ref) : 0;
+    const liveBlocks = Math.max(0, Math.min(knownBlocks * liveShare, knownBlocks - longBlocks));
     const isBusy = busyIds.has(ref.id) || newer.some(({ id }) => busyIds.has(id));
     return { ref, newer, liveBlocks, isBusy };
   }
@@ -257,7 +260,9 @@ function bestGroupFrom(
   for (let index = from; index < Math.min(estimates.length, from + lengthMax); index += 1) {
     const { ref, newer: hiding, liveBlocks, isBusy } = estimates[index] as Estimate;
     blocks += ref.extent.lengthBlocks;
-    if (isBusy || blocks > blocksMax) break;
+    // A long value may exceed every limit alone. Its segment must be tried, or deleting it would free nothing on a full volume.
+    const isLongAlone = index === from && longItemBlocksOf(ref) > 0;
+    if (isBusy || (blocks > blocksMax && !isLongAlone)) break;
     occupied += occupiedBlocks(ref.extent.lengthBlocks);
     fullBlocks = segmentBlocksOf([ref], fullBlocks);
     live += liveBlocks;

@@ -12,6 +12,7 @@ import { CompactionSpaceError } from "./errors.ts";
 import { NewerKeys, mergeInputs, newerKeys } from "./inputs.ts";
 import { type CompactionJob, type CompactionResult, type Written, unusedExtents, writtenBy } from "./job.ts";
 import { blocksOf } from "./manifest-view.ts";
+import { longItemBlocksOf } from "./output-room.ts";
 import { OutputRun } from "./output-run.ts";
 import { Pace } from "./pace.ts";
 import { isGain } from "./rewrite.ts";
@@ -113,6 +114,8 @@ async function countLive(job: CompactionJob, ports: CompactionPorts): Promise<nu
   // What is hidden within the inputs, and deletions that go, are seen only by writing.
   if (isHidingItself || (job.dropTombstones && upper.some(({ tombstoneCount }) => tombstoneCount > 0)))
     return 0;
+  // Filters do not tell whether a hidden item is the long one.
+  if (upper.some((ref) => longItemBlocksOf(ref) > 0)) return 0;
   const { device, fsid } = ports;
   const readers = await Promise.all(upper.map((ref) => SegmentReader.open(device, fsid, ref)));
   const pace = new Pace(ports);

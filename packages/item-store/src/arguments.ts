@@ -11,8 +11,9 @@ import {
   type OptionChecks,
   wrongType,
 } from "@holdfast/environment";
+import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment";
 import { checkKey, copyRange, type Key } from "@holdfast/wire-format";
-import { TransactionTooLargeError, ValueTooLongError } from "./errors.ts";
+import { TransactionTooLargeError } from "./errors.ts";
 import { CACHE_BYTES_MIN } from "./cache-budget.ts";
 import type { Operation } from "./group-commit.ts";
 import type { ItemStoreOptions } from "./item-store.ts";
@@ -21,6 +22,7 @@ import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "./journal.ts";
 import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "./journal-format.ts";
 import type { ScanOptions } from "./scans/scan.ts";
 import type { LivingTransaction } from "./transactions/transaction.ts";
+import { checkStoredLength } from "./value-limit.ts";
 
 const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   isReverse: checkBoolean,
@@ -40,7 +42,7 @@ const STORE_OPTIONS: OptionChecks<ItemStoreOptions> = {
   journal: objectWith(),
   journalHalfBlocksMax: integerIn(JOURNAL_HALF_BLOCKS_MIN, JOURNAL_HALF_BLOCKS_MAX),
   transactionBlocksMax: integerIn(JOURNAL_HALF_BLOCKS_MIN, JOURNAL_HALF_BLOCKS_MAX),
-  valueBytesMax: integerIn(0, ITEM_VALUE_BYTES_MAX),
+  valueBytesMax: integerIn(0, LONG_VALUE_BYTES_MAX),
   memtableBytesMax: bytesMax,
   cacheBytes: integerIn(CACHE_BYTES_MIN, Number.MAX_SAFE_INTEGER),
   readCacheBytesMax: bytesMax,
@@ -66,8 +68,8 @@ export function ownKey(name: string, key: unknown): Key {
  * @throws {@link ValueTooLongError} `ERR_HOLDFAST_VALUE_TOO_LONG`.
  */
 export function ownValue(name: string, value: unknown, bytesLimit: number): Uint8Array {
-  checkValue(name, value);
-  if (value.length > bytesLimit) throw new ValueTooLongError(value.length, bytesLimit);
+  checkBytes(name, value);
+  checkStoredLength(value, bytesLimit);
   return copyBytes(value);
 }
 
@@ -86,8 +88,7 @@ export function ownOperations(
   let itemsBytes = 0;
   for (let index = 0; index < operations.length; index += 1) {
     const operation = operationAt(operations, index);
-    const valueBytes = operation.value?.length ?? 0;
-    if (valueBytes > valueBytesMax) throw new ValueTooLongError(valueBytes, valueBytesMax);
+    if (operation.value !== undefined) checkStoredLength(operation.value, valueBytesMax);
     itemsBytes += itemSizeBytes(operation.value, operation.key);
     own.push(operation);
   }
@@ -156,11 +157,6 @@ function checkedOperation(
   checkObject(name, operation);
   const { key, value } = operation as Partial<Operation>;
   checkKey(keyName, key);
-  if (value !== undefined) checkValue(valueName, value);
+  if (value !== undefined) checkBytes(valueName, value);
   return { key, value };
-}
-
-function checkValue(name: string, value: unknown): asserts value is Uint8Array {
-  checkBytes(name, value);
-  if (value.length > ITEM_VALUE_BYTES_MAX) throw new ValueTooLongError(value.length, ITEM_VALUE_BYTES_MAX);
 }

@@ -4,7 +4,7 @@
  */
 import { firstCause, HoldfastError, isError, pathOperand, suggestedCommand } from "@holdfast/environment";
 import { lostItemsText, lostRowsOf } from "./damage/lost-items.ts";
-import { LIFETIME_BYTES } from "@holdfast/segment";
+import { LIFETIME_BYTES, LONG_VALUE_BYTES_MAX } from "@holdfast/segment";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 
 /** A user key that is empty or has more bytes than fit one key. */
@@ -30,9 +30,8 @@ export class ValueTooLongError extends HoldfastError<
   { readonly lengthBytes: number; readonly maxBytes: number }
 > {
   constructor(lengthBytes: number, maxBytes: number) {
-    const isVolumeSmall =
-      lengthBytes <= ITEM_VALUE_BYTES_MAX && maxBytes < ITEM_VALUE_BYTES_MAX - LIFETIME_BYTES;
-    const remedy = isVolumeSmall ? ": volumes of 256 MiB or more take values of 1 MiB" : "";
+    const remedy = largerVolumeFor(lengthBytes, maxBytes);
+    const isVolumeSmall = remedy !== "";
     super(
       "ERR_HOLDFAST_VALUE_TOO_LONG",
       "usage",
@@ -40,6 +39,15 @@ export class ValueTooLongError extends HoldfastError<
       { lengthBytes, maxBytes },
     );
   }
+}
+
+/** The end of the message if a larger volume takes the value; otherwise empty. */
+function largerVolumeFor(lengthBytes: number, maxBytes: number): string {
+  if (maxBytes > ITEM_VALUE_BYTES_MAX)
+    return lengthBytes <= LONG_VALUE_BYTES_MAX ? ": volumes of 160 MiB or more take values of 16 MiB" : "";
+  return lengthBytes <= ITEM_VALUE_BYTES_MAX && maxBytes < ITEM_VALUE_BYTES_MAX - LIFETIME_BYTES
+    ? ": volumes of 256 MiB or more take values of 1 MiB"
+    : "";
 }
 
 /** A transaction that does not fit one journal entry, and so could not be atomic. */

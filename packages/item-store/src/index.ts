@@ -3,6 +3,8 @@ export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX, type Operation } from "./group
 export { ItemsAtRest, type ItemsAtRestOptions } from "./items-at-rest.ts";
 export { ItemStore, type ItemStoreOptions, type ItemStoreStats } from "./item-store.ts";
 export { ARENA_CHUNK_BYTES } from "./arena.ts";
+export { LONG_VALUE_BYTES_MAX } from "@holdfast/segment";
+export { checkStoredLength } from "./value-limit.ts";
 export { ITEM_VALUE_BYTES_MAX, ItemTable, ROW_BYTES } from "./item-table.ts";
 export {
   JOURNAL_HALF_BLOCKS_MAX,

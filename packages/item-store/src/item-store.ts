@@ -27,6 +27,7 @@ import { DatasetGates } from "./datasets/gates.ts";
 import { CacheBudget, type CacheLimits } from "./cache-budget.ts";
 import { OutcomeUnknownError, StoreClosedError } from "./errors.ts";
 import { COMMIT_QUEUE_BYTES_MAX, GroupCommit, type Operation } from "./group-commit.ts";
+import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 import { Journal, type JournalRegion } from "./journal.ts";
 import { JournalSize } from "./journal-size.ts";
 import { Deadlines } from "./lifetimes/deadlines.ts";
@@ -55,6 +56,7 @@ import { acquireAll, checkedSizeBytes, type HeldLocks, submit, want } from "./su
 import { runTransaction } from "./transactions/run-transaction.ts";
 import type { LivingTransaction, TransactionSources } from "./transactions/transaction.ts";
 import { Turns } from "./turns.ts";
+import { takesLongValues } from "./value-limit.ts";
 import { Watches } from "./watches.ts";
 import { LogReader } from "./watch/log-reader.ts";
 import { LogWriter } from "./watch/log-writer.ts";
@@ -76,7 +78,7 @@ export interface ItemStoreOptions extends CacheLimits {
   readonly journalHalfBlocksMax?: number | undefined;
   /** Blocks that half the journal may take for one transaction, until that is flushed. Default `journalHalfBlocksMax`. */
   readonly transactionBlocksMax?: number | undefined;
-  /** Bytes of the longest value, if the device is too small for values of 1 MiB. */
+  /** Bytes of the longest value: 1 MiB by default, at most 16 MiB. */
   readonly valueBytesMax?: number | undefined;
   /** Bytes of items gathered before they are written out; default {@link MEMTABLE_BYTES_MAX}. */
   readonly memtableBytesMax?: number | undefined;
@@ -185,7 +187,7 @@ export class ItemStore {
     });
     this.#journalSize = size;
     this.#itemsBytesMax = size.itemsBytesMax;
-    this.#valueBytesMax = options.valueBytesMax ?? Infinity;
+    this.#valueBytesMax = options.valueBytesMax ?? ITEM_VALUE_BYTES_MAX;
     this.#budget = new CacheBudget(options);
     const cache = this.#budget.items;
     this.#cache = cache;
@@ -270,7 +272,10 @@ export class ItemStore {
       check: () => this.#check(),
       checkFailure: () => this.#checkFailure(),
     });
-    this.#logs = new LogWriter(ports, this.#ranges, () => this.#itemsBytesMax);
+    this.#logs = new LogWriter(ports, this.#ranges, {
+      itemsBytesMax: () => this.#itemsBytesMax,
+      takesLongValues: () => takesLongValues(this.#valueBytesMax),
+    });
     this.logReader = ports.watch && new LogReader(ports.watch, () => this.#check());
     this.#router = new Router(ports, this.#shipping, this.#logs);
     this.#order = new WriteOrder(this.#router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX, () =>
@@ -441,7 +446,11 @@ export class ItemStore {
   raiseLimits(
     limits: Pick<ItemStoreOptions, "journalHalfBlocksMax" | "transactionBlocksMax" | "valueBytesMax">,
   ): void {
-    const { journalHalfBlocksMax = 0, transactionBlocksMax = 0, valueBytesMax = Infinity } = limits;
+    const {
+      journalHalfBlocksMax = 0,
+      transactionBlocksMax = 0,
+      valueBytesMax = ITEM_VALUE_BYTES_MAX,
+    } = limits;
     this.#journalSize.raise({ halfBlocksMax: journalHalfBlocksMax, transactionBlocksMax });
     this.#itemsBytesMax = this.#journalSize.itemsBytesMax;
     this.#valueBytesMax = valueBytesMax;

@@ -13,7 +13,7 @@ import { integerIn } from "@holdfast/environment";
 import { compareKeysAt, type ItemPosition, seqOfCuts } from "@holdfast/segment";
 import { checkKey, KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format";
 import { Arena, offsetOf } from "./arena.ts";
-import { NO_VALUE, packLengths, tailLengthOf, valueLengthOf } from "./item-lengths.ts";
+import { LONG_VALUE, NO_VALUE, packLengths, tailLengthOf, valueLengthOf } from "./item-lengths.ts";
 import { ROW_STRIDE_BYTES, RowOrder } from "./row-order.ts";
 import { TableCursor } from "./table-cursor.ts";
 import { inOrderOf, type Layer, TableLayers } from "./table-layers.ts";
@@ -49,6 +49,13 @@ export class ItemTable {
   #cut = 0;
   /** What new rows carry in place of their seq; undefined under cut 0. */
   #cutSeq: bigint | undefined;
+
+  readonly #valueBytesMax: number;
+
+  /** @param valueBytesMax - Bytes of the longest value. */
+  constructor(valueBytesMax: number = ITEM_VALUE_BYTES_MAX) {
+    this.#valueBytesMax = valueBytesMax;
+  }
 
   /** The cut of new rows. Unless it is 0, all rows carry their cuts in place of a seq. */
   get cut(): number {
@@ -111,12 +118,12 @@ export class ItemTable {
   /**
    * Writes an item: a new row, newest of its key.
    *
-   * @param value - At most {@link ITEM_VALUE_BYTES_MAX}, copied; undefined for a tombstone.
+   * @param value - Within the table's limit, copied; undefined for a tombstone.
    * @throws RangeError when the value is longer.
    */
   put(key: Key, seq: bigint, value: Uint8Array | undefined): void {
-    if (value !== undefined && value.length > ITEM_VALUE_BYTES_MAX)
-      throw new RangeError(`a value has at most ${ITEM_VALUE_BYTES_MAX} bytes, not ${value.length}`);
+    if (value !== undefined && value.length > this.#valueBytesMax)
+      throw new RangeError(`a value has at most ${this.#valueBytesMax} bytes, not ${value.length}`);
     if (key.length !== KEY_BYTES) checkKey("key", key);
     if (this.#count === this.#lengths.length) this.#grow();
     const row = this.#count;
@@ -163,7 +170,7 @@ export class ItemTable {
 
   /** The value of a row, as a view that stays valid; undefined for a tombstone. */
   valueAt(row: number): Uint8Array | undefined {
-    const length = valueLengthOf(this.#lengths[row] ?? NO_VALUE);
+    const length = this.#valueLengthAt(row);
     if (length < 0) return undefined;
     const place = this.#places[row] as number;
     return this.#arena.chunkOf(place).subarray(offsetOf(place), offsetOf(place) + length);
@@ -174,7 +181,7 @@ export class ItemTable {
     position.row = this.#rowsView;
     position.rowOffset = row * ROW_STRIDE_BYTES;
     const lengths = this.#lengths[row] as number;
-    position.valueLength = valueLengthOf(lengths);
+    position.valueLength = this.#valueLengthAt(row);
     position.tailLength = tailLengthOf(lengths);
     if (lengths === NO_VALUE) return;
     const place = this.#places[row] as number;
@@ -259,7 +266,15 @@ export class ItemTable {
   #keepReplaced(older: number, newer: number): void {
     if (older < 0) return;
     const lengths = this.#lengths[older] as number;
-    this.#layers.replaced(older, newer, tailLengthOf(lengths) + Math.max(0, valueLengthOf(lengths)));
+    this.#layers.replaced(older, newer, tailLengthOf(lengths) + Math.max(0, this.#valueLengthAt(older)));
+  }
+
+  /** −1 for a tombstone. A value too long for the word of lengths has a chunk of its own, and ends with it. */
+  #valueLengthAt(row: number): number {
+    const length = valueLengthOf(this.#lengths[row] ?? NO_VALUE);
+    if (length !== LONG_VALUE) return length;
+    const place = this.#places[row] as number;
+    return this.#arena.chunkOf(place).length - offsetOf(place);
   }
 
   #slotOf(key: Key, hash: number): number {

@@ -17,13 +17,15 @@
  *       48     4  cut that the member knew when it wrote the entry; 0 without snapshots
  *       52     4  cut that the entry before it has taken in its check, also if that entry is in the epoch before
  *       56     8  zero
- *       64     …  items: the key's head 32 bytes, seq u64, lengths u32 (item-lengths.ts), the key's tail, the value
+ *       64     …  items: the key's head 32 bytes, seq u64, lengths u32 (item-lengths.ts), the value's length u32 if it does not fit
+ *                 there, the key's tail, the value
  *
  * An entry is valid if its checksum, magic, fsid and rid are right, its items fill `length` exactly, and it names
  * the epoch, the index and the predecessor that its place wants. So neither a torn write, nor what an earlier epoch
  * or an earlier owner of the blocks left there, is ever taken for an entry.
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
+import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment";
 import {
   KEY_BYTES,
   KEY_TAIL_BYTES_MAX,
@@ -36,8 +38,7 @@ import {
   u32,
   u64,
 } from "@holdfast/wire-format";
-import { NO_VALUE, packLengths, tailLengthOf, valueLengthOf } from "./item-lengths.ts";
-import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
+import { LONG_VALUE, NO_VALUE, packLengths, tailLengthOf, valueLengthOf } from "./item-lengths.ts";
 
 /** "HFJ1", little-endian. */
 export const JOURNAL_MAGIC = 0x314a4648;
@@ -45,8 +46,14 @@ export const JOURNAL_MAGIC = 0x314a4648;
 /** Bytes of an item beside its value and its key's tail. */
 export const JOURNAL_ITEM_BYTES: number = KEY_BYTES + 8 + 4;
 
-/** Longest entry with its header, 32 MiB: bounds a transaction, and what a replay takes for a length. */
+/** Longest transaction with the header of its entry, 32 MiB. */
 export const JOURNAL_ENTRY_BYTES_MAX: number = 32 * 1024 * 1024;
+
+/** Longest entry: a transaction and the rows that log it. Bounds what a replay takes for a length. */
+export const LOGGED_ENTRY_BYTES_MAX: number = 2 * JOURNAL_ENTRY_BYTES_MAX;
+
+/** Bytes of a length that does not fit the word of lengths. */
+const LONG_LENGTH_BYTES = 4;
 
 /** A builder does not keep a larger buffer for smaller entries. */
 const KEPT_BUFFER_BYTES = 4 * 1024 * 1024;
@@ -130,7 +137,13 @@ const HEADER_BYTES = JournalEntryHeader.sizeBytes;
 
 /** Bytes that an item takes in an entry. Without `key`, under a short one. */
 export function itemSizeBytes(value: Uint8Array | undefined, key?: Key): number {
-  return JOURNAL_ITEM_BYTES + (key === undefined ? 0 : key.length - KEY_BYTES) + (value?.length ?? 0);
+  const valueBytes = value?.length ?? 0;
+  return fixedBytes(valueBytes) + (key === undefined ? 0 : key.length - KEY_BYTES) + valueBytes;
+}
+
+/** Bytes of an item before its key's tail. */
+function fixedBytes(valueBytes: number): number {
+  return valueBytes < LONG_VALUE ? JOURNAL_ITEM_BYTES : JOURNAL_ITEM_BYTES + LONG_LENGTH_BYTES;
 }
 
 /** Blocks that an entry with so many bytes of items takes. */
@@ -160,11 +173,13 @@ export class EntryBuilder {
   add(key: Key, seq: bigint, value: Uint8Array | undefined): void {
     const offset = this.#end;
     this.#bytes.set(key, offset);
-    const tail = offset + JOURNAL_ITEM_BYTES;
+    const tail = offset + fixedBytes(value?.length ?? 0);
     if (key.length > KEY_BYTES) this.#bytes.copyWithin(tail, offset + KEY_BYTES, offset + key.length);
     const lengths = packLengths(key, value);
     this.#view.setBigUint64(offset + KEY_BYTES, seq, true);
     this.#view.setUint32(offset + LENGTHS_OFFSET, lengths === NO_VALUE ? TOMBSTONE : lengths, true);
+    if (value !== undefined && value.length >= LONG_VALUE)
+      this.#view.setUint32(offset + JOURNAL_ITEM_BYTES, value.length, true);
     if (value !== undefined) this.#bytes.set(value, tail + tailLengthOf(lengths));
     this.#end = offset + itemSizeBytes(value, key);
     this.#itemCount += 1;
@@ -236,10 +251,10 @@ export function visitItems(
   let offset = entry.itemsOffset;
   for (let item = 0; item < entry.header.itemCount; item += 1) {
     const lengths = lengthsAt(view, offset);
-    const length = valueLengthOf(lengths);
-    const start = offset + JOURNAL_ITEM_BYTES + tailLengthOf(lengths);
+    const length = valueLengthAt(view, offset, lengths);
+    const start = offset + fixedBytes(length) + tailLengthOf(lengths);
     const value = length < 0 ? undefined : half.subarray(start, start + length);
-    visit(keyAt(half, offset, tailLengthOf(lengths)), view.getBigUint64(offset + KEY_BYTES, true), value);
+    visit(keyAt(half, offset, lengths), view.getBigUint64(offset + KEY_BYTES, true), value);
     offset = start + Math.max(0, length);
   }
 }
@@ -252,7 +267,7 @@ export function plausibleKeysOf(half: Uint8Array, { header, itemsOffset }: Found
     const end = itemEndAt(view, offset, half.length);
     // No key has the zone 0, and a wiped block has nothing else.
     if (end === undefined || end > half.length || half[offset] === 0) break;
-    keys.push(Uint8Array.from(keyAt(half, offset, tailLengthOf(lengthsAt(view, offset)))));
+    keys.push(Uint8Array.from(keyAt(half, offset, lengthsAt(view, offset))));
     offset = end;
   }
   return keys;
@@ -263,11 +278,18 @@ function lengthsAt(view: DataView, itemOffset: number): number {
   return lengths === TOMBSTONE ? NO_VALUE : lengths;
 }
 
-function keyAt(half: Uint8Array, itemOffset: number, tailBytes: number): Key {
+/** −1 for a tombstone. */
+function valueLengthAt(view: DataView, itemOffset: number, lengths: number): number {
+  const length = valueLengthOf(lengths);
+  return length === LONG_VALUE ? view.getUint32(itemOffset + JOURNAL_ITEM_BYTES, true) : length;
+}
+
+function keyAt(half: Uint8Array, itemOffset: number, lengths: number): Key {
+  const tailBytes = tailLengthOf(lengths);
   const head = half.subarray(itemOffset, itemOffset + KEY_BYTES);
   if (tailBytes === 0) return head;
   const key = new Uint8Array(KEY_BYTES + tailBytes);
-  const tail = itemOffset + JOURNAL_ITEM_BYTES;
+  const tail = itemOffset + fixedBytes(valueLengthOf(lengths));
   key.set(head);
   key.set(half.subarray(tail, tail + tailBytes), KEY_BYTES);
   return key;
@@ -285,8 +307,7 @@ export function openEntry(
   const header = JournalEntryHeader.read(view, offset);
   const end = offset + HEADER_BYTES + header.length;
   const isOurs = header.fsid === owner.fsid && header.rid === owner.rid;
-  if (!isOurs || end > half.length || HEADER_BYTES + header.length > JOURNAL_ENTRY_BYTES_MAX)
-    return undefined;
+  if (!isOurs || end > half.length || HEADER_BYTES + header.length > LOGGED_ENTRY_BYTES_MAX) return undefined;
   if (crc32c(half, offset + 4, end) !== header.checksum) return undefined;
   return itemsFill(view, offset + HEADER_BYTES, end, header.itemCount) ? header : undefined;
 }
@@ -306,9 +327,12 @@ function itemEndAt(view: DataView, offset: number, end: number): number | undefi
   if (offset + JOURNAL_ITEM_BYTES > end) return undefined;
   const lengths = lengthsAt(view, offset);
   const tailBytes = tailLengthOf(lengths);
-  if (valueLengthOf(lengths) > ITEM_VALUE_BYTES_MAX || tailBytes > KEY_TAIL_BYTES_MAX) return undefined;
+  const tail = offset + fixedBytes(valueLengthOf(lengths));
+  if (tail > end || tailBytes > KEY_TAIL_BYTES_MAX) return undefined;
+  const valueBytes = valueLengthAt(view, offset, lengths);
+  if (valueBytes > STORED_VALUE_BYTES_MAX || valueBytes < valueLengthOf(lengths)) return undefined;
   if (tailBytes > 0 && view.getUint8(offset + KEY_BYTES - 1) !== LONG_KEY_MARK) return undefined;
-  return offset + JOURNAL_ITEM_BYTES + tailBytes + Math.max(0, valueLengthOf(lengths));
+  return tail + tailBytes + Math.max(0, valueBytes);
 }
 
 function findStray(

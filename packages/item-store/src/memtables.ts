@@ -14,7 +14,7 @@
  * Freezing takes the same turn as the groups of the commit, so every group of an epoch is in that epoch's table.
  */
 import { type Cancel, type Mutex, invariant } from "@holdfast/environment";
-import { CHUNK_BLOCKS } from "@holdfast/segment";
+import { CHUNK_BLOCKS, STORED_VALUE_BYTES_MAX } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { ItemTable } from "./item-table.ts";
 import { Admission, type BlockNeed } from "./admission.ts";
@@ -122,7 +122,7 @@ export class Memtables {
   readonly #options: MemtableOptions;
   readonly #shortage: Shortage;
   readonly #admission: Admission;
-  #active: ItemTable = new ItemTable();
+  #active: ItemTable = new ItemTable(STORED_VALUE_BYTES_MAX);
   #frozen: Frozen | undefined;
   /** True while a transaction waits for blocks in the turn: no group is half done then. */
   #isAdmitting = false;
@@ -459,7 +459,7 @@ export class Memtables {
     const table = this.#active;
     const { journal } = this.#options;
     const epoch = journal.epoch;
-    this.#active = new ItemTable();
+    this.#active = new ItemTable(STORED_VALUE_BYTES_MAX);
     this.#options.size.ending();
     journal.rotate();
     const space = new CountedSpace(this.#options.ports.space);

@@ -13,6 +13,7 @@
  * a flush has ended or the range was dropped since. Otherwise a slow reader could bring back an item whose deletion had been flushed and
  * had left the cache.
  */
+import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { LAST_KEY, FIRST_KEY, compareBytes } from "@holdfast/wire-format";
 import { ItemTable, hashKey } from "./item-table.ts";
@@ -173,7 +174,11 @@ export class ReadCache {
   }
 
   #begin(): Generation {
-    const generation = { number: this.#nextNumber(), table: new ItemTable(), stamp: undefined };
+    const generation = {
+      number: this.#nextNumber(),
+      table: new ItemTable(STORED_VALUE_BYTES_MAX),
+      stamp: undefined,
+    };
     this.#generations.unshift(generation);
     this.#trim();
     return generation;

@@ -6,6 +6,7 @@
  * entry whose existence later ones prove is an error: treating it as the end of the journal would silently lose acknowledged writes.
  */
 import { BLOCK_BYTES, type BlockDevice, MIB, blockOffset } from "@holdfast/environment";
+import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
 import { readBrokenEntry } from "./damage/broken-entry.ts";
 import { JournalDamagedError } from "./errors.ts";
@@ -126,7 +127,7 @@ function endOf({ half, bytes, parsed }: OpenedHalf): EpochEnd {
 }
 
 function tableOf(halves: readonly OpenedHalf[]): ItemTable {
-  const table = new ItemTable();
+  const table = new ItemTable(STORED_VALUE_BYTES_MAX);
   const entries = halves.flatMap(({ bytes, parsed }) =>
     parsed.entries.map((entry) => ({ bytes, entry, ...cutsOfEntry(entry) })),
   );

@@ -4,10 +4,10 @@
  */
 import { type Cancel, CancelledError, type HoldfastError, onAbort } from "@holdfast/environment";
 import { covers, type LockMode } from "@holdfast/lock-protocol";
+import { LONG_VALUE_BYTES_MAX, STORED_VALUE_BYTES_MAX } from "@holdfast/segment";
 import { KEY_BYTES, checkKey, compareBytes } from "@holdfast/wire-format";
 import { TransactionTooLargeError, ValueTooLongError } from "./errors.ts";
 import type { GroupCommit, Operation, Submission } from "./group-commit.ts";
-import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 import { itemSizeBytes } from "./journal-format.ts";
 import type { CachedRange } from "./lock-ranges.ts";
 import type { StoreLockHold, StoreLocks } from "./ports.ts";
@@ -32,8 +32,8 @@ export function checkedSizeBytes(operations: readonly Operation[], maxBytes: num
   let sizeBytes = 0;
   for (const { key, value } of operations) {
     if (key.length !== KEY_BYTES) checkKey("key", key);
-    if (value !== undefined && value.length > ITEM_VALUE_BYTES_MAX)
-      throw new ValueTooLongError(value.length, ITEM_VALUE_BYTES_MAX);
+    if (value !== undefined && value.length > STORED_VALUE_BYTES_MAX)
+      throw new ValueTooLongError(value.length, LONG_VALUE_BYTES_MAX);
     sizeBytes += itemSizeBytes(value, key);
   }
   if (sizeBytes > maxBytes) throw new TransactionTooLargeError(sizeBytes, maxBytes);

@@ -56,7 +56,7 @@ test("a key or value that is too long fails its own call only, and such a key is
     db.put("a", "1"),
     db.put("b", "2"),
     db.put(long, "3"),
-    db.put("c", "x".repeat(MIB + 1)),
+    db.put("c", "x".repeat(16 * MIB + 1)),
     db.del(long),
   ];
 

@@ -47,7 +47,7 @@ test("the half-made volume of a killed process is removed", async () => {
 });
 
 test.each([
-  ["many writes", 10, 100, 64],
+  ["many writes", 10, 100, 32],
   ["one large batch", 1, 200, 32],
 ])(
   "the volume of a folder grows for %s, but not for a value that no volume takes",
@@ -57,7 +57,7 @@ test.each([
 
     for (let batch = 0; batch < batchCount; batch += 1)
       await db.sublevel(`s${batch}`).batch(puts(count, "x".repeat(8000)));
-    await expect(db.put("film", "x".repeat(MIB + 1))).rejects.toMatchObject({
+    await expect(db.put("film", "x".repeat(16 * MIB + 1))).rejects.toMatchObject({
       code: "ERR_HOLDFAST_VALUE_TOO_LONG",
     });
 
@@ -65,6 +65,15 @@ test.each([
     expect((await stat(join(folder, "volume.hf"))).size).toBe(sizeMib * MIB);
   },
 );
+
+test("a folder takes a value of 16 MiB", async () => {
+  const db = closing(new HoldfastLevel<string, Buffer>(await newFolder(), { valueEncoding: "buffer" }));
+  const value = Buffer.alloc(16 * MIB, "a merged document");
+
+  await db.put("document", value);
+
+  expect((await db.values().all()).map((found) => found.equals(value))).toEqual([true]);
+});
 
 test("getMany and hasMany are not refused as writes on a volume that is open for reading only", async () => {
   const folder = await newFolder();
@@ -108,7 +117,7 @@ test("a LevelDB folder is not taken for an empty database, and is imported byte 
   expect(await db.import(old)).toEqual({ entryCount: 4204, sizeBytes: 33_621 });
 
   expect((await db.iterator(hex).all()).join()).toBe((await old.iterator(hex).all()).join());
-  await old.put("film", "x".repeat(MIB + 1));
+  await old.put("film", "x".repeat(16 * MIB + 1));
   await expect(db.import(old)).rejects.toThrow('the key that begins with "film"');
 });
 

@@ -208,7 +208,7 @@ export {
   wallTime,
   willSeeEnd,
 } from "@holdfast/volume";
-export { type CompactorLimits, DEFAULT_COMPACTOR_LIMITS, NOBODY } from "@holdfast/server";
+export { type CompactorLimits, DEFAULT_COMPACTOR_LIMITS, NOBODY, streamPair } from "@holdfast/server";
 export {
   type ClusterActivity,
   type Inventory,

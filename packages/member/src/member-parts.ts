@@ -21,7 +21,14 @@ import {
   blockOffset,
   utf8,
 } from "@holdfast/environment";
-import { ItemStore, JournalLostError, type JournalRegion, type Receipt } from "@holdfast/item-store";
+import {
+  ITEM_VALUE_BYTES_MAX,
+  ItemStore,
+  JournalLostError,
+  type JournalRegion,
+  LONG_VALUE_BYTES_MAX,
+  type Receipt,
+} from "@holdfast/item-store";
 import type { NamedLockClient } from "@holdfast/lock-client";
 import type { Respond } from "@holdfast/net-reliable";
 import { ObjectCommand, PinReport } from "@holdfast/object-store";
@@ -84,6 +91,7 @@ import {
   FORMAT_VERSION,
   type VolumeLayout,
   layoutFor,
+  longLimitsFor,
   livingVoters,
   type MemberProcess,
   ownProcess,
@@ -121,6 +129,9 @@ import { SnapshotClient } from "./snapshots/snapshot-client.ts";
 import { DEFAULT_COMPACTOR_LIMITS, SharedListener, ProcessWatch, type Rescue } from "@holdfast/server";
 import { spareHoldMs } from "./spare-hold.ts";
 import { knockAt, probeAnswerOf, probeVoter } from "./voter-probe.ts";
+
+/** So many of the longest values may wait for the journal. The usual queue would refuse the fifth. */
+const LONG_VALUES_QUEUED_MAX = 64;
 
 /** Idle locks kept before the oldest is given back, one per acquire. */
 const IDLE_LOCKS_MAX = 4096;
@@ -355,6 +366,7 @@ export class MemberParts {
       directory: this.directory,
       doubtful: this.#writes.doubtful,
       sizes: this.#sizes,
+      valueBytesMax: () => this.#receivedValueBytesMax(),
       limits: options.receiveLimits,
       nextSegmentId: () => this.#nextSegmentId(),
     });
@@ -437,7 +449,7 @@ export class MemberParts {
       ...this.#options,
       link: this.link,
       doubtful: this.#writes.doubtful,
-      refillBlocks: this.#sizes.pool.refillBlocks,
+      refillBlocks: () => this.#sizes.pool.refillBlocks,
       onDamage: (object) => this.damage.reportObject(object),
     });
     return this.#objects;
@@ -534,12 +546,23 @@ export class MemberParts {
   }
 
   #storeLimits(): NonNullable<OpenMemberOptions["storeLimits"]> {
+    const { longValues = false, storeLimits } = this.#options;
+    const { transactionBlocks, valueBytesMax } = longValues
+      ? longLimitsFor(this.geometry.layout.dataCount)
+      : this.#sizes;
     return {
       journalHalfBlocksMax: this.#sizes.journalHalfBlocks,
-      transactionBlocksMax: this.#sizes.transactionBlocks,
-      valueBytesMax: this.#sizes.valueBytesMax,
-      ...this.#options.storeLimits,
+      transactionBlocksMax: transactionBlocks,
+      valueBytesMax,
+      ...(longValues && { queueBytesMax: LONG_VALUES_QUEUED_MAX * LONG_VALUE_BYTES_MAX }),
+      ...storeLimits,
     };
+  }
+
+  /** The sender has chosen the lengths. So every member takes long values from it, unless the volume is too small for its own ones. */
+  #receivedValueBytesMax(): number {
+    const { valueBytesMax = ITEM_VALUE_BYTES_MAX } = this.#storeLimits();
+    return valueBytesMax === ITEM_VALUE_BYTES_MAX ? LONG_VALUE_BYTES_MAX : valueBytesMax;
   }
 
   async #end(): Promise<void> {

@@ -148,6 +148,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly givesUpJournals?: readonly JournalRequest[] | undefined;
   /** Ends the opening with this error after the growth and the fences, instead of joining. */
   readonly knownDamage?: JournalDamagedError | undefined;
+  /** True: this member writes values of up to 16 MiB, or an eighth of the volume. Every member reads them. */
+  readonly longValues?: boolean | undefined;
   readonly storeLimits?: Omit<ItemStoreOptions, "journal">;
   readonly objectLimits?: Partial<ObjectLimits>;
   readonly receiveLimits?: Partial<ReceiveLimits>;
@@ -364,12 +366,17 @@ export class Member {
     return await (await this.#parts.objects()).drop(name, options);
   }
 
+  /** The size of the volume, as far as this member knows of its growth. */
+  get sizeBytes(): number {
+    return Number(blockOffset(this.#parts.geometry.layout.blockCount));
+  }
+
   /** The volume, or a dataset with those below it, as a side for `replicate` of `@holdfast/replication`. */
   async endpoint(options?: EndpointOptions | AbortSignal): Promise<VolumeEndpoint> {
-    const { clock, geometry } = this.#parts;
+    const { clock } = this.#parts;
     const stores: EndpointParts["stores"] = async (signal) =>
       (await this.#parts.objects()).plainStores({ signal });
-    const sizeBytes = Number(blockOffset(geometry.layout.blockCount));
+    const { sizeBytes } = this;
     return (await loadEndpoint()).volumeEndpoint({ member: this, clock, sizeBytes, stores }, options);
   }
 

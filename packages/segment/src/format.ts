@@ -22,6 +22,7 @@ import {
   u32,
   u64,
 } from "@holdfast/wire-format";
+import { LIFETIME_BYTES } from "./lifetime-header.ts";
 import { EXTENSION_BYTES_MAX, type ExtendedFields, extended } from "./summary-extension.ts";
 
 /** Blocks of an extent for one full segment: 4 MiB. */
@@ -36,8 +37,14 @@ export const SEGMENT_BLOCKS_MIN = 32;
  */
 export const CHUNK_BLOCKS = 64;
 
-/** Longest value in bytes. */
+/** Longest value in bytes that the reserves of a volume are made for. A longer one is a long value. */
 export const VALUE_BYTES_MAX: number = MIB;
+
+/** Bytes of the longest long value, without its lifetime. */
+export const LONG_VALUE_BYTES_MAX: number = 16 * MIB;
+
+/** Bytes of the longest value in a segment or a journal. */
+export const STORED_VALUE_BYTES_MAX: number = LONG_VALUE_BYTES_MAX + LIFETIME_BYTES;
 
 /** A segment with a longer value says so in its reference: not every extent holds such a value. */
 export const SMALL_VALUE_BYTES_MAX = 65_536;

@@ -25,6 +25,8 @@ export {
   SegmentFooter,
   SegmentRef,
   type SegmentSummary,
+  LONG_VALUE_BYTES_MAX,
+  STORED_VALUE_BYTES_MAX,
   VALUE_BYTES_MAX,
   leastSegmentBlocks,
 } from "./format.ts";

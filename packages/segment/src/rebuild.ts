@@ -16,7 +16,7 @@ import {
   ROW_BYTES,
   SEGMENT_BLOCKS_MIN,
   type SegmentRef,
-  VALUE_BYTES_MAX,
+  STORED_VALUE_BYTES_MAX,
 } from "./format.ts";
 import { SegmentReader } from "./reader.ts";
 import { SegmentWriter } from "./writer.ts";
@@ -32,7 +32,7 @@ export interface Remains {
 }
 
 /** No data block is longer. */
-const DATA_BLOCKS_MAX = leastSegmentBlocks(VALUE_BYTES_MAX + BLOCK_BYTES);
+const DATA_BLOCKS_MAX = leastSegmentBlocks(STORED_VALUE_BYTES_MAX + BLOCK_BYTES);
 
 /** A reader of the whole segment in memory; undefined if its rows cannot be verified. */
 export async function rebuildSegment(remains: Remains): Promise<SegmentReader | undefined> {
@@ -74,7 +74,7 @@ export function plausibleKeyAt(position: ItemPosition): Key | undefined {
 }
 
 function hasPlausibleValue({ values, valueOffset, valueLength }: ItemPosition): boolean {
-  return valueLength <= VALUE_BYTES_MAX && valueOffset + valueLength <= values.byteLength;
+  return valueLength <= STORED_VALUE_BYTES_MAX && valueOffset + valueLength <= values.byteLength;
 }
 
 /** The data blocks by their own headers, if they have as many rows as the reference says. */

@@ -45,7 +45,7 @@ import {
   SegmentFooter,
   type SegmentRef,
   TOMBSTONE,
-  VALUE_BYTES_MAX,
+  STORED_VALUE_BYTES_MAX,
   blocksFor,
   leastSegmentBlocks,
 } from "./format.ts";
@@ -149,7 +149,7 @@ export class SegmentWriter {
    * Adds one item; keys rise strictly. `value` undefined is a tombstone.
    *
    * @returns False when the segment is full: the item is not in it and goes first into the next one.
-   * @throws RangeError when the value exceeds 1 MiB, or fits into no segment of this extent.
+   * @throws RangeError when the value exceeds 16 MiB, or fits into no segment of this extent.
    */
   add(key: Key, seq: bigint, value: Uint8Array | undefined): boolean {
     checkKey("key", key);
@@ -215,8 +215,8 @@ export class SegmentWriter {
   /** Room for one more item, in a new data block if need be; false when the segment is full. */
   #makeRoom(position: ItemPosition, length: number): boolean {
     invariant(this.#state !== "closed", "items are added before a segment is finished");
-    if (length > VALUE_BYTES_MAX)
-      throw new RangeError(`a value has at most ${VALUE_BYTES_MAX} bytes, not ${length}`);
+    if (length > STORED_VALUE_BYTES_MAX)
+      throw new RangeError(`a value has at most ${STORED_VALUE_BYTES_MAX} bytes, not ${length}`);
     if (this.#state === "full") return false;
     invariant(
       this.#itemCount === 0 || comparePositions(this.#last, position) < 0,

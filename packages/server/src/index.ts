@@ -44,3 +44,4 @@ export * from "./space/space-use.ts";
 export * from "./status.ts";
 export { describeLoss } from "./damage/describe-loss.ts";
 export { KnownBases } from "./manifest/known-bases.ts";
+export { streamPair } from "./stream-pair.ts";

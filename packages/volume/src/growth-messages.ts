@@ -26,7 +26,11 @@ export const GrowReply: MessageCodec<GrowReply> = message<GrowReply>("GrowReply"
 
 /** The volume cannot grow now, and has its former size. */
 export class GrowRefusedError extends HoldfastError<"ERR_HOLDFAST_GROW_REFUSED", Record<string, never>> {
+  /** The message without its first words. */
+  readonly reason: string;
+
   constructor(reason: string, options?: ErrorOptions) {
     super("ERR_HOLDFAST_GROW_REFUSED", "usage", `the volume cannot grow: ${reason}`, {}, options);
+    this.reason = reason;
   }
 }

@@ -7,7 +7,7 @@ import { BLOCK_BYTES } from "@holdfast/environment";
 import { ITEM_VALUE_BYTES_MAX, JOURNAL_ENTRY_BYTES_MAX } from "@holdfast/item-store";
 import { RUN_END_BLOCKS, extentsFor } from "@holdfast/compaction";
 import { SPARES_MAX } from "./volume-state.ts";
-import { CHUNK_BLOCKS, SEGMENT_BLOCKS } from "@holdfast/segment";
+import { CHUNK_BLOCKS, LONG_VALUE_BYTES_MAX, SEGMENT_BLOCKS } from "@holdfast/segment";
 
 /** Sizes that follow from the number of blocks that belong to extents. */
 export interface VolumeSizes {
@@ -65,6 +65,9 @@ const JOURNAL_HALF_BLOCKS: Bounds = { least: 256, most: 4096, share: 128n };
 
 /** A transaction needs free space of {@link LONG_HALF_ROOM} times its size, so the longest one fits while a quarter of the volume is free. */
 const TRANSACTION_BLOCKS: Bounds = { least: 256, most: JOURNAL_ENTRY_BYTES_MAX / BLOCK_BYTES, share: 16n };
+
+/** The same with long values: the longest one fits while half of the volume is free. */
+const LONG_TRANSACTION_BLOCKS: Bounds = { ...TRANSACTION_BLOCKS, share: 8n };
 
 /**
  * The reserves cover no half longer than `journalHalfBlocks`. A longer one needs so many times its length in free blocks: for itself, for
@@ -125,6 +128,14 @@ export function sizesFor(dataCount: bigint): VolumeSizes {
     kept: { rewrite, accepted, keptDeletions: merge - (DELETION_CHUNKS / 2) * CHUNK_BLOCKS, merge, data },
     pool: { lowBlocks: 0, highBlocks: 4 * refillBlocks, refillBlocks },
   };
+}
+
+/** The limits of a member that writes long values. No reserve covers those: each needs free space of several times its length. */
+export function longLimitsFor(dataCount: bigint): Pick<VolumeSizes, "transactionBlocks" | "valueBytesMax"> {
+  const transactionBlocks = within(LONG_TRANSACTION_BLOCKS, dataCount);
+  // One block for the key, the lifetime and the header of the entry.
+  const valueBytesMax = Math.min(LONG_VALUE_BYTES_MAX, (transactionBlocks - 1) * BLOCK_BYTES);
+  return { transactionBlocks, valueBytesMax };
 }
 
 function keptRunBlocks(journalHalfBlocks: number): number {

@@ -261,6 +261,7 @@ testRefusals({
     argument("votes", 1, "count", "undefined"),
     argument("fenceAgent", "/bin/true", "text", "undefined"),
     argument("cacheBytes", 1 << 20, "count", "undefined"),
+    argument("longValues", true, "boolean", "undefined"),
     argument("usesPageCache", true, "boolean", "undefined"),
     argument("oneHost", true, "boolean", "undefined"),
     argument("keepsAlive", true, "boolean", "undefined"),

@@ -4,7 +4,7 @@
  * The formats belong to one release of this program: both ends compare their hash in the greeting.
  */
 import {
-  ITEM_VALUE_BYTES_MAX as VALUE_BYTES_MAX,
+  LONG_VALUE_BYTES_MAX as VALUE_BYTES_MAX,
   USER_KEY_BYTES_MAX as KEY_BYTES_MAX,
 } from "@holdfast/item-store";
 import { MESSAGE_FORMATS } from "@holdfast/member";

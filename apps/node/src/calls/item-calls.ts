@@ -1,5 +1,5 @@
 /* The calls behind `holdfast put`, `del`, `incr` and `ttl`. No access sends a call to a second member. */
-import { ITEM_VALUE_BYTES_MAX, type ItemLifetime, USER_KEY_BYTES_MAX } from "@holdfast/item-store";
+import { LONG_VALUE_BYTES_MAX, type ItemLifetime, USER_KEY_BYTES_MAX } from "@holdfast/item-store";
 import type { Dataset } from "@holdfast/member";
 import { array, binary, bool, message, optional, uint53 } from "@holdfast/wire-format";
 import { ADMIN_ITEMS_MAX, ADMIN_STEP } from "../admin/admin-protocol.ts";
@@ -37,7 +37,7 @@ interface Deletion {
 const READ_KEYS = 32;
 
 const Key = binary(USER_KEY_BYTES_MAX);
-const Value = optional(binary(ITEM_VALUE_BYTES_MAX));
+const Value = optional(binary(LONG_VALUE_BYTES_MAX));
 
 /** How long an item will live. */
 export const readLifetime: ReadingCall<Item, { lifetime: ItemLifetime | undefined }> = {

@@ -4,6 +4,7 @@
 import { invariant, onAbort } from "@holdfast/environment";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
 import {
+  LONG_VALUE_BYTES_MAX,
   PagedWatcher,
   type Watcher,
   type WatchEvent,
@@ -29,7 +30,7 @@ const MANY_PASSED_BYTES = 64 * 1024;
 /** Ends the watches that a program has forgotten without closing them. */
 const forgotten = new FinalizationRegistry<() => void>((end) => end());
 
-const Bytes = binary(1 << 21);
+const Bytes = binary(LONG_VALUE_BYTES_MAX);
 
 /** Asks for changes. */
 export interface WatchRequest {

@@ -23,11 +23,20 @@ export interface GrowTarget {
   readonly url: string;
   /** Of the device that `url` must still lead to. */
   readonly identity: string;
+  /** True: does not wait for its turn once the file has the wanted size. Several callers may then report the same gain. */
+  readonly isOneOfMany?: boolean;
   /** Has the server commit the size. `lacksVoters` is true if several votes are needed and no voter runs. */
   readonly commit: (blockCount: bigint, lacksVoters: () => Promise<boolean>) => Promise<void>;
 }
 
+/** A process that waits for the claim looks at the file this often. */
+const LOOK_AGAIN_MS = 25;
+
+/** It asks for the claim again if the file has not become longer for so long. */
 const CLAIM_AGAIN_MS = 200;
+
+/** After so long it takes the holder for paused, and goes on without the claim. Both then append, which overwrites nothing. */
+const PATIENCE_MS = 5000;
 
 /** Grows a volume. Every wish that cannot be met is refused before the file changes. */
 export async function growDevice(target: GrowTarget, given: GrowOptions): Promise<GrowReport> {
@@ -39,7 +48,7 @@ export async function growDevice(target: GrowTarget, given: GrowOptions): Promis
     if (device.identity !== identity) throw new GrowRefusedError(`${url} is another file or disk by now`);
     const path = devicePath(url);
     const file = path !== undefined && (await stat(path)).isFile() ? path : undefined;
-    const claim = file === undefined ? undefined : await claimInTurn(file, options.signal);
+    const claim = file === undefined ? undefined : await claimInTurn(file, options, target);
     try {
       return await growClaimed({ ...target, device, file }, options);
     } finally {
@@ -51,12 +60,28 @@ export async function growDevice(target: GrowTarget, given: GrowOptions): Promis
 }
 
 /** Processes that grow one file take turns, or each would append its own zeros. */
-async function claimInTurn(file: string, signal: AbortSignal | undefined): Promise<FileClaim | undefined> {
-  for (;;) {
-    const claim = await claimFile(file, { isAbsent: false });
-    if (claim !== "taken") return claim;
-    await sleep(nodeClock, CLAIM_AGAIN_MS, signal);
+async function claimInTurn(
+  file: string,
+  { sizeBytes, signal }: GrowOptions,
+  { isOneOfMany = false }: GrowTarget,
+): Promise<FileClaim | undefined> {
+  let seenBytes = (await stat(file)).size;
+  let [changedMs, claimMs] = [nodeClock.now(), -Infinity];
+  // A file of just the wanted size needs no zeros.
+  const wantedBytes = isOneOfMany && sizeBytes !== undefined ? wholeBlocks(sizeBytes) : undefined;
+  while (seenBytes !== wantedBytes) {
+    if (nodeClock.now() >= claimMs) {
+      const claim = await claimFile(file, { isAbsent: false });
+      if (claim !== "taken") return claim;
+      if (nodeClock.now() - changedMs >= PATIENCE_MS) break;
+      claimMs = nodeClock.now() + CLAIM_AGAIN_MS;
+    }
+    await sleep(nodeClock, LOOK_AGAIN_MS, signal);
+    const { size } = await stat(file);
+    if (size !== seenBytes)
+      [seenBytes, changedMs, claimMs] = [size, nodeClock.now(), nodeClock.now() + CLAIM_AGAIN_MS];
   }
+  return undefined;
 }
 
 interface ClaimedTarget extends GrowTarget {

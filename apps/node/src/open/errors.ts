@@ -1,5 +1,6 @@
 /* The errors of `open` itself. */
-import { HoldfastError } from "@holdfast/environment";
+import { type Facts, HoldfastError } from "@holdfast/environment";
+import { formatSize } from "../cli/size.ts";
 
 const PROBLEMS = {
   missing: "does not exist, and create is false",
@@ -44,6 +45,22 @@ export class ObjectInterruptedError extends HoldfastError<
       reason === "stream" ? "retry" : "conflict",
       `this process lost its membership while it wrote ${JSON.stringify(place.name)} in the store ${JSON.stringify(place.store)}, and ${INTERRUPTIONS[reason]}`,
       { ...place, reason },
+    );
+  }
+}
+
+/** A database has refused a write or a process, and cannot grow for it. The code is that of the refusal, which is the cause. */
+export class FullError extends HoldfastError<string, Facts & { readonly sizeBytes: number }> {
+  constructor(
+    refusal: HoldfastError,
+    { sizeBytes, obstacle }: { readonly sizeBytes: number; readonly obstacle: string },
+  ) {
+    super(
+      refusal.code,
+      refusal.category,
+      `the database has no room for this within its ${formatSize(sizeBytes)}, and cannot grow: ${obstacle}`,
+      { ...refusal.facts, sizeBytes },
+      { cause: refusal },
     );
   }
 }

@@ -10,7 +10,7 @@ import { link, mkdir, open, readdir, rm, stat, writeFile } from "node:fs/promise
 import { dirname, join } from "node:path";
 import { sleep, VOLUME_MODE } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
-import { makeVolume } from "../make-volume.ts";
+import { makeVolumeBy } from "../make-volume.ts";
 import { VOLUME_NAME } from "../volume-in-folder.ts";
 import { hasCode, LocationError } from "./errors.ts";
 
@@ -25,6 +25,8 @@ export interface Creation {
   /** False: it is not made. */
   readonly create: boolean;
   readonly sizeBytes: number;
+  /** Of a volume in memory. */
+  readonly maxSizeBytes?: number | undefined;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -62,7 +64,7 @@ async function create(file: string, { sizeBytes, signal }: Creation): Promise<bo
   try {
     while (await isBehindAnother(draft)) await sleep(nodeClock, POLL_MS, signal);
     if ((await statOf(file)) !== undefined) return false;
-    await makeVolume(draft, { sizeBytes, ...(signal === undefined ? {} : { signal }) });
+    await makeVolumeBy(draft, { sizeBytes, ...(signal === undefined ? {} : { signal }) }, { isDraft: true });
     await link(draft, file);
     return true;
   } catch (error) {

@@ -1,86 +1,279 @@
 /*
- * Grows the volume of a folder with its content. Processes that do so at once ask for the same size.
+ * Grows the volume of a folder with its content and its members.
+ *
+ * Sizes come from one fixed series, and a process asks for the next one above the size that has refused it. So processes that are refused
+ * at once ask for the same size, and the volume grows once.
  */
-import { HoldfastError, MIB } from "@holdfast/environment";
-import type { Volume } from "../open-volume.ts";
-import { hasCode } from "./errors.ts";
+import { stat } from "node:fs/promises";
+import { HoldfastError, isError, MIB } from "@holdfast/environment";
+import { JOURNAL_ENTRY_BYTES_MAX, LONG_VALUE_BYTES_MAX } from "@holdfast/item-store";
+import { GrowRefusedError, type Receipts } from "@holdfast/member";
+import { cancellable } from "@holdfast/object-store";
+import { nodeClock } from "@holdfast/platform-node";
+import { formatSize } from "../cli/size.ts";
+import { openResting, type OpenVolumeOptions, type Volume } from "../open-volume.ts";
+import { superOf } from "../super-of.ts";
+import { FullError, hasCode } from "./errors.ts";
 
-/** The size of a new volume. */
+/** The size of a new volume, and the least growth. */
 export const FIRST_SIZE_BYTES: number = 16 * MIB;
 
-/** The size doubles, but by no more than a write should wait for. */
+/** The greatest step of the series: a refused write may have to wait for its zeros. */
 const STEP_BYTES_MAX = 1024 * MIB;
 
-/** Sizes are rounded up to this, the smallest growth of a volume. */
-const SIZE_GRANULE_BYTES = 16 * MIB;
-
-/** Below this share of free space, merges become slow and new members find no room. */
+/** Below this share of free space, merges become slow. */
 const FREE_SHARE_MIN = 1 / 4;
+
+/** The same without the reserves, which take much of a small volume. */
+const AVAILABLE_SHARE_MIN = 1 / 16;
 
 /** The free space is looked at after so many bytes of writes. */
 const LOOK_EVERY_BYTES = MIB;
 
-/** The most steps for one write. They lead from the smallest volume to one with the full limits. */
-const STEPS_MAX = 7;
+/** After a growth has failed, only a refused write tries again within this time. */
+const FAILED_PAUSE_MS = 10_000;
 
-/** A volume of this size has these limits; a smaller one may have lower ones. */
-const FULL_LIMITS_SIZE_BYTES = 1024 * MIB;
-const FULL_LIMITS: ReadonlyMap<string, number> = new Map([
-  ["ERR_HOLDFAST_VALUE_TOO_LONG", MIB],
-  ["ERR_HOLDFAST_TRANSACTION_TOO_LARGE", 32 * MIB],
+/** The most growths for one write or one opening: a refusal that outlasts them has another cause. */
+const STEPS_MAX = 10;
+
+/** A value or a transaction may take an eighth of a volume's data blocks. One more share covers its other blocks. */
+const LONGEST_SHARE = 9;
+
+/** The refusals of a volume that lacks blocks. Nothing was written. */
+const SHORTAGES = [
+  "ERR_HOLDFAST_NO_SPACE",
+  "ERR_HOLDFAST_SPACE_FRAGMENTED",
+  "ERR_HOLDFAST_SPACE_QUARANTINED",
+] as const;
+
+/** The refusals for a length, with the greatest length that a large volume takes. */
+const LENGTHS_MAX: ReadonlyMap<string, number> = new Map([
+  ["ERR_HOLDFAST_VALUE_TOO_LONG", LONG_VALUE_BYTES_MAX],
+  ["ERR_HOLDFAST_TRANSACTION_TOO_LARGE", JOURNAL_ENTRY_BYTES_MAX],
 ]);
+
+/** A growth that is needed. */
+interface Need {
+  /** The size that was too small. */
+  readonly fromBytes: number;
+  /** The smallest size that may do. */
+  readonly leastBytes: number;
+  /** Steps of the series beyond that. */
+  readonly extraSteps?: number;
+}
 
 /** The growth of one volume. */
 export class Growth {
   /** The volume never grows beyond it. */
   maxSizeBytes: number = Infinity;
-  #sizeBytes = 0;
   #unseenBytes = Infinity;
+  #lookNotBeforeMs = -Infinity;
   #hasWarned = false;
+  /** The growth under way in this process. It never rejects. */
+  #growing: Promise<unknown> | undefined;
+  /** The last write that may be refused for its length, or that waits behind one. It never rejects. */
+  #ahead: Promise<unknown> | undefined;
 
-  /** Makes a write of about `sizeBytes`, and repeats it on a larger volume if it is refused for its size. */
-  async around<R>(volume: Volume, sizeBytes: number, write: () => Promise<R>): Promise<R> {
-    if (this.#unseenBytes >= LOOK_EVERY_BYTES) await this.#look(volume);
-    this.#unseenBytes += sizeBytes;
+  /** Opens the volume, and grows it if it has no room for another member. @throws {@link FullError} */
+  async open(path: string, options: OpenVolumeOptions, receipts?: Receipts): Promise<Volume> {
+    let blockCount: bigint | undefined;
     for (let stepCount = 0; ; stepCount += 1) {
+      // Opening the volume says what is wrong with a path.
+      const before = await stat(path).catch(() => undefined);
       try {
-        return await write();
+        return await openResting(path, options, { isPrivate: false, receipts, growsToBlocks: blockCount });
       } catch (error) {
-        if (stepCount === STEPS_MAX || !needsMoreThan(this.#sizeBytes, error) || !(await this.#grow(volume)))
-          throw error;
+        if (before === undefined || stepCount === STEPS_MAX || !isRefusal(error, ...SHORTAGES)) throw error;
+        blockCount = await this.#extendForMember(
+          path,
+          { triedBytes: before.size, refusal: error },
+          options.signal,
+        );
       }
     }
   }
 
-  async #look(volume: Volume): Promise<void> {
-    this.#unseenBytes = 0;
-    const { blockBytes, totalBlocks, availableBlocks } = await volume.statfs();
-    this.#sizeBytes = Math.ceil((Number(totalBlocks) * blockBytes) / SIZE_GRANULE_BYTES) * SIZE_GRANULE_BYTES;
-    if (Number(availableBlocks) < Number(totalBlocks) * FREE_SHARE_MIN) await this.#grow(volume);
+  /** Makes a write of about `sizeBytes`, and repeats it on a larger volume if it is refused for its size. @throws {@link FullError} */
+  around<R>(volume: Volume, sizeBytes: number, write: () => Promise<R>, signal?: AbortSignal): Promise<R> {
+    const ahead = this.#ahead;
+    const attempts = (): Promise<R> => this.#attempts(volume, { sizeBytes, signal }, write);
+    const written = ahead === undefined ? attempts() : cancellable(ahead, signal, "the write").then(attempts);
+    // A later write must not overtake one that waits for a higher limit.
+    if (sizeBytes * LONGEST_SHARE > volume.sizeBytes) {
+      const own = Promise.allSettled([ahead, written]).then(() => {
+        if (this.#ahead === own) this.#ahead = undefined;
+      });
+      this.#ahead = own;
+    }
+    return written;
   }
 
-  /** False if that fails, as on a full disk. The volume's own free space can still be used then. */
-  async #grow(volume: Volume): Promise<boolean> {
-    const allowedBytes = Math.floor(this.maxSizeBytes / SIZE_GRANULE_BYTES) * SIZE_GRANULE_BYTES;
-    const sizeBytes = Math.min(allowedBytes, this.#sizeBytes + Math.min(this.#sizeBytes, STEP_BYTES_MAX));
-    if (sizeBytes <= this.#sizeBytes) return false;
-    try {
-      this.#sizeBytes = (await volume.grow({ sizeBytes })).sizeBytes;
-      return true;
-    } catch (error) {
-      if (!(error instanceof HoldfastError) || error.category === "fenced") throw error;
-      if (!this.#hasWarned) process.emitWarning(error);
-      this.#hasWarned = true;
-      return false;
+  async #attempts<R>(
+    volume: Volume,
+    { sizeBytes, signal }: { readonly sizeBytes: number; readonly signal: AbortSignal | undefined },
+    write: () => Promise<R>,
+  ): Promise<R> {
+    for (let stepCount = 0; ; stepCount += 1) {
+      const fromBytes = volume.sizeBytes;
+      try {
+        const result = await write();
+        this.#wrote(volume, sizeBytes);
+        return result;
+      } catch (error) {
+        if (stepCount === STEPS_MAX || !isRefusal(error, ...SHORTAGES, ...LENGTHS_MAX.keys())) throw error;
+        const leastBytes = sizeAfter(error, {
+          fromBytes,
+          writeBytes: sizeBytes,
+          maxBytes: this.maxSizeBytes,
+        });
+        if (leastBytes === undefined) throw error;
+        const growing = this.#inTurn(() => this.#grow(volume, { fromBytes, leastBytes }));
+        const obstacle = await cancellable(growing, signal, "the write");
+        if (obstacle !== undefined) throw new FullError(error, { sizeBytes: volume.sizeBytes, obstacle });
+      }
     }
+  }
+
+  /** Grows ahead of need, in the background. */
+  #wrote(volume: Volume, sizeBytes: number): void {
+    this.#unseenBytes += sizeBytes;
+    if (this.#unseenBytes < LOOK_EVERY_BYTES || this.#growing !== undefined) return;
+    this.#unseenBytes = 0;
+    if (volume.sizeBytes + FIRST_SIZE_BYTES > this.maxSizeBytes || nodeClock.now() < this.#lookNotBeforeMs)
+      return;
+    this.#inTurn(() => this.#look(volume)).catch((error: unknown) => {
+      // The end of a membership is reported elsewhere.
+      if (!volume.hasEnded) this.#warn(isError(error) ? error.message : String(error));
+    });
+  }
+
+  async #look(volume: Volume): Promise<void> {
+    const fromBytes = volume.sizeBytes;
+    const { totalBlocks, freeBlocks, availableBlocks } = await volume.statfs();
+    const total = Number(totalBlocks);
+    if (freeBlocks >= total * FREE_SHARE_MIN && availableBlocks >= total * AVAILABLE_SHARE_MIN) return;
+    const obstacle = await this.#grow(volume, { fromBytes, leastBytes: fromBytes + FIRST_SIZE_BYTES });
+    if (obstacle !== undefined) this.#warn(`the database is nearly full, and cannot grow: ${obstacle}`);
+  }
+
+  #warn(message: string): void {
+    this.#lookNotBeforeMs = nodeClock.now() + FAILED_PAUSE_MS;
+    if (!this.#hasWarned)
+      process.emitWarning(message, { type: "HoldfastWarning", code: "ERR_HOLDFAST_GROW_REFUSED" });
+    this.#hasWarned = true;
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = (this.#growing ?? Promise.resolve()).then(work);
+    const own = Promise.allSettled([done]).then(() => {
+      if (this.#growing === own) this.#growing = undefined;
+    });
+    this.#growing = own;
+    return done;
+  }
+
+  /** Resolves with what keeps the volume from growing, if anything does. */
+  async #grow(volume: Volume, need: Need): Promise<string | undefined> {
+    const hasGrown = (): boolean => volume.sizeBytes > need.fromBytes;
+    if (hasGrown()) return undefined;
+    const ended = new AbortController();
+    const onProgress = (): void => void (volume.hasEnded && ended.abort());
+    try {
+      return await this.#trySizes(need, (sizeBytes) =>
+        volume.grow({ sizeBytes, onProgress, signal: ended.signal }),
+      );
+    } catch (error) {
+      // Another process has grown it meanwhile, to less than a step below the size that this one wanted.
+      if (hasGrown()) return undefined;
+      // The caller must see the end of the membership, and not the cancellation that it has caused.
+      if (ended.signal.aborted) await volume.statfs();
+      throw error;
+    }
+  }
+
+  /** Makes the file longer. Resolves with the size that the next opening commits; undefined if the volume has grown meanwhile. */
+  async #extendForMember(
+    path: string,
+    { triedBytes, refusal }: { readonly triedBytes: number; readonly refusal: HoldfastError },
+    signal: AbortSignal | undefined,
+  ): Promise<bigint | undefined> {
+    const [{ growDevice }, { volumeSizeOf }] = await Promise.all([
+      import("../growing/grow-device.ts"),
+      import("../growing/volume-size.ts"),
+    ]);
+    const { superBlock, device: identity } = await superOf(path);
+    const fromBytes = Number(await volumeSizeOf(path, superBlock));
+    if (fromBytes > triedBytes) return undefined;
+    let wanted: bigint | undefined;
+    const commit = async (blockCount: bigint): Promise<void> => void (wanted = blockCount);
+    // Processes come in crowds, and each refusal costs each of them an opening.
+    const need = {
+      fromBytes,
+      leastBytes: fromBytes + FIRST_SIZE_BYTES,
+      extraSteps: fromBytes > FIRST_SIZE_BYTES ? 1 : 0,
+    };
+    const obstacle = await this.#trySizes(need, (sizeBytes) =>
+      growDevice({ url: path, identity, commit, isOneOfMany: true }, { sizeBytes, signal }),
+    );
+    if (obstacle !== undefined) throw new FullError(refusal, { sizeBytes: fromBytes, obstacle });
+    return wanted;
+  }
+
+  /** Tries a size of the series, and the least size if the disk has no room for that. Resolves with the obstacle if neither works. */
+  async #trySizes(
+    { leastBytes, extraSteps = 0 }: Need,
+    grow: (sizeBytes: number) => Promise<unknown>,
+  ): Promise<string | undefined> {
+    const { maxSizeBytes } = this;
+    if (leastBytes > maxSizeBytes)
+      return `it needs ${formatSize(leastBytes)}, and maxSizeBytes is ${formatSize(maxSizeBytes)}; delete data, or raise maxSizeBytes`;
+    let usualBytes = seriesFrom(leastBytes);
+    for (let step = 0; step < extraSteps; step += 1) usualBytes = seriesFrom(usualBytes + 1);
+    // A rest below the least growth could never be used.
+    if (usualBytes + FIRST_SIZE_BYTES > maxSizeBytes) usualBytes = Math.floor(maxSizeBytes);
+    let obstacle: string | undefined;
+    for (const sizeBytes of new Set([usualBytes, leastBytes])) {
+      try {
+        await grow(sizeBytes);
+        return undefined;
+      } catch (error) {
+        if (!(error instanceof GrowRefusedError)) throw error;
+        obstacle = error.reason;
+      }
+    }
+    return obstacle;
   }
 }
 
-function needsMoreThan(sizeBytes: number, error: unknown): boolean {
-  if (hasCode(error, "ERR_HOLDFAST_NO_SPACE", "ERR_HOLDFAST_SPACE_FRAGMENTED")) return true;
-  return (
-    sizeBytes < FULL_LIMITS_SIZE_BYTES &&
-    error instanceof HoldfastError &&
-    error.facts.lengthBytes <= (FULL_LIMITS.get(error.code) ?? 0)
-  );
+function isRefusal(error: unknown, ...codes: readonly string[]): error is HoldfastError {
+  return error instanceof HoldfastError && !(error instanceof FullError) && hasCode(error, ...codes);
+}
+
+/** The smallest size that may take a refused write; undefined if none does. */
+function sizeAfter(
+  refusal: HoldfastError,
+  { fromBytes, writeBytes, maxBytes }: Readonly<Record<"fromBytes" | "writeBytes" | "maxBytes", number>>,
+): number | undefined {
+  const lengthMax = LENGTHS_MAX.get(refusal.code);
+  if (lengthMax === undefined)
+    return Math.max(
+      fromBytes + FIRST_SIZE_BYTES,
+      Math.min(fromBytes + inSteps(writeBytes), Math.floor(maxBytes)),
+    );
+  const lengthBytes = Number(refusal.facts["lengthBytes"]);
+  // The limit of a transaction ends a few bytes before that of its entry.
+  const isAtLimit = Number(refusal.facts["maxBytes"]) > lengthMax - 1024;
+  if (lengthBytes > lengthMax || isAtLimit || writeBytes > JOURNAL_ENTRY_BYTES_MAX) return undefined;
+  return Math.max(fromBytes + FIRST_SIZE_BYTES, inSteps(lengthBytes * LONGEST_SHARE));
+}
+
+function inSteps(bytes: number): number {
+  return Math.ceil(bytes / FIRST_SIZE_BYTES) * FIRST_SIZE_BYTES;
+}
+
+/** The first size of the series that has at least `bytes`: 16, 32, 48, 64, 96, 128, 192 MiB and so on, and whole GiB from 2 GiB on. */
+function seriesFrom(bytes: number): number {
+  const halfBytes = 2 ** Math.floor(Math.log2(bytes)) / 2;
+  const stepBytes = Math.min(STEP_BYTES_MAX, Math.max(FIRST_SIZE_BYTES, halfBytes));
+  return Math.ceil(bytes / stepBytes) * stepBytes;
 }

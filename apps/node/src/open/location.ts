@@ -3,9 +3,15 @@ import { randomUUID } from "node:crypto";
 import { realpath } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { checkOperatingSystem, devicePath, removeMemoryDevice } from "@holdfast/block-device";
-import { HoldfastError, wrongType } from "@holdfast/environment";
-import { makeVolume } from "../make-volume.ts";
+import {
+  checkOperatingSystem,
+  devicePath,
+  openBlockDevice,
+  removeMemoryDevice,
+} from "@holdfast/block-device";
+import { BLOCK_BYTES, checkLive, HoldfastError, wrongType } from "@holdfast/environment";
+import { formatVolume } from "@holdfast/member";
+import { nodeRandom } from "@holdfast/platform-node";
 import { VOLUME_NAME } from "../volume-in-folder.ts";
 import { LocationError } from "./errors.ts";
 import { type Creation, prepareFolder, statOf } from "./folder.ts";
@@ -15,6 +21,9 @@ export const MEMORY = ":memory:";
 
 /** A memory device cannot grow. Pages that were never written take no memory. */
 const MEMORY_BYTES = 1024 ** 3;
+
+/** Its only process needs a term for each eviction, and terms are reused. The usual number would take 96 MiB. */
+const MEMORY_TERMS = 16;
 
 const VOLUME_URL = /^(?:memory:|[a-z][a-z0-9+]*:\/\/)/;
 
@@ -59,12 +68,17 @@ async function findAt(path: string, creation: Creation): Promise<FoundVolume> {
   return { url: await realpath(join(path, VOLUME_NAME)), isNew, grows: true };
 }
 
-async function makeInMemory({ signal }: Creation): Promise<FoundVolume> {
+async function makeInMemory({ maxSizeBytes = Infinity, signal }: Creation): Promise<FoundVolume> {
+  checkLive(signal, "making the volume");
+  const sizeBytes = Math.min(MEMORY_BYTES, Math.floor(maxSizeBytes / BLOCK_BYTES) * BLOCK_BYTES);
   const name = randomUUID();
-  const url = `memory:${name}?size=${MEMORY_BYTES}`;
+  const url = `memory:${name}?size=${sizeBytes}`;
   const free = (): void => void removeMemoryDevice(name);
   try {
-    await makeVolume(url, signal);
+    const device = await openBlockDevice(url);
+    await formatVolume(device, { label: "", votes: 1, termsMax: MEMORY_TERMS }, nodeRandom).finally(() =>
+      device.close(),
+    );
   } catch (error) {
     free();
     throw error;

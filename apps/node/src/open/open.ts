@@ -29,7 +29,7 @@ export function open<T = unknown>(location: string | URL, options?: OpenOptions<
 export async function open<T>(location: string | URL, given?: OpenOptions<T>): Promise<Database<T>> {
   const options = strictOptionsOf<OpenOptions<T>>(given, OPEN_OPTIONS);
   const { create = true, signal, maxSizeBytes, volume: member } = options;
-  const found = await findVolume(location, { create, sizeBytes: FIRST_SIZE_BYTES, signal });
+  const found = await findVolume(location, { create, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, signal });
   const scope = new Scope(SharedVolume.take(found, { member, maxSizeBytes }));
   try {
     return new Database(await openItems(scope, MAIN, options));

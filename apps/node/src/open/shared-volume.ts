@@ -63,10 +63,14 @@ export class SharedVolume {
     this.lasting = new LastingVolume({
       open: (opening) => {
         this.#file.check();
-        const options = { ...member, ...opening, keepsAlive: false };
+        const options = { longValues: true, ...member, ...opening, keepsAlive: false };
         if (found.free !== undefined) return openResting(found.url, options, { isPrivate: true, receipts });
-        return openBehindOtherRelease(found.url, options, (own) =>
-          openResting(found.url, own, { isPrivate: false, receipts }),
+        return openBehindOtherRelease(
+          found.url,
+          options,
+          (own) =>
+            this.#growth?.open(found.url, own, receipts) ??
+            openResting(found.url, own, { isPrivate: false, receipts }),
         );
       },
       receipts,
@@ -130,7 +134,8 @@ export class SharedVolume {
     const growing: typeof work =
       growth === undefined
         ? work
-        : (value, membership) => growth.around(membership.volume, sizeBytes, () => work(value, membership));
+        : (value, membership) =>
+            growth.around(membership.volume, sizeBytes, () => work(value, membership), signal);
     return isInOrder === true ? handle.writeInOrder(growing, signal) : handle.write(growing, signal);
   }
 

@@ -5,6 +5,7 @@
  * a deletion at that place. A gap whose keys are not certain says so. A broken last entry is no gap: it may never have been acknowledged.
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset, DeviceError, utf8 } from "@holdfast/environment";
+import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment";
 import { crc32c, type Key } from "@holdfast/wire-format";
 import { ItemTable } from "../item-table.ts";
 import { halfOfEpoch, type JournalHalf } from "../journal.ts";
@@ -146,7 +147,7 @@ function holeIn(
 }
 
 function replayPieces(pieces: readonly Piece[]): Pick<SalvagedJournal, "table" | "gaps"> {
-  const table = new ItemTable();
+  const table = new ItemTable(STORED_VALUE_BYTES_MAX);
   const gaps: JournalGap[] = [];
   for (const [index, piece] of pieces.entries()) {
     // U2: the next entry knows the outcome of this one's check.

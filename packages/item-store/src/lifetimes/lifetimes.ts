@@ -8,8 +8,8 @@
  */
 import { type Clock, copyBytes } from "@holdfast/environment";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment";
-import { ValueTooLongError } from "../errors.ts";
 import { ITEM_VALUE_BYTES_MAX } from "../item-table.ts";
+import { checkLengthWithLifetime } from "../value-limit.ts";
 import type { ScanItem } from "../page.ts";
 import { isPermanent, TIME_MS_MAX } from "./lifetime-arguments.ts";
 import { fieldsOf, storedValueOf, userValueOf } from "./stored-value.ts";
@@ -78,9 +78,7 @@ export class Lifetimes {
   /** The value to store. @throws {@link ValueTooLongError} if it leaves no room for its lifetime. */
   wrap(value: Uint8Array, options: LifetimeOptions): Uint8Array {
     if (isPermanent(options) && !hasLifetime(value)) return value;
-    const bytesMax =
-      Math.min(this.#options.valueBytesMax?.() ?? Infinity, ITEM_VALUE_BYTES_MAX) - LIFETIME_BYTES;
-    if (value.length > bytesMax) throw new ValueTooLongError(value.length, bytesMax);
+    checkLengthWithLifetime(value, this.#options.valueBytesMax?.() ?? ITEM_VALUE_BYTES_MAX);
     return storedValueOf(value, this.begin(options));
   }
 

@@ -9,7 +9,7 @@ import type { Key } from "@holdfast/wire-format";
 import { datasetOfItemLock } from "../datasets/dataset-locks.ts";
 import { TransactionTooLargeError } from "../errors.ts";
 import type { Operation } from "../group-commit.ts";
-import { itemSizeBytes } from "../journal-format.ts";
+import { itemSizeBytes, JournalEntryHeader, LOGGED_ENTRY_BYTES_MAX } from "../journal-format.ts";
 import type { CachedRange, LockRanges } from "../lock-ranges.ts";
 import type { StoreLockHold, StorePorts } from "../ports.ts";
 import { SERVED_ZONE } from "../served/slots.ts";
@@ -24,20 +24,29 @@ const NO_LOGS: Wanted = new Map();
 /** J6: stands for changes that are missing. */
 const GAP: LogRow = { changes: [], isContinued: false };
 
+/** The present limits of a store. */
+interface LogLimits {
+  readonly itemsBytesMax: () => number;
+  readonly takesLongValues: () => boolean;
+}
+
+/** Rows take slightly more than the changes that they log. */
+const LOGGED_FACTOR = 2.25;
+
 /** The logged writes of one store. */
 export class LogWriter {
   /** Told when a log may have grown, here or at another member. */
   onChange: (dataset: bigint) => void = () => {};
   readonly #ports: Pick<StorePorts, "locks" | "watch">;
   readonly #ranges: LockRanges;
-  readonly #itemsBytesMax: () => number;
+  readonly #limits: LogLimits;
   #count: bigint;
 
-  constructor(ports: Pick<StorePorts, "locks" | "watch">, ranges: LockRanges, itemsBytesMax: () => number) {
+  constructor(ports: Pick<StorePorts, "locks" | "watch">, ranges: LockRanges, limits: LogLimits) {
     this.#ports = ports;
     this.#count = ports.watch?.countOrigin ?? 0n;
     this.#ranges = ranges;
-    this.#itemsBytesMax = itemsBytesMax;
+    this.#limits = limits;
   }
 
   /** True if a call writes to a watched dataset. Until it holds its locks, that is a guess. */
@@ -107,12 +116,20 @@ export class LogWriter {
     const isDeleting = transaction.operations.every(
       ({ key, value }) => value === undefined || key[0] === SERVED_ZONE,
     );
-    if (whole.itemsBytes <= this.#itemsBytesMax() && !isDeleting) return whole;
+    if (whole.itemsBytes <= this.#loggedBytesMax && !isDeleting) return whole;
+    const itemsBytesMax = this.#limits.itemsBytesMax();
     const marked = this.#extend(transaction, tokens, () => [GAP]);
-    const fitting = [whole, marked].find(({ itemsBytes }) => itemsBytes <= this.#itemsBytesMax());
+    const fitting = [whole, marked].find(({ itemsBytes }) => itemsBytes <= itemsBytesMax);
     if (fitting !== undefined) return isDeleting ? { ...fitting, lean: marked } : fitting;
     releaseAll(transaction.held);
-    throw new TransactionTooLargeError(marked.itemsBytes, this.#itemsBytesMax());
+    throw new TransactionTooLargeError(marked.itemsBytes, itemsBytesMax);
+  }
+
+  /** A long value may fill a transaction alone, so its rows come on top of the limit. */
+  get #loggedBytesMax(): number {
+    const itemsBytesMax = this.#limits.itemsBytesMax();
+    if (!this.#limits.takesLongValues()) return itemsBytesMax;
+    return Math.min(LOGGED_FACTOR * itemsBytesMax, LOGGED_ENTRY_BYTES_MAX - JournalEntryHeader.sizeBytes);
   }
 
   #extend(

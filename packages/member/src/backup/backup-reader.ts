@@ -2,7 +2,7 @@
 import { copyBytes } from "@holdfast/environment";
 import { MessageError } from "@holdfast/wire-format";
 import { foreignStream, VolumeEndpointError } from "../endpoint/endpoint-error.ts";
-import { decodeItems, ItemsBegin } from "../endpoint/item-stream.ts";
+import { ItemsBegin, nextItems } from "../endpoint/item-stream.ts";
 import { type NextBytes, receiveObjects, type SentObject } from "../endpoint/object-stream.ts";
 import { FrameReader, FrameType } from "../endpoint/stream-frames.ts";
 import { BackupBegin, BackupFrame, SavedDataset, SavedStore } from "./backup-format.ts";
@@ -22,7 +22,7 @@ const DISCARDING: BackupSink = {
   },
   async dataset(_, items) {
     ItemsBegin.decode(await items.expect(FrameType.itemsBegin));
-    for (let body; (body = await items.untilEnd(FrameType.items)) !== undefined;) decodeItems(body);
+    while ((await nextItems(items)) !== undefined);
   },
 };
 

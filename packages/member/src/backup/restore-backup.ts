@@ -3,6 +3,7 @@
  * left. Until then the device is no volume to any other process, whenever this one dies.
  */
 import { BLOCK_BYTES, type BlockDevice, blockOffset, copyBytes, deviceWith } from "@holdfast/environment";
+import { LONG_VALUE_BYTES_MAX } from "@holdfast/item-store";
 import { type FormatOptions, formatVolume, layoutFor, SUPER_BLOCK, type SuperBlock } from "@holdfast/volume";
 import { foreignStream } from "../endpoint/endpoint-error.ts";
 import { receiveItems } from "../endpoint/item-stream.ts";
@@ -27,7 +28,9 @@ export async function restoreBackup(
   // K11: this host's clock may be behind the one that the original's tokens came from.
   const tokenEpoch = BigInt(backup.info.createdMs);
   const superBlock = await formatVolume(device, { ...format, tokenEpoch }, ports.random);
-  const member = await openMember({ ...ports, device, votes: 1 });
+  // A volume that has grown has higher limits than a new one of its size. Only the space may refuse what it has held.
+  const storeLimits = { valueBytesMax: LONG_VALUE_BYTES_MAX, ...ports.storeLimits };
+  const member = await openMember({ ...ports, device, votes: 1, storeLimits });
   try {
     await fill(await member.backupParts(), backup);
   } catch (error) {

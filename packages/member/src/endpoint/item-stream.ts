@@ -8,6 +8,8 @@ import {
   type ChangesOptions,
   type Dataset,
   type DatasetInfo,
+  ITEM_VALUE_BYTES_MAX,
+  LONG_VALUE_BYTES_MAX,
   USER_KEY_BYTES_MAX,
 } from "@holdfast/item-store";
 import {
@@ -24,7 +26,13 @@ import type { Member } from "../member.ts";
 import { foreignStream, VolumeEndpointError } from "./endpoint-error.ts";
 import { keyBefore, positionAfter } from "./key-position.ts";
 import { type Property, splitEpoch } from "./sent-epoch.ts";
-import { type FrameReader, FrameType, FrameWriter, streamPreamble } from "./stream-frames.ts";
+import {
+  FRAME_BYTES_MAX,
+  type FrameReader,
+  FrameType,
+  FrameWriter,
+  streamPreamble,
+} from "./stream-frames.ts";
 
 /** What a stream says before its items. */
 export interface ItemsBegin {
@@ -113,6 +121,8 @@ export async function* sendItems(
       if (entry.ephemeral === true && step.from === undefined) continue;
       const { key, value, expiresAtMs }: ChangedEntry =
         entry.ephemeral === true ? { key: entry.key, value: undefined } : entry;
+      const isLong = value !== undefined && value.length > ITEM_VALUE_BYTES_MAX;
+      if (isLong && frames.bodyBytes > 0) yield frames.seal(FrameType.items);
       header.view.setUint16(0, key.length + (expiresAtMs === undefined ? 0 : EXPIRES), true);
       header.view.setUint32(2, value?.length ?? DELETED, true);
       frames.add(header.bytes);
@@ -121,11 +131,42 @@ export async function* sendItems(
         frames.add(end.bytes);
       }
       frames.add(key);
-      if (value !== undefined) frames.add(value);
+      if (isLong) yield* longValueFrames(frames, value);
+      else if (value !== undefined) frames.add(value);
       if (frames.bodyBytes >= frameBytes) yield frames.seal(FrameType.items);
     }
   if (frames.bodyBytes > 0) yield frames.seal(FrameType.items);
   yield frames.seal(FrameType.end);
+}
+
+/** Ends an item with a long value, in frames of a type of their own: a release that cannot store the value refuses that type. */
+function* longValueFrames(frames: FrameWriter, value: Uint8Array): Generator<Uint8Array, void, void> {
+  for (let at = 0; at < value.length; at += FRAME_BYTES_MAX)
+    yield frames.add(value.subarray(at, at + FRAME_BYTES_MAX)).seal(FrameType.longValue);
+}
+
+/** The next items of a stream, valid until the next call; undefined if it is complete. */
+export async function nextItems(frames: FrameReader): Promise<readonly ChangedEntry[] | undefined> {
+  const frame = await frames.nextOf([FrameType.items, FrameType.longValue]);
+  if (frame === undefined) return undefined;
+  return decodeItems(frame.type === FrameType.items ? frame.body : await longItem(frames, frame.body));
+}
+
+/** Joins the frames of one item with a long value. */
+async function longItem(frames: FrameReader, first: Uint8Array): Promise<Uint8Array> {
+  if (first.length < ITEM_HEADER_BYTES) throw foreignStream("has a frame that ends within an item");
+  const { view } = frameSpace(first);
+  const [keyWord, valueBytes] = [view.getUint16(0, true), view.getUint32(2, true)];
+  if (valueBytes > LONG_VALUE_BYTES_MAX) throw foreignStream(`has a value of ${valueBytes} bytes`);
+  const endBytes = keyWord < EXPIRES ? 0 : END_BYTES;
+  const item = new Uint8Array(ITEM_HEADER_BYTES + endBytes + (keyWord % EXPIRES) + valueBytes);
+  for (let [at, piece] = [0, first]; ; piece = await frames.expect(FrameType.longValue)) {
+    if (piece.length === 0 || at + piece.length > item.length)
+      throw foreignStream("has a long value of another length than it announces");
+    item.set(piece, at);
+    at += piece.length;
+    if (at === item.length) return item;
+  }
 }
 
 /** Where a stream of items goes. */
@@ -158,9 +199,9 @@ export async function receiveItems(
         `the stream resumes a receive into "${dataset}" that was discarded`,
       );
     for (;;) {
-      const body = await frames.untilEnd(FrameType.items);
-      if (body === undefined) break;
-      await receive.write(decodeItems(body));
+      const items = await nextItems(frames);
+      if (items === undefined) break;
+      await receive.write(items);
     }
     const { tokenEpoch, user } = splitEpoch(properties);
     await copyProperties(await member.dataset(dataset, signal), user, signal);

@@ -7,7 +7,15 @@ import { type FrameSpace, framesChecksum, frameSpace } from "@holdfast/wire-form
 import { foreignStream, VolumeEndpointError } from "./endpoint-error.ts";
 
 /** The types of frames. */
-export const FrameType = { itemsBegin: 1, items: 2, objectsBegin: 3, object: 4, data: 5, end: 6 } as const;
+export const FrameType = {
+  itemsBegin: 1,
+  items: 2,
+  objectsBegin: 3,
+  object: 4,
+  data: 5,
+  end: 6,
+  longValue: 10,
+} as const;
 
 /** A verified frame. Its body is valid until the next one is read. */
 export interface StreamFrame {
@@ -95,10 +103,15 @@ export class FrameReader {
 
   /** Like {@link expect}, but undefined if the stream is complete. */
   async untilEnd(type: number): Promise<Uint8Array | undefined> {
+    return (await this.nextOf([type]))?.body;
+  }
+
+  /** The next frame, which must have one of these types; undefined if the stream is complete. */
+  async nextOf(types: readonly number[]): Promise<StreamFrame | undefined> {
     const frame = await this.#next();
-    if (frame.type === type) return frame.body;
+    if (types.includes(frame.type)) return frame;
     if (frame.type !== FrameType.end)
-      throw foreignStream(`has a frame of type ${frame.type} where type ${type} belongs`);
+      throw foreignStream(`has a frame of type ${frame.type} where type ${types[0]} belongs`);
     if (await this.#hasMore()) throw this.#damaged("goes on after its end");
     return undefined;
   }

@@ -30,7 +30,7 @@ export interface BlockPoolOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly doubtful: DoubtfulBlocks;
-  readonly grantBlocksMax: number;
+  readonly grantBlocksMax: () => number;
   /** Aborts when the member leaves. */
   readonly ended: AbortSignal;
 }
@@ -63,7 +63,7 @@ export class BlockPool {
     for (const part of quiet) this.#free.add(part);
     this.#return(doubtful, true);
     this.#idle.use();
-    if (this.#free.blockCount > 2 * this.#options.grantBlocksMax) void this.release();
+    if (this.#free.blockCount > 2 * this.#options.grantBlocksMax()) void this.release();
   }
 
   /** Returns all blocks to the server. Never rejects. */
@@ -89,7 +89,7 @@ export class BlockPool {
       try {
         const granted = await client.takeBlocks({
           leastBlocks: Math.min(blocks, leastBlocks),
-          blocks: Math.max(blocks, Math.min(grantBlocksMax, this.#wantedBlocks)),
+          blocks: Math.max(blocks, Math.min(grantBlocksMax(), this.#wantedBlocks)),
         });
         this.#free.add(granted);
         run = this.#cut(blocks, leastBlocks);

@@ -62,7 +62,7 @@ export interface MemberObjectsOptions extends FillingOptions {
   readonly link: ServerLink;
   readonly doubtful: DoubtfulBlocks;
   /** The blocks that a member of this volume takes at a time. */
-  readonly refillBlocks: number;
+  readonly refillBlocks: () => number;
   readonly onDamage?: StoreParts["onDamage"];
   readonly objectLimits?: Partial<ObjectLimits>;
 }
@@ -83,7 +83,7 @@ export class MemberObjects {
       extentBytesMax: OBJECT_EXTENT_BYTES_MAX,
       writeBytes: MIB,
       inlineBytesMax: EXTENT_SEAL_BYTES_MAX,
-      grantBlocksMax: options.refillBlocks,
+      grantBlocksMax: options.refillBlocks(),
       ...options.objectLimits,
     };
     const client = new ObjectClient(link);
@@ -91,7 +91,8 @@ export class MemberObjects {
     const buffers = this.#buffers;
     const used = (): void => this.#memoryIdle.use();
     this.#memoryIdle = new IdleTimer(clock, MEMORY_IDLE_MS, () => this.#releaseMemory());
-    this.#blocks = new BlockPool({ ...options, client, ended, grantBlocksMax: limits.grantBlocksMax });
+    const grantBlocksMax = (): number => options.objectLimits?.grantBlocksMax ?? options.refillBlocks();
+    this.#blocks = new BlockPool({ ...options, client, ended, grantBlocksMax });
     const writer = { blocks: this.#blocks, buffers, writing: new Slots(WRITING_BYTES_MAX), limits };
     this.#filling = new Filling({ ...options, client, ended });
     this.#parts = {

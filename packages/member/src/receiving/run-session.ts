@@ -41,6 +41,8 @@ export interface ReceivePorts {
   readonly directory: Pick<ServerDirectory, "withTree">;
   readonly doubtful: DoubtfulBlocks;
   readonly sizes: VolumeSizes;
+  /** Bytes of the longest value that a stream may bring. */
+  readonly valueBytesMax: () => number;
   readonly limits: Partial<ReceiveLimits> | undefined;
   readonly nextSegmentId: () => bigint;
 }

@@ -11,11 +11,11 @@ import {
   wrongType,
 } from "@holdfast/environment";
 import {
+  checkStoredLength,
   DatasetKeys,
   type RunItem,
   storedValueOf,
   userKeyBytes,
-  ValueTooLongError,
 } from "@holdfast/item-store";
 import { RECEIVED_EPOCH_MAX, type ReceiveState } from "@holdfast/volume";
 import { compareBytes, FIRST_KEY, type Key } from "@holdfast/wire-format";
@@ -87,13 +87,12 @@ export class StreamReceiver implements Receiver {
 
   *#itemsOf(changes: readonly ReceivedChange[]): Generator<RunItem, void, void> {
     if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
-    const { valueBytesMax } = this.#ports.sizes;
+    const valueBytesMax = this.#ports.valueBytesMax();
     for (const change of changes) {
       const key = this.#keys.key(change.key);
       if (compareBytes(key, this.#last) <= 0) throw new RangeError("the keys of a stream must rise strictly");
       const value = valueToStore(change);
-      if (value !== undefined && value.length > valueBytesMax)
-        throw new ValueTooLongError(value.length, valueBytesMax);
+      if (value !== undefined) checkStoredLength(value, valueBytesMax);
       this.#last = key;
       if (this.#staged === undefined || compareBytes(key, this.#staged) > 0) yield { key, value };
     }

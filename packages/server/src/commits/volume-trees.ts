@@ -495,6 +495,18 @@ export class VolumeTrees {
       if (!(await this.#takeSpare())) break;
   }
 
+  /** After a growth: exchanges the spares of the smaller volume for ones of the present length. Later servers start from this commit. */
+  async lengthenSpares(): Promise<void> {
+    const { grantBlocks } = this.#options.sizes;
+    for (const short of this.#state.spares.filter((spare) => !this.#isLongEnoughForSpare(spare))) {
+      if ((await this.roomFor("data")) < grantBlocks) return;
+      const { spares } = this.#state;
+      this.amend({ spares: spares.filter((spare) => spare !== short) });
+      if (!(await this.#takeSpare())) return this.amend({ spares });
+      await this.free.add(short);
+    }
+  }
+
   /**
    * Frees unused metadata blocks, which the next server would otherwise have to quarantine. No write to them is in flight. A few blocks
    * remain for the commit that records this.

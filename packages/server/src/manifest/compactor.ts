@@ -619,7 +619,9 @@ export class Compactor {
     // A longer segment may fit too, if newer ones hide enough of it.
     const longer = [...rooms, 0].map((roomBlocks) => ({ blocksMax: inputsMax, roomBlocks }));
     let outcome: Start = "no-worker";
-    for (const wishes of mostBlocks < inputsMax ? [inRoom, longer] : [inRoom]) {
+    for (const wishes of [inRoom, longer]) {
+      // With room for the usual inputs, only a segment with a long value can have been refused.
+      if (wishes === longer && mostBlocks === inputsMax && outcome !== "no-space") break;
       for (const wish of wishes) {
         const plan = this.#rewrites.plan(view, new Set(this.#busy().keys()), spans, {
           ...wish,

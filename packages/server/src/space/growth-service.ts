@@ -81,7 +81,10 @@ export class GrowthService implements Service {
       { event: "volume.grown", from: Number(former.blockCount), to: Number(grown.blockCount) },
       "the volume has more blocks",
     );
-    await committer.mutate((trees) => trees.refillSpares());
+    await committer.mutate(async (trees) => {
+      await trees.refillSpares();
+      await trees.lengthenSpares();
+    });
     compactor.freed();
     await this.#askAll(Command.grown, wanted);
   }

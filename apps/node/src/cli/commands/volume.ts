@@ -5,7 +5,7 @@ import { devicePath } from "@holdfast/block-device";
 import { longWaitText, type MemberStatus, type StatusReply, type SuperBlock } from "@holdfast/member";
 import { defaultName } from "../../open-volume.ts";
 import { copyOnWriteOf } from "../../copy-on-write.ts";
-import { makeVolume } from "../../make-volume.ts";
+import { makeVolumeBy } from "../../make-volume.ts";
 import { fullnessWarnings } from "../../monitoring/fullness.ts";
 import { healthOf } from "../../monitoring/health.ts";
 import { withEnding } from "../ending.ts";
@@ -41,7 +41,7 @@ export async function runMkfs({
   const progress = startProgress("mkfs", false);
   const make = async (signal: AbortSignal): Promise<SuperBlock> => {
     try {
-      return await makeVolume(url, {
+      return await makeVolumeBy(url, {
         signal,
         ...(sizeBytes === undefined ? {} : { sizeBytes }),
         label,

@@ -1,5 +1,5 @@
 /* The parts that calls on items share. */
-import { ITEM_VALUE_BYTES_MAX, USER_KEY_BYTES_MAX } from "@holdfast/item-store";
+import { LONG_VALUE_BYTES_MAX, USER_KEY_BYTES_MAX } from "@holdfast/item-store";
 import {
   array,
   binary,
@@ -24,7 +24,7 @@ export const ItemKey: Kind<Uint8Array> = binary(USER_KEY_BYTES_MAX);
 export const ItemKeys: Kind<readonly Uint8Array[]> = array(ItemKey, PAGE_ITEMS_MAX);
 
 /** A value, or none. */
-export const ItemValue: Kind<Uint8Array | undefined> = optional(binary(ITEM_VALUE_BYTES_MAX));
+export const ItemValue: Kind<Uint8Array | undefined> = optional(binary(LONG_VALUE_BYTES_MAX));
 
 /** A dataset, as it was opened. */
 export interface DatasetName {

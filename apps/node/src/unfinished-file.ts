@@ -1,0 +1,58 @@
+/*
+ * The mark of a file that was empty, and is becoming a volume. It stands in the first block, which a volume leaves alone.
+ *
+ * If its maker is killed, the mark shows that the file holds nothing but that maker's work. The next one may then begin anew.
+ */
+import { type FileHandle, open } from "node:fs/promises";
+import { BLOCK_BYTES } from "@holdfast/environment";
+
+const MARK = "This file is not a Holdfast volume yet. It is being made by process ";
+
+/** Marks an empty file, durably. */
+export async function markUnfinished(path: string): Promise<void> {
+  const block = Buffer.alloc(BLOCK_BYTES);
+  block.write(`${MARK}${process.pid}\n`);
+  await writeFirstBlock(path, block);
+}
+
+/** Takes the mark away, durably. */
+export async function markFinished(path: string): Promise<void> {
+  await writeFirstBlock(path, Buffer.alloc(BLOCK_BYTES));
+}
+
+/** The id of the process that has marked a file; undefined if it has no mark, or cannot be read. */
+export async function makerOf(path: string): Promise<number | undefined> {
+  // Whoever uses the file next says why it cannot be opened.
+  const file = await open(path, "r").catch(() => undefined);
+  if (file === undefined) return undefined;
+  return await withFile(file, async () => {
+    const { buffer } = await file.read(Buffer.alloc(MARK.length + 16), 0, MARK.length + 16, 0);
+    const text = buffer.toString("latin1");
+    return text.startsWith(MARK) ? Number.parseInt(text.slice(MARK.length), 10) : undefined;
+  });
+}
+
+/** True if this host has a process with that id. It stands in for the lock on a file where there is none. */
+export function isRunning(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch (error) {
+    return Reflect.get(Object(error), "code") !== "ESRCH";
+  }
+}
+
+async function writeFirstBlock(path: string, block: Uint8Array): Promise<void> {
+  const file = await open(path, "r+");
+  await withFile(file, async () => {
+    await file.write(block, 0, block.length, 0);
+    await file.datasync();
+  });
+}
+
+async function withFile<T>(file: FileHandle, use: () => Promise<T>): Promise<T> {
+  try {
+    return await use();
+  } finally {
+    await file.close();
+  }
+}
