@@ -70,7 +70,7 @@ export async function measureRow(contest: Contest): Promise<Row> {
       const peerFigure = await measure();
       if (round === 0) continue;
       values.push(peerFigure);
-      ratios.push(isLowerBetter ? peerFigure / figure : figure / peerFigure);
+      ratios.push(isLowerBetter ? quotient(peerFigure, figure) : quotient(figure, peerFigure));
     }
   }
   const ratios = Object.fromEntries(peers.map((peer) => [peer.name, median(peer.ratios)]));
@@ -83,8 +83,13 @@ export async function measureRow(contest: Contest): Promise<Row> {
     ratios,
     goals,
     runs,
-    spread: Math.max(...ours) / Math.min(...ours),
+    spread: quotient(Math.max(...ours), Math.min(...ours)),
   };
+}
+
+/** Two figures of 0 are equal too. */
+function quotient(dividend: number, divisor: number): number {
+  return dividend === divisor ? 1 : dividend / divisor;
 }
 
 /** The middle value; the mean of the two middle ones of an even number. NaN of none. */

@@ -5,6 +5,7 @@ import type { CacheSizes } from "./cache/cache-suite.ts";
 import type { LargeSizes } from "./large/large-suite.ts";
 import type { LevelSizes } from "./level/level-suite.ts";
 import type { ObjectsSizes } from "./objects/objects-suite.ts";
+import type { OpenSizes } from "./open/open-suite.ts";
 import type { SnapshotsSizes } from "./snapshots/snapshots-suite.ts";
 import type { StartSizes } from "./start/start-suite.ts";
 
@@ -81,6 +82,16 @@ export interface ContentionSizes {
   readonly volumeBytes: bigint;
 }
 
+/** Work of the queue suite. */
+export interface QueueSizes {
+  /** Length of one run. */
+  readonly durationMs: number;
+  /** The lengths of the queues; each is above `processes` × `concurrency`. */
+  readonly waitingCounts: readonly number[];
+  readonly processes: number;
+  readonly concurrency: number;
+}
+
 /** Work of the sessions suite. */
 export interface SessionsSizes {
   /** Sessions of one server, in turn. */
@@ -129,10 +140,12 @@ export interface Sizes {
   readonly failover: FailoverSizes;
   readonly cache: CacheSizes;
   readonly contention: ContentionSizes;
+  readonly queue: QueueSizes;
   readonly large: LargeSizes;
   readonly snapshots: SnapshotsSizes;
   readonly sessions: SessionsSizes;
   readonly start: StartSizes;
+  readonly open: OpenSizes;
   readonly replication: ReplicationSizes;
 }
 
@@ -152,6 +165,7 @@ export const FULL_SIZES: Sizes = {
   cache: { objectMiB: 1024, readers: 50, processes: 4, rounds: 3 },
   failover: { runs: 30, loadMs: 400, volumeBytes: 1024n * MIB },
   contention: { durationMs: 4000, volumeBytes: 512n * MIB },
+  queue: { durationMs: 2000, waitingCounts: [100, 100_000], processes: 4, concurrency: 16 },
   large: {
     count: 5_000_000,
     isShuffled: false,
@@ -165,6 +179,7 @@ export const FULL_SIZES: Sizes = {
   sessions: { counts: [100, 1000], windows: 5, windowMs: 4000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 5, largeBytes: 512 << 20 },
   start: { rounds: 41 },
+  open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, mixMs: 5000, keysCount: 10_000, hasSqlite: true },
 };
 
 /** Enough to see a row move by half. */
@@ -181,6 +196,7 @@ export const QUICK_SIZES: Sizes = {
   cache: { objectMiB: 64, readers: 50, processes: 4, rounds: 1 },
   failover: { runs: 3, loadMs: 400, volumeBytes: 1024n * MIB },
   contention: { durationMs: 1000, volumeBytes: 256n * MIB },
+  queue: { durationMs: 500, waitingCounts: [100, 100_000], processes: 4, concurrency: 16 },
   large: {
     count: 1_000_000,
     isShuffled: false,
@@ -194,4 +210,5 @@ export const QUICK_SIZES: Sizes = {
   sessions: { counts: [100, 1000], windows: 1, windowMs: 2000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 3, largeBytes: 128 << 20 },
   start: { rounds: 11 },
+  open: { rounds: 5, settleMs: 10_000, idleMs: 5000, mixMs: 2000, keysCount: 2000, hasSqlite: true },
 };

@@ -9,6 +9,8 @@ import { measureReads } from "./items/reads-suite.ts";
 import { measureLocks } from "./locks/locks-suite.ts";
 import { measureMessaging } from "./messaging/messaging-suite.ts";
 import { measureObjects } from "./objects/objects-suite.ts";
+import { measureOpen } from "./open/open-suite.ts";
+import { measureQueue } from "./queue/queue-suite.ts";
 import { measureReplication } from "./replication/replication-suite.ts";
 import { measureSessions } from "./sessions/sessions-suite.ts";
 import { measureSegments } from "./segments/segments-suite.ts";
@@ -23,6 +25,7 @@ export type SuiteName =
   | "streams"
   | "locks"
   | "contention"
+  | "queue"
   | "items"
   | "reads"
   | "level"
@@ -33,6 +36,7 @@ export type SuiteName =
   | "failover"
   | "sessions"
   | "start"
+  | "open"
   | "cache"
   | "replication";
 
@@ -42,6 +46,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   streams: ({ streams }) => measureStreams(streams),
   locks: ({ locks, runs }) => measureLocks(locks, runs),
   contention: ({ contention, runs }) => measureContention(contention, runs),
+  queue: ({ queue, runs }) => measureQueue(queue, runs),
   items: ({ items, runs }) => measureItems(items, runs),
   reads: ({ reads, runs }) => measureReads(reads, runs),
   level: ({ level, runs }) => measureLevel(level, runs),
@@ -51,6 +56,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   snapshots: ({ snapshots, runs }) => measureSnapshots(snapshots, runs),
   sessions: ({ sessions }) => measureSessions(sessions),
   start: ({ start }) => measureStart(start),
+  open: ({ open }) => measureOpen(open),
   cache: ({ cache }) => measureCache(cache),
   segments: ({ segments, runs }) => measureSegments(segments, runs),
   replication: ({ replication }) => measureReplication(replication),
@@ -62,6 +68,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "streams",
   "locks",
   "contention",
+  "queue",
   "items",
   "reads",
   "level",
@@ -72,6 +79,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "failover",
   "sessions",
   "start",
+  "open",
   "cache",
   "replication",
 ];

@@ -34,6 +34,7 @@ const TINY: Sizes = {
   cache: { objectMiB: 1, readers: 2, processes: 1, rounds: 1, command: inject("command") },
   failover: { runs: 1, loadMs: 50, volumeBytes: 64n * MIB },
   contention: { durationMs: 5, volumeBytes: 64n * MIB },
+  queue: { durationMs: 5, waitingCounts: [10], processes: 2, concurrency: 2 },
   large: {
     count: 300,
     isShuffled: true,
@@ -46,6 +47,15 @@ const TINY: Sizes = {
   snapshots: { count: 300, writers: 1, windowMs: 15, spareMiB: 160 },
   sessions: { counts: [20], windows: 1, windowMs: 50, settleMs: 10, volumeBytes: 64n * MIB },
   start: { rounds: 1, command: inject("command") },
+  open: {
+    rounds: 1,
+    settleMs: 0,
+    idleMs: 20,
+    mixMs: 5,
+    keysCount: 10,
+    hasSqlite: false,
+    command: inject("command"),
+  },
   // ZFS takes its time here, and its rows come about in the same way.
   replication: { fileSystems: ["btrfs"], datasets: 2, rounds: 1, largeBytes: 4 << 20 },
 };
@@ -69,7 +79,9 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   snapshots: ["live scan", "full scan", "no snapshots"],
   sessions: ["bare echo"],
   start: ["node -e 0"],
+  open: ["lmdb"],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
+  queue: hasRedis() ? ["BullMQ, fsync always"] : [],
   cache: hasNginx() ? ["nginx"] : [],
   failover: hasEtcd() ? ["etcd, leader killed"] : [],
   replication:
@@ -96,13 +108,14 @@ test.each(MEASURED)("the suite %s measures every row and every peer", async (nam
 /** Figures are greater than 0, but what memory a few connections take may drown in what was collected meanwhile. */
 const LEAST: Readonly<Record<string, number>> = {
   KiB: Number.NEGATIVE_INFINITY,
+  "bytes/s": -1,
   requests: -1,
   processes: -1,
 };
 
 function expectShape(row: Row): void {
   expect(row.row).not.toBe("");
-  expect(row.unit).toMatch(/^(µs|ms|\w+\/s|KiB|MiB|ns\/KiB|% of a core|requests|processes)$/);
+  expect(row.unit).toMatch(/^(µs|ms|\w+\/s|KiB|MiB|ns\/KiB|% of a core|requests|processes|commits\/job)$/);
   expect(row.runs).toBe(1);
   expect(row.spread).toBe(1);
   const least = LEAST[row.unit] ?? 0;

@@ -1,0 +1,20 @@
+/*
+ * What the queue suite asks of its processes.
+ */
+
+/** Work on one queue for a while. Each job adds its successor, so the number of waiting jobs stays level. */
+export interface Order {
+  readonly store: "holdfast" | "bullmq";
+  readonly queue: string;
+  readonly concurrency: number;
+  readonly durationMs: number;
+}
+
+/** What a process has done, until its worker was closed. */
+export interface Outcome {
+  readonly count: number;
+  readonly tookMs: number;
+}
+
+/** The data of each job: about 100 bytes. */
+export const DATA: { readonly text: string } = { text: "v".repeat(90) };

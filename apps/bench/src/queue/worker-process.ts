@@ -1,0 +1,59 @@
+/*
+ * One of the processes that work on a queue, of Holdfast or of BullMQ. Any error ends it, and so the suite.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Queue, Worker } from "bullmq";
+import { open } from "holdfast";
+import { parentGone, say } from "../child.ts";
+import { DATA, type Order, type Outcome } from "./orders.ts";
+
+/** Starts a worker, and resolves with the function that closes it. */
+type Start = (order: Order, onJob: () => void) => Promise<() => Promise<void>>;
+
+const STARTS: Readonly<Record<Order["store"], Start>> = {
+  async holdfast({ queue: name, concurrency }, onJob) {
+    const queue = await db.queue(name);
+    const worker = queue.work(() => queue.add(DATA).then(onJob), { concurrency, onError: fail });
+    return () => worker.close();
+  },
+  async bullmq({ queue: name, concurrency }, onJob) {
+    const connection = { path: redisSocket };
+    const queue = new Queue(name, { connection, defaultJobOptions: { removeOnComplete: true } });
+    const worker = new Worker(name, () => queue.add("job", DATA).then(onJob), { connection, concurrency });
+    await worker.on("error", fail).waitUntilReady();
+    return async () => {
+      await worker.close();
+      await queue.close();
+    };
+  },
+};
+
+const [folder = "", redisSocket = ""] = process.argv.slice(2);
+const db = await open(folder);
+process.on("message", (line) => {
+  obey(JSON.parse(String(line)) as Order).then((outcome) => say(JSON.stringify(outcome)), fail);
+});
+say("ready");
+await parentGone();
+await db.close();
+process.exit();
+
+/** The time runs from the first job to the last one, so starting and closing do not count. */
+async function obey(order: Order): Promise<Outcome> {
+  let [count, firstMs, lastMs] = [0, 0, 0];
+  const close = await STARTS[order.store](order, () => {
+    lastMs = performance.now();
+    if (count === 0) firstMs = lastMs;
+    count += 1;
+  });
+  const isMeasurable = (): boolean => count > order.concurrency;
+  do await sleep(order.durationMs);
+  while (!isMeasurable());
+  await close();
+  return { count, tookMs: lastMs - firstMs };
+}
+
+function fail(error: unknown): never {
+  process.stderr.write(`${String(error)}\n`);
+  process.exit(1);
+}
