@@ -184,6 +184,7 @@ export { BackupError, type BackupInfo, type BackupOptions } from "@holdfast/memb
 export { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 export { renewTerms, type RenewTermsOptions } from "./renew-terms.ts";
 export { ReopeningError } from "./lasting/errors.ts";
+export { type ErrorCode, isHoldfastError } from "./error-code.ts";
 export { open } from "./open/open.ts";
 export type { ItemChange } from "./open/arguments.ts";
 export type { Database, DatabaseListener } from "./open/database.ts";
