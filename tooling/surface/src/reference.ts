@@ -1,0 +1,136 @@
+/*
+ * The reference of `open` as a page, made from the built declarations and their comments.
+ *
+ * It begins with the names that users import, and goes on with each type of ours that a signature names.
+ */
+import { join } from "node:path";
+import ts from "typescript-api";
+import { COMPILER_OPTIONS, exportsOf, isForeign, isPrivate, resolved } from "./published.ts";
+
+/** The page, from the root of the repository. */
+export const REFERENCE_PAGE = "docs/operations/api.md";
+
+/** Below `apps/node/dist`, with the names to begin with; all exports if none is given. */
+const ENTRIES: readonly (readonly [file: string, names?: readonly string[]])[] = [
+  ["index.d.ts", ["open", "isHoldfastError"]],
+];
+
+/** These have pages of their own. */
+const ELSEWHERE: ReadonlyMap<string, string> = new Map([
+  ["MemberOptions", "../../apps/node/README.md"],
+  ["ErrorCode", "errors.md"],
+  ["HoldfastError", "errors.md"],
+]);
+
+const HEAD = `# Reference of \`open\`
+
+[The guide](open.md) explains how these fit together, and [errors](errors.md) lists the codes. \`npm run reference\` makes this page from the declarations.`;
+
+/** The text of the page. */
+export function referenceOf(root: string): string {
+  const paths = ENTRIES.map(([file]) => join(root, "apps/node/dist", file));
+  const program = ts.createProgram(paths, COMPILER_OPTIONS);
+  const page = new Page(program.getTypeChecker());
+  for (const [index, [, names]] of ENTRIES.entries())
+    for (const symbol of exportsOf(program, paths[index] ?? ""))
+      if (names?.includes(symbol.name) ?? symbol.name !== "default") page.add(symbol);
+  return `${[HEAD, ...page.sections()].join("\n\n")}\n`;
+}
+
+class Page {
+  readonly #checker: ts.TypeChecker;
+  readonly #symbols: Set<ts.Symbol> = new Set();
+  readonly #printer: ts.Printer = ts.createPrinter({ removeComments: true });
+
+  constructor(checker: ts.TypeChecker) {
+    this.#checker = checker;
+  }
+
+  add(symbol: ts.Symbol): void {
+    this.#symbols.add(resolved(this.#checker, symbol));
+  }
+
+  sections(): readonly string[] {
+    const sections: string[] = [];
+    // The loop also visits what it adds.
+    for (const symbol of this.#symbols) sections.push(this.#section(symbol));
+    return sections;
+  }
+
+  #section({ name, declarations = [] }: ts.Symbol): string {
+    const [first] = declarations;
+    const page = ELSEWHERE.get(name);
+    if (first === undefined || page !== undefined) return `## ${name}\n\nSee [its page](${page}).`;
+    const parts = [`## ${name}`, commentOf(first)];
+    if (ts.isClassDeclaration(first) || ts.isInterfaceDeclaration(first)) {
+      const bases = (first.heritageClauses ?? [])
+        .filter(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)
+        .flatMap(({ types }) => types.map((type) => code(this.#text(type))));
+      if (bases.length > 0) parts.push(`It has all of ${bases.join(" and ")}.`);
+      parts.push(this.#table([...first.members].filter((member) => isShown(member))));
+    } else parts.push(declarations.map((node) => `- ${code(this.#text(node))}`).join("\n"));
+    return parts.filter((part) => part !== "").join("\n\n");
+  }
+
+  #table(members: readonly ts.Node[]): string {
+    if (members.length === 0) return "";
+    const rows = members.map((node) => `| ${cell(code(this.#text(node)))} | ${cell(commentOf(node))} |`);
+    return ["| member | meaning |", "| --- | --- |", ...rows].join("\n");
+  }
+
+  /** A declaration on one line. The types that it names join the page. */
+  #text(node: ts.Node): string {
+    this.#follow(node);
+    return this.#printer
+      .printNode(ts.EmitHint.Unspecified, node, node.getSourceFile())
+      .replaceAll(/\s+/g, " ")
+      .replace(/^(?:export |declare |function |readonly )+/, "")
+      .replace(
+        ts.isPropertySignature(node) && node.questionToken !== undefined ? /(?: \| undefined)?;$/ : /;$/,
+        "",
+      );
+  }
+
+  #follow(node: ts.Node): void {
+    const name = ts.isTypeReferenceNode(node)
+      ? node.typeName
+      : ts.isExpressionWithTypeArguments(node)
+        ? node.expression
+        : undefined;
+    const found = name === undefined ? undefined : this.#checker.getSymbolAtLocation(name);
+    const [declaration] = (found && resolved(this.#checker, found).declarations) ?? [];
+    if (
+      found !== undefined &&
+      declaration !== undefined &&
+      !isForeign(declaration) &&
+      ts.isSourceFile(declaration.parent)
+    )
+      this.add(found);
+    ts.forEachChild(node, (child) => this.#follow(child));
+  }
+}
+
+function isShown(member: ts.Declaration): boolean {
+  return !isPrivate(member) && !ts.getJSDocTags(member).some(({ tagName }) => tagName.text === "internal");
+}
+
+/** The text of a declaration's comment, with its parameters and errors. */
+function commentOf(node: ts.Node): string {
+  const doc = ts.getJSDocCommentsAndTags(node).findLast((one) => ts.isJSDoc(one));
+  const source = doc?.getText().replaceAll(/^\/\*\*|\*\/$|^\s*\* ?/gm, "") ?? "";
+  return source
+    .replace(/@example[^]*?(?=^@|$(?![^]))/m, "")
+    .replaceAll(/\{@link ([^}]+)\}/g, "`$1`")
+    .replaceAll(/@param (\w+) -/g, "`$1`:")
+    .replaceAll("@throws", "Throws")
+    .replaceAll(/\s+/g, " ")
+    .trim();
+}
+
+function code(text: string): string {
+  return text.includes("`") ? `\`\` ${text} \`\`` : `\`${text}\``;
+}
+
+function cell(text: string): string {
+  return text.replaceAll("|", String.raw`\|`);
+}

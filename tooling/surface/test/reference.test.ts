@@ -1,0 +1,17 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, test } from "vitest";
+import { REFERENCE_PAGE, referenceOf } from "../src/reference.ts";
+
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+
+test("the reference of open agrees with the declarations; npm run reference writes it anew", () => {
+  const page = referenceOf(ROOT);
+
+  expect(readFileSync(join(ROOT, REFERENCE_PAGE), "utf8")).toBe(page);
+  expect(page).toContain(
+    "| `put(key: string, value: T, options?: SetOptions): Promise<void>` | Stores a value. |",
+  );
+  expect(page).not.toContain("constructor");
+});
