@@ -1,34 +1,34 @@
-// node cached.mjs VOLUME INPUT COMMAND…: prints what COMMAND makes of the file INPUT. The command runs once in the cluster for each input.
+// node cached.mjs FOLDER INPUT COMMAND…: prints what COMMAND makes of the file INPUT. The command runs once in the cluster for each input.
 //
-//   node cached.mjs volume.hf app.js gzip -9 > app.js.gz
+//   node cached.mjs ./cache app.js gzip -9 > app.js.gz
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
-import { open } from "node:fs/promises";
+import { open as openFile } from "node:fs/promises";
 import { pipeline } from "node:stream/promises";
-import { openVolume } from "holdfast";
+import { open } from "holdfast";
 
-const [url, input, ...command] = process.argv.slice(2);
+const [folder, input, ...command] = process.argv.slice(2);
 const hash = createHash("sha256").update(JSON.stringify(command));
 for await (const bytes of createReadStream(input)) hash.update(bytes);
 const name = hash.digest("hex");
 
-const volume = await openVolume(url);
+const db = await open(folder);
 try {
-  const builds = await volume.objects("builds");
+  const builds = await db.objects("builds");
   // Others that need the same build wait here, and then find it.
-  const lock = await volume.lock(`build/${name}`);
+  const lock = await db.lock(`build/${name}`);
   if ((await builds.stat(name)) === undefined) await builds.put(name, build(lock.signal));
   await lock.release();
   await pipeline(builds.stream(name), process.stdout);
 } finally {
-  await volume.close();
+  await db.close();
 }
 
 // An object appears only if its source ends without an error, so a failed build is never cached.
 async function* build(signal) {
-  const file = await open(input);
+  const file = await openFile(input);
   try {
     const child = spawn(command[0], command.slice(1), { stdio: [file.fd, "pipe", "inherit"], signal });
     const outcome = once(child, "close").then(

@@ -1,30 +1,28 @@
-// node cron.mjs VOLUME [INTERVAL_MS]: start it on several hosts. The job runs once in each interval, in one of them.
+// node cron.mjs FOLDER [INTERVAL_MS]: start it several times. The job runs once in each interval, in one of them.
 import { setTimeout as sleep } from "node:timers/promises";
-import { openVolume } from "holdfast";
+import { open } from "holdfast";
 
-const [url, interval = "60000"] = process.argv.slice(2);
+const [folder, interval = "60000"] = process.argv.slice(2);
 const intervalMs = Number(interval);
-const volume = await openVolume(url);
-const state = await volume.dataset();
+const db = await open(folder);
 console.log("standing by");
 
-// An evicted process ends with an error: let its service manager start it again.
-for (;;) {
-  const leader = await volume.leader("cron");
-  while (leader.isHeld) {
+// A leader that loses the lead, as after a long pause, campaigns again.
+await db.leader("cron", async (lead) => {
+  while (lead.isHeld) {
     const tick = Math.floor(Date.now() / intervalMs);
-    if (await claim(tick * intervalMs)) console.log(`tick ${tick} runs with token ${leader.token}`);
+    if (await claim(tick * intervalMs)) console.log(`tick ${tick} runs with token ${lead.token}`);
     await sleep(intervalMs - (Date.now() % intervalMs));
   }
-}
+});
 
 // The leadership keeps jobs from overlapping. This record keeps a new leader from repeating a tick.
 // It is written before the job, so a crash loses a run rather than doubling it.
 // It holds the time of the tick, because its number would depend on the interval.
 function claim(tickMs) {
-  return state.transaction(async (transaction) => {
-    const last = Number(new TextDecoder().decode(await transaction.get("cron:last")));
-    if (tickMs > last) transaction.put("cron:last", String(tickMs));
+  return db.transaction(async (transaction) => {
+    const last = (await transaction.get("cron:last")) ?? 0;
+    if (tickMs > last) transaction.put("cron:last", tickMs);
     return tickMs > last;
   });
 }

@@ -1,7 +1,7 @@
 #!/bin/sh
-# sh nightly.sh VOLUME FOLDER [KEEP]: backs up a volume that is in use, and keeps the newest KEEP backups (7).
+# sh nightly.sh DATABASE FOLDER [KEEP]: backs up a database or a volume that is in use, and keeps the newest KEEP backups (7).
 #
-# In a crontab:  15 3 * * *  sh /srv/app/nightly-backup/nightly.sh /srv/volume.hf /mnt/backups
+# In a crontab:  15 3 * * *  sh /srv/app/nightly-backup/nightly.sh /srv/app/data /mnt/backups
 # To restore:    holdfast restore /mnt/backups/nightly-TIME.backup new.hf
 set -eu
 # Neither a shell nor cron knows the commands of the project around this folder. "node" must be on the PATH.

@@ -1,16 +1,16 @@
-// node shop.mjs VOLUME [PORT]: a shop whose workers share the carts. Any worker answers any request, and a killed one loses nothing.
+// node shop.mjs FOLDER [PORT]: a shop whose workers share the carts. Any worker answers any request, and a killed one loses nothing.
 //
 //   curl -b jar -c jar -X POST 'http://127.0.0.1:3000/cart?add=tea'
 //   curl -b jar http://127.0.0.1:3000/cart
 import cluster from "node:cluster";
 import { randomUUID } from "node:crypto";
 import { createServer } from "node:http";
-import { openVolume } from "holdfast";
+import { open } from "holdfast";
 
 const WORKERS = 2;
 const SESSION_MS = 30 * 60_000;
 const PRODUCTS = new Set(["coffee", "milk", "tea"]);
-const [url, port = "3000"] = process.argv.slice(2);
+const [folder, port = "3000"] = process.argv.slice(2);
 
 if (cluster.isPrimary) {
   for (let count = 0; count < WORKERS; count += 1) cluster.fork();
@@ -20,8 +20,7 @@ if (cluster.isPrimary) {
     worker.once("exit", () => cluster.fork());
   });
 } else {
-  const volume = await openVolume(url, { onLost: () => process.exit(5) });
-  const carts = (await volume.dataset()).as("json");
+  const carts = await open(folder);
   createServer((request, response) => {
     answer(carts, request, response).catch((error) => {
       console.error(error);

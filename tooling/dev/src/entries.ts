@@ -14,6 +14,3 @@ export const ENTRIES: Readonly<Record<string, string>> = {
  * is for loaders that cannot do that, such as Jest's.
  */
 export const FORMATS = ["module", "commonjs"] as const;
-
-/** One of {@link FORMATS}, and the `type` of a package.json. */
-export type Format = (typeof FORMATS)[number];

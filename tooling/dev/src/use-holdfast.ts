@@ -50,7 +50,7 @@ export async function useHoldfast(machine: NewMachine, manager: "npm" | "pnpm"):
   expect(
     "what the first program prints",
     await machine.run(process.execPath, "first.mjs"),
-    "ada 1815\nborn/alan 1912\ngrace 1906\n",
+    "user/ada { born: 1815 }\nvisits 1\n",
   );
 
   await useLevel(machine, "holdfast/level");

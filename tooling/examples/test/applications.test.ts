@@ -80,6 +80,24 @@ describe.concurrent("the examples", () => {
     expect(second.output.match(/started \w+/g)).toEqual(["started short", "started long"]);
   });
 
+  test("the Express app keeps a login and sends a mail, and its page shows it as it is", async () => {
+    const path = join(SOURCE, "express-app/app.mjs");
+    const settings = [`DATA=${join(folder, "express")}`, "PORT=0", "SECRET=for a test"];
+    const app = new Child(path, [], ["env", ...settings, process.execPath]);
+    children.push(app);
+    const origin = `http://127.0.0.1:${(await app.printed(/port (\d+)\n/))[1]}`;
+
+    const made = await fetch(`${origin}/users/ada`, { method: "POST" });
+    const first = await fetch(origin);
+    await first.text();
+    const second = await fetch(origin, { headers: { cookie: first.headers.get("set-cookie") ?? "" } });
+    await app.printed(/mail to ada/);
+
+    expect([made.status, await second.json()]).toEqual([201, { visits: 2, users: 1 }]);
+    const page = readFileSync(join(SOURCE, "../docs/operations/express.md"), "utf8");
+    expect(page).toContain(readFileSync(path, "utf8"));
+  });
+
   test("a cron goes on when its leader is killed, and runs no tick twice", async () => {
     const url = await volume("cron.hf");
     const first = start("cron/cron.mjs", [url, "200"]);

@@ -51,6 +51,9 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     given: `${VOLUME}\nholdfast dataset create volume.hf orders`,
     before: 'const orders = await volume.dataset("orders");',
   },
+  "express.md": {
+    leftOut: { express: "the test of the examples runs this program, and npm run pm2 its like" },
+  },
   "fencing.md": {
     given: VOLUME,
     standIns: { "nbds://storage/volume": "volume.hf", "/usr/local/sbin/fence-holdfast": "/bin/true &" },
@@ -72,6 +75,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   },
   "nbd.md": { given: "nbdkit --ipaddr 127.0.0.1 memory 64M", standIns: { "disks.example": "127.0.0.1" } },
   "objects.md": { given: `${VOLUME}\nseq 200000 > numbers`, args: "volume.hf numbers | cmp - numbers" },
+  "open.md": { given: VOLUME, before: 'const db = await (await import("holdfast")).open("./data");' },
   "origins.md": {
     given: ORIGIN,
     // The filler runs until it is stopped.
