@@ -196,3 +196,55 @@ test("a worker keeps its process alive until it is closed", async () => {
 
   expect([await worker.exit(), await mail.counts()]).toEqual([0, { ...NO_JOBS, done: 1 }]);
 });
+
+test("each acknowledged job ends once while workers and the server are killed and paused", async () => {
+  const folder = await newFolder();
+  const text = `
+    const worker = mail.work(async ({ id, attempt }) => {
+      note("start " + id + " " + attempt + " " + process.pid);
+      await sleep(Math.random() * 30);
+      note("end " + id);
+    }, { concurrency: 4, leaseMs: 1e9 });
+    for (let count = 0; !existsSync(folder + ".go"); count += 1) {
+      const id = process.pid + "-" + count;
+      const options = { id, keepIdMs: 1e9, attempts: 100, delayMs: count % 3 };
+      const add = () => (count % 2 ? mail.add(0, options) : db.transaction((own) => own.in(mail).add(0, options)));
+      // A producer that repeats its call adds one job.
+      await add();
+      await add();
+      note("added " + id);
+      await sleep(20);
+    }
+    console.log("added all");`;
+  const progress = async (): Promise<void> => {
+    const before = ledger(folder, "end").length;
+    await until(() => ledger(folder, "end").length >= before + 10);
+  };
+  // The first one serves, and all of them are hit in turn.
+  const programs = [program(folder, text)];
+  await progress();
+  programs.push(program(folder, text), program(folder, text));
+  const killed = new Set<string>();
+
+  for (const signal of ["SIGKILL", "SIGSTOP", "SIGKILL", "SIGSTOP", "SIGSTOP", "SIGKILL"] as const) {
+    await progress();
+    const [victim] = programs.splice(0, 1) as [Program];
+    victim.child.kill(signal);
+    if (signal === "SIGKILL") killed.add(String(victim.child.pid));
+    await progress();
+    victim.child.kill("SIGCONT");
+    programs.push(signal === "SIGKILL" ? program(folder, text) : victim);
+  }
+  letGo(folder);
+  for (const running of programs) expect(await running.line()).toBe("added all");
+
+  const counts = await drained((await queueIn(folder)).mail);
+  const ended = new Set(ledger(folder, "end"));
+  expect(ledger(folder, "added").filter((id) => !ended.has(id))).toEqual([]);
+  expect(counts).toEqual({ ...NO_JOBS, done: ended.size });
+  // Only a killed process can have added a job without noting it, or be followed by another attempt.
+  expect(ended.size - ledger(folder, "added").length).toBeLessThanOrEqual(killed.size);
+  const starts = ledger(folder, "start").map((line) => line.split(" "));
+  const repeated = starts.filter(([id], index) => starts.findLastIndex(([other]) => other === id) > index);
+  expect(repeated.filter(([, , pid = ""]) => !killed.has(pid))).toEqual([]);
+});
