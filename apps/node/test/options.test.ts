@@ -231,12 +231,16 @@ test("so does each read of a read-only volume", async () => {
   ]).toEqual([]);
 });
 
+/** Its signal is among the options of its volume, as in Level. */
+const FOR_LEVEL = "openLastingDataset";
+
 test("so does each function of the package that waits, and the others refuse too", async () => {
   const waiting: Rows = {
     ...rows("checkVolume openVolume renewTerms", after(url)),
     connect: beside({ key: KEY }, address),
     connectToMember: after(url, socket),
     makeVolume: after(place.path("new.hf")),
+    open: after(place.path("data")),
     restoreVolume: (options) => [Readable.from([]), place.path("new.hf"), options],
     verifyBackup: (options) => [Readable.from([]), options],
   };
@@ -246,8 +250,14 @@ test("so does each function of the package that waits, and the others refuse too
     httpOrigin: after("http://127.0.0.1/"),
     s3Origin: after("s3://bucket"),
   };
-  const withoutOptions = ["makeClientKey", "objectReference", "parseObjectReference", "volumeOrigin"];
-  const functions = Object.keys(holdfast).filter((name) => /^[a-z]/.test(name));
+  const withoutOptions = [
+    "isHoldfastError",
+    "makeClientKey",
+    "objectReference",
+    "parseObjectReference",
+    "volumeOrigin",
+  ];
+  const functions = Object.keys(holdfast).filter((name) => /^[a-z]/.test(name) && name !== FOR_LEVEL);
 
   expect(functions.filter((name) => !(name in waiting || name in immediate))).toEqual(withoutOptions);
   expect(await faultsOf(holdfast, waiting, Object.keys(waiting))).toEqual([]);

@@ -6,6 +6,7 @@
  * `fcntl(F_FULLFSYNC)`, the one call that flushes the drive (`uv__fs_fsync` in its src/unix/fs.c; Apple's fsync(2)).
  */
 import { constants } from "node:fs";
+import { checkText } from "@holdfast/environment";
 import { openError } from "./device-request.ts";
 
 /** The flags of open(2) that can be relied on here. */
@@ -18,12 +19,13 @@ export interface WriteFlags {
 
 /** The flags of this system. */
 export function writeFlags(): WriteFlags {
-  const { O_DIRECT = 0, O_DSYNC = 0 }: Partial<typeof constants> = constants;
+  const { O_DIRECT, O_DSYNC } = constants;
   return process.platform === "linux" ? { direct: O_DIRECT, durable: O_DSYNC } : { direct: 0, durable: 0 };
 }
 
 /** @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_OPEN` on Windows, where Node.js can make neither a new name durable nor a Unix socket. */
 export function checkOperatingSystem(url: string): void {
+  checkText("url", url);
   if (process.platform !== "win32") return;
   throw openError(
     url,

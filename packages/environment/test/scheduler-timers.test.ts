@@ -14,11 +14,11 @@ function stage(): { timers: Timers; pass: (ms: number) => Promise<void>; keepsAl
   const timers = timersOn({
     yield: () => Promise.resolve(),
     wait(ms, { signal, ref }) {
-      const { promise, resolve, reject } = deferred<void>();
-      const wait = { ms, ref, end: () => void (waits.delete(wait) && resolve()) };
+      const done = deferred<void>();
+      const wait = { ms, ref, end: () => void (waits.delete(wait) && done.resolve()) };
       waits.add(wait);
-      signal.addEventListener("abort", () => void (waits.delete(wait) && reject(new Error("aborted"))));
-      return promise;
+      signal.addEventListener("abort", () => void (waits.delete(wait) && done.reject(new Error("aborted"))));
+      return done.promise;
     },
   });
   const pass = async (ms: number): Promise<void> => {

@@ -23,7 +23,7 @@ export interface LoopTurns {
 /** This thread's event loop. */
 export const THIS_LOOP: LoopTurns = {
   nowUs: () => monotonicMs() * 1000,
-  afterNextLook: (callback) => void setImmediate(callback),
+  afterNextLook: (callback) => setImmediate(callback),
 };
 
 /** Decides after each arrival of bytes how long to look for more. */

@@ -16,14 +16,14 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SCANS}/scan.ts`,
-        text: 'const { items, walk, release } = await firstPage(sources, scan, "lasting");',
+        text: "const { items, walk, release } = await (scan.moment === undefined",
         replacement: `const locks = sources.ranges.within(scan.range);
           if (locks.length > 1 && limit === Infinity) {
             for (const lock of scan.isReverse ? locks.toReversed() : locks)
               yield* scanPages(sources, { ...scan, range: overlapOf(scan.range, lock.range) });
             return;
           }
-          const { items, walk, release } = await firstPage(sources, scan, "lasting");`,
+          const { items, walk, release } = await (scan.moment === undefined`,
       },
     ],
   },

@@ -14,6 +14,8 @@ const ELSEWHERE =
 const NOT_THROWN: Readonly<Record<string, string>> = {
   NbdProtocolError: "it is the cause of a DeviceError",
   NbdServerError: "it is the cause of a DeviceError",
+  NoRoomSignal: "a write to a dataset with a limit catches it",
+  NotOpenSignal: "a transaction catches it, and runs again",
   Objection: "the server answers with its number",
   ProblemError: "the server answers with its number",
   Refusal: "it becomes an HTTP status",

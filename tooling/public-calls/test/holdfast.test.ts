@@ -34,13 +34,22 @@ const tag = argument("tag", "job", "text");
 const span = argument("options", { to: "monday" }, "object");
 
 /** What users get from other calls, and do not make. */
-const NOT_CALLED = { Volume: "openVolume makes it", Dataset: "Volume.dataset makes it" };
+const NOT_CALLED = {
+  isHoldfastError: "it takes anything",
+  Volume: "openVolume makes it",
+  Dataset: "Volume.dataset makes it",
+};
 
 const calls: Readonly<Record<string, PublicCall>> = {
   openVolume: { call: holdfast.openVolume, arguments: [url, options] },
+  open: { call: holdfast.open, arguments: [argument("location", URL, "text"), options] },
   openLastingDataset: {
     call: holdfast.openLastingDataset,
-    arguments: [argument("location", URL, "text"), argument("openDataset", () => volume.dataset()), options],
+    arguments: [
+      argument("location", URL, "text"),
+      argument("openDataset", () => volume.dataset(), "function"),
+      options,
+    ],
   },
   makeVolume: { call: holdfast.makeVolume, arguments: [url, options] },
   restoreVolume: {

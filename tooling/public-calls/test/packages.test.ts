@@ -50,6 +50,10 @@ describe("block-device", async () => {
       arguments: [argument("device", device)],
     },
     isNbdUrl: { call: blockDevice.isNbdUrl, arguments: [argument("url", "nbd:", "text")] },
+    checkOperatingSystem: {
+      call: blockDevice.checkOperatingSystem,
+      arguments: [argument("url", "a", "text")],
+    },
     usableMemoryBytes: { call: blockDevice.usableMemoryBytes, arguments: [] },
     removeMemoryDevice: {
       call: blockDevice.removeMemoryDevice,
@@ -419,7 +423,7 @@ describe("item-store", async () => {
     PagedWatcher logKey parsePosition CallMeter addTallies byCallKind callsIn tallyBetween
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey spareMoment itemSizeBytes lockRangeOf partHas partLockName partOfLock
-    createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf ResumableScan
+    createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf ResumableScan checkStoredLength
     changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView spareMoment
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf

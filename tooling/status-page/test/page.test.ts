@@ -71,15 +71,17 @@ describe.skipIf(!existsSync(CHROMIUM))("the status page (needs Chromium)", () =>
     await expect.poll(textOf("[role=status]"), PATIENT).toContain("is served");
   });
 
-  test("an update keeps the focus and an opened list; when the list goes, its section gets the focus", async () => {
+  test("an update keeps the focus and an opened list; when the list goes, its card gets the focus, and then another", async () => {
     for (const key of ["Tab", "Tab", "Tab", "Enter", "Tab", "Enter"]) await page.keyboard.press(key);
     expect(await textOf("[open] > :focus")()).toBe("More locks (1)");
 
     locks.push(await volume.lock("d"));
     await expect.poll(textOf("[open] > :focus"), PATIENT).toBe("More locks (2)");
 
-    for (const lock of locks) await lock.release();
-    await expect.poll(textOf("section:focus"), PATIENT).toContain("No locks.");
+    for (const lock of locks.slice(1)) await lock.release();
+    await expect.poll(textOf("section:focus h2"), PATIENT).toBe("Locks");
+    await locks[0]?.release();
+    await expect.poll(textOf("section:focus h2"), PATIENT).toBe("Members");
   });
 
   test("says that its figures are old while the member is away, and recovers", async () => {

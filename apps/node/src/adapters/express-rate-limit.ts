@@ -127,6 +127,7 @@ export class HoldfastStore {
   }
 }
 
+/** @alias */
 export default HoldfastStore;
 
 async function countAll(

@@ -160,6 +160,7 @@ export class HoldfastStore extends Store {
   }
 }
 
+/** @alias */
 export default HoldfastStore;
 
 function recordOf(text: string): { readonly id: string; readonly session: SessionData } {

@@ -175,6 +175,7 @@ export class KeyvHoldfast extends EventEmitter {
   }
 }
 
+/** @alias */
 export default KeyvHoldfast;
 
 /**

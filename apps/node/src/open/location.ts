@@ -9,7 +9,7 @@ import {
   openBlockDevice,
   removeMemoryDevice,
 } from "@holdfast/block-device";
-import { BLOCK_BYTES, checkLive, HoldfastError, wrongType } from "@holdfast/environment";
+import { BLOCK_BYTES, checkLive, checkText, HoldfastError, wrongType } from "@holdfast/environment";
 import { formatVolume } from "@holdfast/member";
 import { nodeRandom } from "@holdfast/platform-node";
 import { VOLUME_NAME } from "../volume-in-folder.ts";
@@ -42,6 +42,7 @@ export interface FoundVolume {
 /** @throws {@link LocationError}; TypeError for anything but text or a `file:` URL. */
 export async function findVolume(location: string | URL, creation: Creation): Promise<FoundVolume> {
   const text = textOf(location);
+  checkText("location", text);
   if (text === MEMORY) return await makeInMemory(creation);
   const path = text.startsWith("file:") ? devicePath(text) : VOLUME_URL.test(text) ? undefined : text;
   if (path === undefined) return { url: text, isNew: false, grows: false };

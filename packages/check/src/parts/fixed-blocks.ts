@@ -34,7 +34,7 @@ export async function checkSupers(
   if (state.addedBlocks === 0n) return;
   const address = layout.blockCount - 1n;
   const expected = { fsid: region.fsid, address, types: [BlockType.super] };
-  if ((await run.attempt(async () => openBlock(await run.read(address, 1), expected))) instanceof Error)
+  if (isError(await run.attempt(async () => openBlock(await run.read(address, 1), expected))))
     warn(
       address,
       "the last block does not lead to the second super block",

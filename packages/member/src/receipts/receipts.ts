@@ -36,10 +36,10 @@ export class Receipts {
   }
 
   /** A member has joined, and fetches the receipts of those before it. */
-  joined(rid: bigint, fetch: Fetch): void {
+  joined(rid: bigint, collect: Fetch): void {
     this.#newest = rid;
     for (const claim of this.#claims)
-      void fetch(claim).then((isSettled) => isSettled && this.#claims.delete(claim));
+      void collect(claim).then((isSettled) => isSettled && this.#claims.delete(claim));
   }
 
   /** No member follows for now, so the writes that wait get an unknown outcome. A later member still drops their receipts. */

@@ -37,7 +37,11 @@ export async function keepCurrent(patch: (shown: ChildNode, fresh: ChildNode) =>
         const [shown, model] = [document.querySelector(part), fresh.querySelector(part)];
         if (shown !== null && model !== null) patch(shown, model);
       }
-      if (focused?.isConnected === false) section?.focus({ preventScroll: true });
+      if (section?.hidden === true) {
+        // The card has become empty. The first one is always there.
+        const first = section.parentElement?.querySelector<HTMLElement>("section[tabindex]:not([hidden])");
+        first?.focus({ preventScroll: true });
+      } else if (focused?.isConnected === false) section?.focus({ preventScroll: true });
     },
   };
 
