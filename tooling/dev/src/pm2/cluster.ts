@@ -14,7 +14,7 @@ export const WORKERS_COUNT = 4;
 const FRAMEWORKS = ["express", "express-rate-limit", "express-session", "keyv"];
 const PM2 = "pm2@7.0.4";
 
-/** Without these, pm2 asks its makers for its newest version. */
+/** No banner, and no daily question to the makers of pm2 for its newest version. */
 const QUIET = ["PM2_DISCRETE_MODE=true", "PM2_DISABLE_VERSION_CHECK=true"];
 
 const START_MS = 60_000;
@@ -37,6 +37,8 @@ export class Cluster {
       (name) => `${name}@${readManifest(`apps/node/node_modules/${name}`).version}`,
     );
     await machine.run("npm", "install", tarballOf(readManifest(".")), PM2, ...frameworks);
+    // Without this file pm2 asks for its newest version at its first start too.
+    await machine.run("sh", "-c", 'mkdir "$HOME/.pm2" && touch "$HOME/.pm2/touch"');
     machine.write("app.mjs", readFileSync(join(ROOT, "tooling/examples/pm2-app.mjs"), "utf8"));
     return new Cluster(machine, await freePort());
   }
