@@ -46,7 +46,16 @@ export class Cluster {
   /** Resolves when each worker has answered. */
   async start(): Promise<void> {
     const times = ["--kill-timeout", "10000", "--listen-timeout", "30000"];
-    await this.#pm2("start", "app.mjs", "--instances", String(WORKERS_COUNT), ...times, "--log", "app.log");
+    await this.#pm2(
+      "start",
+      "app.mjs",
+      "--instances",
+      String(WORKERS_COUNT),
+      ...times,
+      "--merge-logs",
+      "--log",
+      "app.log",
+    );
     const seen = new Set<string>();
     for (const endMs = performance.now() + START_MS; seen.size < WORKERS_COUNT; await sleep(50)) {
       const answer = await ask(`${this.origin}/pid`, "GET");
