@@ -1,11 +1,20 @@
 /* The lines that a status opens with. Scripts read the later lines by their first words, so these have words of their own. */
-import type { DatabaseStatus } from "../monitoring/health.ts";
+import type { DatabaseStatus, ProcessStatus } from "../monitoring/health.ts";
 import { formatDuration } from "../replication/duration.ts";
 import { formatSize } from "./size.ts";
 import { timeText } from "./text-table.ts";
 
+/** What the lines show of a {@link DatabaseStatus}. */
+export interface Health extends Pick<
+  DatabaseStatus,
+  "problems" | "sizeBytes" | "usedBytes" | "recentErrors"
+> {
+  readonly processes: readonly Pick<ProcessStatus, "isConnected">[];
+  readonly lastBackupMs?: number | undefined;
+}
+
 /** Health, size, processes, backup and errors. */
-export function healthLines(health: DatabaseStatus, nowMs: number): readonly string[] {
+export function healthLines(health: Health, nowMs: number): readonly string[] {
   const { problems, sizeBytes, usedBytes, processes, lastBackupMs, recentErrors } = health;
   const ago = (timeMs: number): string => `${formatDuration(Math.max(0, nowMs - timeMs))} ago`;
   const missingCount = processes.filter(({ isConnected }) => !isConnected).length;

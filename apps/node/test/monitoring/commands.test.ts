@@ -37,6 +37,33 @@ test("run --http answers probes while it waits for a server, and status --watch 
   expect(lines.join("")).not.toContain("\u001B");
 });
 
+test("status --watch opens with the lines on health, with and without a server, and does not count itself", async () => {
+  const url = await workplace.volume("health.hf");
+  const volume = await openVolume(url);
+  const watch = workplace.spawn(["status", url, "--watch"]);
+  let text = "";
+  watch.stdout?.on("data", (bytes: Buffer) => (text += bytes.toString()));
+  const shown = (processes: string, next: string): Promise<void> => {
+    const lines = [
+      "health.hf",
+      "health +healthy",
+      "size .+ used of .+",
+      `processes ${processes}`,
+      "backup +none recorded",
+      "errors .+ recently(\n  .+)*",
+      "",
+      next,
+    ];
+    return expect.poll(() => text).toMatch(new RegExp(lines.join("\n")));
+  };
+
+  await shown("1", "volume ").finally(() => volume.close());
+
+  await shown("none", "nobody has the volume open");
+  watch.kill("SIGINT");
+  expect(await once(watch, "exit")).toEqual([130, null]);
+});
+
 test("status --watch --json does not keep a volume open that its program has closed, and ends with its reader", async () => {
   const url = await workplace.volume("program.hf");
   const volume = await openVolume(url, { name: "program" });

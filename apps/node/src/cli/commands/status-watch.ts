@@ -3,8 +3,11 @@ import { HoldfastError, sleep, visible } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import type { CommandAccess } from "../../access.ts";
 import { takeOverview } from "../../calls/monitoring-calls.ts";
+import { healthOf } from "../../monitoring/health.ts";
 import type { Overview } from "../../monitoring/overview.ts";
+import { defaultName } from "../../open-volume.ts";
 import { withEnding } from "../ending.ts";
+import { type Health, healthLines } from "../health-text.ts";
 import { toJson, writeOut } from "../output.ts";
 import { overviewLines } from "../overview-text.ts";
 import { type ReachOptions, withReadAccess } from "../reach.ts";
@@ -15,7 +18,8 @@ import { timeText } from "../text-table.ts";
 /** One look: a line of JSON, or a screen. */
 type Frame =
   | ({ readonly state: "served" } & Overview)
-  | { readonly state: "at rest" | "unanswered"; readonly timeMs: number; readonly message: string };
+  | { readonly state: "at rest"; readonly timeMs: number; readonly message: string; readonly health: Health }
+  | { readonly state: "unanswered"; readonly timeMs: number; readonly message: string };
 
 /** Longer than a fail-over. After it the figures on the screen give way to the news that none come. */
 const ANSWER_WAIT_MS = 3000;
@@ -79,7 +83,7 @@ class StatusWatch {
   }
 
   async #next(access: CommandAccess): Promise<Frame> {
-    const looking = look(access);
+    const looking = look(access, this.#settings.url);
     const waiting = new AbortController();
     const late = sleep(nodeClock, ANSWER_WAIT_MS, waiting.signal);
     const early = await Promise.race([looking, late]).finally(() => waiting.abort());
@@ -90,7 +94,9 @@ class StatusWatch {
   async #show(frame: Frame): Promise<void> {
     const { url, reach } = this.#settings;
     this.#hasReader &&= await writeOut(
-      reach.isJson ? `${toJson({ url, ...frame, history: undefined })}\n` : textOf(url, frame),
+      reach.isJson
+        ? `${toJson({ url, ...frame, history: undefined, health: undefined })}\n`
+        : textOf(url, frame),
     );
   }
 
@@ -102,7 +108,7 @@ class StatusWatch {
   }
 }
 
-async function look(access: CommandAccess): Promise<Frame> {
+async function look(access: CommandAccess, url: string): Promise<Frame> {
   // An overview would make this command the server.
   const resting = access.via === "volume at rest" ? await access.status() : undefined;
   if (resting?.server === 0n) {
@@ -113,6 +119,7 @@ async function look(access: CommandAccess): Promise<Frame> {
       state: "at rest",
       timeMs: Date.now(),
       message: `nobody has the volume open; ${free} free of ${total}`,
+      health: healthOf(resting, url),
     };
   }
   const overview: Overview = JSON.parse((await access.call(takeOverview, {})).json);
@@ -124,11 +131,32 @@ function unanswered(message: string): Frame {
 }
 
 function textOf(url: string, frame: Frame): string {
-  const lines = [
-    `${timeText(frame.timeMs)}  ${url}`,
-    ...(frame.state === "served" ? overviewLines(frame) : [frame.message]),
-  ].map(visible);
+  const lines = [`${timeText(frame.timeMs)}  ${url}`, ...linesOf(frame)].map(visible);
   return process.stdout.isTTY && process.env["TERM"] !== "dumb"
     ? redrawn(lines, process.stdout.rows)
     : `${lines.join("\n")}\n\n`;
+}
+
+function linesOf(frame: Frame): readonly string[] {
+  switch (frame.state) {
+    case "served":
+      return [...healthLines(healthIn(frame), frame.timeMs), "", ...overviewLines(frame)];
+    case "at rest":
+      return [...healthLines(frame.health, frame.timeMs), "", frame.message];
+    case "unanswered":
+      return [frame.message];
+  }
+}
+
+function healthIn({ warnings, space, members, lastBackupMs, recentErrors = [] }: Overview): Health {
+  // This command is none of the user's processes.
+  const others = members.filter(({ name }) => name !== defaultName());
+  return {
+    problems: warnings,
+    sizeBytes: space.totalBytes,
+    usedBytes: space.totalBytes - space.freeBytes,
+    processes: others.map(({ state }) => ({ isConnected: state === "connected" || state === "slow" })),
+    lastBackupMs,
+    recentErrors,
+  };
 }
