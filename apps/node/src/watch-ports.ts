@@ -1,5 +1,6 @@
 import { devicePath, lastingIdentity, type OpenedBlockDevice } from "@holdfast/block-device";
-import type { WatchPorts } from "@holdfast/member";
+import { HoldfastError, type ProcessIdentity } from "@holdfast/environment";
+import { memberProcesses, type WatchPorts } from "@holdfast/member";
 import { nodeClock, wakeMembers } from "@holdfast/platform-node";
 
 /** The ports of all that looks for living voters without joining. They wake the voters that rest. */
@@ -7,7 +8,18 @@ export function watchPorts(device: OpenedBlockDevice): Required<WatchPorts> {
   const wakeVoters = async (rids: readonly bigint[]): Promise<void> => {
     const path = devicePath(device.url);
     if (path === undefined) return;
-    await wakeMembers({ path, identity: (await lastingIdentity(path)) ?? device.identity }, rids);
+    const identity = (await lastingIdentity(path)) ?? device.identity;
+    await wakeMembers({ path, identity }, rids, await readableMembers(device));
   };
   return { device, clock: nodeClock, wakeVoters };
+}
+
+/** None if the volume is damaged, half renewed or of a later format: the commands that mend or replace it must still run. */
+async function readableMembers(device: OpenedBlockDevice): Promise<ReadonlyMap<bigint, ProcessIdentity>> {
+  try {
+    return await memberProcesses({ device, clock: nodeClock });
+  } catch (error) {
+    if (error instanceof HoldfastError) return new Map();
+    throw error;
+  }
 }

@@ -57,16 +57,25 @@ export interface DevicePorts extends Pick<WatchPorts, "wakeVoters"> {
 }
 
 /**
+ * The process of each member that the newest commit lists, by rid.
+ *
+ * @throws as {@link unconfirmedEnds}.
+ */
+export async function memberProcesses(ports: DevicePorts): Promise<ReadonlyMap<bigint, ProcessIdentity>> {
+  const members = await fromNewestCommit(ports, ({ state, region }) =>
+    new MemberRecords(new BTree(state.membersRoot, new NodeStore(ports.device, region.fsid))).list(),
+  );
+  return new Map(Array.from(members, ([rid, { process }]) => [rid, process]));
+}
+
+/**
  * The members whose process this host knows to have exited. Behind a network their writes may still land, but they read nothing.
  *
  * @throws as {@link unconfirmedEnds}.
  */
 export async function exitedMembers(ports: DevicePorts, processes: Processes): Promise<ReadonlySet<bigint>> {
-  const members = await fromNewestCommit(ports, ({ state, region }) =>
-    new MemberRecords(new BTree(state.membersRoot, new NodeStore(ports.device, region.fsid))).list(),
-  );
   const exited = new Set<bigint>();
-  for (const [rid, { process }] of members)
+  for (const [rid, process] of await memberProcesses(ports))
     if (process.pid !== 0 && isTraceable(process) && (await processes.isGone(process, rid))) exited.add(rid);
   return exited;
 }

@@ -33,6 +33,7 @@ import { wallClockMs } from "@holdfast/environment/real-time";
 import { systemCode } from "./failures.ts";
 import { isThere, nodeProcesses } from "./fence-process.ts";
 import { isAnswered } from "./listening.ts";
+import { foldersOfOpenFiles } from "./open-files.ts";
 import { namespaceOf } from "./process-identity.ts";
 import type { NodeTransport } from "./transport.ts";
 
@@ -217,18 +218,34 @@ export class NodeMemberSockets implements MemberSockets {
   }
 }
 
-/** Connects to each member that has a socket beside the file, which wakes one that rests. `rids` serve where the folder cannot be listed. */
+/**
+ * Connects to each member that has a socket beside the file, which wakes one that rests.
+ *
+ * @param rids - They serve where the folder cannot be listed.
+ * @param members - Their processes by rid. A member that has opened the file by another name, such as a hard link or a bind mount, has its
+ * socket beside that name.
+ */
 export async function wakeMembers(
   file: Pick<VolumeFile, "path" | "identity">,
   rids: readonly bigint[],
+  members: ReadonlyMap<bigint, ProcessIdentity> = new Map(),
 ): Promise<void> {
   const folder = dirname(await realpath(file.path));
   const prefix = prefixOf(file.identity);
+  const nameOf = (rid: bigint): string => `${prefix}${hexId(rid)}.sock`;
   const names = await readdir(folder).catch((error: unknown) => {
     if (systemCode(error) !== "EACCES") throw error;
-    return rids.map((rid) => `${prefix}${hexId(rid)}.sock`);
+    return rids.map(nameOf);
   });
   for (const name of names) if (name.startsWith(prefix)) await isAnswered(join(folder, name));
+
+  for (const [rid, process] of members) {
+    if ((await socketAt(join(folder, nameOf(rid)))) !== undefined) continue;
+    for (const other of await foldersOfOpenFiles(process)) {
+      const path = join(other, nameOf(rid));
+      if ((await socketAt(path)) !== undefined) await isAnswered(path);
+    }
+  }
 }
 
 function prefixOf(identity: string): string {

@@ -1,7 +1,8 @@
 /*
  * The files that a process of this host has open.
  */
-import { readFile, readdir } from "node:fs/promises";
+import { readFile, readdir, readlink } from "node:fs/promises";
+import { dirname, isAbsolute, join } from "node:path";
 import type { ProcessIdentity } from "@holdfast/environment";
 import { nodeProcesses } from "./fence-process.ts";
 import { namespaceOf, parseProcessStat, threadOf } from "./process-identity.ts";
@@ -32,4 +33,15 @@ export async function openFilesOf(process: ProcessIdentity): Promise<readonly st
     // It went while it was looked at, or it may not be looked at.
     return undefined;
   }
+}
+
+/** Paths that lead to the folders of a process's open files, also if it has mounts of its own. None where {@link openFilesOf} cannot tell. */
+export async function foldersOfOpenFiles(process: ProcessIdentity): Promise<ReadonlySet<string>> {
+  const folders = new Set<string>();
+  for (const descriptor of (await openFilesOf(process)) ?? []) {
+    // It may have been closed meanwhile.
+    const path = await readlink(descriptor).catch(() => "");
+    if (isAbsolute(path)) folders.add(join(`/proc/${process.pid}/root`, dirname(path)));
+  }
+  return folders;
 }

@@ -1,5 +1,5 @@
 /* A real process that rests is still found by those that must not disturb it. */
-import { stat } from "node:fs/promises";
+import { copyFile, link, mkdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { makeVolume, openVolume } from "../../src/index.ts";
@@ -27,6 +27,24 @@ test("an idle database is not written, and is neither formatted nor read as if i
   await expect(makeVolume(file, { force: true })).rejects.toThrow(/is open: stop member/);
   await untilQuiet(file);
   await expect(openVolume(file, { readOnly: true })).rejects.toMatchObject({ name: "NoRestError" });
+
+  expect(await db.get("ada")).toBe(1815);
+});
+
+test("an idle database is seen to be open through a hard link in another folder, and its copy is not", async () => {
+  const [folder, other] = [await newFolder(), await newFolder()];
+  const [file, linked, copy] = [join(folder, "volume.hf"), join(other, "linked.hf"), join(other, "copy.hf")];
+  const db = await openHere(folder);
+  await db.put("ada", 1815);
+  await mkdir(other);
+  await link(file, linked);
+
+  await untilQuiet(file);
+  await copyFile(file, copy);
+  await makeVolume(copy, { force: true });
+  await expect(makeVolume(linked, { force: true })).rejects.toThrow(/is open: stop member/);
+  await untilQuiet(file);
+  await expect(openVolume(linked, { readOnly: true })).rejects.toMatchObject({ name: "NoRestError" });
 
   expect(await db.get("ada")).toBe(1815);
 });
