@@ -28,6 +28,10 @@ app.post("/compute/:ms", (request, response) => {
 app.get("/state", (_request, response, next) => state().then((facts) => response.json(facts), next));
 app.post(
   "/visit/:client/:number",
+  ({ params }, _response, next) => {
+    appendFileSync("arrivals.log", `${params.client}/${params.number}\n`);
+    next();
+  },
   rateLimit({
     windowMs: 86_400_000,
     limit: 1e9,

@@ -18,7 +18,7 @@ interface State {
   readonly failed: readonly string[];
 }
 
-const VISITORS_COUNT = 8;
+const VISITORS_COUNT = 12;
 const CALM_MS = 3000;
 const PAUSES_MS = [30_000, 1000, 12_000, 3000, 20_000, 6000];
 const DRAIN_MS = 180_000;
@@ -62,7 +62,13 @@ async function run(cluster: Cluster): Promise<readonly string[]> {
   const [halfMiB = 0, endMiB = 0] = [sizesMiB[Math.floor((sizesMiB.length - 1) / 2)], sizesMiB.at(-1)];
   return [
     ...judgeRequests(visitors, state),
+    ...judgeSilence(visitors),
     ...judgeJobs(visitors, state),
+    ...machine
+      .read("app.log")
+      .split("\n")
+      .filter((line) => /holdfast/i.test(line))
+      .map((line) => `a worker has printed: ${line}`),
     ...(crashesCount > 0 ? [`${crashesCount} workers have ended by themselves`] : []),
     ...(endMiB > halfMiB ? [`the volume has grown from ${halfMiB} to ${endMiB} MiB in the second half`] : []),
   ];
@@ -107,6 +113,19 @@ function judgeRequests(visitors: readonly Visitor[], { total }: State): readonly
   return [
     ...visitors.flatMap(({ problems }) => problems),
     ...(isExact && new Set(totals).size === totals.length ? [] : ["the shared counter is not exact"]),
+  ];
+}
+
+/** `node:cluster` never closes a connection that it was handing to a worker which is killed. No worker has seen such a request. */
+function judgeSilence(visitors: readonly Visitor[]): readonly string[] {
+  const arrivals = new Set(machine.read("arrivals.log").split("\n"));
+  const unanswered = visitors.flatMap((visitor) => visitor.unanswered);
+  const hung = unanswered.filter((name) => arrivals.has(name));
+  const unseenCount = unanswered.length - hung.length;
+  console.log(`without an answer: ${hung.length} that reached a worker, ${unseenCount} that reached none`);
+  return [
+    ...hung.map((name) => `a worker has never answered ${name}`),
+    ...(unseenCount > faults.kills ? ["more requests reached no worker than kills explain"] : []),
   ];
 }
 

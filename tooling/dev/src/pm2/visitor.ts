@@ -22,12 +22,14 @@ const COUNTERS = ["session", "limit", "own"] as const;
 const ANSWER_MS = 120_000;
 const THINK_MS = 20;
 
+class NoAnswerError extends Error {}
+
 /** Undefined if the connection broke. @throws Error if no answer comes in time. */
 export function ask(url: string, method: string, cookie?: string): Promise<Answer | undefined> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(ANSWER_MS);
     const broken = (): void =>
-      signal.aborted ? reject(new Error(`no answer for ${url}`)) : resolve(undefined);
+      signal.aborted ? reject(new NoAnswerError(`no answer for ${url}`)) : resolve(undefined);
     const headers = cookie === undefined ? {} : { cookie };
     request(url, { method, headers, signal, agent: false }, (response) => {
       const given = response.headers["set-cookie"]?.[0]?.split(";")[0];
@@ -47,6 +49,8 @@ export class Visitor {
   readonly acknowledged: string[] = [];
   /** The values of the counter that all share. */
   readonly totals: number[] = [];
+  /** The names of the jobs whose connections stayed open without an answer. */
+  readonly unanswered: string[] = [];
   readonly problems: string[] = [];
   brokenCount = 0;
   worstMs = 0;
@@ -65,7 +69,11 @@ export class Visitor {
   /** Visits until the signal aborts. */
   async run(ending: AbortSignal): Promise<void> {
     for (let number = 1; !ending.aborted; number += 1) {
-      await this.#visit(`${this.#name}/${number}`).catch((error: Error) => this.problems.push(error.message));
+      const job = `${this.#name}/${number}`;
+      await this.#visit(job).catch((error: unknown) => {
+        if (!(error instanceof NoAnswerError)) throw error;
+        this.unanswered.push(job);
+      });
       await sleep(THINK_MS);
     }
   }
