@@ -18,12 +18,14 @@ export interface Child {
  * Starts a module of this package's build and resolves with the first line it says.
  *
  * @param module - Path below `dist`.
+ * @param flags - Options of Node.js.
  */
 export async function startChild(
   module: string,
   words: readonly string[],
+  flags: readonly string[] = [],
 ): Promise<{ readonly child: Child; readonly greeting: string }> {
-  const child = fork(programPath(module), [...words], { execArgv: [] });
+  const child = fork(programPath(module), [...words], { execArgv: [...flags] });
   const exited = once(child, "exit");
   const greeting = await nextLine(child, exited);
   return {

@@ -1,8 +1,10 @@
 /*
- * `bench SUITE [--json FILE] [--quick] [--count ITEMS] [--shuffled]`
+ * `bench SUITE [--json FILE] [--quick] [--count ITEMS] [--shuffled]`, and the options of the suite `mixes`.
  */
 import { writeFile } from "node:fs/promises";
 import { parseArgs } from "node:util";
+import { mixesChoicesOf } from "./mixes/choices.ts";
+import type { MixesSizes } from "./mixes/mixes-suite.ts";
 import { type Machine, reportOf, type SuiteReport, tableOf } from "./report.ts";
 import { FULL_SIZES, QUICK_SIZES, type Sizes } from "./sizes.ts";
 import { SUITE_NAMES, SUITES, type SuiteName } from "./suites.ts";
@@ -16,6 +18,8 @@ export interface BenchRequest {
   /** Items of the suite `large`, and their order. */
   readonly count?: number | undefined;
   readonly isShuffled?: boolean | undefined;
+  /** What differs from the usual sizes of the suite `mixes`. */
+  readonly mixes?: Partial<MixesSizes> | undefined;
 }
 
 /** Where the command says things. */
@@ -25,7 +29,7 @@ export interface Outputs {
 }
 
 /** What to type; shown when something else was. */
-export const USAGE: string = `usage: npm run bench -- SUITE [--json FILE] [--quick]\n       npm run bench -- large [--count ITEMS] [--shuffled]\nsuites: ${SUITE_NAMES.join(", ")}, all\n`;
+export const USAGE: string = `usage: npm run bench -- SUITE [--json FILE] [--quick]\n       npm run bench -- large [--count ITEMS] [--shuffled]\n       npm run bench -- mixes [--mix NAME]… [--store NAME]… [--seconds N] [--rounds N] [--processes N] [--profile FOLDER]\nsuites: ${SUITE_NAMES.join(", ")}, all\n`;
 
 /** Reads the arguments; a string is what is wrong with them. */
 export function parseRequest(words: readonly string[]): BenchRequest | string {
@@ -38,6 +42,12 @@ export function parseRequest(words: readonly string[]): BenchRequest | string {
         quick: { type: "boolean", default: false },
         count: { type: "string" },
         shuffled: { type: "boolean" },
+        mix: { type: "string", multiple: true },
+        store: { type: "string", multiple: true },
+        seconds: { type: "string" },
+        rounds: { type: "string" },
+        processes: { type: "string" },
+        profile: { type: "string" },
       },
     });
     const [name, ...others] = positionals;
@@ -50,7 +60,19 @@ export function parseRequest(words: readonly string[]): BenchRequest | string {
     const count = values.count === undefined ? undefined : Number(values.count);
     if (count !== undefined && !(Number.isInteger(count) && count >= 10 && count <= 2e9))
       return "--count takes a number of items from 10 to 2e9";
-    return { suites, isQuick: values.quick, jsonFile: values.json, count, isShuffled: values.shuffled };
+    const choices = mixesChoicesOf(values);
+    if (typeof choices === "string") return choices;
+    const mixes = Object.keys(choices).length > 0 ? choices : undefined;
+    if (mixes !== undefined && !suites.includes("mixes"))
+      return "--mix, --store, --seconds, --rounds, --processes and --profile belong to the suite mixes";
+    return {
+      suites,
+      isQuick: values.quick,
+      jsonFile: values.json,
+      count,
+      isShuffled: values.shuffled,
+      mixes,
+    };
   } catch (error) {
     if (error instanceof TypeError) return error.message;
     throw error;
@@ -70,7 +92,11 @@ export async function runCommandLine(
   }
   const usual = request.isQuick ? QUICK_SIZES : FULL_SIZES;
   const { count = usual.large.count, isShuffled = false } = request;
-  const sizes: Sizes = { ...usual, large: { ...usual.large, count, isShuffled } };
+  const sizes: Sizes = {
+    ...usual,
+    large: { ...usual.large, count, isShuffled },
+    mixes: { ...usual.mixes, ...request.mixes },
+  };
   const reports: SuiteReport[] = [];
   for (const suite of request.suites) {
     const rows = await SUITES[suite](sizes);

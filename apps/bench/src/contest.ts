@@ -54,35 +54,45 @@ export interface Contest {
 
 /** Measures a row. */
 export async function measureRow(contest: Contest): Promise<Row> {
-  const { row, unit, runs, isLowerBetter, goals = {} } = contest;
   const ours: number[] = [];
   const peers = Object.entries(contest.peers).map(([name, measure]) => ({
     name,
     measure,
     values: [] as number[],
-    ratios: [] as number[],
   }));
-  for (let round = 0; round <= runs; round += 1) {
+  for (let round = 0; round <= contest.runs; round += 1) {
     await contest.before?.();
     const figure = await contest.ours();
     if (round > 0) ours.push(figure);
-    for (const { measure, values, ratios } of peers) {
+    for (const { measure, values } of peers) {
       const peerFigure = await measure();
-      if (round === 0) continue;
-      values.push(peerFigure);
-      ratios.push(isLowerBetter ? quotient(peerFigure, figure) : quotient(figure, peerFigure));
+      if (round > 0) values.push(peerFigure);
     }
   }
-  const ratios = Object.fromEntries(peers.map((peer) => [peer.name, median(peer.ratios)]));
+  return rowOf(contest, ours, Object.fromEntries(peers.map(({ name, values }) => [name, values])));
+}
+
+/** The row for figures that were measured in turns, one of each side in each round. */
+export function rowOf(
+  { row, unit, isLowerBetter, goals = {} }: Pick<Contest, "row" | "unit" | "isLowerBetter" | "goals">,
+  ours: readonly number[],
+  theirs: Readonly<Record<string, readonly number[]>>,
+): Row {
+  const peers = Object.entries(theirs);
+  const ratioOf = (peerFigure: number, round: number): number => {
+    const figure = ours[round] ?? Number.NaN;
+    return isLowerBetter ? quotient(peerFigure, figure) : quotient(figure, peerFigure);
+  };
+  const ratios = Object.fromEntries(peers.map(([name, values]) => [name, median(values.map(ratioOf))]));
   return {
     row,
     unit,
     ours: median(ours),
-    peers: Object.fromEntries(peers.map(({ name, values }) => [name, median(values)])),
+    peers: Object.fromEntries(peers.map(([name, values]) => [name, median(values)])),
     ...(peers.length === 0 ? {} : { ratio: Math.min(...Object.values(ratios)) }),
     ratios,
     goals,
-    runs,
+    runs: ours.length,
     spread: quotient(Math.max(...ours), Math.min(...ours)),
   };
 }

@@ -4,6 +4,7 @@
 import type { CacheSizes } from "./cache/cache-suite.ts";
 import type { LargeSizes } from "./large/large-suite.ts";
 import type { LevelSizes } from "./level/level-suite.ts";
+import type { MixesSizes } from "./mixes/mixes-suite.ts";
 import type { ObjectsSizes } from "./objects/objects-suite.ts";
 import type { OpenSizes } from "./open/open-suite.ts";
 import type { SnapshotsSizes } from "./snapshots/snapshots-suite.ts";
@@ -146,6 +147,7 @@ export interface Sizes {
   readonly sessions: SessionsSizes;
   readonly start: StartSizes;
   readonly open: OpenSizes;
+  readonly mixes: MixesSizes;
   readonly replication: ReplicationSizes;
 }
 
@@ -180,6 +182,7 @@ export const FULL_SIZES: Sizes = {
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 5, largeBytes: 512 << 20 },
   start: { rounds: 41 },
   open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, mixMs: 5000, keysCount: 10_000, hasSqlite: true },
+  mixes: { rounds: 1, keysCount: 100_000, warmUpMs: 2000, durationMs: 3000 },
 };
 
 /** Enough to see a row move by half. */
@@ -211,4 +214,5 @@ export const QUICK_SIZES: Sizes = {
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 3, largeBytes: 128 << 20 },
   start: { rounds: 11 },
   open: { rounds: 5, settleMs: 10_000, idleMs: 5000, mixMs: 2000, keysCount: 2000, hasSqlite: true },
+  mixes: { rounds: 1, keysCount: 10_000, warmUpMs: 1000, durationMs: 1000 },
 };

@@ -8,6 +8,7 @@ import { measureLevel } from "./level/level-suite.ts";
 import { measureReads } from "./items/reads-suite.ts";
 import { measureLocks } from "./locks/locks-suite.ts";
 import { measureMessaging } from "./messaging/messaging-suite.ts";
+import { measureMixes } from "./mixes/mixes-suite.ts";
 import { measureObjects } from "./objects/objects-suite.ts";
 import { measureOpen } from "./open/open-suite.ts";
 import { measureQueue } from "./queue/queue-suite.ts";
@@ -37,6 +38,7 @@ export type SuiteName =
   | "sessions"
   | "start"
   | "open"
+  | "mixes"
   | "cache"
   | "replication";
 
@@ -57,6 +59,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   sessions: ({ sessions }) => measureSessions(sessions),
   start: ({ start }) => measureStart(start),
   open: ({ open }) => measureOpen(open),
+  mixes: ({ mixes }) => measureMixes(mixes),
   cache: ({ cache }) => measureCache(cache),
   segments: ({ segments, runs }) => measureSegments(segments, runs),
   replication: ({ replication }) => measureReplication(replication),
@@ -80,6 +83,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "sessions",
   "start",
   "open",
+  "mixes",
   "cache",
   "replication",
 ];

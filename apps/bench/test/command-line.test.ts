@@ -32,6 +32,12 @@ test.each([
   { words: ["items", "locks"], complaint: "one suite at a time, or all" },
   { words: ["large", "--count", "many"], complaint: "--count takes a number of items" },
   { words: ["items", "--count", "100"], complaint: "belong to the suite large" },
+  { words: ["items", "--seconds", "3"], complaint: "belong to the suite mixes" },
+  { words: ["mixes", "--mix", "96-4"], complaint: "--mix takes one of gets, 99-1" },
+  { words: ["mixes", "--store", "redis"], complaint: "--store takes one of holdfast" },
+  { words: ["mixes", "--seconds", "0"], complaint: "--seconds takes a number" },
+  { words: ["mixes", "--rounds", "1.5"], complaint: "--rounds takes a number" },
+  { words: ["mixes", "--processes", "128"], complaint: "--processes takes a number" },
   { words: ["items", "--quack"], complaint: "--quack" },
 ])("$words ends with exit code 2 and the list of suites", async ({ words, complaint }) => {
   const [said, complained]: [string[], string[]] = [[], []];
@@ -54,6 +60,12 @@ test("a suite may be named, shortened and written to a file", () => {
     jsonFile: "rows.json",
   });
   expect(parseRequest(["all"])).toEqual({ suites: SUITE_NAMES, isQuick: false, jsonFile: undefined });
+});
+
+test("one mix may be run for one store, for a chosen time", () => {
+  expect(parseRequest(["mixes", "--mix", "scans", "--store", "lmdb", "--seconds", "0.5"])).toMatchObject({
+    mixes: { mixes: ["scans"], stores: ["lmdb"], durationMs: 500 },
+  });
 });
 
 test("the table is aligned and shows the ratio, and a dash where there is nothing to compare with", () => {

@@ -56,6 +56,16 @@ const TINY: Sizes = {
     hasSqlite: false,
     command: inject("command"),
   },
+  mixes: {
+    rounds: 1,
+    keysCount: 30,
+    warmUpMs: 0,
+    durationMs: 5,
+    mixes: ["scans", "uuid-transactions", "blocker"],
+    stores: ["holdfast", "lmdb"],
+    processesCount: 2,
+    command: inject("command"),
+  },
   // ZFS takes its time here, and its rows come about in the same way.
   replication: { fileSystems: ["btrfs"], datasets: 2, rounds: 1, largeBytes: 4 << 20 },
 };
@@ -80,6 +90,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   sessions: ["bare echo"],
   start: ["node -e 0"],
   open: ["lmdb"],
+  mixes: ["lmdb"],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
   queue: hasRedis() ? ["BullMQ, fsync always"] : [],
   cache: hasNginx() ? ["nginx"] : [],

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { type Child, startChild } from "../child.ts";
 import { type Measure, measureRow, type Row } from "../contest.ts";
+import { installPackage } from "../installed.ts";
 import { builtSqlite } from "../peers/sqlite.ts";
 import { withDirectory } from "../scratch.ts";
 
@@ -50,7 +51,7 @@ const SECTOR_BYTES = 512;
 /** Measures the rows. */
 export function measureOpen(sizes: OpenSizes): Promise<readonly Row[]> {
   return withDirectory(async (directory) => {
-    const command = sizes.command ?? (await (await import("@holdfast/dev")).writePackageCode(directory));
+    const command = sizes.command ?? (await installPackage(directory));
     const ours = { kind: "holdfast", module: join(dirname(command), "../module/index.js") };
     const peers = [
       ...(sizes.hasSqlite ? [{ kind: "better-sqlite3", module: builtSqlite() }] : []),

@@ -7,6 +7,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { makeVolume } from "holdfast";
 import { type Measure, measureRow, type Row } from "../contest.ts";
+import { installPackage } from "../installed.ts";
 import { withDirectory } from "../scratch.ts";
 
 /** Work of the start suite. */
@@ -21,7 +22,7 @@ const BARE = "node -e 0";
 /** Measures the start rows. */
 export function measureStart({ rounds, command }: StartSizes): Promise<readonly Row[]> {
   return withDirectory(async (directory) => {
-    const installed = command ?? (await (await import("@holdfast/dev")).writePackageCode(directory));
+    const installed = command ?? (await installPackage(directory));
     const modules = join(dirname(createRequire(import.meta.url).resolve("holdfast")), "main.js");
     const url = join(directory, "volume");
     await makeVolume(url, { sizeBytes: 16n << 20n });

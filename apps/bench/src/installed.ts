@@ -1,0 +1,13 @@
+/* The package as users get it: bundled, beside its dependencies. */
+import { copyFile, symlink } from "node:fs/promises";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+
+/** Writes the package into a directory, and resolves with the path of its command. */
+export async function installPackage(directory: string): Promise<string> {
+  await copyFile(join(ROOT, "package.json"), join(directory, "package.json"));
+  await symlink(join(ROOT, "node_modules"), join(directory, "node_modules"));
+  return await (await import("@holdfast/dev")).writePackageCode(join(directory, "dist"));
+}

@@ -1,0 +1,164 @@
+/*
+ * Mixes: processes that read and write the same keys through `open`, beside better-sqlite3 and lmdb.
+ *
+ * Each store is loaded once for each set of keys. Each run has a copy of those files, and new processes.
+ */
+import { cp, open, readdir } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type Child, startChild } from "../child.ts";
+import { type Row, rowOf } from "../contest.ts";
+import { installPackage } from "../installed.ts";
+import { builtSqlite } from "../peers/sqlite.ts";
+import { withDirectory } from "../scratch.ts";
+import { type Figure, FIGURES, type Outcomes, RATE } from "./figures.ts";
+import { type KeySet, type Mix, MIXES } from "./mixes.ts";
+import { type Order, type Outcome, type Setting, STORE_NAMES, type StoreName } from "./orders.ts";
+
+/** Work of the suite. */
+export interface MixesSizes {
+  readonly rounds: number;
+  readonly keysCount: number;
+  /** Calls before the measured time. They compile the code and fill the caches, and Holdfast notices the contention. */
+  readonly warmUpMs: number;
+  readonly durationMs: number;
+  /** The names of the mixes and of the stores; by default all. */
+  readonly mixes?: readonly string[] | undefined;
+  readonly stores?: readonly StoreName[] | undefined;
+  /** In place of each mix's own number. */
+  readonly processesCount?: number | undefined;
+  /** Each thread of the measured processes writes a profile of its processor time to this folder. */
+  readonly profileFolder?: string | undefined;
+  /** The command as it is installed, beside the module; by default both are bundled first. */
+  readonly command?: string | undefined;
+}
+
+/** The runs of a mix, by store. */
+type Runs = ReadonlyMap<StoreName, readonly Outcomes[]>;
+
+/** Measures the rows. They are ordered by the kind of figure, so the rates of all mixes stand together. */
+export function measureMixes(sizes: MixesSizes): Promise<readonly Row[]> {
+  return withDirectory(async (directory) => {
+    const stores = STORE_NAMES.filter((store) => sizes.stores?.includes(store) ?? true);
+    const loaded = loader(directory, sizes);
+    const measured: (readonly [Mix, Runs])[] = [];
+    for (const mix of chosenMixes(sizes)) {
+      const keys = { shape: mix.shape, count: mix.keysFactor * sizes.keysCount };
+      const runs = new Map(stores.map((store): [StoreName, Outcomes[]] => [store, []]));
+      for (let round = 0; round < sizes.rounds; round += 1)
+        for (const [store, outcomes] of runs)
+          outcomes.push(await runMix(mix, await loaded(store, keys), sizes));
+      measured.push([mix, runs]);
+    }
+    return FIGURES.flatMap((figure) =>
+      measured
+        .filter(([mix]) => figure.isOf?.(mix) ?? true)
+        .flatMap(([mix, runs]) => rowsOf(figure, mix, runs)),
+    );
+  });
+}
+
+function chosenMixes({ mixes, processesCount }: MixesSizes): readonly Mix[] {
+  const chosen = MIXES.filter(({ name }) => mixes?.includes(name) ?? true);
+  if (processesCount === undefined) return chosen;
+  return chosen.map((mix) => ({
+    ...mix,
+    title: `${mix.name} in ${processesCount}`,
+    processesCount,
+    goal: undefined,
+    hasBlocker: mix.hasBlocker && processesCount > 1,
+  }));
+}
+
+/** The function that gives a store with all its keys, closed. */
+function loader(directory: string, sizes: MixesSizes): (store: StoreName, keys: KeySet) => Promise<Setting> {
+  const modules = new Map<StoreName, string>();
+  const folders = new Set<string>();
+  return async (store, keys) => {
+    const module = modules.get(store) ?? (await moduleOf(store, directory, sizes));
+    modules.set(store, module);
+    const setting = { store, module, keys, folder: join(directory, `${store}-${keys.shape}-${keys.count}`) };
+    if (folders.has(setting.folder)) return setting;
+    const child = await startWorker(setting, []);
+    await ask(child, { type: "load" }).finally(() => child.stop());
+    folders.add(setting.folder);
+    return setting;
+  };
+}
+
+async function moduleOf(store: StoreName, directory: string, sizes: MixesSizes): Promise<string> {
+  if (store === "better-sqlite3") return builtSqlite();
+  // A profile of the workspace's modules names their files.
+  if (store === "lmdb" || sizes.profileFolder !== undefined) return fileURLToPath(import.meta.resolve(store));
+  const command = sizes.command ?? (await installPackage(directory));
+  return join(dirname(command), "../module/index.js");
+}
+
+function runMix(mix: Mix, loaded: Setting, sizes: MixesSizes): Promise<Outcomes> {
+  return withDirectory(async (directory) => {
+    const setting = { ...loaded, folder: join(directory, "data") };
+    await copyDurably(loaded.folder, setting.folder);
+    const { profileFolder, warmUpMs, durationMs } = sizes;
+    const flags =
+      profileFolder === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${resolve(profileFolder)}`];
+    const children: Child[] = [];
+    try {
+      // One after the other: the first process is Holdfast's first server.
+      while (children.length < mix.processesCount) children.push(await startWorker(setting, flags));
+      const run = { type: "run", work: mix, countFromMs: Date.now() + warmUpMs, durationMs } as const;
+      const all = await Promise.all(
+        children.map((child, index) =>
+          ask<Outcome>(child, { ...run, writer: index + 1, isBlocker: mix.hasBlocker && index === 0 }),
+        ),
+      );
+      if (mix.write === "transaction") await checkUpdates(children, all);
+      return { all, counted: mix.hasBlocker ? all.slice(1) : all };
+    } finally {
+      await Promise.all(children.map((child) => child.stop()));
+    }
+  });
+}
+
+/** Otherwise the kernel would write the copy during the run. */
+async function copyDurably(source: string, target: string): Promise<void> {
+  await cp(source, target, { recursive: true });
+  for (const name of await readdir(target)) {
+    const file = await open(join(target, name));
+    await file.sync().finally(() => file.close());
+  }
+}
+
+async function checkUpdates(children: readonly Child[], outcomes: readonly Outcome[]): Promise<void> {
+  const [auditor] = children;
+  const made = outcomes.reduce((sum, { updatesCount }) => sum + updatesCount, 0);
+  const found = auditor && (await ask<number>(auditor, { type: "audit" }));
+  if (found !== made) throw new Error(`transactions made ${made} updates, but the items have ${found}`);
+}
+
+async function startWorker(setting: Setting, flags: readonly string[]): Promise<Child> {
+  return (await startChild("mixes/worker-process.js", [JSON.stringify(setting)], flags)).child;
+}
+
+async function ask<T>(child: Child, order: Order): Promise<T> {
+  return JSON.parse(await child.ask(JSON.stringify(order))) as T;
+}
+
+/** One row beside the peers, with the goal at the better one. Without Holdfast, each peer has a row that names it. */
+function rowsOf(figure: Figure, mix: Mix, runs: Runs): readonly Row[] {
+  const about = {
+    row: `${figure.name}: ${mix.title}`,
+    unit: figure.unit,
+    isLowerBetter: figure.isLowerBetter,
+  };
+  const { holdfast: ours, ...peers } = Object.fromEntries(
+    Array.from(runs, ([store, outcomes]) => [store, outcomes.map(figure.of)] as const),
+  );
+  if (ours === undefined)
+    return Object.entries(peers).map(([store, values]) =>
+      rowOf({ ...about, row: `${about.row} (${store})` }, values, {}),
+    );
+  const row = rowOf(about, ours, peers);
+  const better = Object.keys(row.ratios).find((store) => row.ratios[store] === row.ratio);
+  if (figure !== RATE || mix.goal === undefined || better === undefined) return [row];
+  return [{ ...row, goals: { [better]: mix.goal } }];
+}
