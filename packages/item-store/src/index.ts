@@ -31,6 +31,7 @@ export {
 } from "./journal-format.ts";
 export {
   type CachedRange,
+  leadingKeys,
   LOCK_FAMILIES_MAX,
   LOCK_PREFIX_BYTES,
   LOCK_RANGES_PER_FAMILY,
@@ -97,6 +98,7 @@ export {
   type ShipmentResult,
   STARVING_FAILURES,
 } from "./served/messages.ts";
+export { keysOfSpan, placeOfLock } from "./scans/span-names.ts";
 export { partHas, partLockName, partOfLock } from "./served/parts.ts";
 export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./served/slots.ts";
 export { CACHE_BYTES_MIN, type CacheLimits, OPEN_SEGMENTS_MAX } from "./cache-budget.ts";

@@ -277,7 +277,7 @@ export class ItemStore {
       takesLongValues: () => takesLongValues(this.#valueBytesMax),
     });
     this.logReader = ports.watch && new LogReader(ports.watch, () => this.#check());
-    this.#router = new Router(ports, this.#shipping, this.#logs);
+    this.#router = new Router(ports, this.#shipping, this.#logs, this.#ranges);
     this.#order = new WriteOrder(this.#router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX, () =>
       this.obstacle(),
     );
@@ -285,7 +285,7 @@ export class ItemStore {
     const unleased: ScanSources = {
       ...this.#sources,
       ports: { ...ports, lease: { isValid: true, valid: () => Promise.resolve() } },
-      route: async ({ wanted, signal }) => ({ held: await this.#router.insist(wanted, signal) }),
+      route: async (call) => ({ held: await this.#router.insist(call) }),
     };
     this.#executor = new Executor({
       ...this.#sources,
@@ -459,6 +459,7 @@ export class ItemStore {
   #makeSources(): TransactionSources {
     return {
       router: this.#router,
+      spans: this.#router.spans,
       ports: this.#ports,
       ranges: this.#ranges,
       reads: this.#reads,
@@ -581,6 +582,8 @@ export class ItemStore {
     if (typeof to !== "string" || !Object.hasOwn(LOCK_MODE_NUMBERS, to))
       throw wrongType("to", "a mode of locks", to);
     this.#checkFailure();
+    // W19. Nothing is written or cached under a span.
+    if (this.#router.spans.revoked(lock)) return this.#cache.refuseRunningReads();
     const range = this.#router.parts.revoked(lock);
     if (to === "null") this.gates.revoked(range.start);
     if (to === "null") this.#logs.revoked(range.start);

@@ -1,9 +1,8 @@
 /*
  * Which lock covers a key: all keys with equal first 11 bytes share one (zone, first, type and the first byte of
  * what follows; for users: one dataset and one first byte). Fine enough that members with different keys do not
- * meet, coarse enough that a scan of a dataset needs 256 locks and not one per key.
+ * meet, coarse enough that a member can cache all locks of a dataset. Scans take many at once (scans/spans.ts).
  */
-import { copyBytes } from "@holdfast/environment";
 import { LockRange } from "@holdfast/lock-protocol";
 import { KEY_BYTES, type Key, type KeyRange, compareBytes } from "@holdfast/wire-format";
 
@@ -13,21 +12,65 @@ export const LOCK_PREFIX_BYTES = 11;
 /** Lock ranges in one family: keys that share all of the lock prefix but its last byte. */
 export const LOCK_RANGES_PER_FAMILY = 256;
 
-/** Families of ranges kept ready; beyond it all are dropped and made again, which only costs time. */
+/** Families of ranges kept ready, besides those to which a cached lock or a running call refers. */
 export const LOCK_FAMILIES_MAX = 1024;
 
-const FAMILY_BYTES = LOCK_PREFIX_BYTES - 1;
+/** Bytes that the keys of one family have in common. */
+export const FAMILY_BYTES: number = LOCK_PREFIX_BYTES - 1;
 
-/** The range of the lock that covers `key`. */
-export function lockRangeOf(key: Key): LockRange {
-  const start = new Uint8Array(KEY_BYTES);
-  const end = new Uint8Array(KEY_BYTES).fill(0xff);
-  for (let index = 0; index < LOCK_PREFIX_BYTES; index += 1) {
+/** Neighbouring lock ranges of one family, by the last byte of their prefixes. It is empty if `last` is less than `first`. */
+export interface LockRun {
+  readonly first: number;
+  readonly last: number;
+}
+
+/** Names the family of a key. */
+export function familyNameOf(key: Key): string {
+  // `apply` takes any array-like of numbers, and is several times as fast as a spread.
+  return String.fromCharCode.apply(undefined, key.subarray(0, FAMILY_BYTES) as unknown as number[]);
+}
+
+/**
+ * The lock ranges that share a key with `range`; none when it ends before it starts.
+ *
+ * @throws RangeError when the range leaves one dataset: it would need more locks than anybody can hold.
+ */
+export function runOf({ start, end }: KeyRange): LockRun {
+  if (compareBytes(start, end) > 0) return { first: 0, last: -1 };
+  if (!hasPrefix(end, start)) throw new RangeError("a scan stays within one dataset");
+  return { first: start[FAMILY_BYTES] ?? 0, last: end[FAMILY_BYTES] ?? 0 };
+}
+
+/** All keys of a run in the family of `key`. */
+export function keysOfRun(key: Key, { first, last }: LockRun): KeyRange {
+  const [start, end] = [new Uint8Array(KEY_BYTES), new Uint8Array(KEY_BYTES).fill(0xff)];
+  for (let index = 0; index < FAMILY_BYTES; index += 1) {
     const value = key[index] ?? 0;
     start[index] = value;
     end[index] = value;
   }
-  return new LockRange({ start, end });
+  start[FAMILY_BYTES] = first;
+  end[FAMILY_BYTES] = last;
+  return { start, end };
+}
+
+/** The keys that a scan meets in its first `lockCount` lock ranges, at least one. @throws as {@link runOf}. */
+export function leadingKeys(
+  { range, isReverse }: { readonly range: KeyRange; readonly isReverse: boolean },
+  lockCount: number,
+): KeyRange {
+  const { first, last } = runOf(range);
+  const furtherCount = Math.max(0, lockCount - 1);
+  if (furtherCount >= last - first) return range;
+  const byte = isReverse ? last - furtherCount : first + furtherCount;
+  const { start, end } = keysOfRun(range.start, { first: byte, last: byte });
+  return isReverse ? { start, end: range.end } : { start: range.start, end };
+}
+
+/** The range of the lock that covers `key`. */
+export function lockRangeOf(key: Key): LockRange {
+  const byte = key[FAMILY_BYTES] ?? 0;
+  return new LockRange(keysOfRun(key, { first: byte, last: byte }));
 }
 
 /** One lock range and what the read cache knows of it. */
@@ -39,12 +82,24 @@ export interface CachedRange {
   completeFrom: number;
 }
 
-/** Lock ranges made once and found again, so that a warm read allocates none. */
+type Family = (CachedRange | undefined)[];
+
+/**
+ * Lock ranges made once and found again, so that a warm read allocates none.
+ *
+ * A lock range has one object for as long as anything refers to it. With two, a transaction could validate its reads by an object that the
+ * loss of the lock has not marked.
+ */
 export class LockRanges {
   readonly #nextStamp: () => number;
-  readonly #families: Map<string, (CachedRange | undefined)[]> = new Map();
+  readonly #ready: Map<string, Family> = new Map();
+  /** The families that have left {@link #ready}. */
+  readonly #retired: Map<string, WeakRef<Family>> = new Map();
+  /** Keeps a family alive through any of its ranges, such as that of a cached lock. */
+  readonly #familyOfRange: WeakMap<LockRange, Family> = new WeakMap();
+  #retiredMax = LOCK_FAMILIES_MAX;
   readonly #lastPrefix: Uint8Array = new Uint8Array(FAMILY_BYTES);
-  #last: (CachedRange | undefined)[] | undefined;
+  #last: Family | undefined;
 
   /** @param nextStamp - A stamp greater than all before: nothing cached counts for a range met for the first time. */
   constructor(nextStamp: () => number) {
@@ -53,47 +108,65 @@ export class LockRanges {
 
   /** The lock range that covers `key`. */
   of(key: Key): CachedRange {
+    return this.at(key, key[FAMILY_BYTES] ?? 0);
+  }
+
+  /** The lock range in the family of `key` whose prefix ends with `byte`. */
+  at(key: Key, byte: number): CachedRange {
     const family = this.#family(key);
-    const byte = key[FAMILY_BYTES] ?? 0;
-    const known = family[byte];
-    if (known !== undefined) return known;
-    const made = { range: lockRangeOf(key), validFrom: this.#nextStamp(), completeFrom: Infinity };
+    return family[byte] ?? this.#make(family, key, byte);
+  }
+
+  /** Every lock range that shares a key with `range`, in order. @throws as {@link runOf}. */
+  within(range: KeyRange): readonly CachedRange[] {
+    const { first, last } = runOf(range);
+    return Array.from({ length: last - first + 1 }, (_, index) => this.at(range.start, first + index));
+  }
+
+  /** Like {@link within}, but only those that were made before. */
+  knownWithin(range: KeyRange): readonly CachedRange[] {
+    const [{ first, last }, family] = [runOf(range), this.#family(range.start)];
+    const known: CachedRange[] = [];
+    for (let byte = first; byte <= last; byte += 1) {
+      const found = family[byte];
+      if (found !== undefined) known.push(found);
+    }
+    return known;
+  }
+
+  #make(family: Family, key: Key, byte: number): CachedRange {
+    const range = new LockRange(keysOfRun(key, { first: byte, last: byte }));
+    const made = { range, validFrom: this.#nextStamp(), completeFrom: Infinity };
     family[byte] = made;
+    this.#familyOfRange.set(range, family);
     return made;
   }
 
-  /**
-   * Every lock range that shares a key with `range`, in order; none when it ends before it starts.
-   *
-   * @throws RangeError when the range leaves one dataset: it would need more locks than anybody can hold.
-   */
-  within(range: KeyRange): readonly CachedRange[] {
-    if (compareBytes(range.start, range.end) > 0) return [];
-    if (!hasPrefix(range.end, range.start)) throw new RangeError("a scan stays within one dataset");
-    const ranges: CachedRange[] = [];
-    const key = copyBytes(range.start);
-    for (let byte = range.start[FAMILY_BYTES] ?? 0; byte <= (range.end[FAMILY_BYTES] ?? 0); byte += 1) {
-      key[FAMILY_BYTES] = byte;
-      ranges.push(this.of(key));
-    }
-    return ranges;
-  }
-
-  #family(key: Key): (CachedRange | undefined)[] {
+  #family(key: Key): Family {
     if (this.#last !== undefined && hasPrefix(key, this.#lastPrefix)) return this.#last;
-    const prefix = key.subarray(0, FAMILY_BYTES);
-    const name = String.fromCharCode(...prefix);
-    let family = this.#families.get(name);
+    const name = familyNameOf(key);
+    let family = this.#ready.get(name);
     if (family === undefined) {
-      if (this.#families.size >= LOCK_FAMILIES_MAX) this.#families.clear();
-      family = Array.from({ length: LOCK_RANGES_PER_FAMILY }, () => undefined);
-      this.#families.set(name, family);
+      if (this.#ready.size >= LOCK_FAMILIES_MAX) this.#retire();
+      family = this.#retired.get(name)?.deref() ?? EMPTY_FAMILY.slice();
+      this.#ready.set(name, family);
     }
     this.#last = family;
-    this.#lastPrefix.set(prefix);
+    for (let index = 0; index < FAMILY_BYTES; index += 1) this.#lastPrefix[index] = key[index] ?? 0;
     return family;
   }
+
+  #retire(): void {
+    for (const [name, family] of this.#ready)
+      if (this.#retired.get(name)?.deref() !== family) this.#retired.set(name, new WeakRef(family));
+    this.#ready.clear();
+    if (this.#retired.size <= this.#retiredMax) return;
+    for (const [name, family] of this.#retired) if (family.deref() === undefined) this.#retired.delete(name);
+    this.#retiredMax = 2 * this.#retired.size;
+  }
 }
+
+const EMPTY_FAMILY: Readonly<Family> = Array.from({ length: LOCK_RANGES_PER_FAMILY }, () => undefined);
 
 function hasPrefix(key: Key, prefix: Key): boolean {
   for (let index = FAMILY_BYTES - 1; index >= 0; index -= 1) if (key[index] !== prefix[index]) return false;

@@ -4,8 +4,10 @@
  * A transaction holds the locks of all that it reads and writes. Two without a common lock therefore commute, and may take effect in either
  * order. Under each lock the order of the queue is kept.
  */
+import type { KeyRange } from "@holdfast/wire-format";
+import { keysOfSpan } from "./scans/span-names.ts";
 import type { HeldLocks } from "./submit.ts";
-import { rangeName } from "./watches.ts";
+import { rangeName, rangeNames } from "./watches.ts";
 
 /** Transactions that one search looks at: the search is repeated for each group. */
 const SEARCHED_MAX = 1024;
@@ -19,11 +21,17 @@ export function overtakers<T extends { readonly submission: { readonly locks: re
   const passing: T[] = [];
   for (const queued of queue.slice(0, SEARCHED_MAX)) {
     const names = queued.submission.locks.flatMap((held) =>
-      Array.from(held.keys(), ({ range }) => rangeName(range)),
+      [...held.keys()].flatMap(({ range }) => namesUnder(range)),
     );
     if (queued !== queue[0] && !names.some((name) => blocked.has(name)) && accepts(queued))
       passing.push(queued);
     else for (const name of names) blocked.add(name);
   }
   return passing;
+}
+
+/** The lock ranges that a lock stands for. */
+function namesUnder(lock: KeyRange): readonly string[] {
+  const spanned = keysOfSpan(lock);
+  return spanned === undefined ? [rangeName(lock)] : rangeNames(spanned);
 }

@@ -34,6 +34,11 @@ export interface StoreLocks {
   tryAcquire(range: KeyRange, mode: LockMode): StoreLockHold | undefined;
   /** The lock, asked for if need be. Once it resolves, the manifest is at least as new as the grant. */
   acquire(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<StoreLockHold>;
+  /** Like {@link acquire}, for READ on a span; or the first bytes of the lock ranges in its way. Without it scans take single locks. */
+  acquireSpan?(
+    span: KeyRange,
+    signal?: AbortSignal,
+  ): Promise<StoreLockHold | { readonly obstacles: Uint8Array }>;
 }
 
 /** A server that executes operations on contended ranges. */

@@ -51,7 +51,8 @@ export class ReadCache {
   #generations: Generation[] = [];
   #generationCount = 0;
   #stamp = 1;
-  #flushedAt = 0;
+  /** Reads that began at a lower stamp are not kept. */
+  #keptFrom = 0;
   /** Rows with a lower stamp are ignored. Raised when a range is dropped that is not a lock range. */
   #floor = 0;
 
@@ -102,7 +103,7 @@ export class ReadCache {
 
   /** True if a read that began at `stamp` may be kept. */
   accepts(range: CachedRange, stamp: number): boolean {
-    return stamp >= range.validFrom && stamp >= this.#floor && stamp >= this.#flushedAt;
+    return stamp >= range.validFrom && stamp >= this.#floor && stamp >= this.#keptFrom;
   }
 
   /** Keeps what was read of `key`; `value` undefined: it is absent. @param stamp - Taken before the read began. */
@@ -134,9 +135,14 @@ export class ReadCache {
     range.completeFrom = from;
   }
 
+  /** Nothing is kept of the reads that have begun by now. */
+  refuseRunningReads(): void {
+    this.#keptFrom = this.nextStamp();
+  }
+
   /** Takes over what a memtable holds, whose items are in the manifest from now on. */
   adopt(table: ItemTable): void {
-    this.#flushedAt = this.nextStamp();
+    this.refuseRunningReads();
     if (table.rowCount < ADOPT_ROWS_MIN) {
       const cursor = table.wholeCursor({ start: FIRST_KEY, end: LAST_KEY });
       while (cursor.nextSync()) this.#insert(cursor.key, cursor.value);

@@ -7,7 +7,7 @@
  */
 import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format";
 import type { Operation } from "./group-commit.ts";
-import { LOCK_PREFIX_BYTES } from "./lock-ranges.ts";
+import { familyNameOf, LOCK_PREFIX_BYTES, runOf } from "./lock-ranges.ts";
 
 /** A transaction that watches keys. */
 export interface Watcher {
@@ -68,6 +68,12 @@ export function findWritten(ranges: readonly KeyRange[], writes: readonly Operat
 /** Names the lock range in which a range begins. No key has such a name. */
 export function rangeName({ start }: Pick<KeyRange, "start">): string {
   return keyName(start.subarray(0, LOCK_PREFIX_BYTES));
+}
+
+/** The {@link rangeName} of each lock range that shares a key with `range`. */
+export function rangeNames(range: KeyRange): readonly string[] {
+  const [family, { first, last }] = [familyNameOf(range.start), runOf(range)];
+  return Array.from({ length: last - first + 1 }, (_, index) => family + String.fromCharCode(first + index));
 }
 
 /** A key as text that can key a map. */

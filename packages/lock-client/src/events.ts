@@ -31,8 +31,13 @@ export type LockClientEvent =
       readonly term: bigint;
       readonly manifestVersion: bigint;
     }
-  /** The request in flight was refused. */
-  | { readonly type: "refused"; readonly range: LockRange; readonly refusal: number }
+  /** The request in flight was refused; `error` is passed on to its waiters. */
+  | {
+      readonly type: "refused";
+      readonly range: LockRange;
+      readonly refusal: number;
+      readonly error?: unknown;
+    }
   /** The owner has made use of a grant: its waiters may go. */
   | { readonly type: "settled"; readonly range: LockRange }
   /** The owner could not make use of a grant: its waiters fail and it is given back. */
@@ -88,7 +93,7 @@ export type LockClientEffect =
       readonly lock: LockState;
       readonly mode: LockMode;
     }
-  /** A waiter gets nothing; `error` is what `settle-failed` brought. */
+  /** A waiter gets nothing; `error` is what `refused` or `settle-failed` brought. */
   | {
       readonly type: "fail";
       readonly waiter: number;

@@ -215,7 +215,10 @@ export class LockClient {
     lock.requested = undefined;
     // A lock that could not be given back: the server has no such lock, or is gone.
     if (requested === "null") lock.isOwedToServer = false;
-    else this.#failWaiters(lock, requested, event.refusal, effects);
+    else if (event.error === undefined) this.#failWaiters(lock, requested, event.refusal, effects);
+    else
+      for (const { waiter } of lock.takeServed(requested))
+        effects.push({ type: "fail", waiter, cause: event.refusal, error: event.error });
     this.#advance(lock, effects);
   }
 

@@ -17,7 +17,10 @@ export const LOCK_REFUSALS = {
   staleTerm: 5,
   /** The member left or was evicted while its request waited. */
   memberGone: 6,
-  /** The server executes the operations on this range. Only a request that allows it is refused so. */
+  /**
+   * The server executes the operations on this range. Only a request that allows it is refused so. A span is also refused so if another
+   * member writes under it.
+   */
   served: 7,
   /** The range accepts no writes. */
   readOnly: 8,

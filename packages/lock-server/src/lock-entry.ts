@@ -54,6 +54,12 @@ export class LockEntry {
     return mode === "read" && this.holders.size > 1 ? [] : this.holders;
   }
 
+  /** True if a member other than `rid` holds WRITE or waits for it. */
+  hasOtherWriter(rid: bigint): boolean {
+    for (const [other, { mode }] of this.rivalsOf("read")) if (other !== rid && mode === "write") return true;
+    return this.requests.some((request) => request.rid !== rid && request.mode === "write");
+  }
+
   /** Forgets a member; returns the requests it had waiting, or "untouched" when it had no part in this lock. */
   remove(rid: bigint): readonly WaitingRequest[] | "untouched" {
     const holder = this.holders.get(rid);

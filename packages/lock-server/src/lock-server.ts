@@ -12,6 +12,8 @@
  *   4. Locks are given up by conflict, by their holder, or when the holder is removed; never for want of memory, and
  *      never because a connection is gone.
  *   5. A lock and its parts (lock-families.ts) share one order of requests, and are never held together.
+ *   6. A span (lock-spans.ts) is never held beside another member's WRITE under it. The request for WRITE revokes the span. The
+ *      request for the span waits for no other member: it is refused.
  *
  * Effects happen in the order returned, and those for one member reach it in that order: it may see a grant and right
  * behind it the invalidation of that grant. Nothing here reads a clock, a socket or a disk.
@@ -35,6 +37,7 @@ import {
 } from "@holdfast/lock-protocol";
 import { type Claim, type Holder, LockEntry } from "./lock-entry.ts";
 import { LockFamilies, type LockPart, type SplitLock } from "./lock-families.ts";
+import { type LockPlace, LockSpans } from "./lock-spans.ts";
 import { LocksByMember } from "./locks-by-member.ts";
 
 /** Settings of one term's lock service. */
@@ -45,6 +48,8 @@ export interface LockServerConfig {
   readonly locksMax: number;
   /** Recognizes the locks that stand for a part of another lock. By default there are none. */
   readonly partOf?: ((range: LockRange) => LockPart | undefined) | undefined;
+  /** Recognizes spans, and the locks that they may cover. By default there are none. */
+  readonly placeOf?: ((range: LockRange) => LockPlace | undefined) | undefined;
   /** The refusal for a request for WRITE whose turn has come; undefined if it may be granted. */
   readonly writeRefusal?: ((rid: bigint, range: LockRange) => number | undefined) | undefined;
 }
@@ -87,7 +92,14 @@ export type LockServerEffect =
       readonly mode: LockMode;
       readonly writeSeq: bigint;
     }
-  | { readonly type: "refuse"; readonly rid: bigint; readonly request: number; readonly refusal: number }
+  | {
+      readonly type: "refuse";
+      readonly rid: bigint;
+      readonly request: number;
+      readonly refusal: number;
+      /** For a span: the places that other members write. */
+      readonly obstacles?: readonly number[];
+    }
   /** Ask a member to fall to `to`; its answer comes back as `invalidated`. */
   | {
       readonly type: "invalidate";
@@ -117,6 +129,7 @@ const CONFIG: OptionChecks<LockServerConfig> = {
   term: bigintIn(0n, U64_MAX),
   locksMax: integerIn(0, Infinity),
   partOf: (name, value) => (value === undefined ? undefined : checkFunction(name, value)),
+  placeOf: (name, value) => (value === undefined ? undefined : checkFunction(name, value)),
   writeRefusal: (name, value) => (value === undefined ? undefined : checkFunction(name, value)),
 };
 
@@ -126,6 +139,7 @@ export class LockServer {
   readonly #locks: Map<string, LockEntry> = new Map();
   readonly #ranges: RangeIndex = new RangeIndex();
   readonly #families: LockFamilies = new LockFamilies(this.#locks);
+  readonly #spans: LockSpans = new LockSpans();
   readonly #byMember: LocksByMember = new LocksByMember();
   /** Members whose report is awaited. */
   readonly #awaited: Set<bigint> = new Set();
@@ -233,6 +247,12 @@ export class LockServer {
       effects.push({ type: "reject-peer", rid, reason: "two requests for one lock at a time" });
       return;
     }
+    if (mode === "write" && this.#spans.isSpan(lock)) {
+      effects.push({ type: "refuse", rid, request, refusal: LOCK_REFUSALS.malformed });
+      effects.push({ type: "reject-peer", rid, reason: "a request to write under a span" });
+      this.#dropIfEmpty(lock);
+      return;
+    }
     this.#requestsTotal += 1;
     lock.requests.push({ rid, request, order: this.#requestsTotal, mode });
     this.#byMember.add(rid, lock);
@@ -272,12 +292,42 @@ export class LockServer {
 
   /** Advances a lock that has changed, and the locks of its family that may have waited for it. */
   #advance(lock: LockEntry, effects: LockServerEffect[]): void {
+    if (this.#spans.isSpan(lock)) return this.#advanceSpan(lock, effects);
     const family = this.#families.familyOf(lock);
     this.#advanceOne(lock, effects);
     for (let seen = -1; seen !== effects.length;) {
       seen = effects.length;
       for (const other of family) if (other.requests.length > 0) this.#advanceOne(other, effects);
     }
+  }
+
+  /** Rule 6: answers the requests for a span, and advances the locks under it. */
+  #advanceSpan(span: LockEntry, effects: LockServerEffect[]): void {
+    for (const waiting of this.#phase === "open" ? span.requests : []) {
+      const { rid, request, mode } = waiting;
+      // Its answer to the revocation comes first.
+      if (span.holders.get(rid)?.target !== undefined) continue;
+      span.requests = span.requests.filter((other) => other !== waiting);
+      const obstacles = mode === "null" ? [] : this.#spans.obstaclesOf(span, rid);
+      if (obstacles.length === 0) this.#grant(span, waiting, effects);
+      else effects.push({ type: "refuse", rid, request, refusal: LOCK_REFUSALS.served, obstacles });
+      this.#byMember.prune(rid, span);
+    }
+    const under = this.#spans.across(span);
+    this.#dropIfEmpty(span);
+    for (const lock of under) if (lock.requests.length > 0) this.#advance(lock, effects);
+  }
+
+  /** Rule 6: true if no other member holds a span over a lock. Revokes those that are held. */
+  #clearSpans(lock: LockEntry, rid: bigint, effects: LockServerEffect[]): boolean {
+    let isClear = true;
+    for (const span of this.#spans.across(lock)) {
+      if (span.holders.size === Number(span.holders.has(rid))) continue;
+      isClear = false;
+      // With many readers, each answer comes by here.
+      if (span.invalidationCount < span.holders.size) this.#invalidateFor(span, rid, "write", effects);
+    }
+    return isClear;
   }
 
   /** Rule 5: true if the family lets a request be granted. Revokes the grants in its way once it is the oldest. */
@@ -302,17 +352,22 @@ export class LockServer {
         effects.push({ type: "refuse", rid: first.rid, request: first.request, refusal });
         continue;
       }
+      const isSpanned = first.mode === "write" && !this.#clearSpans(lock, first.rid, effects);
       if (first.mode !== "null" && !this.#clearFamily(lock, first.order, effects)) break;
       this.#invalidateFor(lock, first.rid, first.mode, effects);
-      if (lock.invalidationCount > 0) break;
+      if (lock.invalidationCount > 0 || isSpanned) break;
       lock.requests.shift();
       this.#grant(lock, first, effects);
     }
-    if (lock.isEmpty && this.#locks.get(lock.range.id) === lock) {
-      this.#families.delete(lock);
-      this.#locks.delete(lock.range.id);
-      this.#ranges.delete(lock.range);
-    }
+    this.#dropIfEmpty(lock);
+  }
+
+  #dropIfEmpty(lock: LockEntry): void {
+    if (!lock.isEmpty || this.#locks.get(lock.range.id) !== lock) return;
+    this.#families.delete(lock);
+    this.#spans.delete(lock);
+    this.#locks.delete(lock.range.id);
+    this.#ranges.delete(lock.range);
   }
 
   #invalidateFor(
@@ -324,7 +379,7 @@ export class LockServer {
     if (mode === "null") return;
     for (const [other, holder] of lock.rivalsOf(mode)) {
       const target = other === rid ? undefined : conflictTarget(holder.mode, mode);
-      if (target === undefined) continue;
+      if (target === undefined || holder.target !== undefined) continue;
       holder.target = target;
       lock.invalidationCount += 1;
       this.#invalidationsTotal += 1;
@@ -383,6 +438,8 @@ export class LockServer {
       // What is held was granted once: the limit is for new locks.
       const lock = this.#lockFor(claim.range, Number.POSITIVE_INFINITY);
       if (typeof lock === "number") this.#condemn(rid, "a reported range that is refused", effects);
+      else if (claim.mode === "write" && this.#spans.isSpan(lock))
+        this.#condemn(rid, "a reported span for writing", effects);
       else this.#claim(lock, rid, claim, effects);
     }
   }
@@ -438,6 +495,8 @@ export class LockServer {
     this.#ranges.add(range);
     const part = this.#config.partOf?.(range);
     if (part !== undefined) this.#families.add(lock, part);
+    const place = this.#config.placeOf?.(range);
+    if (place !== undefined) this.#spans.add(lock, place);
     return lock;
   }
 }

@@ -133,8 +133,8 @@ import { knockAt, probeAnswerOf, probeVoter } from "./voter-probe.ts";
 /** So many of the longest values may wait for the journal. The usual queue would refuse the fifth. */
 const LONG_VALUES_QUEUED_MAX = 64;
 
-/** Idle locks kept before the oldest is given back, one per acquire. */
-const IDLE_LOCKS_MAX = 4096;
+/** Idle locks kept before the oldest is given back, one per acquire. A thousand datasets with hexadecimal keys need 18,000. */
+const IDLE_LOCKS_MAX = 32_768;
 
 /** The device is watched for the time in which a live server writes this many hints. */
 const HINTS_WATCHED = 3;

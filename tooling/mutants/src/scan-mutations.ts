@@ -1,6 +1,7 @@
 import type { Edit, Mutation } from "./mutation.ts";
 
 const SCANS = "packages/item-store/src/scans";
+const LOCK_SERVER = "packages/lock-server/src/lock-server.ts";
 
 const UNSPARED: Edit = {
   file: "packages/server/src/space/sparing-service.ts",
@@ -17,13 +18,40 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
       {
         file: `${SCANS}/scan.ts`,
         text: "const { items, walk, release } = await (scan.moment === undefined",
-        replacement: `const locks = sources.ranges.within(scan.range);
-          if (locks.length > 1 && limit === Infinity) {
-            for (const lock of scan.isReverse ? locks.toReversed() : locks)
-              yield* scanPages(sources, { ...scan, range: overlapOf(scan.range, lock.range) });
+        replacement: `const { first, last } = runOf(scan.range);
+          if (last > first && limit === Infinity) {
+            const reach = leadingKeys(scan, 1);
+            yield* scanPages(sources, { ...scan, range: reach });
+            yield* scanPages(sources, { ...scan, range: rest(scan.range, scan.isReverse ? reach.start : reach.end, scan.isReverse) });
             return;
           }
           const { items, walk, release } = await (scan.moment === undefined`,
+      },
+    ],
+  },
+  {
+    rule: "writer-revokes-spans",
+    omission: "WRITE is granted while another member holds a span over the range",
+    edits: [{ file: LOCK_SERVER, text: "!this.#clearSpans(lock, first.rid, effects)", replacement: "false" }],
+  },
+  {
+    rule: "span-avoids-writers",
+    omission: "a span is granted while another member holds WRITE under it",
+    edits: [{ file: LOCK_SERVER, text: "obstacles.length === 0", replacement: "true" }],
+  },
+  {
+    rule: "span-caches-nothing",
+    omission: "a scan caches a range that it has read under a span",
+    edits: [{ file: `${SCANS}/walk.ts`, text: "!this.#hasOwnLock(part)", replacement: "false" }],
+  },
+  {
+    rule: "lost-span-ends-caching",
+    omission: "a scan caches what it has captured under a span that is lost since",
+    edits: [
+      {
+        file: "packages/item-store/src/item-store.ts",
+        text: "return this.#cache.refuseRunningReads();",
+        replacement: "return;",
       },
     ],
   },

@@ -36,7 +36,11 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
         text: " && !signal.aborted && this.#sources.ports.term() === term",
         replacement: "",
       },
-      { file: `${SERVED}/executor.ts`, text: "wanted, caller.signal)", replacement: "wanted, undefined)" },
+      {
+        file: `${SERVED}/executor.ts`,
+        text: "return acquireAll(ports.locks, wanted, signal)",
+        replacement: "return acquireAll(ports.locks, wanted, undefined)",
+      },
     ],
   },
   {

@@ -423,6 +423,7 @@ describe("item-store", async () => {
     PagedWatcher logKey parsePosition CallMeter addTallies byCallKind callsIn tallyBetween
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey spareMoment itemSizeBytes lockRangeOf partHas partLockName partOfLock
+    keysOfSpan leadingKeys placeOfLock
     createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf ResumableScan checkStoredLength
     changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView spareMoment
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf

@@ -8,19 +8,21 @@
  * first page needs nothing else; a longer one has its segments spared (W8), and never changes its moment (W7).
  */
 import type { Cancel } from "@holdfast/environment";
-import type { LockMode } from "@holdfast/lock-protocol";
 import type { KeyRange } from "@holdfast/wire-format";
-import type { CachedRange } from "../lock-ranges.ts";
+import { leadingKeys, runOf } from "../lock-ranges.ts";
 import { SCAN_PAGE_ITEMS_MAX, type ScanItem } from "../page.ts";
 import type { Call, Route } from "../served/router.ts";
 import { releaseAll } from "../submit.ts";
-import { hullOf, overlapOf, rest } from "./key-ranges.ts";
+import { rest } from "./key-ranges.ts";
 import { Moment, type MomentSources } from "./moment.ts";
 import { MomentTaker } from "./moment-taker.ts";
+import type { Spans } from "./spans.ts";
 import { Walk, type WalkOptions } from "./walk.ts";
 
 /** @deprecated A scan asks for all the locks that it lacks at once. */
 export const SCAN_PREFETCH_MAX = 8;
+
+const NO_LOCKS: Call["wanted"] = new Map();
 
 /** How a scan goes. */
 export interface ScanOptions {
@@ -47,6 +49,7 @@ export interface Scan extends ScanOptions, WalkOptions {
 
 /** What a scan works with. */
 export interface ScanSources extends MomentSources {
+  readonly spans: Spans;
   /** Takes the locks of a call, or has the server execute it. */
   route(call: Call): Route | Promise<Route>;
 }
@@ -102,19 +105,19 @@ export async function firstPage(
   scan: Scan,
   use: "lasting" | "single",
 ): Promise<FirstPage> {
-  const { range, isReverse, signal, limit = Infinity, pageItemsMax = Infinity } = scan;
-  const inKeyOrder = sources.ranges.within(range);
-  if (inKeyOrder.length === 0 || limit === 0) return { items: [] };
-  const locks = isReverse ? inKeyOrder.toReversed() : inKeyOrder;
+  const { range, signal, limit = Infinity, pageItemsMax = Infinity } = scan;
+  const { first, last } = runOf(range);
+  const allCount = last - first + 1;
+  if (allCount === 0 || limit === 0) return { items: [] };
   const itemsMax = Math.min(limit, pageItemsMax, scan.expectedItems ?? Infinity, SCAN_PAGE_ITEMS_MAX);
   const taker = new MomentTaker(sources, signal);
-  let lockCount = limit <= itemsMax ? 1 : locks.length;
+  let lockCount = limit <= itemsMax && allCount > 1 ? sources.spans.widened(scan, 0, 1) : allCount;
+  let singleCount = 1;
   for (;;) {
     sources.check();
-    const locked = locks.slice(0, lockCount);
-    const { held, result } = await sources.route(callOf(scan, locked));
+    const reach = leadingKeys(scan, lockCount);
+    const { held, result } = await sources.route(callOf(scan, reach, lockCount));
     if (held === undefined) return { items: result.items.filter(isItem) };
-    const reach = overlapOf(range, hullOf(locked[0]?.range ?? range, locked.at(-1)?.range ?? range));
     let moment: Moment;
     try {
       moment = await taker.take([reach]);
@@ -129,11 +132,16 @@ export async function firstPage(
     try {
       const walk = new Walk(moment, reach, scan);
       const items = await walk.next(itemsMax);
-      const hasAllLocks = lockCount >= locks.length;
+      const hasAllLocks = lockCount >= allCount;
       if (items.length >= limit || (hasAllLocks && walk.isOver)) {
         if (await taker.isExact(moment)) return { items };
-      } else if (!hasAllLocks) lockCount = walk.isOver ? widened(sources, locks, lockCount) : locks.length;
-      else if (use === "single") return { items, walk };
+      } else if (!walk.isOver && !hasAllLocks) lockCount = allCount;
+      else if (!hasAllLocks) {
+        // Among dense keys the next lock range has the rest.
+        if (items.length === 0 || singleCount > 1) await sources.spans.prefetch(range, signal);
+        lockCount = sources.spans.widened(scan, lockCount, singleCount);
+        singleCount *= 2;
+      } else if (use === "single") return { items, walk };
       else if (!scan.isLiving || taker.knowsOwners(moment, range)) {
         const release = await taker.spare(moment, range);
         if (release !== undefined) return { items, walk, release };
@@ -153,10 +161,9 @@ async function adopted(sources: ScanSources, scan: Scan, former: Moment): Promis
 
 function callOf(
   { range, limit = Infinity, isReverse, isLiving, signal }: Scan,
-  locked: readonly CachedRange[],
+  reach: KeyRange,
+  lockCount: number,
 ): Call {
-  const wanted = new Map<CachedRange, LockMode>();
-  for (const lock of locked) wanted.set(lock, "read");
   const scan = {
     start: range.start,
     end: range.end,
@@ -164,21 +171,9 @@ function callOf(
     limit: Math.min(limit, SCAN_PAGE_ITEMS_MAX + 1),
     isReverse,
     isLiving,
-    lockCount: locked.length,
+    lockCount,
   };
-  return { wanted, shipment: { reads: [], writes: [], scan }, signal };
-}
-
-/** Twice the locks, since each may be taken from a writer. A scan that has already left two behind also takes the cached ones that follow. */
-function widened({ ports }: ScanSources, locks: readonly CachedRange[], lockCount: number): number {
-  let count = 2 * lockCount;
-  for (const { range } of lockCount === 1 ? [] : locks.slice(count)) {
-    const hold = ports.locks.tryAcquire(range, "read");
-    if (hold === undefined) break;
-    hold.release();
-    count += 1;
-  }
-  return count;
+  return { wanted: NO_LOCKS, scanned: [reach], shipment: { reads: [], writes: [], scan }, signal };
 }
 
 function isItem(item: { readonly value?: Uint8Array | undefined }): item is ScanItem {

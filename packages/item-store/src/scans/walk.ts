@@ -5,7 +5,7 @@ import { lifetimeAt, type ItemPosition, type PositionedCursor, StaleSegmentError
 import { compareBytes, type KeyRange } from "@holdfast/wire-format";
 import { ManifestDamagedError, ScanExpiredError } from "../errors.ts";
 import { ROW_BYTES } from "../item-table.ts";
-import { LOCK_PREFIX_BYTES } from "../lock-ranges.ts";
+import { type CachedRange, LOCK_PREFIX_BYTES } from "../lock-ranges.ts";
 import { type Page, readPage, type ScanItem } from "../page.ts";
 import { hasUserKeyAt } from "../user-key.ts";
 import { ALL_KEYS, passed, rest } from "./key-ranges.ts";
@@ -94,8 +94,9 @@ export class Walk {
     if (this.#hasOmitted || this.#keptBytesLeft <= 0 || stamp === undefined) return;
     const ordered = this.#options.isReverse ? items.toReversed() : items;
     let to = 0;
-    for (const part of sources.ranges.within(covered)) {
+    for (const part of sources.ranges.knownWithin(covered)) {
       const { start, end } = part.range;
+      while (isBeforeLock(ordered[to], start)) to += 1;
       const from = to;
       let sizeBytes = 0;
       for (let item = ordered[to]; item !== undefined && isInLock(item, start); item = ordered[to]) {
@@ -103,10 +104,17 @@ export class Walk {
         to += 1;
       }
       const isWhole = compareBytes(covered.start, start) <= 0 && compareBytes(end, covered.end) <= 0;
-      if (!isWhole || sizeBytes > this.#keptBytesLeft) continue;
+      if (!isWhole || sizeBytes > this.#keptBytesLeft || !this.#hasOwnLock(part)) continue;
       this.#keptBytesLeft -= sizeBytes;
       sources.cache.addRange(ordered.slice(from, to), part, stamp);
     }
+  }
+
+  /** W19: only the loss of a range's own lock drops it from the cache. */
+  #hasOwnLock({ range }: CachedRange): boolean {
+    const hold = this.moment.sources.ports.locks.tryAcquire(range, "read");
+    hold?.release();
+    return hold !== undefined;
   }
 }
 
@@ -138,6 +146,10 @@ async function lossOf({ ports }: Moment["sources"], cause: StaleSegmentError): P
   const { version, view } = ports.manifest();
   const isListed = view.sourcesIn(ALL_KEYS).some(({ id }) => id === cause.facts.segment);
   return isListed ? new ManifestDamagedError(version, { cause }) : new ScanExpiredError({ cause });
+}
+
+function isBeforeLock(item: ScanItem | undefined, lockStart: Uint8Array): boolean {
+  return item !== undefined && !isInLock(item, lockStart) && compareBytes(item.key, lockStart) < 0;
 }
 
 function isInLock({ key }: ScanItem, lockStart: Uint8Array): boolean {

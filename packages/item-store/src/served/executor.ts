@@ -17,8 +17,8 @@ import { type Lookup, UNKNOWN } from "../read-cache.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
 import { firstPage, type ScanSources } from "../scans/scan.ts";
 import { holdAt, type RangeRead, spansOf } from "../transactions/range-reads.ts";
-import { acquireAll, checkedSizeBytes, releaseAll, want } from "../submit.ts";
-import { keyName, rangeName } from "../watches.ts";
+import { acquireAll, checkedSizeBytes, type HeldLocks, releaseAll, want } from "../submit.ts";
+import { keyName, rangeNames } from "../watches.ts";
 import { KeptKeys } from "./kept-keys.ts";
 import {
   DECLINED,
@@ -183,9 +183,9 @@ export class Executor implements OperationExecutor {
   #namesOf({ reads, ranges, failureCount = 0 }: Work, writes: readonly NamedItem[]): readonly string[] {
     const names = new Set([...reads, ...writes].map(({ name }) => name));
     for (const read of ranges)
-      for (const { range } of this.#sources.ranges.within(read)) {
-        names.add(rangeName(range));
-        if (failureCount >= EXACT_FROM_FAILURES) names.add(writersOf(rangeName(range)));
+      for (const name of rangeNames(read)) {
+        names.add(name);
+        if (failureCount >= EXACT_FROM_FAILURES) names.add(writersOf(name));
       }
     for (const { name } of writes) {
       const writers = writersOf(name.slice(0, LOCK_PREFIX_BYTES));
@@ -245,12 +245,12 @@ export class Executor implements OperationExecutor {
 
   async #lock(work: Work): Promise<LockedWrite> {
     const { caller, reads, writes } = work;
-    const { ports, ranges, logs, itemsBytesMax } = this.#sources;
+    const { ranges, logs, itemsBytesMax } = this.#sources;
     const itemsBytes = checkedSizeBytes(writes, itemsBytesMax());
     const wanted = this.#readLocksOf(work);
     const written = writes.map(({ key }) => ranges.of(key));
     for (const range of written) want(wanted, range, "write");
-    const items = await acquireAll(ports.locks, wanted, caller.signal);
+    const items = await this.#acquire(work, wanted);
     const isLogged = logs.isLogged(wanted);
     const held = isLogged ? await logs.lock(wanted, items, caller.signal) : items;
     const seqs = written.map((range) => held.get(range)?.writeSeq ?? 0n);
@@ -270,19 +270,25 @@ export class Executor implements OperationExecutor {
     };
   }
 
-  #readLocksOf({ reads, ranges: spans }: Work): Map<CachedRange, LockMode> {
+  #readLocksOf({ reads }: Work): Map<CachedRange, LockMode> {
     const { ranges } = this.#sources;
     const wanted = new Map<CachedRange, LockMode>();
     for (const { key } of reads) want(wanted, ranges.of(key), "read");
-    for (const span of spans) for (const range of ranges.within(span)) want(wanted, range, "read");
     return wanted;
+  }
+
+  /** Takes the locks of an operation's keys, and those of its ranges. */
+  #acquire({ ranges, caller: { signal } }: Work, wanted: Map<CachedRange, LockMode>): Promise<HeldLocks> {
+    const { ports, spans } = this.#sources;
+    if (ranges.length === 0) return acquireAll(ports.locks, wanted, signal);
+    return spans.acquire({ wanted, scanned: ranges, signal });
   }
 
   /** Tells a transaction that has only read whether its keys and ranges hold at one moment. It gets no turn. */
   async #confirmRanges(work: Work, turn: Place<bigint> | undefined): Promise<ShipmentResult> {
     const { caller } = work;
     const holdTogether = async (): Promise<boolean> => {
-      const held = await acquireAll(this.#sources.ports.locks, this.#readLocksOf(work), caller.signal);
+      const held = await this.#acquire(work, this.#readLocksOf(work));
       try {
         const taker = new MomentTaker(this.#sources, caller.signal);
         return await taker.read(spansOf(work), (moment) => holdAt(moment, work));

@@ -8,9 +8,10 @@
 import { CancelledError, unlessAborted } from "@holdfast/environment";
 import { type LockMode, type LockRange, lockIdOf } from "@holdfast/lock-protocol";
 import { type Key, rangesOverlap } from "@holdfast/wire-format";
-import type { CachedRange } from "../lock-ranges.ts";
+import type { CachedRange, LockRanges } from "../lock-ranges.ts";
 import type { StoreLockHold, StorePorts, StoreServer } from "../ports.ts";
 import { overlapOf } from "../scans/key-ranges.ts";
+import { type Locking, Spans } from "../scans/spans.ts";
 import { acquireAll, type HeldLocks, inKeyOrder, releaseAll } from "../submit.ts";
 import {
   isShippable,
@@ -39,9 +40,7 @@ const ROUNDS_MAX = 4;
 const ASK_AHEAD_MIN = 16;
 
 /** A call that needs locks. */
-export interface Call extends Departure {
-  readonly wanted: ReadonlyMap<CachedRange, LockMode>;
-}
+export interface Call extends Departure, Omit<Locking, "signal"> {}
 
 /** The locks for a call, or its result from the server: `done` or `conflict`. */
 export type Route =
@@ -51,6 +50,7 @@ export type Route =
 /** Routes the calls of one store. */
 export class Router {
   readonly parts: OwnParts;
+  readonly spans: Spans;
   readonly lastWrites: LastWrites;
   readonly #ports: StorePorts;
   readonly #shipping: Shipping;
@@ -60,9 +60,10 @@ export class Router {
   readonly #askedAhead: WeakSet<CachedRange> = new WeakSet();
   readonly #budget: RequestBudget = new RequestBudget();
 
-  constructor(ports: StorePorts, shipping: Shipping, logs: LogWriter) {
+  constructor(ports: StorePorts, shipping: Shipping, logs: LogWriter, ranges: LockRanges) {
     this.#logs = logs;
     this.parts = new OwnParts(ports.locks);
+    this.spans = new Spans(ports.locks, ranges, this.#budget);
     this.lastWrites = new LastWrites(ports.clock);
     this.#ports = ports;
     this.#shipping = shipping;
@@ -91,6 +92,7 @@ export class Router {
 
   /** The locks of a call, if all are cached and the call may run here. */
   tryAcquire(call: Call): HeldLocks | undefined {
+    if (call.scanned !== undefined) return this.spans.tryHold(call, (singles) => this.tryAcquire(singles));
     if (this.needsServer(call)) return undefined;
     const held = new Map<CachedRange, StoreLockHold>();
     for (const [range, mode] of call.wanted) {
@@ -118,6 +120,7 @@ export class Router {
   async route(call: Call): Promise<Route> {
     const cached = this.tryAcquire(call);
     if (cached !== undefined) return { held: cached };
+    if (call.scanned !== undefined) return await this.spans.hold(call, (singles) => this.route(singles));
     const { server, locks } = this.#ports;
     const { wanted, shipment, signal } = call;
     const readsRanges = (shipment.scan ?? shipment.ranges) !== undefined;
@@ -128,13 +131,15 @@ export class Router {
     const mayShip = server !== undefined && isShippable(shipment);
     const route = mayShip ? await this.#followAdvice(server, call) : undefined;
     if (route?.result !== undefined) return route;
-    const held =
-      route?.held ?? (await (readsRanges ? this.insist(wanted, signal) : acquireAll(locks, wanted, signal)));
+    const held = route?.held ?? (await (readsRanges ? this.insist(call) : acquireAll(locks, wanted, signal)));
     return { held: this.#logs.isLogged(wanted) ? await this.#logs.lock(wanted, held, signal) : held };
   }
 
   /** Takes the locks of ranges that are read, also where they are served. */
-  async insist(wanted: Call["wanted"], signal: AbortSignal | undefined): Promise<HeldLocks> {
+  async insist(call: Locking): Promise<HeldLocks> {
+    if (call.scanned !== undefined)
+      return (await this.spans.hold(call, async (singles) => ({ held: await this.insist(singles) }))).held;
+    const { wanted, signal } = call;
     if (wanted.size > 1) await this.#gatherLocks({ wanted, shipment: undefined, signal });
     return await acquireAll(this.#ports.locks, wanted, signal);
   }

@@ -3,7 +3,7 @@
  */
 import { copyBytes } from "@holdfast/environment";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment";
-import type { Key } from "@holdfast/wire-format";
+import type { Key, KeyRange } from "@holdfast/wire-format";
 import { ScanExpiredError } from "../errors.ts";
 import type { Operation } from "../group-commit.ts";
 import { hasEnded } from "../lifetimes/lifetimes.ts";
@@ -39,8 +39,8 @@ export class Body implements LivingTransaction, Watcher {
   readonly reads: Map<string, PastRead> = new Map();
   readonly writes: WriteSet = new WriteSet();
   readonly alive: AliveTally = new AliveTally();
-  /** The lock ranges that its scans could have reached. */
-  readonly scanned: Set<CachedRange> = new Set();
+  /** The keys that its scans could have reached. */
+  readonly scanned: KeyRange[] = [];
   /** The writes up to this position of the commit were submitted before the last read of a key began. */
   readPosition = 0;
   /** True while all reads were served from what was given. */
@@ -154,7 +154,7 @@ export class Body implements LivingTransaction, Watcher {
 
   async #load(key: Key, range: CachedRange): Promise<Uint8Array | undefined> {
     const { router, reads } = this.#sources;
-    const moment = this.#given.lasting?.covering([range]);
+    const moment = this.#given.lasting?.covering(range.range);
     if (moment !== undefined)
       return await inSameMoment(moment, () => moment.get(key)).catch((error: unknown) => this.#fail(error));
     this.isOfOneMoment = false;
@@ -169,9 +169,8 @@ export class Body implements LivingTransaction, Watcher {
 
   #committedPages(scan: TransactionScan): AsyncGenerator<readonly ScanItem[]> {
     const { range, isReverse, limit, signal = this.#signal } = scan;
-    const locks = this.#sources.ranges.within(range);
-    for (const lock of locks) this.scanned.add(lock);
-    const moment = this.#given.lasting?.covering(locks);
+    this.scanned.push(range);
+    const moment = this.#given.lasting?.covering(range);
     if (moment !== undefined)
       return new Walk(moment, range, { isReverse, isLiving: true }).pages(limit, Infinity);
     this.isOfOneMoment = false;

@@ -16,6 +16,7 @@
  * moment under the locks, regardless of changes in between. If they differ, the next run is given one moment to read from.
  */
 import type { LockMode } from "@holdfast/lock-protocol";
+import type { KeyRange } from "@holdfast/wire-format";
 import type { Operation } from "../group-commit.ts";
 import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
 import type { SeenAlive } from "../lifetimes/seen-alive.ts";
@@ -34,8 +35,8 @@ import type { TransactionSources } from "./transaction.ts";
 export interface Found extends Given {
   /** The turn that the server keeps. */
   readonly turn?: bigint | undefined;
-  /** The next run should read these lock ranges from one moment. */
-  readonly locks?: readonly CachedRange[] | undefined;
+  /** The next run should read the lock ranges of these keys from one moment. */
+  readonly locks?: readonly KeyRange[] | undefined;
 }
 
 /** A run leaves nothing. */
@@ -113,7 +114,9 @@ export class Commit {
     // A single key has the moment of its read, at which it was alive.
     const isSingle = reads.size === 1 && this.#ranges.length === 0;
     if ((await this.#holdTogether(call)) && (isSingle || (await this.#stillLive()))) return true;
-    if (needsMoment) this.found = { ...NOTHING_FOUND, locks: [...call.wanted.keys(), ...this.#body.scanned] };
+    if (!needsMoment) return false;
+    const ofKeys = Array.from(call.wanted.keys(), ({ range }) => range);
+    this.found = { ...NOTHING_FOUND, locks: [...ofKeys, ...this.#body.scanned] };
     return false;
   }
 
@@ -127,11 +130,11 @@ export class Commit {
     const reads = [...this.#body.reads.values()];
     const wanted = new Map<CachedRange, LockMode>();
     for (const { range } of reads) want(wanted, range, "read");
-    for (const read of this.#ranges) for (const range of ranges.within(read)) want(wanted, range, "read");
     for (const { key } of writes) want(wanted, ranges.of(key), "write");
     const alive = writes.length === 0 ? undefined : this.#alive;
     const rangeReads = this.#ranges.length === 0 ? undefined : this.#ranges;
-    return { wanted, shipment: { reads, ranges: rangeReads, alive, writes, failureCount, turn }, signal };
+    const shipment = { reads, ranges: rangeReads, alive, writes, failureCount, turn };
+    return { wanted, scanned: rangeReads, shipment, signal };
   }
 
   /** False after a conflict at the server, whose values and turn go to the next run. */

@@ -3,37 +3,35 @@
  * there, it needs no validation, and no writer can make it fail.
  */
 import type { Cancel } from "@holdfast/environment";
-import type { LockMode } from "@holdfast/lock-protocol";
 import type { KeyRange } from "@holdfast/wire-format";
-import type { CachedRange } from "../lock-ranges.ts";
 import { hullOf } from "../scans/key-ranges.ts";
 import type { Moment } from "../scans/moment.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
 import { releaseAll } from "../submit.ts";
+import type { LockRangeSet } from "./lock-range-set.ts";
 import type { TransactionSources } from "./transaction.ts";
 
 /** A moment whose segments are spared until `release` is called. */
 export interface LastingMoment {
   readonly moment: Moment;
-  /** The moment, if it has all these lock ranges. */
-  covering(ranges: readonly CachedRange[]): Moment | undefined;
+  /** The moment, if it has all these keys. */
+  covering(range: KeyRange): Moment | undefined;
   readonly release: Cancel;
 }
 
 /** Takes the locks even of served ranges, for as long as the capture takes. `locks` has at least one. */
 export async function takeLastingMoment(
   sources: TransactionSources,
-  locks: readonly CachedRange[],
+  locks: LockRangeSet,
   signal: AbortSignal | undefined,
 ): Promise<LastingMoment> {
   const { router, ports } = sources;
-  const ranges = locks.map(({ range }): KeyRange => range);
-  const [ids, hull] = [new Set(locks.map(({ range }) => range.id)), ranges.reduce(hullOf)];
-  const wanted = new Map(locks.map((lock): [CachedRange, LockMode] => [lock, "read"]));
+  const ranges = locks.keys();
+  const hull = ranges.reduce(hullOf);
   const taker = new MomentTaker(sources, signal);
   for (;;) {
     await ports.lease.valid(signal);
-    const held = await router.insist(wanted, signal);
+    const held = await router.insist({ wanted: new Map(), scanned: ranges, signal });
     let moment: Moment;
     try {
       moment = await taker.take(ranges);
@@ -44,8 +42,7 @@ export async function takeLastingMoment(
     if (!ports.lease.isValid || !taker.knowsOwners(moment, hull)) continue;
     const release = await taker.spare(moment, hull);
     if (release === undefined) continue;
-    const covering = (asked: readonly CachedRange[]): Moment | undefined =>
-      asked.every(({ range }) => ids.has(range.id)) ? moment : undefined;
+    const covering = (range: KeyRange): Moment | undefined => (locks.has(range) ? moment : undefined);
     return { moment, covering, release };
   }
 }

@@ -10,11 +10,11 @@
  */
 import { CancelledError, doublingPause, sleep, unlessAborted } from "@holdfast/environment";
 import { ConflictError } from "../errors.ts";
-import type { CachedRange } from "../lock-ranges.ts";
 import { KEPT_MS_MAX } from "../served/kept-keys.ts";
 import { Body } from "./body.ts";
 import { Commit, type Found, NOTHING_FOUND } from "./commit.ts";
 import { takeLastingMoment } from "./lasting-moment.ts";
+import { LockRangeSet } from "./lock-range-set.ts";
 import type { LivingTransaction, TransactionSources } from "./transaction.ts";
 
 /** Attempts before a transaction gives up. */
@@ -47,7 +47,7 @@ export async function runTransaction<T>(
   const guess = sources.router.lastWrites.take();
   let found: Found = guess === undefined ? NOTHING_FOUND : { values: guess, isOfOneMoment: false };
   // They add up, so that a body whose keys depend on what it reads finds them all in the end.
-  let momentLocks: readonly CachedRange[] = [];
+  const momentLocks = new LockRangeSet();
   let isSlow = false;
   let expiredCount = 0;
   const cancelled = (): Error =>
@@ -55,7 +55,7 @@ export async function runTransaction<T>(
   let endTurn: (() => void) | undefined;
   try {
     for (let attemptCount = 1; attemptCount <= TRANSACTION_ATTEMPTS_MAX; attemptCount += 1) {
-      if (found.locks !== undefined) momentLocks = [...new Set([...momentLocks, ...found.locks])];
+      for (const range of found.locks ?? []) momentLocks.add(range);
       const lasting = found.locks && (await takeLastingMoment(sources, momentLocks, signal));
       const body = new Body(sources, lasting === undefined ? found : { ...found, lasting }, signal);
       try {

@@ -4,7 +4,14 @@
  * Effects are performed strictly in order. An effect may cause an event synchronously, for example when a call is refused or a grant
  * is settled at once. The effects of that event go to the end of the queue.
  */
-import { CancelledError, type Deferred, deferred, invariant, onAbort } from "@holdfast/environment";
+import {
+  CancelledError,
+  copyBytes,
+  type Deferred,
+  deferred,
+  invariant,
+  onAbort,
+} from "@holdfast/environment";
 import { LockClient, type LockClientEffect, type LockState } from "@holdfast/lock-client";
 import {
   Invalidate,
@@ -42,6 +49,16 @@ interface Wait {
   readonly manner: Manner;
   readonly done: Deferred<LockHold>;
   stopListening(): void;
+}
+
+/** The refusal of a span. */
+class ObstructedError extends LockError {
+  readonly obstacles: Uint8Array;
+
+  constructor(obstacles: Uint8Array) {
+    super("ERR_HOLDFAST_LOCK_REFUSED", "retry", "other members write under the span", LOCK_REFUSALS.served);
+    this.obstacles = obstacles;
+  }
 }
 
 const NOTHING = new Uint8Array(0);
@@ -95,6 +112,18 @@ class Driver implements LockClientDriver {
       return await this.#acquire({ range, mode, manner: "yielding" }, signal);
     } catch (error) {
       if (error instanceof LockError && error.facts.refusal === LOCK_REFUSALS.served) return undefined;
+      throw error;
+    }
+  }
+
+  async acquireSpan(
+    span: KeyRange,
+    signal?: AbortSignal,
+  ): Promise<LockHold | { readonly obstacles: Uint8Array }> {
+    try {
+      return await this.#acquire({ range: span, mode: "read", manner: "yielding" }, signal);
+    } catch (error) {
+      if (error instanceof ObstructedError) return { obstacles: error.obstacles };
       throw error;
     }
   }
@@ -244,7 +273,9 @@ class Driver implements LockClientDriver {
       const grant = error === 0 ? decodeIfValid(LockGrant, answer) : undefined;
       if (grant === undefined || !equalBytes(grant.start, range.start)) {
         const refusal = error === 0 ? LOCK_REFUSALS.malformed : error;
-        this.#run(this.#machine.handle({ type: "refused", range, refusal }));
+        const isObstructed = refusal === LOCK_REFUSALS.served && answer.length > 0;
+        const cause = isObstructed ? new ObstructedError(copyBytes(answer)) : undefined;
+        this.#run(this.#machine.handle({ type: "refused", range, refusal, error: cause }));
       } else {
         const { writeSeq, term, manifestVersion } = grant;
         this.#run(
@@ -333,6 +364,7 @@ class Driver implements LockClientDriver {
   }
 
   #errorOf({ cause, error }: LockClientEffect & { type: "fail" }): unknown {
+    if (error instanceof ObstructedError) return error;
     if (cause === CALL_OVERLOADED) return new RequestError(this.#options.commandLock, cause, NOTHING);
     if (cause === LOCK_REFUSALS.memberGone || cause === Refusal.evicted)
       return this.#options.goneError?.() ?? lockErrorOf(cause);

@@ -79,6 +79,8 @@ export interface LockClientDriver {
   acquire(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold>;
   /** Like {@link acquire}, but resolves with undefined if the server would rather execute the operation itself. */
   acquireUnlessServed(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold | undefined>;
+  /** Like {@link acquire}, for READ on a span. If the server refuses it, resolves with the places that are in its way. */
+  acquireSpan?(span: KeyRange, signal?: AbortSignal): Promise<LockHold | { readonly obstacles: Uint8Array }>;
   /** Handles an INVALIDATE from the server. `respond` is called once, when the mode is given up. */
   handleInvalidate(body: Uint8Array, respond: Respond): void;
   /** Lists the held locks for a new server. Call it after {@link onNewServer}, with no await in between. */

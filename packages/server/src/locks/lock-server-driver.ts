@@ -6,7 +6,7 @@
  * server is deposed: the driver stops permanently.
  */
 import { type Cancel, type Clock, invariant, type Logger } from "@holdfast/environment";
-import { datasetOfItemLock, partOfLock } from "@holdfast/item-store";
+import { datasetOfItemLock, partOfLock, placeOfLock } from "@holdfast/item-store";
 import {
   covers,
   Invalidate,
@@ -124,6 +124,7 @@ class Driver implements LockServerDriver {
       term: options.term,
       locksMax: options.locksMax ?? LOCKS_MAX,
       partOf: partOfLock,
+      placeOf: placeOfLock,
       writeRefusal: (rid, range) => (isSeizure(rid) ? undefined : this.#banOn(range)),
     });
     this.#fullWindows = new FullWindows(options.clock, (invalidations) => this.#post(invalidations));
@@ -257,7 +258,7 @@ class Driver implements LockServerDriver {
         this.#grant(effect);
         break;
       case "refuse":
-        this.#takeRespond(effect.request)(effect.refusal, NOTHING);
+        this.#takeRespond(effect.request)(effect.refusal, Uint8Array.from(effect.obstacles ?? NOTHING));
         break;
       case "invalidate":
         this.#invalidate(effect);

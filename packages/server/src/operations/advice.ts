@@ -2,9 +2,10 @@
  * Tells members where to do their work: it refuses the locks of served ranges, and decides whether an operation is executed here.
  */
 import {
-  type CachedRange,
   datasetOf,
   datasetOfItemLock,
+  keysOfSpan,
+  leadingKeys,
   LOCK_PREFIX_BYTES,
   LockRanges,
   OFFERED_PARTS_MAX,
@@ -92,6 +93,12 @@ export class Advice {
     const { locks, clock } = this.#context;
     const request = decodeIfValid(LockRequest, body);
     if (request === undefined || request.mode === "null") return locks.handleRequest(rid, body, respond);
+    const spanned = keysOfSpan(request);
+    if (spanned !== undefined) {
+      const obstacles = this.#policy.within(spanned, clock.now()).map((range) => nameOf(range).firstByte);
+      if (obstacles.length > 0) return respond(LOCK_REFUSALS.served, Uint8Array.from(obstacles));
+      return locks.handleRequest(rid, body, respond);
+    }
     const whole = partOfLock(request)?.whole;
     const range = whole ?? this.#ranges.of(request.start).range;
     const handOver = whole === undefined && request.mode === "write" ? this.#takes(rid, range) : undefined;
@@ -114,8 +121,8 @@ export class Advice {
   /** Counts an operation. The server should execute it if one of its ranges is served, or if it writes to a watched dataset. */
   consider(rid: bigint, shipment: Shipment): Pick<OperateReply, "served" | "parts"> & { isLogged: boolean } {
     const now = this.#context.clock.now();
-    const uses = this.#usesOf(shipment);
     for (const start of shipment.inherited ?? []) this.#policy.inherit(this.#ranges.of(start).range, now);
+    const uses = this.#usesOf(shipment, now);
     for (const use of uses) {
       if ((shipment.failureCount ?? 0) >= STARVING_FAILURES) this.#policy.serve(use.range, "starving", now);
       // Only the server can end a turn, so such an operation fits no part.
@@ -177,7 +184,10 @@ export class Advice {
     return handOver;
   }
 
-  #usesOf({ reads, ranges = [], writes, scan }: Shipment): readonly RangeUse[] {
+  #usesOf(
+    { reads, ranges = [], writes, scan, failureCount = 0 }: Shipment,
+    now: number,
+  ): readonly RangeUse[] {
     const uses = new Map<string, RangeUse>();
     const add = (key: Key, access: "read" | "write"): void => {
       const { range } = this.#ranges.of(key);
@@ -188,17 +198,21 @@ export class Advice {
         isWrite: access === "write",
       });
     };
-    const addRange = (read: KeyRange, locks: readonly CachedRange[]): void => {
-      for (const { range } of locks) {
+    const addRange = (read: KeyRange): void => {
+      // Reading a delegated range counts for nothing, unless the transaction starves.
+      const isNarrow = read.start[LOCK_PREFIX_BYTES - 1] === read.end[LOCK_PREFIX_BYTES - 1];
+      const locks =
+        isNarrow || failureCount >= STARVING_FAILURES
+          ? this.#ranges.within(read).map(({ range }) => range)
+          : this.#policy.within(read, now);
+      for (const range of locks) {
         add(compareBytes(read.start, range.start) > 0 ? read.start : range.start, "read");
         add(compareBytes(read.end, range.end) < 0 ? read.end : range.end, "read");
       }
     };
-    if (scan !== undefined) {
-      const [locks, { lockCount = 1 }] = [this.#ranges.within(scan), scan];
-      addRange(scan, scan.isReverse ? locks.slice(-lockCount) : locks.slice(0, lockCount));
-    }
-    for (const read of ranges) addRange(read, this.#ranges.within(read));
+    if (scan !== undefined)
+      addRange(leadingKeys({ range: scan, isReverse: scan.isReverse }, scan.lockCount ?? 1));
+    for (const read of ranges) addRange(read);
     for (const { key } of reads) add(key, "read");
     for (const { key } of writes) add(key, "write");
     return [...uses.values()];

@@ -7,7 +7,7 @@ import { doubledPause } from "@holdfast/environment";
 import { partHas, type RangePart } from "@holdfast/item-store";
 import { type LockRange, writeSeqOf } from "@holdfast/lock-protocol";
 import { SERVED_RANGES_MAX } from "@holdfast/volume";
-import type { KeyRange } from "@holdfast/wire-format";
+import { type KeyRange, rangesOverlap } from "@holdfast/wire-format";
 import { Spans } from "./spans.ts";
 
 /** How long one writer must be alone before a range is delegated again. */
@@ -102,6 +102,14 @@ export class RangePolicy {
   /** The ranges that are not delegated. */
   list(now: number): readonly Serving[] {
     return [...this.#servings.values()].filter(({ range }) => this.find(range, now) !== undefined);
+  }
+
+  /** The ranges that share a key with `keys` and are not delegated. */
+  within(keys: KeyRange, now: number): readonly LockRange[] {
+    const ranges: LockRange[] = [];
+    for (const { range } of this.#servings.values())
+      if (rangesOverlap(range, keys) && this.find(range, now) !== undefined) ranges.push(range);
+    return ranges;
   }
 
   /** Serves a range from now on, and starts all its observations afresh. */

@@ -1,6 +1,6 @@
 /*
  * A short run that is mainly about snapshots and copies, among dying members and servers. It leaves out what costs much and shows little
- * about them: damage may end the service, and a scan of live items takes 256 locks.
+ * about them: damage may end the service, and a scan of live items takes the locks of all writers.
  */
 import type { RandomStream } from "../world/random-stream.ts";
 import { drawFaults, type Fault } from "./draw-faults.ts";

@@ -68,6 +68,8 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "round-orders-ranges", aim: ["--transactions", "served", "--faults", "wall-jump"] },
   { name: "reader-ranges-validated", aim: ["--transactions", "served", "--faults", "wall-jump"] },
   { name: "scan-locks-together", aim: ["--transactions", "cached", "--faults", "wall-jump"] },
+  { name: "writer-revokes-spans", aim: ["--transactions", "cached", "--faults", "wall-jump"] },
+  { name: "span-avoids-writers", aim: ["--transactions", "cached", "--faults", "wall-jump"] },
   { name: "scan-keeps-time", aim: ["--transactions", "cached", "--faults", "wall-jump"] },
   { name: "scan-keeps-owners", aim: ["--transactions", "cached", "--faults", "wall-jump"] },
   { name: "long-scan-knows-owners", aim: ["--transactions", "cached", "--faults", "wall-jump"] },

@@ -17,8 +17,8 @@ const LINGER_MS_MAX = 800;
 /** Beside much bulk: long enough for a fail-over, and for merges under the next server. */
 const LONG_LINGER_MS_MAX = 3000;
 
-/** A scan of a whole dataset takes 256 locks. */
-const WHOLE_SHARE = 0.03;
+/** Scans of a whole dataset take spans, and meet the writers of all rooms. */
+const WHOLE_SHARE = 0.2;
 
 /** A scan gathers its locks while items move between its ranges. */
 export async function scanAmongMoves(play: Play): Promise<void> {
