@@ -686,7 +686,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       merges: new ThreadedMerges(log),
       origins: { given: openOrigin, stored: (address) => storedOrigin(address, url) },
       processes: processesBeside(device, superBlock, processes),
-      ...(sockets === undefined ? {} : { sockets }),
+      ...(sockets === undefined ? {} : { sockets, sharedFiles: sockets.sharedFiles }),
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
       isCopyOf: options.isCopy === true ? () => true : await proofOfCopy(device, processes.own),
       machineId: await readMachineId(),

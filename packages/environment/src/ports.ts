@@ -211,6 +211,35 @@ export interface MemberSockets {
   tidy(isNeeded: (rid: bigint) => boolean): Promise<void>;
 }
 
+/**
+ * Files through which processes of one kernel pass bytes without a wait. A read that begins after a write has returned finds its bytes. A
+ * read beside a write may find any mixture of old and new bytes.
+ */
+export interface SharedFiles {
+  /** A new file of zeros, which no user may read who may not read the volume. @throws if there is no place for it. */
+  create(sizeBytes: number): SharedFile;
+  /** Undefined unless a file has this name, and this process shares the memory of its writer. */
+  open(name: string): SharedFileReader | undefined;
+}
+
+/** The writer's end of a shared file. */
+export interface SharedFile {
+  readonly name: string;
+  /** @throws if some of the bytes may not be there. */
+  write(offsetBytes: number, bytes: Uint8Array): void;
+  /** Takes its name away. It then vanishes with the last process that has it open. */
+  hide(): void;
+  /** Empties, hides and closes it. That needs no space. @throws if readers may still find bytes. */
+  discard(): void;
+}
+
+/** A reader's end of a shared file. */
+export interface SharedFileReader {
+  /** Fills the start of `into`. False if the file lacks some of these bytes, or cannot be read. */
+  read(offsetBytes: number, into: Uint8Array, lengthBytes: number): boolean;
+  close(): void;
+}
+
 /** A hash that is computed in steps. */
 export interface Digest {
   /** The caller may reuse `bytes` afterwards. */

@@ -48,6 +48,7 @@ const STORE_OPTIONS: OptionChecks<ItemStoreOptions> = {
   readCacheBytesMax: bytesMax,
   blockCacheBytesMax: bytesMax,
   queueBytesMax: bytesMax,
+  feedBytes: integerIn(1024, 2 ** 30),
   onFailed: checkFunction,
 };
 

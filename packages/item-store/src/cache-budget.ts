@@ -37,6 +37,7 @@ export class CacheBudget {
   readonly #itemBytesMax: number;
   readonly #blockBytesMax: number;
   #indexBytes = 0;
+  #lent: ReadCache | undefined;
 
   constructor({ cacheBytes, readCacheBytesMax, blockCacheBytesMax }: CacheLimits = {}) {
     this.#totalBytes = cacheBytes ?? Infinity;
@@ -56,7 +57,21 @@ export class CacheBudget {
 
   /** Bytes that all three take now. */
   get usedBytes(): number {
-    return this.#indexBytes + this.blocks.usedBytes + this.items.sizeBytes;
+    return this.#indexBytes + this.blocks.usedBytes + this.items.sizeBytes + (this.#lent?.sizeBytes ?? 0);
+  }
+
+  /** A second cache of items, for followed ranges. It has half their share until {@link takeBack}. */
+  lend(): ReadCache {
+    const lent = new ReadCache(this.#itemBytesMax);
+    this.#lent = lent;
+    this.addIndexBytes(0);
+    return lent;
+  }
+
+  /** The second cache is not used any more. */
+  takeBack(): void {
+    this.#lent = undefined;
+    this.addIndexBytes(0);
   }
 
   /** An index came, or went (negative): the other caches make room or get it back. */
@@ -64,7 +79,9 @@ export class CacheBudget {
     this.#indexBytes += sizeBytes;
     // Never 0: a read cache that is switched off would miss the writes that outdate what it holds.
     const halfBytes = Math.max(1, (this.#totalBytes - this.#indexBytes) / 2);
-    this.items.resize(Math.min(this.#itemBytesMax, halfBytes));
+    const itemBytes = Math.min(this.#itemBytesMax, this.#lent === undefined ? halfBytes : halfBytes / 2);
+    this.items.resize(itemBytes);
+    this.#lent?.resize(itemBytes);
     this.blocks.resize(Math.min(this.#blockBytesMax, halfBytes));
   }
 }

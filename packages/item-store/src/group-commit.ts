@@ -77,6 +77,8 @@ export interface GroupCommitOptions {
   checkCommitted(): Promise<void>;
   /** The newest cut that the member knows. */
   cut(): number;
+  /** Told of each group after its check, before anybody can learn of it. It may end the store. */
+  publish?(group: readonly { readonly items: Items }[]): void;
   /** Told of each item with a lifetime that enters the memtable. */
   onLifetime(stored: Uint8Array): void;
   /** Told once when a group failed. */
@@ -280,7 +282,8 @@ export class GroupCommit {
     if (group.length === 0) return;
     this.#groupEnd = { epoch: journal.epoch, entryCount: journal.entryCount + 1 };
     await this.#orFail(this.#appendAndCheck());
-    // The store may have failed during the wait; this group has then been rejected already.
+    if (this.#failure === undefined) this.#options.publish?.(group);
+    // The store may have failed meanwhile; this group has then been rejected already.
     if (this.#failure !== undefined) return;
     const cut = this.#options.cut();
     journal.renumber(cut);

@@ -99,6 +99,8 @@ export {
   STARVING_FAILURES,
 } from "./served/messages.ts";
 export { keysOfSpan, placeOfLock } from "./scans/span-names.ts";
+export { FollowReply, FollowRequest, LookReply, LookRequest } from "./following/messages.ts";
+export type { FollowPorts } from "./following/ports.ts";
 export { partHas, partLockName, partOfLock } from "./served/parts.ts";
 export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./served/slots.ts";
 export { CACHE_BYTES_MIN, type CacheLimits, OPEN_SEGMENTS_MAX } from "./cache-budget.ts";

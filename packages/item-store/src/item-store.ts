@@ -6,7 +6,7 @@
  * cache, segments. The lock client calls `invalidate` before it gives a lock away: what is dirty under it is recorded
  * first. Nothing is acknowledged that the replay of this member's journal would not find.
  *
- * A call whose range is served goes to the server instead (served/router.ts).
+ * A call whose range is served goes to the server instead (served/router.ts), or reads what the server publishes (following/).
  */
 import {
   checkFunction,
@@ -26,6 +26,9 @@ import { checkStoreOptions, guardedTransaction, ownOperations, ownScanOptions } 
 import { DatasetGates } from "./datasets/gates.ts";
 import { CacheBudget, type CacheLimits } from "./cache-budget.ts";
 import { OutcomeUnknownError, StoreClosedError } from "./errors.ts";
+import { FEED_BYTES } from "./following/feed.ts";
+import { Follower } from "./following/follower.ts";
+import { Publisher } from "./following/publisher.ts";
 import { COMMIT_QUEUE_BYTES_MAX, GroupCommit, type Operation } from "./group-commit.ts";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 import { Journal, type JournalRegion } from "./journal.ts";
@@ -84,6 +87,8 @@ export interface ItemStoreOptions extends CacheLimits {
   readonly memtableBytesMax?: number | undefined;
   /** Bytes of transactions that may wait for the journal; default {@link COMMIT_QUEUE_BYTES_MAX}. */
   readonly queueBytesMax?: number | undefined;
+  /** Bytes of the feed while this member serves followers; default {@link FEED_BYTES}. */
+  readonly feedBytes?: number | undefined;
   /**
    * Called once when the store has ended because a write or its check failed. This member cannot write any more, so the store's owner must
    * leave the volume and pass the reason to {@link ItemStore.fail}.
@@ -144,6 +149,8 @@ export class ItemStore {
   readonly #router: Router;
   readonly #order: WriteOrder;
   readonly #executor: Executor;
+  readonly #publisher: Publisher;
+  readonly #follower: Follower;
   readonly #journalSize: JournalSize;
   #itemsBytesMax: number;
   /** The last epoch in which a shipped write arrived. */
@@ -239,6 +246,14 @@ export class ItemStore {
       failed,
       check: () => this.#checkEnded(),
     });
+    this.#publisher = new Publisher({
+      ports,
+      ranges: this.#ranges,
+      journal: this.#journal,
+      memtables: this.#memtables,
+      feedBytes: options.feedBytes ?? FEED_BYTES,
+      failed,
+    });
     this.#commits = new GroupCommit({
       journal: this.#journal,
       memtables: this.#memtables,
@@ -248,13 +263,19 @@ export class ItemStore {
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
       checkCommitted: () => ports.checkCommitted(),
       cut: () => ports.cut?.() ?? 0,
+      publish: (group) => this.#publisher.committed(group),
       onLifetime: (stored) => {
         this.#hasOwnedRows ||= readLifetime(stored).owner !== undefined;
         this.reaper?.wake();
       },
       failed,
     });
-    const deadlines = new Deadlines({ clock: ports.clock, lifetimes, commits: this.#commits });
+    const deadlines = new Deadlines({
+      clock: ports.clock,
+      lifetimes,
+      commits: this.#commits,
+      onDue: (dueMs) => this.#publisher.due(dueMs),
+    });
     this.#deadlines = deadlines;
     this.#spared = new SparedSegments(ports);
     this.#reads = new Reads({
@@ -277,7 +298,18 @@ export class ItemStore {
       takesLongValues: () => takesLongValues(this.#valueBytesMax),
     });
     this.logReader = ports.watch && new LogReader(ports.watch, () => this.#check());
-    this.#router = new Router(ports, this.#shipping, this.#logs, this.#ranges);
+    this.#follower = new Follower({
+      ports,
+      ranges: this.#ranges,
+      segments: this.#segments,
+      budget: this.#budget,
+    });
+    this.#router = new Router(ports, {
+      shipping: this.#shipping,
+      logs: this.#logs,
+      follower: this.#follower,
+      ranges: this.#ranges,
+    });
     this.#order = new WriteOrder(this.#router, options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX, () =>
       this.obstacle(),
     );
@@ -290,6 +322,7 @@ export class ItemStore {
     this.#executor = new Executor({
       ...this.#sources,
       unleased,
+      publisher: this.#publisher,
       known: (key) => this.#known(key),
       scan: (range, signal) => stepwisePages(unleased, range, signal),
       onWrite: () => {
@@ -476,6 +509,8 @@ export class ItemStore {
       deadlines: this.#deadlines,
       spared: this.#spared,
       route: (call) => this.#router.route(call),
+      follower: this.#follower,
+      lockUnlessServed: (call) => this.#router.lockUnlessServed(call),
       hasOwnedRows: () => this.#hasOwnedRows,
       itemsBytesMax: () => this.#itemsBytesMax,
       check: () => this.#check(),
@@ -588,7 +623,15 @@ export class ItemStore {
     if (to === "null") this.gates.revoked(range.start);
     if (to === "null") this.#logs.revoked(range.start);
     await this.#memtables.flushRange(range);
-    if (to === "null") this.#cache.drop(range, this.#ranges);
+    if (to !== "null") return;
+    this.#cache.drop(range, this.#ranges);
+    this.#publisher.revoked(range);
+    this.#checkFailure();
+  }
+
+  /** Ends the reads under a server's locks. Call it before the member reports to a new server. */
+  leaveServer(): void {
+    this.#follower.stop();
   }
 
   /**
@@ -631,6 +674,7 @@ export class ItemStore {
     this.reaper?.stop();
     this.#spared.close();
     this.#executor.close();
+    this.#follower.close();
     this.#commits.close(new StoreClosedError());
     await this.#shipping.settled();
     await this.#commits.settled(this.#commits.position);
@@ -651,6 +695,7 @@ export class ItemStore {
     if (this.#failure !== undefined) return;
     this.#failure = error;
     this.#executor.close();
+    this.#follower.close();
     this.reaper?.stop();
     this.#spared.close();
     const receipt = this.#claimReceipt(error);

@@ -73,6 +73,11 @@ export function lockRangeOf(key: Key): LockRange {
   return new LockRange(keysOfRun(key, { first: byte, last: byte }));
 }
 
+/** Names the family of a lock range. */
+export function familyOf({ id }: LockRange): string {
+  return id.slice(0, FAMILY_BYTES);
+}
+
 /** One lock range and what the read cache knows of it. */
 export interface CachedRange {
   readonly range: LockRange;

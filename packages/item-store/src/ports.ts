@@ -8,6 +8,7 @@ import type { LockMode, LockRange } from "@holdfast/lock-protocol";
 import type { SegmentRef } from "@holdfast/segment";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { DatasetDirectory } from "./datasets/directory.ts";
+import type { FollowPorts } from "./following/ports.ts";
 import type { JournalHalf } from "./journal.ts";
 import type { LifetimePorts } from "./lifetimes/types.ts";
 import type { CallMeter } from "./metering/call-meter.ts";
@@ -140,6 +141,8 @@ export interface StorePorts extends RetiredOptions {
   readonly lifetimes?: LifetimePorts;
   /** Without it the store has no watches. It needs `server`. */
   readonly watch?: WatchPorts;
+  /** Without it every read of a served range is shipped. It needs `server`. */
+  readonly following?: FollowPorts;
   readonly lease: StoreLease;
   readonly space: StorePool;
   /** The newest committed manifest that this member knows. */

@@ -28,19 +28,19 @@ const STALE_READS_MAX = 32;
 /** What reads work with. */
 export interface ReadSources {
   readonly ports: StorePorts;
-  readonly memtables: Memtables;
+  readonly memtables: Pick<Memtables, "find" | "tables">;
   readonly cache: ReadCache;
   readonly segments: SegmentLookup;
-  readonly deadlines: Deadlines;
+  readonly deadlines: Pick<Deadlines, "overdueAt">;
 }
 
 /** Reads keys. */
 export class Reads {
   readonly #ports: StorePorts;
-  readonly #memtables: Memtables;
+  readonly #memtables: ReadSources["memtables"];
   readonly #cache: ReadCache;
   readonly #segments: SegmentLookup;
-  readonly #deadlines: Deadlines;
+  readonly #deadlines: ReadSources["deadlines"];
   readonly #memory: MemoryRows = (range) =>
     this.#memtables.tables.map((table) => table.snapshot()(range, false));
 

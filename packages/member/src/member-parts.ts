@@ -109,6 +109,7 @@ import {
   VolumeState,
 } from "@holdfast/volume";
 import { ErrorMemory } from "./client/error-memory.ts";
+import { followLink } from "./client/follow-link.ts";
 import { Draining } from "./draining/draining.ts";
 import { EndedMembers } from "./draining/ended-members.ts";
 import { WriteGate } from "./draining/write-gate.ts";
@@ -408,6 +409,11 @@ export class MemberParts {
         past: new SnapshotClient(link, this.#manifest, (restore) => this.runs.restore(restore)),
         lifetimes: { owners: this.itemOwners, log, reapsSegments: () => this.reapsSegments },
         watch: watchLink(link, this.#manifest, { clock, rid: this.rid }),
+        following: followLink(link, {
+          files: this.#options.sharedFiles,
+          log,
+          isServing: () => this.#operations.server !== undefined,
+        }),
         meter: this.monitoring.meter,
         lease: link.lease,
         space,
@@ -652,6 +658,7 @@ export class MemberParts {
         scopeReport: () => this.itemOwners.report(),
         sparedReport: () => this.#spared.report(),
         onServer: (term) => {
+          this.#store?.leaveServer();
           this.#unshared.reset();
           this.namedLocks.meet(term);
           this.damage.meet();

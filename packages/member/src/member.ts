@@ -12,6 +12,7 @@ import {
   invariant,
   makeAborter,
   type MemberSockets,
+  type SharedFiles,
   onAbort,
   type Processes,
   type RetiredOptions,
@@ -119,6 +120,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly merges?: MergeRunner;
   /** Sockets beside the volume: members reach each other there first, and by their addresses otherwise. */
   readonly sockets?: MemberSockets;
+  /** For the server's feed. Without them, a follower sends a request for each look; see docs/protocols/following.md. */
+  readonly sharedFiles?: SharedFiles | undefined;
   /**
    * True: writes hints, and renews its lease, only while they are needed; see docs/protocols/rest.md. With `sockets`, it rests only while
    * it has one and sees the server's. Without them, the caller knows that no other process opens the device.

@@ -28,6 +28,7 @@ import {
   type MemberSockets,
   type ProcessIdentity,
   type Processes,
+  type SharedFiles,
 } from "@holdfast/environment";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { systemCode } from "./failures.ts";
@@ -35,6 +36,7 @@ import { isThere, nodeProcesses } from "./fence-process.ts";
 import { isAnswered } from "./listening.ts";
 import { foldersOfOpenFiles } from "./open-files.ts";
 import { namespaceOf } from "./process-identity.ts";
+import { NodeSharedFiles, SHARED_FILE_SUFFIX } from "./shared-files.ts";
 import type { NodeTransport } from "./transport.ts";
 
 /** Whoever can enter the folder may connect, as to an address of loopback: a session opens with a proof of the volume's key. */
@@ -67,6 +69,8 @@ export interface SocketPorts {
 export class NodeMemberSockets implements MemberSockets {
   /** The processes of this host, and those of other containers that had a socket here. */
   readonly processes: Processes;
+  /** Undefined unless all who can open a file in the folder under one boot id share its page cache. */
+  readonly sharedFiles: SharedFiles | undefined;
   readonly #folder: string;
   readonly #isOnLocalDisk: boolean;
   readonly #provesEnds: boolean;
@@ -86,6 +90,11 @@ export class NodeMemberSockets implements MemberSockets {
     this.#prefixes = [...new Set([this.#prefix, prefixOf(formerIdentity)])];
     this.#transport = transport;
     this.#log = log;
+    const { bootId } = nodeProcesses.own;
+    const isOfOneKernel = provesEnds && (bootId !== "" || isOnLocalDisk);
+    this.sharedFiles = isOfOneKernel
+      ? new NodeSharedFiles({ folder, prefix: this.#prefix, bootId }, log)
+      : undefined;
     this.processes = {
       own: nodeProcesses.own,
       hasGuard: nodeProcesses.hasGuard,
@@ -151,6 +160,9 @@ export class NodeMemberSockets implements MemberSockets {
       for await (const { name } of await opendir(this.#folder)) {
         const rid = this.#ridOf(name);
         if (rid !== undefined && !isNeeded(rid)) await this.#removeIfLeftOver(join(this.#folder, name));
+        // A server that was killed had no time to hide it. A living one makes another for the next reader.
+        if (name.startsWith(this.#prefix) && name.endsWith(SHARED_FILE_SUFFIX))
+          await this.#isRemoved(join(this.#folder, name));
       }
     } catch (error) {
       const facts = { event: "member.socket-stays", folder: this.#folder, err: error };

@@ -9,9 +9,13 @@ import { TREE_NODE_FORMAT } from "@holdfast/btree";
 import { Acceptance, CompactionJob, CompactionResult } from "@holdfast/compaction";
 import { LOCK_FORMATS, NAMED_LOCK_FORMATS } from "@holdfast/lock-protocol";
 import {
+  FollowReply,
+  FollowRequest,
   JournalEntryHeader,
   JournalRegion,
   LogRow,
+  LookReply,
+  LookRequest,
   OperateReply,
   OperateRequest,
   CatalogEntry,
@@ -111,6 +115,10 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   ...SNAPSHOT_MESSAGE_FORMATS,
   OperateRequest,
   OperateReply,
+  FollowRequest,
+  FollowReply,
+  LookRequest,
+  LookReply,
   LogRequest,
   LogReply,
   CompactionJob,

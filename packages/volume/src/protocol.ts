@@ -68,6 +68,9 @@ export const Command = {
   awaited: 175,
   readReceipt: 210,
   dropReceipt: 211,
+  follow: 240,
+  look: 241,
+  unfollow: 242,
 } as const;
 
 /** Why a request was refused; travels in the frame's error field. Numbers below are those of locks. */

@@ -8,6 +8,7 @@ import { LEVEL_MUTATIONS } from "./level-mutations.ts";
 import { DAMAGE_MUTATIONS } from "./damage-mutations.ts";
 import { DATASET_MUTATIONS } from "./dataset-mutations.ts";
 import { FENCE_MUTATIONS } from "./fence-mutations.ts";
+import { FOLLOWING_MUTATIONS } from "./following-mutations.ts";
 import { COURTESY_MUTATIONS } from "./courtesy-mutations.ts";
 import { DRAIN_MUTATIONS } from "./drain-mutations.ts";
 import { LIVENESS_MUTATIONS } from "./liveness-mutations.ts";
@@ -257,6 +258,7 @@ export const MUTATIONS: readonly Mutation[] = [
     ],
   },
   ...SERVED_MUTATIONS,
+  ...FOLLOWING_MUTATIONS,
   ...WATCH_MUTATIONS,
   {
     rule: "answer-before-commit",

@@ -112,7 +112,7 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SERVED}/write-order.ts`,
-        text: "this.#queues.enter(names, { call })",
+        text: "this.#queues.enter([...names, ...this.#lanesOf(call)], { call })",
         replacement: "this.#queues.enter([], { call })",
       },
     ],

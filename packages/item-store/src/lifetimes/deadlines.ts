@@ -37,6 +37,8 @@ export interface DeadlineSources {
   readonly clock: Pick<Clock, "wallMs">;
   readonly lifetimes: Pick<Lifetimes, "ends">;
   readonly commits: Pick<GroupCommit, "position" | "settled">;
+  /** Told when the first commit under way is due, before it is judged and after it is applied. */
+  onDue?(dueMs: number): void;
 }
 
 const NO_DEADLINES: DeadlineCheck = { holds: () => true, end: () => {} };
@@ -125,14 +127,22 @@ export class Deadlines {
     });
     for (const [name, pending] of entries)
       this.#byKey.set(name, (this.#byKey.get(name) ?? new Set()).add(pending));
+    this.#tellDue();
     return () => {
       for (const pending of all) this.#pending.delete(pending);
+      this.#tellDue();
       for (const [name, pending] of entries) {
         const others = this.#byKey.get(name);
         if (others?.delete(pending) === true && others.size === 0) this.#byKey.delete(name);
       }
       done.resolve();
     };
+  }
+
+  #tellDue(): void {
+    let firstMs = Infinity;
+    for (const { dueMs } of this.#pending) firstMs = Math.min(firstMs, dueMs);
+    this.#sources.onDue?.(firstMs);
   }
 }
 

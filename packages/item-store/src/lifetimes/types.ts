@@ -49,6 +49,8 @@ export interface ItemLifetime extends EntryLifetime {
 export interface Census {
   /** Undefined if the census cannot tell. */
   hasEnded(owner: bigint): boolean | undefined;
+  /** Equal in two censuses only if no owner has ended between them. */
+  readonly bytes?: Uint8Array;
 }
 
 /** Knows the owners of ephemeral items. */

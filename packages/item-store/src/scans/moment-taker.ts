@@ -4,6 +4,7 @@
  */
 import type { Cancel } from "@holdfast/environment";
 import type { KeyRange } from "@holdfast/wire-format";
+import { followedMoment } from "../following/followed-moment.ts";
 import { StaleRetry } from "../reads.ts";
 import { Moment, type MomentSources } from "./moment.ts";
 
@@ -29,6 +30,11 @@ export class MomentTaker {
     const nowMs = ports.clock.wallMs();
     if (this.#needsCensus || deadlines.overdueIn(ranges, nowMs) !== undefined) return this.#takeLater(ranges);
     return new Moment(this.#sources, { nowMs, census: undefined }, this.#signal);
+  }
+
+  /** A moment of `ranges`, if the member follows some of their lock ranges and can lock the others. */
+  follow(ranges: readonly KeyRange[]): Promise<Moment | undefined> | undefined {
+    return followedMoment(this.#sources, { ranges, needsCensus: this.#needsCensus, signal: this.#signal });
   }
 
   /** Passes moments of `ranges` to `read` until its result counts. The caller holds their locks. */

@@ -5,6 +5,7 @@
 import type { Clock } from "@holdfast/environment";
 import { type Lifetime, mergeCursors, OWNED_END_MS, type PositionedCursor } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { Follower } from "../following/follower.ts";
 import type { ItemTable } from "../item-table.ts";
 import type { Deadlines } from "../lifetimes/deadlines.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
@@ -16,6 +17,8 @@ import type { StoreManifestView, StorePorts } from "../ports.ts";
 import type { ReadCache } from "../read-cache.ts";
 import type { ScanPace } from "../scan-pace.ts";
 import type { SegmentLookup } from "../segment-lookup.ts";
+import type { HeldLocks } from "../submit.ts";
+import type { Locking } from "./spans.ts";
 import type { SparedSegments } from "./spared-segments.ts";
 
 /** What moments are made of and read with. */
@@ -30,6 +33,9 @@ export interface MomentSources {
   readonly lifetimes: Lifetimes;
   readonly deadlines: Deadlines;
   readonly spared: SparedSegments;
+  readonly follower: Follower;
+  /** Takes the locks of ranges that are read, or none if one of them is served. */
+  lockUnlessServed(call: Locking): Promise<HeldLocks | undefined>;
   /** False if this store has never written an ephemeral item. */
   hasOwnedRows(): boolean;
   /** Throws if the store has ended or the call is cancelled. */
@@ -41,7 +47,12 @@ export interface MomentEnds {
   readonly nowMs: ReturnType<Clock["wallMs"]>;
   /** Without it each owner is taken for alive, which {@link Moment.isExact} verifies. */
   readonly census: Census | undefined;
+  /** For followed ranges: all tables of the moment, in place of the memtables. */
+  readonly overlay?: { readonly tables: readonly MomentTable[]; readonly hasOwnedRows: boolean };
 }
+
+/** Makes cursors over the rows that a table had at a moment. */
+export type MomentTable = ReturnType<ItemTable["snapshot"]>;
 
 /** One moment of a store. */
 export class Moment {
@@ -49,10 +60,10 @@ export class Moment {
   readonly signal: AbortSignal | undefined;
   readonly view: StoreManifestView;
   readonly version: bigint;
-  /** Of the read cache. A moment of another store has none, and caches nothing. */
+  /** Of the read cache. A moment of another store or of followed ranges has none, and caches nothing. */
   readonly stamp: number | undefined;
   readonly ends: MomentEnds;
-  readonly #tables: readonly ReturnType<ItemTable["snapshot"]>[];
+  readonly #tables: readonly MomentTable[];
   #assumed: Set<bigint> | undefined;
   /** The owners that the census left open. Each is judged once, so that all its items agree. */
   #asked: Map<bigint, boolean> | undefined;
@@ -68,9 +79,9 @@ export class Moment {
       return;
     }
     this.ends = when;
-    this.#tables = sources.memtables.tables.map((table) => table.snapshot());
+    this.#tables = when.overlay?.tables ?? sources.memtables.tables.map((table) => table.snapshot());
     ({ view: this.view, version: this.version } = sources.ports.manifest());
-    this.stamp = sources.cache.stamp;
+    this.stamp = when.overlay === undefined ? sources.cache.stamp : undefined;
   }
 
   /** A cursor over the rows of `range`, without deletions. */
@@ -115,6 +126,7 @@ export class Moment {
   mayHaveOwners(range: KeyRange): boolean {
     return (
       this.sources.hasOwnedRows() ||
+      this.ends.overlay?.hasOwnedRows === true ||
       this.view.sourcesIn(range).some(({ firstEndMs }) => firstEndMs === OWNED_END_MS)
     );
   }

@@ -11,6 +11,7 @@ import type { Cancel } from "@holdfast/environment";
 import type { KeyRange } from "@holdfast/wire-format";
 import { leadingKeys, runOf } from "../lock-ranges.ts";
 import { SCAN_PAGE_ITEMS_MAX, type ScanItem } from "../page.ts";
+import { OperateOutcome } from "../served/messages.ts";
 import type { Call, Route } from "../served/router.ts";
 import { releaseAll } from "../submit.ts";
 import { rest } from "./key-ranges.ts";
@@ -113,16 +114,24 @@ export async function firstPage(
   const taker = new MomentTaker(sources, signal);
   let lockCount = limit <= itemsMax && allCount > 1 ? sources.spans.widened(scan, 0, 1) : allCount;
   let singleCount = 1;
+  let mayFollow = true;
   for (;;) {
     sources.check();
     const reach = leadingKeys(scan, lockCount);
-    const { held, result } = await sources.route(callOf(scan, reach, lockCount));
-    if (held === undefined) return { items: result.items.filter(isItem) };
-    let moment: Moment;
-    try {
-      moment = await taker.take([reach]);
-    } finally {
-      releaseAll(held);
+    const followed = taker.follow([reach]);
+    let moment = followed && (await followed);
+    if (moment === undefined) {
+      const { held, result } = await sources.route({ ...callOf(scan, reach, lockCount), mayFollow });
+      if (result?.outcome === OperateOutcome.declined) {
+        mayFollow = false;
+        continue;
+      }
+      if (held === undefined) return { items: result.items.filter(isItem) };
+      try {
+        moment = await taker.take([reach]);
+      } finally {
+        releaseAll(held);
+      }
     }
     // W5. The moment cannot change, so a later pause does no harm.
     if (!sources.ports.lease.isValid) {

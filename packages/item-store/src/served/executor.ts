@@ -8,6 +8,7 @@
 import { HoldfastError } from "@holdfast/environment";
 import type { LockMode } from "@holdfast/lock-protocol";
 import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { Publisher } from "../following/publisher.ts";
 import type { Operation } from "../group-commit.ts";
 import type { SeenAlive } from "../lifetimes/seen-alive.ts";
 import { type CachedRange, LOCK_PREFIX_BYTES } from "../lock-ranges.ts";
@@ -58,6 +59,8 @@ export interface OperationExecutor {
   readonly isOpen: boolean;
   /** The logs of watched datasets. */
   readonly logRows: LogRows;
+  /** The feed for followers. */
+  readonly feed?: Pick<Publisher, "follow" | "look" | "unfollow" | "end">;
   /**
    * @param slot - Where a write is recorded. A caller in this process needs none.
    * @throws what ended the store during a write, whose outcome is unknown.
@@ -81,6 +84,7 @@ export interface ExecutorSources extends RoundSources {
   scan(range: KeyRange, signal?: AbortSignal): AsyncIterable<readonly ScanItem[]>;
   /** The sources of such a scan. */
   readonly unleased: ScanSources;
+  readonly publisher: Publisher;
   /** Called for each shipped write. */
   onWrite(): void;
 }
@@ -102,6 +106,7 @@ interface Tentative {
 /** The executor of one store. */
 export class Executor implements OperationExecutor {
   readonly logRows: LogRows;
+  readonly feed: Publisher;
   readonly #sources: ExecutorSources;
   readonly #pace: RoundPace;
   readonly #rounds: Rounds;
@@ -112,6 +117,7 @@ export class Executor implements OperationExecutor {
 
   constructor(sources: ExecutorSources) {
     this.#sources = sources;
+    this.feed = sources.publisher;
     this.logRows = new LogRows(sources);
     this.#pace = new RoundPace(sources.ports.clock);
     this.#rounds = new Rounds(sources, this.#pace);
@@ -169,6 +175,7 @@ export class Executor implements OperationExecutor {
   close(): void {
     this.#isOpen = false;
     this.#kept.endAll();
+    this.feed.close();
   }
 
   /** D9: a lock from a later server must not serve an operation of an earlier one, whose caller may have found its slot unchanged. */

@@ -8,8 +8,10 @@
 import { CancelledError, unlessAborted } from "@holdfast/environment";
 import { type LockMode, type LockRange, lockIdOf } from "@holdfast/lock-protocol";
 import { type Key, rangesOverlap } from "@holdfast/wire-format";
+import type { Follower } from "../following/follower.ts";
 import type { CachedRange, LockRanges } from "../lock-ranges.ts";
 import type { StoreLockHold, StorePorts, StoreServer } from "../ports.ts";
+import { UNKNOWN } from "../read-cache.ts";
 import { overlapOf } from "../scans/key-ranges.ts";
 import { type Locking, Spans } from "../scans/spans.ts";
 import { acquireAll, type HeldLocks, inKeyOrder, releaseAll } from "../submit.ts";
@@ -40,12 +42,26 @@ const ROUNDS_MAX = 4;
 const ASK_AHEAD_MIN = 16;
 
 /** A call that needs locks. */
-export interface Call extends Departure, Omit<Locking, "signal"> {}
+export interface Call extends Departure, Omit<Locking, "signal"> {
+  /** True: if the server declines, the member begins to follow it, and the caller gets `declined` in place of the locks. */
+  readonly mayFollow?: boolean;
+}
+
+/** The locks that a call wants. Without a shipment, no part of a range will do. */
+type Wish = Pick<Call, "wanted" | "signal"> & { readonly shipment: Shipment | undefined };
 
 /** The locks for a call, or its result from the server: `done` or `conflict`. */
 export type Route =
   | { readonly held: HeldLocks; readonly result?: undefined }
   | { readonly held?: undefined; readonly result: ShipmentResult };
+
+/** The parts of a store that a router works with. */
+export interface RouterParts {
+  readonly shipping: Shipping;
+  readonly logs: LogWriter;
+  readonly follower: Follower;
+  readonly ranges: LockRanges;
+}
 
 /** Routes the calls of one store. */
 export class Router {
@@ -55,12 +71,14 @@ export class Router {
   readonly #ports: StorePorts;
   readonly #shipping: Shipping;
   readonly #logs: LogWriter;
+  readonly #follower: Follower;
   /** The served ranges, and when a server last said so. */
   readonly #advice: Map<string, { readonly term: bigint; readonly atMs: number }> = new Map();
   readonly #askedAhead: WeakSet<CachedRange> = new WeakSet();
   readonly #budget: RequestBudget = new RequestBudget();
 
-  constructor(ports: StorePorts, shipping: Shipping, logs: LogWriter, ranges: LockRanges) {
+  constructor(ports: StorePorts, { shipping, logs, follower, ranges }: RouterParts) {
+    this.#follower = follower;
     this.#logs = logs;
     this.parts = new OwnParts(ports.locks);
     this.spans = new Spans(ports.locks, ranges, this.#budget);
@@ -79,12 +97,15 @@ export class Router {
     return this.#ports.locks.tryAcquire(range, mode) ?? this.parts.tryAcquire(range, mode, keys);
   }
 
-  /** The lock for reading one key, or its value from the server. */
+  /** The lock for reading one key, or its value from the server or its feed. */
   async read(
     key: Key,
     range: CachedRange,
     signal: AbortSignal | undefined,
   ): Promise<Pick<StoreLockHold, "release"> | { readonly value: Uint8Array | undefined }> {
+    const following = this.#follower.get(key, range, signal);
+    const value = following === UNKNOWN ? UNKNOWN : await following;
+    if (value !== UNKNOWN) return { value };
     const shipment = { reads: [{ key }], writes: [] };
     const { held, result } = await this.route({ wanted: new Map([[range, "read"]]), shipment, signal });
     return held === undefined ? { value: result.items[0]?.value } : { release: () => releaseAll(held) };
@@ -144,6 +165,20 @@ export class Router {
     return await acquireAll(this.#ports.locks, wanted, signal);
   }
 
+  /** Takes the locks of whole ranges that are read, or none if one of them is served. */
+  async lockUnlessServed(call: Locking): Promise<HeldLocks | undefined> {
+    const take = async ({ wanted, signal }: Locking): Promise<{ held: HeldLocks | undefined }> => {
+      if (wanted.size > 1) await this.#gatherLocks({ wanted, shipment: undefined, signal });
+      return { held: await this.#ask({ wanted, shipment: undefined, signal }) };
+    };
+    return (await this.spans.hold(call, take)).held;
+  }
+
+  /** True if the server has said that it serves the range. */
+  isServed({ range }: CachedRange): boolean {
+    return this.#advice.has(range.id);
+  }
+
   /** The lock, or undefined if the range is served. */
   async acquireUnlessServed(
     range: LockRange,
@@ -183,23 +218,24 @@ export class Router {
    * Fetches the locks that are neither cached nor served, all at once, and holds none meanwhile. A reader of many ranges that waited for them
    * one by one would keep the writers of the first range waiting for a paused holder of the last.
    */
-  #gatherLocks(
-    call: Pick<Call, "wanted" | "signal"> & { readonly shipment: Shipment | undefined },
-  ): Promise<void> {
-    const { wanted, shipment, signal } = call;
+  #gatherLocks(call: Wish): Promise<void> {
+    const { wanted, signal } = call;
     const ask = (): readonly Promise<void>[] => {
       const fetching: Promise<void>[] = [];
       for (const [{ range }, mode] of wanted) {
-        const cached =
-          shipment === undefined
-            ? this.#ports.locks.tryAcquire(range, mode)
-            : this.tryFor(range, mode, () => keysOf(shipment, range));
+        const cached = this.#cached(call, range, mode);
         if (cached !== undefined) cached.release();
         else fetching.push(this.acquireUnlessServed(range, mode, signal).then((hold) => hold?.release()));
       }
       return fetching;
     };
     return this.#budget.run(ask, signal);
+  }
+
+  #cached({ shipment }: Wish, range: LockRange, mode: LockMode): StoreLockHold | undefined {
+    return shipment === undefined
+      ? this.#ports.locks.tryAcquire(range, mode)
+      : this.tryFor(range, mode, () => keysOf(shipment, range));
   }
 
   async #followAdvice(server: StoreServer, call: Call): Promise<Route | undefined> {
@@ -214,11 +250,18 @@ export class Router {
       if (isAdvice) for (const { range } of call.wanted.keys()) this.#advice.delete(range.id);
       for (const start of result.served) this.#advise(lockIdOf({ start, end: start }));
       for (const part of result.parts) await this.parts.adopt(server, part, call.signal);
-      if (result.outcome === OperateOutcome.declined) break;
+      if (result.outcome === OperateOutcome.declined) return await this.#declined(call, result);
+      if (call.shipment.writes.length === 0) this.#follower.shipped(result.served);
       if (result.outcome === OperateOutcome.done || result.outcome === OperateOutcome.conflict)
         return { result };
     }
     return undefined;
+  }
+
+  async #declined({ mayFollow, signal }: Call, result: OperateReply): Promise<Route | undefined> {
+    if (mayFollow !== true || result.served.length === 0) return undefined;
+    await this.#follower.start(result.served, signal);
+    return { result };
   }
 
   #ship(server: StoreServer, call: Call): Promise<OperateReply> {
@@ -240,12 +283,12 @@ export class Router {
   }
 
   /** Takes all locks in key order, or none if one of the ranges is served. */
-  async #ask(call: Call): Promise<HeldLocks | undefined> {
+  async #ask(call: Wish): Promise<HeldLocks | undefined> {
     const held = new Map<CachedRange, StoreLockHold>();
     try {
       for (const [range, mode] of inKeyOrder(call.wanted)) {
         const hold =
-          this.tryFor(range.range, mode, () => keysOf(call.shipment, range.range)) ??
+          this.#cached(call, range.range, mode) ??
           (await this.acquireUnlessServed(range.range, mode, call.signal));
         if (hold === undefined) return undefined;
         held.set(range, hold);

@@ -64,6 +64,8 @@ export class Shipping {
     const window = isWrite || shipment.failureCount !== undefined ? this.#slots : this.#reads;
     const slot = await window.take(shipment.turn === undefined ? "ordinary" : "urgent");
     try {
+      // The callers whose writes have just been answered come again within this turn.
+      if (gather !== undefined) await this.#sources.ports.clock.yield();
       this.#sources.check();
       checkLive(signal, "the operation");
       this.#sequence += 1n;

@@ -2,13 +2,15 @@
  * Keeps one member's plain writes to a range in the order of their calls, whichever way each goes (D14).
  *
  * A write that cannot be submitted at once joins the queues of its ranges. It leaves them when it is submitted here, or answered by the
- * server. A write that is shipped takes those behind it along, so many concurrent writes cost one message and one slot.
+ * server. A write that is shipped takes those behind it along, so many concurrent writes cost one message and one slot. For that the served
+ * ranges of a dataset have one more queue in common.
  */
 import { CancelledError, checkLive, unlessAborted } from "@holdfast/environment";
 import { DatasetReadOnlyError } from "../datasets/dataset-errors.ts";
 import { CommitQueueFullError } from "../errors.ts";
+import { familyOf } from "../lock-ranges.ts";
 import type { HeldLocks } from "../submit.ts";
-import { type Shipment, SHIPPED_BYTES_MAX, shippedBytes } from "./messages.ts";
+import { isShippable, type Shipment, SHIPPED_BYTES_MAX, shippedBytes } from "./messages.ts";
 import { NameQueues, type Place } from "./name-queues.ts";
 import type { Call, Router } from "./router.ts";
 
@@ -60,7 +62,16 @@ export class WriteOrder {
     this.#queuedBytes += itemsBytes;
     const cancelled = (): Error =>
       new CancelledError("the commit", { cause: signal?.reason, obstacle: this.#obstacle() });
-    return unlessAborted(this.#inTurn(this.#queues.enter(names, { call }), commit), signal, cancelled);
+    const place = this.#queues.enter([...names, ...this.#lanesOf(call)], { call });
+    return unlessAborted(this.#inTurn(place, commit), signal, cancelled);
+  }
+
+  /** A write that must wait for locks would hold up the whole lane. */
+  #lanesOf({ wanted, shipment }: WriteCall): ReadonlySet<string> {
+    const lanes = new Set<string>();
+    if (isShippable(shipment))
+      for (const range of wanted.keys()) if (this.#router.isServed(range)) lanes.add(familyOf(range.range));
+    return lanes;
   }
 
   async #inTurn(place: Place<Write>, commit: Commit): Promise<void> {

@@ -28,7 +28,7 @@ import type { Call } from "../served/router.ts";
 import { checkedSizeBytes, type HeldLocks, releaseAll, submit, want } from "../submit.ts";
 import { keyName, rangeName } from "../watches.ts";
 import type { Body, Given } from "./body.ts";
-import { findChanged, holdAt, type RangeRead, spansOf } from "./range-reads.ts";
+import { findChanged, holdAt, type RangeRead, readAt, spansOf } from "./range-reads.ts";
 import type { TransactionSources } from "./transaction.ts";
 
 /** What a failed run leaves to the next. */
@@ -158,7 +158,10 @@ export class Commit {
   }
 
   async #holdTogether(call: Call): Promise<boolean> {
-    const { ports, reads, router } = this.#sources;
+    const { ports, reads, router, follower } = this.#sources;
+    const mayFollow = follower.following !== undefined && !router.needsServer(call);
+    const followed = mayFollow ? await this.#holdAsFollowed(call) : undefined;
+    if (followed !== undefined) return followed;
     const { held, result } = await router.route(call);
     if (held === undefined) return this.#isDone(result) && this.#agreesWith(this.#byName(result.items));
     try {
@@ -172,6 +175,24 @@ export class Commit {
       return now === undefined || this.#agreesWith(now);
     } finally {
       releaseAll(held);
+    }
+  }
+
+  /** Undefined if the reads cannot be repeated in followed ranges. */
+  async #holdAsFollowed({ signal }: Call): Promise<boolean | undefined> {
+    const all = { reads: [...this.#body.reads.values()], ranges: this.#ranges };
+    const taker = new MomentTaker(this.#sources, signal);
+    for (;;) {
+      const moment = await taker.follow(spansOf(all));
+      if (moment === undefined) return undefined;
+      try {
+        const now = this.#ranges.length === 0 ? await readAt(moment, this.#body.reads) : undefined;
+        const isValid = now === undefined ? await holdAt(moment, all) : this.#agreesWith(now);
+        this.#sources.check();
+        if (await taker.isExact(moment)) return isValid;
+      } catch (error) {
+        await taker.after(error, moment);
+      }
     }
   }
 

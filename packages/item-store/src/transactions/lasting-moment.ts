@@ -19,7 +19,7 @@ export interface LastingMoment {
   readonly release: Cancel;
 }
 
-/** Takes the locks even of served ranges, for as long as the capture takes. `locks` has at least one. */
+/** Takes the locks even of served ranges, unless it follows them, for as long as the capture takes. `locks` has at least one. */
 export async function takeLastingMoment(
   sources: TransactionSources,
   locks: LockRangeSet,
@@ -29,15 +29,17 @@ export async function takeLastingMoment(
   const ranges = locks.keys();
   const hull = ranges.reduce(hullOf);
   const taker = new MomentTaker(sources, signal);
-  for (;;) {
-    await ports.lease.valid(signal);
+  const underLocks = async (): Promise<Moment> => {
     const held = await router.insist({ wanted: new Map(), scanned: ranges, signal });
-    let moment: Moment;
     try {
-      moment = await taker.take(ranges);
+      return await taker.take(ranges);
     } finally {
       releaseAll(held);
     }
+  };
+  for (;;) {
+    await ports.lease.valid(signal);
+    const moment = (await taker.follow(ranges)) ?? (await underLocks());
     sources.check();
     if (!ports.lease.isValid || !taker.knowsOwners(moment, hull)) continue;
     const release = await taker.spare(moment, hull);

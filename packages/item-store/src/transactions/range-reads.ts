@@ -5,7 +5,7 @@
  */
 import { equalBytes, hash128, HASH128_BYTES, type KeyRange } from "@holdfast/wire-format";
 import type { Operation } from "../group-commit.ts";
-import { isSameValue } from "../one-moment.ts";
+import { isSameValue, type PastRead } from "../one-moment.ts";
 import type { ScanItem } from "../page.ts";
 import type { Moment } from "../scans/moment.ts";
 import { Walk } from "../scans/walk.ts";
@@ -67,6 +67,16 @@ export interface AllReads {
 /** The keys that a moment must have for {@link holdAt}. */
 export function spansOf({ reads, ranges }: AllReads): readonly KeyRange[] {
   return [...ranges, ...reads.map(({ key }) => ({ start: key, end: key }))];
+}
+
+/** The same keys with what they hold at this moment. */
+export async function readAt(
+  moment: Moment,
+  past: ReadonlyMap<string, PastRead>,
+): Promise<ReadonlyMap<string, PastRead>> {
+  const now = new Map<string, PastRead>();
+  for (const [name, read] of past) now.set(name, { ...read, value: await moment.get(read.key) });
+  return now;
 }
 
 /** True if all reads give the same at this moment. */

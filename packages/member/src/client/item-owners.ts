@@ -1,7 +1,7 @@
 /*
  * The owners of ephemeral items at one member: the member itself, and scopes that end earlier (Z5 to Z7 in docs/protocols/lifetimes.md).
  */
-import { CancelledError, type Logger, Mutex, unlessAborted } from "@holdfast/environment";
+import { CancelledError, copyBytes, type Logger, Mutex, unlessAborted } from "@holdfast/environment";
 import type { Census, ItemOwner, Owners } from "@holdfast/item-store";
 import {
   ClosedError,
@@ -115,11 +115,13 @@ export class ItemOwners implements Owners {
   }
 
   async census(signal: AbortSignal | undefined): Promise<Census> {
-    const census = OwnerCensus.decode(await this.#link.request(ItemOwnerCommand.census, EMPTY_BODY, signal));
+    const bytes = copyBytes(await this.#link.request(ItemOwnerCommand.census, EMPTY_BODY, signal));
+    const census = OwnerCensus.decode(bytes);
     const members = new Map(
       census.members.map(({ rid, scopes }) => [rid, scopes && { ...scopes, open: new Set(scopes.open) }]),
     );
     return {
+      bytes,
       hasEnded(owner) {
         const { rid, scope } = scopeOf(owner);
         if (!members.has(rid)) return true;

@@ -3,13 +3,15 @@ import { DeviceError, deviceWith, MIB, sleep } from "@holdfast/environment";
 import { JOURNAL_MAGIC, SLOT_RANGE } from "@holdfast/item-store";
 import type { Dataset, StatusReply } from "../../src/index.ts";
 import { EventLoop } from "../world/event-loop.ts";
-import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
+import { MemberWorld, type TestMember, type TestOptions, textOf } from "../world/member-world.ts";
 
 /** A member of a crowd. */
 export interface Contender extends TestMember {
   readonly number: number;
   readonly items: Dataset;
   readonly loop: EventLoop;
+  /** Holds back what the network brings, while the rest of the process goes on. */
+  readonly inbox: EventLoop;
   readonly journal: JournalWatch;
 }
 
@@ -18,6 +20,8 @@ interface JournalWatch {
   /** Called once, before or after the next entry lands. What it throws fails the write. */
   before?: (() => void) | undefined;
   after?: (() => void) | undefined;
+  /** The next entry does not land before this resolves. */
+  hold?: Promise<void> | undefined;
 }
 
 /** Fails a write to the device. */
@@ -49,8 +53,9 @@ export async function increment(
 export async function gather(
   count = 3,
   sizeBytes: number = 64 * MIB,
+  options: (number: number) => TestOptions = () => ({}),
 ): Promise<{ crowd: Crowd; server: Contender; one: Contender; other: Contender }> {
-  const crowd = new Crowd(await MemberWorld.format({ sizeBytes }));
+  const crowd = new Crowd(await MemberWorld.format({ sizeBytes }), options);
   const [server, one, other] = [await crowd.join(), await crowd.join(), await crowd.join()];
   while (crowd.members.length < count) await crowd.join();
   return { crowd, server, one, other };
@@ -61,8 +66,11 @@ export class Crowd {
   readonly world: MemberWorld;
   readonly members: Contender[] = [];
 
-  constructor(world: MemberWorld) {
+  readonly #options: (number: number) => TestOptions;
+
+  constructor(world: MemberWorld, options: (number: number) => TestOptions = () => ({})) {
     this.world = world;
+    this.#options = options;
   }
 
   async join(): Promise<Contender> {
@@ -78,18 +86,21 @@ export class Crowd {
         const isEntry = isJournalEntry(bytes);
         await this.sleep(1);
         if (isEntry) spring("before");
+        if (isEntry && journal.hold !== undefined) await journal.hold;
         await world.device.write(offset, bytes, options);
         journal.writeCount += Number(isEntry);
         if (isEntry) spring("after");
       },
     });
-    const loop = new EventLoop();
-    const opened = await world.open({ device, loop });
+    const [loop, inbox] = [new EventLoop(), new EventLoop()];
+    const network = inbox.gate({ device, clock: world.clock, transport: world.network }).transport;
+    const opened = await world.open({ ...this.#options(this.members.length), device, loop, network });
     const contender = {
       ...opened,
       number: this.members.length,
       items: await opened.member.dataset(),
       loop,
+      inbox,
       journal,
     };
     this.members.push(contender);

@@ -16,18 +16,19 @@ test("D1: old advice costs no write, and takes no lock from the range's new hold
   expect(server.journal.writeCount).toBe(writeCount);
 });
 
-test("D2: one writer beside readers keeps its range delegated", async () => {
+test("D2: one writer beside readers has its range served, and keeps it so", async () => {
   const { crowd, server, one } = await gather();
 
   await crowd.each((member) =>
     crowd.repeat(
-      300,
+      3000,
       (index) => (member === one ? one.items.put("k", `${index}`) : member.items.get("k")),
       20,
     ),
   );
 
-  expect(server.host.events).not.toContain("range.changed");
+  expect(server.host.events.filter((event) => event === "range.changed")).toHaveLength(1);
+  expect(await crowd.states()).toEqual(["k served"]);
 });
 
 test("D4: a private range beside a served one sends no operation, and status names the served one", async () => {

@@ -102,6 +102,7 @@ export class Advice {
     const whole = partOfLock(request)?.whole;
     const range = whole ?? this.#ranges.of(request.start).range;
     const handOver = whole === undefined && request.mode === "write" ? this.#takes(rid, range) : undefined;
+    if (whole === undefined && request.mode === "read") this.#handOvers.read(rid, range);
     const stopWaiting = whole === undefined ? this.#wait(rid, range) : undefined;
     const answer: Respond = (error, grant) => {
       stopWaiting?.();
@@ -147,6 +148,13 @@ export class Advice {
       served: uses.filter(({ range }) => this.isServed(range)).map(({ range }) => range.start),
       parts: [],
     };
+  }
+
+  /** A follower has read these keys. */
+  followed(rid: bigint, read: readonly KeyRange[]): void {
+    const now = this.#context.clock.now();
+    for (const keys of read)
+      this.#policy.used(rid, { range: this.#ranges.of(keys.start).range, keys, isWrite: false }, now);
   }
 
   /** True if a watched dataset is written. Even its only writer would otherwise take a lock from the server for each read. */

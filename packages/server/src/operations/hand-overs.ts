@@ -1,11 +1,12 @@
 /*
- * Notices members that keep taking WRITE locks from each other (D2).
+ * Notices members that keep taking locks from each other (D2).
  *
  * Hand-overs are counted per dataset. Members that write at random into 256 ranges spend all their time on hand-overs, although each single
  * lock moves rarely.
  */
 import { LOCK_PREFIX_BYTES } from "@holdfast/item-store";
 import type { LockRange } from "@holdfast/lock-protocol";
+import { SILENCE_MS } from "./range-policy.ts";
 
 /** So many hand-overs in a row, each to another member than the last, are contention. */
 const STREAK_MIN = 4;
@@ -19,8 +20,18 @@ const PAUSE_HAND_OVERS = 4;
 /** If the server writes a range for two members within this time, their reads should not take the lock from it. */
 const SHIPPED_PAUSE_MS = 5000;
 
+/** So many times a writer takes back a range that others have read, without a longer pause than ends serving. */
+const RETURNS_MIN = 3;
+
 /** Ranges whose writer is remembered. Beyond this all are forgotten, which only delays a decision. */
 const WRITERS_MAX = 65_536;
+
+interface Writer {
+  readonly rid: bigint;
+  readonly atMs: number;
+  /** The last other member that has asked to read since. */
+  reader?: bigint;
+}
 
 interface Streak {
   taker: bigint | undefined;
@@ -42,18 +53,35 @@ const NO_HAND_OVER: HandOver = { isContended: false, end: () => {} };
 /** The hand-overs of one reign. */
 export class HandOvers {
   readonly #isPresent: (rid: bigint) => boolean;
-  readonly #writers: Map<string, { readonly rid: bigint; readonly atMs: number }> = new Map();
+  readonly #writers: Map<string, Writer> = new Map();
+  /** By family. */
+  readonly #returns: Map<string, { readonly count: number; readonly atMs: number }> = new Map();
   readonly #streaks: Map<string, Streak> = new Map();
 
   constructor(isPresent: (rid: bigint) => boolean) {
     this.#isPresent = isPresent;
   }
 
+  /** A member asks for READ. */
+  read(rid: bigint, { id }: LockRange): void {
+    const writer = this.#writers.get(id);
+    if (writer !== undefined && writer.rid !== rid && writer.rid !== -rid) writer.reader = rid;
+  }
+
   /** A member asks for WRITE on a delegated range. A negated `rid` stands for the server on that member's behalf. */
   begin(rid: bigint, { id }: LockRange, now: number): HandOver {
     const writer = this.#writers.get(id);
-    if (this.#writers.size >= WRITERS_MAX) for (const map of [this.#writers, this.#streaks]) map.clear();
+    const family = id.slice(0, LOCK_PREFIX_BYTES - 1);
+    if (this.#writers.size >= WRITERS_MAX)
+      for (const map of [this.#writers, this.#streaks, this.#returns]) map.clear();
     this.#writers.set(id, { rid, atMs: now });
+    const isReturn =
+      writer?.reader !== undefined &&
+      writer.reader !== rid &&
+      now - writer.atMs < SILENCE_MS &&
+      this.#isPresent(writer.reader);
+    if (isReturn && this.#countReturn(family, now) >= RETURNS_MIN)
+      return { ...NO_HAND_OVER, isContended: true };
     if (
       writer === undefined ||
       writer.rid === rid ||
@@ -62,7 +90,6 @@ export class HandOvers {
       return NO_HAND_OVER;
     if (rid < 0n && writer.rid < 0n)
       return { ...NO_HAND_OVER, isContended: now - writer.atMs < SHIPPED_PAUSE_MS };
-    const family = id.slice(0, LOCK_PREFIX_BYTES - 1);
     const streak = this.#streaks.get(family) ?? { taker: undefined, count: 0, pendingCount: 0, untilMs: now };
     this.#streaks.set(family, streak);
     if (streak.pendingCount === 0 && now >= streak.untilMs) streak.count = 0;
@@ -83,5 +110,13 @@ export class HandOvers {
   /** Forgets a range's writer, so that the first request after serving is no hand-over. */
   forget({ id }: LockRange): void {
     this.#writers.delete(id);
+  }
+
+  /** Each return costs the writer a flush and the readers their caches, so even rare ones count. */
+  #countReturn(family: string, now: number): number {
+    const last = this.#returns.get(family);
+    const count = last !== undefined && now - last.atMs < SILENCE_MS ? last.count + 1 : 1;
+    this.#returns.set(family, { count, atMs: now });
+    return count;
   }
 }

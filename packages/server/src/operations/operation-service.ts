@@ -2,8 +2,12 @@
  * Serves contended ranges: refuses their locks, and passes the operations of members to the store of the server's own member
  * (docs/protocols/served-ranges.md).
  */
-import { type Aborter, invariant, makeAborter } from "@holdfast/environment";
+import { type Aborter, HoldfastError, invariant, makeAborter } from "@holdfast/environment";
 import {
+  FollowReply,
+  FollowRequest,
+  LookReply,
+  LookRequest,
   OperateOutcome,
   OperateReply,
   OperateRequest,
@@ -14,7 +18,7 @@ import {
   SLOTS_PER_MEMBER,
 } from "@holdfast/item-store";
 import type { LockRange } from "@holdfast/lock-protocol";
-import { Command, type ServedRangeStatus } from "@holdfast/volume";
+import { Command, EMPTY_BODY, type ServedRangeStatus } from "@holdfast/volume";
 import type { DirectHandler, Handler, Service, ServiceContext } from "../service.ts";
 import { Advice } from "./advice.ts";
 import type { NearServer, OperationHost } from "./operation-host.ts";
@@ -25,6 +29,22 @@ export class OperationService implements Service, NearServer {
     [
       Command.operate,
       async (rid, body) => OperateReply.encode(await this.#operate(rid, OperateRequest.decode(body))),
+    ],
+    [
+      Command.follow,
+      async (rid, body) => FollowReply.encode(await this.#follow(rid, FollowRequest.decode(body))),
+    ],
+    [
+      Command.look,
+      async (_rid, body) =>
+        LookReply.encode(this.#feed?.look(LookRequest.decode(body)) ?? { piece: undefined }),
+    ],
+    [
+      Command.unfollow,
+      async (rid) => {
+        this.#feed?.unfollow(rid);
+        return EMPTY_BODY;
+      },
     ],
   ]);
   readonly directCommands: ReadonlyMap<number, DirectHandler> = new Map<number, DirectHandler>([
@@ -67,6 +87,7 @@ export class OperationService implements Service, NearServer {
 
   /** D9: what the member has not got into the journal's queue by now is dropped. */
   memberGone(rid: bigint): void {
+    this.#feed?.unfollow(rid);
     const caller = this.#callers.get(rid);
     if (caller === undefined) return;
     this.#callers.delete(rid);
@@ -85,6 +106,7 @@ export class OperationService implements Service, NearServer {
   close(): void {
     this.#isClosed = true;
     this.#host?.detach(this);
+    this.#executor?.feed?.end();
     for (const { aborter } of this.#callers.values()) aborter.abort();
   }
 
@@ -107,6 +129,22 @@ export class OperationService implements Service, NearServer {
 
   get #canServe(): boolean {
     return this.#host !== undefined && this.#executor?.isOpen !== false;
+  }
+
+  /** Only a reign that has executed an operation has one. */
+  get #feed(): OperationExecutor["feed"] {
+    return this.#isClosed ? undefined : this.#executor?.feed;
+  }
+
+  async #follow(rid: bigint, request: FollowRequest): Promise<FollowReply> {
+    this.#advice.followed(rid, request.read);
+    try {
+      return (await this.#feed?.follow(rid, request)) ?? { start: undefined };
+    } catch (error) {
+      if (!(error instanceof HoldfastError)) throw error;
+      // The store has ended, which is reported elsewhere.
+      return { start: undefined };
+    }
   }
 
   async #operate(rid: bigint, request: OperateRequest): Promise<OperateReply> {

@@ -22,14 +22,8 @@ const APART_MS_MIN = 500;
 /** Both times double, up to this, whenever a change is undone within this time. */
 const MEMORY_MS = 60_000;
 
-/** A shipped read costs as much as hundreds of cached ones. */
-const READS_PER_WRITE_MAX = 100;
-
-/** Reads and writes are compared over this time. */
-const WINDOW_MS = 1000;
-
 /** A range without a shipped write for this long is forgotten. Members keep the parts that they hold. */
-const SILENCE_MS = 10_000;
+export const SILENCE_MS = 10_000;
 
 /** Ranges with a history. Beyond this all are forgotten. */
 const HISTORIES_MAX = 65_536;
@@ -41,9 +35,8 @@ export interface Serving {
   readonly history: History;
   operationCount: number;
   writtenMs: number;
-  /** The last writer, and what it has done since another one wrote. */
+  /** The last writer, and what it has done since another one used the range. */
   alone: { readonly rid: bigint; readonly sinceMs: number; writeCount: number } | undefined;
-  window: { readonly sinceMs: number; readCount: number; writeCount: number };
   spans: Spans;
   /** The part of each member while the range is split. */
   parts: ReadonlyMap<bigint, RangePart> | undefined;
@@ -63,7 +56,7 @@ type ServingReason = "contended" | "starving" | "crossed" | "inherited" | "watch
 export type RangeChange =
   | { readonly state: "served"; readonly reason: ServingReason }
   | { readonly state: "split"; readonly reason: "apart" }
-  | { readonly state: "delegated"; readonly reason: "one-writer" | "mostly-reads" | "silence" };
+  | { readonly state: "delegated"; readonly reason: "one-writer" | "silence" };
 
 interface History {
   patienceMs: number;
@@ -126,7 +119,6 @@ export class RangePolicy {
       operationCount: known?.operationCount ?? 0,
       writtenMs: now,
       alone: undefined,
-      window: { sinceMs: now, readCount: 0, writeCount: 0 },
       spans: new Spans(now),
       parts: undefined,
     });
@@ -154,8 +146,8 @@ export class RangePolicy {
       const isInside = part !== undefined && partHas(part, use.keys.start) && partHas(part, use.keys.end);
       return isInside ? undefined : this.serve(use.range, "crossed", now);
     }
+    if (serving.alone?.rid !== rid) serving.alone = undefined;
     if (use.isWrite && isLoneWrite(serving, rid, now)) this.#delegate(serving, "one-writer", now);
-    else if (isMostlyRead(serving, use, now)) this.#delegate(serving, "mostly-reads", now);
     else this.#splitIfApart(serving, { rid, keys: use.keys }, now);
   }
 
@@ -175,11 +167,7 @@ export class RangePolicy {
     this.#onChange(range, { state: "split", reason: "apart" });
   }
 
-  #delegate(
-    { range, history }: Serving,
-    reason: "one-writer" | "mostly-reads" | "silence",
-    atMs: number,
-  ): void {
+  #delegate({ range, history }: Serving, reason: "one-writer" | "silence", atMs: number): void {
     history.delegatedMs = atMs;
     this.#servings.delete(range.id);
     this.#onChange(range, { state: "delegated", reason });
@@ -198,22 +186,12 @@ export class RangePolicy {
   }
 }
 
-/** Counts a write; true if its member has been the only writer for long enough. */
+/** Counts a write; true if its member has been alone for long enough. */
 function isLoneWrite(serving: Serving, rid: bigint, now: number): boolean {
   serving.writtenMs = now;
-  if (serving.alone?.rid !== rid) serving.alone = { rid, sinceMs: now, writeCount: 0 };
+  serving.alone ??= { rid, sinceMs: now, writeCount: 0 };
   serving.alone.writeCount += 1;
   return (
     serving.alone.writeCount >= LONE_WRITES_MIN && now - serving.alone.sinceMs >= serving.history.patienceMs
   );
-}
-
-/** Counts an operation; true at the end of a window in which reads have prevailed. */
-function isMostlyRead(serving: Serving, { isWrite }: RangeUse, now: number): boolean {
-  const { window } = serving;
-  if (isWrite) window.writeCount += 1;
-  else window.readCount += 1;
-  if (now - window.sinceMs < WINDOW_MS) return false;
-  serving.window = { sinceMs: now, readCount: 0, writeCount: 0 };
-  return window.readCount >= READS_PER_WRITE_MAX * Math.max(1, window.writeCount);
 }

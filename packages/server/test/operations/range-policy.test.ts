@@ -48,10 +48,33 @@ test("D3: each return to served within a minute doubles the time that one writer
   expect(rig.run(alone)).toBe("one-writer 10");
 });
 
-test("D2: a range that is mostly read is delegated", () => {
+test("D2: a range that is mostly read stays served", () => {
   expect(new Rig().run((index) => ({ rid: index % 3, key: "u", isWrite: index % 200 === 0 }))).toBe(
-    "mostly-reads 10",
+    "unchanged 120",
   );
+});
+
+test("D2: a writer is not alone while another member reads", () => {
+  expect(
+    new Rig().run((index) => ({ rid: Number(index % 250 === 0), key: "u", isWrite: index % 250 > 0 })),
+  ).toBe("unchanged 120");
+});
+
+test.each([
+  ["each 5 s", 2n, 5000, 3],
+  ["each 10 s", 2n, 10_000, -1],
+  ["from its own reads", 1n, 10, -1],
+  ["from a reader that has left", 5n, 10, -1],
+])("D2: a writer that takes its range back %s", (_, reader, pauseMs, contendedAt) => {
+  const handOvers = new HandOvers((rid) => rid < 5n);
+
+  const found = [0, 1, 2, 3, 4].findIndex((index) => {
+    const { isContended } = handOvers.begin(1n, range, index * pauseMs);
+    handOvers.read(reader, range);
+    return isContended;
+  });
+
+  expect(found).toBe(contendedAt);
 });
 
 test("a range is delegated after 10 s without a write", () => {

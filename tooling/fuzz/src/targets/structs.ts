@@ -2,7 +2,7 @@
  * Structs and messages: whatever arrives is refused, or is a value that the codec gives back.
  */
 import { CompactionJob, CompactionResult } from "@holdfast/compaction";
-import { OperateReply, OperateRequest } from "@holdfast/item-store";
+import { FollowReply, FollowRequest, LookReply, OperateReply, OperateRequest } from "@holdfast/item-store";
 import {
   Invalidate,
   LockGrant,
@@ -55,6 +55,7 @@ export function structTargets(): readonly FuzzTarget[] {
   const items = [{ key: start, value: end }, { key: end }];
   const scan = { start, end, limit: 9, isReverse: true };
   const operation = { term: 2n, slot: 1, sequence: 5n, reads: items, writes: items, scan, failureCount: 1 };
+  const feed = { feed: 1n, secret: 2, sizeBytes: 4096, position: 64, ranges: [start], dueMs: 5 };
   const answer = {
     outcome: 1,
     items,
@@ -65,6 +66,19 @@ export function structTargets(): readonly FuzzTarget[] {
   return [
     roundTrip("operations", 3, OperateRequest.encode(operation), OperateRequest),
     roundTrip("answers to operations", 3, OperateReply.encode(answer), OperateReply),
+    roundTrip(
+      "requests to follow",
+      1,
+      FollowRequest.encode({ feed: 1n, wanted: [start], read: [scan] }),
+      FollowRequest,
+    ),
+    roundTrip("starts of feeds", 1, FollowReply.encode({ start: feed }), FollowReply),
+    roundTrip(
+      "pieces of feeds",
+      1,
+      LookReply.encode({ piece: { bytes: end, end: 9, nowMs: 7, file: "f" } }),
+      LookReply,
+    ),
     roundTrip("lock requests", 2, LockRequest.encode(request), LockRequest),
     roundTrip("lock grants", 2, LockGrant.encode(grant), LockGrant),
     roundTrip(

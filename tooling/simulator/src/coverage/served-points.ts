@@ -21,6 +21,12 @@ export const SERVED_POINTS: readonly { name: string; frequency: "common" | "rare
     frequency: "rare",
     what: "a server gave up an operation that it had begun",
   },
+  { name: "range-followed", frequency: "common", what: "a member began to follow its server" },
+  { name: "feed-file-opened", frequency: "common", what: "a follower opened the server's file" },
+  { name: "feed-of-other-kernel", frequency: "common", what: "a follower did not find that file" },
+  { name: "feed-wrapped", frequency: "common", what: "a feed's file began a new lap" },
+  { name: "feed-write-failed", frequency: "rare", what: "a feed's file could not be written" },
+  { name: "feed-over", frequency: "common", what: "a follower had fallen behind, or its feed had ended" },
 ];
 
 /** The point that a line of a log meets. */
@@ -31,6 +37,8 @@ export function servedPointOf({
   wasExecuted,
 }: Readonly<Record<string, unknown>>): string | undefined {
   if (event === "range.changed") return reason === "crossed" ? "split-crossed" : `range-${String(state)}`;
+  if (event === "follow.began") return "range-followed";
+  if (event === "follow.ended") return reason === "over" ? "feed-over" : undefined;
   if (event === "operation.resolved")
     return wasExecuted === true ? "shipped-write-found" : "shipped-write-repeated";
   return event === "operation.declined" ? "operation-declined" : undefined;

@@ -48,6 +48,7 @@ import { makeSideDataset } from "../snapshots/side-dataset.ts";
 import type { LandingWrite } from "../world/landings.ts";
 import type { SimulatedPorts } from "../world/ports.ts";
 import type { SimulatedProcess } from "../world/process.ts";
+import { SimulatedKernels } from "../world/shared-files.ts";
 import { WatchLoad } from "../watches/watch-load.ts";
 import { ageVolume, GONE } from "./aged-volume.ts";
 import type {
@@ -92,6 +93,7 @@ export class MemberCluster implements Cluster {
   #datasets: DatasetLoad | undefined;
   #lockLoad: LockLoad | undefined;
   #watchLoad: WatchLoad | undefined;
+  #kernels: SimulatedKernels | undefined;
   #sideId: bigint | undefined;
   #unfinished: readonly string[] | undefined;
   #commitCount = 0;
@@ -109,6 +111,7 @@ export class MemberCluster implements Cluster {
     this.#datasets = new DatasetLoad(world, () => this.#judges?.shadow.newest?.image.datasets ?? []);
     this.#lockLoad = new LockLoad(world);
     this.#watchLoad = new WatchLoad(world);
+    this.#kernels = new SimulatedKernels(world.random.fork("kernels"), (point) => world.counters.add(point));
   }
 
   readonly judgeLanding = (write: LandingWrite): string | undefined => {
@@ -268,7 +271,9 @@ export class MemberCluster implements Cluster {
       lockLeaseMs: this.#lockLoad?.leaseOf(process),
       ...(this.#world && objectOptionsOf(this.#world.config, timingOf(this.#world.config, process))),
       receiveLimits: RECEIVE_LIMITS,
+      sharedFiles: this.#kernels?.filesOf(process.host),
       storeLimits: {
+        feedBytes: this.#kernels?.feedBytes,
         memtableBytesMax: volume?.memtableBytes,
         readCacheBytesMax: volume?.readCacheBytes,
         blockCacheBytesMax: volume?.blockCacheBytes,

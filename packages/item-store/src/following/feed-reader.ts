@@ -1,0 +1,147 @@
+/*
+ * Reads a feed to its end, from the server's file or by requests.
+ *
+ * D40. In the file only a whole mark at the reader's position is the end. Anything else may be a write in progress, a later lap or an
+ * emptied file, and only the server can tell these apart.
+ */
+import type { Clock, SharedFileReader } from "@holdfast/environment";
+import { EntryBytes, type FeedSink, MARK_BYTES } from "./feed-format.ts";
+import type { FeedPiece, FeedStart } from "./messages.ts";
+import type { FollowPorts } from "./ports.ts";
+
+/** Most looks find a few short entries or none. */
+const FIRST_READ_BYTES = 4096;
+const BUFFER_BYTES = 65_536;
+
+/** A write in progress is usually over at the next read. */
+const TORN_READS_MAX = 3;
+
+/** The first pause after a file that cannot be opened. It doubles: the reader may be of another host or user. */
+const UNOPENED_PAUSE_MS = 1000;
+
+/** The end of a feed, as the server has told it. */
+export type ToldEnd = Pick<FeedPiece, "end" | "nowMs">;
+
+/** The reader of one feed. */
+export class FeedReader {
+  readonly #start: FeedStart;
+  readonly #ports: FollowPorts;
+  readonly #clock: Pick<Clock, "now">;
+  readonly #sink: FeedSink;
+  readonly #buffer: EntryBytes = new EntryBytes(new Uint8Array(BUFFER_BYTES));
+  #position: number;
+  #file: SharedFileReader | undefined;
+  #unopened = { count: 0, untilMs: -Infinity };
+  #isClosed = false;
+
+  constructor(start: FeedStart, ports: FollowPorts & { readonly clock: Pick<Clock, "now"> }, sink: FeedSink) {
+    this.#clock = ports.clock;
+    this.#start = start;
+    this.#ports = ports;
+    this.#sink = sink;
+    this.#position = start.position;
+  }
+
+  /** The position of the next entry. */
+  get position(): number {
+    return this.#position;
+  }
+
+  /** Passes the new entries of the file to the sink. False if that did not reach the end. */
+  readFile(): boolean {
+    let wantedBytes = FIRST_READ_BYTES;
+    for (let tornCount = 0; this.#file !== undefined && tornCount < TORN_READS_MAX;) {
+      const entries = wantedBytes > BUFFER_BYTES ? new EntryBytes(new Uint8Array(wantedBytes)) : this.#buffer;
+      const length = Math.min(wantedBytes, this.#start.sizeBytes);
+      if (!this.#fill(this.#file, entries.bytes, length)) {
+        this.#closeFile();
+        break;
+      }
+      const found = this.#take(entries, 0, length);
+      if (found === "mark") return true;
+      if (found === "torn") tornCount += 1;
+      else wantedBytes = Math.max(BUFFER_BYTES, found + MARK_BYTES);
+    }
+    return false;
+  }
+
+  /** Passes the entries up to an end that the server has had during the call. Undefined if the feed is over for this reader. */
+  async ask(): Promise<ToldEnd | undefined> {
+    const from = this.#position;
+    const pieces: Uint8Array[] = [];
+    for (let position = from; ;) {
+      const wantsFile = this.#wantsFile;
+      const { piece } = await this.#ports.look({ feed: this.#start.feed, position, wantsFile });
+      if (piece === undefined || this.#isClosed) return undefined;
+      pieces.push(piece.bytes);
+      position += piece.bytes.length;
+      if (position < piece.end) continue;
+      this.#take(new EntryBytes(joined(pieces, position - from)), this.#position - from, position - from);
+      if (wantsFile) this.#openFile(piece.file);
+      return this.#position >= piece.end ? piece : undefined;
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#closeFile();
+  }
+
+  get #wantsFile(): boolean {
+    return (
+      this.#file === undefined &&
+      this.#ports.files !== undefined &&
+      this.#clock.now() >= this.#unopened.untilMs
+    );
+  }
+
+  /** Takes the whole entries of these bytes. A number is the size of the first one that they lack, as far as it is known. */
+  #take(entries: EntryBytes, from: number, end: number): "mark" | "torn" | number {
+    for (let at = from; at + MARK_BYTES <= end;) {
+      const sizeBytes = entries.sizeAt(at, this.#position);
+      if (sizeBytes === undefined || 2 * sizeBytes > this.#start.sizeBytes) return "torn";
+      if (at + sizeBytes > end) return sizeBytes;
+      if (!entries.isWhole(at, sizeBytes, this.#start.secret)) return "torn";
+      if (sizeBytes === MARK_BYTES) return "mark";
+      entries.readEntry(at, sizeBytes, this.#sink);
+      this.#position += sizeBytes;
+      at += sizeBytes;
+    }
+    return 0;
+  }
+
+  /** False if the file has been emptied. */
+  #fill(file: SharedFileReader, into: Uint8Array, length: number): boolean {
+    const offset = this.#position % this.#start.sizeBytes;
+    const fitBytes = Math.min(length, this.#start.sizeBytes - offset);
+    return (
+      file.read(offset, into, fitBytes) &&
+      (fitBytes === length || file.read(0, into.subarray(fitBytes), length - fitBytes))
+    );
+  }
+
+  #openFile(name: string | undefined): void {
+    this.#closeFile();
+    this.#file = name === undefined ? undefined : this.#ports.files?.open(name);
+    const { count } = this.#unopened;
+    this.#unopened =
+      this.#file === undefined
+        ? { count: count + 1, untilMs: this.#clock.now() + UNOPENED_PAUSE_MS * 2 ** count }
+        : { count: 0, untilMs: -Infinity };
+  }
+
+  #closeFile(): void {
+    this.#file?.close();
+    this.#file = undefined;
+  }
+}
+
+function joined(pieces: readonly Uint8Array[], length: number): Uint8Array {
+  const bytes = new Uint8Array(length);
+  let at = 0;
+  for (const piece of pieces) {
+    bytes.set(piece, at);
+    at += piece.length;
+  }
+  return bytes;
+}

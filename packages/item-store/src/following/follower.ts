@@ -1,0 +1,216 @@
+/*
+ * Decides when a member follows its server, and takes moments of followed ranges (docs/protocols/following.md).
+ *
+ * Following costs a flush at its start, and then the work of applying each write. So a member follows only while it reads enough. Nothing
+ * here concerns safety but {@link Follower.stop} and the order of the steps in {@link Follower.moment}.
+ */
+import { type Cancel, CancelledError, HoldfastError, unlessAborted } from "@holdfast/environment";
+import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { CacheBudget } from "../cache-budget.ts";
+import type { CachedRange, LockRanges } from "../lock-ranges.ts";
+import type { StorePorts } from "../ports.ts";
+import { type Lookup, UNKNOWN } from "../read-cache.ts";
+import { hullOf, overlapOf } from "../scans/key-ranges.ts";
+import type { SegmentLookup } from "../segment-lookup.ts";
+import { Following } from "./following.ts";
+import { ASKED_RANGES_MAX, type FeedStart } from "./messages.ts";
+import type { FollowPorts } from "./ports.ts";
+
+/** A member follows after so many shipped reads within {@link WINDOW_MS}. */
+const SHIPPED_READS_MIN = 8;
+const WINDOW_MS = 1000;
+
+/** A follower reads its file this often, and tells the server what it has read. */
+const TICK_MS = 250;
+
+/** It stops after so many ticks without a read. */
+const IDLE_TICKS_MAX = 40;
+
+/** Applying so many writes costs about as much as one shipped read. */
+const ITEMS_PER_READ_MAX = 100;
+
+/** It stops when it has applied so many writes that no read has paid for. */
+const UNPAID_ITEMS_MAX = 50_000;
+
+/** Of many reads in a tick, the server hears of the first ones and of a sample. */
+const NOTED_READS = 16;
+
+/** What a follower works with. */
+export interface FollowerSources {
+  readonly ports: StorePorts;
+  readonly ranges: LockRanges;
+  readonly segments: SegmentLookup;
+  readonly budget: Pick<CacheBudget, "lend" | "takeBack">;
+}
+
+/** What has happened since the last tick. */
+interface Tick {
+  readonly position: number;
+  readonly itemCount: number;
+  readCount: number;
+  readonly read: Map<CachedRange, KeyRange>;
+}
+
+/** The follower of one store. */
+export class Follower {
+  readonly #sources: FollowerSources;
+  #following: Following | undefined;
+  /** Counts the stops. An answer to a request from before a stop is dropped. */
+  #stopCount = 0;
+  #asking: Promise<void> | undefined;
+  #shipped = { sinceMs: -Infinity, count: 0, ranges: new Set<CachedRange>() };
+  #tick: Tick = { position: 0, itemCount: 0, readCount: 0, read: new Map() };
+  #cancelTick: Cancel | undefined;
+  #idleTicks = 0;
+  #unpaidItems = 0;
+  #isClosed = false;
+
+  constructor(sources: FollowerSources) {
+    this.#sources = sources;
+  }
+
+  /** The present feed. */
+  get following(): Following | undefined {
+    return this.#following;
+  }
+
+  /** The value of a key; {@link UNKNOWN} if the server must be asked, at once if the range is not followed. */
+  get(key: Key, range: CachedRange, signal: AbortSignal | undefined): Promise<Lookup> | typeof UNKNOWN {
+    const following = this.#following;
+    if (following?.has(range) !== true) return UNKNOWN;
+    if (this.#countRead()) this.#note(range, { start: key, end: key });
+    return following.get(key, range, signal);
+  }
+
+  /** A moment of these keys of a followed range is read. */
+  scanned(range: CachedRange, keys: KeyRange): void {
+    if (this.#countRead()) this.#note(range, overlapOf(range.range, keys));
+  }
+
+  /** The server has read for this member in the served ranges that begin with these keys. */
+  shipped(served: readonly Key[]): void {
+    const lacking = this.#lacking(served);
+    if (lacking.length === 0) return;
+    const nowMs = this.#sources.ports.clock.now();
+    if (nowMs - this.#shipped.sinceMs > WINDOW_MS)
+      this.#shipped = { sinceMs: nowMs, count: 0, ranges: new Set() };
+    const shipped = this.#shipped;
+    shipped.count += 1;
+    for (const range of lacking) shipped.ranges.add(range);
+    if (shipped.count < SHIPPED_READS_MIN || this.#asking !== undefined) return;
+    this.#shipped = { sinceMs: -Infinity, count: 0, ranges: new Set() };
+    void this.#ask([...shipped.ranges], []);
+  }
+
+  /** Tries to follow these served ranges at once, for a read that is too long to be shipped. */
+  async start(served: readonly Key[], signal: AbortSignal | undefined): Promise<void> {
+    const inTurn = async (): Promise<void> => {
+      while (this.#asking !== undefined) await this.#asking;
+      const lacking = this.#lacking(served);
+      if (lacking.length > 0) await this.#ask(lacking, []);
+    };
+    await unlessAborted(inTurn(), signal, () => new CancelledError("the read", { cause: signal?.reason }));
+  }
+
+  /** D36: called before the member reports to a new server. */
+  stop(): void {
+    this.#stopCount += 1;
+    this.#drop();
+  }
+
+  /** Stops for good. */
+  close(): void {
+    this.#isClosed = true;
+    this.stop();
+  }
+
+  #lacking(served: readonly Key[]): readonly CachedRange[] {
+    const { ports, ranges } = this.#sources;
+    if (this.#isClosed || ports.following?.isServing() !== false) return [];
+    return served.map((key) => ranges.of(key)).filter((range) => this.#following?.has(range) !== true);
+  }
+
+  /** True if this read should be noted. */
+  #countRead(): boolean {
+    const count = (this.#tick.readCount += 1);
+    return count <= NOTED_READS || count % NOTED_READS === 0;
+  }
+
+  #note(range: CachedRange, keys: KeyRange): void {
+    const { read } = this.#tick;
+    if (read.size < ASKED_RANGES_MAX) read.set(range, hullOf(read.get(range) ?? keys, keys));
+  }
+
+  /** It never rejects: without a feed, reads are shipped. */
+  #ask(wanted: readonly CachedRange[], read: readonly KeyRange[]): Promise<void> {
+    const link = this.#sources.ports.following;
+    if (link === undefined) return Promise.resolve();
+    const starts = wanted.slice(0, ASKED_RANGES_MAX).map(({ range }) => range.start);
+    return (this.#asking = this.#follow(link, { wanted: starts, read })
+      .catch((error: unknown) => this.#leave(link, "failed", error))
+      .finally(() => (this.#asking = undefined)));
+  }
+
+  async #follow(
+    link: FollowPorts,
+    { wanted, read }: { readonly wanted: readonly Key[]; readonly read: readonly KeyRange[] },
+  ): Promise<void> {
+    const stopCount = this.#stopCount;
+    const { start } = await link.follow({ feed: this.#following?.feed, wanted, read });
+    if (start !== undefined) await this.#sources.ports.refreshManifest();
+    if (stopCount !== this.#stopCount || wanted.length === 0) return;
+    const following = start === undefined ? this.#following : this.#begin(link, start);
+    await following?.look();
+    await following?.caughtUp();
+  }
+
+  #begin(link: FollowPorts, start: FeedStart): Following {
+    const { ports, ranges, segments, budget } = this.#sources;
+    this.#drop();
+    const onEnd = (error?: unknown): void =>
+      this.#leave(link, error === undefined ? "over" : "failed", error);
+    const following = new Following(start, { ports, link, ranges, segments, cache: budget.lend(), onEnd });
+    this.#following = following;
+    this.#idleTicks = 0;
+    this.#unpaidItems = 0;
+    this.#tickLater(link, following);
+    link.log.debug({ event: "follow.began", feed: start.feed }, "this member follows its server");
+    return following;
+  }
+
+  #tickLater(link: FollowPorts, following: Following): void {
+    const { clock } = this.#sources.ports;
+    const { position, overlay } = following;
+    this.#tick = { position, itemCount: overlay.itemCount, readCount: 0, read: new Map() };
+    this.#cancelTick = clock.at(clock.now() + TICK_MS, () => {
+      const tick = this.#tick;
+      following.readFile();
+      const paidItems = ITEMS_PER_READ_MAX * tick.readCount;
+      this.#unpaidItems = Math.max(0, this.#unpaidItems + overlay.itemCount - tick.itemCount - paidItems);
+      this.#idleTicks = tick.readCount === 0 ? this.#idleTicks + 1 : 0;
+      if (this.#idleTicks >= IDLE_TICKS_MAX || this.#unpaidItems > UNPAID_ITEMS_MAX)
+        return this.#leave(link, "few-reads");
+      // Readers matter to the server's advice only beside writes.
+      if (tick.read.size > 0 && following.position > tick.position && this.#asking === undefined)
+        void this.#ask([], [...tick.read.values()]);
+      this.#tickLater(link, following);
+    });
+  }
+
+  #leave(link: FollowPorts, reason: "over" | "failed" | "few-reads", error?: unknown): void {
+    if (this.#isClosed) return;
+    const level = error === undefined || error instanceof HoldfastError ? "debug" : "warn";
+    link.log[level]({ event: "follow.ended", reason, err: error }, "this member follows no more");
+    this.stop();
+    // The membership has ended, which is reported elsewhere.
+    link.unfollow().catch(() => {});
+  }
+
+  #drop(): void {
+    if (this.#following === undefined) return;
+    this.#following.close();
+    this.#following = undefined;
+    this.#cancelTick?.();
+    this.#sources.budget.takeBack();
+  }
+}

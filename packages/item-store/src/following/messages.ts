@@ -1,0 +1,119 @@
+/* The messages between followers and their server (docs/protocols/following.md). */
+import {
+  array,
+  binary,
+  bool,
+  type Key,
+  keyKind,
+  type KeyRange,
+  message,
+  type MessageCodec,
+  optional,
+  string,
+  uint,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format";
+
+/** Most bytes of entries in one answer. */
+export const LOOK_BYTES_MAX = 524_288;
+
+/** Most ranges in one feed. Reads of further ones are shipped. */
+export const FED_RANGES_MAX = 8192;
+
+/** Most ranges that one request names, in each of its lists. */
+export const ASKED_RANGES_MAX = 256;
+
+const FILE_NAME_BYTES_MAX = 64;
+
+/** A member begins to follow, asks for more ranges, or tells what it reads. */
+export interface FollowRequest {
+  /** The feed that it follows already. */
+  readonly feed: bigint | undefined;
+  /** First keys of the ranges that it wants. */
+  readonly wanted: readonly Key[];
+  /** Keys that it has read since its last request: the least and the greatest of each lock range. */
+  readonly read: readonly KeyRange[];
+}
+
+/** Where a new follower begins. A manifest that it fetches afterwards has all earlier items. */
+export interface FeedStart {
+  readonly feed: bigint;
+  readonly secret: number;
+  readonly sizeBytes: number;
+  readonly position: number;
+  /** First keys of the ranges that have begun before `position`, and have not ended. */
+  readonly ranges: readonly Key[];
+  /** When the first commit under way is due, in whole milliseconds; undefined if there is none. */
+  readonly dueMs: number | undefined;
+}
+
+/** It has no start if the member goes on in its feed, or if the server has none. */
+export interface FollowReply {
+  readonly start: FeedStart | undefined;
+}
+
+/** A look by request. */
+export interface LookRequest {
+  readonly feed: bigint;
+  readonly position: number;
+  /** True if the follower would rather read a file, and has none. */
+  readonly wantsFile: boolean;
+}
+
+/** The feed from a position on. */
+export interface FeedPiece {
+  /** They may end within an entry. */
+  readonly bytes: Uint8Array;
+  /** The position behind the last entry. */
+  readonly end: number;
+  /** The server's wall clock. */
+  readonly nowMs: number;
+  /** The name of a file that has all entries from `end` on. */
+  readonly file: string | undefined;
+}
+
+/** It has no piece if the feed has ended, or no longer has the position. */
+export interface LookReply {
+  readonly piece: FeedPiece | undefined;
+}
+
+/** Codec of {@link FollowRequest}. */
+export const FollowRequest: MessageCodec<FollowRequest> = message("FollowRequest", {
+  feed: optional(uint64),
+  wanted: array(keyKind, ASKED_RANGES_MAX),
+  read: array(message<KeyRange>("ReadKeys", { start: keyKind, end: keyKind }), ASKED_RANGES_MAX),
+});
+
+/** Codec of its answer. */
+export const FollowReply: MessageCodec<FollowReply> = message("FollowReply", {
+  start: optional(
+    message<FeedStart>("FeedStart", {
+      feed: uint64,
+      secret: uint,
+      sizeBytes: uint,
+      position: uint53,
+      ranges: array(keyKind, FED_RANGES_MAX),
+      dueMs: optional(uint53),
+    }),
+  ),
+});
+
+/** Codec of {@link LookRequest}. */
+export const LookRequest: MessageCodec<LookRequest> = message("LookRequest", {
+  feed: uint64,
+  position: uint53,
+  wantsFile: bool,
+});
+
+/** Codec of its answer. */
+export const LookReply: MessageCodec<LookReply> = message("LookReply", {
+  piece: optional(
+    message<FeedPiece>("FeedPiece", {
+      bytes: binary(LOOK_BYTES_MAX),
+      end: uint53,
+      nowMs: uint53,
+      file: optional(string(FILE_NAME_BYTES_MAX)),
+    }),
+  ),
+});

@@ -1,0 +1,194 @@
+/*
+ * Publishes what the server's store writes, so that other members read under its locks (docs/protocols/following.md).
+ *
+ * A dataset is *fed* once a follower has asked for one of its ranges: all later writes there enter the feed. A flush then moves the earlier
+ * ones to the manifest. From then on a range of the dataset *begins* when the store is seen to hold its lock, and *ends* with that lock.
+ */
+import { invariant } from "@holdfast/environment";
+import type { LockRange } from "@holdfast/lock-protocol";
+import type { KeyRange } from "@holdfast/wire-format";
+import { OutcomeUnknownError } from "../errors.ts";
+import type { Operation } from "../group-commit.ts";
+import type { Journal } from "../journal.ts";
+import { familyOf, keysOfRun, LOCK_RANGES_PER_FAMILY, type LockRanges } from "../lock-ranges.ts";
+import type { Memtables } from "../memtables.ts";
+import type { StorePorts } from "../ports.ts";
+import { Feed } from "./feed.ts";
+import { type FeedRecord, RecordKind } from "./feed-format.ts";
+import {
+  FED_RANGES_MAX,
+  type FeedStart,
+  type FollowReply,
+  type FollowRequest,
+  type LookReply,
+  type LookRequest,
+} from "./messages.ts";
+
+const WHOLE_FAMILY = { first: 0, last: LOCK_RANGES_PER_FAMILY - 1 };
+
+/** What a publisher works with. */
+export interface PublisherSources {
+  readonly ports: StorePorts;
+  readonly ranges: LockRanges;
+  readonly journal: Pick<Journal, "epoch" | "recordedEpoch">;
+  readonly memtables: Pick<Memtables, "flushRange">;
+  readonly feedBytes: number;
+  /** Ends the store. */
+  failed(error: unknown): void;
+}
+
+/** A feed with its content. */
+interface Publication {
+  readonly feed: Feed;
+  readonly followers: Set<bigint>;
+  /** By family. */
+  readonly fed: Map<string, { readonly range: KeyRange; isFlushed: boolean }>;
+  /** By the name of the lock. */
+  readonly begun: Map<string, LockRange>;
+}
+
+/** The feed of one store. It exists only while it has followers. */
+export class Publisher {
+  readonly #sources: PublisherSources;
+  #publication: Publication | undefined;
+  #dueMs = Infinity;
+  #isClosed = false;
+
+  constructor(sources: PublisherSources) {
+    this.#sources = sources;
+  }
+
+  /** Adds a follower, or ranges. @throws what ended the store. */
+  async follow(rid: bigint, { feed, wanted }: FollowRequest): Promise<FollowReply> {
+    const isNew = feed === undefined || feed !== this.#publication?.feed.id;
+    if (this.#isClosed || (isNew && wanted.length === 0)) return { start: undefined };
+    const publication = (this.#publication ??= this.#open());
+    const { followers, fed } = publication;
+    const ranges = wanted.map((key) => this.#sources.ranges.of(key).range);
+    followers.add(rid);
+    for (const range of ranges)
+      if (!fed.has(familyOf(range)))
+        fed.set(familyOf(range), { range: keysOfRun(range.start, WHOLE_FAMILY), isFlushed: false });
+    const start = isNew ? this.#startOf(publication) : undefined;
+    // D38. A new follower lacks all entries before its start.
+    const unflushed = [...fed.values()].filter(({ isFlushed }) => isNew || !isFlushed);
+    await Promise.all(unflushed.map(({ range }) => this.#sources.memtables.flushRange(range)));
+    if (publication !== this.#publication) return { start: undefined };
+    for (const family of unflushed) family.isFlushed = true;
+    const records: FeedRecord[] = [];
+    for (const range of ranges) this.#begin(publication, range, records);
+    if (records.length > 0) this.#append(records);
+    return { start };
+  }
+
+  /** Answers a look. */
+  look(request: LookRequest): LookReply {
+    const feed = this.#publication?.feed;
+    return { piece: feed?.id === request.feed ? this.#orFail(() => feed.pieceFor(request)) : undefined };
+  }
+
+  /** The member follows no more. */
+  unfollow(rid: bigint): void {
+    const followers = this.#publication?.followers;
+    if (followers?.delete(rid) === true && followers.size === 0) this.end();
+  }
+
+  /** D31, D32: called for each group after its check, in the step that applies it. */
+  committed(group: readonly { readonly items: { readonly operations: readonly Operation[] } }[]): void {
+    const publication = this.#publication;
+    if (publication === undefined) return;
+    const records: FeedRecord[] = [];
+    for (const { items } of group)
+      for (const { key, value } of items.operations) {
+        const { range } = this.#sources.ranges.of(key);
+        if (!publication.begun.has(range.id)) {
+          if (!publication.fed.has(familyOf(range))) continue;
+          this.#begin(publication, range, records);
+        }
+        records.push({ kind: value === undefined ? RecordKind.deletion : RecordKind.value, key, value });
+      }
+    if (records.length > 0) this.#append(records);
+  }
+
+  /** D35: the store gives up a lock, whose items are recorded. */
+  revoked(lock: KeyRange): void {
+    if (this.#publication === undefined) return;
+    const { range } = this.#sources.ranges.of(lock.start);
+    if (this.#publication.begun.delete(range.id)) this.#append([{ kind: RecordKind.end, key: range.start }]);
+  }
+
+  /** D39: the first of the commits under way that depend on a lifetime is due at this time; `Infinity` if there is none. */
+  due(dueMs: number): void {
+    if (dueMs === this.#dueMs) return;
+    this.#dueMs = dueMs;
+    this.#append([]);
+  }
+
+  /** Ends the feed for all followers. They may ask for a new one. */
+  end(): void {
+    const feed = this.#publication?.feed;
+    this.#publication = undefined;
+    this.#orFail(() => feed?.close());
+  }
+
+  /** Like {@link end}, for good. */
+  close(): void {
+    this.#isClosed = true;
+    this.end();
+  }
+
+  #open(): Publication {
+    const { ports, feedBytes } = this.#sources;
+    invariant(ports.following !== undefined, "only a store that can follow is asked for a feed");
+    const { files, log } = ports.following;
+    const feed = new Feed({ sizeBytes: feedBytes, files, log, clock: ports.clock, random: ports.random });
+    return { feed, followers: new Set(), fed: new Map(), begun: new Map() };
+  }
+
+  #startOf({ feed, begun }: Publication): FeedStart {
+    return {
+      feed: feed.id,
+      secret: feed.secret,
+      sizeBytes: this.#sources.feedBytes,
+      position: feed.end,
+      ranges: Array.from(begun.values(), ({ start }) => start),
+      dueMs: this.#dueMs === Infinity ? undefined : Math.max(0, Math.floor(this.#dueMs)),
+    };
+  }
+
+  /** The lock of a part does not do, and neither does one that is being revoked. */
+  #begin({ fed, begun }: Publication, range: LockRange, records: FeedRecord[]): void {
+    if (begun.has(range.id) || begun.size >= FED_RANGES_MAX) return;
+    if (fed.get(familyOf(range))?.isFlushed !== true) return;
+    const hold = this.#sources.ports.locks.tryAcquire(range, "read");
+    if (hold === undefined) return;
+    begun.set(range.id, range);
+    records.push({ kind: RecordKind.begin, key: range.start });
+    hold.release();
+  }
+
+  #append(records: readonly FeedRecord[]): void {
+    const { journal, ports } = this.#sources;
+    const feed = this.#publication?.feed;
+    if (feed === undefined) return;
+    const state = {
+      epoch: Number(journal.epoch),
+      recordedEpoch: Number(journal.recordedEpoch),
+      version: ports.manifest().version,
+      dueMs: this.#dueMs,
+    };
+    if (this.#orFail(() => feed.append(state, records)) === false) this.end();
+  }
+
+  /** D37. Followers would go on reading the file, so this store must not acknowledge another write or give up a lock. */
+  #orFail<T>(step: () => T): T | undefined {
+    try {
+      return step();
+    } catch (cause) {
+      this.#publication = undefined;
+      const { ports, failed } = this.#sources;
+      failed(new OutcomeUnknownError(ports.term(), { cause }, "under way when the feed could not be ended"));
+      return undefined;
+    }
+  }
+}

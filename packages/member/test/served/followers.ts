@@ -1,0 +1,189 @@
+/* A crowd in which `one` follows the range of "counter", and stories that each turn on one rule of following. */
+import { deferred, MIB, type SharedFiles } from "@holdfast/environment";
+import { PATIENT, USUAL } from "../member/mixed-times.ts";
+import { textOf } from "../world/member-world.ts";
+import { type Contender, gather } from "./crowd.ts";
+
+/** Files in memory. */
+export class Kernel implements SharedFiles {
+  readonly named: Map<string, { bytes: Uint8Array }> = new Map();
+  /** The files that are not discarded. */
+  openCount = 0;
+  isFull = false;
+  onWrite: () => void = () => {};
+  #fileCount = 0;
+
+  create(sizeBytes: number): ReturnType<SharedFiles["create"]> {
+    const [name, content] = [String((this.#fileCount += 1)), { bytes: new Uint8Array(sizeBytes) }];
+    this.named.set(name, content);
+    this.openCount += 1;
+    return {
+      name,
+      write: (offset, bytes) => {
+        if (this.isFull) throw new Error("no space left");
+        content.bytes.set(bytes, offset);
+        this.onWrite();
+      },
+      hide: () => void this.named.delete(name),
+      discard: () => {
+        content.bytes = new Uint8Array(0);
+        this.named.delete(name);
+        this.openCount -= 1;
+      },
+    };
+  }
+
+  open(name: string): ReturnType<SharedFiles["open"]> {
+    const content = this.named.get(name);
+    const read = (offset: number, into: Uint8Array, length: number): boolean => {
+      const found = content?.bytes.subarray(offset, offset + length) ?? [];
+      into.set(found);
+      return found.length === length;
+    };
+    return content && { read, close: () => {} };
+  }
+}
+
+/** How a follower looks. */
+export type Way = "file" | "request";
+
+type Stage = Awaited<ReturnType<typeof gather>> & { readonly kernel: Kernel };
+
+/** "counter" is "0", and `one` follows it. */
+export async function followed(way: Way = "file", feedBytes = 65_536, timing = USUAL): Promise<Stage> {
+  const kernel = new Kernel();
+  const options = { sharedFiles: way === "file" ? kernel : undefined, storeLimits: { feedBytes } };
+  const stage = await gather(3, 64 * MIB, (number) => (number === 1 ? { ...options, timing } : options));
+  await stage.crowd.contend();
+  await follow({ ...stage, kernel }, stage.one);
+  return { ...stage, kernel };
+}
+
+/** Reads until a member follows. */
+export async function follow({ crowd }: Stage, member: Contender, key = "counter"): Promise<void> {
+  await crowd.finish(crowd.repeat(60, () => member.items.get(key), 3));
+  if (!member.host.events.includes("follow.began")) throw new Error("the member does not follow");
+}
+
+/** What a get gives without the member's event loop; "waits" if it needs that. */
+function atOnce({ crowd }: Stage, { items }: Contender): Promise<string | undefined> {
+  const read = items.get("counter").then(textOf, () => "failed");
+  return Promise.race([read, crowd.sleep(5).then(() => "waits")]);
+}
+
+const LARGE = "x".repeat(300_000);
+
+const STORIES = {
+  async lostWrite(): Promise<unknown> {
+    const stage = await followed("file", 65_536, PATIENT);
+    const { crowd, server, one, other } = stage;
+    const landing = deferred<void>();
+    server.journal.hold = landing.promise;
+    server.items.put("counter", "lost").catch(() => {});
+    await crowd.finish(crowd.sleep(10));
+    one.loop.block();
+    server.loop.block();
+    await crowd.world.until(() => other.host.events.includes("member.evicted"));
+    await crowd.finish(crowd.sleep(50));
+    landing.resolve();
+    await crowd.finish(crowd.sleep(5));
+    const reads: Promise<unknown>[] = [];
+    stage.kernel.onWrite = () => reads.push(atOnce(stage, one));
+    await server.loop.unblock();
+    return await crowd.finish(Promise.all(reads));
+  },
+
+  async readAfterWrite(way: Way): Promise<unknown> {
+    const { crowd, one, other } = await followed(way);
+    return textOf(await crowd.finish(other.items.put("counter", "1").then(() => one.items.get("counter"))));
+  },
+
+  async pausedBeyondLease(): Promise<unknown> {
+    const stage = await followed();
+    stage.one.loop.block();
+    stage.server.host.kill();
+    await stage.crowd.finish(stage.other.items.put("counter", "1"));
+    return await stage.crowd.finish(atOnce(stage, stage.one));
+  },
+
+  async largeWrite(way: Way): Promise<unknown> {
+    const { crowd, one, other } = await followed(way);
+    await crowd.finish(other.items.put("counter", LARGE));
+    return (await crowd.read(one))?.length;
+  },
+
+  async servedAgain(): Promise<unknown> {
+    const { crowd, server, one, other } = await followed();
+    await crowd.finish(other.items.put("counter", LARGE));
+    await crowd.finish(server.items.put("c", ""));
+    return (await crowd.read(one))?.length;
+  },
+
+  async failOver(): Promise<unknown> {
+    const stage = await followed();
+    const { crowd, server, one, other } = stage;
+    await follow(stage, other);
+    server.host.kill();
+    await crowd.finish(other.items.put("counter", "1"));
+    return [await crowd.read(one), await crowd.read(other)];
+  },
+
+  async fullFolder(): Promise<unknown> {
+    const { crowd, kernel, one, other } = await followed();
+    kernel.isFull = true;
+    await crowd.finish(other.items.put("counter", "1"));
+    return await crowd.read(one);
+  },
+
+  async lateFollower(way: Way): Promise<unknown> {
+    const stage = await followed(way);
+    await stage.crowd.finish(stage.one.items.put("counter", "1"));
+    await follow(stage, stage.other);
+    return await stage.crowd.read(stage.other);
+  },
+
+  async renewalUnderWay(way: Way): Promise<unknown> {
+    const { crowd, server, one, other } = await followed(way);
+    const landing = deferred<void>();
+    await crowd.finish(other.items.put("counter", "old", { expiresMs: 50 }));
+    server.journal.hold = landing.promise;
+    const renewed = other.items.compareAndSet("counter", "old", "renewed");
+    await crowd.finish(crowd.sleep(80));
+    const read = one.items.get("counter");
+    await crowd.finish(crowd.sleep(10));
+    landing.resolve();
+    return [await crowd.finish(renewed), textOf(await crowd.finish(read))];
+  },
+
+  async lapped(way: Way): Promise<unknown> {
+    const { crowd, one, other } = await followed(way, 2048);
+    one.loop.block();
+    for (let count = 1; count <= 30; count += 1) await crowd.finish(other.items.put("counter", `${count}`));
+    const read = one.items.get("counter");
+    await one.loop.unblock();
+    return textOf(await crowd.finish(read));
+  },
+
+  /** The answer to the look is on its way while "counter" and then "d" are written. */
+  async ownWriteAfterLook(): Promise<unknown> {
+    const { crowd, one, other } = await followed("request");
+    await crowd.finish(one.items.put("d", "0"));
+    const scan = (): Promise<unknown[]> => crowd.collect(one.items.scan({ from: "counter", to: "e" }));
+    await scan();
+    one.inbox.block();
+    const scanned = scan();
+    await crowd.finish(crowd.sleep(5));
+    await crowd.finish(other.items.put("counter", "1"));
+    await crowd.finish(one.items.put("d", "1"));
+    await one.inbox.unblock();
+    return ((await scanned) as { value: Uint8Array }[]).map(({ value }) => textOf(value));
+  },
+};
+
+/** The name of a story. */
+export type Story = keyof typeof STORIES;
+
+/** What its follower has read. */
+export function play(story: Story, way: Way): Promise<unknown> {
+  return STORIES[story](way);
+}
