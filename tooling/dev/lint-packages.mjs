@@ -1,12 +1,15 @@
 // Checks every published package as its users get it: publint on what would be packed, and the types as a bundler and
-// Node.js resolve them.
+// Node.js resolve them. The package at the root also has CommonJS, so each of its entries must resolve in every mode.
 //
 //     node tooling/dev/lint-packages.mjs
 //
 // Needs a build. Two at a time: more do not help on two cores. Ends with `N passed, N failed`; status 1 if any failed.
 import { spawn } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { ENTRIES } from "./dist/entries.js";
 
 const AT_A_TIME = 2;
 const CHECKS = [
@@ -19,7 +22,7 @@ const work = ["packages", "apps"]
   .flatMap((row) => foldersIn(row))
   .flatMap((folder) => CHECKS.map((check) => ({ folder, check })));
 const count = { passed: 0, failed: 0 };
-await Promise.all(Array.from({ length: AT_A_TIME }, runQueue));
+await Promise.all([checkRoot().then(runQueue), ...Array.from({ length: AT_A_TIME - 1 }, runQueue)]);
 console.log(`${count.passed} passed, ${count.failed} failed`);
 process.exitCode = count.failed === 0 ? 0 : 1;
 
@@ -37,17 +40,29 @@ function foldersIn(row) {
     });
 }
 
-async function runQueue() {
-  for (let next = work.shift(); next !== undefined; next = work.shift()) {
-    const { folder, check } = next;
-    const { status, output } = await run(folder, check);
-    if (status === 0) {
-      count.passed += 1;
-    } else {
-      count.failed += 1;
-      console.error(`FAILED ${check.join(" ")} in ${folder}:\n${output}`);
-    }
+/** Packing the root builds it, so both checks take one tarball. */
+async function checkRoot() {
+  const scratch = mkdtempSync(join(tmpdir(), "holdfast-packed-"));
+  const tarball = join(scratch, "holdfast.tgz");
+  const entries = Object.keys(ENTRIES).map((name) => (name === "index" ? "." : `./${name}`));
+  if (await passes(".", ["pnpm", "pack", "--out", tarball])) {
+    await passes(".", ["publint", "--strict", tarball]);
+    await passes(".", ["attw", tarball, "--profile", "strict", "--entrypoints", ...entries]);
   }
+  rmSync(scratch, { recursive: true });
+}
+
+async function runQueue() {
+  for (let next = work.shift(); next !== undefined; next = work.shift())
+    await passes(next.folder, next.check);
+}
+
+/** Runs and counts one check. */
+async function passes(folder, check) {
+  const { status, output } = await run(folder, check);
+  count[status === 0 ? "passed" : "failed"] += 1;
+  if (status !== 0) console.error(`FAILED ${check.join(" ")} in ${folder}:\n${output}`);
+  return status === 0;
 }
 
 /** Runs a tool of node_modules/.bin in a folder. */
