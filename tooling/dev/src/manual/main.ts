@@ -16,6 +16,13 @@ import { SCENES } from "./scenes.ts";
 const PAGES = join(ROOT, "docs/operations");
 const EXAMPLES = "examples";
 const PAGE_SECONDS = "120";
+/** What pages import beside Holdfast. It is installed in the versions of these folders. */
+const OTHER_PACKAGES = [
+  "apps/bench/node_modules/classic-level",
+  ...["cache-manager", "express", "express-rate-limit", "express-session", "keyv"].map(
+    (name) => `apps/node/node_modules/${name}`,
+  ),
+];
 const NAMESPACES = [
   ...(process.getuid?.() === 0 ? [] : ["--map-root-user"]),
   "--net",
@@ -39,8 +46,8 @@ const machine = new NewMachine([dirname(process.execPath)]);
 const modules = join(machine.project, "node_modules");
 const count = { passed: 0, failed: 0 };
 try {
-  const level = readManifest("apps/bench/node_modules/classic-level");
-  await machine.run("npm", "install", tarballOf(readManifest(".")), `${level.name}@${level.version}`);
+  const others = OTHER_PACKAGES.map(readManifest).map(({ name, version }) => `${name}@${version}`);
+  await machine.run("npm", "install", tarballOf(readManifest(".")), ...others);
   await Promise.all([tryWaiting(), tryWaiting()]);
 } finally {
   machine.remove();
@@ -51,11 +58,12 @@ process.exitCode = count.failed === 0 ? 0 : 1;
 async function tryWaiting(): Promise<void> {
   for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) {
     const test = name === EXAMPLES ? "tooling/examples/test/applications.test.ts" : SCENES[name]?.test;
+    const startedMs = performance.now();
     try {
       const outcome = await (test === undefined ? typePage(name) : runTest(test));
       if (outcome === undefined) continue;
       count.passed += 1;
-      console.log(`passed: ${name}: ${outcome}`);
+      console.log(`passed in ${Math.round((performance.now() - startedMs) / 1000)} s: ${name}: ${outcome}`);
     } catch (error) {
       count.failed += 1;
       console.error(`FAIL ${name}\n${String(error).slice(-3000)}`);

@@ -52,7 +52,18 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     before: 'const orders = await volume.dataset("orders");',
   },
   "express.md": {
-    leftOut: { express: "the test of the examples runs this program, and npm run pm2 its like" },
+    // One worker without pm2, which npm run pm2 tries. It ends on the signal of a reload.
+    standIns: {
+      "npm install express express-session express-rate-limit keyv pm2":
+        "npm ls express express-session express-rate-limit keyv",
+      "SECRET=change-me npx pm2 start app.mjs --instances 4 --kill-timeout 10000": "export SECRET=change-me",
+    },
+    args: `>said &
+until grep -q port said; do kill -0 $!; sleep 0.05; done
+curl -fs -X POST http://127.0.0.1:3000/users/ada
+curl -fs http://127.0.0.1:3000/ | grep -F '{"visits":1,"users":1}'
+until grep -q 'mail to ada' said; do kill -0 $!; sleep 0.05; done
+kill -INT $!; wait $!`,
   },
   "fencing.md": {
     given: VOLUME,
@@ -63,6 +74,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   "installing.md": { given: "ln -s ../node_modules .", leftOut: { "npm ": "npm run installs does that" } },
   "level.md": { standIns: { "npm install classic-level": "npm ls classic-level" } },
   "lifetimes.md": { given: "holdfast mkfs lifetimes.hf --size 256M" },
+  "limits.md": { args: ">said; grep -F 'usedBytes: 146' said" },
   "locks.md": {
     given: `${VOLUME}\nln -s /bin/true report.sh`,
     before: "const [invoice, send] = [42, console.log];",
@@ -82,6 +94,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     standIns: { ...WEB, ...DISK, "holdfast fill": "timeout --preserve-status 4 $&" },
     leftOut: { "npm install @aws-sdk": "it installs a package of others" },
   },
+  "queues.md": { args: String.raw`>said; printf 'ada\nalan\n' | diff - said` },
   "replication.md": { test: "apps/node/test/replication/replication-page.test.ts" },
   "restoring.md": { test: "apps/node/test/replication/restoring.test.ts" },
   "scans.md": { given: "holdfast mkfs scans.hf --size 64M" },
