@@ -546,13 +546,15 @@ export async function openResting(
     readonly isPrivate: boolean;
     readonly receipts?: Receipts | undefined;
     readonly growsToBlocks?: bigint | undefined;
+    readonly grower?: OpenMemberOptions["grower"];
   },
 ): Promise<Volume> {
-  const { isPrivate, receipts, growsToBlocks } = place;
+  const { isPrivate, receipts, growsToBlocks, grower } = place;
   const options = optionsOf<OpenVolumeOptions>(given, OPEN_OPTIONS);
   return await join(url, {
     ...options,
     rest: { isPrivate },
+    grower,
     receipts,
     ...(growsToBlocks !== undefined && { growsToBlocks }),
   });
@@ -588,7 +590,9 @@ export function openBesideMembers(url: string, options: OpenVolumeOptions): Prom
 }
 
 interface JoinOptions
-  extends OpenVolumeOptions, Pick<OpenMemberOptions, "fencesFirst" | "givesUpJournals" | "receipts"> {
+  extends
+    OpenVolumeOptions,
+    Pick<OpenMemberOptions, "fencesFirst" | "givesUpJournals" | "receipts" | "grower"> {
   readonly onMember?: (member: Member) => void;
   readonly growsToBlocks?: bigint;
   readonly isBesideMembers?: boolean;
@@ -683,6 +687,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       log,
       endedMembers,
       receipts: options.receipts,
+      grower: options.grower,
       merges: new ThreadedMerges(log),
       origins: { given: openOrigin, stored: (address) => storedOrigin(address, url) },
       processes: processesBeside(device, superBlock, processes),

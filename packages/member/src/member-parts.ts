@@ -76,6 +76,8 @@ import {
   EvictedError,
   FlushFailedError,
   NoSpaceError,
+  sizesFor,
+  SPARES_MAX,
   VOLUME_FORMAT_HASH,
   memberTimesOf,
   Command,
@@ -168,6 +170,8 @@ export async function openParts(options: OpenMemberOptions, timing: MemberTiming
     throw error;
   }
 }
+
+const SMALL_RESCUE: Rescue = { fenced: new Set(), isOnlyWhileSmall: true };
 
 function rescueOf({ growsToBlocks, fencesFirst, givesUpJournals }: OpenMemberOptions): Rescue | undefined {
   if (growsToBlocks === undefined && fencesFirst === undefined && givesUpJournals === undefined)
@@ -644,6 +648,7 @@ export class MemberParts {
         greetingSlackMs: () => this.reign?.slackMs ?? 0,
         onOtherDevice: (address) => this.#foundOtherDevice(address),
         isServerHere: () => this.#isServerHere(),
+        onShortage: this.#options.grower?.onShortage,
         onVotes: (votes) => {
           this.#votes = votes;
         },
@@ -724,8 +729,12 @@ export class MemberParts {
     const { votes, server, release } = state;
     this.#votes = votes;
     this.#serverRelease = release;
-    const { openTimeoutMs = Infinity } = this.#options;
-    this.#spareHoldMs = spareHoldMs(state, this.link.hasJoined ? Infinity : openTimeoutMs);
+    const { openTimeoutMs = Infinity, grower } = this.#options;
+    const limitMs = this.link.hasJoined ? Infinity : openTimeoutMs;
+    // The few spares of a small volume need not be saved if a growth brings more.
+    const { sparesCount } = sizesFor(grownLayout(this.geometry.layout, state.addedBlocks).dataCount);
+    const isSaving = sparesCount === SPARES_MAX || grower?.mayGainSpares() !== true;
+    this.#spareHoldMs = isSaving ? spareHoldMs(state, limitMs) : 0;
     if (record.address === "") {
       this.#foundVacant(record);
       return undefined;
@@ -900,13 +909,16 @@ export class MemberParts {
         timing,
         compactorLimits,
         operationHost: this.#operations,
+        onShortage: this.#options.grower?.onShortage,
         recentErrors: () => this.#errors.recent,
         name,
         process: ownProcess(processes, device),
         processes,
         fenceAgent,
         sockets,
-        rescue: rescueOf(this.#options),
+        rescue:
+          rescueOf(this.#options) ??
+          (this.#options.grower?.mayGainSpares() === true ? SMALL_RESCUE : undefined),
       },
       region: this.#region,
       votes: () => this.#options.votes ?? this.#votes,

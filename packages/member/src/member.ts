@@ -98,6 +98,14 @@ import { withinTime } from "./within-time.ts";
  */
 export const OPENINGS_MAX = 4;
 
+/** The part of a program that grows its volume. */
+export interface Grower {
+  /** Called when blocks were refused to this member or to its server, also for work that no call waits for. */
+  readonly onShortage: () => void;
+  /** True if the volume may grow to a size that has all spares. */
+  readonly mayGainSpares: () => boolean;
+}
+
 /** The ports and settings of a member. */
 export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOptions, FillingOptions {
   /** The volume; the member does not close it. */
@@ -142,6 +150,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly isCopyOf?: (server: ProcessRecord) => boolean;
   /** Grows the volume to so many blocks before joining it, which a full volume may have no room for. */
   readonly growsToBlocks?: bigint | undefined;
+  /** Given if this process grows the volume when it lacks blocks or spares. */
+  readonly grower?: Grower | undefined;
   /** Fences members before joining, for the same reason; see `confirmEnds`. */
   readonly fencesFirst?: FirstFences | undefined;
   /** Accepts the loss of these journals before joining, since a server that replays one without that ends. */

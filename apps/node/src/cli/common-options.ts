@@ -7,6 +7,8 @@ import { parseCount } from "./size.ts";
 
 /** The options of {@link common}, as they were typed. */
 export interface CommonOptions {
+  /** No flag: true if <url> was given as the folder of a database. */
+  readonly isFolder?: boolean;
   readonly json?: boolean;
   readonly wait: string;
   readonly listen: string;
@@ -25,7 +27,7 @@ export const SECONDS = { least: 1, most: 86_400 };
 /** What the arguments behind the volume are. */
 const ARGUMENTS: Readonly<Record<string, string>> = {
   "<key>": "1 to 1024 bytes",
-  "<value>": "at most 1 MiB",
+  "<value>": "at most 1 MiB, or 16 MiB in a folder",
   "<file>": "path",
   "<name>": 'letters, digits, dots, dashes and underscores; "a/b" is below "a"',
   "<snapshot>": "DATASET@SNAPSHOT",
@@ -60,6 +62,12 @@ export function withKeyEncoding(command: Command): Command {
 }
 
 /** How the options say to reach the volume. */
-export function reachOf({ wait, listen, copy = false, json = false }: CommonOptions): ReachOptions {
-  return { waitMs: 1000 * parseCount("--wait", wait, SECONDS), listen, isCopy: copy, isJson: json };
+export function reachOf({
+  wait,
+  listen,
+  copy = false,
+  json = false,
+  isFolder = false,
+}: CommonOptions): ReachOptions {
+  return { waitMs: 1000 * parseCount("--wait", wait, SECONDS), listen, isCopy: copy, isJson: json, isFolder };
 }

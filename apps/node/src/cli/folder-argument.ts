@@ -23,5 +23,6 @@ export function acceptFolders(command: Command): void {
         { device: url, offsetBytes: 0n, lengthBytes: 0 },
       );
     command.processedArgs[place] = path;
+    command.setOptionValue("isFolder", true);
   });
 }

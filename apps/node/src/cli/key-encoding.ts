@@ -13,8 +13,8 @@ export const KEY_ENCODINGS = ["utf8", "hex", "base64"] as const;
 export type KeyEncoding = (typeof KEY_ENCODINGS)[number];
 
 const FORMS: Readonly<Record<Exclude<KeyEncoding, "utf8">, RegExp>> = {
-  hex: /^(?:[0-9a-f]{2})*$/i,
-  base64: /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/,
+  hex: /^[0-9a-f]*$/i,
+  base64: /^[A-Za-z0-9+/]*={0,2}$/,
 };
 
 /** The key that a word of the call stands for. @throws {@link UsageError} */
@@ -26,7 +26,8 @@ export function parseKey(word: string, encoding: KeyEncoding): Buffer {
 
 /** True for whole bytes in hex or base64: Node.js reads as much as it can, and says nothing of the rest. */
 export function isEncoded(text: string, encoding: Exclude<KeyEncoding, "utf8">): boolean {
-  return FORMS[encoding].test(text);
+  // A pattern with a repeated group would overflow the stack on a long value.
+  return text.length % (encoding === "hex" ? 2 : 4) === 0 && FORMS[encoding].test(text);
 }
 
 /** A key within a message. */

@@ -32,6 +32,8 @@ export interface ReachOptions {
   readonly isCopy?: boolean;
   /** Becomes a member that campaigns with so many votes, even if another one runs on this host. */
   readonly campaignVotes?: number;
+  /** The volume was named by its folder. As under `open`, it grows and takes long values. */
+  readonly isFolder?: boolean;
   /** Uses no member of this host, so that long work ends with the command. */
   readonly worksAlone?: boolean;
 }
@@ -204,11 +206,15 @@ async function reach(
       ? await reachLocalMember(url, found, options, ending)
       : undefined;
   if (local !== undefined) return local;
+  const tell = (message: string): void => printWarning(options.isJson, message);
+  if (options.isFolder === true && options.purpose === "any") {
+    const { joinFolder } = await import("./folder-access.ts");
+    return await joinFolder((open) => joinWith(open, { ...options, url, found }, ending), tell);
+  }
   const join = async (): Promise<VolumeAccess> =>
     new VolumeAccess(await joinVolume(url, found, options, ending));
   if (options.purpose !== "reading") return await join();
   const { openAtRest } = await import("./open-at-rest.ts");
-  const tell = (message: string): void => printWarning(options.isJson, message);
   return (await openAtRest(url, found, { join, tell })) ?? (await join());
 }
 

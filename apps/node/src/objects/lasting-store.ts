@@ -9,7 +9,7 @@ import {
   type OpenObject,
   type OpenObjectOptions,
 } from "@holdfast/object-store";
-import type { Lasting } from "../lasting/lasting.ts";
+import type { Lasting, Work } from "../lasting/lasting.ts";
 import type { Volume } from "../open-volume.ts";
 
 type Stores = Lasting<ObjectStore>;
@@ -19,9 +19,10 @@ export async function openStores(
   volumes: Lasting<Volume>,
   storeName: string,
   first: ObjectStoreOptions,
+  around: <R>(work: Work<Volume, Promise<R>>) => Work<Volume, Promise<R>> = (work) => work,
 ): Promise<Stores> {
   let opening = first;
-  const stores = volumes.derive((volume) => volume.objects(storeName, opening));
+  const stores = volumes.derive(around((volume) => volume.objects(storeName, opening)));
   await stores.current(first.signal).finally(stores.hold());
   // A later opening must not undo what others have changed since.
   opening = { ...first, create: false, limitBytes: undefined, maxAgeMs: undefined, signal: undefined };

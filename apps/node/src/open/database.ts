@@ -1,4 +1,5 @@
 /* The handle that `open` gives: the dataset "main", and the calls on the whole location. */
+import type { Volume } from "../open-volume.ts";
 import { EventEmitter } from "node:events";
 import { checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment";
 import { hasOnlyLedger, isLedgerName } from "../limits/ledger-name.ts";
@@ -73,16 +74,16 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   async destroyDataset(name: string, options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);
     let attemptsCount = 0;
-    await this.#scope.call(() =>
-      this.#scope.shared.lasting.repeat(async (volume) => {
-        attemptsCount += 1;
-        const recursive = await hasOnlyLedger(volume, name, signal);
-        await volume.destroyDataset(name, { recursive, signal }).catch((error: unknown) => {
-          // The former membership may have done it.
-          if (attemptsCount === 1 || !hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) throw error;
-        });
-      }, signal),
-    );
+    const { shared } = this.#scope;
+    const destroy = async (volume: Volume): Promise<void> => {
+      attemptsCount += 1;
+      const recursive = await hasOnlyLedger(volume, name, signal);
+      await volume.destroyDataset(name, { recursive, signal }).catch((error: unknown) => {
+        // The former membership may have done it.
+        if (attemptsCount === 1 || !hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) throw error;
+      });
+    };
+    await this.#scope.call(() => shared.lasting.repeat(shared.growing(destroy, signal), signal));
   }
 
   /** A store of objects of any size, such as uploaded files. It is made if it is missing. */

@@ -6,13 +6,15 @@
  */
 import { randomUUID } from "node:crypto";
 import type { Stats } from "node:fs";
-import { link, mkdir, open, readdir, rm, stat, writeFile } from "node:fs/promises";
+import { link, mkdir, open, readdir, rm, stat, statfs, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { sleep, VOLUME_MODE } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
+import { formatSize } from "../cli/size.ts";
 import { makeVolumeBy } from "../make-volume.ts";
 import { VOLUME_NAME } from "../volume-in-folder.ts";
 import { hasCode, LocationError } from "./errors.ts";
+import { FIRST_SIZE_BYTES } from "./growth.ts";
 
 const DRAFT_PREFIX = ".holdfast-draft-";
 
@@ -64,6 +66,7 @@ async function create(file: string, { sizeBytes, signal }: Creation): Promise<bo
   try {
     while (await isBehindAnother(draft)) await sleep(nodeClock, POLL_MS, signal);
     if ((await statOf(file)) !== undefined) return false;
+    await checkRoom(dirname(file), sizeBytes);
     await makeVolumeBy(draft, { sizeBytes, ...(signal === undefined ? {} : { signal }) }, { isDraft: true });
     await link(draft, file);
     return true;
@@ -74,6 +77,15 @@ async function create(file: string, { sizeBytes, signal }: Creation): Promise<bo
   } finally {
     await rm(draft, { force: true });
   }
+}
+
+/** The refusal of `makeVolume` would name the draft, and advise a smaller size. */
+async function checkRoom(folder: string, sizeBytes: number): Promise<void> {
+  const { bavail, bsize, blocks } = await statfs(folder);
+  // Some file systems tell no size.
+  if (sizeBytes !== FIRST_SIZE_BYTES || blocks === 0 || bavail * bsize >= sizeBytes) return;
+  const lack = `a new database needs ${formatSize(sizeBytes)}, and the file system has ${formatSize(bavail * bsize)} free`;
+  throw new LocationError(folder, "unusable", new Error(lack));
 }
 
 async function isBehindAnother(own: string): Promise<boolean> {
@@ -90,9 +102,13 @@ async function draftsIn(folder: string): Promise<readonly string[]> {
 }
 
 async function makeFolder(path: string): Promise<void> {
-  const first = await mkdir(path, { recursive: true });
-  if (first === undefined) return;
-  for (let made = path; made.startsWith(first); made = dirname(made)) await syncFolder(dirname(made));
+  if ((await statOf(path)) !== undefined) return;
+  // Level by level: with `recursive`, Node.js reports a read-only file system as ENOENT.
+  await makeFolder(dirname(path));
+  await mkdir(path).catch((error: unknown) => {
+    if (!hasCode(error, "EEXIST")) throw error;
+  });
+  await syncFolder(dirname(path));
 }
 
 /** A new name is durable only when its folder is. */

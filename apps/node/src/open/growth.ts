@@ -14,6 +14,7 @@ import { formatSize } from "../cli/size.ts";
 import { openResting, type OpenVolumeOptions, type Volume } from "../open-volume.ts";
 import { superOf } from "../super-of.ts";
 import { FullError, hasCode } from "./errors.ts";
+import { openInTurn } from "./opening-turn.ts";
 
 /** The size of a new volume, and the least growth. */
 export const FIRST_SIZE_BYTES: number = 16 * MIB;
@@ -46,6 +47,12 @@ const SHORTAGES = [
   "ERR_HOLDFAST_SPACE_QUARANTINED",
 ] as const;
 
+/** Servers in a row have died or were deposed. The server of a growth needs no spare, and makes new ones. */
+const NO_SPARE = "ERR_HOLDFAST_NO_SPARE";
+
+/** A volume of this size has as many spares as the largest. */
+const ALL_SPARES_BYTES = 64 * MIB;
+
 /** The refusals for a length, with the greatest length that a large volume takes. */
 const LENGTHS_MAX: ReadonlyMap<string, number> = new Map([
   ["ERR_HOLDFAST_VALUE_TOO_LONG", LONG_VALUE_BYTES_MAX],
@@ -66,6 +73,7 @@ interface Need {
 export class Growth {
   /** The volume never grows beyond it. */
   maxSizeBytes: number = Infinity;
+  readonly #tell: (message: string) => void;
   #unseenBytes = Infinity;
   #lookNotBeforeMs = -Infinity;
   #hasWarned = false;
@@ -74,16 +82,33 @@ export class Growth {
   /** The last write that may be refused for its length, or that waits behind one. It never rejects. */
   #ahead: Promise<unknown> | undefined;
 
+  /** @param tell - Called once, when a growth in the background has failed. */
+  constructor(tell: (message: string) => void = warnProcess) {
+    this.#tell = tell;
+  }
+
   /** Opens the volume, and grows it if it has no room for another member. @throws {@link FullError} */
-  async open(path: string, options: OpenVolumeOptions, receipts?: Receipts): Promise<Volume> {
+  open(path: string, options: OpenVolumeOptions, receipts?: Receipts): Promise<Volume> {
+    return openInTurn(path, options, (own) => this.#open(path, own, receipts));
+  }
+
+  async #open(path: string, options: OpenVolumeOptions, receipts: Receipts | undefined): Promise<Volume> {
     let blockCount: bigint | undefined;
+    let volume: Volume | undefined;
+    const grower = {
+      onShortage: () => volume && this.#lookSoon(volume),
+      mayGainSpares: () => this.maxSizeBytes >= ALL_SPARES_BYTES,
+    };
     for (let stepCount = 0; ; stepCount += 1) {
       // Opening the volume says what is wrong with a path.
       const before = await stat(path).catch(() => undefined);
       try {
-        return await openResting(path, options, { isPrivate: false, receipts, growsToBlocks: blockCount });
+        const place = { isPrivate: false, receipts, growsToBlocks: blockCount, grower };
+        volume = await openResting(path, options, place);
+        return volume;
       } catch (error) {
-        if (before === undefined || stepCount === STEPS_MAX || !isRefusal(error, ...SHORTAGES)) throw error;
+        if (before === undefined || stepCount === STEPS_MAX || !isRefusal(error, ...SHORTAGES, NO_SPARE))
+          throw error;
         blockCount = await this.#extendForMember(
           path,
           { triedBytes: before.size, refusal: error },
@@ -108,6 +133,11 @@ export class Growth {
     return written;
   }
 
+  /** Like {@link around} for other changes than writes of items, which keep no order. @throws {@link FullError} */
+  change<R>(volume: Volume, work: () => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
+    return this.#attempts(volume, { sizeBytes: 0, signal }, work);
+  }
+
   async #attempts<R>(
     volume: Volume,
     { sizeBytes, signal }: { readonly sizeBytes: number; readonly signal: AbortSignal | undefined },
@@ -117,7 +147,7 @@ export class Growth {
       const fromBytes = volume.sizeBytes;
       try {
         const result = await write();
-        this.#wrote(volume, sizeBytes);
+        if (sizeBytes > 0) this.#wrote(volume, sizeBytes);
         return result;
       } catch (error) {
         if (stepCount === STEPS_MAX || !isRefusal(error, ...SHORTAGES, ...LENGTHS_MAX.keys())) throw error;
@@ -134,10 +164,14 @@ export class Growth {
     }
   }
 
-  /** Grows ahead of need, in the background. */
   #wrote(volume: Volume, sizeBytes: number): void {
     this.#unseenBytes += sizeBytes;
-    if (this.#unseenBytes < LOOK_EVERY_BYTES || this.#growing !== undefined) return;
+    if (this.#unseenBytes >= LOOK_EVERY_BYTES) this.#lookSoon(volume);
+  }
+
+  /** Grows ahead of need, in the background. Flushes, sweeps and replays that found no room try again by themselves. */
+  #lookSoon(volume: Volume): void {
+    if (this.#growing !== undefined) return;
     this.#unseenBytes = 0;
     if (volume.sizeBytes + FIRST_SIZE_BYTES > this.maxSizeBytes || nodeClock.now() < this.#lookNotBeforeMs)
       return;
@@ -158,8 +192,7 @@ export class Growth {
 
   #warn(message: string): void {
     this.#lookNotBeforeMs = nodeClock.now() + FAILED_PAUSE_MS;
-    if (!this.#hasWarned)
-      process.emitWarning(message, { type: "HoldfastWarning", code: "ERR_HOLDFAST_GROW_REFUSED" });
+    if (!this.#hasWarned) this.#tell(message);
     this.#hasWarned = true;
   }
 
@@ -207,11 +240,15 @@ export class Growth {
     let wanted: bigint | undefined;
     const commit = async (blockCount: bigint): Promise<void> => void (wanted = blockCount);
     // Processes come in crowds, and each refusal costs each of them an opening.
-    const need = {
-      fromBytes,
-      leastBytes: fromBytes + FIRST_SIZE_BYTES,
-      extraSteps: fromBytes > FIRST_SIZE_BYTES ? 1 : 0,
-    };
+    const leastBytes = fromBytes + FIRST_SIZE_BYTES;
+    const need =
+      refusal.code === NO_SPARE
+        ? {
+            fromBytes,
+            leastBytes,
+            extraSteps: Math.max(0, (ALL_SPARES_BYTES - leastBytes) / FIRST_SIZE_BYTES),
+          }
+        : { fromBytes, leastBytes, extraSteps: fromBytes > FIRST_SIZE_BYTES ? 1 : 0 };
     const obstacle = await this.#trySizes(need, (sizeBytes) =>
       growDevice({ url: path, identity, commit, isOneOfMany: true }, { sizeBytes, signal }),
     );
@@ -243,6 +280,10 @@ export class Growth {
     }
     return obstacle;
   }
+}
+
+function warnProcess(message: string): void {
+  process.emitWarning(message, { type: "HoldfastWarning", code: "ERR_HOLDFAST_GROW_REFUSED" });
 }
 
 function isRefusal(error: unknown, ...codes: readonly string[]): error is HoldfastError {

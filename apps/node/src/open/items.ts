@@ -159,7 +159,7 @@ export class Items<T = unknown> {
   /** Gives the dataset the content of a snapshot, all at once. Writes fail meanwhile. */
   async rollback(snapshot: string, options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);
-    await this.#parts.bytes.read((dataset) => dataset.rollback(snapshot, { signal }), signal);
+    await this.#parts.bytes.change((dataset) => dataset.rollback(snapshot, { signal }), signal);
     await this.#parts.limit?.recount(signal);
   }
 

@@ -99,7 +99,7 @@ export class LastingItems implements ByteItems {
   deleteRange(options: ItemRangeOptions): Promise<number> {
     const { limit = Infinity, signal } = options;
     let doneCount = 0;
-    return this.read(async (dataset) => {
+    return this.change(async (dataset) => {
       const before = doneCount;
       const onProgress = (count: number): void => void (doneCount = before + count);
       return before + (await dataset.deleteRange({ ...options, limit: limit - before, onProgress }));
@@ -109,6 +109,11 @@ export class LastingItems implements ByteItems {
   /** Work that may be done twice. */
   read<R>(work: Work<Dataset, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
     return this.scope.call(() => this.dataset.repeat(work, signal));
+  }
+
+  /** The same for work that needs room. */
+  change<R>(work: Work<Dataset, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+    return this.read(this.scope.shared.growing(work, signal), signal);
   }
 
   #write<R>(sizeBytes: number, signal: AbortSignal | undefined, work: Work<Dataset, Promise<R>>): Promise<R> {

@@ -11,6 +11,7 @@ import {
 } from "@holdfast/item-store";
 import type { Lasting } from "../lasting/lasting.ts";
 import type { Scope } from "./scope.ts";
+import type { SharedVolume } from "./shared-volume.ts";
 
 /** Begins a watch. It ends without an error when its handle closes. */
 export function lastingWatch(
@@ -18,7 +19,7 @@ export function lastingWatch(
   dataset: Lasting<Dataset>,
   options: WatchOptions | AbortSignal | undefined,
 ): Watcher {
-  const source = new Source(dataset);
+  const source = new Source(scope.shared, dataset);
   const forget = scope.addHolding(() => watcher.close());
   const end = (): void => {
     forget();
@@ -35,21 +36,24 @@ export function lastingWatch(
 }
 
 class Source {
+  readonly #shared: SharedVolume;
   readonly #dataset: Lasting<Dataset>;
   readonly #ending: AbortController = new AbortController();
   #pages: AsyncGenerator<WatchPage, void, void> | undefined;
   #release: Cancel | undefined;
   #unwatch: Cancel | undefined;
 
-  constructor(dataset: Lasting<Dataset>) {
+  constructor(shared: SharedVolume, dataset: Lasting<Dataset>) {
+    this.#shared = shared;
     this.#dataset = dataset;
   }
 
   async begin({ prefix, from, signal: lasting }: WatchWish, signal: AbortSignal): Promise<string> {
-    let position = await this.#dataset.repeat(async (dataset) => {
+    const start = async (dataset: Dataset): Promise<string> => {
       const first = dataset.watch({ prefix, from, signal });
       return await first.ready.finally(() => first.close());
-    }, signal);
+    };
+    let position = await this.#dataset.repeat(this.#shared.growing(start, signal), signal);
     if (this.#ending.signal.aborted) return position;
     this.#release = this.#dataset.hold();
     this.#unwatch = onAbort(lasting, () => this.stop());

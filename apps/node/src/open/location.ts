@@ -1,6 +1,6 @@
 /* Finds the volume that a location names: a folder, a volume's path or URL, or ":memory:". */
 import { randomUUID } from "node:crypto";
-import { realpath } from "node:fs/promises";
+import { realpath, stat } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import {
@@ -10,7 +10,7 @@ import {
   removeMemoryDevice,
 } from "@holdfast/block-device";
 import { BLOCK_BYTES, checkLive, checkText, HoldfastError, wrongType } from "@holdfast/environment";
-import { formatVolume } from "@holdfast/member";
+import { formatVolume, VolumeError } from "@holdfast/member";
 import { nodeRandom } from "@holdfast/platform-node";
 import { VOLUME_NAME } from "../volume-in-folder.ts";
 import { LocationError } from "./errors.ts";
@@ -63,10 +63,18 @@ function textOf(location: string | URL): string {
 }
 
 async function findAt(path: string, creation: Creation): Promise<FoundVolume> {
-  if ((await statOf(path))?.isDirectory() === false)
-    return { url: await realpath(path), isNew: false, grows: false };
-  const isNew = await prepareFolder(path, creation);
-  return { url: await realpath(join(path, VOLUME_NAME)), isNew, grows: true };
+  const isFolder = (await statOf(path))?.isDirectory() ?? true;
+  const isNew = isFolder && (await prepareFolder(path, creation));
+  const url = await realpath(isFolder ? join(path, VOLUME_NAME) : path);
+  const facts = await stat(url);
+  // The driver would only say that it cannot open such a device.
+  if (facts.isFile() && facts.size < BLOCK_BYTES)
+    throw new VolumeError(
+      "ERR_HOLDFAST_NOT_A_VOLUME",
+      `${url} is a file of ${facts.size} bytes, and not a Holdfast volume: open the folder of a database, or a new one`,
+      url,
+    );
+  return { url, isNew, grows: isFolder };
 }
 
 async function makeInMemory({ maxSizeBytes = Infinity, signal }: Creation): Promise<FoundVolume> {

@@ -57,7 +57,9 @@ export async function openObjects(
   given: ObjectsOptions | undefined,
 ): Promise<Objects> {
   const stores = await scope.call(() =>
-    openStores(scope.shared.lasting, name, strictOptionsOf(given, STORE)),
+    openStores(scope.shared.lasting, name, strictOptionsOf(given, STORE), (work) =>
+      scope.shared.growing(work),
+    ),
   );
   const store = lastingStore(stores, name);
   const writes = new ObjectWrites(scope.shared, stores);

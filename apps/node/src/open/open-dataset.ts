@@ -33,8 +33,9 @@ async function openBytes(
   options: Omit<ItemsOptions, "encoding">,
 ): Promise<LastingItems> {
   let { create = true } = options;
-  const dataset = scope.shared.lasting.derive((volume) =>
-    create ? openOrCreate(volume, name) : volume.dataset(name),
+  const { shared } = scope;
+  const dataset = shared.lasting.derive(
+    shared.growing((volume: Volume) => (create ? openOrCreate(volume, name) : volume.dataset(name))),
   );
   await scope.call(() => dataset.current(options.signal).finally(dataset.hold()));
   // A later membership must not bring back what another process has destroyed.

@@ -22,7 +22,7 @@ export function takeSnapshot(
   signal: AbortSignal | undefined,
 ): Promise<SnapshotInfo> {
   let hasBegun = false;
-  return items.read(async (dataset) => {
+  return items.change(async (dataset) => {
     const find = async (): Promise<SnapshotInfo | undefined> =>
       (await dataset.snapshots({ signal })).find((snapshot) => snapshot.name === name);
     const found = await find();
@@ -39,7 +39,7 @@ export function destroySnapshot(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   let attemptsCount = 0;
-  return items.read(async (dataset) => {
+  return items.change(async (dataset) => {
     attemptsCount += 1;
     await dataset.destroySnapshot(name, { signal }).catch((error: unknown) => {
       if (attemptsCount === 1 || !hasCode(error, "ERR_HOLDFAST_SNAPSHOT_UNKNOWN")) throw error;

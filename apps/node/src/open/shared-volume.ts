@@ -139,6 +139,13 @@ export class SharedVolume {
     return isInOrder === true ? handle.writeInOrder(growing, signal) : handle.write(growing, signal);
   }
 
+  /** The same work, which runs again on a larger volume if it finds no room. For changes that are no write of items. */
+  growing<T, R>(work: Work<T, Promise<R>>, signal?: AbortSignal): Work<T, Promise<R>> {
+    return (value, membership) =>
+      this.#growth?.change(membership.volume, () => work(value, membership), signal) ??
+      work(value, membership);
+  }
+
   /** True if the volume grows by itself. */
   get grows(): boolean {
     return this.#growth !== undefined;

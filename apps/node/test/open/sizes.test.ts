@@ -1,6 +1,6 @@
 /* How a database grows, and what it says when it cannot. */
 import { execFile } from "node:child_process";
-import { mkdir, stat } from "node:fs/promises";
+import { mkdir, readFile, stat, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { promisify } from "node:util";
@@ -144,6 +144,49 @@ test.skipIf(process.getuid?.() !== 0)(
   },
 );
 
+test.skipIf(process.getuid?.() !== 0).each([
+  ["size=8m", "a new database needs 16 MiB, and the file system has 8 MiB free"],
+  ["ro", "EROFS: read-only file system"],
+])("a disk that takes no new folder (%s) is named as the cause", async (flags, cause) => {
+  const disk = await newFolder();
+  await mkdir(disk);
+  const script = `mount -t tmpfs -o ${flags} none "$0" && exec "$@"`;
+  const command = ["unshare", "-m", "sh", "-c", script, disk, process.execPath, "--input-type=module", "-e"];
+
+  const program = new Program(
+    join(disk, "app", "data"),
+    "await open(folder).catch((error) => console.log(error.code, error.message));",
+    { command },
+  );
+
+  expect(await program.line()).toMatch(new RegExp(`^ERR_HOLDFAST_LOCATION .*${cause}`));
+});
+
+test("a short file is called no volume, and stays as it is", async () => {
+  const path = await newFolder();
+  await writeFile(path, "notes");
+
+  await expect(open(path)).rejects.toMatchObject({ code: "ERR_HOLDFAST_NOT_A_VOLUME" });
+
+  expect(await readFile(path, "utf8")).toBe("notes");
+});
+
+test("a folder that began small grows to 100 GiB", async () => {
+  const folder = await newFolder();
+  const path = join(folder, "volume.hf");
+  const db = await openText(folder);
+  await db.put("a", "before");
+  await using volume = await openVolume(path);
+
+  await truncate(path, 100 * 1024 * MIB);
+  await volume.grow();
+  await db.put("b", textOf(2 * MIB));
+
+  const { availableBlocks, blockBytes } = await volume.statfs();
+  expect(Number(availableBlocks) * blockBytes).toBeGreaterThan(99 * 1024 * MIB);
+  expect([await db.get("a"), (await volume.check()).findings]).toEqual(["before", []]);
+});
+
 describe("a long value", () => {
   test("grows the volume as far as it needs, and a later write does not overtake it", async () => {
     const folder = await newFolder();
@@ -218,6 +261,79 @@ describe("a long value", () => {
     expect(outcomes).toMatchObject([{ state: "replicated" }]);
     expect((await (await target.dataset()).as("text").get("film")) === value).toBe(true);
     expect((await (await openText(restored)).get("film")) === value).toBe(true);
+  });
+
+  test("of 16 MiB is not refused by the import of its export, or by put", async () => {
+    const [folder, other] = [await newFolder(), await newFolder()];
+    const values = { bytes: Buffer.alloc(16 * MIB, "ff00", "hex"), escaped: Buffer.alloc(2 * MIB) };
+    for (const made of [folder, other]) await (await open(made)).close();
+    for (const [key, value] of Object.entries(values)) {
+      const putting = run(process.execPath, [MAIN, "put", folder, key, "-"]);
+      putting.child.stdin?.end(value);
+      await putting;
+    }
+
+    await run(process.execPath, [MAIN, "export", folder, `${folder}.jsonl`]);
+    await run(process.execPath, [MAIN, "import", other, `${folder}.jsonl`]);
+
+    const db = await openHere<Uint8Array>(other, { encoding: "bytes" });
+    const entries = await all(db.scan());
+    const isSame = entries.map(({ key, value }) => Buffer.compare(value, Reflect.get(values, key)) === 0);
+    expect(isSame).toEqual([true, true]);
+  });
+
+  test("of 16 MiB is restored from a backup, and replicated", async () => {
+    const folder = await newFolder();
+    const value = textOf(16 * MIB);
+    const db = await openText(folder);
+    await db.put("film", value);
+    await db.snapshot("first");
+    await db.backup(`${folder}.backup`);
+    await mkdir(`${folder}.restored`);
+    await makeVolume("memory:long-replica?size=256M");
+    await using source = await openVolume(join(folder, "volume.hf"));
+    await using target = await openVolume("memory:long-replica");
+
+    await run(process.execPath, [MAIN, "restore", `${folder}.backup`, `${folder}.restored`]);
+    const sides = { source: await source.endpoint(), target: await target.endpoint() };
+    await replicate({ ...sides, job: "job", clock: nodeClock }).result;
+
+    expect((await (await openText(`${folder}.restored`)).get("film")) === value).toBe(true);
+    expect((await (await target.dataset()).as("text").get("film")) === value).toBe(true);
+  });
+
+  test("is not refused among keys that two processes keep changing", async () => {
+    const folder = await newFolder();
+    const db = await openText(folder);
+    const value = textOf(16 * MIB);
+    const other = new Program(
+      folder,
+      `const db = await open(folder, { encoding: "text" });
+      let count = 0;
+      process.stdin.on("end", () => (count = NaN)).resume();
+      while (count >= 0) if ((await db.increment("shared/count")) && (count += 1) === 1) console.log("ready");
+      console.log((await db.get("shared/film")).length);`,
+    );
+    await other.line();
+    for (let count = 0; count < 200; count += 1) await db.increment("shared/count");
+
+    const writes = [
+      `await db.put("shared/film", value)`,
+      `await db.transaction(async (transaction) => transaction.put("shared/film", await transaction.get("shared/film")))`,
+      `console.log(await db.compareAndSet("shared/film", value, value))`,
+    ];
+    const writer = new Program(
+      folder,
+      `const db = await open(folder, { encoding: "text" });
+      const value = Buffer.alloc(${16 * MIB}, ${JSON.stringify(value.slice(0, 251))}).toString();
+      for (let count = 0; count < 50; count += 1) await db.increment("shared/count");
+      ${writes.join(";")}`,
+    );
+
+    expect(await writer.line()).toBe("true");
+    other.child.stdin?.end();
+    expect(await other.line()).toBe(String(16 * MIB));
+    expect((await db.get("shared/film")) === value).toBe(true);
   });
 
   test("may be written many times at once", async () => {

@@ -69,6 +69,8 @@ export interface ServerLinkOptions {
   readonly isServerHere: () => Promise<boolean>;
   /** Called when a server reports how many votes a campaign needs. */
   readonly onVotes: (votes: number) => void;
+  /** Called when a server refuses a request for a lack of blocks. */
+  readonly onShortage?: (() => void) | undefined;
   /** Called when the session meets the server of this term, before any waiting request goes there. */
   readonly onServer?: (term: bigint) => void;
   /** Called right after `onServer`. Requests through `ask` go to that server only, ahead of the join. */
@@ -402,6 +404,7 @@ export class ServerLink {
     if (this.#failure !== undefined) return this.#failure;
     if (!(error instanceof RequestError)) return error;
     const refusal = error.facts.error;
+    if (refusal === Refusal.noSpace || refusal === Refusal.quarantined) this.#options.onShortage?.();
     if (refusal === Refusal.noSpace) return new NoSpaceError(0, "this operation");
     if (refusal === Refusal.quarantined)
       return new NoSpaceError(0, "this operation", "ERR_HOLDFAST_SPACE_QUARANTINED", this.#options.url);

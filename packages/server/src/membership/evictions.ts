@@ -67,6 +67,8 @@ export interface EvictionsOptions {
   readonly onDone: (rid: bigint) => void;
   /** Called when an eviction has to wait for space, or for the server's own member. */
   readonly onStalled?: (rid: bigint) => void;
+  /** Called each time that a replay finds no space. */
+  readonly onShortage?: (() => void) | undefined;
   /** Called for each dataset after a damaged journal was given up. */
   readonly onReplaced?: (dataset: bigint) => void;
   /** Called when a retried eviction fails. */
@@ -309,6 +311,7 @@ export class Evictions {
       // All writes to these blocks have completed.
       await this.#giveBack(taken);
       this.#logWaiting(rid, error);
+      this.#options.onShortage?.();
       this.#options.onStalled?.(rid);
       return undefined;
     }

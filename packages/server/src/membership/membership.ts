@@ -24,7 +24,7 @@ import {
   type MemberRecord,
 } from "@holdfast/volume";
 import { Courtesy } from "./courtesy.ts";
-import { Evictions } from "./evictions.ts";
+import { Evictions, type EvictionsOptions } from "./evictions.ts";
 import { Farewells } from "./farewells.ts";
 import { FencingService, type FencingServiceOptions } from "./fencing/fencing-service.ts";
 import { ProcessWatch } from "./fencing/process-watch.ts";
@@ -40,6 +40,7 @@ import { RunningNeighbours } from "./running-neighbours.ts";
 export interface MembershipOptions
   extends
     Omit<ServiceContext, "random">,
+    Pick<EvictionsOptions, "onShortage">,
     Omit<FencingServiceOptions, "roster" | "remove" | "removeEnded" | "onLooked" | "isStalled"> {
   /** The server's own member. */
   readonly own: bigint;

@@ -2,6 +2,8 @@
  * A server that an operator starts to confirm ends, or to grow the volume, needs no spare. It borrows blocks (S3 in loans.ts of
  * `@holdfast/volume`): free ones, those of processes that are confirmed dead, or else the last blocks of the grown volume.
  *
+ * So does the server of a volume that grows by itself, while that is too small to have all spares.
+ *
  * Other servers never borrow. Servers that keep dying would otherwise move all free space into quarantine.
  */
 import { type Extent, extentEnd, ExtentSet } from "@holdfast/alloc-extent";
@@ -16,6 +18,7 @@ import {
   recordedWriters,
   repayLoans,
   sizesFor,
+  SPARES_MAX,
   truncationOf,
   unusedRuns,
   type VolumeLayout,
@@ -29,6 +32,8 @@ export interface Rescue {
   readonly fenced: ReadonlySet<bigint>;
   /** The size that the volume is to have. */
   readonly growsToBlocks?: bigint | undefined;
+  /** True: no blocks are borrowed on a volume that is large enough to have all spares. */
+  readonly isOnlyWhileSmall?: boolean;
 }
 
 /** The volume that a server has adopted. */
@@ -49,16 +54,17 @@ const LOAN_EXTENTS_MAX = 8;
 /** The blocks for the opening commit. Empty if there is a spare, or if too few are unused. */
 export async function loanFor(
   volume: AdoptedVolume,
-  { fenced, growsToBlocks }: Rescue,
+  { fenced, growsToBlocks, isOnlyWhileSmall = false }: Rescue,
 ): Promise<readonly Extent[]> {
   const { device, fsid, layout, adopted } = volume;
   const found = VolumeState.decode(adopted.payload);
   if (found.spares.length > 0) return [];
+  const { grantBlocks, sparesCount } = sizesFor(layout.dataCount);
+  if (isOnlyWhileSmall && sparesCount === SPARES_MAX) return [];
   const nodes = new NodeStore(device, fsid);
   const state = { ...found, orphans: orphansAfter(found, adopted) };
   const dead = new Set([...fenced, ...(await recordedWriters(adopted, nodes)).confirmed]);
   const data = { start: layout.dataBlock, lengthBlocks: Number(layout.dataCount) };
-  const { grantBlocks } = sizesFor(layout.dataCount);
   const runs = await unusedRuns(
     { state, nodes, data, dead },
     { blocks: grantBlocks, runBlocks: LOAN_BLOCKS_MIN },

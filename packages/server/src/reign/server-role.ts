@@ -76,6 +76,8 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly devicePace?: DevicePace | undefined;
   /** The latest warnings and errors of this process, for the status. */
   readonly recentErrors?: () => readonly RecentError[];
+  /** Called when the replay of a journal has to wait for space. */
+  readonly onShortage?: (() => void) | undefined;
   /** Called when the connection of a member has ended. */
   readonly onPeerDown?: () => void;
   /** The server's host as the hints name it, if the server listens on that host only. */

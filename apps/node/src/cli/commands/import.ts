@@ -22,6 +22,7 @@ import { type ReachOptions, withAccess, withReadAccess } from "../reach.ts";
 import { type ExportedRecord, toExported } from "../record-format.ts";
 import { textOf } from "../source-text.ts";
 import { tableLines } from "../text-table.ts";
+import { valueBytesMaxOf } from "../value-input.ts";
 
 /** What to import, and how. */
 export interface ImportCommand extends SourceOptions {
@@ -62,11 +63,13 @@ export class ImportEndedError extends HoldfastError<string, { readonly records: 
  *
  * @throws {@link ImportEndedError} with the code of what ended it, naming the first record that cannot be imported.
  */
-export async function runImport(command: ImportCommand, reach: ReachOptions): Promise<void> {
+export async function runImport(command: ImportCommand, given: ReachOptions): Promise<void> {
+  // A member that `holdfast run` has started would neither grow the volume nor take a long value.
+  const reach = { ...given, worksAlone: given.isFolder === true };
   const input = await openFileInput(command.path, CHUNK_BYTES);
   // A program that feeds a pipe knows its own progress, and may parse standard error.
   const isQuiet = command.isQuiet || !(input.isRepeatable || standardError().isTTY);
-  const run = new ImportRun(command);
+  const run = new ImportRun(command, reach);
   await (command.isDryRun ? withReadAccess : withAccess)(command.url, reach, async (access, signal) => {
     const [, { seconds }] = await withByteProgress("import", { ...command, isQuiet }, (report) => {
       const text = textOf(input.chunks(signal, report), command.encoding);
@@ -85,11 +88,15 @@ class ImportRun {
   readonly #expired = new Expired();
   readonly #sample: ExportedRecord[] = [];
   #count = 0;
+  readonly #longestBytes: number;
+  /** Of this volume, once it is known. */
   #valueBytesMax: number | undefined;
 
-  constructor(command: ImportCommand) {
+  constructor(command: ImportCommand, reach: ReachOptions) {
     const { path, skippedPath, skipsInvalid, isDryRun } = command;
     this.#command = command;
+    this.#longestBytes = valueBytesMaxOf(reach);
+    if (reach.isFolder === true) this.#valueBytesMax = this.#longestBytes;
     this.#skipped = new SkippedRecords({
       source: path,
       path: skippedPath ?? (skipsInvalid && !isDryRun ? skippedPathFor(path) : undefined),
@@ -99,7 +106,7 @@ class ImportRun {
   async store(text: AsyncIterable<string>, access: CommandAccess, signal: AbortSignal): Promise<void> {
     const importer = new Importer(access, this.#command.dataset, this.#command.batchCount);
     try {
-      for await (const record of recordsOf(text, this.#command, this.#notes)) {
+      for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
         if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
         const change = this.#changeOf(record);
         const adding = change && importer.add(change);
@@ -118,7 +125,7 @@ class ImportRun {
   async rehearse(text: AsyncIterable<string>, access: CommandAccess): Promise<void> {
     // Fails if there is no such dataset.
     await access.get(this.#command.dataset, Uint8Array.of(0));
-    for await (const record of recordsOf(text, this.#command, this.#notes)) {
+    for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
       if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
       const change = this.#changeOf(record);
       if (change !== undefined && this.#sample.length < SAMPLE_COUNT) this.#sample.push(toExported(change));
@@ -173,7 +180,7 @@ class ImportRun {
     const { rule, skipsInvalid } = this.#command;
     let change: ImportedChange;
     try {
-      change = toChange(record, this.#count + this.#skipped.count, rule);
+      change = toChange(record, this.#count + this.#skipped.count, rule, this.#longestBytes);
       const bytesMax = this.#valueBytesMax ?? Infinity;
       if (change.value.length > bytesMax)
         throw new UsageError(

@@ -8,7 +8,7 @@ import { nameOfKey } from "../key-encoding.ts";
 import { print } from "../output.ts";
 import { type ReachOptions, withAccess } from "../reach.ts";
 import { toExportedKey } from "../record-format.ts";
-import { readValue } from "../value-input.ts";
+import { readValue, valueBytesMaxOf } from "../value-input.ts";
 import type { ItemsTarget } from "./items.ts";
 
 interface Write {
@@ -35,11 +35,14 @@ class UnansweredError extends HoldfastError<"ERR_HOLDFAST_OUTCOME_UNKNOWN", Reco
 export async function runPut(
   { url, dataset, isJson }: ItemsTarget,
   item: Write & { readonly value: string; readonly condition: ItemCondition | undefined },
-  reach: ReachOptions,
+  given: ReachOptions,
 ): Promise<void> {
   const { key, condition } = item;
-  const value = await readValue(item.value);
-  checkItem(key, value);
+  const bytesMax = valueBytesMaxOf(given);
+  const value = await readValue(item.value, bytesMax);
+  checkItem(key, value, bytesMax);
+  // A member that `holdfast run` has started would neither grow the volume nor take a long value.
+  const reach = { ...given, worksAlone: given.isFolder === true };
   const put = (access: CommandAccess): Promise<{ isDone: boolean }> =>
     access.call(putItem, { ...item, value, dataset });
   const { isDone } = await (condition === undefined

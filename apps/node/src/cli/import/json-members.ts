@@ -42,7 +42,7 @@ export function* takeValue(cursor: TextCursor, member: JsonMember): Reading<Sour
   const { name, line, where } = member;
   const length = yield* cursor.reach(endOfValue);
   if (length === Infinity)
-    throw tooLong(where, name === undefined ? "" : "; if it holds the records, name it with --at");
+    throw tooLong(cursor, where, name === undefined ? "" : "; if it holds the records, name it with --at");
   if (length === cursor.length && cursor.measure(endOfValue) === undefined) throw cutOff(member);
   const text = cursor.take(length);
   const problem = jsonProblem({ text, line, where });

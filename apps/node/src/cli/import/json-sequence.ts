@@ -6,7 +6,7 @@
  */
 import { jsonProblem } from "./json-problem.ts";
 import { withoutSpace } from "./json-text.ts";
-import { RECORD_LENGTH_MAX, type SourceRecord, tooLong } from "./source-record.ts";
+import { type SourceRecord, tooLong } from "./source-record.ts";
 import { before, type EndFinder, endOfLine, type Reading, type TextCursor } from "./text-cursor.ts";
 
 const endOfGap = before(/[\S\r\n]/g);
@@ -25,7 +25,7 @@ export function* readSequence(cursor: TextCursor): Reading {
     const record = length === undefined ? undefined : recordAt(cursor, length);
     if (
       record !== undefined &&
-      record.text.length <= RECORD_LENGTH_MAX &&
+      record.text.length <= cursor.recordLengthMax &&
       jsonProblem(record) === undefined
     ) {
       cursor.take(record.text.length);
@@ -63,7 +63,11 @@ function* searchedRecord(cursor: TextCursor): Reading<SourceRecord> {
   if (isNested) {
     const length = yield* cursor.reach(endOfRecord);
     if (length === Infinity)
-      throw tooLong(`line ${cursor.line}`, "; if the records are in one of its fields, name that with --at");
+      throw tooLong(
+        cursor,
+        `line ${cursor.line}`,
+        "; if the records are in one of its fields, name that with --at",
+      );
     const record = recordAt(cursor, length);
     const next = cursor.look(1, yield* cursor.reach(endOfGap, length));
     if ("\r\n{[".includes(next) && jsonProblem(record) === undefined) {
@@ -72,7 +76,7 @@ function* searchedRecord(cursor: TextCursor): Reading<SourceRecord> {
     }
   }
   const length = yield* cursor.reach(isNested ? endOfBroken(cursor.indent) : endOfLine);
-  if (length === Infinity) throw tooLong(`line ${cursor.line}`);
+  if (length === Infinity) throw tooLong(cursor, `line ${cursor.line}`);
   const record = recordAt(cursor, length);
   cursor.take(record.text.length);
   return { ...record, problem: jsonProblem(record) };

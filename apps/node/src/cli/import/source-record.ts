@@ -51,12 +51,13 @@ export interface SourceRecord {
   readonly problem?: string | undefined;
 }
 
-/** Longest record, in characters: more than the longest value with each byte escaped in six. */
-export const RECORD_LENGTH_MAX: number = 8 * 1024 * 1024;
-
 /** The error for a record whose end is not found. */
-export function tooLong(where: string, hint = ""): UsageError {
-  return new UsageError(`${where} has more than ${RECORD_LENGTH_MAX} characters: no record can${hint}`);
+export function tooLong(
+  { recordLengthMax }: { readonly recordLengthMax: number },
+  where: string,
+  hint = "",
+): UsageError {
+  return new UsageError(`${where} has more than ${recordLengthMax} characters: no record can${hint}`);
 }
 
 /** Names in a message: the first dozen. */

@@ -14,8 +14,9 @@ export async function* recordsOf(
   pieces: AsyncIterable<string>,
   options: SourceOptions,
   notes: SourceNotes,
+  valueBytesMax?: number,
 ): AsyncGenerator<SourceRecord, void, void> {
-  const cursor = new TextCursor();
+  const cursor = new TextCursor(valueBytesMax);
   const reader = read(cursor, options, notes);
   for await (const piece of pieces) {
     cursor.add(piece);

@@ -2,7 +2,6 @@
 import { UsageError } from "../exit-codes.ts";
 import {
   nameList,
-  RECORD_LENGTH_MAX,
   type SourceNotes,
   type SourceOptions,
   type SourceRecord,
@@ -39,8 +38,8 @@ export function* readTable(cursor: TextCursor, options: SourceOptions, notes: So
       yield toRecord(row, line);
     }
     if (isLast) break;
-    if (cursor.length > RECORD_LENGTH_MAX)
-      throw tooLong(`the row in line ${cursor.line}`, "; is a quote not closed?");
+    if (cursor.length > cursor.recordLengthMax)
+      throw tooLong(cursor, `the row in line ${cursor.line}`, "; is a quote not closed?");
     yield* cursor.more();
   }
   if (/^(?:grand )?(?:totals?|sum):?$/i.test(last.label.trim()))
@@ -91,7 +90,7 @@ function joinsRows({ text }: Row, { dialect, width }: TableLayout): boolean {
 
 function* behindLine(cursor: TextCursor, offset: number): Reading<number> {
   const end = yield* cursor.reach(endOfLine, offset);
-  if (end === Infinity) throw tooLong(`a line from line ${cursor.line} on`);
+  if (end === Infinity) throw tooLong(cursor, `a line from line ${cursor.line} on`);
   return end + (LINE.exec(cursor.look(2, end))?.[0].length ?? 0);
 }
 

@@ -2,8 +2,9 @@
  * A place in a text that arrives in pieces. A reader is a generator that yields `undefined` when it needs the next piece, so it is written
  * as if it had the whole text, and awaits nothing for a record.
  */
+import { ITEM_VALUE_BYTES_MAX } from "@holdfast/item-store";
 import { newlinesIn } from "../source-text.ts";
-import { RECORD_LENGTH_MAX, type SourceRecord } from "./source-record.ts";
+import type { SourceRecord } from "./source-record.ts";
 
 /** A step of a reader. */
 export type Reading<Result = void> = Generator<SourceRecord | undefined, Result, void>;
@@ -17,11 +18,17 @@ const NO_SPACE = /[^\s\u001E]/g;
 
 /** The unread part of a source. Offsets count from its first character. */
 export class TextCursor {
+  /** In characters: more than the longest value with each byte escaped in six. */
+  readonly recordLengthMax: number;
   #text = "";
   #at = 0;
   #line = 1;
   #indent = 0;
   #isEnded = false;
+
+  constructor(valueBytesMax: number = ITEM_VALUE_BYTES_MAX) {
+    this.recordLengthMax = 8 * valueBytesMax;
+  }
 
   get line(): number {
     return this.#line;
@@ -74,15 +81,15 @@ export class TextCursor {
   *reach(find: EndFinder, offset = 0): Reading<number> {
     for (;;) {
       const end = this.measure(find, offset);
-      if ((end ?? this.length) > RECORD_LENGTH_MAX) return Infinity;
+      if ((end ?? this.length) > this.recordLengthMax) return Infinity;
       if (end !== undefined || this.#isEnded) return end ?? this.length;
       yield* this.more();
     }
   }
 
-  /** Waits for more text. A text beyond the longest value must grow by a quarter, so that searching it again takes linear time. */
+  /** Waits for more text. A text beyond 1 MiB must grow by a quarter, so that searching it again takes linear time. */
   *more(): Reading {
-    const wanted = this.length > RECORD_LENGTH_MAX / 8 ? 1.25 * this.length : 0;
+    const wanted = this.length > ITEM_VALUE_BYTES_MAX ? 1.25 * this.length : 0;
     do yield;
     while (this.length < wanted && !this.#isEnded);
   }

@@ -23,11 +23,16 @@ export interface ImportedChange {
 }
 
 /** The change that a record asks for. @throws {@link UsageError} naming the record. */
-export function toChange(record: SourceRecord, index: number, rule: KeyRule): ImportedChange {
+export function toChange(
+  record: SourceRecord,
+  index: number,
+  rule: KeyRule,
+  valueBytesMax?: number,
+): ImportedChange {
   if (record.problem !== undefined) throw new UsageError(record.problem);
   const change = changeOf(record, index, rule);
   try {
-    checkItem(change.key, change.value);
+    checkItem(change.key, change.value, valueBytesMax);
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
     const { name, text } = record;

@@ -1,0 +1,45 @@
+/* A command's own membership in the folder of a database: the volume grows and takes long values, as it does under `open`. */
+import type { Change } from "@holdfast/member";
+import type { Call } from "../calls/call.ts";
+import { increment, putItem } from "../calls/item-calls.ts";
+import { Growth } from "../open/growth.ts";
+import type { OpenVolumeOptions, Volume } from "../open-volume.ts";
+import { VolumeAccess } from "../volume-access.ts";
+
+/** The calls that make one write, so that a refusal has done nothing. */
+const SINGLE_WRITES: ReadonlySet<number> = new Set([putItem.command, increment.command]);
+
+/** @param join - Becomes a member through the given function. */
+export async function joinFolder(
+  join: (open: (path: string, options: OpenVolumeOptions) => Promise<Volume>) => Promise<Volume>,
+  tell: (warning: string) => void,
+): Promise<VolumeAccess> {
+  const growth = new Growth(tell);
+  const volume = await join((path, options) => growth.open(path, { ...options, longValues: true }));
+  return new FolderAccess(volume, growth);
+}
+
+class FolderAccess extends VolumeAccess {
+  readonly #volume: Volume;
+  readonly #growth: Growth;
+
+  constructor(volume: Volume, growth: Growth) {
+    super(volume);
+    this.#volume = volume;
+    this.#growth = growth;
+  }
+
+  override batch(dataset: string, changes: readonly Change[]): Promise<void> {
+    const sizeBytes = changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0);
+    return this.#growth.around(this.#volume, sizeBytes, () => super.batch(dataset, changes));
+  }
+
+  override createDataset(name: string): Promise<void> {
+    return this.#growth.change(this.#volume, () => super.createDataset(name), undefined);
+  }
+
+  override call<Request, Reply>(call: Call<Request, Reply>, request: Request): Promise<Reply> {
+    const run = (): Promise<Reply> => super.call(call, request);
+    return SINGLE_WRITES.has(call.command) ? this.#growth.change(this.#volume, run, undefined) : run();
+  }
+}

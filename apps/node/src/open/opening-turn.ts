@@ -1,0 +1,102 @@
+/*
+ * Processes open the volume of a folder a few at a time.
+ *
+ * A process that has no server yet dials, reads hints and campaigns. A crowd of those takes the processor from the server that they wait
+ * for, and then deposes it. A process that waits for its turn only looks at a few files. Turns only save work: no rule depends on them.
+ */
+import { readlink, rm, symlink } from "node:fs/promises";
+import { availableParallelism } from "node:os";
+import { dirname, join } from "node:path";
+import { checkLive, sleep } from "@holdfast/environment";
+import { backgroundClock, nodeClock, nodeRandom } from "@holdfast/platform-node";
+import type { OpenVolumeOptions } from "../open-volume.ts";
+import { hasCode } from "./errors.ts";
+
+/** A turn is a symbolic link to "PID-TIME", which one call makes whole. */
+const TURN_PREFIX = ".holdfast-turn-";
+
+/** One server admits them all, so more would not be faster. */
+const TURNS_MAX = 4;
+
+/** An older turn is taken over. Its process may be paused, or wait for the votes of those behind it. */
+const TURN_MS = 5000;
+
+/** The pause between two looks is a quarter of the time waited, within these bounds, and up to as much again at random. */
+const PAUSE_MS_MIN = 10;
+const PAUSE_MS_MAX = 500;
+
+/** Runs `open` in this process's turn, or when half of `openTimeoutMs` has passed. It gets the time that is left. */
+export async function openInTurn<T>(
+  volumePath: string,
+  options: OpenVolumeOptions,
+  open: (options: OpenVolumeOptions) => Promise<T>,
+): Promise<T> {
+  if (options.readOnly === true || options.isReadOnly === true) return await open(options);
+  const { signal, openTimeoutMs = Infinity } = options;
+  const turns = Array.from({ length: Math.min(TURNS_MAX, availableParallelism()) }, (_, index) =>
+    join(dirname(volumePath), `${TURN_PREFIX}${index}`),
+  );
+  const clock = options.keepsAlive === false ? backgroundClock : nodeClock;
+  const beganMs = nodeClock.now();
+  let waitedMs = 0;
+  const openNow = (): Promise<T> =>
+    open(
+      openTimeoutMs === Infinity
+        ? options
+        : { ...options, openTimeoutMs: Math.max(0, openTimeoutMs - waitedMs) },
+    );
+  for (; waitedMs < openTimeoutMs / 2; waitedMs = Math.floor(nodeClock.now() - beganMs)) {
+    checkLive(signal, "opening the volume");
+    for (const turn of turns) {
+      const mark = `${process.pid}-${Math.floor(nodeClock.wallMs())}`;
+      // A folder that takes no link, on a full disk for example, has no turns.
+      const isTaken = await take(turn, mark).catch(() => undefined);
+      if (isTaken === undefined) return await openNow();
+      // A turn that cannot be removed ends by its age.
+      if (isTaken) return await openNow().finally(() => Promise.allSettled([remove(turn, mark)]));
+    }
+    const pauseMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, waitedMs / 4));
+    await sleep(clock, pauseMs * (1 + nodeRandom.u32() / 2 ** 32), signal);
+  }
+  return await openNow();
+}
+
+/** False if another process has the turn. */
+async function take(turn: string, mark: string): Promise<boolean> {
+  const found = await markAt(turn);
+  if (found !== undefined) {
+    if (isCurrent(found)) return false;
+    await remove(turn, found);
+  }
+  try {
+    await symlink(mark, turn);
+    return true;
+  } catch (error) {
+    if (hasCode(error, "EEXIST")) return false;
+    throw error;
+  }
+}
+
+async function remove(turn: string, mark: string): Promise<void> {
+  if ((await markAt(turn)) === mark) await rm(turn, { force: true });
+}
+
+async function markAt(turn: string): Promise<string | undefined> {
+  try {
+    return await readlink(turn);
+  } catch (error) {
+    if (hasCode(error, "ENOENT")) return undefined;
+    throw error;
+  }
+}
+
+/** A process of another container may be taken for dead. One more process then opens the volume. */
+function isCurrent(mark: string): boolean {
+  const [pid = NaN, takenMs = NaN] = mark.split("-").map(Number);
+  if (!(pid > 0 && Math.abs(nodeClock.wallMs() - takenMs) < TURN_MS)) return false;
+  try {
+    return process.kill(pid, 0);
+  } catch (error) {
+    return hasCode(error, "EPERM");
+  }
+}
