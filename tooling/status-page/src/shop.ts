@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { makeVolume, openVolume } from "holdfast";
@@ -14,11 +14,13 @@ const WORKER = fileURLToPath(new URL("./worker-process.js", import.meta.url));
 
 /** A volume with its processes. */
 export class Shop {
-  readonly #folder = mkdtempSync(join(tmpdir(), "holdfast-shop-"));
+  // The title of the page shows the name of this folder.
+  readonly #folder = join(mkdtempSync(join(tmpdir(), "holdfast-shop-")), "data");
   readonly #children: ChildProcess[] = [];
 
   /** Makes the volumes, and the origin of a cache. */
   async prepare(): Promise<void> {
+    mkdirSync(this.#folder);
     for (const label of ["shop", "backup"])
       await makeVolume(join(this.#folder, `${label}.hf`), { sizeBytes: 256n << 20n, label });
     mkdirSync(join(this.#folder, "origin"));
@@ -85,7 +87,7 @@ export class Shop {
   /** Also removes the folder. */
   close(): void {
     this.kill();
-    rmSync(this.#folder, { recursive: true, maxRetries: 3 });
+    rmSync(dirname(this.#folder), { recursive: true, maxRetries: 3 });
   }
 
   #start(...args: readonly string[]): ChildProcess {
