@@ -10,10 +10,11 @@ import { COMPILER_OPTIONS, exportsOf, isForeign, isPrivate, resolved } from "./p
 /** The page, from the root of the repository. */
 export const REFERENCE_PAGE = "docs/operations/api.md";
 
-/** Below `apps/node/dist`, with the names to begin with; all exports if none is given. */
-const ENTRIES: readonly (readonly [file: string, names?: readonly string[]])[] = [
-  ["index.d.ts", ["open", "isHoldfastError"]],
-];
+/** The names of `holdfast` to begin with. */
+const FIRST_NAMES = ["open", "isHoldfastError"];
+
+/** Subpaths of `holdfast`. Each gets a section with all its exports, because their names repeat. */
+const ADAPTERS = ["keyv", "express-session", "express-rate-limit"];
 
 /** These have pages of their own. */
 const ELSEWHERE: ReadonlyMap<string, string> = new Map([
@@ -24,23 +25,30 @@ const ELSEWHERE: ReadonlyMap<string, string> = new Map([
 
 const HEAD = `# Reference of \`open\`
 
-[The guide](open.md) explains how these fit together, and [errors](errors.md) lists the codes. \`npm run reference\` makes this page from the declarations.`;
+[The guide](open.md) explains how these fit together, and [errors](errors.md) lists the codes. \`npm run reference\` makes this page from the declarations.
+
+The adapters follow at the end: ${ADAPTERS.map((name) => `[\`holdfast/${name}\`](#holdfast${name})`).join(", ")}.`;
 
 /** The text of the page. */
 export function referenceOf(root: string): string {
-  const paths = ENTRIES.map(([file]) => join(root, "apps/node/dist", file));
-  const program = ts.createProgram(paths, COMPILER_OPTIONS);
+  const main = join(root, "apps/node/dist/index.d.ts");
+  const pathOf = (adapter: string): string => join(root, "apps/node/dist/adapters", `${adapter}.d.ts`);
+  const program = ts.createProgram([main, ...ADAPTERS.map(pathOf)], COMPILER_OPTIONS);
   const page = new Page(program.getTypeChecker());
-  for (const [index, [, names]] of ENTRIES.entries())
-    for (const symbol of exportsOf(program, paths[index] ?? ""))
-      if (names?.includes(symbol.name) ?? symbol.name !== "default") page.add(symbol);
-  return `${[HEAD, ...page.sections()].join("\n\n")}\n`;
+  for (const symbol of exportsOf(program, main)) if (FIRST_NAMES.includes(symbol.name)) page.add(symbol);
+  const parts = [HEAD, ...page.newSections("##")];
+  for (const adapter of ADAPTERS) {
+    for (const symbol of exportsOf(program, pathOf(adapter))) page.add(symbol);
+    parts.push(`## holdfast/${adapter}`, ...page.newSections("###"));
+  }
+  return `${parts.join("\n\n")}\n`;
 }
 
 class Page {
   readonly #checker: ts.TypeChecker;
   readonly #symbols: Set<ts.Symbol> = new Set();
   readonly #printer: ts.Printer = ts.createPrinter({ removeComments: true });
+  readonly #shown: Set<ts.Symbol> = new Set();
 
   constructor(checker: ts.TypeChecker) {
     this.#checker = checker;
@@ -50,18 +58,22 @@ class Page {
     this.#symbols.add(resolved(this.#checker, symbol));
   }
 
-  sections(): readonly string[] {
+  /** The sections of the names that have none yet, under headings with this mark. */
+  newSections(mark: string): readonly string[] {
     const sections: string[] = [];
     // The loop also visits what it adds.
-    for (const symbol of this.#symbols) sections.push(this.#section(symbol));
+    for (const symbol of this.#symbols) {
+      if (!this.#shown.has(symbol)) sections.push(`${mark} ${this.#section(symbol)}`);
+      this.#shown.add(symbol);
+    }
     return sections;
   }
 
   #section({ name, declarations = [] }: ts.Symbol): string {
     const [first] = declarations;
     const page = ELSEWHERE.get(name);
-    if (first === undefined || page !== undefined) return `## ${name}\n\nSee [its page](${page}).`;
-    const parts = [`## ${name}`, commentOf(first)];
+    if (first === undefined || page !== undefined) return `${name}\n\nSee [its page](${page}).`;
+    const parts = [name, commentOf(first)];
     if (ts.isClassDeclaration(first) || ts.isInterfaceDeclaration(first)) {
       const bases = (first.heritageClauses ?? [])
         .filter(({ token }) => token === ts.SyntaxKind.ExtendsKeyword)

@@ -13,5 +13,13 @@ test("the reference of open agrees with the declarations; npm run reference writ
   expect(page).toContain(
     "| `put(key: string, value: T, options?: SetOptions): Promise<void>` | Stores a value. |",
   );
-  expect(page).not.toContain("constructor");
+  // Programs construct only the stores of adapters.
+  const [own, ...adapters] = page.split("\n## holdfast/");
+  expect(own).not.toContain("constructor");
+  expect(adapters.map((section) => section.split("\n")[0])).toEqual([
+    "keyv",
+    "express-session",
+    "express-rate-limit",
+  ]);
+  for (const section of adapters) expect(section).toContain("constructor(source: Source");
 });

@@ -3,18 +3,19 @@
  *
  * A transaction reads the count and the end together, so both are of one window. The hits that arrive for a key meanwhile share the next one.
  */
-import { checkText, numberIn, type OptionChecks } from "@holdfast/environment";
+import { type Cancel, checkText, numberIn, type OptionChecks } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Items } from "../open/items.ts";
 import { Rounds, type Waiting } from "../open/rounds.ts";
 import type { Transaction } from "../open/transaction.ts";
+import { type Limiter, takePrefix } from "./default-prefix.ts";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";
 import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
 
 /** Options of {@link HoldfastStore}. */
 export interface HoldfastStoreOptions extends SourceOptions {
-  /** Limiters with one prefix share their counters. By default it is made of the limiter's `windowMs` and `limit`. */
+  /** Limiters with one prefix share their counters. By default each has its own, made of its `windowMs` and `limit`, and of its number among equal ones. */
   readonly prefix?: string | undefined;
 }
 
@@ -47,17 +48,19 @@ const WINDOW_MS_MAX = 100 * 365 * 86_400_000;
 export class HoldfastStore {
   /** Tells this limiter's counters from those of others. */
   prefix: string;
-  readonly #hasOwnPrefix: boolean;
+  /** Undefined if the prefix was given. */
+  readonly #place: Omit<Limiter, "settings"> | undefined;
   readonly #items: OwnItems<number>;
   readonly #rounds: Map<string, Rounds<Step, ClientHits>> = new Map();
   #windowMs: number | undefined;
+  #releasePrefix: Cancel | undefined;
 
   constructor(options: HoldfastStoreOptions);
   constructor(source: Source, options?: OtherOptions<HoldfastStoreOptions>);
   constructor(first: Source | HoldfastStoreOptions, second?: OtherOptions<HoldfastStoreOptions>) {
     const { source, dataset = "express-rate-limit", prefix } = argumentsOf([first, second], OPTIONS);
     this.prefix = prefix ?? "";
-    this.#hasOwnPrefix = prefix !== undefined;
+    this.#place = prefix === undefined ? { source, dataset } : undefined;
     this.#items = new OwnItems(source, (db) => db.dataset<number>(dataset));
   }
 
@@ -65,7 +68,12 @@ export class HoldfastStore {
   init({ windowMs, limit }: LimiterOptions): void {
     numberIn(1, WINDOW_MS_MAX)("windowMs", windowMs);
     this.#windowMs = windowMs;
-    if (!this.#hasOwnPrefix) this.prefix = `${typeof limit === "number" ? limit : "some"}-in-${windowMs}ms:`;
+    if (this.#place === undefined) return;
+    this.#releasePrefix?.();
+    const settings = `${typeof limit === "number" ? limit : "some"}-in-${windowMs}ms`;
+    const { prefix, release } = takePrefix({ ...this.#place, settings });
+    this.prefix = prefix;
+    this.#releasePrefix = release;
   }
 
   /** Undefined if the client has no window. */
@@ -98,6 +106,7 @@ export class HoldfastStore {
 
   /** Waits for the calls under way, and closes the database if the store has opened it. A process may also just exit. */
   close(): Promise<void> {
+    this.#releasePrefix?.();
     return this.#items.close();
   }
 

@@ -87,6 +87,7 @@ export class KeyvHoldfast extends EventEmitter {
     return (await this.getMany<Value>([key]))[0];
   }
 
+  /** The values in the order of the keys. */
   async getMany<Value>(keys: readonly string[]): Promise<(Value | undefined)[]> {
     const itemKeys = this.#itemKeysOf(keys);
     const found = await this.#items.use((items) => items.getMany(itemKeys));
@@ -94,11 +95,13 @@ export class KeyvHoldfast extends EventEmitter {
     return found.map((stored) => stored?.value as Value | undefined);
   }
 
+  /** True if the key has an entry. */
   async has(key: string): Promise<boolean> {
     const itemKey = this.#keys.itemKeyOf(key);
     return await this.#items.use((items) => items.has(itemKey));
   }
 
+  /** The same for several keys. */
   hasMany(keys: readonly string[]): Promise<boolean[]> {
     return Promise.all(keys.map((key) => this.has(key)));
   }

@@ -112,6 +112,11 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     return found.free === undefined ? health : { ...health, location: MEMORY };
   }
 
+  /** The same for all handles of one location. @internal */
+  get volumeUrl(): string {
+    return this.#scope.shared.found.url;
+  }
+
   /** The size that the volume has, or may grow to. @internal */
   capacityBytes(): Promise<number> {
     return this.#scope.call(() => this.#scope.shared.capacityBytes());

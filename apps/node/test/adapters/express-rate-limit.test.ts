@@ -52,6 +52,24 @@ describe("holdfast/express-rate-limit", () => {
     expect(await statusesOf(url, 4)).toEqual([200, 200, 200, 429]);
   });
 
+  test("two limiters with equal settings do not share their counters, and find them again after a restart", async () => {
+    const folder = await newFolder();
+    const [login, search] = [ready(new HoldfastStore(folder)), ready(new HoldfastStore(openHere(folder)))];
+    await login.increment("ada");
+    await login.increment("ada");
+    expect((await search.increment("ada")).totalHits).toBe(1);
+    await Promise.all([login.close(), search.close()]);
+
+    // Limiters with other settings or on other databases may come before them.
+    ready(new HoldfastStore(folder), 1000);
+    ready(new HoldfastStore(await newFolder()));
+    const again = [ready(new HoldfastStore(folder)), ready(new HoldfastStore(folder))];
+
+    expect(await Promise.all(again.map(async (store) => (await store.get("ada"))?.totalHits))).toEqual([
+      2, 1,
+    ]);
+  });
+
   test("three processes admit exactly the limit together, and a kill forgets no hit", async () => {
     const folder = await newFolder();
     const text = `const { HoldfastStore } = ${imported("holdfast/express-rate-limit")};
