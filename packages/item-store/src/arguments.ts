@@ -128,6 +128,7 @@ export function guardedTransaction(inner: LivingTransaction, valueBytesMax: numb
       return value && copyBytes(value);
     },
     scanLiving: (scan) => inner.scanLiving({ ...scan, range: copyRange("range", scan.range) }),
+    useReserve: () => inner.useReserve?.(),
     put: (key, value) => inner.put(ownKey("key", key), ownValue("value", value, valueBytesMax)),
     del: (key) => inner.del(ownKey("key", key)),
   };

@@ -53,7 +53,7 @@ export interface Submission {
   readonly seqs: readonly bigint[];
   /** Bytes that the operations take in a journal entry. */
   readonly itemsBytes: number;
-  /** True if all operations are deletions, which may use the reserve for deletions. */
+  /** True if all operations are deletions or count as such. They may use the reserve for deletions. */
   readonly isDeletesOnly: boolean;
   /** For deletions in watched datasets: the same with gaps in place of their rows. That may always use the reserve. */
   readonly lean?: Items | undefined;

@@ -20,6 +20,8 @@ export interface LockedTransaction extends Pick<Submission, "operations" | "seqs
   readonly held: HeldLocks;
   /** Locks that the caller holds for it instead, and releases itself. */
   readonly borrowed?: readonly HeldLocks[];
+  /** True if it counts as a deletion although it has values. */
+  readonly usesReserve?: boolean | undefined;
 }
 
 /**
@@ -102,7 +104,10 @@ export function submit(
       operations: transaction.operations,
       seqs: transaction.seqs,
       itemsBytes: transaction.itemsBytes,
-      isDeletesOnly: transaction.operations.every((write) => write.value === undefined),
+      // The rows of a watched dataset have a rule of their own (J8).
+      isDeletesOnly:
+        (transaction.usesReserve === true && transaction.lean === undefined) ||
+        transaction.operations.every((write) => write.value === undefined),
       lean: transaction.lean,
       locks: transaction.borrowed ?? [transaction.held],
       done(error?: HoldfastError) {

@@ -11,7 +11,7 @@ import { COMPILER_OPTIONS, exportsOf, isForeign, isPrivate, resolved } from "./p
 export const REFERENCE_PAGE = "docs/operations/api.md";
 
 /** The names of `holdfast` to begin with. */
-const FIRST_NAMES = ["open", "isHoldfastError"];
+const FIRST_NAMES: ReadonlySet<string> = new Set(["open", "isHoldfastError"]);
 
 /** Subpaths of `holdfast`. Each gets a section with all its exports, because their names repeat. */
 const ADAPTERS = ["keyv", "express-session", "express-rate-limit"];
@@ -35,7 +35,7 @@ export function referenceOf(root: string): string {
   const pathOf = (adapter: string): string => join(root, "apps/node/dist/adapters", `${adapter}.d.ts`);
   const program = ts.createProgram([main, ...ADAPTERS.map(pathOf)], COMPILER_OPTIONS);
   const page = new Page(program.getTypeChecker());
-  for (const symbol of exportsOf(program, main)) if (FIRST_NAMES.includes(symbol.name)) page.add(symbol);
+  for (const symbol of exportsOf(program, main)) if (FIRST_NAMES.has(symbol.name)) page.add(symbol);
   const parts = [HEAD, ...page.newSections("##")];
   for (const adapter of ADAPTERS) {
     for (const symbol of exportsOf(program, pathOf(adapter))) page.add(symbol);

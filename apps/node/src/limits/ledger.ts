@@ -5,7 +5,13 @@
  */
 import { nodeClock } from "@holdfast/platform-node";
 import { hasCode } from "../open/errors.ts";
-import { type ItemsParts, type Transaction, transactWithin, type Within } from "../open/transaction.ts";
+import {
+  type ItemsParts,
+  type Transaction,
+  transactWithin,
+  useReserve,
+  type Within,
+} from "../open/transaction.ts";
 import { ageRowOf, agree, Entries, type Entry, type Measure, measure } from "./entries.ts";
 import { Room, type Shortage } from "./room.ts";
 
@@ -139,6 +145,7 @@ export class Ledger {
       const books = this.#booksOf(within);
       const grownBytes = await work(books);
       await books.room.correct(grownBytes);
+      if (grownBytes < 0) useReserve(books.items);
       return -grownBytes;
     };
     return transactWithin(this.parts.rows, body, { signal });

@@ -49,6 +49,13 @@ export class ObjectInterruptedError extends HoldfastError<
   }
 }
 
+/** The refusals of a volume that lacks blocks. Nothing was written. */
+export const SHORTAGES: readonly string[] = [
+  "ERR_HOLDFAST_NO_SPACE",
+  "ERR_HOLDFAST_SPACE_FRAGMENTED",
+  "ERR_HOLDFAST_SPACE_QUARANTINED",
+];
+
 /** A database has refused a write or a process, and cannot grow for it. The code is that of the refusal, which is the cause. */
 export class FullError extends HoldfastError<string, Facts & { readonly sizeBytes: number }> {
   constructor(

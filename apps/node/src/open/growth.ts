@@ -13,7 +13,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { formatSize } from "../cli/size.ts";
 import { openResting, type OpenVolumeOptions, type Volume } from "../open-volume.ts";
 import { superOf } from "../super-of.ts";
-import { FullError, hasCode } from "./errors.ts";
+import { FullError, hasCode, SHORTAGES } from "./errors.ts";
 import { openInTurn } from "./opening-turn.ts";
 
 /** The size of a new volume, and the least growth. */
@@ -39,13 +39,6 @@ const STEPS_MAX = 10;
 
 /** A value or a transaction may take an eighth of a volume's data blocks. One more share covers its other blocks. */
 const LONGEST_SHARE = 9;
-
-/** The refusals of a volume that lacks blocks. Nothing was written. */
-const SHORTAGES = [
-  "ERR_HOLDFAST_NO_SPACE",
-  "ERR_HOLDFAST_SPACE_FRAGMENTED",
-  "ERR_HOLDFAST_SPACE_QUARANTINED",
-] as const;
 
 /** Servers in a row have died or were deposed. The server of a growth needs no spare, and makes new ones. */
 const NO_SPARE = "ERR_HOLDFAST_NO_SPARE";

@@ -73,6 +73,14 @@ const USUAL_BYTES = 4096;
 
 class NotOpenSignal extends Error {}
 
+/** The runs behind the calls that bodies were given. */
+const runs: WeakMap<object, VolumeTransaction> = new WeakMap();
+
+/** Lets a run commit on a full database, as deletions do. Its writes must not make the data larger. */
+export function useReserve(transaction: Transaction): void {
+  runs.get(transaction)?.useReserve?.();
+}
+
 /** Runs a transaction that begins in `home`. */
 export async function transact<T, R>(
   home: ItemsParts<T>,
@@ -103,7 +111,11 @@ export async function transactWithin<R>(
       async (inner) => {
         const run = new Run({ inner, membership, home, partsOf, missing });
         const result = await run.later.behind(() => body(run.within));
-        if (!run.tally.isEmpty) await run.tally.count(lanes);
+        if (!run.tally.isEmpty) {
+          // Deletions must not be refused for the counters that they change.
+          if (!run.hasPut) inner.useReserve?.();
+          await run.tally.count(lanes);
+        }
         // The body may have caught the signal, and gone on without some of its writes.
         if (missing.size > 0) throw new NotOpenSignal();
         return result;
@@ -139,6 +151,8 @@ class Run {
   readonly within: Within = (parts) => this.in(parts);
   readonly tally: Tally = new Tally(this.within);
   readonly later: LaterWork = new LaterWork();
+  /** True once the run has written a value, in any dataset. */
+  hasPut = false;
   readonly #options: RunOptions;
 
   constructor(options: RunOptions) {
@@ -153,7 +167,9 @@ class Run {
       throw new NotOpenSignal("the transaction runs again when this dataset is open");
     }
     const calls = this.#callsOf(inner.in(new EncodedDataset(now.value, encoding)), bytes);
-    return limit === undefined ? calls : this.tally.noting(calls, limit);
+    const given = limit === undefined ? calls : this.tally.noting(calls, limit);
+    runs.set(given, inner);
+    return given;
   }
 
   #callsOf<T>(part: EncodedTransaction<T>, { scope }: LastingItems): Transaction<T> {
@@ -165,11 +181,15 @@ class Run {
       lifetime: async (key, options) => await part.lifetime(keyOf(key), signalWithin(options)),
       scan: (options) => part.scan(rangeOf(options)),
       count: async (options) => await part.count(rangeOf(options)),
-      put: (key, value, options) =>
-        part.put(keyOf(key), value, owned(scope, membership, setOptionsOf(options) ?? {})),
+      put: (key, value, options) => {
+        this.hasPut = true;
+        part.put(keyOf(key), value, owned(scope, membership, setOptionsOf(options) ?? {}));
+      },
       delete: (key, options) => part.delete(keyOf(key), signalWithin(options)),
-      increment: async (key, by, options) =>
-        await part.increment(keyOf(key), by, owned(scope, membership, countOptionsOf(options) ?? {})),
+      increment: async (key, by, options) => {
+        this.hasPut = true;
+        return await part.increment(keyOf(key), by, owned(scope, membership, countOptionsOf(options) ?? {}));
+      },
       deleteRange: async (options) => await part.deleteRange(rangeOf(options)),
       in: this.#enter.bind(this),
     };

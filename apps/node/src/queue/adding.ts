@@ -12,6 +12,7 @@ import {
   laterOf,
   parsed,
   readyKey,
+  recordText,
   TAIL_KEY,
   type Ticket,
 } from "./records.ts";
@@ -76,14 +77,17 @@ export async function enqueue(
   const ready = jobs.filter(({ isDelayed }) => !isDelayed);
   if (ready.length === 0) return;
   const tail = parsed<number>(await transaction.get(TAIL_KEY)) ?? 0;
-  ready.forEach(({ ticket }, index) => transaction.put(readyKey(tail + index), JSON.stringify(ticket)));
+  for (const [index, { ticket }] of ready.entries()) {
+    const key = readyKey(tail + index);
+    transaction.put(key, recordText(key, ticket));
+  }
   transaction.put(TAIL_KEY, JSON.stringify(tail + ready.length));
 }
 
 /** Puts a ticket among the delayed ones. The caller writes `later`. */
 export function postpone(transaction: Transaction<string>, later: Later, ticket: Ticket): void {
   const key = laterKey(ticket);
-  transaction.put(key, JSON.stringify(ticket));
+  transaction.put(key, recordText(key, ticket));
   later.count += 1;
   // Keys are in the order of their bytes, which differs from that of strings.
   if (later.first === undefined || Buffer.compare(Buffer.from(key), Buffer.from(later.first)) < 0)

@@ -6,7 +6,7 @@
  */
 import { doublingPause } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
-import type { Transaction } from "../open/transaction.ts";
+import { type Transaction, useReserve } from "../open/transaction.ts";
 import { postpone } from "./adding.ts";
 import { BACKOFF_MS_MAX } from "./options.ts";
 import {
@@ -27,6 +27,8 @@ import {
   type Placed,
   readyKey,
   type Reason,
+  recordText,
+  spareBytesOf,
   TAIL_KEY,
   type Ticket,
   wokenKey,
@@ -39,6 +41,13 @@ export type Outcome =
   | { readonly type: "crashed"; readonly reason: Reason; readonly wasAlone: boolean }
   | { readonly type: "given-back" };
 
+/** Whose books are opened. */
+export interface Keeper {
+  readonly worker: string;
+  /** True if the database is full: failures then keep only as much of their reason as takes no more room. */
+  readonly isFull: boolean;
+}
+
 /** After so many crashes a job runs alone, even with attempts to spare: each crash stops the jobs beside it too. */
 const SHARED_CRASHES_MAX = 2;
 
@@ -48,27 +57,30 @@ export class Books {
   readonly claim: Claim | undefined;
   readonly #transaction: Transaction<string>;
   readonly #worker: string;
+  readonly #isFull: boolean;
   readonly #later: Later;
   readonly #before: { readonly head: string; readonly later: string };
   readonly #nowMs: number = nodeClock.wallMs();
+  #hasGrown = false;
 
   private constructor(
     transaction: Transaction<string>,
-    worker: string,
+    { worker, isFull }: Keeper,
     [head, later, claim]: readonly (string | undefined)[],
   ) {
     this.#transaction = transaction;
     this.#worker = worker;
+    this.#isFull = isFull;
     this.head = headOf(head);
     this.#later = laterOf(later);
     this.claim = parsed<Claim>(claim);
     this.#before = { head: JSON.stringify(this.head), later: JSON.stringify(this.#later) };
   }
 
-  static async read(transaction: Transaction<string>, worker: string): Promise<Books> {
+  static async read(transaction: Transaction<string>, keeper: Keeper): Promise<Books> {
     // The tail comes in the same request, and the transaction keeps it for later.
-    const texts = await transaction.getMany([HEAD_KEY, LATER_KEY, claimKey(worker), TAIL_KEY]);
-    return new Books(transaction, worker, texts);
+    const texts = await transaction.getMany([HEAD_KEY, LATER_KEY, claimKey(keeper.worker), TAIL_KEY]);
+    return new Books(transaction, keeper, texts);
   }
 
   /** When the next delayed job is due; `Infinity` if there is none. */
@@ -136,6 +148,8 @@ export class Books {
     const [head, later] = [JSON.stringify(this.head), JSON.stringify(this.#later)];
     if (head !== this.#before.head) this.#transaction.put(HEAD_KEY, head);
     if (later !== this.#before.later) this.#transaction.put(LATER_KEY, later);
+    // Claims and the head grow only with the jobs that run at once.
+    if (!this.#hasGrown) useReserve(this.#transaction);
   }
 
   #finish({ key, ticket: { id, keepIdMs } }: Placed): void {
@@ -163,14 +177,18 @@ export class Books {
   }
 
   #return({ key, ticket }: Placed): void {
-    this.#transaction.put(key, JSON.stringify(ticket));
+    this.#transaction.put(key, recordText(key, ticket));
     this.head.returned.push({ key, isSolo: ticket.isSolo });
   }
 
   #fail({ key, ticket }: Placed, reason: Reason): void {
-    const failure: Failure = { ticket, failedAtMs: this.#nowMs, ...reason };
+    const newKey = failedKey(ticket.id);
+    const whole: Failure = { ticket, failedAtMs: this.#nowMs, ...reason };
+    const isLarger = spareBytesOf(newKey, whole) < 0;
+    const failure = isLarger && this.#isFull ? shortened(newKey, whole) : whole;
+    this.#hasGrown ||= isLarger && !this.#isFull;
     this.#transaction.delete(key);
-    this.#transaction.put(failedKey(ticket.id), JSON.stringify(failure));
+    this.#transaction.put(newKey, recordText(newKey, failure));
     this.head.failedCount += 1;
   }
 
@@ -215,9 +233,21 @@ export class Books {
 
   #wake({ key, ticket }: Placed, successor: Placed | undefined): Placed {
     this.#transaction.delete(key);
-    this.#transaction.put(wokenKey(ticket.id), JSON.stringify(ticket));
+    this.#transaction.put(wokenKey(ticket.id), recordText(wokenKey(ticket.id), ticket));
     this.#later.count -= 1;
     this.#later.first = successor?.key;
     return { key: wokenKey(ticket.id), ticket };
   }
+}
+
+/** The failure without its stack, and with the start of its message. */
+function shortened(key: string, { ticket, failedAtMs, error }: Failure): Failure {
+  let spareBytes = spareBytesOf(key, { ticket, failedAtMs, error: "" });
+  let start = "";
+  for (const character of error) {
+    spareBytes -= Buffer.byteLength(JSON.stringify(character).slice(1, -1));
+    if (spareBytes < 0) break;
+    start += character;
+  }
+  return { ticket, failedAtMs, error: start };
 }

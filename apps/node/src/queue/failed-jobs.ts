@@ -1,7 +1,7 @@
 /* The jobs that have used up their attempts. They stay until they are retried or removed. */
 import { nodeClock } from "@holdfast/platform-node";
 import type { Items } from "../open/items.ts";
-import type { Transaction } from "../open/transaction.ts";
+import { type Transaction, useReserve } from "../open/transaction.ts";
 import { enqueue } from "./adding.ts";
 import type { FailedJobsOptions } from "./options.ts";
 import { dataKey, FAILED_PREFIX, failedKey, type Failure, HEAD_KEY, headOf, parsed } from "./records.ts";
@@ -57,6 +57,8 @@ async function takeFailure(transaction: Transaction<string>, id: string): Promis
   const failure = parsed<Failure>(await transaction.get(failedKey(id)));
   if (failure === undefined) return undefined;
   const head = headOf(await transaction.get(HEAD_KEY));
+  // A ticket is no larger than a failure.
+  useReserve(transaction);
   transaction.delete(failedKey(id));
   transaction.put(HEAD_KEY, JSON.stringify({ ...head, failedCount: head.failedCount - 1 }));
   return failure;

@@ -9,9 +9,9 @@ import { cancellable } from "@holdfast/object-store";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Items } from "../open/items.ts";
 import { Books } from "./books.ts";
-import { insist } from "./insist.ts";
 import type { Presence } from "./presence.ts";
 import { type Claim, claimKey, type Head, parsed, RENEWALS_PER_LEASE } from "./records.ts";
+import type { Settler } from "./settler.ts";
 
 /** The pause between two looks, while other workers have jobs. */
 const LOOK_EVERY_MS = 200;
@@ -23,14 +23,16 @@ const COUNTED_MS_MAX = 1000;
 export class Overseer {
   readonly #items: Items<string>;
   readonly #presence: Presence;
+  readonly #settler: Settler;
   #others: readonly string[] = [];
   #silences: ReadonlyMap<string, { readonly beat: number; readonly silentMs: number }> = new Map();
   #lookedAtMs = 0;
   #needed: Deferred<void> | undefined;
 
-  constructor(items: Items<string>, presence: Presence) {
+  constructor(items: Items<string>, presence: Presence, settler: Settler) {
     this.#items = items;
     this.#presence = presence;
+    this.#settler = settler;
   }
 
   /** Takes each new head. */
@@ -81,18 +83,14 @@ export class Overseer {
     worker: string,
     { beat, error, signal }: { readonly beat: number; readonly error: string; readonly signal: AbortSignal },
   ): Promise<void> {
-    await insist(
-      this.#items,
-      async (transaction) => {
-        const books = await Books.read(transaction, worker);
-        const { claim } = books;
-        if (claim?.beat !== beat) return;
-        for (const job of await books.tickets(claim.keys))
-          books.settle(job, { type: "crashed", reason: { error }, wasAlone: job.key === claim.aloneKey });
-        books.setClaim(undefined);
-        books.save();
-      },
-      signal,
-    );
+    await this.#settler.commit(async (transaction, isFull) => {
+      const books = await Books.read(transaction, { worker, isFull });
+      const { claim } = books;
+      if (claim?.beat !== beat) return;
+      for (const job of await books.tickets(claim.keys))
+        books.settle(job, { type: "crashed", reason: { error }, wasAlone: job.key === claim.aloneKey });
+      books.setClaim(undefined);
+      books.save();
+    }, signal);
   }
 }

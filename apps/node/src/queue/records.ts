@@ -13,6 +13,8 @@
  *   q/claim/WORKER       Claim
  *
  * The three states say exactly where the next tickets are. So no worker reads a deleted key or searches, however many jobs wait or are done.
+ *
+ * A ticket is padded to the size of a failure with a short message. So a job never grows on its way, and a full database lets it move.
  */
 
 /** A job without its data. */
@@ -112,6 +114,25 @@ export const FAILED_PREFIX: string = "q/failed/";
 
 /** Enough for the times of the next 30,000 years, and for all jobs of that time. */
 const NUMBER_DIGITS = 15;
+
+/** What the record of a job takes with its key, beside twice its id. It leaves some 100 bytes for the message of a failure. */
+const RECORD_BYTES = 280;
+
+/** The value of a job's item, padded with spaces. */
+export function recordText(key: string, record: Ticket | Failure): string {
+  const text = JSON.stringify(record);
+  return text + " ".repeat(Math.max(0, spareBytesOf(key, record, text)));
+}
+
+/** Below zero if the record is larger than the job was before. */
+export function spareBytesOf(
+  key: string,
+  record: Ticket | Failure,
+  text: string = JSON.stringify(record),
+): number {
+  const { id } = "ticket" in record ? record.ticket : record;
+  return RECORD_BYTES + 2 * Buffer.byteLength(JSON.stringify(id)) - Buffer.byteLength(key + text);
+}
 
 /** The key of a job's data. */
 export function dataKey(id: string): string {

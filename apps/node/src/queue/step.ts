@@ -39,8 +39,8 @@ export interface Step {
 }
 
 /** The body of the transaction. */
-export async function step(transaction: Transaction<string>, wish: Wish): Promise<Step> {
-  const books = await Books.read(transaction, wish.worker);
+export async function step(transaction: Transaction<string>, wish: Wish, isFull: boolean): Promise<Step> {
+  const books = await Books.read(transaction, { worker: wish.worker, isFull });
   const held = new Set(books.claim?.keys);
   const settled = wish.ended.filter(({ key }) => held.delete(key));
   for (const ended of settled) books.settle(ended, ended.outcome);

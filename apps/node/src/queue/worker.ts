@@ -20,11 +20,11 @@ import type { Items } from "../open/items.ts";
 import { onlySignal } from "../open/options.ts";
 import type { Scope } from "../open/scope.ts";
 import { Attempts, type JobHandler } from "./attempts.ts";
-import { insist } from "./insist.ts";
 import type { WorkOptions } from "./options.ts";
 import { Overseer } from "./overseer.ts";
 import { OWN_PROCESS, Presence } from "./presence.ts";
 import { HEAD_KEY, headOf, RENEWALS_PER_LEASE, STATE_PREFIX } from "./records.ts";
+import { Settler } from "./settler.ts";
 import { Solitude } from "./solitude.ts";
 import { type Step, step, type Wish } from "./step.ts";
 
@@ -61,6 +61,7 @@ export class Worker<Data> implements QueueWorker {
   readonly #onError: (error: Error) => void;
   readonly #attempts: Attempts<Data>;
   readonly #presence: Presence = new Presence();
+  readonly #settler: Settler;
   readonly #overseer: Overseer;
   readonly #solitude: Solitude;
   readonly #ending: AbortController = new AbortController();
@@ -83,7 +84,8 @@ export class Worker<Data> implements QueueWorker {
     this.#leaseMs = options.leaseMs ?? DEFAULT_LEASE_MS;
     this.#onError = options.onError ?? ((error) => process.emitWarning(error));
     this.#attempts = new Attempts(items, handler, wake);
-    this.#overseer = new Overseer(items, this.#presence);
+    this.#settler = new Settler(items);
+    this.#overseer = new Overseer(items, this.#presence, this.#settler);
     this.#solitude = new Solitude({ wake, isQuiet: () => this.#isQuiet });
     const cancels: readonly Cancel[] = [
       scope.shared.lasting.hold(),
@@ -241,7 +243,10 @@ export class Worker<Data> implements QueueWorker {
     this.#isTaking = true;
     this.#isUnsure = true;
     try {
-      const result = await insist(this.#parts.items, (transaction) => step(transaction, wish), signal);
+      const result = await this.#settler.commit(
+        (transaction, isFull) => step(transaction, wish, isFull),
+        signal,
+      );
       this.#attempts.confirm(wish.ended.length, result.kept);
       this.#attempts.start(result.taken);
       this.#last = result;

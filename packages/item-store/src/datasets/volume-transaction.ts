@@ -21,6 +21,11 @@ export interface VolumeTransaction {
   in(dataset: Dataset): TransactionPart;
   /** The same for a dataset whose type is that of a member or of a client. */
   in(dataset: AnyDataset): TransactionPart;
+  /**
+   * Lets this run commit on a full volume, as deletions do. It is for layers that keep records of their deletions. Such runs together must
+   * not make the data larger by more than a few KiB, or they use up the blocks with which the volume is emptied.
+   */
+  useReserve?(): void;
 }
 
 /** Runs `run` so that all that it read and wrote happened at one moment. */
@@ -80,5 +85,5 @@ function volumeTransactionOf(store: DatasetStore, run: Run, lives: Set<Life>): V
   function within<T>(items: AnyDataset | EncodedDataset<T>): TransactionPart | EncodedTransaction<T> {
     return items instanceof EncodedDataset ? partOfView(items, partIn) : partIn(items);
   }
-  return { in: within };
+  return { in: within, useReserve: () => run.inner.useReserve?.() };
 }

@@ -91,6 +91,7 @@ interface Work {
   readonly ranges: readonly RangeRead[];
   readonly alive: SeenAlive | undefined;
   readonly writes: readonly NamedItem[];
+  readonly usesReserve: boolean;
   readonly failureCount: number | undefined;
 }
 
@@ -123,7 +124,7 @@ export class Executor implements OperationExecutor {
   }
 
   async execute(
-    { reads, ranges = [], alive, writes, scan, failureCount, turn }: Shipment,
+    { reads, ranges = [], alive, writes, usesReserve = false, scan, failureCount, turn }: Shipment,
     caller: OperationCaller,
     slot?: Pick<OperateRequest, "slot" | "sequence">,
   ): Promise<ShipmentResult> {
@@ -138,6 +139,7 @@ export class Executor implements OperationExecutor {
       ranges,
       alive,
       writes: recorded.map(named),
+      usesReserve,
       failureCount,
     };
     const names = this.#namesOf(work, work.writes.slice(0, writes.length));
@@ -261,6 +263,7 @@ export class Executor implements OperationExecutor {
       ranges: work.ranges,
       alive: work.alive,
       writes,
+      usesReserve: work.usesReserve,
       seqs,
       itemsBytes,
       held,

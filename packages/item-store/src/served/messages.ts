@@ -53,6 +53,8 @@ export interface Shipment {
   /** Writes happen only while the items that the caller saw are alive. */
   readonly alive?: SeenAlive | undefined;
   readonly writes: readonly Operation[];
+  /** True if the writes count as deletions on a full volume. */
+  readonly usesReserve?: boolean | undefined;
   readonly scan?: ShippedScan | undefined;
   /** Failed runs of the transaction so far. Undefined: the caller wants no turn after a conflict. */
   readonly failureCount?: number | undefined;
@@ -165,6 +167,7 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   failureCount: optional(uint),
   turn: optional(uint64),
   inherited: optional(array(keyKind, ITEMS_MAX)),
+  usesReserve: optional(bool),
 });
 
 /** Codec of its answer. */

@@ -32,6 +32,7 @@ export interface LockedWrite {
   readonly alive: SeenAlive | undefined;
   /** Its slot is among them. */
   readonly writes: readonly NamedItem[];
+  readonly usesReserve: boolean;
   readonly seqs: readonly bigint[];
   readonly itemsBytes: number;
   readonly held: HeldLocks;
@@ -217,7 +218,12 @@ export class Rounds {
       operations.push(...write.writes);
       seqs.push(...write.seqs);
     }
-    const transaction = logs.withRows({ operations, seqs, itemsBytes, held: new Map() }, accepted);
+    // If a mixed round is refused, each caller commits by itself.
+    const usesReserve = accepted.every((write) => write.usesReserve);
+    const transaction = logs.withRows(
+      { operations, seqs, itemsBytes, usesReserve, held: new Map() },
+      accepted,
+    );
     const committed = submit(
       commits,
       { ...transaction, borrowed: accepted.map(({ held }) => held) },

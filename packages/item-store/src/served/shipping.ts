@@ -67,13 +67,14 @@ export class Shipping {
       this.#sources.check();
       checkLive(signal, "the operation");
       this.#sequence += 1n;
-      const { reads, ranges, alive, writes, scan, failureCount, turn } = gather?.() ?? shipment;
+      const { reads, ranges, alive, writes, usesReserve, scan, failureCount, turn } = gather?.() ?? shipment;
       const term = this.#sources.ports.term();
       const request = {
         reads,
         ranges,
         alive,
         writes,
+        usesReserve,
         scan,
         failureCount,
         turn,

@@ -47,6 +47,7 @@ export class Body implements LivingTransaction, Watcher {
   isOfOneMoment: boolean;
   /** True if the volume has taken back the space of a moment that the run read from. */
   hasExpired = false;
+  usesReserve = false;
   readonly #sources: TransactionSources;
   readonly #given: Given;
   readonly #signal: AbortSignal | undefined;
@@ -71,6 +72,10 @@ export class Body implements LivingTransaction, Watcher {
   /** The ranges that the body has read. Ask before {@link alive}, to which their items add. */
   rangeReads(): readonly RangeRead[] {
     return this.#cursors.flatMap(({ dependency }) => dependency ?? []);
+  }
+
+  useReserve(): void {
+    this.usesReserve = true;
   }
 
   get(key: Key): Promise<Uint8Array | undefined> {

@@ -91,7 +91,8 @@ export class Commit {
     const seqs = operations.map(({ key }) => held.get(ranges.of(key))?.writeSeq ?? 0n);
     let committed: Promise<void>;
     try {
-      committed = submit(commits, logs.withRows({ operations, seqs, itemsBytes, held }), signal);
+      const { usesReserve } = this.#body;
+      committed = submit(commits, logs.withRows({ operations, seqs, itemsBytes, held, usesReserve }), signal);
       watches.touched(operations);
     } finally {
       check.end();
@@ -131,7 +132,9 @@ export class Commit {
     for (const { key } of writes) want(wanted, ranges.of(key), "write");
     const alive = writes.length === 0 ? undefined : this.#alive;
     const rangeReads = this.#ranges.length === 0 ? undefined : this.#ranges;
-    return { wanted, shipment: { reads, ranges: rangeReads, alive, writes, failureCount, turn }, signal };
+    const usesReserve = this.#body.usesReserve ? true : undefined;
+    const shipment = { reads, ranges: rangeReads, alive, writes, usesReserve, failureCount, turn };
+    return { wanted, shipment, signal };
   }
 
   /** False after a conflict at the server, whose values and turn go to the next run. */

@@ -29,6 +29,8 @@ export interface LivingTransaction extends Transaction {
   getLiving(key: Key): Promise<Uint8Array | undefined>;
   /** The living items of a range within one dataset, own writes so far included. */
   scanLiving(scan: TransactionScan): TransactionCursor<ScanItem>;
+  /** Lets the writes of this run count as deletions on a full volume. */
+  useReserve?(): void;
 }
 
 /** A scan within a transaction. */

@@ -113,9 +113,9 @@ export class LogWriter {
     if (tokens.size === 0) return transaction;
     const changes = changesByDataset(transaction.operations);
     const whole = this.#extend(transaction, tokens, (dataset) => rowsOf(changes.get(dataset) ?? []));
-    const isDeleting = transaction.operations.every(
-      ({ key, value }) => value === undefined || key[0] === SERVED_ZONE,
-    );
+    const isDeleting =
+      transaction.usesReserve === true ||
+      transaction.operations.every(({ key, value }) => value === undefined || key[0] === SERVED_ZONE);
     if (whole.itemsBytes <= this.#loggedBytesMax && !isDeleting) return whole;
     const itemsBytesMax = this.#limits.itemsBytesMax();
     const marked = this.#extend(transaction, tokens, () => [GAP]);
