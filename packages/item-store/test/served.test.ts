@@ -119,3 +119,38 @@ test("a put that is cancelled while it waits for a slot never leaves", async () 
 
   expect(await store.get(key("k"))).toBeUndefined();
 });
+
+test("gets of a served range that begin together share one operation, unless its answer would be too long", async () => {
+  const rig = new rigs.ServedRig();
+  const names = ["ka", "kb", "kc"];
+  const getAll = async (): Promise<unknown> =>
+    (await Promise.all(names.map((name) => rig.guest.store.get(key(name))))).map((value) => value?.length);
+  const putTwo = async (length: number): Promise<void> => {
+    await rig.host.store.transact([{ key: key("ka"), value: new Uint8Array(length) }]);
+    await rig.host.store.transact([{ key: key("kc"), value: new Uint8Array(length + 1) }]);
+  };
+  await putTwo(1);
+  await getAll();
+  // Each operation then checks the reign once.
+  rig.host.isLeaseValid = false;
+
+  expect(await getAll()).toEqual([1, undefined, 2]);
+  expect(rig.confirmCount).toBe(1);
+
+  await putTwo(150_000);
+  expect(await getAll()).toEqual([150_000, undefined, 150_001]);
+});
+
+test("on a full volume a shipped transaction that counts as a deletion is committed by the server", async () => {
+  const rig = new rigs.ServedRig();
+  rig.server.isFull = true;
+  rig.host.pledgedBlocks = 0;
+  rig.guest.pledgedBlocks = 0;
+
+  await rig.guest.store.transaction(async (transaction) => {
+    transaction.useReserve?.();
+    transaction.put(key("k"), text("v"));
+  });
+
+  expect([rig.host.checkCount, rig.guest.checkCount]).toEqual([1, 0]);
+});

@@ -20,9 +20,11 @@ import {
   type ShipmentResult,
   STARVING_FAILURES,
 } from "./messages.ts";
+import type { Operation } from "../group-commit.ts";
 import { LastWrites } from "./last-writes.ts";
 import { OwnParts } from "./parts.ts";
 import { RequestBudget } from "./request-budget.ts";
+import { SharedReads } from "./shared-reads.ts";
 import type { Departure, Shipping } from "./shipping.ts";
 import type { LogWriter } from "../watch/log-writer.ts";
 
@@ -59,6 +61,7 @@ export class Router {
   readonly #advice: Map<string, { readonly term: bigint; readonly atMs: number }> = new Map();
   readonly #askedAhead: WeakSet<CachedRange> = new WeakSet();
   readonly #budget: RequestBudget = new RequestBudget();
+  readonly #sharedReads: SharedReads = new SharedReads((keys, range) => this.#readTogether(keys, range));
 
   constructor(ports: StorePorts, shipping: Shipping, logs: LogWriter) {
     this.#logs = logs;
@@ -84,6 +87,11 @@ export class Router {
     range: CachedRange,
     signal: AbortSignal | undefined,
   ): Promise<Pick<StoreLockHold, "release"> | { readonly value: Uint8Array | undefined }> {
+    if (this.#advice.has(range.range.id)) {
+      const cancelled = (): Error => new CancelledError("the operation", { cause: signal?.reason });
+      const item = await unlessAborted(this.#sharedReads.read(key, range), signal, cancelled);
+      if (item !== undefined) return { value: item.value };
+    }
     const shipment = { reads: [{ key }], writes: [] };
     const { held, result } = await this.route({ wanted: new Map([[range, "read"]]), shipment, signal });
     return held === undefined ? { value: result.items[0]?.value } : { release: () => releaseAll(held) };
@@ -151,6 +159,21 @@ export class Router {
     const hold = await server.acquireUnlessServed(range, mode, signal);
     if (hold === undefined) this.#advise(range.id);
     return hold;
+  }
+
+  /** It takes no lock: after any other answer than the values, each read finds its own route. */
+  async #readTogether(keys: readonly Key[], range: CachedRange): Promise<readonly Operation[] | undefined> {
+    const { server } = this.#ports;
+    if (server === undefined) return undefined;
+    const shipment = { reads: keys.map((key) => ({ key })), writes: [] };
+    const reply = await this.#ship(server, {
+      wanted: new Map([[range, "read"]]),
+      shipment,
+      signal: undefined,
+    });
+    if (reply.outcome !== OperateOutcome.done) return undefined;
+    if (reply.served.length > 0) this.#advise(range.range.id);
+    return reply.items;
   }
 
   /** Apart from {@link tryRead}, so that a warm read allocates no closure. */
