@@ -78,8 +78,7 @@ export class Books {
   }
 
   static async read(transaction: Transaction<string>, keeper: Keeper): Promise<Books> {
-    // The tail comes in the same request, and the transaction keeps it for later.
-    const texts = await transaction.getMany([HEAD_KEY, LATER_KEY, claimKey(keeper.worker), TAIL_KEY]);
+    const texts = await transaction.getMany([HEAD_KEY, LATER_KEY, claimKey(keeper.worker)]);
     return new Books(transaction, keeper, texts);
   }
 
@@ -125,11 +124,11 @@ export class Books {
     return this.#takeReturned(index, index < 0 ? 0 : 1);
   }
 
-  /** Takes up to `count` jobs: returned ones, then those that have been due for longest. */
-  async take(count: number): Promise<Placed[]> {
+  /** Takes up to `count` jobs: returned ones, then those that have been due for longest. The tail has been `seenTail` at some time. */
+  async take(count: number, seenTail: number): Promise<Placed[]> {
     if (count === 0 || this.hasSolo) return [];
     const taken = await this.#takeReturned(0, count);
-    return [...taken, ...(await this.#takeDue(count - taken.length))];
+    return [...taken, ...(await this.#takeDue(count - taken.length, seenTail))];
   }
 
   /** Writes the worker's claim, or deletes it if it has no job. */
@@ -198,10 +197,12 @@ export class Books {
     return this.tickets(keys);
   }
 
-  async #takeDue(count: number): Promise<Placed[]> {
+  async #takeDue(count: number, seenTail: number): Promise<Placed[]> {
     if (count === 0) return [];
     const { head } = this;
-    const tail = parsed<number>(await this.#transaction.get(TAIL_KEY)) ?? 0;
+    // The tail only rises. A worker that need not read it does not conflict with producers.
+    const tail =
+      seenTail - head.next >= count ? seenTail : (parsed<number>(await this.#transaction.get(TAIL_KEY)) ?? 0);
     const length = Math.min(count, tail - head.next);
     const ready = await this.tickets(Array.from({ length }, (_, index) => readyKey(head.next + index)));
     // One more tells where the delayed jobs begin afterwards.

@@ -21,6 +21,8 @@ export interface Wish {
   readonly running: ReadonlySet<string>;
   /** So many jobs, or one that must run alone. */
   readonly wanted: number | "solo";
+  /** The last tail that its watch has shown. */
+  readonly seenTail: number;
   /** The key of the job that runs alone now. */
   readonly soloKey: string | undefined;
   /** True if its process has no other worker. */
@@ -55,8 +57,8 @@ export async function step(transaction: Transaction<string>, wish: Wish, isFull:
   return { kept, taken, isRenewed, hasSolo: books.hasSolo, nextDueAtMs: books.nextDueAtMs };
 }
 
-function take(books: Books, { wanted }: Wish): Promise<Placed[]> {
-  return wanted === "solo" ? books.takeSolo() : books.take(wanted);
+function take(books: Books, { wanted, seenTail }: Wish): Promise<Placed[]> {
+  return wanted === "solo" ? books.takeSolo() : books.take(wanted, seenTail);
 }
 
 function aloneKeyOf(wish: Wish, keys: readonly string[], taken: readonly Placed[]): string | undefined {
