@@ -2,12 +2,13 @@
 import { randomInt } from "node:crypto";
 import { Mutex } from "@holdfast/environment";
 import type { ByteItems } from "@holdfast/item-store";
+import { nodeClock } from "@holdfast/platform-node";
 import type { LastingItems } from "../open/lasting-items.ts";
 import type { WhenFull } from "../open/options.ts";
 import { type ItemsParts, transactWithin, type Within } from "../open/transaction.ts";
 import { countedCalls } from "./counted-writes.ts";
 import { DatasetFullError } from "./errors.ts";
-import type { Ledger, Overdraft } from "./ledger.ts";
+import type { Ledger, Need, Overdraft } from "./ledger.ts";
 import { freeBytesOf, LANES_COUNT, type Pool } from "./room.ts";
 import { Sweeper } from "./sweeper.ts";
 import { type DatasetUsage, type Limit, NoRoomSignal } from "./tally.ts";
@@ -23,6 +24,16 @@ export interface LimitWish {
 const SPARE_SHARE = 1 / 32;
 const SPARE_BYTES_MAX = 256 * 1024;
 
+/** Writers that compete for the room of a small dataset would drop and conflict at each write. They free room for so many, up to a share. */
+const CROWDED_WRITES = 32;
+const CROWDED_SHARE = 1 / 4;
+
+/** A handle remembers so long that others have taken or made its room. */
+const CROWDED_FOR_MS = 10_000;
+
+/** Among others it compares items with their entries only so often: that takes longer than the room lasts. */
+const CROWDED_PATROL_EVERY_MS = 5000;
+
 /** Others may take the room that was made for a write. It is refused when they have done that so often. */
 const SHORTAGES_MAX = 100;
 
@@ -37,6 +48,8 @@ export class DatasetLimit implements Limit {
   /** Writers that lack room at once would all free the same items. */
   readonly #sweeping: Mutex = new Mutex();
   #lane: number = randomInt(LANES_COUNT);
+  #crowdedUntilMs = -Infinity;
+  #patrolAtMs = -Infinity;
 
   constructor(name: string, plain: LastingItems, ledger: Ledger) {
     const { rows, items } = ledger.parts;
@@ -87,8 +100,12 @@ export class DatasetLimit implements Limit {
     // Dropping all other items would not help.
     if (writtenBytes > (pool.limitBytes ?? Infinity)) throw this.#refusal(pool, writtenBytes);
     throw new NoRoomSignal(async (shortagesCount, signal) => {
-      const hasRoom =
-        shortagesCount < SHORTAGES_MAX && (await this.#sweeping.run(() => this.#makeRoom(overdraft, signal)));
+      if (shortagesCount > 1) this.#crowdedUntilMs = nodeClock.now() + CROWDED_FOR_MS;
+      const makeRoom = (): Promise<boolean> =>
+        pool.whenFull === "drop-oldest" && nodeClock.now() < this.#crowdedUntilMs
+          ? this.#makeRoomInCrowd(overdraft, signal)
+          : this.#makeRoom(overdraft, signal);
+      const hasRoom = shortagesCount < SHORTAGES_MAX && (await this.#sweeping.run(makeRoom));
       if (!hasRoom) throw this.#refusal(pool, grownBytes);
     });
   }
@@ -135,8 +152,31 @@ export class DatasetLimit implements Limit {
     if (missingBytes <= 0) return true;
     // Another process may have been first to reclaim the items that have ended.
     if (pool.whenFull === "refuse") return freeBytesOf(await this.#total(signal)) >= grownBytes;
-    await this.#sweeper.dropOldest(missingBytes + spareBytes, signal);
+    await this.#dropOldest({ wantedBytes: missingBytes + spareBytes, enoughBytes: grownBytes }, signal);
     return true;
+  }
+
+  /** The same in few round trips, for a dataset that drops. */
+  async #makeRoomInCrowd(
+    { pool, missingBytes, grownBytes }: Overdraft,
+    signal: AbortSignal | undefined,
+  ): Promise<true> {
+    const { limitBytes = 0 } = pool;
+    const forWritesBytes = Math.min(CROWDED_WRITES * grownBytes, limitBytes * CROWDED_SHARE);
+    const spareBytes = Math.min(SPARE_BYTES_MAX, Math.max(forWritesBytes, limitBytes * SPARE_SHARE));
+    let wantedBytes = missingBytes + spareBytes;
+    wantedBytes -= await this.#sweeper.reclaimEnded(wantedBytes, signal);
+    if (nodeClock.now() >= this.#patrolAtMs) {
+      wantedBytes -= await this.#sweeper.patrol(signal);
+      this.#patrolAtMs = nodeClock.now() + CROWDED_PATROL_EVERY_MS;
+    }
+    if (wantedBytes > spareBytes) await this.#dropOldest({ wantedBytes, enoughBytes: grownBytes }, signal);
+    return true;
+  }
+
+  async #dropOldest(need: Need, signal: AbortSignal | undefined): Promise<void> {
+    const wasNeeded = await this.#sweeper.dropOldest(need, signal);
+    if (!wasNeeded) this.#crowdedUntilMs = nodeClock.now() + CROWDED_FOR_MS;
   }
 
   async #total(signal: AbortSignal | undefined): Promise<Pool> {

@@ -13,7 +13,7 @@ import {
   type Within,
 } from "../open/transaction.ts";
 import { ageRowOf, agree, Entries, type Entry, type Measure, measure } from "./entries.ts";
-import { Room, type Shortage } from "./room.ts";
+import { freeBytesOf, Room, type Shortage } from "./room.ts";
 
 /** A ledger and its dataset. */
 export interface LedgerParts {
@@ -33,6 +33,13 @@ export interface Overdraft extends Shortage {
   /** The size of all items that they leave. */
   readonly writtenBytes: number;
   readonly grownBytes: number;
+}
+
+/** How much room to make. */
+export interface Need {
+  readonly wantedBytes: number;
+  /** None, if the pool has so much. */
+  readonly enoughBytes: number;
 }
 
 interface Books {
@@ -99,17 +106,29 @@ export class Ledger {
     });
   }
 
-  /** Deletes items in this order until `wantedBytes` are free, but none that was written again since its row was read. */
+  /**
+   * Deletes items in this order until `wantedBytes` are free, but none that was written again since its row was read. Undefined if the pool
+   * has enough by now: writers that lack room at once must not each drop their share.
+   */
   async drop(
     oldest: readonly IndexRow[],
-    { wantedBytes, signal }: { readonly wantedBytes: number; readonly signal: AbortSignal | undefined },
-  ): Promise<{ readonly freedBytes: number; readonly lastRow: string | undefined }> {
+    { wantedBytes, enoughBytes }: Need,
+    signal: AbortSignal | undefined,
+  ): Promise<{ readonly freedBytes: number; readonly lastRow: string | undefined } | undefined> {
     let lastRow: string | undefined;
-    const freedBytes = await this.#change(signal, async ({ items, entries }) => {
-      const former = await entries.getMany(oldest.map(({ key }) => key));
+    let hasEnough = false;
+    const freedBytes = await this.#change(signal, async ({ items, entries, room }) => {
+      hasEnough = freeBytesOf(await room.pool()) >= enoughBytes;
+      if (hasEnough) return 0;
+      const former: (Entry | undefined)[] = [];
       let grownBytes = 0;
       for (const [index, { key, row }] of oldest.entries()) {
         if (-grownBytes >= wantedBytes) break;
+        // Each entry that is read is a chance to meet a writer.
+        if (index === former.length)
+          former.push(
+            ...(await entries.getMany(oldest.slice(index, index + READS_MAX).map((next) => next.key))),
+          );
         const before = former[index];
         lastRow = row;
         if (before === undefined || ageRowOf(key, before) !== row) continue;
@@ -118,7 +137,7 @@ export class Ledger {
       }
       return grownBytes;
     });
-    return { freedBytes, lastRow };
+    return hasEnough ? undefined : { freedBytes, lastRow };
   }
 
   /** Removes the entries of these keys, unless the dataset has a limit. False if it has one. */

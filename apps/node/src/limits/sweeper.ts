@@ -6,7 +6,7 @@
 import { EncodedDataset } from "@holdfast/item-store";
 import { nodeClock } from "@holdfast/platform-node";
 import { agree, BY_AGE, BY_END, endRowAfter, entriesOf, type Measure, sizeBytesOf } from "./entries.ts";
-import type { IndexRow, Ledger } from "./ledger.ts";
+import type { IndexRow, Ledger, Need } from "./ledger.ts";
 
 /** Items in one transaction, which a write may have to wait for. */
 const PAGE_ITEMS = 128;
@@ -60,19 +60,26 @@ export class Sweeper {
     return freedBytes;
   }
 
-  /** Deletes the items that were written longest ago, until `wantedBytes` are free or none is left. */
-  async dropOldest(wantedBytes: number, signal: AbortSignal | undefined): Promise<void> {
+  /** Deletes the items that were written longest ago, until `wantedBytes` are free or none is left. False if others have made the room. */
+  async dropOldest({ wantedBytes, enoughBytes }: Need, signal: AbortSignal | undefined): Promise<boolean> {
     this.#searchesCount += 1;
     if (this.#searchesCount % SEARCHES_FROM_HEAD === 0) this.#oldestRow = undefined;
     for (let missingBytes = wantedBytes; missingBytes > 0;) {
       const after = this.#oldestRow;
       const page = await this.#page({ prefix: BY_AGE, after, signal });
-      const { freedBytes, lastRow } = await this.#ledger.drop(page, { wantedBytes: missingBytes, signal });
+      const need = {
+        wantedBytes: missingBytes,
+        enoughBytes: missingBytes === wantedBytes ? enoughBytes : Infinity,
+      };
+      const dropped = await this.#ledger.drop(page, need, signal);
+      if (dropped === undefined) return false;
+      const { freedBytes, lastRow } = dropped;
       this.#oldestRow = lastRow;
       missingBytes -= freedBytes;
       // If these items were gone, another process has made room meanwhile.
-      if (freedBytes === 0 && (page.length > 0 || after === undefined)) return;
+      if (freedBytes === 0 && (page.length > 0 || after === undefined)) break;
     }
+    return true;
   }
 
   /** Compares the next few items and entries. Resolves with the bytes that this has freed. */

@@ -140,6 +140,26 @@ describe("a dataset that drops its oldest items", () => {
     expect(keys.length).toBeLessThanOrEqual(100);
   });
 
+  test("is not emptied by writers that lack room at once, and they free room for their next writes", async () => {
+    const folder = await newFolder();
+    const options = { encoding: "text", limitBytes: 48_000, whenFull: "drop-oldest" } as const;
+    const db = await openHere(folder);
+    const first = await db.dataset("limited", options);
+    const handles = [first, ...(await Promise.all([1, 2, 3].map(() => db.dataset("limited", options))))];
+    await putAll(first, keysFrom(0, 48));
+    const counts: number[] = [];
+
+    for (let next = 48; next < 248; next += handles.length) {
+      await Promise.all(handles.map((items, index) => items.put(keyAt(next + index), VALUE)));
+      counts.push(await first.count());
+    }
+
+    // Without spare room, each round would end with a dataset that is nearly full.
+    expect(Math.min(...counts)).toBeLessThanOrEqual(42);
+    expect(Math.min(...counts)).toBeGreaterThanOrEqual(32);
+    expect(await usedBytesOf(first)).toBeLessThanOrEqual(48_000);
+  });
+
   test("drops no living item while expired ones hold room", async () => {
     const items = await limited(10_000, "drop-oldest");
     await putAll(items, keysFrom(0, 5));
