@@ -165,7 +165,7 @@ export const FULL_SIZES: Sizes = {
   cache: { objectMiB: 1024, readers: 50, processes: 4, rounds: 3 },
   failover: { runs: 30, loadMs: 400, volumeBytes: 1024n * MIB },
   contention: { durationMs: 4000, volumeBytes: 512n * MIB },
-  queue: { durationMs: 2000, waitingCounts: [100, 100_000], processes: 4, concurrency: 16 },
+  queue: { durationMs: 800, waitingCounts: [300, 30_000], processes: 4, concurrency: 16 },
   large: {
     count: 5_000_000,
     isShuffled: false,
@@ -196,7 +196,7 @@ export const QUICK_SIZES: Sizes = {
   cache: { objectMiB: 64, readers: 50, processes: 4, rounds: 1 },
   failover: { runs: 3, loadMs: 400, volumeBytes: 1024n * MIB },
   contention: { durationMs: 1000, volumeBytes: 256n * MIB },
-  queue: { durationMs: 500, waitingCounts: [100, 100_000], processes: 4, concurrency: 16 },
+  queue: { durationMs: 500, waitingCounts: [300], processes: 4, concurrency: 16 },
   large: {
     count: 1_000_000,
     isShuffled: false,

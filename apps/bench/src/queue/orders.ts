@@ -13,7 +13,9 @@ export interface Order {
 /** What a process has done, until its worker was closed. */
 export interface Outcome {
   readonly count: number;
-  readonly tookMs: number;
+  /** When its first and its last job ended, in milliseconds since 1970. */
+  readonly firstMs: number;
+  readonly lastMs: number;
 }
 
 /** The data of each job: about 100 bytes. */

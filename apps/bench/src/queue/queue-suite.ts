@@ -132,13 +132,16 @@ async function work(backlog: Backlog, { children, ...how }: Crew): Promise<Outco
     throw new Error(`${backlog.waitingCount} jobs should wait in ${backlog.store}, and ${leftCount} do`);
   return {
     count: outcomes.reduce((sum, { count }) => sum + count, 0),
-    tookMs: Math.max(...outcomes.map(({ tookMs }) => tookMs)),
+    // One span for all: processes that work one after the other must not count as concurrent.
+    firstMs: Math.min(...outcomes.map(({ firstMs }) => firstMs)),
+    lastMs: Math.max(...outcomes.map(({ lastMs }) => lastMs)),
   };
 }
 
 async function rate(backlog: Backlog, crew: Crew): Promise<number> {
-  const { count, tookMs } = await work(backlog, crew);
-  return (1000 * count) / tookMs;
+  const { count, firstMs, lastMs } = await work(backlog, crew);
+  // The first jobs of a worker end together, at the start of the span.
+  return (1000 * (count - crew.concurrency)) / (lastMs - firstMs);
 }
 
 /** Each commit of these jobs writes one state of the queue: the tail when it adds, the head when it takes or ends. */

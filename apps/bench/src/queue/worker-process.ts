@@ -42,7 +42,7 @@ process.exit();
 async function obey(order: Order): Promise<Outcome> {
   let [count, firstMs, lastMs] = [0, 0, 0];
   const close = await STARTS[order.store](order, () => {
-    lastMs = performance.now();
+    lastMs = performance.timeOrigin + performance.now();
     if (count === 0) firstMs = lastMs;
     count += 1;
   });
@@ -50,7 +50,7 @@ async function obey(order: Order): Promise<Outcome> {
   do await sleep(order.durationMs);
   while (!isMeasurable());
   await close();
-  return { count, tookMs: lastMs - firstMs };
+  return { count, firstMs, lastMs };
 }
 
 function fail(error: unknown): never {
