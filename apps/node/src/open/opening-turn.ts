@@ -4,10 +4,10 @@
  * A process that has no server yet dials, reads hints and campaigns. A crowd of those takes the processor from the server that they wait
  * for, and then deposes it. A process that waits for its turn only looks at a few files. Turns only save work: no rule depends on them.
  */
-import { readlink, rm, symlink } from "node:fs/promises";
+import { lstat, lutimes, readlink, rm, symlink } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
-import { checkLive, sleep } from "@holdfast/environment";
+import { type Cancel, checkLive, sleep } from "@holdfast/environment";
 import { backgroundClock, nodeClock, nodeRandom } from "@holdfast/platform-node";
 import type { OpenVolumeOptions } from "../open-volume.ts";
 import { hasCode } from "./errors.ts";
@@ -18,8 +18,14 @@ const TURN_PREFIX = ".holdfast-turn-";
 /** One server admits them all, so more would not be faster. */
 const TURNS_MAX = 4;
 
-/** An older turn is taken over. Its process may be paused, or wait for the votes of those behind it. */
-const TURN_MS = 5000;
+/** A process touches its turn this often. So a busy machine, where openings are slow, gets no further ones. */
+const TOUCH_MS = 1000;
+
+/** A turn that was not touched for so long is taken over: its process is paused. */
+const SILENCE_MS = 10_000;
+
+/** A turn is touched no longer than this. Its process may wait for the votes of those behind it. */
+const TOUCHED_MS_MAX = 60_000;
 
 /** The pause between two looks is a quarter of the time waited, within these bounds, and up to as much again at random. */
 const PAUSE_MS_MIN = 10;
@@ -52,8 +58,15 @@ export async function openInTurn<T>(
       // A folder that takes no link, on a full disk for example, has no turns.
       const isTaken = await take(turn, mark).catch(() => undefined);
       if (isTaken === undefined) return await openNow();
-      // A turn that cannot be removed ends by its age.
-      if (isTaken) return await openNow().finally(() => Promise.allSettled([remove(turn, mark)]));
+      if (!isTaken) continue;
+      const stop = keepTouching(turn);
+      try {
+        return await openNow();
+      } finally {
+        stop();
+        // A turn that cannot be removed ends by its age.
+        await Promise.allSettled([remove(turn, mark)]);
+      }
     }
     const pauseMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, waitedMs / 4));
     await sleep(clock, pauseMs * (1 + nodeRandom.u32() / 2 ** 32), signal);
@@ -65,7 +78,7 @@ export async function openInTurn<T>(
 async function take(turn: string, mark: string): Promise<boolean> {
   const found = await markAt(turn);
   if (found !== undefined) {
-    if (isCurrent(found)) return false;
+    if (isRunning(found) && (await isTouched(turn))) return false;
     await remove(turn, found);
   }
   try {
@@ -73,6 +86,28 @@ async function take(turn: string, mark: string): Promise<boolean> {
     return true;
   } catch (error) {
     if (hasCode(error, "EEXIST")) return false;
+    throw error;
+  }
+}
+
+function keepTouching(turn: string): Cancel {
+  const untilMs = backgroundClock.now() + TOUCHED_MS_MAX;
+  const arm = (): Cancel =>
+    backgroundClock.at(backgroundClock.now() + TOUCH_MS, () => {
+      const seconds = nodeClock.wallMs() / 1000;
+      // It may have been taken over and removed.
+      void Promise.allSettled([lutimes(turn, seconds, seconds)]);
+      if (backgroundClock.now() < untilMs) cancel = arm();
+    });
+  let cancel = arm();
+  return () => cancel();
+}
+
+async function isTouched(turn: string): Promise<boolean> {
+  try {
+    return Math.abs(nodeClock.wallMs() - (await lstat(turn)).mtimeMs) < SILENCE_MS;
+  } catch (error) {
+    if (hasCode(error, "ENOENT")) return false;
     throw error;
   }
 }
@@ -91,9 +126,9 @@ async function markAt(turn: string): Promise<string | undefined> {
 }
 
 /** A process of another container may be taken for dead. One more process then opens the volume. */
-function isCurrent(mark: string): boolean {
-  const [pid = NaN, takenMs = NaN] = mark.split("-").map(Number);
-  if (!(pid > 0 && Math.abs(nodeClock.wallMs() - takenMs) < TURN_MS)) return false;
+function isRunning(mark: string): boolean {
+  const pid = Number.parseInt(mark, 10);
+  if (!(pid > 0)) return false;
   try {
     return process.kill(pid, 0);
   } catch (error) {

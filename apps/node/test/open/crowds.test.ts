@@ -1,5 +1,5 @@
 /* Many processes on a folder that began small. */
-import { readdir, symlink } from "node:fs/promises";
+import { lstat, lutimes, readdir, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type Database, open, openVolume } from "../../src/index.ts";
@@ -25,8 +25,12 @@ async function takeAllRoom(path: string): Promise<void> {
 }
 
 describe("a crowd does not starve its server", () => {
-  async function takeTurns(folder: string, mark: string): Promise<void> {
-    for (const index of [0, 1, 2, 3]) await symlink(mark, join(folder, `.holdfast-turn-${index}`));
+  async function takeTurns(folder: string, pid: number, touchedMs: number): Promise<void> {
+    for (const index of [0, 1, 2, 3]) {
+      const turn = join(folder, `.holdfast-turn-${index}`);
+      await symlink(`${pid}-0`, turn);
+      await lutimes(turn, new Date(touchedMs), new Date(touchedMs));
+    }
   }
 
   test("only a few open the volume at a time, and they leave nothing behind", async () => {
@@ -47,20 +51,31 @@ describe("a crowd does not starve its server", () => {
   });
 
   test.each([
-    ["was killed", `${2 ** 30}-${Date.now()}`],
-    ["is paused", `${process.pid}-${Date.now() - 60_000}`],
-  ])("the turn of a process that %s is taken over", async (_, mark) => {
+    ["was killed", 2 ** 30, 0],
+    ["is paused", process.pid, 60_000],
+  ])("the turn of a process that %s is taken over", async (_, pid, silenceMs) => {
     const { folder, path } = await madeFolder();
-    await takeTurns(folder, mark);
+    await takeTurns(folder, pid, Date.now() - silenceMs);
 
     await openInTurn(path, {}, () => Promise.resolve());
 
     expect(await readdir(folder)).not.toContain(".holdfast-turn-0");
   });
 
+  test("a slow opening keeps its turn", async () => {
+    const { folder, path } = await madeFolder();
+    const turn = join(folder, ".holdfast-turn-0");
+
+    await openInTurn(path, {}, async () => {
+      await lutimes(turn, 0, 0);
+
+      await expect.poll(async () => (await lstat(turn)).mtimeMs, { timeout: 30_000 }).toBeGreaterThan(0);
+    });
+  });
+
   test("the wait for a turn heeds the signal, and leaves time for the opening", async () => {
     const { folder, path } = await madeFolder();
-    await takeTurns(folder, `${process.pid}-${Date.now() + 4000}`);
+    await takeTurns(folder, process.pid, Date.now() + 9000);
     const limitOf = (options: { readonly openTimeoutMs?: number }) => Promise.resolve(options.openTimeoutMs);
 
     await expect(openInTurn(path, { signal: AbortSignal.timeout(20) }, limitOf)).rejects.toMatchObject({
