@@ -21,6 +21,8 @@ export interface Wish {
   readonly running: ReadonlySet<string>;
   /** So many jobs, or one that must run alone. */
   readonly wanted: number | "solo";
+  /** The last tail that its watch has shown. */
+  readonly seenTail: number;
   /** The key of the job that runs alone now. */
   readonly soloKey: string | undefined;
   /** True if its process has no other worker. */
@@ -39,8 +41,8 @@ export interface Step {
 }
 
 /** The body of the transaction. */
-export async function step(transaction: Transaction<string>, wish: Wish): Promise<Step> {
-  const books = await Books.read(transaction, wish.worker);
+export async function step(transaction: Transaction<string>, wish: Wish, isFull: boolean): Promise<Step> {
+  const books = await Books.read(transaction, { worker: wish.worker, isFull });
   const held = new Set(books.claim?.keys);
   const settled = wish.ended.filter(({ key }) => held.delete(key));
   for (const ended of settled) books.settle(ended, ended.outcome);
@@ -55,8 +57,8 @@ export async function step(transaction: Transaction<string>, wish: Wish): Promis
   return { kept, taken, isRenewed, hasSolo: books.hasSolo, nextDueAtMs: books.nextDueAtMs };
 }
 
-function take(books: Books, { wanted }: Wish): Promise<Placed[]> {
-  return wanted === "solo" ? books.takeSolo() : books.take(wanted);
+function take(books: Books, { wanted, seenTail }: Wish): Promise<Placed[]> {
+  return wanted === "solo" ? books.takeSolo() : books.take(wanted, seenTail);
 }
 
 function aloneKeyOf(wish: Wish, keys: readonly string[], taken: readonly Placed[]): string | undefined {

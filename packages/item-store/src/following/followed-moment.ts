@@ -110,7 +110,8 @@ class Capture {
   #capture({ nowMs }: Sight, census: Census | undefined): Moment | undefined {
     const [sources, { following, followed, hasOthers, read }] = [this.#sources, this.#subject];
     const tables = following.capture(followed, nowMs);
-    if (tables === undefined || sources.deadlines.overdueIn(read.ranges, nowMs) !== undefined) return undefined;
+    if (tables === undefined || sources.deadlines.overdueIn(read.ranges, nowMs) !== undefined)
+      return undefined;
     const ownTables = hasOthers ? sources.memtables.tables.map((table) => table.snapshot()) : [];
     const overlay = { tables: [...ownTables, ...tables], hasOwnedRows: following.overlay.hasOwnedRows };
     return new Moment(sources, { nowMs, census, overlay }, read.signal);

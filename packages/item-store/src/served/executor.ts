@@ -95,6 +95,7 @@ interface Work {
   readonly ranges: readonly RangeRead[];
   readonly alive: SeenAlive | undefined;
   readonly writes: readonly NamedItem[];
+  readonly usesReserve: boolean;
   readonly failureCount: number | undefined;
 }
 
@@ -129,7 +130,7 @@ export class Executor implements OperationExecutor {
   }
 
   async execute(
-    { reads, ranges = [], alive, writes, scan, failureCount, turn }: Shipment,
+    { reads, ranges = [], alive, writes, usesReserve = false, scan, failureCount, turn }: Shipment,
     caller: OperationCaller,
     slot?: Pick<OperateRequest, "slot" | "sequence">,
   ): Promise<ShipmentResult> {
@@ -144,6 +145,7 @@ export class Executor implements OperationExecutor {
       ranges,
       alive,
       writes: recorded.map(named),
+      usesReserve,
       failureCount,
     };
     const names = this.#namesOf(work, work.writes.slice(0, writes.length));
@@ -268,6 +270,7 @@ export class Executor implements OperationExecutor {
       ranges: work.ranges,
       alive: work.alive,
       writes,
+      usesReserve: work.usesReserve,
       seqs,
       itemsBytes,
       held,
