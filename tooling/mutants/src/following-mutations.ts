@@ -24,6 +24,7 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${STORE}/group-commit.ts`,
+        namesFrom: `${STORE}/memtables.ts`,
         text: PUBLISH,
         replacement:
           "this.#options.clock.at(this.#options.clock.now() + 20, () => this.#options.publish?.(group));",
@@ -99,7 +100,7 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
       {
         file: `${FOLLOWING}/feed-reader.ts`,
         text: 'if (found === "mark")',
-        replacement: 'if (typeof found === "string")',
+        replacement: 'if (found === "mark" || found === "torn")',
       },
     ],
   },

@@ -34,7 +34,7 @@ export interface PublisherSources {
   readonly memtables: Pick<Memtables, "flushRange">;
   readonly feedBytes: number;
   /** Ends the store. */
-  failed(error: unknown): void;
+  readonly failed: (error: unknown) => void;
 }
 
 /** A feed with its content. */

@@ -65,8 +65,8 @@ const without = await importMutants<{ play: typeof play }>(
 
 test.each(RULES)("%s", async (...[_name, story, ways, seen, rule]) => {
   for (const way of ways) {
-    expect(await play(story, way), way).toEqual(seen);
-    expect(await without(rule).play(story, way), way).not.toEqual(seen);
+    expect(await play(story, way)).toEqual(seen);
+    expect(await without(rule).play(story, way)).not.toEqual(seen);
   }
 });
 
@@ -231,7 +231,7 @@ test("writes to many served ranges share one operation", async () => {
   for (const key of "defg") await crowd.contend(key);
   const slotCount = await crowd.slotCount(server);
 
-  await crowd.finish(Promise.all([..."cdefg"].map((key) => one.items.put(key, "1"))));
+  await crowd.finish(Promise.all(["c", "d", "e", "f", "g"].map((key) => one.items.put(key, "1"))));
 
   expect(await crowd.slotCount(server)).toBe(slotCount);
 });
