@@ -1,8 +1,7 @@
 /*
  * The library's front door: opens a volume by URL with the drivers of Node.js.
  */
-import { hostname } from "node:os";
-import { type OpenedBlockDevice, openBlockDevice, usableMemoryBytes } from "@holdfast/block-device";
+import { type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device";
 import type { CheckOptions, CheckReport } from "@holdfast/check";
 import {
   bigintIn,
@@ -55,7 +54,6 @@ import {
   type DatasetInfo,
   type DatasetInfosOptions,
   type DestroyDatasetOptions,
-  EndedMembers,
   type EndpointOptions,
   type FenceOptions,
   type FenceReply,
@@ -63,7 +61,6 @@ import {
   Member,
   type MemberCalls,
   type MemberReport,
-  openMember,
   type OpenMemberOptions,
   openNewestCommit,
   openReadOnly,
@@ -87,26 +84,23 @@ import {
   type VolumeTransaction,
 } from "@holdfast/member";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
-import { defaultCacheBytes } from "./cache-size.ts";
 import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
 import { checkOpenDevice } from "./checking/check-volume.ts";
-import { proofOfCopy } from "./copy-proof.ts";
-import { processesBeside } from "./device-holders.ts";
 import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./growing/grow-options.ts";
-import { hostEvidence, type HostOptions, isOneHost } from "./host-evidence.ts";
-import { openOrigin, storedOrigin } from "./origins/open-origin.ts";
-import { ThreadedMerges } from "./merges/threaded-merges.ts";
+import { type HostOptions, isOneHost } from "./host-evidence.ts";
 import { findTelemetry } from "./monitoring/find-telemetry.ts";
 import type { Monitor } from "./monitoring/monitor.ts";
 import type { Overview } from "./monitoring/overview.ts";
 import { openFenceAgent } from "./open-fence-agent.ts";
 import { openWithTerms } from "./opening-renewal.ts";
 import type { ClientService, ServeClientsOptions } from "./remote/member/client-options.ts";
-import { privateTransport } from "./private-transport.ts";
+import { openNodeMember } from "./node-member.ts";
+import { deputySettingsOf } from "./server-thread/deputy-settings.ts";
+import { type Principal, ServerThread } from "./server-thread/server-thread.ts";
 import { noticeLog } from "./notices.ts";
 import { withWaitNotices } from "./wait-notice.ts";
 import { DEFAULT_LISTEN_ADDRESS, checkListenAddress } from "./listen-address.ts";
-import { backgroundClock, createNodeTransport, nodePorts, readMachineId } from "@holdfast/platform-node";
+import { nodePorts } from "@holdfast/platform-node";
 import { watchPorts } from "./watch-ports.ts";
 
 /** How to open a volume. */
@@ -169,6 +163,11 @@ export interface OpenVolumeOptions extends HostOptions {
    * as `holdfast/level` does. Default true.
    */
   readonly keepsAlive?: boolean;
+  /**
+   * True: while this process serves others, it does so in a thread, so that its own work does not delay them. It needs `listen` with port 0.
+   * Default false, and true for `open`.
+   */
+  readonly usesServerThread?: boolean;
   /** False: reports nothing to OpenTelemetry, even if the program has set it up. Default true. */
   readonly usesTelemetry?: boolean;
   /** Gives up opening. */
@@ -207,6 +206,7 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = {
   oneHost: checkBoolean,
   socketFolder: checkText,
   keepsAlive: checkBoolean,
+  usesServerThread: checkBoolean,
   usesTelemetry: checkBoolean,
   pollMaxUs: numberIn(0, Infinity),
   signal: checkSignal,
@@ -215,18 +215,22 @@ const OPEN_OPTIONS: OptionChecks<OpenVolumeOptions & RetiredOptions> = {
   brokenRules: checkNoBrokenRules,
 };
 
-/** The members of this thread that have ended, until a server has taken their blocks back. */
-const endedMembers = new EndedMembers();
-
 /** An open volume. */
 export class Volume implements AsyncDisposable {
   readonly #member: MemberCalls;
   readonly #device: OpenedBlockDevice;
   readonly #stopTelemetry: (() => void) | undefined;
+  readonly #leave: (options: CloseOptions) => Promise<void>;
   #monitor: Promise<Monitor> | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(member: MemberCalls, device: OpenedBlockDevice, stopTelemetry?: () => void) {
+  constructor(
+    member: MemberCalls,
+    device: OpenedBlockDevice,
+    stopTelemetry?: () => void,
+    leave: (options: CloseOptions) => Promise<void> = (options) => member.close(options),
+  ) {
+    this.#leave = leave;
     this.#member = member;
     this.#device = device;
     this.#stopTelemetry = stopTelemetry;
@@ -499,17 +503,12 @@ export class Volume implements AsyncDisposable {
 
   async #close(options: CloseOptions): Promise<void> {
     try {
-      await this.#member.close(options);
+      await this.#leave(options);
     } finally {
       this.#stopTelemetry?.();
       await this.#device.close();
     }
   }
-}
-
-/** What a process is called in the status unless it says otherwise. */
-export function defaultName(): string {
-  return `${hostname()}/${process.pid}`;
 }
 
 /**
@@ -533,27 +532,35 @@ export async function openVolume(url: string, given?: OpenVolumeOptions | AbortS
   return await join(url, options);
 }
 
+/** What the openings share that follow each other. */
+export interface Succession {
+  readonly receipts?: Receipts | undefined;
+  /** Its thread outlasts a lost membership. `withRoom` repeats the thread's opening on a larger volume. */
+  readonly threadKeeper?:
+    | {
+        readonly thread: ServerThread;
+        readonly withRoom: (volume: Volume, open: () => Promise<boolean>) => Promise<boolean>;
+      }
+    | undefined;
+}
+
 /**
  * Like {@link openVolume}, but the member rests if others can wake it: see docs/protocols/rest.md.
  *
  * @param place.isPrivate - No other opening can find the device. The member listens on no socket.
- * @param place.receipts - Shared by the openings that follow each other.
  */
 export async function openResting(
   url: string,
   given: OpenVolumeOptions,
-  place: {
-    readonly isPrivate: boolean;
-    readonly receipts?: Receipts | undefined;
-    readonly growsToBlocks?: bigint | undefined;
-  },
+  place: Succession & { readonly isPrivate: boolean; readonly growsToBlocks?: bigint | undefined },
 ): Promise<Volume> {
-  const { isPrivate, receipts, growsToBlocks } = place;
+  const { isPrivate, receipts, threadKeeper, growsToBlocks } = place;
   const options = optionsOf<OpenVolumeOptions>(given, OPEN_OPTIONS);
   return await join(url, {
     ...options,
     rest: { isPrivate },
     receipts,
+    threadKeeper,
     ...(growsToBlocks !== undefined && { growsToBlocks }),
   });
 }
@@ -588,7 +595,7 @@ export function openBesideMembers(url: string, options: OpenVolumeOptions): Prom
 }
 
 interface JoinOptions
-  extends OpenVolumeOptions, Pick<OpenMemberOptions, "fencesFirst" | "givesUpJournals" | "receipts"> {
+  extends OpenVolumeOptions, Succession, Pick<OpenMemberOptions, "fencesFirst" | "givesUpJournals"> {
   readonly onMember?: (member: Member) => void;
   readonly growsToBlocks?: bigint;
   readonly isBesideMembers?: boolean;
@@ -633,7 +640,7 @@ function damageWithin<T>({ signal }: OpeningLimit, search: Promise<T>): Promise<
 }
 
 async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit): Promise<Volume> {
-  const { listen = DEFAULT_LISTEN_ADDRESS, fsid, timing, votes, pollMaxUs, signal, onLost } = options;
+  const { listen = DEFAULT_LISTEN_ADDRESS, fsid, signal, onLost } = options;
   checkLive(signal, "opening the volume");
   const log = options.log ?? withWaitNotices(noticeLog(url, warnProcess), warnProcess);
   if (options.name === "") throw new RangeError("a name has 1 to 128 bytes: leave it away for host/process");
@@ -667,48 +674,36 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
         : undefined;
     if (knownDamage !== undefined && growsToBlocks === undefined && fencesFirst === undefined)
       throw knownDamage;
-    const transport = createNodeTransport({
-      key: superBlock.key,
-      keepsAlive: options.keepsAlive ?? true,
-      log,
-      ...(pollMaxUs === undefined ? {} : { pollMaxUs }),
-    });
-    const { sockets, processes } = await hostEvidence(device, { ...options, transport, log });
-    const canBeWoken = device.isLocal && sockets?.areBesideVolume === true;
-    const member = await openMember({
-      ...nodePorts,
-      ...(options.keepsAlive === false ? { clock: backgroundClock } : {}),
-      device,
-      transport: options.rest?.isPrivate === true ? privateTransport(nodePorts.clock) : transport,
-      log,
-      endedMembers,
+    const opened = { url, device, superBlock, log };
+    const settings = options.usesServerThread === true ? deputySettingsOf(opened, options) : undefined;
+    const thread = settings && (options.threadKeeper?.thread ?? new ServerThread());
+    const forThread = thread?.prepare();
+    const member = await openNodeMember(opened, options, {
+      ...forThread,
       receipts: options.receipts,
-      merges: new ThreadedMerges(log),
-      origins: { given: openOrigin, stored: (address) => storedOrigin(address, url) },
-      processes: processesBeside(device, superBlock, processes),
-      ...(sockets === undefined ? {} : { sockets }),
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
-      isCopyOf: options.isCopy === true ? () => true : await proofOfCopy(device, processes.own),
-      machineId: await readMachineId(),
-      storeLimits: { cacheBytes: options.cacheBytes ?? defaultCacheBytes(usableMemoryBytes()) },
-      name: options.name ?? defaultName(),
-      longValues: options.longValues,
-      lockLeaseMs: options.lockLeaseMs,
-      rests: options.rest !== undefined && (options.rest.isPrivate || canBeWoken),
       growsToBlocks,
       fencesFirst,
       givesUpJournals,
       knownDamage,
-      ...(listen === false ? {} : { listenAddress: listen }),
       ...(fsid === undefined ? {} : { expectedFsid: fsid }),
-      ...(timing === undefined ? {} : { timing: completeTiming(timing) }),
-      ...(votes === undefined ? {} : { votes }),
       ...(signal === undefined ? {} : { signal }),
       openTimeoutMs: Math.max(0, limit.untilMs - nodePorts.clock.now()),
       ...(onLost === undefined ? {} : { onLost }),
     });
     options.onMember?.(member);
-    return new Volume(member, device, startTelemetry?.(member));
+    if (settings === undefined || thread === undefined)
+      return new Volume(member, device, startTelemetry?.(member));
+    const { threadKeeper } = options;
+    const volume = new Volume(member, device, startTelemetry?.(member), (closing) => {
+      if (threadKeeper === undefined || !member.ending.aborted)
+        return thread.close(closing.signal, () => member.close(closing));
+      thread.detach();
+      return member.close(closing);
+    });
+    const withRoom: Principal["withRoom"] = (open) => threadKeeper?.withRoom(volume, open) ?? open();
+    thread.attach({ member, settings, log, withRoom }, forThread?.deputy);
+    return volume;
   } catch (error) {
     await device.close();
     throw error;

@@ -159,7 +159,7 @@ export async function openParts(options: OpenMemberOptions, timing: MemberTiming
   let listening: Listening | undefined = listener;
   try {
     checkLength("an address", listener?.address ?? "", RECORD_ADDRESS_BYTES_MAX);
-    const rid = random.u64() | 1n;
+    const rid = options.rid ?? random.u64() | 1n;
     if (sockets !== undefined) await listener?.openSocket(sockets, rid);
     if (sockets !== undefined) listening ??= await openWitness(sockets, rid);
     return new MemberParts(options, { rid, timing, superBlock, listener, listening });
@@ -490,6 +490,13 @@ export class MemberParts {
     return { isVoter: this.reign !== undefined, votes: this.#options.votes ?? this.#votes };
   }
 
+  /** True while this member serves, or its deputy does. */
+  get isServing(): boolean {
+    const { isConnected, lease } = this.link;
+    const isByDeputy = isConnected && lease.deputy !== undefined && lease.deputy === this.#serverAt?.rid;
+    return isByDeputy || this.reign?.isServing === true;
+  }
+
   /** True while this member deletes the ended items of all segments (Z4). */
   get reapsSegments(): boolean {
     return this.#reapingTerm === this.link.term;
@@ -629,7 +636,7 @@ export class MemberParts {
           address: this.#listener?.address ?? "",
           name,
           process: ownProcess(this.#options.processes, device),
-          times: memberTimesOf(timing),
+          times: { ...memberTimesOf(timing), deputy: this.#options.deputy },
           wantsShortJournal: !device.isLocal,
           machineId: machineId === "" ? undefined : machineId,
           wantsReceipt: this.#options.receipts === undefined ? undefined : true,
@@ -866,6 +873,7 @@ export class MemberParts {
       processes,
       fenceAgent,
       sockets,
+      onStanding,
       name = "",
     } = this.#options;
     const { superBlock, rid } = this;
@@ -877,6 +885,7 @@ export class MemberParts {
     return Reign.start({
       mayRest: this.#options.rests === true ? () => this.#mayRest() : undefined,
       knock: async (server) => knockAt(this.#options.transport, await sockets?.addressOf(server.rid)),
+      hasDeputy: () => this.link.lease.deputy !== undefined,
       network: {
         host,
         isHostOnly: listener.isHostOnly,
@@ -900,6 +909,7 @@ export class MemberParts {
         timing,
         compactorLimits,
         operationHost: this.#operations,
+        onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
         recentErrors: () => this.#errors.recent,
         name,
         process: ownProcess(processes, device),
@@ -914,6 +924,7 @@ export class MemberParts {
         this.link.seek();
         this.sweeper.look();
       },
+      onEnded: () => onStanding?.("member"),
       onWon: (term) => {
         this.#wonTerm = term;
         this.link.lease.won(term);
@@ -998,9 +1009,9 @@ export class MemberParts {
 
   /** The server disconnects after this message, and the search for the next one begins. A voter need not wait for a timeout. */
   #serverLeaves(body: Uint8Array, respond: Respond): void {
-    const { term, isVacant } = ServerLeaves.decode(body);
+    const { term, isVacant, successor } = ServerLeaves.decode(body);
     respond(0, EMPTY_BODY);
-    if (isVacant) this.reign?.vacated(term);
+    if (isVacant) this.reign?.vacated(term, successor);
   }
 
   /** Returns blocks that other members need. The server goes on after the answer, or after a timeout. */

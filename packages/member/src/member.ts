@@ -98,6 +98,9 @@ import { withinTime } from "./within-time.ts";
  */
 export const OPENINGS_MAX = 4;
 
+/** Whether a member serves: not at all, only its own thread and its principal, or members on other event loops too. */
+export type Standing = "member" | "alone" | "needed";
+
 /** The ports and settings of a member. */
 export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOptions, FillingOptions {
   /** The volume; the member does not close it. */
@@ -126,6 +129,12 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly rests?: boolean;
   /** Where this member listens, so that it can serve; a member without one never votes. */
   readonly listenAddress?: string;
+  /** For a deputy: the random, odd number that its principal has named. No second opening is tried. */
+  readonly rid?: bigint | undefined;
+  /** As {@link Member.appoint}, from the join on. */
+  readonly deputy?: bigint | undefined;
+  /** Called when a reign begins or ends while the membership lasts, and when the server's company may have changed. */
+  readonly onStanding?: ((standing: Standing) => void) | undefined;
   /** Refuses a volume with another fsid. */
   readonly expectedFsid?: bigint;
   /** A name for display, such as host and process; at most 128 bytes of UTF-8. */
@@ -177,6 +186,7 @@ export interface MemberReport {
   readonly label: string;
   readonly term: bigint;
   readonly isConnected: boolean;
+  /** True while this process serves, also from its server's thread. */
   readonly isServing: boolean;
 }
 
@@ -264,7 +274,8 @@ export class Member {
         return new Member(parts, parts.makeStore(reply));
       } catch (error) {
         await parts.abandon();
-        if (!(error instanceof EvictedError) || opening === OPENINGS_MAX) throw error;
+        if (!(error instanceof EvictedError) || opening === OPENINGS_MAX || options.rid !== undefined)
+          throw error;
         const facts = { event: "member.opens-again", rid: parts.rid, opening, err: error };
         options.log.warn(facts, "the server has given up this process before it was a member");
       } finally {
@@ -392,15 +403,33 @@ export class Member {
 
   /** Returns the local state, without a request to the server. */
   report(): MemberReport {
-    const { link, reign } = this.#parts;
+    const { link, isServing } = this.#parts;
     return {
       rid: this.rid,
       fsid: this.fsid,
       label: this.label,
       term: link.term,
       isConnected: link.isConnected,
-      isServing: reign?.isServing ?? false,
+      isServing,
     };
+  }
+
+  /**
+   * Names another member of this process as its deputy, or none. The status then shows both as one, and this member has the short lease of
+   * a server; see docs/protocols/hand-over.md. Resolves with true when a server has recorded it.
+   */
+  async appoint(deputy: bigint | undefined): Promise<boolean> {
+    if (deputy !== undefined) checkRid("deputy", deputy);
+    return await this.#parts.link.lease.appoint(deputy);
+  }
+
+  /**
+   * Resigns as the server in favour of that voter, and stays a member. An ordinary election follows if the voter does not come. False if
+   * nothing was done: this member does not serve, that voter is absent, or a change of the server would be a risk now.
+   */
+  async handOver(successor: bigint): Promise<boolean> {
+    checkRid("successor", successor);
+    return !this.ending.aborted && (await this.#parts.reign?.handOver(successor)) === true;
   }
 
   /** What each dataset, snapshot and object store holds; the parts add up to the volume. */

@@ -4,6 +4,7 @@
  * The error that ends a reign decides what the voter does next:
  *
  * - The server was deposed, or the device stalled: the voter goes on. It cannot finish an election while a stall lasts.
+ * - The server has handed over: the voter goes on, behind the named successor.
  * - The device refused a record: the voter pauses. The failed write may still land, but in a finished term, where it is ignored.
  * - The process cannot reach its own address: the voter pauses until it can (voter-pause.ts).
  * - Any other error, especially damage: the voter stops for good.
@@ -22,7 +23,7 @@ import {
 import { DeviceOutage } from "./device-outage.ts";
 import { WriteGate } from "./draining/write-gate.ts";
 import { OwnAddressError } from "@holdfast/volume";
-import { ServerRole, type ServerRoleOptions } from "@holdfast/server";
+import { ServerRole, type ServerRoleOptions, ServerStoppedError } from "@holdfast/server";
 import { VoterPause } from "./voter-pause.ts";
 import { withinTime } from "./within-time.ts";
 
@@ -36,13 +37,18 @@ const DEVICE_PAUSE_MS = 1000;
 const HEAD_START_HEARTBEATS = 2;
 
 /** The settings and callbacks of a {@link Reign}. */
-export interface ReignOptions extends Pick<VoterOptions, "network" | "holdMs" | "mayRest" | "knock"> {
+export interface ReignOptions extends Pick<
+  VoterOptions,
+  "network" | "holdMs" | "mayRest" | "knock" | "hasDeputy"
+> {
   readonly server: Omit<ServerRoleOptions, "onEnded" | "formerQuiet" | "isBehindOutage" | "devicePace">;
   readonly region: QuorumRegion;
   /** Voters that must agree before one campaigns; asked each time. */
   readonly votes: () => number;
   /** Called when this process serves and the newest record names it. */
   readonly onServing: () => void;
+  /** Called when a reign has ended by itself or by a hand-over. */
+  readonly onEnded: () => void;
   /** Called when a term is won, before its first record is written. */
   readonly onWon: (term: bigint) => void;
   /** Called when this process stops voting, for good or for a pause. */
@@ -61,6 +67,7 @@ export class Reign {
   #voterStopped: Promise<void> = Promise.resolve();
   #role: ServerRole | undefined;
   #starting: Promise<void> = Promise.resolve();
+  #handingOver: Promise<void> | undefined;
   #isStopping = false;
   #wonTerm = 0n;
   #cancelHeadStart: Cancel = () => {};
@@ -113,6 +120,7 @@ export class Reign {
    * @returns True if this process still serves.
    */
   async quiet(): Promise<boolean> {
+    if (this.#handingOver !== undefined) await this.#handingOver;
     let awaited: Promise<void> | undefined;
     // Another reign may have begun and ended meanwhile.
     while (awaited !== this.#quiet) {
@@ -145,9 +153,9 @@ export class Reign {
     this.#voter.heard(term);
   }
 
-  /** The server of this term has reported that its reign is over and that it knows no successor. */
-  vacated(term: bigint): void {
-    if (term !== this.#wonTerm) return this.#voter.over(term);
+  /** The server of this term has reported that its reign is over and that no other one is elected. It may have named a `successor`. */
+  vacated(term: bigint, successor?: bigint): void {
+    if (term !== this.#wonTerm || successor !== undefined) return this.#voter.over(term, successor);
     if (this.#isStopping) return;
     // This process hears its own server first, in memory. Without a delay it would win back each role that it gives up.
     const { clock, timing } = this.#options.server;
@@ -179,6 +187,7 @@ export class Reign {
    */
   async resign(): Promise<boolean> {
     await this.#retire();
+    if (this.#handingOver !== undefined) await this.#within(this.#handingOver);
     const role = this.#role;
     if (role === undefined) return true;
     const wasServing = !role.isEnded;
@@ -194,6 +203,15 @@ export class Reign {
     return isRecorded;
   }
 
+  /** Gives the server role to that voter, and goes on voting. False if nothing was done: see {@link ServerRole.canHandOver}. */
+  async handOver(successor: bigint): Promise<boolean> {
+    const role = this.#role;
+    if (this.#isStopping || role?.canHandOver(successor) !== true) return false;
+    this.#handingOver = role.handOver(successor).finally(() => (this.#handingOver = undefined));
+    await this.#handingOver;
+    return true;
+  }
+
   /** Stops voting and serving at once. */
   async stop(): Promise<void> {
     await this.#retire();
@@ -201,7 +219,8 @@ export class Reign {
   }
 
   #vote(): Voter {
-    const { server, region, votes, network, holdMs, mayRest, knock, onWon, onHalted } = this.#options;
+    const { server, region, votes, network, holdMs, mayRest, knock, hasDeputy, onWon, onHalted } =
+      this.#options;
     const { clock, random, log, rid, listenAddress, timing } = server;
     const { device } = this.#outage;
     return startVoter(
@@ -214,6 +233,7 @@ export class Reign {
         holdMs,
         mayRest,
         knock,
+        hasDeputy,
         timing: timing.quorum,
         onElected: (leadership) => {
           this.#wonTerm = leadership.term;
@@ -275,7 +295,7 @@ export class Reign {
       isOver = true;
       if (this.#role === role) this.#role = undefined;
       this.#trackWrites(role);
-      this.#ended(error);
+      this.#ended(error, role);
       // Not before the start has returned: its last steps may still write.
       void this.#starting.then(async () => {
         await this.quiet();
@@ -318,9 +338,15 @@ export class Reign {
     this.#quiet = quiet.then(() => {});
   }
 
-  #ended(error: unknown): void {
+  #ended(error: unknown, role: ServerRole | undefined): void {
     const { log, rid } = this.#options.server;
     this.#voter.serving(false);
+    this.#options.onEnded();
+    if (role?.successor !== undefined && error instanceof ServerStoppedError) {
+      const { term, successor } = role;
+      log.info({ event: "server.handed-over", rid, term, successor }, "this server has named its successor");
+      return this.#voter.over(term, successor);
+    }
     const facts = { event: "server.ended", rid, err: error };
     if (error instanceof DeposedError) return log.warn(facts, "this server was superseded");
     if (error instanceof DeviceStalledError)

@@ -16,6 +16,7 @@
  *
  * A server that is over for certain (it resigned, its process is gone) is not waited for. The voter with the smallest rid goes
  * first, the others a heartbeat later, so that most such elections have one candidate. The votes are needed all the same.
+ * A server that hands over names the voter that goes first. The others keep their order behind it, so an election follows if it stays away.
  */
 import { doubledPause } from "@holdfast/environment";
 import type { Hint, VoterPlace } from "./hint.ts";
@@ -44,6 +45,8 @@ export interface CampaignConfig {
   readonly holdMs?: (() => number) | undefined;
   /** True while no hints are needed of a voter that reaches a server; {@link Campaign.deadline} depends on it. */
   readonly isResting?: () => boolean;
+  /** See `HintNote.hasDeputy`; asked at each decision. */
+  readonly hasDeputy?: (() => boolean) | undefined;
 }
 
 /** What the driver may tell a campaign. `random` is uniform in [0, 1). */
@@ -52,7 +55,13 @@ export type CampaignEvent =
   /** A frame came from the server of that term. */
   | { readonly type: "heard"; readonly term: bigint }
   /** The server of that term is over: it has resigned, or its process is known to be dead. */
-  | { readonly type: "over"; readonly term: bigint; readonly random: number }
+  | {
+      readonly type: "over";
+      readonly term: bigint;
+      /** The voter that this server has named. */
+      readonly successor?: bigint | undefined;
+      readonly random: number;
+    }
   /** A voter that has just come has read that this term's server has resigned: others may come at the same moment. */
   | { readonly type: "vacant"; readonly term: bigint; readonly server: bigint; readonly random: number }
   /** All hints that could be read, those of this voter included. */
@@ -105,6 +114,9 @@ const ELECTION_SLACKS = 4;
 /** The same for a new server's first record, the search for it and the greeting. */
 const GREETING_SLACKS = 10;
 
+/** The head start of a named successor. */
+const SUCCESSOR_HEARTBEATS = 2;
+
 /** The campaign of one voter. */
 export class Campaign {
   readonly #config: CampaignConfig;
@@ -117,6 +129,8 @@ export class Campaign {
   #overTerm = 0n;
   /** The server of that term, where it is known: an old hint of it is nobody to wait for. */
   #overServer = 0n;
+  /** The voter that the latest server has named, if that server is over. */
+  #successor: bigint | undefined;
   /** Highest term known to be touched. */
   #touchedTerm: bigint;
   #isSurveyed = false;
@@ -266,13 +280,14 @@ export class Campaign {
 
   /** Tells the others at once, and looks at once who else is there. */
   #giveUpServer(
-    { term, random }: { readonly term: bigint; readonly random: number },
+    { term, successor, random }: Omit<Extract<CampaignEvent, { type: "over" }>, "type">,
     now: number,
   ): readonly CampaignEffect[] {
     const isKnown = term <= this.#overTerm || term < this.#servedTerm;
     if (isKnown || term > this.#config.terms.last || this.#role !== "voter") return [];
     this.#learnServer(term, now);
     this.#overTerm = term;
+    this.#successor = successor;
     this.#heardAt = Number.NEGATIVE_INFINITY;
     this.#restartSilence(now);
     this.#spread = random;
@@ -479,10 +494,14 @@ export class Campaign {
 
   /** The same for a server that is over for certain: at once, or a little after the elder voters. */
   #dueAfterServer(): number {
-    const isYounger = this.#sightings.hasElder(this.#config.rid, this.#overTerm, this.#overServer);
-    const due =
-      this.#notBefore ?? (isYounger ? this.#youngerNotBefore + this.#headStartMs() : this.#silentSince);
-    return Math.max(due, this.#flapHold.until);
+    const { rid, timing, hasDeputy } = this.#config;
+    if (this.#successor === rid) return this.#notBefore ?? this.#silentSince;
+    const isYounger =
+      hasDeputy?.() === true || this.#sightings.hasElder(rid, this.#overTerm, this.#overServer);
+    const turn = isYounger ? this.#youngerNotBefore + this.#headStartMs() : this.#silentSince;
+    const successorMs =
+      this.#successor === undefined ? 0 : SUCCESSOR_HEARTBEATS * timing.heartbeatMs + this.#headStartMs();
+    return Math.max(this.#notBefore ?? turn + successorMs, this.#flapHold.until);
   }
 
   #isOver(): boolean {
@@ -534,7 +553,9 @@ export class Campaign {
     if (term > this.#touchedTerm) this.#touchedTerm = term;
     if (term <= this.#servedTerm) return;
     this.#servedTerm = term;
-    this.#flapHold.count(now);
+    // A hand-over follows most elections, and is no sign of trouble.
+    if (this.#successor === undefined) this.#flapHold.count(now);
+    this.#successor = undefined;
   }
 
   #restartSilence(now: number): void {

@@ -54,6 +54,8 @@ export interface HintNote extends VoterPlace, Latency {
   readonly isMember: boolean;
   /** True if its hints may stand still while it lives. */
   readonly mayRest: boolean;
+  /** True if another voter of its process is to serve. That one stands for both, and they most often die together. */
+  readonly hasDeputy: boolean;
   /** Voters that have answered its probes. */
   readonly reached: readonly bigint[];
 }
@@ -71,6 +73,7 @@ export const HintNote: StructCodec<HintNote> = struct("HintNote", {
   isMember: flag,
   isHostOnly: flag,
   mayRest: flag,
+  hasDeputy: flag,
   host: text(HOST_BYTES_MAX),
   reached: list(u64, REACHED_VOTERS_MAX),
 });

@@ -104,9 +104,10 @@ export class Sightings {
    * @param server - That server, if it is known.
    */
   hasElder(rid: bigint, term: bigint, server?: bigint): boolean {
-    for (const { hint, hasServed } of this.#byRid.values())
-      if (hint.rid < rid && hint.rid !== server && hint.term === term && !hint.isServing && !hasServed)
-        return true;
+    for (const { hint, hasServed } of this.#byRid.values()) {
+      const isOfServer = hint.rid === server || hint.isServing || hasServed || hint.note?.hasDeputy === true;
+      if (hint.rid < rid && hint.term === term && !isOfServer) return true;
+    }
     return false;
   }
 
@@ -157,7 +158,7 @@ export class Sightings {
     let [reaching, following] = [1, 1];
     for (const sighting of this.#byRid.values()) {
       const { hint, reachingAt } = sighting;
-      if (hint.isServing) continue;
+      if (hint.isServing || hint.note?.hasDeputy === true) continue;
       const isFresh = this.#isFresh(sighting, now);
       if (isFresh && !hint.reachesServer && hint.note?.reached.includes(rid) === true) following += 1;
       else if ((isFresh && hint.reachesServer) || now - reachingAt < patienceMs) reaching += 1;

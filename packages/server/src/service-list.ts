@@ -6,6 +6,7 @@ import { CatalogService } from "./datasets/catalog-service.ts";
 import { SweepService } from "./datasets/sweep-service.ts";
 import { DatasetService } from "./datasets/dataset-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
+import { CompanyService } from "./membership/company-service.ts";
 import { ItemOwnerService } from "./membership/item-owner-service.ts";
 import { ReceiptService } from "./membership/receipt-service.ts";
 import { ActivityService } from "./monitoring/activity-service.ts";
@@ -48,6 +49,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   ObjectReaderService,
   ObjectWriterService,
   ClaimService,
+  CompanyService,
 ];
 
 /** Creates the services of one reign. */

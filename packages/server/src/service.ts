@@ -53,6 +53,8 @@ export interface ServiceContext {
   readonly timing: MemberTiming;
   /** The own member. Without it no range is served. */
   readonly operationHost?: OperationHost | undefined;
+  /** Told whether members of other threads or processes are present, at the opening and after each change. */
+  readonly onCompany?: ((hasCompany: boolean) => void) | undefined;
   readonly sessions: ServerSessions;
   /** The server's process, and its view of the others on its host. */
   readonly process: ProcessRecord;

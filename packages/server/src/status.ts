@@ -33,22 +33,24 @@ export interface StatusSources {
   readonly problemOf: (rid: bigint) => string;
 }
 
-/** The status now; members and levels may be ahead of the last commit by what is being committed. */
+/** The status now; members and levels may be ahead of the last commit by what is being committed. A principal stands for its deputy. */
 export async function statusOf(sources: StatusSources): Promise<StatusReply> {
   const { term, terms, server, layout, region, committer, compactor, roster, problemOf } = sources;
   await compactor.loadManifest();
   const damage = await compactor.damage.status(committer);
   const members = await committer.read((trees) => trees.members.list());
+  const deputies = new Set(Array.from(members.keys(), (rid) => roster.timesOf(rid)?.deputy));
+  const listed = [...members].filter(([rid]) => !deputies.has(rid));
   const place = { term, terms, layout, region, problemOf };
   return {
     ...(await committer.read(async (trees) =>
       volumeStatusOf({ trees, view: await compactor.viewOf(trees) }, committer.committed, place),
     )),
-    server,
+    server: listed.find(([rid]) => roster.timesOf(rid)?.deputy === server)?.[0] ?? server,
     ...(damage && { damage }),
     commits: committer.commits,
     served: sources.served ?? [],
-    members: [...members].map(([rid, { number, isVoter, isEvicted, address, name }]) => ({
+    members: listed.map(([rid, { number, isVoter, isEvicted, address, name }]) => ({
       rid,
       number,
       isVoter,
@@ -57,6 +59,7 @@ export async function statusOf(sources: StatusSources): Promise<StatusReply> {
       isEvicted,
       address,
       name,
+      deputy: roster.timesOf(rid)?.deputy,
     })),
   };
 }

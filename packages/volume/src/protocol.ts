@@ -212,12 +212,15 @@ export interface ServerLeaves {
   readonly term: bigint;
   /** True if no successor is known. */
   readonly isVacant: boolean;
+  /** The voter that is to campaign first. */
+  readonly successor?: bigint | undefined;
 }
 
 /** Codec of {@link ServerLeaves}. */
 export const ServerLeaves: MessageCodec<ServerLeaves> = message("ServerLeaves", {
   term: uint64,
   isVacant: bool,
+  successor: optional(uint64),
 });
 
 /** How the volume is to be run. */
@@ -435,6 +438,8 @@ export interface MemberStatus {
   readonly isEvicted: boolean;
   readonly address: string;
   readonly name: string;
+  /** The member in the server's thread of its process, which is not listed by itself. */
+  readonly deputy?: bigint | undefined;
 }
 
 /** Codec of a member's status. */
@@ -447,6 +452,7 @@ export const MemberStatus: MessageCodec<MemberStatus> = message("MemberStatus", 
   isEvicted: bool,
   address: string(255),
   name: string(NAME_BYTES_MAX),
+  deputy: optional(uint64),
 });
 
 /** A silent member with long times, for whose lease other members wait. */

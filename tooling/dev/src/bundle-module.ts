@@ -9,8 +9,11 @@ import { type Plugin, rolldown } from "rolldown";
 import { ENTRIES, FORMATS } from "./entries.ts";
 import { installedFolders, isDependency, ROOT } from "./workspace.ts";
 
-/** start-worker.ts looks for it beside its own chunk. */
-const THREADS = { "thread-main": "apps/node/dist/merges/thread-main" };
+/** The modules that start these look for them beside their own chunks. */
+const THREADS = {
+  "thread-main": "apps/node/dist/merges/thread-main",
+  "server-main": "apps/node/dist/server-thread/server-main",
+};
 
 /** A path, or a helper that the bundler adds. */
 const OWN_FILE = /^(?:[./]|@oxc-project\/runtime\/)/;

@@ -26,6 +26,13 @@ export const TIME_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "lease-of-the-principal",
+    omission: "a member that names a deputy keeps its long lease",
+    edits: [
+      { file: "packages/member/src/client/lease.ts", text: " || this.#mayHaveDeputy;", replacement: ";" },
+    ],
+  },
+  {
     rule: "stretch-is-learnt",
     omission: "a server lets a member stretch its lease, and waits no longer for it",
     edits: [

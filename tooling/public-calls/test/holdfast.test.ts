@@ -274,6 +274,7 @@ testRefusals({
     argument("usesPageCache", true, "boolean", "undefined"),
     argument("oneHost", true, "boolean", "undefined"),
     argument("keepsAlive", true, "boolean", "undefined"),
+    argument("usesServerThread", true, "boolean", "undefined"),
     argument("usesTelemetry", true, "boolean", "undefined"),
     argument("readOnly", false, "boolean", "undefined"),
     argument("isReadOnly", false, "boolean", "undefined"),

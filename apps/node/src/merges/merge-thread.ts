@@ -13,14 +13,13 @@ import {
   checkLive,
   type Deferred,
   deferred,
-  HoldfastError,
   onAbort,
 } from "@holdfast/environment";
+import { RelayedError } from "../relayed-error.ts";
 import { Slots } from "./slots.ts";
 import {
   bytesOf,
   type DeviceRequest,
-  type ErrorDetails,
   type FromThread,
   SLOT_BYTES,
   SLOT_COUNT,
@@ -39,14 +38,6 @@ interface Merge {
   /** Undefined: there is no result. */
   readonly outcome: Deferred<CompactionResult | undefined>;
   failure?: { readonly error: unknown };
-}
-
-/** An operating error of the thread, with its code and facts. */
-class RelayedError extends HoldfastError {
-  constructor({ name, message, code, category, facts }: ErrorDetails) {
-    super(code, category, message, facts);
-    this.name = name;
-  }
 }
 
 /** Runs merges in one worker thread, which keeps the process alive only while a merge is awaited. */

@@ -12,6 +12,7 @@ import {
 } from "@holdfast/environment";
 import { setImmediate } from "@holdfast/environment/real-time";
 import { nodeClock } from "@holdfast/platform-node";
+import { detailsOf } from "../relayed-error.ts";
 import { Slots } from "./slots.ts";
 import {
   bytesOf,
@@ -42,8 +43,7 @@ async function run(order: MergeOrder): Promise<void> {
     send({ type: "done", merge, result });
   } catch (error) {
     if (!(error instanceof HoldfastError)) throw error;
-    const { name, message, code, category, facts } = error;
-    send({ type: "failed", merge, error: { name, message, code, category, facts } });
+    send({ type: "failed", merge, error: detailsOf(error) });
   }
 }
 

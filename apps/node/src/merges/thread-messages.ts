@@ -5,7 +5,8 @@
  * belongs to the member from the request to its answer, and to the merge thread at all other times.
  */
 import type { CompactionJob, CompactionPorts, CompactionResult } from "@holdfast/compaction";
-import type { BlockDevice, HoldfastError } from "@holdfast/environment";
+import type { BlockDevice } from "@holdfast/environment";
+import type { ErrorDetails } from "../relayed-error.ts";
 
 /** Bytes of a slot. The member's event loop copies so many at a time, in about a tenth of a millisecond. */
 export const SLOT_BYTES = 524_288;
@@ -30,9 +31,6 @@ export interface DeviceRequest {
   readonly offsetBytes: bigint;
   readonly lengthBytes: number;
 }
-
-/** The properties of an operating error that a message would lose. */
-export type ErrorDetails = Pick<HoldfastError, "name" | "message" | "code" | "category" | "facts">;
 
 /** A message to the merge thread. A refused request ends its merge; the member knows why. */
 export type ToThread = MergeOrder | { readonly type: "served" | "refused"; readonly slot: number };

@@ -83,6 +83,7 @@ export class Monitor {
     if (status.term !== activity.term) return await this.#look();
     this.#rates.add(activity, timeMs);
     const names = new Map(status.members.map(({ rid, name }) => [rid, name]));
+    for (const { deputy, name } of status.members) if (deputy !== undefined) names.set(deputy, name);
     this.#noteElections(names);
     const { release, votes, termsUsed, termsMax, levels } = status;
     const { segmentsCount = 0, objectsCount = 0, lostItemsCount = 0 } = status.damage ?? {};

@@ -7,11 +7,11 @@
 import { stat } from "node:fs/promises";
 import { HoldfastError, isError, MIB } from "@holdfast/environment";
 import { JOURNAL_ENTRY_BYTES_MAX, LONG_VALUE_BYTES_MAX } from "@holdfast/item-store";
-import { GrowRefusedError, type Receipts } from "@holdfast/member";
+import { GrowRefusedError } from "@holdfast/member";
 import { cancellable } from "@holdfast/object-store";
 import { nodeClock } from "@holdfast/platform-node";
 import { formatSize } from "../cli/size.ts";
-import { openResting, type OpenVolumeOptions, type Volume } from "../open-volume.ts";
+import { openResting, type OpenVolumeOptions, type Succession, type Volume } from "../open-volume.ts";
 import { superOf } from "../super-of.ts";
 import { FullError, hasCode } from "./errors.ts";
 
@@ -75,13 +75,17 @@ export class Growth {
   #ahead: Promise<unknown> | undefined;
 
   /** Opens the volume, and grows it if it has no room for another member. @throws {@link FullError} */
-  async open(path: string, options: OpenVolumeOptions, receipts?: Receipts): Promise<Volume> {
+  async open(path: string, options: OpenVolumeOptions, succession?: Succession): Promise<Volume> {
     let blockCount: bigint | undefined;
     for (let stepCount = 0; ; stepCount += 1) {
       // Opening the volume says what is wrong with a path.
       const before = await stat(path).catch(() => undefined);
       try {
-        return await openResting(path, options, { isPrivate: false, receipts, growsToBlocks: blockCount });
+        return await openResting(path, options, {
+          ...succession,
+          isPrivate: false,
+          growsToBlocks: blockCount,
+        });
       } catch (error) {
         if (before === undefined || stepCount === STEPS_MAX || !isRefusal(error, ...SHORTAGES)) throw error;
         blockCount = await this.#extendForMember(

@@ -6,7 +6,8 @@ import { queueMicrotask } from "@holdfast/environment/real-time";
 import { type CloseOptions, Receipts } from "@holdfast/member";
 import type { Lasting, Work } from "../lasting/lasting.ts";
 import { LastingVolume } from "../lasting/lasting-volume.ts";
-import { openResting, type Volume } from "../open-volume.ts";
+import { openResting, type Succession, type Volume } from "../open-volume.ts";
+import { ServerThread } from "../server-thread/server-thread.ts";
 import { ExitWatch } from "./exit.ts";
 import { Growth } from "./growth.ts";
 import type { FoundVolume } from "./location.ts";
@@ -50,6 +51,7 @@ export class SharedVolume {
   readonly member: MemberOptions;
   readonly #exit: ExitWatch;
   readonly #file: VolumeFile;
+  readonly #thread: ServerThread = new ServerThread();
   #growth: Growth | undefined;
   #isOfOpen = false;
   #handlesCount = 0;
@@ -60,17 +62,27 @@ export class SharedVolume {
     this.member = member;
     this.#file = new VolumeFile(found.url);
     const receipts = new Receipts();
+    const succession: Succession = {
+      receipts,
+      threadKeeper: { thread: this.#thread, withRoom: (volume, open) => this.withRoom(volume, 0, open) },
+    };
     this.lasting = new LastingVolume({
       open: (opening) => {
         this.#file.check();
-        const options = { longValues: true, ...member, ...opening, keepsAlive: false };
+        const options = {
+          longValues: true,
+          usesServerThread: true,
+          ...member,
+          ...opening,
+          keepsAlive: false,
+        };
         if (found.free !== undefined) return openResting(found.url, options, { isPrivate: true, receipts });
         return openBehindOtherRelease(
           found.url,
           options,
           (own) =>
-            this.#growth?.open(found.url, own, receipts) ??
-            openResting(found.url, own, { isPrivate: false, receipts }),
+            this.#growth?.open(found.url, own, succession) ??
+            openResting(found.url, own, { ...succession, isPrivate: false }),
         );
       },
       receipts,
@@ -158,6 +170,8 @@ export class SharedVolume {
     try {
       await this.lasting.close(options);
     } finally {
+      // It is still there if the last membership was lost.
+      await this.#thread.close(options?.signal);
       this.#exit.close();
       this.found.free?.();
     }

@@ -13,6 +13,8 @@
  * The short lease is renewed only while it is used, and for one normal lease after that. So it is still valid at the end of a slow
  * read, and an idle server does not read the device to renew it. A member that rests does the same with the normal lease, later.
  *
+ * G6: a member with a deputy has the short lease too, from before a server is told of the deputy until a server has recorded that there is none.
+ *
  * Slow renewals stretch both lengths (G5). A stretch counts once a server has recorded it, and ends before a server is told so. At every
  * moment the lease is therefore no longer than the volume says.
  */
@@ -42,8 +44,13 @@ export interface LeaseOptions {
   readonly rests?: boolean;
   /** Requests a renewal. `answered` is called once with the server's answer, however late. */
   readonly ask: (answered: (isGranted: boolean) => void) => void;
-  /** The same, and the server first records that this member's leases are so much longer. Without it a lease is never stretched. */
+  /**
+   * The same, and the server first records that this member's leases are so much longer, and its {@link Lease.deputy}. Without it a lease is
+   * never stretched.
+   */
   readonly askStretch?: (stretchMs: number, answered: (isGranted: boolean) => void) => void;
+  /** The deputy that the member names when it joins. */
+  readonly deputy?: bigint | undefined;
 }
 
 /** The lease of one member. */
@@ -57,6 +64,11 @@ export class Lease {
   #isAsking = false;
   readonly #stretch: LeaseStretch = new LeaseStretch();
   #stretchMs = 0;
+  #deputy: bigint | undefined;
+  /** True while the volume may name a deputy of this member. */
+  #mayHaveDeputy: boolean;
+  /** The calls of {@link appoint} that no server was told of. */
+  readonly #appointments: Deferred<boolean>[] = [];
   /** When the lease was last checked. */
   #usedMs: number = Number.NEGATIVE_INFINITY;
   /** True while renewals are suspended for lack of use. The next check resumes them. */
@@ -66,6 +78,24 @@ export class Lease {
 
   constructor(options: LeaseOptions) {
     this.#options = options;
+    this.#deputy = options.deputy;
+    this.#mayHaveDeputy = options.deputy !== undefined;
+  }
+
+  /** The member of this process that is to serve in place of this one. */
+  get deputy(): bigint | undefined {
+    return this.#deputy;
+  }
+
+  /** Names a deputy, or none. Resolves with true when a server has recorded that. */
+  appoint(deputy: bigint | undefined): Promise<boolean> {
+    if (this.#failure !== undefined) return Promise.resolve(false);
+    this.#deputy = deputy;
+    this.#mayHaveDeputy ||= deputy !== undefined;
+    const recorded = deferred<boolean>();
+    this.#appointments.push(recorded);
+    this.#renew();
+    return recorded.promise;
   }
 
   /** True while cached locks may be trusted. */
@@ -128,6 +158,7 @@ export class Lease {
     this.#isSuspended = false;
     for (const waiter of this.#waiters) waiter.reject(error);
     this.#waiters.clear();
+    for (const recorded of this.#appointments.splice(0)) recorded.resolve(false);
   }
 
   #extend(askedMs: number): void {
@@ -145,7 +176,7 @@ export class Lease {
   }
 
   get #isShort(): boolean {
-    return this.#countedTerm <= this.#wonTerm;
+    return this.#countedTerm <= this.#wonTerm || this.#mayHaveDeputy;
   }
 
   get #lengthMs(): number {
@@ -162,6 +193,7 @@ export class Lease {
     const { clock, leaseMs, rests = false } = this.#options;
     if (this.#isAsking) return;
     this.#cancelTimer();
+    if (this.#appointments.length > 0) return this.#renew();
     this.#cancelTimer = clock.at(clock.now() + this.#lengthMs / RENEWALS_PER_LEASE, () => {
       // Only renewals show that a stretch can end.
       const isUnused =
@@ -186,17 +218,22 @@ export class Lease {
     });
   }
 
-  /** Asks for another stretch if one is due. The answer gives no lease: the server may have begun a shorter wait before it recorded it. */
+  /** Asks for another stretch or deputy if one is due. The answer gives no lease: the server may have begun a shorter wait before it recorded it. */
   #restretch(): boolean {
     const { askStretch } = this.#options;
-    const wantedMs = this.#stretch.change({ plainMs: this.#plainMs, stretchMs: this.#stretchMs });
-    if (askStretch === undefined || wantedMs === undefined) return false;
+    const changedMs = this.#stretch.change({ plainMs: this.#plainMs, stretchMs: this.#stretchMs });
+    if (askStretch === undefined || (changedMs === undefined && this.#appointments.length === 0))
+      return false;
+    const wantedMs = changedMs ?? this.#stretchMs;
+    const [deputy, appointments] = [this.#deputy, this.#appointments.splice(0)];
     this.#stretchMs = Math.min(this.#stretchMs, wantedMs);
     this.#untilMs = Math.min(this.#untilMs, this.time() + this.#lengthMs);
     askStretch(wantedMs, (isGranted) => {
       this.#isAsking = false;
+      for (const recorded of appointments) recorded.resolve(isGranted);
       if (this.#failure !== undefined) return;
       if (isGranted) this.#stretchMs = wantedMs;
+      if (isGranted) this.#mayHaveDeputy = (deputy ?? this.#deputy) !== undefined;
       this.#renew();
     });
     return true;

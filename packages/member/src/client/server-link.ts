@@ -131,8 +131,11 @@ export class ServerLink {
       ownLeaseMs: options.timing.ownLeaseMs,
       rests: options.rests ?? false,
       ask: (answered) => this.#renew(EMPTY_BODY, answered),
-      askStretch: (stretchMs, answered) =>
-        this.#renew(MemberTimes.encode(memberTimesOf(options.timing, stretchMs)), answered),
+      askStretch: (stretchMs, answered) => {
+        const times = { ...memberTimesOf(options.timing, stretchMs), deputy: this.lease.deputy };
+        this.#renew(MemberTimes.encode(times), answered);
+      },
+      deputy: options.join.times?.deputy,
     });
     this.#session = startClientSession(
       {

@@ -55,6 +55,8 @@ export interface VoterOptions extends RetiredOptions {
   readonly knock?: ((server: Hint) => Promise<boolean>) | undefined;
   /** So much longer, in milliseconds, the server must have been missed; asked at each decision. Default none. */
   readonly holdMs?: (() => number) | undefined;
+  /** True while another voter of this process is to serve in its place. Default false. */
+  readonly hasDeputy?: (() => boolean) | undefined;
   /** This member has won a term and is the server until it calls {@link Voter.serving} with false. */
   readonly onElected: (leadership: Leadership) => void;
   /**
@@ -89,8 +91,10 @@ export interface Voter {
   /**
    * The server of that term is over for certain: it said so, a record of it with an empty address says so, or its process
    * is known to be dead (silence is no such evidence). The voter campaigns at once, as soon as it sees the votes it needs.
+   *
+   * @param successor - The voter that this server has named. It goes first.
    */
-  over(term: bigint): void;
+  over(term: bigint, successor?: bigint): void;
   /**
    * The same for a voter that has just come, and has read the last record of a server that resigned: it need not wait for silence.
    *
@@ -145,7 +149,7 @@ class VoterDriver implements Voter {
 
   constructor(options: VoterOptions, ports: QuorumPorts) {
     checkRetiredOptions(options);
-    const { rid, votes, timing, region, hearsByHints = false, network, holdMs } = options;
+    const { rid, votes, timing, region, hearsByHints = false, network, holdMs, hasDeputy } = options;
     this.#options = options;
     this.#meter = new LatencyMeter(ports, timing);
     this.#ports = { clock: ports.clock, random: ports.random, log: ports.log, device: this.#meter.device };
@@ -172,6 +176,7 @@ class VoterDriver implements Voter {
         hearsByHints,
         place: network,
         holdMs,
+        hasDeputy,
         latency: () => this.#meter.current,
         isResting: () => this.#rest.isResting,
       },
@@ -213,8 +218,8 @@ class VoterDriver implements Voter {
     this.#post({ type: "heard", term });
   }
 
-  over(term: bigint): void {
-    this.#post({ type: "over", term, random: this.#drawRandom() });
+  over(term: bigint, successor?: bigint): void {
+    this.#post({ type: "over", term, successor, random: this.#drawRandom() });
   }
 
   vacant(term: bigint, server: bigint): void {
@@ -334,6 +339,7 @@ class VoterDriver implements Voter {
       isMember: this.#campaign.isMember,
       isHostOnly: network?.isHostOnly ?? false,
       mayRest: this.#rest.mayRest(this.#ports.clock.now()),
+      hasDeputy: this.#options.hasDeputy?.() ?? false,
       host: network?.host ?? "",
       reached: this.#probes?.reached ?? [],
     };

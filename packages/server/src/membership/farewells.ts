@@ -60,6 +60,8 @@ export interface FarewellsOptions {
   readonly committer: Pick<Committer, "read" | "committed">;
   /** True if a member is away. It cannot take part in an election then. */
   readonly isAway: (rid: bigint) => boolean;
+  /** True if another voter of its process stands for a member. */
+  readonly hasDeputy?: (rid: bigint) => boolean;
   /** A member has to wait before it may go. */
   readonly onHeld: (rid: bigint, request: FarewellRequest) => void;
   /** Commits the removal of a member. */
@@ -144,11 +146,11 @@ export class Farewells {
   }
 
   async #reviewAll(): Promise<void> {
-    const { own, isLastTerm, isAway, committer } = this.#options;
+    const { own, isLastTerm, isAway, hasDeputy, committer } = this.#options;
     while (this.#isDue && this.#failure === undefined && this.#held.size > 0) {
       this.#isDue = false;
       const recorded = await committer.read((trees) => trees.members.list());
-      const members = new Map([...recorded].filter(([rid]) => !isAway(rid)));
+      const members = new Map([...recorded].filter(([rid]) => !isAway(rid) && hasDeputy?.(rid) !== true));
       const going = allowedToLeave({
         leavers: this.#held,
         members,

@@ -4,6 +4,8 @@
  * That member's lease is short and cannot be renewed after this term's announcement, so it expires soon after this server has adopted the
  * last record. From then on the member is evicted as soon as it alone blocks a lock request. Otherwise it has as much time to return as any
  * member.
+ *
+ * G6: a member that has named that server as its deputy has a short lease too, and is given up with it.
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 import { leaseIsOverMs } from "@holdfast/volume";
@@ -34,9 +36,10 @@ export class FormerServer {
     this.#adoptedMs = options.clock.now();
   }
 
-  /** Starts the wait. `ownLeaseMs` is the length of the former server's lease: an upper bound on the time that remains of it. */
-  await(ownLeaseMs: number = this.#options.ownLeaseMs): void {
-    this.#cancelTimer = this.#options.clock.at(this.#adoptedMs + leaseIsOverMs(ownLeaseMs), () => {
+  /** Starts the wait. `ownLeaseMs` is the length of the former server's lease: an upper bound on the time that remains of it. The same goes for its principal. */
+  await(ownLeaseMs: number = this.#options.ownLeaseMs, principalLeaseMs = 0): void {
+    const overMs = this.#adoptedMs + leaseIsOverMs(Math.max(ownLeaseMs, principalLeaseMs));
+    this.#cancelTimer = this.#options.clock.at(overMs, () => {
       this.#isLeaseOver = true;
       this.look();
     });

@@ -197,10 +197,10 @@ export class MemberService implements Service {
       await trees.members.putTimes(rid, times);
     });
     onTimes?.(rid, times);
-    const { memberTimeoutMs, ownLeaseMs } = times;
+    const { memberTimeoutMs, ownLeaseMs, deputy } = times;
     log.info(
-      { event: "member.times-changed", rid, memberTimeoutMs, ownLeaseMs },
-      "a member has fitted its lease to the time that renewals take",
+      { event: "member.times-changed", rid, memberTimeoutMs, ownLeaseMs, deputy },
+      "a member has fitted its lease to the time that renewals take, or to its deputy",
     );
     return await this.renew(rid);
   }

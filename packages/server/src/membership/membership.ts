@@ -177,6 +177,7 @@ export class Membership implements Service {
       clock,
       committer,
       isAway: (rid) => this.roster.isAway(rid),
+      hasDeputy: (rid) => this.roster.hasDeputy(rid),
       onHeld: (rid, request) => {
         this.#freeGrants(rid, request).catch(options.onFatal);
       },
@@ -187,13 +188,13 @@ export class Membership implements Service {
     this.#formerServer = new FormerServer({
       clock,
       ownLeaseMs: timing.ownLeaseMs,
-      isBlocking: () => this.#isSoleBlocker(former) && this.#neighbours?.has(former) !== true,
+      isBlocking: () => this.#isSoleBlocker(former),
       onBlocking: () => {
         log.info(
           { event: "server.not-waited-for", rid: former },
           "a request waits for the former server's locks",
         );
-        this.#evict(former).catch(options.onFatal);
+        for (const rid of Array.from(this.roster.unreported)) this.#evict(rid).catch(options.onFatal);
       },
     });
     this.commands = new Map<number, Handler>([
@@ -221,9 +222,16 @@ export class Membership implements Service {
     );
   }
 
+  /** True if a change of the server would cost no member its membership: none is silent, away or being evicted. */
+  get isCalm(): boolean {
+    const { hasAwaitedMembers, away } = this.roster;
+    const isEvicting = this.#markingCount > 0 || this.#evictions.isRunning;
+    return this.#isSettled && !hasAwaitedMembers && away.size === 0 && !isEvicting;
+  }
+
   /** Starts waiting for the recorded members, of which some are noted as `away`. Returns those whose eviction is unfinished. */
   open(members: ReadonlyMap<bigint, MemberRecord>, away: readonly bigint[]): readonly bigint[] {
-    const { former, isBehindOutage, services } = this.#options;
+    const { former, isBehindOutage, leadership, services } = this.#options;
     const evicted = [...members].filter(([, record]) => record.isEvicted).map(([rid]) => rid);
     for (const rid of evicted) this.roster.bar(rid);
     this.#courtesy.open(away);
@@ -231,8 +239,13 @@ export class Membership implements Service {
     services.opened([...members.keys()]);
     this.roster.expect([...members.keys()].filter((rid) => !this.roster.isBarred(rid)));
     this.#neighbours?.begin();
-    if (this.roster.isAwaited(former) && !isBehindOutage)
-      this.#formerServer.await(this.roster.timesOf(former)?.ownLeaseMs);
+    // A server that has handed over ran a moment ago, and may only be busy.
+    const hasResigned = leadership.adopted.address === "";
+    if (this.roster.isAwaited(former) && !isBehindOutage && !hasResigned) {
+      const principal = this.roster.principalOf(former);
+      const principalMs = principal === undefined ? 0 : this.roster.timesOf(principal)?.ownLeaseMs;
+      this.#formerServer.await(this.roster.timesOf(former)?.ownLeaseMs, principalMs);
+    }
     return evicted;
   }
 
@@ -328,7 +341,8 @@ export class Membership implements Service {
   async tune(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     const reply = await this.#members.tune(rid, body, async (trees) => {
       const members = [...(await trees.members.list())];
-      return members.filter(([other, { isVoter }]) => isVoter && this.roster.isConnected(other)).length;
+      const voters = members.filter(([other, { isVoter }]) => isVoter && !this.roster.hasDeputy(other));
+      return voters.filter(([other]) => this.roster.isConnected(other)).length;
     });
     this.#farewells.review();
     return reply;
@@ -479,11 +493,16 @@ export class Membership implements Service {
     this.#options.services.memberGone(rid);
   }
 
-  /** True if recovery waits only for this absent member. A connected member is about to report, and a barred one is being evicted. */
+  /** True if recovery waits only for this absent member and its principal. A connected member is about to report, and a barred one is being evicted. */
   #isSoleBlocker(rid: bigint): boolean {
     const { unreported } = this.roster;
-    return (
-      this.#hasOwnArrived && unreported.size === 1 && unreported.has(rid) && !this.roster.isConnected(rid)
+    if (!this.#hasOwnArrived || unreported.size > 2 || !unreported.has(rid)) return false;
+    const principal = this.roster.principalOf(rid);
+    return [...unreported].every(
+      (other) =>
+        (other === rid || other === principal) &&
+        !this.roster.isConnected(other) &&
+        this.#neighbours?.has(other) !== true,
     );
   }
 

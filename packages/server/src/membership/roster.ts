@@ -108,6 +108,18 @@ export class Roster {
     return this.#times.get(rid);
   }
 
+  /** The member that has named this one as its deputy. */
+  principalOf(deputy: bigint): bigint | undefined {
+    for (const [rid, times] of this.#times) if (times.deputy === deputy) return rid;
+    return undefined;
+  }
+
+  /** True if a member has a deputy that is a member too. The deputy then stands for both as a voter. */
+  hasDeputy(rid: bigint): boolean {
+    const deputy = this.timesOf(rid)?.deputy;
+    return deputy !== undefined && this.#present.has(deputy);
+  }
+
   /** Begins the grace period, in which these recorded members are to report. */
   expect(members: readonly bigint[]): void {
     if (this.#isClosed) return;

@@ -113,6 +113,7 @@ export class ServerParts {
       datasets: new Datasets(this.locks),
       timing,
       operationHost: options.operationHost,
+      onCompany: options.onCompany,
       sessions,
       clock,
       random: options.random,

@@ -19,7 +19,7 @@ import {
   type Processes,
 } from "@holdfast/environment";
 import { REFUSAL, type ServerSessions, type SessionPorts, startServerSessions } from "@holdfast/net-reliable";
-import { type DeviceBeacon, DeposedError, type Leadership } from "@holdfast/quorum";
+import { type DeviceBeacon, DeposedError, isLastTerm, type Leadership } from "@holdfast/quorum";
 import {
   Command,
   FORMAT_VERSION,
@@ -78,11 +78,13 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly recentErrors?: () => readonly RecentError[];
   /** Called when the connection of a member has ended. */
   readonly onPeerDown?: () => void;
+  /** Told whether members of other threads or processes are present, at the opening and after each change. */
+  readonly onCompany?: ((hasCompany: boolean) => void) | undefined;
   /** The server's host as the hints name it, if the server listens on that host only. */
   readonly onlyHost?: string | undefined;
   /** Resolves when earlier reigns of this process have no write in flight. */
   readonly formerQuiet: () => Promise<void>;
-  /** Called once, when the reign ended by itself: deposed, or a commit failed. */
+  /** Called once, when the reign ended by itself: deposed, or a commit failed. Also after a hand-over. */
   readonly onEnded: (error: unknown) => void;
 }
 
@@ -96,6 +98,9 @@ export class ServerStoppedError extends HoldfastError<
   }
 }
 
+/** A hand-over uses a spare, and must leave one for a fail-over. */
+const HAND_OVER_SPARES_MIN = 2;
+
 /** A running server. */
 export class ServerRole {
   readonly #options: ServerRoleOptions & Pick<ServerPartsOptions, "loan">;
@@ -104,6 +109,7 @@ export class ServerRole {
   readonly #parts: ServerParts;
   readonly #addressWatch: AddressWatch;
   #isEnded = false;
+  #successor: bigint | undefined;
   /** Resolves when a deposed server has signed out of its term. */
   #signedOut: Promise<void> = Promise.resolve();
 
@@ -212,6 +218,37 @@ export class ServerRole {
     } finally {
       await this.#halt(stopped);
     }
+  }
+
+  /** True if that voter is present, and a change of the server would put neither a member nor the volume at risk. */
+  canHandOver(successor: bigint): boolean {
+    const { roster, membership, committer, region } = this.#parts;
+    const isReady = successor !== this.#options.rid && roster.isPresent(successor) && membership.isCalm;
+    const canElect =
+      committer.committed.spares.length >= HAND_OVER_SPARES_MIN && !isLastTerm(region, this.#leadership);
+    return !this.#isEnded && this.#successor === undefined && isReady && canElect;
+  }
+
+  /** Resigns in favour of a voter while the own member goes on. `onEnded` gets {@link ServerStoppedError}, or the failure of the last commit. */
+  async handOver(successor: bigint): Promise<void> {
+    const { router, membership, terms, committer } = this.#parts;
+    const stopped = new ServerStoppedError(this.term);
+    this.#successor = successor;
+    membership.stopFencing();
+    try {
+      await terms.finish();
+      // Requests behind the last commit must go to the successor, and not be refused.
+      router.close();
+      await committer.resign(stopped);
+      this.#end(stopped);
+    } catch (error) {
+      this.#end(error);
+    }
+  }
+
+  /** The voter that this server has named. */
+  get successor(): bigint | undefined {
+    return this.#successor;
   }
 
   /** Resolves when this ended reign has no write in flight, neither of a replay nor of a last commit. */
@@ -372,7 +409,7 @@ export class ServerRole {
 
   /** Tells connected members to look for the next server at once. The others notice the silence. */
   #announceEnd(isVacant: boolean): void {
-    const body = ServerLeaves.encode({ term: this.term, isVacant });
+    const body = ServerLeaves.encode({ term: this.term, isVacant, successor: this.#successor });
     for (const rid of this.#parts.roster.connectedMembers())
       this.#sessions.call(rid, Command.serverLeaves, body, () => {});
   }

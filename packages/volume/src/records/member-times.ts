@@ -4,12 +4,15 @@
  * `checkTiming` has made sure that the member's lease is over within its `memberTimeoutMs` and its `recoveryMs`.
  */
 import type { SessionPace } from "@holdfast/net-reliable";
-import { message, type MessageCodec, uint53 } from "@holdfast/wire-format";
+import { message, type MessageCodec, optional, uint53, uint64 } from "@holdfast/wire-format";
 import { leaseIsOverMs, type MemberTiming } from "../timing.ts";
 
 /** The part of a member's timing that servers need, in whole milliseconds. */
 export interface MemberTimes
-  extends Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "ownLeaseMs">, SessionPace {}
+  extends Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "ownLeaseMs">, SessionPace {
+  /** Another member of its process, which is to serve. G6: while it names one, the member's lease lasts only `ownLeaseMs`. */
+  readonly deputy?: bigint | undefined;
+}
 
 /** Codec of the times, in a join, in a renewal and in the members tree. */
 export const MemberTimes: MessageCodec<MemberTimes> = message("MemberTimes", {
@@ -18,6 +21,7 @@ export const MemberTimes: MessageCodec<MemberTimes> = message("MemberTimes", {
   ownLeaseMs: uint53,
   heartbeatMs: uint53,
   peerTimeoutMs: uint53,
+  deputy: optional(uint64),
 });
 
 /**

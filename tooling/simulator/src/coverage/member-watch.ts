@@ -64,6 +64,8 @@ export class MemberWatch {
   /** Evictions by each process that serves and has given out no locks yet. */
   readonly #evicted: Map<SimulatedProcess, number> = new Map();
   #wonCount = 0;
+  /** The voter that the last server has named, until the next election is won. */
+  #successor: unknown;
   #lastCommit: { readonly ms: number; readonly wonCount: number } | undefined;
 
   constructor(options: MemberWatchOptions) {
@@ -93,6 +95,7 @@ export class MemberWatch {
     const point = POINTS.get(event);
     if (point !== undefined) counters.add(point);
     this.#heardOfElections(facts);
+    this.#heardOfHandOver(facts);
     this.#count(servedPointOf(facts));
     this.#count(objectPointOf(facts));
     switch (event) {
@@ -124,6 +127,13 @@ export class MemberWatch {
         break;
       default:
     }
+  }
+
+  #heardOfHandOver({ event, rid, successor }: Facts): void {
+    if (event === "server.handed-over") this.#successor = successor;
+    if (event !== "election.won" || this.#successor === undefined) return;
+    this.#options.counters.add(rid === this.#successor ? "handed-over" : "hand-over-missed");
+    this.#successor = undefined;
   }
 
   #heardOfElections({ event, rid, term, seq, adoptedTerm, adoptedSeq, err }: Facts): void {

@@ -102,6 +102,8 @@ export const COVERAGE_POINTS: readonly CoveragePoint[] = [
   common("courtesy-returned", "a member that was silent beyond its deadline went on"),
   common("courtesy-ended-wanted", "a member that was away was evicted since one of its locks was wanted"),
   rare("courtesy-ended-new-server", "a server did not wait for a member that was away under its predecessor"),
+  rare("handed-over", "the voter that a server had named was elected"),
+  rare("hand-over-missed", "another voter than the named one was elected"),
   rare("farewell-held", "a voter had to wait until it was dispensable"),
   // Fencing.
   common("confirmed-by-agent", "a fence agent confirmed the end of a member"),

@@ -3,6 +3,7 @@
  */
 import type { ProcessFault } from "../plan/fault-kinds.ts";
 import type { FaultHandler } from "./field.ts";
+import { handOver } from "./hand-over-fault.ts";
 
 const YEAR_MS = 365.25 * 24 * 3600 * 1000;
 const WALL_JUMP_MAX_MS = 10 * YEAR_MS;
@@ -22,6 +23,7 @@ export const PROCESS_HANDLERS: Readonly<Record<ProcessFault, FaultHandler>> = {
     await field.fleet.leave(victim);
     field.comeBack(victim, fault.lastsMs);
   },
+  "hand-over": handOver,
   "wall-jump": ({ world, counters }, { victim: { process, member }, random }) => {
     if (process === undefined) return;
     const jumpMs = random.range(-WALL_JUMP_MAX_MS, WALL_JUMP_MAX_MS);

@@ -17,7 +17,9 @@ const PROCESS_FAULTS = [
   "hidden-pause",
   /** A random member leaves as it should, and comes back. */
   "leave",
-  /** Its wall clock jumps by up to ten years, forwards or back. */
+  /** The server hands its role to a voter that it names, often as its deputy. That voter may be slow, stopped or killed meanwhile. */
+  "hand-over",
+  /** The wall clock of a random member jumps by up to ten years, forwards or back. */
   "wall-jump",
   /** Its wall clock jumps to and fro, each second or more often. */
   "wall-strobe",

@@ -408,6 +408,8 @@ class SimulatedMember implements ClusterMember {
   readonly #member: Member;
   readonly #dataset: Dataset;
   readonly #onAcknowledged: () => void;
+  /** The last deputy that it has named. */
+  #deputy: bigint | undefined;
 
   constructor(
     { datasets, objects }: { readonly datasets: DatasetMember; readonly objects: ObjectMember },
@@ -464,12 +466,24 @@ class SimulatedMember implements ClusterMember {
     return found;
   }
 
+  async handOver(successor: bigint, deputyMs: number | undefined): Promise<boolean> {
+    const { clock } = this.datasets;
+    if (deputyMs !== undefined) {
+      clock.at(clock.now() + deputyMs, () => void this.#member.appoint(undefined));
+      this.#deputy = successor;
+      await this.#member.appoint(successor);
+    }
+    return await this.#member.handOver(successor);
+  }
+
   close(): Promise<void> {
     return this.#member.close();
   }
 
   status(): ClusterStatus {
     const { isServing, term } = this.#member.report();
-    return { isServing, term };
+    // A principal says that it serves while its deputy does, which runs on another host here.
+    const isByDeputy = this.#deputy !== undefined && this.#member.monitoring.servers[0]?.rid === this.#deputy;
+    return { isServing: isServing && !isByDeputy, term };
   }
 }

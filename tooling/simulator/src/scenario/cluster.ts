@@ -67,6 +67,8 @@ export interface ClusterMember {
   get(key: string): Promise<string | undefined>;
   /** All keys; each value was the key's at some moment during the call. */
   scan(): Promise<ReadonlyMap<string, string>>;
+  /** Gives the server's role to that voter, which is its deputy for `deputyMs` if that is given. False if nothing was done. */
+  handOver?(successor: bigint, deputyMs: number | undefined): Promise<boolean>;
   /** Leaves the cluster. */
   close(): Promise<void>;
   status(): ClusterStatus | Promise<ClusterStatus>;

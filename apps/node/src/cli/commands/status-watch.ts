@@ -5,7 +5,7 @@ import type { CommandAccess } from "../../access.ts";
 import { takeOverview } from "../../calls/monitoring-calls.ts";
 import { healthOf } from "../../monitoring/health.ts";
 import type { Overview } from "../../monitoring/overview.ts";
-import { defaultName } from "../../open-volume.ts";
+import { defaultName } from "../../node-member.ts";
 import { withEnding } from "../ending.ts";
 import { type Health, healthLines } from "../health-text.ts";
 import { toJson, writeOut } from "../output.ts";

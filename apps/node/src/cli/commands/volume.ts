@@ -3,7 +3,7 @@
  */
 import { devicePath } from "@holdfast/block-device";
 import { longWaitText, type MemberStatus, type StatusReply, type SuperBlock } from "@holdfast/member";
-import { defaultName } from "../../open-volume.ts";
+import { defaultName } from "../../node-member.ts";
 import { copyOnWriteOf } from "../../copy-on-write.ts";
 import { makeVolumeBy } from "../../make-volume.ts";
 import { fullnessWarnings } from "../../monitoring/fullness.ts";

@@ -1,0 +1,168 @@
+/*
+ * Moves the server off the event loop of the application, once others depend on it (docs/protocols/hand-over.md).
+ *
+ * The member of the application is the principal. It starts a thread, names the thread's member as its deputy, and hands the role to it.
+ * The thread outlasts an eviction of the principal: the others go on, and the next membership names the same deputy.
+ *
+ * No guarantee depends on this file. Whatever fails here, some voter serves.
+ */
+import type { Worker } from "node:worker_threads";
+import { doubledPause, type Logger, sleep } from "@holdfast/environment";
+import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
+import type { Member, OpenMemberOptions, Standing } from "@holdfast/member";
+import { backgroundClock, nodeRandom } from "@holdfast/platform-node";
+import { DeputyThread } from "./deputy-thread.ts";
+import type { DeputySettings } from "./messages.ts";
+import { startServerWorker } from "./start-server-worker.ts";
+
+/** Others must have depended on this process for so long. A short command is gone by then. */
+const START_MS = 500;
+
+/** That time doubles with each thread that does not last, up to this. A thread that lasts so long resets it. */
+const START_MS_MAX = 60_000;
+
+/** The pause after a hand-over that the server has put off. */
+const HAND_OVER_AGAIN_MS = 250;
+
+/** One membership of the application. */
+export interface Principal {
+  readonly member: Pick<Member, "appoint" | "handOver" | "ending">;
+  readonly settings: DeputySettings;
+  readonly log: Logger;
+  /** Runs the deputy's opening, and again on a larger volume if it finds no room. */
+  readonly withRoom: (open: () => Promise<boolean>) => Promise<boolean>;
+}
+
+/** The successive server's threads of one process on one volume. */
+export class ServerThread {
+  readonly #start: () => Worker;
+  #principal: Principal | undefined;
+  #standing: Standing = "member";
+  #thread: DeputyThread | undefined;
+  #deputy: bigint | undefined;
+  /** True once the present thread may serve. */
+  #isHandedOver = false;
+  #isImpossible = false;
+  #startMs = START_MS;
+  #timer: Timer | undefined;
+
+  constructor(start: () => Worker = startServerWorker) {
+    this.#start = start;
+  }
+
+  /** The options of the next membership. */
+  prepare(): Pick<OpenMemberOptions, "deputy" | "onStanding"> {
+    this.detach();
+    const onStanding = (standing: Standing): void => {
+      this.#standing = standing;
+      this.#review();
+    };
+    return { deputy: this.#deputy, onStanding };
+  }
+
+  /** A membership has begun, and has named that deputy. */
+  attach(principal: Principal, named: bigint | undefined): void {
+    this.#principal = principal;
+    if (named !== this.#deputy) void principal.member.appoint(this.#deputy);
+    this.#review();
+  }
+
+  /** The membership is lost, and another one follows. */
+  detach(): void {
+    this.#principal = undefined;
+    this.#standing = "member";
+    this.#review();
+  }
+
+  /** Ends the thread and, with `leave`, the membership. The one that serves leaves last, so that neither waits for an election. */
+  async close(signal: AbortSignal | undefined, leave?: () => Promise<void>): Promise<void> {
+    const thread = this.#thread;
+    this.detach();
+    try {
+      if (thread !== undefined && !this.#isHandedOver) await thread.close(signal);
+      await leave?.();
+    } finally {
+      await thread?.close(signal);
+    }
+  }
+
+  #review(): void {
+    const principal = this.#principal;
+    const isWanted = this.#standing === "needed" && this.#thread === undefined && !this.#isImpossible;
+    if (isWanted && principal !== undefined) {
+      this.#timer ??= setTimeout(() => void this.#run(principal), this.#startMs).unref();
+      return;
+    }
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+  }
+
+  async #run(principal: Principal): Promise<void> {
+    const { log } = principal;
+    const beganMs = monotonicMs();
+    const failed = (err: unknown): void =>
+      log.warn(
+        { event: "server.thread-failed", err },
+        "the server's thread has failed; another voter serves",
+      );
+    const thread = await this.#load(log);
+    if (thread !== undefined) {
+      const isHandedOver = await this.#handOver(principal, thread).catch(failed);
+      if (isHandedOver === true) thread.expectRole();
+      else await thread.close();
+      const cause = await thread.ended;
+      if (cause !== undefined) failed(cause);
+      log.info({ event: "server.thread-ended", rid: this.#deputy }, "the server's thread has ended");
+    }
+    if (this.#deputy !== undefined) void this.#principal?.member.appoint(undefined);
+    const hasLasted = monotonicMs() - beganMs >= START_MS_MAX;
+    this.#startMs = hasLasted ? START_MS : doubledPause(this.#startMs, START_MS_MAX);
+    [this.#thread, this.#deputy, this.#timer, this.#isHandedOver] = [undefined, undefined, undefined, false];
+    this.#review();
+  }
+
+  /** Starts a thread. Undefined if it has ended before its program ran. */
+  async #load(log: Logger): Promise<DeputyThread | undefined> {
+    let cause: unknown;
+    try {
+      const thread = new DeputyThread(this.#start(), log);
+      this.#thread = thread;
+      if (await thread.loaded) return thread;
+      cause = await thread.ended;
+    } catch (error) {
+      cause = error;
+    }
+    // Without an error it was closed.
+    if (cause === undefined) return undefined;
+    this.#isImpossible = true;
+    log.warn(
+      { event: "server.no-thread", err: cause },
+      "no thread is available; the server runs in the event loop",
+    );
+    return undefined;
+  }
+
+  /** False if the thread is not needed any more. @throws the error of the deputy's opening. */
+  async #handOver(principal: Principal, thread: DeputyThread): Promise<boolean> {
+    const { member, settings, log, withRoom } = principal;
+    const isWanted = (): boolean => this.#standing === "needed" && !thread.isOver && !member.ending.aborted;
+    let rid = 0n;
+    const hasJoined = await withRoom(async () => {
+      if (!isWanted()) return false;
+      rid = nodeRandom.u64() | 1n;
+      this.#deputy = rid;
+      return (await member.appoint(rid)) && (await thread.join(rid, settings));
+    });
+    if (!hasJoined) return false;
+    log.info({ event: "server.thread-started", rid }, "the server's thread has joined");
+    while (isWanted()) {
+      this.#isHandedOver = true;
+      if (await member.handOver(rid)) return true;
+      this.#isHandedOver = false;
+      await sleep(backgroundClock, HAND_OVER_AGAIN_MS);
+    }
+    // If this member has ceased to serve, an election may have chosen the deputy.
+    this.#isHandedOver = this.#standing === "member" && !thread.isOver;
+    return this.#isHandedOver;
+  }
+}
