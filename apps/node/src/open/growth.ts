@@ -7,11 +7,11 @@
 import { stat } from "node:fs/promises";
 import { HoldfastError, isError, MIB } from "@holdfast/environment";
 import { JOURNAL_ENTRY_BYTES_MAX, LONG_VALUE_BYTES_MAX } from "@holdfast/item-store";
-import { GrowRefusedError, type Receipts } from "@holdfast/member";
+import { GrowRefusedError } from "@holdfast/member";
 import { cancellable } from "@holdfast/object-store";
 import { nodeClock } from "@holdfast/platform-node";
 import { formatSize } from "../cli/size.ts";
-import { openResting, type OpenVolumeOptions, type Volume } from "../open-volume.ts";
+import { openResting, type OpenVolumeOptions, type Succession, type Volume } from "../open-volume.ts";
 import { superOf } from "../super-of.ts";
 import { FullError, hasCode, SHORTAGES } from "./errors.ts";
 import { openInTurn } from "./opening-turn.ts";
@@ -81,11 +81,11 @@ export class Growth {
   }
 
   /** Opens the volume, and grows it if it has no room for another member. @throws {@link FullError} */
-  open(path: string, options: OpenVolumeOptions, receipts?: Receipts): Promise<Volume> {
-    return openInTurn(path, options, (own) => this.#open(path, own, receipts));
+  open(path: string, options: OpenVolumeOptions, succession?: Succession): Promise<Volume> {
+    return openInTurn(path, options, (own) => this.#open(path, own, succession));
   }
 
-  async #open(path: string, options: OpenVolumeOptions, receipts: Receipts | undefined): Promise<Volume> {
+  async #open(path: string, options: OpenVolumeOptions, succession: Succession | undefined): Promise<Volume> {
     let blockCount: bigint | undefined;
     let volume: Volume | undefined;
     const grower = {
@@ -96,7 +96,7 @@ export class Growth {
       // Opening the volume says what is wrong with a path.
       const before = await stat(path).catch(() => undefined);
       try {
-        const place = { isPrivate: false, receipts, growsToBlocks: blockCount, grower };
+        const place = { ...succession, isPrivate: false, growsToBlocks: blockCount, grower };
         volume = await openResting(path, options, place);
         return volume;
       } catch (error) {
