@@ -20,7 +20,10 @@ const DRAFT_PREFIX = ".holdfast-draft-";
 
 /** A draft that was not written for so long is not waited for. */
 const DRAFT_SILENCE_MS = 3000;
-const POLL_MS = 20;
+
+/** The pause between two looks grows within these bounds: a crowd that looks often takes the processor from the process that writes. */
+const POLL_MS_MIN = 20;
+const POLL_MS_MAX = 500;
 
 /** How a missing volume is made. */
 export interface Creation {
@@ -64,7 +67,8 @@ async function create(file: string, { sizeBytes, signal }: Creation): Promise<bo
   // The mode of a new volume from the start: a file that was opened once stays open.
   await writeFile(draft, "", { mode: VOLUME_MODE });
   try {
-    while (await isBehindAnother(draft)) await sleep(nodeClock, POLL_MS, signal);
+    for (let ms = POLL_MS_MIN; await isBehindAnother(draft); ms = Math.min(POLL_MS_MAX, 1.5 * ms))
+      await sleep(nodeClock, ms, signal);
     if ((await statOf(file)) !== undefined) return false;
     await checkRoom(dirname(file), sizeBytes);
     await makeVolumeBy(draft, { sizeBytes, ...(signal === undefined ? {} : { signal }) }, { isDraft: true });
