@@ -146,7 +146,7 @@ export interface OpenVolumeOptions extends HostOptions {
   readonly fenceScope?: FenceScope;
   /**
    * Longest wait for a peer's bytes, in microseconds, that is watched with a busy processor, where such short waits were
-   * common lately; 200 by default, 0 to sleep through all of them.
+   * common lately; 0 to sleep through all of them. By default 200, and 0 for `open`.
    */
   readonly pollMaxUs?: number;
   /**

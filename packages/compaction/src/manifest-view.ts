@@ -158,14 +158,12 @@ export class ManifestView {
     const walks: Iterable<SegmentRef>[] = this.levelZero
       .within(range)
       .map(({ single, from, to }) =>
-        single === undefined
-          ? { [Symbol.iterator]: () => walk(this.level(0), from, to, isReverse) }
-          : [single],
+        single === undefined ? new LevelWalk(this.level(0), { from, to }, isReverse) : [single],
       );
     for (const level of this.#levels.slice(1)) {
       const { from, to } = positionsOf(range, level);
       if (from >= to) continue;
-      walks.push({ [Symbol.iterator]: () => walk(level, from, to, isReverse) });
+      walks.push(new LevelWalk(level, { from, to }, isReverse));
     }
     return walks;
   }
@@ -310,8 +308,26 @@ function corrupt(ref: SegmentRef, reason: string): ManifestError {
   });
 }
 
-/** Not nested in its caller: each new generator function gets a prototype of its own, which is slow to make and to use. */
-function* walk(level: Level, from: number, to: number, isReverse: boolean): Generator<SegmentRef> {
-  for (let step = 0; step < to - from; step += 1)
-    yield level.get(isReverse ? to - 1 - step : from + step) as SegmentRef; // within the level
+/** A class, because an object or a generator function that is made for each scan is slow to make and to use. */
+class LevelWalk implements Iterable<SegmentRef> {
+  readonly #level: Level;
+  readonly #from: number;
+  readonly #to: number;
+  readonly #isReverse: boolean;
+
+  constructor(
+    level: Level,
+    { from, to }: { readonly from: number; readonly to: number },
+    isReverse: boolean,
+  ) {
+    this.#level = level;
+    this.#from = from;
+    this.#to = to;
+    this.#isReverse = isReverse;
+  }
+
+  *[Symbol.iterator](): Generator<SegmentRef> {
+    for (let step = 0; step < this.#to - this.#from; step += 1)
+      yield this.#level.get(this.#isReverse ? this.#to - 1 - step : this.#from + step) as SegmentRef; // within the level
+  }
 }

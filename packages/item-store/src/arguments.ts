@@ -20,6 +20,7 @@ import type { ItemStoreOptions } from "./item-store.ts";
 import { ITEM_VALUE_BYTES_MAX } from "./item-table.ts";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "./journal.ts";
 import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "./journal-format.ts";
+import { HEAP_ARRAY_BYTES_MAX } from "./page.ts";
 import type { ScanOptions } from "./scans/scan.ts";
 import type { LivingTransaction } from "./transactions/transaction.ts";
 import { checkStoredLength } from "./value-limit.ts";
@@ -30,9 +31,6 @@ const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   pageItemsMax: integerIn(1, Infinity),
   signal: checkSignal,
 };
-
-/** V8 keeps arrays up to this length in its heap. A longer one with memory of its own costs several times as much as a view. */
-const HEAP_ARRAY_BYTES_MAX = 64;
 
 const checkObject = objectWith();
 

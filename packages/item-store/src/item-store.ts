@@ -541,6 +541,7 @@ export class ItemStore {
     onKeyless,
     moment,
     onMoment,
+    values,
   }: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]> {
     const scan = {
       range,
@@ -551,9 +552,10 @@ export class ItemStore {
       onKeyless,
       moment,
       onMoment,
+      values,
       isLiving: true,
     };
-    return this.#scan(() => scan);
+    return this.#isOver || signal?.aborted === true ? this.#scan(() => scan) : this.#pages(scan);
   }
 
   /** All rows of a range, each page as of its own moment. It cannot expire, so it suits work that frees space. */
@@ -565,8 +567,12 @@ export class ItemStore {
     const scan = given();
     checkLive(scan.signal, "the scan");
     if (this.#isOver) await this.#refuse();
+    yield* this.#pages(scan);
+  }
+
+  #pages(scan: Scan): AsyncGenerator<readonly ScanItem[]> {
     const pages = scanPages(this.#sourcesWith(scan.signal, "the scan"), scan);
-    yield* this.#ports.server === undefined ? pages : this.#meter.timeScan(pages);
+    return this.#ports.server === undefined ? pages : this.#meter.timeScan(pages);
   }
 
   /**

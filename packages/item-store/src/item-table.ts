@@ -26,18 +26,18 @@ export const ROW_BYTES: number = KEY_BYTES + 8 + 4 + 4 + 4 + 8;
 
 const ROWS_FIRST = 16;
 
+/** Behind key and seq stand the value's place in the arena, the lengths and the hash, so that a lookup finds them in one cache line or two. */
+const ROW_PLACE = KEY_BYTES + 8;
+const ROW_LENGTHS = ROW_PLACE + 8;
+const ROW_HASH = ROW_LENGTHS + 4;
+
 /** Items by key, the newest version of each found by hash, all in order on request. */
 export class ItemTable {
   #count = 0;
-  /** Key and seq of each row. */
   #rows: Uint8Array = new Uint8Array(ROWS_FIRST * ROW_STRIDE_BYTES);
   #rowsView: DataView = new DataView(this.#rows.buffer);
-  /** Place of the value in the arena. */
-  #places: Float64Array = new Float64Array(ROWS_FIRST);
-  #lengths: Uint32Array = new Uint32Array(ROWS_FIRST);
-  #hashes: Int32Array = new Int32Array(ROWS_FIRST);
-  /** Row number + 1 of the newest row, 0 = free. */
-  #slots: Uint32Array = new Uint32Array(2 * ROWS_FIRST);
+  /** The bits that number the slots hold the newest row + 1; the others hold those of its hash. 0 is free. */
+  #slots: Int32Array = new Int32Array(2 * ROWS_FIRST);
   readonly #arena: Arena = new Arena();
   #tailBytes = 0;
   #longestValueBytes = 0;
@@ -125,7 +125,7 @@ export class ItemTable {
     if (value !== undefined && value.length > this.#valueBytesMax)
       throw new RangeError(`a value has at most ${this.#valueBytesMax} bytes, not ${value.length}`);
     if (key.length !== KEY_BYTES) checkKey("key", key);
-    if (this.#count === this.#lengths.length) this.#grow();
+    if (2 * this.#count === this.#slots.length) this.#grow();
     const row = this.#count;
     const hash = hashKey(key);
     const rows = this.#rows;
@@ -133,14 +133,14 @@ export class ItemTable {
     if (key.length === KEY_BYTES) rows.set(key, offset);
     else for (let index = 0; index < KEY_BYTES; index += 1) rows[offset + index] = key[index] as number;
     this.#rowsView.setBigUint64(offset + KEY_BYTES, this.#cutSeq ?? seq, true);
-    this.#hashes[row] = hash;
+    this.#rowsView.setInt32(offset + ROW_HASH, hash, true);
     const lengths = packLengths(key, value);
-    this.#lengths[row] = lengths;
-    if (lengths !== NO_VALUE) this.#places[row] = this.#store(key, value);
+    this.#rowsView.setUint32(offset + ROW_LENGTHS, lengths, true);
+    if (lengths !== NO_VALUE) this.#rowsView.setFloat64(offset + ROW_PLACE, this.#store(key, value), true);
     if (value === undefined) this.#tombstoneCount += 1;
     const slot = this.#slotOf(key, hash);
-    if (this.#cut > this.#firstCut) this.#keepReplaced((this.#slots[slot] as number) - 1, row);
-    this.#slots[slot] = row + 1;
+    if (this.#cut > this.#firstCut) this.#keepReplaced(this.#rowIn(slot), row);
+    this.#slots[slot] = (hash & -this.#slots.length) | (row + 1);
     this.#count = row + 1;
   }
 
@@ -150,14 +150,14 @@ export class ItemTable {
    * @param hash - Its {@link hashKey}, so that a lookup in several tables computes it once.
    */
   find(key: Key, hash: number = hashKey(key)): number {
-    return (this.#slots[this.#slotOf(key, hash)] as number) - 1;
+    return this.#rowIn(this.#slotOf(key, hash));
   }
 
   /** The key of a row, as a view that stays valid. */
   keyAt(row: number): Key {
     const length = this.lengthAt(row);
     if (length > KEY_BYTES) {
-      const place = this.#places[row] as number;
+      const place = this.#placeAt(row);
       return this.#arena.chunkOf(place).subarray(offsetOf(place) - length, offsetOf(place));
     }
     return this.#rows.subarray(row * ROW_STRIDE_BYTES, row * ROW_STRIDE_BYTES + KEY_BYTES);
@@ -168,23 +168,30 @@ export class ItemTable {
     return this.#rowsView.getBigUint64(row * ROW_STRIDE_BYTES + KEY_BYTES, true);
   }
 
+  /** The same as a number, for a `seq` below 2^53. It allocates nothing. */
+  smallSeqAt(row: number): number {
+    const offset = row * ROW_STRIDE_BYTES + KEY_BYTES;
+    return this.#rowsView.getUint32(offset, true) + this.#rowsView.getUint32(offset + 4, true) * 2 ** 32;
+  }
+
   /** The value of a row, as a view that stays valid; undefined for a tombstone. */
   valueAt(row: number): Uint8Array | undefined {
     const length = this.#valueLengthAt(row);
     if (length < 0) return undefined;
-    const place = this.#places[row] as number;
+    const place = this.#placeAt(row);
     return this.#arena.chunkOf(place).subarray(offsetOf(place), offsetOf(place) + length);
   }
 
   /** Points `position` at a row. */
   locate(row: number, position: ItemPosition): void {
+    position.isLasting = true;
     position.row = this.#rowsView;
     position.rowOffset = row * ROW_STRIDE_BYTES;
-    const lengths = this.#lengths[row] as number;
+    const lengths = this.#lengthsAt(row);
     position.valueLength = this.#valueLengthAt(row);
     position.tailLength = tailLengthOf(lengths);
     if (lengths === NO_VALUE) return;
-    const place = this.#places[row] as number;
+    const place = this.#placeAt(row);
     position.values = this.#arena.viewOf(place);
     position.valueOffset = offsetOf(place);
     position.tails = position.values;
@@ -193,7 +200,7 @@ export class ItemTable {
 
   /** Bytes in the key of a row. */
   lengthAt(row: number): number {
-    return KEY_BYTES + tailLengthOf(this.#lengths[row] as number);
+    return KEY_BYTES + tailLengthOf(this.#lengthsAt(row));
   }
 
   /** Four bytes of a row's key, big-endian, with zeros behind its end. `offset` is a multiple of 4. */
@@ -201,7 +208,7 @@ export class ItemTable {
     if (offset < KEY_BYTES) return this.#rowsView.getUint32(row * ROW_STRIDE_BYTES + offset);
     const leftBytes = this.lengthAt(row) - offset;
     if (leftBytes <= 0) return 0;
-    const place = this.#places[row] as number;
+    const place = this.#placeAt(row);
     const view = this.#arena.viewOf(place);
     if (leftBytes >= 4) return view.getUint32(offsetOf(place) - leftBytes);
     return (view.getUint32(offsetOf(place) - 4) << (8 * (4 - leftBytes))) >>> 0;
@@ -265,16 +272,29 @@ export class ItemTable {
 
   #keepReplaced(older: number, newer: number): void {
     if (older < 0) return;
-    const lengths = this.#lengths[older] as number;
+    const lengths = this.#lengthsAt(older);
     this.#layers.replaced(older, newer, tailLengthOf(lengths) + Math.max(0, this.#valueLengthAt(older)));
   }
 
   /** −1 for a tombstone. A value too long for the word of lengths has a chunk of its own, and ends with it. */
   #valueLengthAt(row: number): number {
-    const length = valueLengthOf(this.#lengths[row] ?? NO_VALUE);
+    const length = valueLengthOf(row < 0 ? NO_VALUE : this.#lengthsAt(row));
     if (length !== LONG_VALUE) return length;
-    const place = this.#places[row] as number;
+    const place = this.#placeAt(row);
     return this.#arena.chunkOf(place).length - offsetOf(place);
+  }
+
+  #placeAt(row: number): number {
+    return this.#rowsView.getFloat64(row * ROW_STRIDE_BYTES + ROW_PLACE, true);
+  }
+
+  #lengthsAt(row: number): number {
+    return this.#rowsView.getUint32(row * ROW_STRIDE_BYTES + ROW_LENGTHS, true);
+  }
+
+  /** −1 for a free slot. */
+  #rowIn(slot: number): number {
+    return ((this.#slots[slot] as number) & (this.#slots.length - 1)) - 1;
   }
 
   #slotOf(key: Key, hash: number): number {
@@ -282,8 +302,9 @@ export class ItemTable {
     const mask = slots.length - 1;
     let slot = hash & mask;
     for (;;) {
-      const row = (slots[slot] as number) - 1;
-      if (row < 0 || (this.#hashes[row] === hash && this.#isKeyOf(row, key))) return slot;
+      const entry = slots[slot] as number;
+      if (entry === 0 || (((entry ^ hash) & ~mask) === 0 && this.#isKeyOf((entry & mask) - 1, key)))
+        return slot;
       slot = (slot + 1) & mask;
     }
   }
@@ -291,7 +312,7 @@ export class ItemTable {
   #isKeyOf(row: number, key: Key): boolean {
     if (this.lengthAt(row) !== key.length) return false;
     if (key.length === KEY_BYTES) return standsAt(this.#rows, row * ROW_STRIDE_BYTES, key);
-    const place = this.#places[row] as number;
+    const place = this.#placeAt(row);
     return standsAt(this.#arena.chunkOf(place), offsetOf(place) - key.length, key);
   }
 
@@ -310,19 +331,20 @@ export class ItemTable {
   }
 
   #grow(): void {
-    const capacity = 2 * this.#lengths.length;
-    this.#rows = grown(this.#rows, new Uint8Array(capacity * ROW_STRIDE_BYTES));
-    this.#rowsView = new DataView(this.#rows.buffer);
-    this.#places = grown(this.#places, new Float64Array(capacity));
-    this.#lengths = grown(this.#lengths, new Uint32Array(capacity));
-    this.#hashes = grown(this.#hashes, new Int32Array(capacity));
-    const slots = new Uint32Array(2 * capacity);
+    const capacity = this.#slots.length;
+    const rows = new Uint8Array(capacity * ROW_STRIDE_BYTES);
+    rows.set(this.#rows);
+    this.#rows = rows;
+    this.#rowsView = new DataView(rows.buffer);
+    const slots = new Int32Array(2 * capacity);
     const mask = slots.length - 1;
-    for (const entry of this.#slots) {
-      if (entry === 0) continue;
-      let slot = (this.#hashes[entry - 1] as number) & mask;
+    for (let former = 0; former < capacity; former += 1) {
+      const row = this.#rowIn(former);
+      if (row < 0) continue;
+      const hash = this.#rowsView.getInt32(row * ROW_STRIDE_BYTES + ROW_HASH, true);
+      let slot = hash & mask;
       while (slots[slot] !== 0) slot = (slot + 1) & mask;
-      slots[slot] = entry;
+      slots[slot] = (hash & ~mask) | (row + 1);
     }
     this.#slots = slots;
   }
@@ -332,11 +354,6 @@ function standsAt(bytes: Uint8Array, offset: number, key: Key): boolean {
   for (let index = key.length - 1; index >= 0; index -= 1)
     if (bytes[offset + index] !== key[index]) return false;
   return true;
-}
-
-function grown<A extends { set(from: A): void }>(from: A, into: A): A {
-  into.set(from);
-  return into;
 }
 
 /** Hash of a key in every table: four bytes a step, mixed as MurmurHash3 (Appleby, public domain) does. */

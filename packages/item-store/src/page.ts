@@ -3,7 +3,7 @@
  * everything else that a scan does.
  */
 import { copyBytes } from "@holdfast/environment";
-import type { ItemPosition, PositionedCursor } from "@holdfast/segment";
+import { copyKeyAt, type ItemPosition, type PositionedCursor } from "@holdfast/segment";
 import { KEY_BYTES, type Key } from "@holdfast/wire-format";
 
 /** An item that a scan found: the caller's own, though the items of a page share memory. */
@@ -27,10 +27,17 @@ const BUFFER_BYTES = 65_536;
 /** Bytes of the first buffer: most scans find few items, and each item keeps its buffer alive. */
 const FIRST_BUFFER_BYTES = 2048;
 
+/** A page whose limit promises no more than this begins with its whole buffer. */
+const SMALL_PAGE_BYTES = 8192;
+
 /** Below this, words are copied one by one, which is faster than making a view for a bulk copy. */
 const BULK_COPY_BYTES = 256;
 
+/** V8 keeps arrays up to this length in its heap. A longer one with memory of its own costs several times as much as a view. */
+export const HEAP_ARRAY_BYTES_MAX = 64;
+
 const EMPTY = new Uint8Array(0);
+const EMPTY_VIEW = new DataView(EMPTY.buffer);
 
 /** Gathers the items of one page. */
 export class Page {
@@ -45,8 +52,8 @@ export class Page {
   readonly #bufferBytes: number;
   #buffer: Uint8Array = EMPTY;
   /** Of the buffer: a view made from it costs half as much as `subarray`. */
-  #memory: ArrayBufferLike = EMPTY.buffer;
-  #view: DataView = new DataView(EMPTY.buffer);
+  #memory: ArrayBufferLike = EMPTY_VIEW.buffer;
+  #view: DataView = EMPTY_VIEW;
   #end = 0;
 
   /** @param itemsMax - Items it will have at most; a small page gets a small buffer. */
@@ -76,6 +83,14 @@ export class Page {
     this.sizeBytes += keyBytes + valueLength;
   }
 
+  /** Like {@link add}, but the value is a view of a cache or a memtable where that stays true. Nobody may write to it. */
+  lend(position: ItemPosition): void {
+    const { values, valueOffset, valueLength, tailLength = 0, isLasting = false } = position;
+    if (!isLasting || KEY_BYTES + tailLength > HEAP_ARRAY_BYTES_MAX) return this.add(position);
+    this.items.push({ key: copyKeyAt(position), value: viewOf(values, valueOffset, valueLength) });
+    this.sizeBytes += KEY_BYTES + tailLength + valueLength;
+  }
+
   #copy(source: DataView, offset: number, length: number): Uint8Array {
     if (length > BULK_COPY_BYTES && length * 4 > this.#bufferBytes)
       return copyBytes(viewOf(source, offset, length));
@@ -87,7 +102,8 @@ export class Page {
 
   #reserve(length: number): number {
     if (this.#end + length > this.#buffer.length) {
-      const usualBytes = Math.min(this.#bufferBytes, this.#buffer === EMPTY ? FIRST_BUFFER_BYTES : Infinity);
+      const isTrial = this.#buffer === EMPTY && this.#bufferBytes > SMALL_PAGE_BYTES;
+      const usualBytes = isTrial ? FIRST_BUFFER_BYTES : this.#bufferBytes;
       this.#buffer = new Uint8Array(Math.max(length, usualBytes));
       this.#memory = this.#buffer.buffer;
       this.#view = new DataView(this.#memory);
@@ -104,6 +120,7 @@ export async function readPage(
   cursor: PositionedCursor,
   itemsMax: number,
   shows?: (position: ItemPosition) => boolean | Promise<boolean>,
+  values: "copied" | "lent" = "copied",
 ): Promise<Page> {
   const countMax = Math.min(itemsMax, SCAN_PAGE_ITEMS_MAX);
   const page = new Page(countMax);
@@ -113,8 +130,10 @@ export async function readPage(
       break;
     }
     const isShown = shows?.(cursor.position) ?? true;
-    if (isShown === true || (isShown !== false && (await isShown))) page.add(cursor.position);
-    else if ((page.omittedCount += 1) === OMITTED_ROWS_MAX) break;
+    if (isShown === false || (isShown !== true && !(await isShown))) {
+      if ((page.omittedCount += 1) === OMITTED_ROWS_MAX) break;
+    } else if (values === "lent") page.lend(cursor.position);
+    else page.add(cursor.position);
   }
   return page;
 }
@@ -125,6 +144,7 @@ function viewOf(source: DataView, offset: number, length: number): Uint8Array {
 
 function copyWords(source: DataView, from: number, target: DataView, to: number, count: number): void {
   let at = 0;
-  for (const whole = count - 3; at < whole; at += 4) target.setUint32(to + at, source.getUint32(from + at));
+  for (const whole = count - 3; at < whole; at += 4)
+    target.setInt32(to + at, source.getInt32(from + at, true), true);
   for (; at < count; at += 1) target.setUint8(to + at, source.getUint8(from + at));
 }

@@ -93,7 +93,7 @@ export class ReadCache {
     for (let index = 0; index < this.#generations.length; index += 1) {
       const { table, stamp } = this.#generations[index] as Generation;
       const row = table.find(key, hash);
-      if (row < 0 || (stamp ?? Number(table.seqAt(row))) < validFrom) continue;
+      if (row < 0 || (stamp ?? table.smallSeqAt(row)) < validFrom) continue;
       const value = table.valueAt(row);
       if (index > 1 && index === this.#generations.length - 1) this.#insert(key, value);
       return value;

@@ -8,8 +8,8 @@
 import { KEY_BYTES } from "@holdfast/wire-format";
 import { type RowKeys, sortRows, sortRowsInSteps } from "./row-sort.ts";
 
-/** Bytes of a row in memory: the key's head, and the `seq` little-endian. */
-export const ROW_STRIDE_BYTES: number = KEY_BYTES + 8;
+/** Bytes of a row in memory: the key's head, the `seq` little-endian, and 16 bytes of the table's own. */
+export const ROW_STRIDE_BYTES: number = KEY_BYTES + 24;
 
 /** A growing list of rows in order of their keys. */
 export class RowOrder {

@@ -4,8 +4,14 @@
  * The runs are few (log2 of the rows) and each is an array of row numbers, so finding the next row compares one
  * key per run. Everything it looks at never changes, so a cursor is a snapshot.
  */
-import { type ItemPosition, type PositionedCursor, compareKeysAt, noPosition } from "@holdfast/segment";
-import { compareBytes, KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format";
+import {
+  type ItemPosition,
+  type PositionedCursor,
+  compareKeysAt,
+  KeyProbe,
+  noPosition,
+} from "@holdfast/segment";
+import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format";
 import { ROW_STRIDE_BYTES } from "./row-order.ts";
 
 /** What a cursor asks of its table. */
@@ -18,6 +24,10 @@ export interface TableRows {
   compareTails?(a: number, b: number): number;
 }
 
+/** The ends of the range while a cursor is made, to be compared word by word. */
+const START = new KeyProbe();
+const END = new KeyProbe();
+
 /** The items of a key range of one table, as they were when the cursor was made. */
 export class TableCursor implements PositionedCursor {
   /** Where the present item stands. */
@@ -27,8 +37,8 @@ export class TableCursor implements PositionedCursor {
   readonly #runs: readonly Uint32Array[];
   readonly #isReverse: boolean;
   /** Per run: the next place to look at, and where to stop (exclusive). */
-  readonly #places: Int32Array;
-  readonly #stops: Int32Array;
+  readonly #places: number[] = [];
+  readonly #stops: number[] = [];
   #row = -1;
 
   constructor(
@@ -42,14 +52,15 @@ export class TableCursor implements PositionedCursor {
     this.#rows = rows;
     this.#runs = runs;
     this.#isReverse = isReverse;
-    this.#places = new Int32Array(runs.length);
-    this.#stops = new Int32Array(runs.length);
-    runs.forEach((run, index) => {
-      const first = this.#firstPlace(run, range.start, false);
-      const end = Math.max(first, this.#firstPlace(run, range.end, true));
-      this.#places[index] = isReverse ? end - 1 : first;
-      this.#stops[index] = isReverse ? first - 1 : end;
-    });
+    if (runs.length === 0) return;
+    START.set(range.start);
+    END.set(range.end);
+    for (const run of runs) {
+      const first = this.#firstPlace(run, START, false);
+      const end = Math.max(first, this.#firstPlace(run, END, true));
+      this.#places.push(isReverse ? end - 1 : first);
+      this.#stops.push(isReverse ? first - 1 : end);
+    }
   }
 
   /** Key of the present item, as a view that stays valid. */
@@ -95,7 +106,9 @@ export class TableCursor implements PositionedCursor {
       if (place === this.#stops[run]) continue;
       const row = (this.#runs[run] as Uint32Array)[place] as number;
       const isFirst = best < 0 || this.#isBefore(row, bestRow) !== this.#isReverse;
-      if (isFirst) [best, bestRow] = [run, row];
+      if (!isFirst) continue;
+      best = run;
+      bestRow = row;
     }
     return best;
   }
@@ -133,10 +146,11 @@ export class TableCursor implements PositionedCursor {
   }
 
   /** First place in `run` whose key is not below `key`, or, if `isAfter`, above it. */
-  #firstPlace(run: Uint32Array, key: Key, isAfter: boolean): number {
-    let [low, high] = [0, run.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
+  #firstPlace(run: Uint32Array, key: KeyProbe, isAfter: boolean): number {
+    let low = 0;
+    let high = run.length;
+    // Most ranges have an open end, so the last row is tried first.
+    for (let middle = high - 1; low < high; middle = (low + high) >>> 1) {
       const order = this.#compareWith(run[middle] as number, key);
       if (order < 0 || (isAfter && order === 0)) low = middle + 1;
       else high = middle;
@@ -144,11 +158,10 @@ export class TableCursor implements PositionedCursor {
     return low;
   }
 
-  #compareWith(row: number, key: Key): number {
-    for (let index = 0; index < KEY_BYTES; index += 1) {
-      const order = this.#rows.getUint8(row * ROW_STRIDE_BYTES + index) - (key[index] as number);
-      if (order !== 0) return order;
-    }
-    return compareBytes(this.#table.keyAt(row), key);
+  #compareWith(row: number, key: KeyProbe): number {
+    return (
+      compareKeysAt(this.#rows, row * ROW_STRIDE_BYTES, key.view, 0, 0) ||
+      compareBytes(this.#table.keyAt(row), key.key)
+    );
   }
 }

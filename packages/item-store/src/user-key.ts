@@ -40,6 +40,9 @@ const HEAD_BYTES = 21;
 export const USER_KEY_OFFSET = 10;
 const LENGTH_OFFSET = KEY_BYTES - 1;
 
+/** For the bytes of a dataset's identity. A view of the key itself would move the key out of the heap, which is slow. */
+const ID = new DataView(new ArrayBuffer(8));
+
 const checkDataset = bigintIn(0n, U64_MAX);
 
 /** Makes the keys of one dataset: what they have in common is prepared once, so that a key costs one small array. */
@@ -172,9 +175,9 @@ function placeOf(index: number): number {
 
 function datasetPrefix(dataset: bigint, fill: number): Uint8Array {
   const key = new Uint8Array(KEY_BYTES).fill(fill);
-  const view = new DataView(key.buffer);
-  view.setUint8(0, DATASET_ZONE);
-  view.setBigUint64(1, dataset);
-  view.setUint8(9, USER_ITEM_TYPE);
+  ID.setBigUint64(0, dataset);
+  key[0] = DATASET_ZONE;
+  for (let index = 0; index < ID.byteLength; index += 1) key[1 + index] = ID.getUint8(index);
+  key[USER_KEY_OFFSET - 1] = USER_ITEM_TYPE;
   return key;
 }

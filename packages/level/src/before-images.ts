@@ -36,6 +36,7 @@ export class BeforeImages {
 
   /** Undoes the writes of the first `count` images in all entries that a scan has found in a range. */
   undo(range: Range, entries: readonly Entry[], count: number): readonly Entry[] {
+    if (count === 0) return entries;
     const images = this.#images
       .slice(this.#placeOf(range.low), this.#placeOf(range.high))
       .filter(({ number }) => number < count);

@@ -146,8 +146,7 @@ export class Cursor {
     }
     scan.leftCount -= step.value.length;
     if (scan.leftCount === 0) await this.#endScan();
-    const finalIndex = step.value.length - 1;
-    const page = step.value.filter(({ key }, index) => (index > 0 && index < finalIndex) || unread.has(key));
+    const page = within(unread, step.value);
     const final = page.at(-1);
     if (final === undefined) return [];
     const [covered, rest] = unread.splitAfter(final.key);
@@ -171,7 +170,7 @@ export class Cursor {
         const limit = isFirst ? this.#firstLimit(range, count) : Infinity;
         // A scan that ends with its first page is the cheapest, so a known limit goes before the hint.
         const expectedItems = Math.max(count + 1, limit === Infinity ? FIRST_ENTRIES : limit);
-        const pages = source.pages({ ...range.scan, limit, expectedItems, signal: this.#signal });
+        const pages = source.pages(range.scan({ limit, expectedItems, signal: this.#signal }));
         const step = pages.next();
         await step;
         const imagesCount = this.#view?.images.count ?? 0;
@@ -201,4 +200,11 @@ export class Cursor {
     const [begun] = await Promise.allSettled([beginning]);
     if (begun.status === "fulfilled") await begun.value.pages.return?.();
   }
+}
+
+/** Only the entries at the ends of a page can lie outside the range of its scan. */
+function within(range: Range, page: readonly Entry[]): readonly Entry[] {
+  const isOutside = (entry: Entry | undefined): boolean => entry !== undefined && !range.has(entry.key);
+  const [start, end] = [isOutside(page[0]) ? 1 : 0, page.length - (isOutside(page.at(-1)) ? 1 : 0)];
+  return end - start === page.length ? page : page.slice(start, end);
 }

@@ -24,9 +24,10 @@ export class LevelIterator extends AbstractIterator<object, Bytes, Bytes> {
     this.#options = options;
   }
 
-  async _next(): Promise<Pair | undefined> {
-    const entry = this.#cursor.takeBuffered() ?? (await this.#cursor.take(1))[0];
-    return entry && this.#pairOf(entry);
+  _next(): Promise<Pair | undefined> {
+    const entry = this.#cursor.takeBuffered();
+    if (entry !== undefined) return Promise.resolve(this.#pairOf(entry));
+    return this.#cursor.take(1).then(([first]) => first && this.#pairOf(first));
   }
 
   async _nextv(size: number): Promise<Pair[]> {

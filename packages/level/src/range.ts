@@ -10,6 +10,8 @@ export interface RangeOptions {
   readonly reverse: boolean;
 }
 
+type ScanExtent = Required<Pick<ScanOptions, "limit" | "expectedItems" | "signal">>;
+
 const ZERO = Buffer.alloc(1);
 const BEYOND_ALL_KEYS = Buffer.alloc(KEY_BYTES_MAX + 1, 0xff);
 
@@ -54,12 +56,13 @@ export class Range {
   }
 
   /** A scan that has all its keys, and at most one more at each end. */
-  get scan(): ScanOptions {
+  scan({ limit, expectedItems, signal }: ScanExtent): ScanOptions {
     const { low, high, isReverse } = this;
-    const from = low.subarray(0, KEY_BYTES_MAX);
+    const from = cut(low);
+    // Literals, because a spread would cost a short scan a tenth of its time.
     return high === BEYOND_ALL_KEYS
-      ? { from, isReverse }
-      : { from, to: high.subarray(0, KEY_BYTES_MAX), isReverse };
+      ? { from, isReverse, limit, expectedItems, signal }
+      : { from, to: cut(high), isReverse, limit, expectedItems, signal };
   }
 
   #below(high: Buffer): Range {
@@ -76,5 +79,12 @@ function boundOf(key: Bytes): Buffer {
 }
 
 function successor(key: Uint8Array): Buffer {
-  return Buffer.concat([key, ZERO]);
+  const next = Buffer.allocUnsafe(key.length + 1);
+  next.set(key);
+  next[key.length] = 0;
+  return next;
+}
+
+function cut(bound: Buffer): Buffer {
+  return bound.length > KEY_BYTES_MAX ? bound.subarray(0, KEY_BYTES_MAX) : bound;
 }

@@ -23,6 +23,8 @@ export interface ItemPosition {
   tailOffset?: number;
   /** Bytes of that rest; 0 or absent for a key of 32 bytes. */
   tailLength?: number;
+  /** True if the bytes of the value never change, so that a view of them outlasts the next step. */
+  isLasting?: boolean;
 }
 
 /** A walk over items in key order. Views are valid until the next step. */
@@ -60,6 +62,7 @@ export function noPosition(): ItemPosition {
     tails: EMPTY,
     tailOffset: 0,
     tailLength: 0,
+    isLasting: false,
   };
 }
 
@@ -97,19 +100,24 @@ export function comparePositions(a: ItemPosition, b: ItemPosition): number {
 /** A position with memory of its own for one key and seq. */
 export class HeldKey {
   readonly position: ItemPosition = noPosition();
-  readonly #bytes: Uint8Array = new Uint8Array(HELD_TAIL + KEY_BYTES_MAX - KEY_BYTES);
+  #memory: Memory;
+  #tailBytesMax = PIECE_BYTES - HELD_TAIL;
 
   constructor() {
-    this.position.row = new DataView(this.#bytes.buffer);
-    this.position.tails = this.position.row;
-    this.position.tailOffset = HELD_TAIL;
+    if (slabLeftBytes === 0) [slab, slabLeftBytes] = [memoryOf(SLAB_BYTES), SLAB_BYTES];
+    slabLeftBytes -= PIECE_BYTES;
+    this.#memory = slab;
+    this.#pointAt(slabLeftBytes);
   }
 
   /** Copies a key and a seq. */
   set(key: Key, seq: bigint): ItemPosition {
-    this.#bytes.set(key);
-    if (key.length > KEY_BYTES) this.#bytes.copyWithin(HELD_TAIL, KEY_BYTES, key.length);
-    this.position.row.setBigUint64(ROW_SEQ, seq, true);
+    this.#makeRoom(key.length - KEY_BYTES);
+    const [{ bytes, view }, { rowOffset }] = [this.#memory, this.position];
+    bytes.set(key, rowOffset);
+    if (key.length > KEY_BYTES)
+      bytes.copyWithin(rowOffset + HELD_TAIL, rowOffset + KEY_BYTES, rowOffset + key.length);
+    view.setBigUint64(rowOffset + ROW_SEQ, seq, true);
     this.position.tailLength = key.length - KEY_BYTES;
     return this.position;
   }
@@ -117,9 +125,26 @@ export class HeldKey {
   /** Copies the key at another position. */
   copy({ row, rowOffset, tails = EMPTY, tailOffset = 0, tailLength = 0 }: ItemPosition): void {
     const { position } = this;
-    copyWords(row, rowOffset, position.row, 0, KEY_BYTES);
-    if (tailLength > 0) copyWords(tails, tailOffset, position.row, HELD_TAIL, tailLength);
+    this.#makeRoom(tailLength);
+    copyWords(row, rowOffset, position.row, position.rowOffset, KEY_BYTES);
+    if (tailLength > 0)
+      copyWords(tails, tailOffset, position.row, position.rowOffset + HELD_TAIL, tailLength);
     position.tailLength = tailLength;
+  }
+
+  #makeRoom(tailBytes: number): void {
+    if (tailBytes <= this.#tailBytesMax) return;
+    this.#tailBytesMax = KEY_BYTES_MAX - KEY_BYTES;
+    this.#memory = memoryOf(HELD_TAIL + this.#tailBytesMax);
+    this.#pointAt(0);
+  }
+
+  #pointAt(offset: number): void {
+    const { position } = this;
+    position.row = this.#memory.view;
+    position.rowOffset = offset;
+    position.tails = this.#memory.view;
+    position.tailOffset = offset + HELD_TAIL;
   }
 }
 
@@ -144,6 +169,23 @@ export function positioned(cursor: ItemCursor): PositionedCursor {
 const HELD_TAIL = ROW_SEQ + 8;
 
 const EMPTY = new DataView(new ArrayBuffer(0));
+
+/** Held keys of a usual length share buffers: one buffer for each would cost a short scan a tenth of its time. */
+const PIECE_BYTES = 128;
+const SLAB_BYTES = 64 * PIECE_BYTES;
+
+interface Memory {
+  readonly bytes: Uint8Array;
+  readonly view: DataView;
+}
+
+let slab = memoryOf(0);
+let slabLeftBytes = 0;
+
+function memoryOf(sizeBytes: number): Memory {
+  const bytes = new Uint8Array(sizeBytes);
+  return { bytes, view: new DataView(bytes.buffer) };
+}
 
 function hasPosition(cursor: ItemCursor): cursor is PositionedCursor {
   return cursor.position !== undefined && cursor.nextSync !== undefined;

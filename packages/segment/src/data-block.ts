@@ -25,6 +25,8 @@ export class DataBlock {
   readonly itemCount: number;
   /** Where its rows start. */
   readonly rowsOffset: number;
+  /** True once its memory is known never to be written again. */
+  isLasting = false;
   readonly #prefix: number;
 
   constructor(view: DataView, itemCount: number) {
@@ -82,6 +84,7 @@ export class DataBlock {
     const { view } = this;
     const offset = this.rowsOffset + row * ROW_BYTES;
     const length = view.getUint32(offset + ROW_VALUE_LENGTH, true);
+    position.isLasting = this.isLasting;
     position.row = view;
     position.rowOffset = offset;
     position.values = view;

@@ -4,6 +4,7 @@ export {
   type ItemPosition,
   type PositionedCursor,
   comparePositions,
+  copyKeyAt,
   keyAt,
   noPosition,
   positioned,

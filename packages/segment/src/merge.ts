@@ -69,7 +69,7 @@ class MergeCursor implements MergedCursor {
   #mustStep = false;
   /** Made with the first item: most lock ranges of a scan are empty. */
   #shown: HeldKey | undefined;
-  #position: ItemPosition = noPosition();
+  #position: ItemPosition = NOWHERE;
 
   constructor(cursors: readonly ItemCursor[], options: MergeOptions) {
     this.#dropTombstones = options.dropTombstones;
@@ -95,7 +95,7 @@ class MergeCursor implements MergedCursor {
   }
 
   nextSync(): boolean | undefined {
-    if (this.#unstarted.length > 0) return undefined;
+    if (this.#unstarted.length > 0 && !this.#startSync()) return undefined;
     for (;;) {
       if (this.#mustStep) {
         const hasItem = (this.#sources[0] as Source).cursor.nextSync();
@@ -129,15 +129,28 @@ class MergeCursor implements MergedCursor {
     return position !== undefined && this.#isShown(position) ? position : undefined;
   }
 
+  /** Starts the sources that need no I/O for it. True if none is left. */
+  #startSync(): boolean {
+    const waiting: Source[] = [];
+    for (const source of this.#unstarted) {
+      const hasItem = source.cursor.nextSync();
+      if (hasItem === undefined) waiting.push(source);
+      else if (hasItem) this.#add(source);
+    }
+    this.#unstarted = waiting;
+    return waiting.length === 0;
+  }
+
   async #start(): Promise<void> {
     const unstarted = this.#unstarted;
     const hasItems = await Promise.all(unstarted.map(({ cursor }) => cursor.next()));
     this.#unstarted = [];
-    for (const source of unstarted) {
-      if (hasItems[source.age] !== true) continue;
-      this.#sources.unshift(source);
-      this.#settleFront();
-    }
+    for (const [index, source] of unstarted.entries()) if (hasItems[index] === true) this.#add(source);
+  }
+
+  #add(source: Source): void {
+    this.#sources.unshift(source);
+    this.#settleFront();
   }
 
   /** The front source made a step. */
@@ -184,6 +197,8 @@ class ConcatenatedCursor implements PositionedCursor {
   readonly #open: Iterator<OpenCursor>;
   #upcoming: IteratorResult<OpenCursor>;
   #current: PositionedCursor | undefined;
+  /** The upcoming cursor, while it is being opened. */
+  #opening: Promise<ItemCursor> | undefined;
 
   constructor(open: Iterable<OpenCursor>) {
     this.#open = open[Symbol.iterator]();
@@ -207,29 +222,39 @@ class ConcatenatedCursor implements PositionedCursor {
   }
 
   nextSync(): boolean | undefined {
-    const hasItem = this.#current?.nextSync();
-    if (hasItem !== false) return hasItem ?? this.#endOrWait();
-    this.#current = undefined;
-    return this.#endOrWait();
+    for (;;) {
+      if (this.#current !== undefined) {
+        const hasItem = this.#current.nextSync();
+        if (hasItem !== false) return hasItem;
+        this.#current = undefined;
+      }
+      if (this.#opening !== undefined) return undefined;
+      if (this.#upcoming.done === true) return false;
+      const opened = this.#upcoming.value();
+      if ("next" in opened) this.#enter(opened);
+      else {
+        this.#opening = opened;
+        // `next` reports a failure. A caller that gives up before has no use for it.
+        opened.catch(() => {});
+      }
+    }
   }
 
   async next(): Promise<boolean> {
     for (;;) {
-      if (this.#current !== undefined) {
-        if (this.#current.nextSync() ?? (await this.#current.next())) return true;
-        this.#current = undefined;
-      }
-      if (this.#upcoming.done === true) return false;
-      const opened = this.#upcoming.value();
-      const cursor = positioned("next" in opened ? opened : await opened);
-      this.#upcoming = this.#open.next();
-      this.#current = cursor;
+      const hasItem = this.nextSync();
+      if (hasItem !== undefined) return hasItem;
+      const opening = this.#opening;
+      this.#opening = undefined;
+      if (opening !== undefined) this.#enter(await opening);
+      else if ((await this.#current?.next()) === true) return true;
+      else this.#current = undefined;
     }
   }
 
-  /** Nothing can be said without I/O unless everything was walked. */
-  #endOrWait(): false | undefined {
-    return this.#current === undefined && this.#upcoming.done === true ? false : undefined;
+  #enter(cursor: ItemCursor): void {
+    this.#current = positioned(cursor);
+    this.#upcoming = this.#open.next();
   }
 }
 

@@ -15,6 +15,13 @@ import type { SegmentIndex } from "./segment-index.ts";
 /** Longer blocks are not worth reading without waiting. */
 const SCRATCH_BYTES_MAX = 65_536;
 
+/** Blocks in a group that one read brings into the page cache. The way to a thread and back costs more than copying them all. */
+const GROUP_BLOCKS = 16;
+const GROUP_BYTES_MAX = 131_072;
+
+/** Whole groups are read once a segment has had so many short reads, and one for each two groups: its other blocks will be wanted too. */
+const SHORT_READS_MIN = 4;
+
 /** Data blocks `from` … `to` as they were read, not verified yet. */
 export interface BlockRun {
   readonly from: number;
@@ -49,6 +56,9 @@ export class StoredBlocks {
   readonly #offsetBytes: bigint;
   readonly #cached: Map<number, CachedBlock> = new Map();
   readonly #loading: Map<number, Promise<DataBlock>> = new Map();
+  /** The groups that were read. Each is read once: data that exceeds the memory must not cost 16 times the bytes for ever. */
+  #groups: Set<number> | undefined;
+  #shortReadsCount = 0;
   #isClosed = false;
 
   constructor(device: BlockDevice, ref: SegmentRef, index: SegmentIndex, cache: BlockCache) {
@@ -95,11 +105,12 @@ export class StoredBlocks {
     return loaded;
   }
 
-  /** Reads blocks `from` … `to` by one request, through the page cache if there is one. */
-  async readRun(from: number, to: number): Promise<BlockRun> {
-    const bytes = new Uint8Array(this.sizeOf(from, to));
-    await (this.#device.pageCache ?? this.#device).read(this.#offsetOf(from), bytes);
-    return { from, to, bytes };
+  /** Reads at least blocks `from` … `to` by one request, through the page cache if there is one. */
+  readRun(from: number, to: number): Promise<BlockRun> {
+    const wider = this.#widened(from, to);
+    if (wider === undefined) return this.#readRun(from, to);
+    // A bad sector beside the blocks must not fail their read.
+    return this.#readRun(wider.from, wider.to).catch(() => this.#readRun(from, to));
   }
 
   /** One block of a run; undefined if it is not what was written. */
@@ -134,6 +145,7 @@ export class StoredBlocks {
   /** Puts a verified block that has memory of its own into the block cache. */
   keep(number: number, block: DataBlock): void {
     if (this.#isClosed || this.#cached.has(number)) return;
+    block.isLasting = true;
     const entry: CachedBlock = { block, isUsed: false, evicted: () => void this.#cached.delete(number) };
     if (this.#cache.insert(entry)) this.#cached.set(number, entry);
   }
@@ -151,11 +163,32 @@ export class StoredBlocks {
   }
 
   async #load(number: number): Promise<DataBlock> {
-    const near = this.#device.pageCache && this.blockIn(await this.readRun(number, number), number);
+    const run = this.#device.pageCache && (await this.readRun(number, number));
+    const found = run && this.blockIn(run, number);
+    const near = run?.from === run?.to ? found : found?.copy();
     const block = near ?? (await this.readFromDevice(number, number))[0];
     invariant(block !== undefined, "a read gives the block that was asked for");
     this.keep(number, block);
     return block;
+  }
+
+  async #readRun(from: number, to: number): Promise<BlockRun> {
+    const bytes = new Uint8Array(this.sizeOf(from, to));
+    await (this.#device.pageCache ?? this.#device).read(this.#offsetOf(from), bytes);
+    return { from, to, bytes };
+  }
+
+  /** The blocks to read in place of `from` … `to`, if their group is due. */
+  #widened(from: number, to: number): Pick<BlockRun, "from" | "to"> | undefined {
+    const { count } = this.#index;
+    if (this.#device.pageCache === undefined || to - from >= GROUP_BLOCKS) return undefined;
+    this.#shortReadsCount += 1;
+    if (this.#shortReadsCount <= Math.max(SHORT_READS_MIN, count / GROUP_BLOCKS / 2)) return undefined;
+    const first = from - (from % GROUP_BLOCKS);
+    const last = Math.max(to, Math.min(count, first + GROUP_BLOCKS) - 1);
+    if (this.#groups?.has(first) === true || this.sizeOf(first, last) > GROUP_BYTES_MAX) return undefined;
+    (this.#groups ??= new Set()).add(first);
+    return { from: first, to: last };
   }
 
   #offsetOf(number: number): bigint {

@@ -134,3 +134,28 @@ test("concatenated cursors are opened one after the other, the last only when it
   expect(rest).toEqual(linesOf([item(2), item(5)]));
   expect(cursor.nextSync()).toBe(false);
 });
+
+test("a merge of sources that are in memory needs no wait, from its first item on", async () => {
+  const device = new SparseDevice(256);
+  const reader = await SegmentReader.open(device, FSID, await writeSegment(device, [item(1), item(2)]));
+  await collect(reader.cursor(EVERYTHING));
+  const source = (): ItemCursor => concatenateCursors([() => reader.cursor(EVERYTHING)]);
+
+  const merged = mergeCursors([source(), source()], { dropTombstones: true });
+
+  expect([merged.nextSync(), merged.nextSync(), merged.nextSync()]).toEqual([true, true, false]);
+});
+
+test("a cursor that is opened later is opened once, and its failure reaches the next step", async () => {
+  let openCount = 0;
+  const cursor = concatenateCursors([
+    () => {
+      openCount += 1;
+      return Promise.reject(new Error("no such segment"));
+    },
+  ]);
+
+  expect([cursor.nextSync(), cursor.nextSync()]).toEqual([undefined, undefined]);
+  await expect(cursor.next()).rejects.toThrow("no such segment");
+  expect(openCount).toBe(1);
+});

@@ -1,4 +1,4 @@
-import { type BlockDevice, deviceWith } from "@holdfast/environment";
+import { type BlockDevice, deviceWith, type PageCache } from "@holdfast/environment";
 import { MemoryDevice } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import { BlockCache, KeyProbe, SegmentReader, StaleSegmentError } from "../src/index.ts";
@@ -44,4 +44,51 @@ test("a page cache that still holds a former segment gives no old value and no e
   expect(await collect(reader.cursor(EVERYTHING, true))).toEqual(linesOf(itemsOf(2)).toReversed());
   device.damage(0n);
   await expect(reader.get(keyOf(7))).rejects.toThrow(StaleSegmentError);
+});
+
+/** A segment of about 150 blocks behind a page cache that has only what was read. It notes the length of each read. */
+async function coldSegment(
+  refuses: (lengthBytes: number) => boolean,
+): Promise<{ readonly reader: SegmentReader; readonly items: readonly Item[]; readonly reads: number[] }> {
+  const device = new MemoryDevice(1 << 20);
+  const items = Array.from({ length: 4000 }, (_, number) => item(number));
+  const ref = await writeSegment(device, items, { start: 0n, lengthBlocks: 256 });
+  const [reads, resident]: [number[], Uint8Array] = [[], new Uint8Array(1 << 20)];
+  const pageCache: PageCache = {
+    async read(at, into) {
+      if (refuses(into.length)) throw new Error("a bad sector");
+      reads.push(into.length);
+      await device.read(at, into);
+      resident.fill(1, Number(at), Number(at) + into.length);
+    },
+    tryRead(at, into) {
+      into.set(device.bytes.subarray(Number(at), Number(at) + into.length));
+      return resident[Number(at)] === 1;
+    },
+    forget: () => {},
+  };
+  const reader = await SegmentReader.open({ ...deviceWith(device, {}), pageCache }, FSID, ref);
+  return { reader, items, reads };
+}
+
+async function getAll(reader: SegmentReader, items: readonly Item[]): Promise<readonly string[]> {
+  const found: Item[] = [];
+  for (const { key } of items) found.push({ ...((await reader.get(key)) as Item), key });
+  return linesOf(found);
+}
+
+test("a few gets read a block each, and many gets read groups of blocks", async () => {
+  const { reader, items, reads } = await coldSegment(() => false);
+  const spread = items.map((_, index) => items[(index * 1009) % items.length] as Item);
+
+  expect(await getAll(reader, spread)).toEqual(linesOf(spread));
+
+  expect(reads.slice(0, 4)).toEqual([4096, 4096, 4096, 4096]);
+  expect(reads.length).toBeLessThan(reader.blockCount / 8);
+});
+
+test("a bad sector in its group does not fail the get of a sound block", async () => {
+  const { reader, items } = await coldSegment((lengthBytes) => lengthBytes > 4096);
+
+  expect(await getAll(reader, items)).toEqual(linesOf(items));
 });

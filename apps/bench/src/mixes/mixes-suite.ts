@@ -5,6 +5,7 @@
  */
 import { cp, open, readdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { type Child, startChild } from "../child.ts";
 import { type Row, rowOf } from "../contest.ts";
@@ -81,6 +82,9 @@ function loader(directory: string, sizes: MixesSizes): (store: StoreName, keys: 
     if (folders.has(setting.folder)) return setting;
     const child = await startWorker(setting, []);
     await ask(child, { type: "load" }).finally(() => child.stop());
+    // Closing ends a load, and leaves merges to the next opening. They are no part of a mix.
+    const auditor = await startWorker(setting, []);
+    await Promise.all([ask(auditor, { type: "audit" }), sleep(sizes.warmUpMs)]).finally(() => auditor.stop());
     folders.add(setting.folder);
     return setting;
   };

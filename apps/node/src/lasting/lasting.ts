@@ -17,6 +17,13 @@ export interface Tenure<T> {
 /** Work on the handle of one membership. */
 export type Work<T, R> = (value: T, membership: Membership) => R;
 
+/** Counts the calls under way for the user of a handle. */
+export interface Caller {
+  /** It may throw to refuse the call. */
+  begin(): void;
+  end(): void;
+}
+
 /** A handle through one membership after another. */
 export abstract class Lasting<T> {
   #line: WriteLine | undefined;
@@ -51,7 +58,7 @@ export abstract class Lasting<T> {
    * not to have taken effect (docs/protocols/outcomes.md). So no step that can fail may follow the write.
    */
   write<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
-    return this.#retry(work, signal, isUnwritten);
+    return this.#retry(work, signal, { mayRetry: isUnwritten, caller: undefined });
   }
 
   /** Like {@link write}, and such writes of one handle begin in the order of their calls. `work` must not wait for a later one. */
@@ -73,14 +80,15 @@ export abstract class Lasting<T> {
   }
 
   /** For work that may be done twice. */
-  repeat<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
-    return this.#retry(work, signal, isLost);
+  repeat<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined, caller?: Caller): Promise<R> {
+    return this.#retry(work, signal, { mayRetry: isLost, caller });
   }
 
-  /** For iterators. `rest` returns the items that have not been yielded yet. */
+  /** For iterators. `rest` returns the items that have not been yielded yet. Each step is a call of its own: a loop may be left without `return`. */
   async *resume<R>(
     rest: Work<T, AsyncIterable<R>>,
     signal: AbortSignal | undefined,
+    caller?: Caller,
   ): AsyncGenerator<R, void, void> {
     let steps: { readonly iterator: AsyncIterator<R>; readonly membership: Membership } | undefined;
     const step = (value: T, membership: Membership): Promise<IteratorResult<R>> => {
@@ -89,25 +97,29 @@ export abstract class Lasting<T> {
       return steps.iterator.next();
     };
     const leave = async (): Promise<void> => void (await steps?.iterator.return?.());
+    const next = (value: T, membership: Membership): Promise<IteratorResult<R>> =>
+      steps === undefined || steps.membership === membership
+        ? step(value, membership)
+        : leave().then(() => step(value, membership));
+    let isDone = false;
     try {
       for (;;) {
-        const result = await this.repeat(async (value, membership) => {
-          if (steps !== undefined && steps.membership !== membership) await leave();
-          return await step(value, membership);
-        }, signal);
+        const result = await this.repeat(next, signal, caller);
+        isDone = result.done === true;
         if (result.done === true) return;
         yield result.value;
       }
     } finally {
-      await leave();
+      if (!isDone) await leave();
     }
   }
 
   async #retry<R>(
     work: Work<T, Promise<R>>,
     signal: AbortSignal | undefined,
-    mayRetry: (membership: Membership, error: unknown) => Promise<boolean>,
+    { mayRetry, caller }: Retrying,
   ): Promise<R> {
+    caller?.begin();
     const release = this.hold();
     try {
       for (;;) {
@@ -120,8 +132,14 @@ export abstract class Lasting<T> {
       }
     } finally {
       release();
+      caller?.end();
     }
   }
+}
+
+interface Retrying {
+  readonly mayRetry: (membership: Membership, error: unknown) => Promise<boolean>;
+  readonly caller: Caller | undefined;
 }
 
 function isLost(membership: Membership, error: unknown): Promise<boolean> {

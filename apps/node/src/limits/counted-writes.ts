@@ -90,10 +90,12 @@ export function countedCalls({ plain, inner, commit }: WriteParts): ByteItems {
   const { scope } = plain;
   return {
     get: (key, options) => plain.get(key, options),
+    view: (key, read, options) => plain.view(key, read, options),
     getMany: (keys, options) => plain.getMany(keys, options),
     lifetime: (key, options) => plain.lifetime(key, options),
     count: (options?: ItemRangeOptions) => plain.count(options),
     scan: (options?: ItemRangeOptions) => plain.scan(options),
+    pages: (options?: ItemRangeOptions) => plain.pages(options),
     watch: (options) => plain.watch(options),
     put: (key, value, { signal, ...life }: PutOptions = {}) =>
       scope.call(() => batch([{ key, value, ...life }], signal)),

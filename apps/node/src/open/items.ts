@@ -17,6 +17,7 @@ import {
 import type { DatasetUsage } from "../limits/tally.ts";
 import { changesOf, countOptionsOf, type ItemChange, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import { type CountOptions, type KeyRangeOptions, onlySignal, rangeOf, type SetOptions } from "./options.ts";
+import { scanOf } from "./scan-of.ts";
 import { destroySnapshot, PastItems, takeSnapshot } from "./past.ts";
 import { type ItemsParts, type PartsOf, transact, type Transaction } from "./transaction.ts";
 
@@ -56,8 +57,13 @@ export class Items<T = unknown> {
   }
 
   /** The value of a key; undefined if there is none. */
-  async get(key: string, options?: SignalOptions): Promise<T | undefined> {
-    return await this.#view.get(keyOf(key), onlySignal(options));
+  get(key: string, options?: SignalOptions): Promise<T | undefined> {
+    // An async function would cost a warm read a tenth of its time.
+    try {
+      return this.#view.get(keyOf(key), onlySignal(options));
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   /** The values of several keys, in their order. For values of one moment, use a {@link transaction}. */
@@ -106,8 +112,8 @@ export class Items<T = unknown> {
   }
 
   /** The items in key order, all as of the moment of the first step. A scan stops no writer. */
-  async *scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
-    yield* this.#view.scan(rangeOf(options));
+  scan(options?: KeyRangeOptions): AsyncGenerator<EncodedEntry<T>, void, void> {
+    return scanOf(this.#view, options);
   }
 
   /** The number of items that a scan would find. It takes as long as that scan. */

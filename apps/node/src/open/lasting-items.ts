@@ -17,7 +17,7 @@ import {
 import type { ScanOptions } from "@holdfast/member";
 import type { Lasting, Work } from "../lasting/lasting.ts";
 import type { Membership } from "../lasting/membership.ts";
-import { lastingScan } from "./lasting-scan.ts";
+import { entriesOf, lastingPages } from "./lasting-scan.ts";
 import { lastingWatch } from "./lasting-watch.ts";
 import type { Scope } from "./scope.ts";
 
@@ -38,6 +38,10 @@ export class LastingItems implements ByteItems {
     return this.read((dataset) => dataset.get(key, options), signalOf(options));
   }
 
+  view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T> {
+    return this.read((dataset) => dataset.view(key, read, options), signalOf(options));
+  }
+
   getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
     return this.read((dataset) => dataset.getMany(keys, options), signalOf(options));
   }
@@ -51,7 +55,12 @@ export class LastingItems implements ByteItems {
   }
 
   scan(options: ScanOptions = {}): AsyncGenerator<Entry, void, void> {
-    return lastingScan(this.scope, this.dataset, options);
+    return entriesOf(this.pages(options));
+  }
+
+  /** The values are lent, as in {@link view}. */
+  pages(options: ScanOptions = {}): AsyncGenerator<readonly Entry[], void, void> {
+    return lastingPages(this.scope, this.dataset, options);
   }
 
   watch(options?: WatchOptions | AbortSignal): Watcher {
@@ -108,7 +117,7 @@ export class LastingItems implements ByteItems {
 
   /** Work that may be done twice. */
   read<R>(work: Work<Dataset, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
-    return this.scope.call(() => this.dataset.repeat(work, signal));
+    return this.dataset.repeat(work, signal, this.scope);
   }
 
   /** The same for work that needs room. */

@@ -8,17 +8,10 @@ import type { Scope } from "./scope.ts";
 
 type Pages = AsyncGenerator<readonly Entry[], void, void>;
 
-/** A scan of a dataset. */
-export function lastingScan(
-  scope: Scope,
-  dataset: Lasting<Dataset>,
-  options: ScanOptions,
-): AsyncGenerator<Entry, void, void> {
-  const scan = new ResumableScan(options);
-  return entriesOf(
-    scope,
-    dataset.resume((items) => scan.pages(items), options.signal),
-  );
+/** A scan of a dataset, page by page. The values are lent. */
+export function lastingPages(scope: Scope, dataset: Lasting<Dataset>, options: ScanOptions): Pages {
+  const scan = new ResumableScan(options, "lent");
+  return dataset.resume((items) => scan.pages(items), options.signal, scope);
 }
 
 /** A scan of a snapshot, which must be the same one under each membership. */
@@ -43,16 +36,10 @@ export function lastingPastScan(
       yield page;
     }
   }
-  return entriesOf(scope, snapshot.resume(rest, options.signal));
+  return entriesOf(snapshot.resume(rest, options.signal, scope));
 }
 
-/** Only a step under way keeps the process alive: a loop may be left without `return`. */
-async function* entriesOf(scope: Scope, pages: Pages): AsyncGenerator<Entry, void, void> {
-  const next = (): Promise<IteratorResult<readonly Entry[], void>> => scope.call(() => pages.next());
-  try {
-    for (let page = await next(); page.done !== true; page = await next())
-      for (const entry of page.value) yield { ...entry, value: copyBytes(entry.value) };
-  } finally {
-    await pages.return();
-  }
+/** The items of pages, each value in memory of its own. */
+export async function* entriesOf(pages: Pages): AsyncGenerator<Entry, void, void> {
+  for await (const page of pages) for (const entry of page) yield { ...entry, value: copyBytes(entry.value) };
 }

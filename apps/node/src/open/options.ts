@@ -171,6 +171,7 @@ const decoder = new TextDecoder("utf-8", { fatal: true });
 const JSON_VALUES: Codec<unknown> = {
   encode: (value) => jsonTextOf(value, "value"),
   decode: (bytes): unknown => JSON.parse(decoder.decode(bytes)),
+  isBorrowing: true,
 };
 
 /** @throws TypeError, which calls the value `name`, if JSON cannot hold it. */

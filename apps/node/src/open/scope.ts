@@ -2,6 +2,7 @@
 import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
 import { ClosedError, type CloseOptions, type ItemOwner } from "@holdfast/member";
 import { cancellable, withAnySignal } from "@holdfast/object-store";
+import type { Caller } from "../lasting/lasting.ts";
 import type { Membership } from "../lasting/membership.ts";
 import type { SharedVolume } from "./shared-volume.ts";
 
@@ -9,12 +10,13 @@ import type { SharedVolume } from "./shared-volume.ts";
 export type Closer = () => Promise<void> | void;
 
 /** The life of one handle. */
-export class Scope {
+export class Scope implements Caller {
   readonly shared: SharedVolume;
   readonly #users: Set<Closer> = new Set();
   readonly #holdings: Set<Closer> = new Set();
   readonly #waits: AbortController = new AbortController();
   #owner: { readonly value: ItemOwner; readonly membership: Membership } | undefined;
+  #isClosed = false;
   #callsCount = 0;
   #drained: Deferred<void> | undefined;
   #closing: Promise<void> | undefined;
@@ -25,7 +27,7 @@ export class Scope {
 
   /** True once the handle takes no calls. */
   get isClosed(): boolean {
-    return this.#waits.signal.aborted;
+    return this.#isClosed;
   }
 
   /** @throws {@link ClosedError} once the handle takes no calls. */
@@ -35,14 +37,24 @@ export class Scope {
 
   /** Runs a call that `close` waits for. */
   async call<R>(work: () => Promise<R>): Promise<R> {
-    this.check();
-    this.#callsCount += 1;
+    this.begin();
     try {
       return await work();
     } finally {
-      this.#callsCount -= 1;
-      if (this.#callsCount === 0) this.#drained?.resolve();
+      this.end();
     }
+  }
+
+  /** The first half of {@link call}, for reads that cannot afford its promise. @throws {@link ClosedError} */
+  begin(): void {
+    this.check();
+    this.#callsCount += 1;
+  }
+
+  /** The second half. */
+  end(): void {
+    this.#callsCount -= 1;
+    if (this.#callsCount === 0) this.#drained?.resolve();
   }
 
   /** Runs a wait without an end of its own, which `close` ends with {@link ClosedError}. */
@@ -82,16 +94,21 @@ export class Scope {
   async #close(options: CloseOptions): Promise<void> {
     const release = this.shared.lasting.hold();
     try {
-      await cancellable(this.#end(), options.signal, "closing");
+      await cancellable(this.#finish(), options.signal, "closing");
     } finally {
-      this.#waits.abort(new ClosedError());
+      this.#refuseCalls();
       await this.shared.release(options).finally(release);
     }
   }
 
-  async #end(): Promise<void> {
-    if (this.#users.size > 0) await Promise.all(Array.from(this.#users, async (close) => await close()));
+  #refuseCalls(): void {
+    this.#isClosed = true;
     this.#waits.abort(new ClosedError());
+  }
+
+  async #finish(): Promise<void> {
+    if (this.#users.size > 0) await Promise.all(Array.from(this.#users, async (close) => await close()));
+    this.#refuseCalls();
     if (this.#callsCount > 0) await (this.#drained = deferred()).promise;
     await Promise.all(Array.from(this.#holdings, async (close) => await close()));
     const owner = this.#owner;

@@ -72,6 +72,7 @@ export class SharedVolume {
         const options = {
           longValues: true,
           usesServerThread: true,
+          pollMaxUs: 0,
           ...member,
           ...opening,
           keepsAlive: false,

@@ -218,16 +218,7 @@ export class Dataset {
    * @throws {@link KeyTooLongError} `ERR_HOLDFAST_KEY_TOO_LONG` when the key is empty or has more than 1,024 bytes.
    */
   get(key: Bytes, options?: Cancellation): Promise<Uint8Array | undefined> {
-    let own: Key;
-    let signal: AbortSignal | undefined;
-    // An async function would cost a warm read a fifth of its time.
-    try {
-      own = this.#keys.key(key);
-      signal = signalOf(options);
-    } catch (error) {
-      return Promise.reject(error);
-    }
-    return this.#view(own, copyOf, signal);
+    return this.view(key, copyOf, options);
   }
 
   /**
@@ -251,9 +242,14 @@ export class Dataset {
    * @example
    * const person = await people.view("ada", (value) => value && JSON.parse(decoder.decode(value)));
    */
-  async view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T> {
-    checkFunction("read", read);
-    return await this.#view(this.#keys.key(key), read, signalOf(options));
+  view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T> {
+    // An async function would cost a warm read a fifth of its time.
+    try {
+      checkFunction("read", read);
+      return this.#view(this.#keys.key(key), read, signalOf(options));
+    } catch (error) {
+      return Promise.reject(error);
+    }
   }
 
   /** The result of {@link get} if it is available at once from the cache; otherwise undefined. */
@@ -491,7 +487,7 @@ export class Dataset {
   }
 
   async *#pages(plan: () => ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
-    const { range, limit, expectedItems, isReverse, signal, moment, onMoment, onPage } = plan();
+    const { range, limit, expectedItems, isReverse, signal, moment, onMoment, onPage, values } = plan();
     const { life, store } = this.#binding;
     const scan = range && {
       range,
@@ -501,6 +497,7 @@ export class Dataset {
       signal,
       moment,
       onMoment,
+      values,
       onKeyless: (bytes: number) => this.#warn(bytes),
     };
     const pages = scan && (store.scanLiving?.(scan) ?? unchangingPages(this.#binding, scan));

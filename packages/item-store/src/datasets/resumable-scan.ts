@@ -11,10 +11,13 @@ import { type ScanPlan, scanPlanOf } from "./scan-options.ts";
 /** One scan. */
 export class ResumableScan {
   readonly #options: ScanOptions;
+  readonly #values: ScanPlan["values"];
   /** Undefined until the caller has a page. */
   #left: ScanPlan | undefined;
 
-  constructor(options: ScanOptions) {
+  /** @param values - "lent": the values of pages are views of caches. The caller copies what it changes or gives away. */
+  constructor(options: ScanOptions, values: ScanPlan["values"] = "copied") {
+    this.#values = values;
     this.#options = options;
   }
 
@@ -25,14 +28,29 @@ export class ResumableScan {
     let moment: Moment | undefined;
     return binding.pages(() => {
       const plan = this.#left ?? scanPlanOf(binding, this.#options);
+      const { range, limit, expectedItems, isReverse, signal } = plan;
+      // A spread of the plan would cost a short scan a twentieth of its time.
       return {
-        ...plan,
+        range,
+        limit,
+        expectedItems,
+        isReverse,
+        signal,
+        values: this.#values,
+        moment: plan.moment,
         onMoment: (taken) => void (moment = taken),
         onPage: (page) => {
-          const { range, limit, isReverse } = this.#left ?? plan;
+          const left = this.#left ?? plan;
           // A scan without a lasting moment has only one page.
-          const after = moment && range && rest(range, page.at(-1)?.key, isReverse);
-          this.#left = { ...plan, moment, range: after, limit: limit - page.length };
+          const after = moment && left.range && rest(left.range, page.at(-1)?.key, isReverse);
+          this.#left = {
+            range: after,
+            limit: left.limit - page.length,
+            expectedItems,
+            isReverse,
+            signal,
+            moment,
+          };
         },
       };
     });

@@ -3,7 +3,9 @@
  */
 import {
   checkBoolean,
+  checkBytes,
   checkSignal,
+  checkText,
   integerIn,
   type OptionChecks,
   optionsOf,
@@ -14,11 +16,19 @@ import { KeyTooLongError } from "../errors.ts";
 import type { ScanItem } from "../page.ts";
 import type { Scan } from "../scans/scan.ts";
 import { type DatasetKeys, datasetRange, prefixRange, USER_KEY_BYTES_MAX } from "../user-key.ts";
-import type { ScanOptions } from "./dataset.ts";
+import type { Bytes, ScanOptions } from "./dataset.ts";
 
-const checkBound = (name: string, value: unknown): void => void ownBytes(name, value);
+/** No character takes more than three bytes for each of its UTF-16 units. */
+const SURELY_SHORT_LENGTH = Math.floor(USER_KEY_BYTES_MAX / 3);
+
+function checkBound(name: string, value: unknown): asserts value is Bytes {
+  if (typeof value === "string") checkText(name, value);
+  else checkBytes(name, value, "a string or a Uint8Array");
+}
 
 function checkKey(name: string, value: unknown): void {
+  checkBound(name, value);
+  if (value.length > 0 && value.length <= SURELY_SHORT_LENGTH) return;
   const { length } = ownBytes(name, value);
   if (length === 0 || length > USER_KEY_BYTES_MAX)
     throw new KeyTooLongError(length, USER_KEY_BYTES_MAX, name);
@@ -44,7 +54,7 @@ export function scanOptionsOf(
 }
 
 /** The request for a scan, in keys of the store. */
-export interface ScanPlan extends Pick<Scan, "moment" | "onMoment"> {
+export interface ScanPlan extends Pick<Scan, "moment" | "onMoment" | "values"> {
   /** Undefined: no key can be in it. */
   readonly range: KeyRange | undefined;
   readonly limit: number;

@@ -16,6 +16,8 @@ export interface WalkOptions {
   readonly isReverse: boolean;
   /** True: only the items that users see. It leaves out those that have ended, and those that no user key names. */
   readonly isLiving: boolean;
+  /** "lent": the caller only reads the values, which saves copying them. */
+  readonly values?: "copied" | "lent" | undefined;
   /** Told of each item that is left out because no user key names it. */
   readonly onKeyless?: ((valueBytes: number) => void) | undefined;
 }
@@ -51,7 +53,7 @@ export class Walk {
     if (left === undefined) return [];
     const cursor = this.#cursor ?? this.moment.cursor(left, isReverse);
     this.#cursor = undefined;
-    const page = await readPage(cursor, itemsMax, this.#shows);
+    const page = await readPage(cursor, itemsMax, this.#shows, this.#options.values);
     this.#cursor = cursor;
     sources.check();
     const last = page.items.at(-1)?.key;

@@ -15,8 +15,10 @@ import type { Bytes } from "../datasets/dataset.ts";
 /** Turns values into bytes and back. */
 export interface Codec<T> {
   encode(value: T): Bytes;
-  /** May keep the bytes. */
+  /** May keep the bytes, unless {@link isBorrowing} is true. */
   decode(bytes: Uint8Array): T;
+  /** True if `decode` neither keeps nor changes the bytes. That saves a copy of each value. */
+  readonly isBorrowing?: boolean | undefined;
 }
 
 /** A built-in encoding, or a codec. */
@@ -39,6 +41,7 @@ const TEXT: Codec<unknown> = {
     return value;
   },
   decode: (bytes) => utf8.decode(bytes),
+  isBorrowing: true,
 };
 
 const JSON_TEXT: Codec<unknown> = {
@@ -48,6 +51,7 @@ const JSON_TEXT: Codec<unknown> = {
     return text;
   },
   decode: (bytes): unknown => JSON.parse(utf8.decode(bytes)),
+  isBorrowing: true,
 };
 
 /** The codec of an encoding. */

@@ -1,7 +1,14 @@
 /*
  * A view of a dataset with text keys and decoded values. It needs only the public calls, so it also wraps a client without the disk.
  */
-import { type Cancellation, checkFunction, objectWith, utf8, wrongType } from "@holdfast/environment";
+import {
+  type Cancellation,
+  checkFunction,
+  copyBytes,
+  objectWith,
+  utf8,
+  wrongType,
+} from "@holdfast/environment";
 import type { AnyChange, DatasetChange } from "../datasets/any-dataset.ts";
 import type { Bytes, Change, Dataset, Entry, ScanOptions } from "../datasets/dataset.ts";
 import type { PartOptions } from "../datasets/part-options.ts";
@@ -19,7 +26,7 @@ import { type Codec, codecOf, DecodingError, type Encoding } from "./codecs.ts";
 import type { ItemRangeOptions } from "./ranges.ts";
 import { shownKey } from "./shown-key.ts";
 
-/** The calls that a view wraps. */
+/** The calls that a view wraps. It only reads the values of `pages`, so these may be lent. */
 export type ByteItems = Pick<
   Dataset,
   | "get"
@@ -34,7 +41,7 @@ export type ByteItems = Pick<
   | "compareAndSet"
   | "lifetime"
 > &
-  Partial<Pick<Dataset, "transaction" | "watch">>;
+  Partial<Pick<Dataset, "transaction" | "watch" | "view" | "pages">>;
 
 /** One item of a view. */
 export interface EncodedEntry<T> extends EntryLifetime {
@@ -108,8 +115,11 @@ export class EncodedDataset<T> {
     this.#codec = codecOf(encoding);
   }
 
-  async get(key: string, options?: Cancellation): Promise<T | undefined> {
-    return this.#found(key, await this.#items.get(key, options));
+  get(key: string, options?: Cancellation): Promise<T | undefined> {
+    return (
+      this.#items.view?.(key, (lent) => lent && this.#decodeLent(key, lent), options) ??
+      this.#get(key, options)
+    );
   }
 
   async getMany(keys: readonly string[], options?: Cancellation): Promise<(T | undefined)[]> {
@@ -160,7 +170,8 @@ export class EncodedDataset<T> {
   }
 
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<EncodedEntry<T>, void, void> {
-    return this.#entries(this.#items.scan(options));
+    const pages = this.#items.pages?.(options);
+    return pages === undefined ? this.#entries(this.#items.scan(options)) : this.#entriesOfPages(pages);
   }
 
   watch(options?: WatchOptions | AbortSignal): Watcher<WatchEvent<string, T>> {
@@ -181,6 +192,10 @@ export class EncodedDataset<T> {
     return await this.#items.transaction((inner) => run(this.#within(inner)), options);
   }
 
+  async #get(key: string, options: Cancellation | undefined): Promise<T | undefined> {
+    return this.#found(key, await this.#items.get(key, options));
+  }
+
   #within(inner: TransactionPart): EncodedTransaction<T> {
     return {
       get: async (key, options) => this.#found(key, await inner.get(key, options)),
@@ -197,7 +212,16 @@ export class EncodedDataset<T> {
 
   async *#entries(entries: AsyncIterable<Entry>): AsyncGenerator<EncodedEntry<T>, void, void> {
     for await (const entry of entries)
-      yield { ...entry, key: textOf(entry.key), value: this.#decode(entry.key, entry.value) };
+      yield entryOf(textOf(entry.key), this.#decode(entry.key, entry.value), entry);
+  }
+
+  /** Each generator that an item passes costs as much as finding it, so this is the only one. */
+  async *#entriesOfPages(
+    pages: AsyncIterable<readonly Entry[]>,
+  ): AsyncGenerator<EncodedEntry<T>, void, void> {
+    for await (const page of pages)
+      for (const entry of page)
+        yield entryOf(textOf(entry.key), this.#decodeLent(entry.key, entry.value), entry);
   }
 
   #given(value: T | undefined): Bytes | undefined {
@@ -219,6 +243,10 @@ export class EncodedDataset<T> {
     return value === undefined ? undefined : this.#decode(key, value);
   }
 
+  #decodeLent(key: Bytes, value: Uint8Array): T {
+    return this.#decode(key, this.#codec.isBorrowing === true ? value : copyBytes(value));
+  }
+
   #decode(key: Bytes, value: Uint8Array): T {
     try {
       return this.#codec.decode(value);
@@ -226,6 +254,13 @@ export class EncodedDataset<T> {
       throw new DecodingError("value", shownKey(key), { cause });
     }
   }
+}
+
+function entryOf<T>(key: string, value: T, entry: Entry): EncodedEntry<T> {
+  // A spread is several times as slow as a literal.
+  return entry.expiresAtMs === undefined && entry.ephemeral === undefined
+    ? { key, value }
+    : { ...entry, key, value };
 }
 
 function textOf(key: Uint8Array): string {
