@@ -153,7 +153,7 @@ export class LockRanges {
     let family = this.#ready.get(name);
     if (family === undefined) {
       if (this.#ready.size >= LOCK_FAMILIES_MAX) this.#retire();
-      family = this.#retired.get(name)?.deref() ?? EMPTY_FAMILY.slice();
+      family = this.#retired.get(name)?.deref() ?? [...EMPTY_FAMILY];
       this.#ready.set(name, family);
     }
     this.#last = family;

@@ -118,7 +118,7 @@ export class Spans {
     for (let round = 1; ; round += 1) {
       const plan = this.#plan(call, round <= ROUNDS_MAX ? SPAN_RANGES_MIN : Infinity);
       if (plan.gaps.length > 0) {
-        await this.#fetch(plan.gaps, call.signal);
+        await this.#askAll(plan.gaps, call.signal);
         continue;
       }
       const taken = await take({ ...call, wanted: plan.wanted, scanned: undefined });
@@ -143,7 +143,7 @@ export class Spans {
     for (let round = 1; round <= ROUNDS_MAX; round += 1) {
       const { gaps } = this.#plan({ wanted: new Map(), scanned: [range] }, SPAN_RANGES_MIN);
       if (gaps.length === 0) return;
-      await this.#fetch(gaps, signal);
+      await this.#askAll(gaps, signal);
     }
   }
 
@@ -232,14 +232,14 @@ export class Spans {
     if ((count & (count - 1)) !== 0 && count % MERGE_CALLS_MAX !== 0) return;
     const gaps = runsOf(range, except).filter(({ first, last }) => last - first + 1 >= SPAN_RANGES_MIN);
     // No call depends on it. One that needs a lock meets the error again.
-    this.#fetch(gaps, undefined).catch(() => {});
+    this.#askAll(gaps, undefined).catch(() => {});
   }
 
-  #fetch(gaps: readonly Gap[], signal: AbortSignal | undefined): Promise<void> {
-    return this.#budget.run(() => gaps.map((gap) => this.#fetchOne(gap, signal)), signal);
+  #askAll(gaps: readonly Gap[], signal: AbortSignal | undefined): Promise<void> {
+    return this.#budget.run(() => gaps.map((gap) => this.#askOne(gap, signal)), signal);
   }
 
-  async #fetchOne({ key, first, last }: Gap, signal: AbortSignal | undefined): Promise<void> {
+  async #askOne({ key, first, last }: Gap, signal: AbortSignal | undefined): Promise<void> {
     const range = spanLockOf(key, { first, last });
     const answer = await this.#locks.acquireSpan?.(range, signal);
     if (answer === undefined) return;
