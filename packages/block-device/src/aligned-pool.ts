@@ -70,6 +70,11 @@ export class AlignedPool {
     return this.#classOf(sizeBytes).take();
   }
 
+  /** Lends a slot of at least `sizeBytes` if one is free. */
+  tryTake(sizeBytes: number): Slot | undefined {
+    return this.#classOf(sizeBytes).tryTake();
+  }
+
   /** Takes a slot back. */
   give(slot: Slot): void {
     this.#classOf(slot.sizeBytes).give(slot);
@@ -98,6 +103,10 @@ class FreeSlots {
     const waiting = deferred<Slot>();
     this.#waiting.push(waiting);
     return waiting.promise;
+  }
+
+  tryTake(): Slot | undefined {
+    return this.#free.pop();
   }
 
   give(slot: Slot): void {

@@ -5,11 +5,15 @@
  * (O_DIRECT) wherever the file system can, which is what makes several hosts see one content. Requests longer than
  * a slot of the pool go in pieces, all at once; the promise settles after the last of them, so that no memory is
  * touched afterwards. A third descriptor, for reading only, may go through the page cache.
+ *
+ * Requests go to Node's pool of threads, unless blocking-calls.ts lets a short one block.
  */
 import { type PageCache, type WriteOptions, checkBytes } from "@holdfast/environment";
 import { invariant } from "@holdfast/environment";
+import { monotonicMs } from "@holdfast/environment/real-time";
 import { isPageAligned } from "@holdfast/wire-format";
 import type { AlignedPool } from "./aligned-pool.ts";
+import type { BlockingCalls } from "./blocking-calls.ts";
 import {
   checkRequest,
   checkWriteOptions,
@@ -19,10 +23,23 @@ import {
   reasonOf,
   requestError,
 } from "./device-request.ts";
-import { closeDescriptor, readWhole, syncDescriptor, writeWhole } from "./file-handle.ts";
+import { closeDescriptor, readWhole, syncDescriptor, transferNow, writeWhole } from "./file-handle.ts";
 import { FilePageCache } from "./file-page-cache.ts";
 import type { NamedFile } from "./named-file.ts";
 import type { OpenedBlockDevice } from "./opened-block-device.ts";
+
+/** The longest request that may block: a longer one is worth a thread. */
+const BLOCKING_BYTES_MAX = 65_536;
+
+type Verb = "read" | "write";
+
+/** One read or write. */
+interface Request {
+  readonly verb: Verb;
+  readonly offsetBytes: bigint;
+  readonly bytes: Uint8Array;
+  readonly descriptor: number;
+}
 
 /** What was found out when the device was opened. */
 export interface FileDeviceFacts {
@@ -44,6 +61,8 @@ export interface FileDeviceFacts {
   readonly name: NamedFile | undefined;
   /** Asks the system for the present size, in bytes. */
   readonly measure?: () => Promise<bigint>;
+  /** Without it no request blocks. */
+  readonly blocking?: BlockingCalls | undefined;
 }
 
 /** The port over open descriptors, which it owns. */
@@ -63,6 +82,7 @@ export class FileDevice implements OpenedBlockDevice {
   readonly #pool: AlignedPool;
   readonly #name: NamedFile | undefined;
   readonly #measure: FileDeviceFacts["measure"];
+  readonly #blocking: BlockingCalls | undefined;
   readonly #inFlight = new Set<Promise<unknown>>();
   #closing: Promise<void> | undefined;
 
@@ -80,6 +100,7 @@ export class FileDevice implements OpenedBlockDevice {
     this.#pool = pool;
     this.#name = facts.name;
     this.#measure = facts.measure;
+    this.#blocking = facts.blocking;
     const descriptor = facts.cachedDescriptor;
     this.#cachedDescriptor = descriptor;
     if (descriptor !== undefined)
@@ -90,6 +111,10 @@ export class FileDevice implements OpenedBlockDevice {
       });
   }
 
+  get isBlocking(): boolean {
+    return this.#blocking?.isQuick ?? false;
+  }
+
   read(offsetBytes: bigint, into: Uint8Array): Promise<void> {
     return this.#read(offsetBytes, into, this.#descriptor);
   }
@@ -98,6 +123,7 @@ export class FileDevice implements OpenedBlockDevice {
     checkBytes("into", into);
     if (endsBeyond(this, offsetBytes, into.length)) await this.remeasure();
     checkRequest(this, this.#closing !== undefined, "read", offsetBytes, into.length);
+    if (this.#tryNow({ verb: "read", offsetBytes, bytes: into, descriptor })) return;
     await this.#track(this.#inPieces(offsetBytes, into, "read", descriptor));
   }
 
@@ -112,13 +138,55 @@ export class FileDevice implements OpenedBlockDevice {
       throw requestError("ERR_HOLDFAST_DEVICE_WRITE", this.url, request, "it was opened for reading only");
     }
     const { isDurable, visible } = options;
+    // Only the writer of a journal waits for `visible`. A blocking write has nothing to overlap, so it is one durable call.
+    const blocking =
+      isDurable && visible !== undefined && bytes.length <= BLOCKING_BYTES_MAX ? this.#blocking : undefined;
+    const beganMs = blocking === undefined ? 0 : monotonicMs();
+    if (blocking === undefined || !this.#tryNow({ verb: "write", offsetBytes, bytes, descriptor }))
+      await this.#track(this.#writeInPool({ offsetBytes, bytes, descriptor }, options));
+    blocking?.wrote(monotonicMs() - beganMs);
+  }
+
+  #writeInPool(
+    { offsetBytes, bytes, descriptor }: Omit<Request, "verb">,
+    { isDurable, visible }: WriteOptions,
+  ): Promise<void> {
     // A disk may be reached over a network, and lose its cache unnoticed between a write and a flush.
     const isLocalFile = this.isLocal && this.isDirect && this.#name !== undefined;
     if (isDurable && visible !== undefined && isLocalFile)
-      await this.#track(this.#writeThenSync(offsetBytes, bytes, { descriptor, visible }));
-    else if (isDurable && this.#needsSync)
-      await this.#track(this.#writeThenSync(offsetBytes, bytes, { descriptor }));
-    else await this.#track(this.#inPieces(offsetBytes, bytes, "write", descriptor));
+      return this.#writeThenSync(offsetBytes, bytes, { descriptor, visible });
+    if (isDurable && this.#needsSync) return this.#writeThenSync(offsetBytes, bytes, { descriptor });
+    return this.#inPieces(offsetBytes, bytes, "write", descriptor);
+  }
+
+  /** Makes a request on the calling thread. False if it may not block, and was not made. */
+  #tryNow({ verb, offsetBytes, bytes, descriptor }: Request): boolean {
+    const [blocking, lengthBytes] = [this.#blocking, bytes.length];
+    if (lengthBytes > BLOCKING_BYTES_MAX || blocking?.mayBlock() !== true) return false;
+    const slot = this.#pool.tryTake(lengthBytes);
+    if (slot === undefined) return false;
+    const { memory } = this.#pool;
+    const { start } = slot;
+    const beganMs = monotonicMs();
+    try {
+      if (verb === "write") memory.set(bytes, start);
+      transferNow({ descriptor, memory, start, lengthBytes, position: Number(offsetBytes) }, verb);
+      if (verb === "read") memory.copy(bytes, 0, start, start + lengthBytes);
+      return true;
+    } catch (cause) {
+      throw this.#transferError({ verb, offsetBytes, lengthBytes }, cause);
+    } finally {
+      this.#pool.give(slot);
+      blocking.blocked(monotonicMs() - beganMs);
+    }
+  }
+
+  #transferError(
+    request: Pick<Request, "verb" | "offsetBytes"> & { readonly lengthBytes: number },
+    cause: unknown,
+  ): Error {
+    const code = request.verb === "read" ? "ERR_HOLDFAST_DEVICE_READ" : "ERR_HOLDFAST_DEVICE_WRITE";
+    return requestError(code, this.url, request, reasonOf(cause), cause);
   }
 
   async flush(): Promise<void> {
@@ -194,12 +262,7 @@ export class FileDevice implements OpenedBlockDevice {
     }
   }
 
-  async #inPieces(
-    offsetBytes: bigint,
-    bytes: Uint8Array,
-    verb: "read" | "write",
-    descriptor: number,
-  ): Promise<void> {
+  async #inPieces(offsetBytes: bigint, bytes: Uint8Array, verb: Verb, descriptor: number): Promise<void> {
     const position = Number(offsetBytes);
     invariant(Number.isSafeInteger(position), "a device has less than 2^53 bytes");
     const pieceBytes = this.#pool.slotBytesMax;
@@ -215,12 +278,7 @@ export class FileDevice implements OpenedBlockDevice {
     if (worst !== undefined) throw worst;
   }
 
-  async #piece(
-    position: number,
-    bytes: Uint8Array,
-    verb: "read" | "write",
-    descriptor: number,
-  ): Promise<void> {
+  async #piece(position: number, bytes: Uint8Array, verb: Verb, descriptor: number): Promise<void> {
     if (bytes.length === 0) return;
     const taken = isPageAligned(bytes) ? undefined : this.#pool.take(bytes.length);
     const slot = taken instanceof Promise ? await taken : taken;
@@ -232,12 +290,10 @@ export class FileDevice implements OpenedBlockDevice {
         await writeWhole(transfer);
       } else {
         await readWhole(transfer);
-        if (slot !== undefined) bytes.set(memory.subarray(slot.start, slot.start + bytes.length));
+        if (slot !== undefined) this.#pool.memory.copy(bytes, 0, slot.start, slot.start + bytes.length);
       }
     } catch (cause) {
-      const request = { verb, offsetBytes: BigInt(position), lengthBytes: bytes.length };
-      const code = verb === "read" ? "ERR_HOLDFAST_DEVICE_READ" : "ERR_HOLDFAST_DEVICE_WRITE";
-      throw requestError(code, this.url, request, reasonOf(cause), cause);
+      throw this.#transferError({ verb, offsetBytes: BigInt(position), lengthBytes: bytes.length }, cause);
     } finally {
       if (slot !== undefined) this.#pool.give(slot);
     }

@@ -3,7 +3,7 @@
  *
  * The callback interface of `node:fs` on a raw descriptor: no object per request beside its promise.
  */
-import { close, fdatasync, open, read, write } from "node:fs";
+import { close, fdatasync, open, read, readSync, write, writeSync } from "node:fs";
 import { promisify } from "node:util";
 
 /** Opens a file with the flags of open(2). */
@@ -42,6 +42,27 @@ export function writeWhole(transfer: Transfer): Promise<void> {
   return transferWhole(transfer, "write", write);
 }
 
+/** Reads or writes the whole range on the calling thread. */
+export function transferNow(transfer: Transfer, verb: "read" | "write"): void {
+  const { descriptor, memory, start, lengthBytes, position } = transfer;
+  for (let done = 0; done < lengthBytes;) {
+    const count =
+      verb === "read"
+        ? readSync(descriptor, memory, start + done, lengthBytes - done, position + done)
+        : writeSync(descriptor, memory, start + done, lengthBytes - done, position + done);
+    if (count === 0) throw endedEarly(verb, { done, lengthBytes });
+    done += count;
+  }
+}
+
+/** No progress would repeat itself for ever. */
+function endedEarly(
+  verb: string,
+  { done, lengthBytes }: Readonly<Record<"done" | "lengthBytes", number>>,
+): Error {
+  return new Error(`the ${verb} ended after ${done} of ${lengthBytes} bytes`);
+}
+
 type SystemCall = (
   descriptor: number,
   memory: Uint8Array,
@@ -60,8 +81,7 @@ function transferWhole(transfer: Transfer, verb: string, call: SystemCall): Prom
     function next(): void {
       call(descriptor, memory, start + done, lengthBytes - done, position + done, (error, count) => {
         if (error !== null) return reject(error);
-        // No progress would repeat itself for ever.
-        if (count === 0) return reject(new Error(`the ${verb} ended after ${done} of ${lengthBytes} bytes`));
+        if (count === 0) return reject(endedEarly(verb, { done, lengthBytes }));
         done += count;
         return done < lengthBytes ? next() : resolve();
       });

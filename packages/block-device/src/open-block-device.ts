@@ -15,7 +15,9 @@ import {
   suggestedCommand,
   withoutSecrets,
 } from "@holdfast/environment";
+import { monotonicMs, setImmediate } from "@holdfast/environment/real-time";
 import { AlignedPool } from "./aligned-pool.ts";
+import { BlockingCalls } from "./blocking-calls.ts";
 import { identityOfDescriptor } from "./device-identity.ts";
 import { devicePath } from "./device-path.ts";
 import { openError, reasonOf, refusesDirect, systemCode } from "./device-request.ts";
@@ -53,6 +55,7 @@ const OPEN_OPTIONS: OptionChecks<OpenOptions> = {
   isExclusive: checkBoolean,
   usesPageCache: checkBoolean,
   oneHost: checkBoolean,
+  mayBlock: checkBoolean,
   nbd: objectWith(),
   log: objectWith("debug", "info", "warn", "error"),
   signal: checkSignal,
@@ -143,8 +146,12 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
     const isCached = options.usesPageCache === true && facts.isFile() && (await allowsCachedReads(path));
     const cachedDescriptor = isCached ? await openDescriptor(path, constants.O_RDONLY) : undefined;
     const measure = async (): Promise<bigint> => name?.measure() ?? (await diskFacts(facts.rdev)).sizeBytes;
+    const mayBlock = options.mayBlock === true && found.isLocal && !descriptors.needsSync;
+    const blocking = mayBlock
+      ? new BlockingCalls({ nowMs: monotonicMs, afterTurn: setImmediate })
+      : undefined;
     return new FileDevice(
-      { url, identity, name, ...found, ...descriptors, cachedDescriptor, sizeBytes, measure },
+      { url, identity, name, ...found, ...descriptors, cachedDescriptor, sizeBytes, measure, blocking },
       sharedPool(),
     );
   } catch (error) {

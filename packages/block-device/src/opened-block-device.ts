@@ -18,6 +18,11 @@ export interface OpenOptions {
   readonly usesPageCache?: boolean;
   /** True: a file on a file system that is not known counts as local, because only this host has it. Default false. */
   readonly oneHost?: boolean;
+  /**
+   * True: while a local file or disk is quick, short reads and the writes that ask for `visible` block the calling thread. For a thread
+   * without other work. Default false.
+   */
+  readonly mayBlock?: boolean;
   /** Time limits of an NBD device; other devices have none. */
   readonly nbd?: NbdLimits;
   /** Told when an NBD device loses its server or finds it again, and when a file was renamed; silent by default. */

@@ -16,6 +16,9 @@ export function deviceWith(device: BlockDevice, calls: Partial<DeviceCalls>): Bl
     get outagesCount() {
       return device.outagesCount ?? 0;
     },
+    get isBlocking() {
+      return device.isBlocking ?? false;
+    },
     // An overridden `read` must see every read.
     pageCache: calls.read === undefined ? device.pageCache : undefined,
     read: (offsetBytes, into) => device.read(offsetBytes, into),

@@ -75,6 +75,8 @@ export interface BlockDevice {
   readonly isLocal: boolean;
   /** How often the connection to the device was lost since it was opened. Absent if the device cannot tell. */
   readonly outagesCount?: number;
+  /** True while short requests may block the calling thread, so that the event loop does not turn while a caller waits for them. */
+  readonly isBlocking?: boolean;
   /** A faster way to read, for callers that verify what they get. Absent if the device has none. */
   readonly pageCache?: PageCache | undefined;
   /**

@@ -41,3 +41,19 @@ test("writes without conflicts do not wait for each other", async () => {
 
   expect(await begun).toBe(0);
 });
+
+test.each([
+  [true, ["loop turns", "round"]],
+  [false, ["round"]],
+])("the event loop turns before a round only on a device that blocks: %s", async (isBlocking, expected) => {
+  const events: string[] = [];
+  const turn = (): Promise<void> => Promise.resolve().then(() => void events.push("loop turns"));
+  const pace = new RoundPace(
+    { now: () => 0, wallMs: () => 0, at: () => () => {}, yield: turn },
+    { isBlocking },
+  );
+
+  await pace.gathered(1);
+
+  expect([...events, "round"]).toEqual(expected);
+});

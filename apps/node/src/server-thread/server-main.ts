@@ -51,7 +51,12 @@ async function run(rid: bigint, settings: DeputySettings): Promise<void> {
 /** Resolves with the function that leaves. */
 async function open(rid: bigint, settings: DeputySettings): Promise<() => Promise<void>> {
   const { url, identity, fsid, usesPageCache, fenceAgent, fenceScope, grower } = settings;
-  const device = await openBlockDevice(url, { log, usesPageCache, oneHost: isOneHost(settings.member) });
+  const device = await openBlockDevice(url, {
+    log,
+    usesPageCache,
+    mayBlock: true,
+    oneHost: isOneHost(settings.member),
+  });
   try {
     if (device.identity !== identity)
       throw new VolumeError("ERR_HOLDFAST_VOLUME_FSID", `${url} is another file or disk by now`, url);

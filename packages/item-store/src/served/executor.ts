@@ -120,7 +120,7 @@ export class Executor implements OperationExecutor {
     this.#sources = sources;
     this.feed = sources.publisher;
     this.logRows = new LogRows(sources);
-    this.#pace = new RoundPace(sources.ports.clock);
+    this.#pace = new RoundPace(sources.ports.clock, sources.ports.device);
     this.#rounds = new Rounds(sources, this.#pace);
     this.#kept = new KeptKeys(sources.ports.clock);
   }

@@ -3,8 +3,11 @@
  *
  * They arrive one round trip apart, so each would otherwise get a journal write almost for itself. That write costs the server more than
  * several round trips. A round waits only if turns were used for the last one.
+ *
+ * A round on a device that blocks never turns the event loop. So the loop turns once before it: the answers of the last round leave, and the
+ * requests of all members are read.
  */
-import { type Clock, deferred } from "@holdfast/environment";
+import { type BlockDevice, type Clock, deferred } from "@holdfast/environment";
 
 /** The longest wait of a round. */
 const WAIT_MS_MAX = 2;
@@ -12,12 +15,14 @@ const WAIT_MS_MAX = 2;
 /** The pace of the rounds of one store. */
 export class RoundPace {
   readonly #clock: Clock;
+  readonly #device: Pick<BlockDevice, "isBlocking">;
   /** Writes that the last round had or left waiting. Their callers are likely to come again at once. */
   #expectedCount = 0;
   #hasSeenTurn = false;
   #endWait: (() => void) | undefined;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, device: Pick<BlockDevice, "isBlocking"> = {}) {
+    this.#device = device;
     this.#clock = clock;
   }
 
@@ -39,7 +44,10 @@ export class RoundPace {
 
   /** Resolves when the next round should begin. */
   async gathered(waitingCount: number): Promise<void> {
-    if (waitingCount >= this.#expectedCount) return;
+    if (waitingCount >= this.#expectedCount) {
+      if (this.#device.isBlocking === true) await this.#clock.yield();
+      return;
+    }
     const over = deferred<void>();
     this.#endWait = () => over.resolve();
     const cancel = this.#clock.at(this.#clock.now() + WAIT_MS_MAX, this.#endWait);

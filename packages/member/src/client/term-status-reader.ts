@@ -12,9 +12,11 @@ const SOUND_READS_MAX = 3;
 /** One device read of the last reading. */
 interface CachedRead {
   readonly offsetBytes: bigint;
-  readonly bytes: Uint8Array;
-  /** The buffer for the next read of the same blocks. */
+  /** What it found. Words are compared four times as fast as bytes. */
+  readonly words: Int32Array;
+  /** The buffer for the next read of the same blocks, as bytes and as words. */
   readonly next: Uint8Array;
+  readonly nextWords: Int32Array;
 }
 
 /** Reads the status of a member's term repeatedly. */
@@ -53,7 +55,7 @@ export class TermStatusReader {
     // An error counts as a change: the full reading knows how to handle it.
     return (
       results.every(({ status }) => status === "fulfilled") &&
-      reads.every(({ bytes, next }) => isSame(bytes, next))
+      reads.every(({ words, nextWords }) => isSame(words, nextWords))
     );
   }
 
@@ -62,12 +64,16 @@ export class TermStatusReader {
     const reads: CachedRead[] = [];
     const recording: ReadPorts["device"] = {
       async read(offsetBytes, into) {
-        const { length } = into;
-        const seen = { offsetBytes, bytes: new Uint8Array(length), next: new Uint8Array(length) };
+        const [bytes, next] = [new Uint8Array(into.length), new Uint8Array(into.length)];
         // Noted before the read, so that a failed read counts too.
-        reads.push(seen);
+        reads.push({
+          offsetBytes,
+          words: new Int32Array(bytes.buffer),
+          next,
+          nextWords: new Int32Array(next.buffer),
+        });
         await device.read(offsetBytes, into);
-        seen.bytes.set(into);
+        bytes.set(into);
       },
     };
     const status = await readTermStatus(this.#region, { device: recording, clock }, term);
@@ -81,9 +87,7 @@ export class TermStatusReader {
   }
 }
 
-/** Compares words, four times as fast as bytes. Both arrays are whole blocks in their own buffers. */
-function isSame(a: Uint8Array, b: Uint8Array): boolean {
-  const [first, second] = [new Uint32Array(a.buffer), new Uint32Array(b.buffer)];
+function isSame(first: Int32Array, second: Int32Array): boolean {
   for (let index = 0; index < first.length; index += 1) if (first[index] !== second[index]) return false;
   return true;
 }
