@@ -1,8 +1,8 @@
 /* The server's thread, with real processes. */
-import { writeFile } from "node:fs/promises";
+import { stat, writeFile } from "node:fs/promises";
 import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { checkVolume, type Database, type Logger } from "../../src/index.ts";
+import { checkVolume, type Database, type Logger, openVolume } from "../../src/index.ts";
 import { ServerThread } from "../../src/server-thread/server-thread.ts";
 import { newFolder, openHere, Program } from "./stage.ts";
 
@@ -88,6 +88,23 @@ test("calls go on while the process that serves computes, and it shows as one pr
   expect(events).not.toContain("election.started");
 });
 
+test("a folder that has no room for the thread's member grows", async () => {
+  const { folder, run } = await hostAlone();
+  const path = `${folder}/volume.hf`;
+  // Members of its own thread start no other thread. They fill the volume, and one makes room for the guest.
+  const fill = `const { openVolume } = await import(HOLDFAST); const members = [];
+    const options = { listen: false, timing: ${JSON.stringify(TIMING)} };
+    try { for (;;) members.push(await openVolume("${path}", options)); } catch (error) { await members.pop().close(); return error.code; }`;
+  expect(await run(fill.replaceAll("\n", ""))).toBe("ERR_HOLDFAST_NO_SPACE");
+  const guest = await openVolume(path, { timing: TIMING });
+  onTestFinished(() => guest.close());
+  const { sizeBytes } = guest;
+
+  expect(await run(SERVES)).toBe("serves");
+
+  expect((await stat(path)).size).toBeGreaterThan(sizeBytes);
+});
+
 const ENDS = {
   kill: `process.kill(process.pid, "SIGKILL")`,
   exit: "process.exit(0)",
@@ -169,6 +186,7 @@ test.each([
     usesPageCache: true,
     fenceAgent: undefined,
     fenceScope: undefined,
+    grower: undefined,
     member: {},
   };
   const log = { debug: note, info: note, warn: note, error: note };
