@@ -49,9 +49,10 @@ function onKill(killCount: number): void {
   if (killCount % KILLS_PER_LINE === 0) process.stderr.write(`${killCount} kills\n`);
 }
 
-function textOf({ kills, serverKills, interrupted, interruptedApplied, lanes, faults }: Verdict): string {
+function textOf(verdict: Verdict): string {
+  const { kills, serverKills, followings, interrupted, interruptedApplied, lanes, faults } = verdict;
   return [
-    `${kills} kills, ${serverKills} of them of the server`,
+    `${kills} kills, ${serverKills} of them of the server; ${followings} times a process began to follow it`,
     `${interrupted} transactions were interrupted, ${interruptedApplied} of them took effect`,
     ...Object.entries(lanes).map(
       ([lane, { calls, longestMs }]) => `${lane}: ${calls} calls, the longest ${longestMs} ms`,

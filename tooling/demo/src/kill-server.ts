@@ -93,12 +93,13 @@ async function killAny(url: string): Promise<boolean> {
 }
 
 function sayRound(result: KillLoopResult): void {
-  const { kills, serverKills, stalls, slowestResumptionMs, acknowledged, contradictions } = result;
+  const { kills, serverKills, stalls, slowestResumptionMs, acknowledged, followings, contradictions } =
+    result;
   const stalled =
     stalls === 0
       ? ""
       : `, ${stalls} stalls of the server (the others wrote again within ${slowestResumptionMs} ms)`;
-  const text = `${kills} kills, ${serverKills} of them of the server${stalled}; ${acknowledged} acknowledged writes, ${contradictions.length} contradictions`;
+  const text = `${kills} kills, ${serverKills} of them of the server${stalled}; ${acknowledged} acknowledged writes, ${followings} followings, ${contradictions.length} contradictions`;
   process.stdout.write(`${values.json ? JSON.stringify(result) : text}\n`);
   for (const contradiction of contradictions) process.stderr.write(`wrong: ${contradiction}\n`);
 }

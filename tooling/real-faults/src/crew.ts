@@ -205,6 +205,8 @@ export class CrewMember {
       case "lost":
         this.#lostCode = news.code;
         return;
+      case "follows":
+        this.#ledger.followingsCount += 1;
     }
   }
 }

@@ -46,6 +46,8 @@ export interface KillLoopResult {
   readonly slowestResumptionMs: number;
   /** Acknowledged writes. */
   readonly acknowledged: number;
+  /** How often a member began to follow its server. */
+  readonly followings: number;
   /** What is wrong; the loop ends with the first. */
   readonly contradictions: readonly string[];
 }
@@ -76,7 +78,8 @@ export async function killLoop(url: string, options: KillLoopOptions): Promise<K
       await replaceLost(crew);
       await crew.server();
       const contradictions = await crew.verdict(undefined, OLDER_KEYS_PER_ROUND);
-      result = { ...result, acknowledged: crew.ledger.acknowledgedCount, contradictions };
+      const { acknowledgedCount: acknowledged, followingsCount: followings } = crew.ledger;
+      result = { ...result, acknowledged, followings, contradictions };
       onRound?.(result);
       if (contradictions.length > 0) break;
       crew.forget();
@@ -97,6 +100,7 @@ const NOTHING_YET: KillLoopResult = {
   stalls: 0,
   slowestResumptionMs: 0,
   acknowledged: 0,
+  followings: 0,
   contradictions: [],
 };
 

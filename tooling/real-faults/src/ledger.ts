@@ -27,6 +27,8 @@ interface Floor {
 
 /** Operations of all members. */
 export class Ledger {
+  /** How often a member began to follow its server. */
+  followingsCount = 0;
   #operations: Map<string, Operation> = new Map();
   readonly #floors: Map<string, Floor> = new Map();
   #acknowledgedCount = 0;

@@ -19,6 +19,8 @@ const FAILED_PAUSE_MS = 50;
 /** By its number: `process.stdin` would make it one that does not block. */
 const STANDARD_INPUT = 0;
 
+const SILENT: Logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
+
 const [url = "", listen = "", name = ""] = process.argv.slice(2);
 let isLost = false;
 let isLoaded = false;
@@ -30,7 +32,12 @@ let writes = 0;
 process.on("disconnect", () => process.exit(0));
 const volume = await openVolume(url, {
   name,
-  ...(process.env["HOLDFAST_LOG"] === undefined ? {} : { log: logTo(process.stderr) }),
+  log: {
+    ...(process.env["HOLDFAST_LOG"] === undefined ? SILENT : logTo(process.stderr)),
+    debug: (facts: { readonly event?: string }) => {
+      if (facts.event === "follow.began") void tell({ type: "follows" });
+    },
+  },
   listen: listen === "" ? false : listen,
   onLost: (error) => {
     isLost = true;

@@ -55,4 +55,5 @@ export type MemberNews =
   /** Its outcome is unknown. */
   | { readonly type: "failed"; readonly id: string; readonly code: string }
   /** The membership ended by itself; the code, and those of what caused it. */
-  | { readonly type: "lost"; readonly code: string };
+  | { readonly type: "lost"; readonly code: string }
+  | { readonly type: "follows" };

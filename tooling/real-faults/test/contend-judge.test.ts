@@ -49,6 +49,18 @@ test("a lock passes on only from a holder that let go or died, with a greater to
   expect(faultsOf([LOCKED, { type: "unlocking" }, LOCKED])).toContain("token 1 followed token 1");
 });
 
+test("a read has the increments that were answered, and the values that were read, before it began", () => {
+  const read = (counter: number): Happening[] => [
+    { type: "began", lane: "read" },
+    { type: "read", counter },
+  ];
+  const counts = { counter: 1, "count/a": 1 };
+
+  expect(faultsOf([BEGAN, ...read(0), ...read(1), ENDED], counts)).toBe("");
+  expect(faultsOf([BEGAN, ENDED, ...read(0)], counts)).toContain("as 0 when 1 was known");
+  expect(faultsOf([BEGAN, ...read(1), ...read(0), ENDED], counts)).toContain("as 0 when 1 was known");
+});
+
 test("a long wait is a fault, also if a kill ends it", () => {
   expect(faultsOf([BEGAN, { ...ENDED, atMs: 2001 }], { counter: 1, "count/a": 1 })).toContain("2001 ms");
   expect(faultsOf([BEGAN, { ...KILLED, atMs: 2001 }])).toContain("2001 ms");

@@ -65,6 +65,11 @@ export class Books {
     });
   }
 
+  /** The counter, by a plain get. */
+  async counter(): Promise<number> {
+    return numberOf(await this.#sets.main.get("counter"));
+  }
+
   /** All balances as of one moment. */
   balances(): Promise<Balances> {
     return this.#volume.transaction(async (transaction) => ({

@@ -19,6 +19,8 @@ export interface Verdict {
   /** Increments and transfers whose process was killed before the answer, and those of them that took effect. */
   interrupted: number;
   interruptedApplied: number;
+  /** How often a process began to follow its server. */
+  followings: number;
   readonly lanes: Partial<Record<Lane, LaneFigures>>;
   /** What is wrong; empty if the run has passed. */
   readonly faults: string[];
@@ -42,12 +44,17 @@ export class Judge {
     serverKills: 0,
     interrupted: 0,
     interruptedApplied: 0,
+    followings: 0,
     lanes: {},
     faults: [],
   };
   readonly #calls: Map<string, Calls> = new Map();
   readonly #killedAtMs: Map<string, number> = new Map();
   readonly #balances: Balances = { checking: ACCOUNTS.map(() => 0), savings: ACCOUNTS.map(() => 0) };
+  /** The counter is at least this: by the answered increments, and by the reads. */
+  readonly #known = { increments: 0, read: 0 };
+  /** What was known when the last read of each process began. */
+  readonly #floors: Map<string, number> = new Map();
   #holder: string | undefined;
   #token = -1n;
 
@@ -57,6 +64,13 @@ export class Judge {
         return;
       case "began":
         this.#callsOf(note).open = note;
+        if (note.lane === "read")
+          this.#floors.set(note.worker, Math.max(this.#known.increments, this.#known.read));
+        return;
+      case "read":
+        return this.#read(note.worker, note.counter);
+      case "follows":
+        this.#verdict.followings += 1;
         return;
       case "ended":
         return this.#ended(this.#callsOf(note), note.atMs);
@@ -107,6 +121,7 @@ export class Judge {
     this.#waited(calls, atMs).calls += 1;
     this.#apply(calls.open?.transfer);
     calls.answeredCount += 1;
+    if (calls.lane === "count") this.#known.increments += 1;
     calls.open = undefined;
   }
 
@@ -114,6 +129,12 @@ export class Judge {
     const figures = (this.#verdict.lanes[lane] ??= { calls: 0, longestMs: 0 });
     if (open !== undefined) figures.longestMs = Math.max(figures.longestMs, untilMs - open.atMs);
     return figures;
+  }
+
+  #read(worker: string, counter: number): void {
+    const floor = this.#floors.get(worker) ?? 0;
+    if (counter < floor) this.#fault(`${worker} read the counter as ${counter} when ${floor} was known`);
+    this.#known.read = Math.max(this.#known.read, counter);
   }
 
   #locked(worker: string, token: bigint): void {

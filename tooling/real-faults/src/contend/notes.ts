@@ -8,12 +8,14 @@ import { createInterface } from "node:readline";
 import type { Transfer } from "./books.ts";
 
 /** The kinds of calls. A process has one of each under way. */
-export type Lane = "count" | "transfer" | "audit" | "lock" | "dataset";
+export type Lane = "count" | "transfer" | "audit" | "read" | "lock" | "dataset";
 
 /** What happened to a process. */
 export type Happening =
   | { readonly type: "began"; readonly lane: Lane; readonly transfer?: Transfer }
   | { readonly type: "ended"; readonly lane: Lane }
+  | { readonly type: "read"; readonly counter: number }
+  | { readonly type: "follows" }
   | { readonly type: "locked"; readonly token: string }
   | { readonly type: "unlocking" }
   | { readonly type: "logged"; readonly text: string }

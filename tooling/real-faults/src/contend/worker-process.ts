@@ -12,6 +12,7 @@ import { type Happening, type Lane, writeNote } from "./notes.ts";
 const HOLD_MS = 2;
 
 const AUDIT_PAUSE_MS = 20;
+const READ_PAUSE_MS = 2;
 const DATASET_PAUSE_MS = 2000;
 
 const [url = "", notesPath = "", name = ""] = process.argv.slice(2);
@@ -20,10 +21,13 @@ const ending = new AbortController();
 process.on("disconnect", () => process.exit(1));
 const logged = (facts: object): void =>
   note({ type: "logged", text: inspect(facts, { breakLength: Infinity }) });
-const debug = (facts: { readonly event?: string }): void =>
-  facts.event === "range.changed" ? logged(facts) : undefined;
+const debug = (facts: { readonly event?: string }): void => {
+  if (facts.event === "range.changed") logged(facts);
+  if (facts.event === "follow.began") note({ type: "follows" });
+};
 const volume = await openVolume(url, {
   name,
+  usesServerThread: true,
   log: { debug, info: logged, warn: logged, error: logged },
 });
 const books = await Books.open(volume);
@@ -32,7 +36,7 @@ process.on("message", (order) =>
 );
 process.send?.("ready");
 await Promise.all(
-  [count, transfer, audit, lock, useDataset].map(async (step) => {
+  [count, transfer, audit, read, lock, useDataset].map(async (step) => {
     while (!ending.signal.aborted) await step();
   }),
 );
@@ -67,6 +71,11 @@ async function audit(): Promise<void> {
   const sum = [...checking, ...savings].reduce((total, balance) => total + balance);
   if (sum !== 0) throw new Error(`a transaction read balances whose sum is ${sum}, not 0`);
   await sleep(AUDIT_PAUSE_MS);
+}
+
+async function read(): Promise<void> {
+  note({ type: "read", counter: await noted({ lane: "read" }, () => books.counter()) });
+  await sleep(READ_PAUSE_MS);
 }
 
 async function lock(): Promise<void> {
