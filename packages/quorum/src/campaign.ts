@@ -131,6 +131,8 @@ export class Campaign {
   #overServer = 0n;
   /** The voter that the latest server has named, if that server is over. */
   #successor: bigint | undefined;
+  /** True from a hand-over until its readings of the hints are forgotten. */
+  #hasOldSightings = false;
   /** Highest term known to be touched. */
   #touchedTerm: bigint;
   #isSurveyed = false;
@@ -271,6 +273,11 @@ export class Campaign {
     // What a server said before it was over may come in late.
     if (term < this.#servedTerm || term <= this.#overTerm || term > this.#config.terms.last) return [];
     this.#learnServer(term, now);
+    // Beside those readings, the last hints of a server that has stopped would look fresh for one more time-out.
+    if (this.#hasOldSightings && !this.#isReading) {
+      this.#sightings.forget();
+      this.#hasOldSightings = false;
+    }
     this.#heardAt = now;
     this.#memberTerm = term;
     this.#backoffMs = this.#config.timing.backoffMinMs;
@@ -288,6 +295,7 @@ export class Campaign {
     this.#learnServer(term, now);
     this.#overTerm = term;
     this.#successor = successor;
+    this.#hasOldSightings ||= successor !== undefined;
     this.#heardAt = Number.NEGATIVE_INFINITY;
     this.#restartSilence(now);
     this.#spread = random;

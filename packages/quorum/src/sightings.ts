@@ -61,6 +61,12 @@ export class Sightings {
     return this.#ceasedTerm;
   }
 
+  /** Forgets all readings, so that only the changes from the next one on count. */
+  forget(): void {
+    this.#byRid = new Map();
+    this.#readAt = Number.NEGATIVE_INFINITY;
+  }
+
   /** Takes all hints of one reading. */
   update(hints: readonly Hint[], now: number): void {
     const newest = new Map<bigint, Hint>();

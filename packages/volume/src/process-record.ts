@@ -72,7 +72,9 @@ export function canJudge(judge: ProcessRecord, other: ProcessRecord): boolean {
 /** True if the host of `judge` will see it when the other process is gone: both run there, since the same boot. */
 export function willSeeEnd(judge: ProcessRecord, other: ProcessRecord): boolean {
   const isOfThisBoot = judge.bootId !== "" && judge.bootId === other.bootId;
-  return canJudge(judge, other) && isOfThisBoot && judge.namespace === other.namespace;
+  // The identity of a worker thread has its namespace inverted.
+  const isOfThisNamespace = [other.namespace, BigInt.asUintN(64, ~other.namespace)].includes(judge.namespace);
+  return canJudge(judge, other) && isOfThisBoot && isOfThisNamespace;
 }
 
 /** A member and its process. */

@@ -148,7 +148,8 @@ test.each(CASES)(
 
 test("a process that was stopped with its thread is replaced, and goes on as an ordinary member", async () => {
   const { folder, host, run } = await hostAlone();
-  const db = await join(folder);
+  const events: string[] = [];
+  const db = await join(folder, events);
   await run(SERVES);
 
   host.child.kill("SIGSTOP");
@@ -157,6 +158,8 @@ test("a process that was stopped with its thread is replaced, and goes on as an 
 
   expect(await run(`await heard("server.thread-ended"); return await db.get("first")`)).toBe("2");
   expect(await processesOf(db)).toEqual(["guest serves", "host"]);
+  // This host sees the end of a thread too, so no operator is needed.
+  expect(events).not.toContain("quarantine.lasts");
 });
 
 test.each([

@@ -132,7 +132,7 @@ test("G6: a process that stands still with its thread is given up without the gr
   const { isStale, waitedMs } = await stopPair();
 
   expect(isStale).toBe(false);
-  expect(waitedMs).toBeLessThan(2 * quorum.electionTimeoutMs);
+  expect(waitedMs).toBeLessThan(quorum.electionTimeoutMs + 3 * quorum.heartbeatMs);
 });
 
 test("G6: without the short lease of the principal it reads a stale value", async () => {

@@ -28,6 +28,7 @@ export async function stopPair(): Promise<{ readonly isStale: boolean; readonly 
   const timing = { ...DEFAULT_MEMBER_TIMING, leaseMs: 950 };
   const { world, principal, deputy, other } = await handedOver({ loop, timing });
   const [read, written] = [await principal.member.dataset(), await other.member.dataset()];
+  await world.clock.advance(2000);
   await world.finish(read.put("price", "old"));
   await world.finish(read.get("price"));
 
