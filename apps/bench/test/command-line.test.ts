@@ -36,6 +36,7 @@ test.each([
   { words: ["mixes", "--mix", "96-4"], complaint: "--mix takes one of gets, 99-1" },
   { words: ["mixes", "--store", "redis"], complaint: "--store takes one of holdfast" },
   { words: ["mixes", "--seconds", "0"], complaint: "--seconds takes a number" },
+  { words: ["mixes", "--warm-up", "long"], complaint: "--warm-up takes seconds" },
   { words: ["mixes", "--rounds", "1.5"], complaint: "--rounds takes a number" },
   { words: ["mixes", "--processes", "128"], complaint: "--processes takes a number" },
   { words: ["items", "--quack"], complaint: "--quack" },

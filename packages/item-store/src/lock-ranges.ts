@@ -26,8 +26,10 @@ export interface LockRun {
 
 /** Names the family of a key. */
 export function familyNameOf(key: Key): string {
-  // `apply` takes any array-like of numbers, and is several times as fast as a spread.
-  return String.fromCharCode.apply(undefined, key.subarray(0, FAMILY_BYTES) as unknown as number[]);
+  // `subarray` would move a short key out of the heap, which is slow.
+  const codes: number[] = [];
+  for (let index = 0; index < FAMILY_BYTES; index += 1) codes.push(key[index] ?? 0);
+  return String.fromCharCode.apply(undefined, codes);
 }
 
 /**

@@ -34,6 +34,9 @@ export interface MixesSizes {
   readonly command?: string | undefined;
 }
 
+/** More processes than these warm up for longer: each compiles the code and fills its caches, on the same processors. */
+const USUAL_PROCESSES_COUNT = 4;
+
 /** The runs of a mix, by store. */
 type Runs = ReadonlyMap<StoreName, readonly Outcomes[]>;
 
@@ -102,7 +105,8 @@ function runMix(mix: Mix, loaded: Setting, sizes: MixesSizes): Promise<Outcomes>
   return withDirectory(async (directory) => {
     const setting = { ...loaded, folder: join(directory, "data") };
     await copyDurably(loaded.folder, setting.folder);
-    const { profileFolder, warmUpMs, durationMs } = sizes;
+    const { profileFolder, durationMs } = sizes;
+    const warmUpMs = sizes.warmUpMs * Math.max(1, mix.processesCount / USUAL_PROCESSES_COUNT);
     const flags =
       profileFolder === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${resolve(profileFolder)}`];
     const children: Child[] = [];
