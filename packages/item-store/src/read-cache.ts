@@ -15,7 +15,7 @@
  */
 import { STORED_VALUE_BYTES_MAX } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { LAST_KEY, FIRST_KEY, compareBytes } from "@holdfast/wire-format";
+import { compareBytes } from "@holdfast/wire-format";
 import { ItemTable, hashKey } from "./item-table.ts";
 import type { CachedRange, LockRanges } from "./lock-ranges.ts";
 
@@ -30,6 +30,9 @@ const SCAN_SHARE = 1 / 4;
 
 /** Rows of a flushed memtable that are copied rather than adopted: so few do not make a generation. */
 const ADOPT_ROWS_MIN = 4096;
+
+/** Up to so many rows are copied too, in some milliseconds, if their adoption would push out much more than they are. */
+const COPY_ROWS_MAX = 32_768;
 
 interface Generation {
   /** Counts up. */
@@ -143,9 +146,11 @@ export class ReadCache {
   /** Takes over what a memtable holds, whose items are in the manifest from now on. */
   adopt(table: ItemTable): void {
     this.refuseRunningReads();
-    if (table.rowCount < ADOPT_ROWS_MIN) {
-      const cursor = table.wholeCursor({ start: FIRST_KEY, end: LAST_KEY });
-      while (cursor.nextSync()) this.#insert(cursor.key, cursor.value);
+    if (this.#isBetterCopied(table)) {
+      for (let row = 0; row < table.rowCount; row += 1) {
+        const key = table.keyAt(row);
+        if (table.find(key) === row) this.#insert(key, table.valueAt(row));
+      }
       return;
     }
     this.#generations.unshift({ number: this.#nextNumber(), table, stamp: this.#stamp });
@@ -165,6 +170,13 @@ export class ReadCache {
       this.#generations = [];
       this.#begin();
     }
+  }
+
+  /** An adoption takes the places of two generations, however small the table is. */
+  #isBetterCopied({ rowCount, sizeBytes }: ItemTable): boolean {
+    const pushedOut = this.#generations.slice(CACHE_GENERATIONS_MAX - 2);
+    const lostBytes = pushedOut.reduce((sum, { table }) => sum + table.sizeBytes, 0);
+    return rowCount < ADOPT_ROWS_MIN || (rowCount <= COPY_ROWS_MAX && lostBytes > 2 * sizeBytes);
   }
 
   #insert(key: Key, value: Uint8Array | undefined): void {

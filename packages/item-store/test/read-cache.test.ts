@@ -139,3 +139,22 @@ test("a cache that keeps nothing does not take a range that was read whole for k
 
   expect(cache.find(key("a1"), range)).toBe(UNKNOWN);
 });
+
+test("flushes of a few items do not push many others out of a cache that has room", () => {
+  const { cache, ranges } = setUp(256 << 20);
+  const range = ranges.of(key("a"));
+  for (let index = 0; index < 2000; index += 1)
+    cache.add(key(`a-read-${index}`), new Uint8Array(1000), range, cache.stamp);
+
+  for (let flush = 0; flush < 8; flush += 1) {
+    const table = new ItemTable();
+    for (let index = 0; index < 5000; index += 1)
+      table.put(key(`a${index % 2500}`), 1n, text(`${flush}.${index}`));
+    table.put(key("a0"), 1n, flush === 7 ? undefined : text("not deleted"));
+    cache.adopt(table);
+  }
+
+  expect(cache.find(key("a-read-7"), range)).toHaveLength(1000);
+  expect(cache.find(key("a1"), range)).toEqual(text("7.2501"));
+  expect(cache.find(key("a0"), range)).toBeUndefined();
+});
