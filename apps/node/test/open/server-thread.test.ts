@@ -105,6 +105,19 @@ test("a folder that has no room for the thread's member grows", async () => {
   expect((await stat(path)).size).toBeGreaterThan(sizeBytes);
 });
 
+test("the thread ends when its process has long been alone, and that process serves again", async () => {
+  const { folder, run } = await hostAlone();
+  const db = await join(folder);
+  await run(SERVES);
+
+  await db.close();
+
+  const alone = `await heard("server.thread-ended"); await db.put("first", 2);`;
+  expect(await run(`${alone} return JSON.stringify((await db.status()).processes)`)).toBe(
+    JSON.stringify([{ name: "host", isServer: true, isConnected: true }]),
+  );
+});
+
 const ENDS = {
   kill: `process.kill(process.pid, "SIGKILL")`,
   exit: "process.exit(0)",
