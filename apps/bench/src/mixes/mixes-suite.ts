@@ -37,6 +37,9 @@ export interface MixesSizes {
 /** More processes than these warm up for longer: each compiles the code and fills its caches, on the same processors. */
 const USUAL_PROCESSES_COUNT = 4;
 
+/** The peers are native code, and reach their rate within a second. Ours has to be compiled first. */
+const PEERS_WARM_UP_SHARE = 1 / 4;
+
 /** The runs of a mix, by store. */
 type Runs = ReadonlyMap<StoreName, readonly Outcomes[]>;
 
@@ -106,7 +109,8 @@ function runMix(mix: Mix, loaded: Setting, sizes: MixesSizes): Promise<Outcomes>
     const setting = { ...loaded, folder: join(directory, "data") };
     await copyDurably(loaded.folder, setting.folder);
     const { profileFolder, durationMs } = sizes;
-    const warmUpMs = sizes.warmUpMs * Math.max(1, mix.processesCount / USUAL_PROCESSES_COUNT);
+    const share = loaded.store === "holdfast" ? 1 : PEERS_WARM_UP_SHARE;
+    const warmUpMs = share * sizes.warmUpMs * Math.max(1, mix.processesCount / USUAL_PROCESSES_COUNT);
     const flags =
       profileFolder === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${resolve(profileFolder)}`];
     const children: Child[] = [];
