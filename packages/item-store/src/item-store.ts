@@ -354,27 +354,40 @@ export class ItemStore {
     checkLive(signal, "the read");
     if (this.#isOver) await this.#refuse();
     this.#warmReadCount += 1;
-    const known = this.#known(key);
+    const isTurnOver = this.#warmReadCount % WARM_READS_PER_TURN === 0;
+    let known = this.#known(key);
+    if (known !== UNKNOWN && !isTurnOver) {
+      this.#meter.cachedReadsCount += 1;
+      return read(known);
+    }
+    const [own, range] = [copyBytes(key), this.#ranges.of(key)];
+    if (isTurnOver) {
+      await this.#ports.clock.yield();
+      this.#check();
+      known = this.#known(own);
+    }
+    const following = known === UNKNOWN ? this.#follower.near(range) : undefined;
+    if (following !== undefined && (await following.look(signal)))
+      known = this.#follower.known(following, own, range);
     if (known === UNKNOWN)
-      return read(await this.#meter.time("read", this.#meter.begin(), this.#get(copyBytes(key), signal)));
+      return read(await this.#meter.time("read", this.#meter.begin(), this.#get(own, signal)));
     this.#meter.cachedReadsCount += 1;
-    if (this.#warmReadCount % WARM_READS_PER_TURN !== 0) return read(known);
-    return read(await this.#get(copyBytes(key), signal));
+    return read(known);
   }
 
-  /** Like {@link get}, but synchronous: undefined if the lock or a block is not cached. For warm paths. */
+  /** Like {@link get}, but synchronous: undefined if a block is not cached, or neither is the lock and the range is not followed. For warm paths. */
   tryGet(key: Key): { readonly value: Uint8Array | undefined } | undefined {
     checkKey("key", key);
     this.#check();
-    const known = this.#known(key);
+    const own = this.#known(key);
+    const known = own === UNKNOWN ? this.#follower.tryGet(key, this.#ranges.of(key)) : own;
     if (known === UNKNOWN) return undefined;
     this.#meter.cachedReadsCount += 1;
     return { value: copyOf(known) };
   }
 
   async #get(key: Key, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
-    const { lease, clock } = this.#ports;
-    if (this.#warmReadCount % WARM_READS_PER_TURN === 0) await clock.yield();
+    const { lease } = this.#ports;
     const range = this.#ranges.of(key);
     for (;;) {
       const hold = this.#router.tryRead(key, range) ?? (await this.#router.read(key, range, signal));

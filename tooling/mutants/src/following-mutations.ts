@@ -35,11 +35,8 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     rule: "read-needs-look",
     omission: "a follower reads what an earlier look has found",
     edits: [
-      {
-        file: `${FOLLOWING}/following.ts`,
-        text: "await cancellable(this.look(), signal)",
-        replacement: "true",
-      },
+      { file: `${STORE}/item-store.ts`, text: "await following.look(signal)", replacement: "true" },
+      { file: `${FOLLOWING}/following.ts`, text: "await this.look(signal)", replacement: "true" },
     ],
   },
   {

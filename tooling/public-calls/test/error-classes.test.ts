@@ -16,6 +16,7 @@ const NOT_THROWN: Readonly<Record<string, string>> = {
   NbdServerError: "it is the cause of a DeviceError",
   NoRoomSignal: "a write to a dataset with a limit catches it",
   NotOpenSignal: "a transaction catches it, and runs again",
+  ObstructedError: "the request for a span answers with its obstacles",
   Objection: "the server answers with its number",
   ProblemError: "the server answers with its number",
   Refusal: "it becomes an HTTP status",

@@ -365,7 +365,7 @@ describe("segment", async () => {
     segment,
     calls,
     `
-    BlockCache KeyProbe Salvage SegmentWriter isBadRead compareKeysAt concatenateCursors keyAt mergeCursors
+    BlockCache KeyProbe Salvage SegmentWriter isBadRead compareKeysAt concatenateCursors copyKeyAt keyAt mergeCursors
     noPosition positioned seqAt valueAt comparePositions compareTailsAt hasLifetime lifetimeAt readLifetime withLifetime cutsOf leastSegmentBlocks seqOfCuts
     RowBuffer cutAt setCutsAt sinceAt
   `,

@@ -9,6 +9,9 @@ import { open, openVolume } from "../../src/index.ts";
 import { newFolder, openHere, Program } from "../open/stage.ts";
 import { closedLater, imported } from "./stage.ts";
 
+/** Stores with one prefix share their counters. */
+const SHARED = { prefix: "shared" };
+
 async function hit(store: HoldfastStore): Promise<number> {
   store.init({ windowMs: 3_600_000 });
   return (await store.increment("ada")).totalHits;
@@ -19,16 +22,16 @@ describe("the source of an adapter", () => {
     const folder = await newFolder();
     const db = await openHere(folder);
     const stores = [
-      new HoldfastStore(folder),
-      new HoldfastStore(pathToFileURL(folder)),
-      new HoldfastStore({ location: folder }),
-      new HoldfastStore(db),
-      new HoldfastStore({ db }),
-      new HoldfastStore(Promise.resolve(db)),
+      new HoldfastStore(folder, SHARED),
+      new HoldfastStore(pathToFileURL(folder), SHARED),
+      new HoldfastStore({ location: folder, ...SHARED }),
+      new HoldfastStore(db, SHARED),
+      new HoldfastStore({ db, ...SHARED }),
+      new HoldfastStore(Promise.resolve(db), SHARED),
     ].map(closedLater);
 
     for (const [index, store] of stores.entries()) expect(await hit(store)).toBe(index + 1);
-    expect(await hit(new HoldfastStore(db, { dataset: "other" }))).toBe(1);
+    expect(await hit(new HoldfastStore(db, { dataset: "other", ...SHARED }))).toBe(1);
     expect(await db.datasets()).toEqual(["express-rate-limit", "main", "other"]);
   });
 
@@ -53,13 +56,13 @@ describe("the source of an adapter", () => {
 
   test("is closed with the store only if the store has opened it, and after the calls under way", async () => {
     const folder = await newFolder();
-    const own = new HoldfastStore(folder);
+    const own = new HoldfastStore(folder, SHARED);
 
     expect(await Promise.all([hit(own), own.close()])).toEqual([1, undefined]);
     await expect(hit(own)).rejects.toMatchObject({ code: "ERR_HOLDFAST_CLOSED" });
     const db = await openHere(folder);
     await new HoldfastStore(db).close();
-    expect(await hit(new HoldfastStore(db))).toBe(2);
+    expect(await hit(new HoldfastStore(db, SHARED))).toBe(2);
   });
 
   test("that cannot be opened causes a warning and fails the calls, until it is mended", async () => {

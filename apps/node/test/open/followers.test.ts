@@ -6,11 +6,11 @@ import { newFolder, openHere, Program } from "./stage.ts";
 
 /** Generous times, so that a busy machine neither ends a lease nor elects another server. */
 const TIMING = {
-  session: { peerTimeoutMs: 20_000, greetingTimeoutMs: 20_000 },
-  quorum: { electionTimeoutMs: 20_000 },
-  leaseMs: 20_000,
-  recoveryMs: 30_000,
-  memberTimeoutMs: 30_000,
+  session: { peerTimeoutMs: 5000, greetingTimeoutMs: 5000 },
+  quorum: { electionTimeoutMs: 10_000 },
+  leaseMs: 15_000,
+  recoveryMs: 25_000,
+  memberTimeoutMs: 25_000,
 };
 
 /** Serves on its event loop, and puts each line of its input under "n". */

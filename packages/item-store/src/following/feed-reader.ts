@@ -47,6 +47,10 @@ export class FeedReader {
     return this.#position;
   }
 
+  get hasFile(): boolean {
+    return this.#file !== undefined;
+  }
+
   /** Passes the new entries of the file to the sink. False if that did not reach the end. */
   readFile(): boolean {
     let wantedBytes = FIRST_READ_BYTES;

@@ -4,7 +4,7 @@
  * Following costs a flush at its start, and then the work of applying each write. So a member follows only while it reads enough. Nothing
  * here concerns safety but {@link Follower.stop} and the order of the steps in {@link Follower.moment}.
  */
-import { type Cancel, CancelledError, HoldfastError, unlessAborted } from "@holdfast/environment";
+import { type Cancel, CancelledError, copyBytes, HoldfastError, unlessAborted } from "@holdfast/environment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { CacheBudget } from "../cache-budget.ts";
 import type { CachedRange, LockRanges } from "../lock-ranges.ts";
@@ -74,11 +74,30 @@ export class Follower {
     return this.#following;
   }
 
+  /** The present feed, if it has this range and is read from a file. */
+  near(range: CachedRange): Following | undefined {
+    const following = this.#following;
+    return following?.hasFile === true && following.has(range) ? following : undefined;
+  }
+
+  /** The value of a key, if neither its look nor its blocks need a wait. */
+  tryGet(key: Key, range: CachedRange): Lookup {
+    const following = this.near(range);
+    return following?.readFile() === true ? this.known(following, key, range) : UNKNOWN;
+  }
+
+  /** {@link Following.known}, counted as a read. */
+  known(following: Following, key: Key, range: CachedRange): Lookup {
+    const value = following.known(key, range);
+    if (value !== UNKNOWN) this.#got(key, range);
+    return value;
+  }
+
   /** The value of a key; {@link UNKNOWN} if the server must be asked, at once if the range is not followed. */
   get(key: Key, range: CachedRange, signal: AbortSignal | undefined): Promise<Lookup> | typeof UNKNOWN {
     const following = this.#following;
     if (following?.has(range) !== true) return UNKNOWN;
-    if (this.#countRead()) this.#note(range, { start: key, end: key });
+    this.#got(key, range);
     return following.get(key, range, signal);
   }
 
@@ -130,6 +149,12 @@ export class Follower {
     return served.map((key) => ranges.of(key)).filter((range) => this.#following?.has(range) !== true);
   }
 
+  #got(key: Key, range: CachedRange): void {
+    if (!this.#countRead()) return;
+    const own = copyBytes(key);
+    this.#note(range, { start: own, end: own });
+  }
+
   /** True if this read should be noted. */
   #countRead(): boolean {
     const count = (this.#tick.readCount += 1);
@@ -157,7 +182,8 @@ export class Follower {
   ): Promise<void> {
     const stopCount = this.#stopCount;
     const { start } = await link.follow({ feed: this.#following?.feed, wanted, read });
-    if (start !== undefined) await this.#sources.ports.refreshManifest();
+    // Beside writes, merges soon give the space of an old manifest's segments away.
+    if (start !== undefined || read.length > 0) await this.#sources.ports.refreshManifest();
     if (stopCount !== this.#stopCount || wanted.length === 0) return;
     const following = start === undefined ? this.#following : this.#begin(link, start);
     await following?.look();

@@ -80,9 +80,22 @@ export class Following {
     return this.overlay.followed(range) !== undefined;
   }
 
+  /** True while a look needs no message, as a rule. */
+  get hasFile(): boolean {
+    return this.#reader.hasFile;
+  }
+
+  /** The value of a key, if that needs no wait. The caller has had a look since its call began. */
+  known(key: Key, range: CachedRange): Lookup {
+    const followed = this.overlay.followed(range);
+    if (followed === undefined || this.#isOverdue()) return UNKNOWN;
+    const value = this.#reads.tryGet(key, followed);
+    return this.#counts() ? value : UNKNOWN;
+  }
+
   /** The value of a key that the caller does not change; {@link UNKNOWN} if the server must be asked. */
   async get(key: Key, range: CachedRange, signal: AbortSignal | undefined): Promise<Lookup> {
-    if (!(await cancellable(this.look(), signal))) return UNKNOWN;
+    if (!(await this.look(signal))) return UNKNOWN;
     const followed = this.overlay.followed(range);
     if (followed === undefined || this.#isOverdue()) return UNKNOWN;
     const known = this.#reads.tryGet(key, followed);
@@ -91,8 +104,9 @@ export class Following {
   }
 
   /** Resolves with true when the overlay has all that was in the feed at the call. Calls of one turn share a look. */
-  look(): Promise<boolean> {
-    return (this.#nextLook ??= Promise.resolve().then(this.#lookNow));
+  look(signal?: AbortSignal): Promise<boolean> {
+    this.#nextLook ??= Promise.resolve().then(this.#lookNow);
+    return cancellable(this.#nextLook, signal);
   }
 
   /** Keeps up with a file, at no cost to the server. False without one. */

@@ -106,6 +106,8 @@ export class Router {
     range: CachedRange,
     signal: AbortSignal | undefined,
   ): Promise<Pick<StoreLockHold, "release"> | { readonly value: Uint8Array | undefined }> {
+    const known = this.#follower.tryGet(key, range);
+    if (known !== UNKNOWN) return { value: known };
     const following = this.#follower.get(key, range, signal);
     const value = following === UNKNOWN ? UNKNOWN : await following;
     if (value !== UNKNOWN) return { value };
