@@ -181,7 +181,7 @@ export const FULL_SIZES: Sizes = {
   sessions: { counts: [100, 1000], windows: 5, windowMs: 4000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 5, largeBytes: 512 << 20 },
   start: { rounds: 41 },
-  open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, mixMs: 5000, keysCount: 10_000, hasSqlite: true },
+  open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, hasSqlite: true },
   mixes: { rounds: 1, keysCount: 100_000, warmUpMs: 8000, durationMs: 3000 },
 };
 
@@ -213,6 +213,6 @@ export const QUICK_SIZES: Sizes = {
   sessions: { counts: [100, 1000], windows: 1, windowMs: 2000, settleMs: 1000, volumeBytes: 160n * MIB },
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 3, largeBytes: 128 << 20 },
   start: { rounds: 11 },
-  open: { rounds: 5, settleMs: 10_000, idleMs: 5000, mixMs: 2000, keysCount: 2000, hasSqlite: true },
+  open: { rounds: 5, settleMs: 10_000, idleMs: 5000, hasSqlite: true },
   mixes: { rounds: 1, keysCount: 10_000, warmUpMs: 2000, durationMs: 1000 },
 };

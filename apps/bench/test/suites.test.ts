@@ -51,8 +51,6 @@ const TINY: Sizes = {
     rounds: 1,
     settleMs: 0,
     idleMs: 20,
-    mixMs: 5,
-    keysCount: 10,
     hasSqlite: false,
     command: inject("command"),
   },

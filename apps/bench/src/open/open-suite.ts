@@ -1,5 +1,5 @@
 /*
- * Open: what a small database costs before any load, and the commonest load, beside better-sqlite3 and lmdb. Each figure is of a new process.
+ * Open: what a small database costs before any load, beside better-sqlite3 and lmdb. Each figure is of a new process.
  */
 import { readdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -17,9 +17,6 @@ export interface OpenSizes {
   /** The pause between the last write and the look at an idle process, and the length of that look. */
   readonly settleMs: number;
   readonly idleMs: number;
-  /** The length of a run on shared keys, and their number. */
-  readonly mixMs: number;
-  readonly keysCount: number;
   /** False leaves out better-sqlite3, which has to be compiled. */
   readonly hasSqlite: boolean;
   /** The command as it is installed, beside the module; by default both are bundled first. */
@@ -43,8 +40,6 @@ interface Idle {
   readonly bytes: number;
 }
 
-const MIX_ROW = "4 processes on the same keys, 95 % gets";
-
 /** The unit of `st_blocks`. */
 const SECTOR_BYTES = 512;
 
@@ -67,7 +62,6 @@ export function measureOpen(sizes: OpenSizes): Promise<readonly Row[]> {
         async (side) => (await first(side)).processorMs,
       ],
       ["existing folder: start to first put", "ms", sizes.rounds, async (side) => (await later(side)).ms],
-      [MIX_ROW, "calls/s", Math.min(sizes.rounds, 3), (side) => mixRate(side, sizes)],
       ["200 keys: size on disk", "KiB", 1, sizeKiB],
       ["idle: writes", "bytes/s", 1, async (side) => ((await idle(side)).bytes * 1000) / sizes.idleMs],
       ["idle: processor time", "% of a core", 1, async (side) => (await idle(side)).us / sizes.idleMs / 10],
@@ -76,7 +70,7 @@ export function measureOpen(sizes: OpenSizes): Promise<readonly Row[]> {
     for (const [row, unit, runs, measure] of contests) {
       const others = peers.map((side): [string, Measure] => [side.kind, () => measure(side)]);
       const sides = { ours: () => measure(ours), peers: Object.fromEntries(others) };
-      rows.push(await measureRow({ row, unit, runs, isLowerBetter: row !== MIX_ROW, ...sides }));
+      rows.push(await measureRow({ row, unit, runs, isLowerBetter: true, ...sides }));
     }
     return rows;
   });
@@ -112,20 +106,6 @@ function sizeKiB(side: Side): Promise<number> {
     await child.ask("fill 199").finally(() => child.stop());
     const files = await Promise.all((await readdir(folder)).map((name) => stat(join(folder, name))));
     return files.reduce((sum, { blocks }) => sum + blocks * SECTOR_BYTES, 0) / 1024;
-  });
-}
-
-function mixRate(side: Side, { mixMs, keysCount }: OpenSizes): Promise<number> {
-  return withDirectory(async (directory) => {
-    const children: Child[] = [];
-    try {
-      while (children.length < 4) children.push((await start(side, join(directory, "data"))).child);
-      await children[0]?.ask(`fill ${keysCount}`);
-      const rates = await Promise.all(children.map((child) => child.ask(`mix ${mixMs} ${keysCount}`)));
-      return rates.reduce((sum, rate) => sum + Number(rate), 0);
-    } finally {
-      await Promise.all(children.map((child) => child.stop()));
-    }
   });
 }
 

@@ -1,34 +1,29 @@
 /*
  * One store as a program would open it. It loads nothing else, so that its start can be timed.
  *
- * After its first put it says the processor time so far, in microseconds. Then it obeys "fill COUNT", "idle MS" and "mix MS COUNT".
+ * After its first put it says the processor time so far, in microseconds. Then it obeys "fill COUNT" and "idle MS".
  */
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { setImmediate as turn, setTimeout as sleep } from "node:timers/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import type * as Holdfast from "holdfast";
 import type * as Lmdb from "lmdb";
 import { processorUs } from "../processor-time.ts";
 
 interface Store {
-  get(key: string): unknown;
   put(key: string, value: object): unknown;
   close(): unknown;
 }
 
 interface Sqlite {
   exec(sql: string): void;
-  prepare(sql: string): { run(...values: readonly string[]): unknown; get(key: string): { value: string } };
+  prepare(sql: string): { run(...values: readonly string[]): unknown };
   close(): void;
 }
 
 /** Calls under way in each process. */
 const LOOPS_COUNT = 8;
-const PUT_SHARE = 0.05;
-
-/** A server lets its event loop turn between requests. */
-const CALLS_PER_TURN = 16;
 
 const [kind = "", path = "", folder = ""] = process.argv.slice(2);
 const store = await openStore(await import(pathToFileURL(path).href));
@@ -43,7 +38,6 @@ async function openStore(module: unknown): Promise<Store> {
   if (kind === "lmdb") {
     const db = (module as typeof Lmdb).open({ path: folder, overlappingSync: false });
     return {
-      get: (key): unknown => db.get(key),
       put: (key, value) => db.put(key, value),
       close: () => db.close(),
     };
@@ -53,18 +47,15 @@ async function openStore(module: unknown): Promise<Store> {
   db.exec("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL");
   db.exec("CREATE TABLE IF NOT EXISTS items (key TEXT PRIMARY KEY, value TEXT) WITHOUT ROWID");
   const put = db.prepare("INSERT OR REPLACE INTO items VALUES (?, ?)");
-  const get = db.prepare("SELECT value FROM items WHERE key = ?");
   return {
-    get: (key): unknown => JSON.parse(get.get(key).value),
     put: (key, value) => put.run(key, JSON.stringify(value)),
     close: () => db.close(),
   };
 }
 
 async function obey(line: string): Promise<string> {
-  const [order, first, second] = line.split(" ");
+  const [order, first] = line.split(" ");
   if (order === "fill") return String(await fill(Number(first)));
-  if (order === "mix") return String(await mix(Number(first), Number(second)));
   const [bytes, us] = [writtenBytes(), processorUs()];
   await sleep(Number(first));
   return JSON.stringify({ us: processorUs() - us, bytes: writtenBytes() - bytes });
@@ -80,23 +71,6 @@ async function fill(count: number): Promise<number> {
     while (next < count) await putUser((next += 1) - 1);
   });
   return count;
-}
-
-/** Calls a second. Low keys are much more common than high ones. */
-async function mix(ms: number, keysCount: number): Promise<number> {
-  const startMs = performance.now();
-  let callsCount = 0;
-  await inLoops(async () => {
-    do {
-      const index = Math.floor(keysCount * Math.random() ** 3);
-      if (Math.random() < PUT_SHARE) await putUser(index);
-      else if (Reflect.get(Object(await store.get(`user/${index}`)), "index") !== index)
-        throw new Error(`${kind} has a wrong value for user ${index}`);
-      callsCount += 1;
-      if (callsCount % CALLS_PER_TURN === 0) await turn();
-    } while (performance.now() < startMs + ms);
-  });
-  return (callsCount * 1000) / (performance.now() - startMs);
 }
 
 async function inLoops(loop: () => Promise<void>): Promise<void> {
