@@ -44,7 +44,7 @@ import { audit } from "../shadow/audit.ts";
 import { datasetLeftovers } from "../shadow/dataset-audit.ts";
 import { checkDurable, objectLeftovers } from "../shadow/object-audit.ts";
 import { type CommittedVolume, ShadowMap } from "../shadow/shadow-map.ts";
-import { makeSideDataset } from "../snapshots/side-dataset.ts";
+import { makeSideDataset, needsSideDataset } from "../snapshots/side-dataset.ts";
 import type { LandingWrite } from "../world/landings.ts";
 import type { SimulatedPorts } from "../world/ports.ts";
 import type { SimulatedProcess } from "../world/process.ts";
@@ -285,7 +285,7 @@ export class MemberCluster implements Cluster {
     this.#lockLoad?.start({ process, clock: ports.clock, locks: member.namedLocks });
     this.#watchLoad?.join({ member, process, clock: ports.clock });
     const objects = { stores: member, process, clock: ports.clock };
-    if ((this.#world?.config.snapshots.cutClientCount ?? 0) > 0)
+    if (this.#world !== undefined && needsSideDataset(this.#world.config))
       this.#sideId ??= await makeSideDataset(member);
     const datasets = { member, clock: ports.clock, sideId: this.#sideId };
     return new SimulatedMember({ datasets, objects }, await member.dataset(), () =>

@@ -44,7 +44,7 @@ export interface ObjectMember {
 export interface DatasetMember {
   readonly member: Member;
   readonly clock: Clock;
-  /** The number of the dataset of contending clients and pacers, in runs that take snapshots of it. */
+  /** The number of the dataset of contending clients and pacers, in runs where it needs a name. */
   readonly sideId: bigint | undefined;
 }
 

@@ -11,7 +11,7 @@ import type { RandomStream } from "../world/random-stream.ts";
 import { type ClientCallsOptions, isDoubtful } from "./client-calls.ts";
 import type { CallEnd, Host } from "./fleet.ts";
 
-/** Where no snapshot needs a name for it, the dataset is in no catalog. */
+/** Where neither a snapshot nor a repair needs a name for it, the dataset is in no catalog. */
 export const NAMELESS_DATASET: bigint = 1n << 40n;
 
 /** Two copies, in two lock ranges. */
