@@ -1,5 +1,6 @@
 /* Makes a volume from a backup, with all the care of `makeVolume` for what is there. */
 import { stat } from "node:fs/promises";
+import { resolve } from "node:path";
 import { Readable } from "node:stream";
 import { devicePath } from "@holdfast/block-device";
 import {
@@ -14,13 +15,15 @@ import { type BackupInfo, loadBackup } from "@holdfast/member";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import { makeOptionsOf, type MakeVolumeOptions, makeVolumeBy } from "./make-volume.ts";
+import { makeFolder } from "./open/folder.ts";
+import { volumeInFolder } from "./volume-in-folder.ts";
 
 /** As for `makeVolume`. The backup has the defaults of size, label and votes. */
 export type RestoreVolumeOptions = Omit<MakeVolumeOptions, "onProgress">;
 
 /**
  * Makes a volume from the bytes of `volume.backup()`. `url` holds no volume until all of them are verified and stored.
- * Like a backup, the file is open to its owner alone.
+ * Like a backup, the file is open to its owner alone. A folder, or a path that ends with "/", becomes a database for `open`.
  *
  * @example
  * await restoreVolume(createReadStream("monday.backup"), "./restored.hf");
@@ -38,7 +41,8 @@ export async function restoreVolume(
   const { readBackup, restoreBackup } = await loadBackup();
   return await readBackup(bytes, options.signal, async (backup) => {
     const { label = backup.info.label, votes = backup.info.votes } = options;
-    const sizeBytes = options.sizeBytes ?? (await sizeFor(url, BigInt(backup.info.restoreBytes)));
+    const target = await targetOf(url);
+    const sizeBytes = options.sizeBytes ?? (await sizeFor(target, BigInt(backup.info.restoreBytes)));
     const ports = {
       ...nodePorts,
       transport: createNodeTransport(),
@@ -46,7 +50,7 @@ export async function restoreVolume(
       listenAddress: DEFAULT_LISTEN_ADDRESS,
     };
     await makeVolumeBy(
-      url,
+      target,
       { ...options, label, votes, ...(sizeBytes !== undefined && { sizeBytes }) },
       { format: (device, format) => restoreBackup(backup, format, { ...ports, device }), mode: OWNER_MODE },
     );
@@ -71,6 +75,12 @@ function checkSource(source: unknown): void {
 /** A stream whose file is missing would end the process while the code is loaded. Its reader gets that error later. */
 function guarded(source: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
   return source instanceof Readable ? source.on("error", () => {}) : source;
+}
+
+async function targetOf(url: string): Promise<string> {
+  const path = devicePath(url);
+  if (path?.endsWith("/") === true) await makeFolder(resolve(path));
+  return volumeInFolder(url) ?? url;
 }
 
 /** Devices and larger files keep their size. A disk that is not plugged in is no place for a new file. */

@@ -129,7 +129,7 @@ function isShown(member: ts.Declaration): boolean {
 /** The text of a declaration's comment, with its parameters and errors. */
 function commentOf(node: ts.Node): string {
   const doc = ts.getJSDocCommentsAndTags(node).findLast((one) => ts.isJSDoc(one));
-  const source = doc?.getText().replaceAll(/^\/\*\*|\*\/$|^\s*\* ?/gm, "") ?? "";
+  const source = doc?.getText().replaceAll(/^\/\*\*|\*\/$|^\s*\*(?!\/) ?/gm, "") ?? "";
   return source
     .replace(/@example[^]*?(?=^@|$(?![^]))/m, "")
     .replaceAll(/\{@link ([^}]+)\}/g, "`$1`")

@@ -105,7 +105,8 @@ async function draftsIn(folder: string): Promise<readonly string[]> {
     .map((name) => join(folder, name));
 }
 
-async function makeFolder(path: string): Promise<void> {
+/** Makes a folder and those above it, durably. */
+export async function makeFolder(path: string): Promise<void> {
   if ((await statOf(path)) !== undefined) return;
   // Level by level: with `recursive`, Node.js reports a read-only file system as ENOENT.
   await makeFolder(dirname(path));

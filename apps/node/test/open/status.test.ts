@@ -1,8 +1,9 @@
 /* What a user asks of a database first, from the handle, the command and the page; and commands that take its folder. */
+import { createReadStream } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { open, openVolume } from "../../src/index.ts";
+import { open, openVolume, restoreVolume } from "../../src/index.ts";
 import { statusPage } from "../../src/monitoring/page/page.ts";
 import { useWorkplace } from "../holdfast-process.ts";
 import { evictable, newFolder, openHere } from "./stage.ts";
@@ -83,6 +84,23 @@ test("commands take the folder, and the status shows a backup also when nobody h
   await mkdir(restored);
   await place.succeed(["restore", place.path("monday.backup"), restored]);
   expect(await (await openHere(restored)).get("ada")).toBe(1815);
+});
+
+test("a database that is restored to a new folder still grows, and a file in its place brings a warning", async () => {
+  const backup = place.path("monday.backup");
+  const [byCommand, byCall, file] = [await newFolder(), await newFolder(), await newFolder()];
+  await place.succeed(["backup", await closedDatabase(), backup]);
+
+  await place.succeed(["restore", backup, `${byCommand}/`]);
+  await restoreVolume(createReadStream(backup), `${byCall}/below/`);
+  const slip = await place.run(["restore", backup, file]);
+
+  for (const folder of [byCommand, `${byCall}/below`]) {
+    const db = await openHere(folder);
+    await db.put("long", "x".repeat(8_000_000));
+    expect(await db.get("ada")).toBe(1815);
+  }
+  expect(slip.stderr).toContain('keeps its size; for a database that grows, end its name with "/"');
 });
 
 test("a backup that is not read to its end is not the last backup", async () => {

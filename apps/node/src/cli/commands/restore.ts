@@ -1,5 +1,6 @@
 /* `holdfast restore`. */
 import { existsSync, statSync } from "node:fs";
+import { extname } from "node:path";
 import { devicePath, openBlockDevice } from "@holdfast/block-device";
 import {
   DeviceError,
@@ -77,9 +78,20 @@ export async function runRestore(
       `${url} is open to its owner alone, like a backup; to share it again, run \`${command}\``,
     );
   }
+  if (formerMode === undefined && !isJson) warnIfMeantAsFolder(url);
   await print(isJson, { url, path, ...info, ...transfer }, [
     `restored ${url}: ${backupText(info, transfer)}`,
   ]);
+}
+
+/** `open` takes the file as well, so its limit would show only when it is full. */
+function warnIfMeantAsFolder(url: string): void {
+  const path = devicePath(url);
+  if (path === undefined || extname(path) !== "" || !statSync(path).isFile()) return;
+  printWarning(
+    false,
+    `${url} is a file, and keeps its size; for a database that grows, end its name with "/"`,
+  );
 }
 
 function modeAt(url: string): number | undefined {
