@@ -77,7 +77,7 @@ async function inLoops(loop: () => Promise<void>): Promise<void> {
   await Promise.all(Array.from({ length: LOOPS_COUNT }, loop));
 }
 
-/** Linux counts all that a process has passed to write(2) and its kin. */
+/** The bytes for the disk. `wchar` would also count those with which threads wake the event loop. */
 function writtenBytes(): number {
-  return Number(/^wchar: (\d+)/m.exec(readFileSync("/proc/self/io", "utf8"))?.[1]);
+  return Number(/^write_bytes: (\d+)/m.exec(readFileSync("/proc/self/io", "utf8"))?.[1]);
 }
