@@ -87,7 +87,7 @@ test("commands take the folder, and the status shows a backup also when nobody h
 });
 
 test("a database that is restored to a new folder still grows, and a file in its place brings a warning", async () => {
-  const backup = place.path("monday.backup");
+  const backup = place.path("tuesday.backup");
   const [byCommand, byCall, file] = [await newFolder(), await newFolder(), await newFolder()];
   await place.succeed(["backup", await closedDatabase(), backup]);
 
