@@ -6,6 +6,14 @@ import { devicePath } from "@holdfast/block-device";
 /** The name of the volume in its folder. */
 export const VOLUME_NAME = "volume.hf";
 
+/** The label of a volume that was made for a folder. It tells such a volume from one of `mkfs` with the same name. */
+export const FOLDER_LABEL = "holdfast:folder";
+
+/** The label that a person has given; else empty. */
+export function givenLabel(label: string): string {
+  return label === FOLDER_LABEL ? "" : label;
+}
+
 /** If the URL names a folder: the path of the volume in it, whether that exists or not. */
 export function volumeInFolder(url: string): string | undefined {
   const path = devicePath(url);

@@ -7,7 +7,7 @@ import { parseCount } from "./size.ts";
 
 /** The options of {@link common}, as they were typed. */
 export interface CommonOptions {
-  /** No flag: true if <url> was given as the folder of a database. */
+  /** No flag: true if <url> is the folder of a database, or the volume that was made for one. */
   readonly isFolder?: boolean;
   readonly json?: boolean;
   readonly wait: string;

@@ -1,10 +1,14 @@
 /* A command's own membership in the folder of a database: the volume grows and takes long values, as it does under `open`. */
+import { realpath } from "node:fs/promises";
+import { devicePath } from "@holdfast/block-device";
 import type { Change } from "@holdfast/member";
 import type { Call } from "../calls/call.ts";
 import { increment, putItem } from "../calls/item-calls.ts";
 import { Growth } from "../open/growth.ts";
+import { capPathOf, readCap } from "../open/size-cap.ts";
 import type { OpenVolumeOptions, Volume } from "../open-volume.ts";
 import { VolumeAccess } from "../volume-access.ts";
+import { FileError } from "./exit-codes.ts";
 
 /** The calls that make one write, so that a refusal has done nothing. */
 const SINGLE_WRITES: ReadonlySet<number> = new Set([putItem.command, increment.command]);
@@ -15,8 +19,19 @@ export async function joinFolder(
   tell: (warning: string) => void,
 ): Promise<VolumeAccess> {
   const growth = new Growth(tell);
-  const volume = await join((path, options) => growth.open(path, { ...options, longValues: true }));
+  const volume = await join(async (url, options) => {
+    const path = devicePath(url) ?? url;
+    await obeyCap(growth, capPathOf(await realpath(path)));
+    return await growth.open(path, { ...options, longValues: true });
+  });
   return new FolderAccess(volume, growth);
+}
+
+async function obeyCap(growth: Growth, path: string): Promise<void> {
+  growth.maxSizeBytes = await readCap(path).catch((error: unknown) => {
+    throw new FileError("read", path, error);
+  });
+  growth.capRemedy = `raise maxSizeBytes in the program; if no program gives it, delete ${path}`;
 }
 
 class FolderAccess extends VolumeAccess {

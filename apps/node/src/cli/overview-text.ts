@@ -12,14 +12,21 @@ type Row = readonly string[];
 const ROWS_MAX = 10;
 
 /** The lines of one look. */
-export function overviewLines(overview: Overview): readonly string[] {
+export function overviewLines(
+  overview: Overview,
+  { showsDetails }: { readonly showsDetails: boolean },
+): readonly string[] {
   const { fsid, label, warnings, server, space, levels, locks } = overview;
   const waited = locks.listed.filter(({ waiters }) => waiters.length > 0);
   return [
     ...warnings.map((warning) => `warning   ${warning}`),
     `volume    ${fsid}${label === "" ? "" : ` "${label}"`}, ${formatSize(space.freeBytes)} free of ${formatSize(space.totalBytes)}`,
-    `server    ${server.name}, term ${server.term}, for ${formatDuration(server.servedMs)}`,
-    `segments  ${levels.map((count, level) => `level ${level}: ${count}`).join(", ") || "none"}`,
+    ...(showsDetails
+      ? [
+          `server    ${server.name}, term ${server.term}, for ${formatDuration(server.servedMs)}`,
+          `segments  ${levels.map((count, level) => `level ${level}: ${count}`).join(", ") || "none"}`,
+        ]
+      : []),
     `locks     ${counted(locks.holdersCount, "holder")}, ${counted(locks.waitersCount, "waiter")}`,
     ...table(["CALLS", "PER SECOND", "MEDIAN", "99 %", "FAILED/S"], callRows(overview)),
     ...table(["MEMBER", "ROLE", "STATE", "READS/S", "WRITES/S", "MEAN WRITE"], memberRows(overview)),

@@ -24,7 +24,7 @@ import { addStatusCommand } from "./commands/status-options.ts";
 import { common, type CommonOptions, fenceScopeOption, reachOf, URL_TEXT } from "./common-options.ts";
 import { addConnectOption, withConnect } from "./connect-option.ts";
 import { ExitCode, exitCodeFor, UsageError } from "./exit-codes.ts";
-import { acceptFolders } from "./folder-argument.ts";
+import { acceptFolders, withFolderInMind } from "./folder-argument.ts";
 import { atSnapshot, type ItemOptions, onItems, target } from "./item-flags.ts";
 import { refuseMistakes } from "./mistakes.ts";
 import { printError } from "./output.ts";
@@ -46,7 +46,7 @@ export async function runCommandLine(argv: readonly string[]): Promise<number> {
     // Help and version end by an error with code 0.
     if (error instanceof CommanderError && error.exitCode === 0) return ExitCode.ok;
     if (!(error instanceof CommanderError)) {
-      printError(isJson, error);
+      printError(isJson, withFolderInMind(error));
       return exitCodeFor(error);
     }
     // The help that was printed instead says it all.

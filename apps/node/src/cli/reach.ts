@@ -32,7 +32,7 @@ export interface ReachOptions {
   readonly isCopy?: boolean;
   /** Becomes a member that campaigns with so many votes, even if another one runs on this host. */
   readonly campaignVotes?: number;
-  /** The volume was named by its folder. As under `open`, it grows and takes long values. */
+  /** The volume was named by its folder, or was made for one. As under `open`, it grows and takes long values. */
   readonly isFolder?: boolean;
   /** Uses no member of this host, so that long work ends with the command. */
   readonly worksAlone?: boolean;
@@ -209,7 +209,15 @@ async function reach(
   const tell = (message: string): void => printWarning(options.isJson, message);
   if (options.isFolder === true && options.purpose === "any") {
     const { joinFolder } = await import("./folder-access.ts");
-    return await joinFolder((open) => joinWith(open, { ...options, url, found }, ending), tell);
+    try {
+      return await joinFolder((open) => joinWith(open, { ...options, url, found }, ending), tell);
+    } catch (error) {
+      // A volume at its greatest size may have room for a write, and none for another member.
+      const mayAsk = options.worksAlone === true && isWithoutRoom(error);
+      const running = mayAsk ? await reachLocalMember(url, found, options, ending) : undefined;
+      if (running === undefined) throw error;
+      return running;
+    }
   }
   const join = async (): Promise<VolumeAccess> =>
     new VolumeAccess(await joinVolume(url, found, options, ending));

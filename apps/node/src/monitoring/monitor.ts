@@ -27,6 +27,7 @@ import type {
 import { RateHistory } from "./rates.ts";
 import { reused } from "./reused.ts";
 import { warningsOf } from "./warnings.ts";
+import { givenLabel } from "../volume-in-folder.ts";
 
 const OVERVIEW_REST_MS = 250;
 
@@ -91,7 +92,7 @@ export class Monitor {
     return {
       timeMs,
       fsid: hexId(member.fsid),
-      label: member.label,
+      label: givenLabel(member.label),
       location: this.#location,
       lastBackupMs: status.lastBackupMs,
       recentErrors: status.recentErrors ?? [],

@@ -4,6 +4,7 @@ import { monotonicMs } from "@holdfast/environment/real-time";
 import { BUCKET_BOUNDS_MS, byCallKind } from "@holdfast/item-store";
 import type { Member } from "@holdfast/member";
 import type * as Api from "@opentelemetry/api";
+import { givenLabel } from "../volume-in-folder.ts";
 
 /** The package `@opentelemetry/api`. */
 export type TelemetryApi = typeof Api;
@@ -12,7 +13,7 @@ export type TelemetryApi = typeof Api;
 export function startTelemetry(api: TelemetryApi, member: Member): () => void {
   const meter = api.metrics.getMeter("holdfast", RELEASE);
   const tracer = api.trace.getTracer("holdfast", RELEASE);
-  const namespace = member.label || hexId(member.fsid);
+  const namespace = givenLabel(member.label) || hexId(member.fsid);
   const common = { "db.system.name": "holdfast", "db.namespace": namespace };
   const ofKind = byCallKind((kind) => ({ ...common, "db.operation.name": kind }));
   const durations = meter.createHistogram("db.client.operation.duration", {

@@ -12,7 +12,7 @@ import { sleep, VOLUME_MODE } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { formatSize } from "../cli/size.ts";
 import { makeVolumeBy } from "../make-volume.ts";
-import { VOLUME_NAME } from "../volume-in-folder.ts";
+import { FOLDER_LABEL, VOLUME_NAME } from "../volume-in-folder.ts";
 import { hasCode, LocationError } from "./errors.ts";
 import { FIRST_SIZE_BYTES } from "./growth.ts";
 
@@ -71,7 +71,11 @@ async function create(file: string, { sizeBytes, signal }: Creation): Promise<bo
       await sleep(nodeClock, ms, signal);
     if ((await statOf(file)) !== undefined) return false;
     await checkRoom(dirname(file), sizeBytes);
-    await makeVolumeBy(draft, { sizeBytes, ...(signal === undefined ? {} : { signal }) }, { isDraft: true });
+    await makeVolumeBy(
+      draft,
+      { sizeBytes, label: FOLDER_LABEL, ...(signal === undefined ? {} : { signal }) },
+      { isDraft: true },
+    );
     await link(draft, file);
     return true;
   } catch (error) {

@@ -66,6 +66,8 @@ interface Need {
 export class Growth {
   /** The volume never grows beyond it. */
   maxSizeBytes: number = Infinity;
+  /** What a refusal advises at that size. */
+  capRemedy: string = "raise maxSizeBytes";
   readonly #tell: (message: string) => void;
   #unseenBytes = Infinity;
   #lookNotBeforeMs = -Infinity;
@@ -256,7 +258,7 @@ export class Growth {
   ): Promise<string | undefined> {
     const { maxSizeBytes } = this;
     if (leastBytes > maxSizeBytes)
-      return `it needs ${formatSize(leastBytes)}, and maxSizeBytes is ${formatSize(maxSizeBytes)}; delete data, or raise maxSizeBytes`;
+      return `it needs ${formatSize(leastBytes)}, and maxSizeBytes is ${formatSize(maxSizeBytes)}; delete data, or ${this.capRemedy}`;
     let usualBytes = seriesFrom(leastBytes);
     for (let step = 0; step < extraSteps; step += 1) usualBytes = seriesFrom(usualBytes + 1);
     // A rest below the least growth could never be used.

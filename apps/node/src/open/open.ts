@@ -7,6 +7,7 @@ import { MAIN, openItems } from "./open-dataset.ts";
 import { OPEN_OPTIONS, type OpenOptions } from "./options.ts";
 import { Scope } from "./scope.ts";
 import { SharedVolume } from "./shared-volume.ts";
+import { capPathOf, recordCap } from "./size-cap.ts";
 
 /**
  * Opens a database, and makes it if it is missing. Any number of processes may do so at once.
@@ -30,8 +31,11 @@ export async function open<T>(location: string | URL, given?: OpenOptions<T>): P
   const options = strictOptionsOf<OpenOptions<T>>(given, OPEN_OPTIONS);
   const { create = true, signal, maxSizeBytes, volume: member } = options;
   const found = await findVolume(location, { create, sizeBytes: FIRST_SIZE_BYTES, maxSizeBytes, signal });
-  const scope = new Scope(SharedVolume.take(found, { member, maxSizeBytes }));
+  const shared = SharedVolume.take(found, { member, maxSizeBytes });
+  const scope = new Scope(shared);
   try {
+    if (found.grows && maxSizeBytes !== undefined)
+      await recordCap(capPathOf(found.url), await shared.capacityBytes());
     return new Database(await openItems(scope, MAIN, options));
   } catch (error) {
     // The first error says more.

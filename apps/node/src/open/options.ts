@@ -44,7 +44,7 @@ export type MemberOptions = Omit<OpenVolumeOptions, (typeof OWN_NAMES)[number]>;
 
 /** How to open a database. */
 export interface OpenOptions<T = unknown> extends ItemsOptions<T> {
-  /** This process never grows the volume of a folder beyond this, and ":memory:" has at most this size; at least 16 MiB. */
+  /** This process and the commands never grow the volume of a folder beyond this, and ":memory:" has at most this size; at least 16 MiB. */
   readonly maxSizeBytes?: number | undefined;
   /** For several hosts, logs and times. All handles of a process on one location share them. */
   readonly volume?: MemberOptions | undefined;

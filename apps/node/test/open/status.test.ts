@@ -122,6 +122,18 @@ test("the command counts the program's processes, and not itself", async () => {
   expect(status).toMatchObject({ isHealthy: true, processes: [{ name: "web" }] });
 });
 
+test("the status of a database lists only the program as a member, and has terms and votes only among its details", async () => {
+  const folder = await newFolder();
+  await openHere(folder, { volume: { name: "web" } });
+
+  for (const location of [folder, join(folder, "volume.hf")]) {
+    const text = await place.succeed(["status", location]);
+    expect(text).toMatch(/\nmembers {3}1\n {2}\w{16} {2}web\n$/);
+    expect(text).not.toMatch(/\b(?:terms?|votes|holdfast:folder)\b/);
+  }
+  expect(await place.succeed(["status", folder, "--details"])).toMatch(/\nterms .*\nvotes {5}1\n/);
+});
+
 test("the page names the location in its title, and has no empty cards", async () => {
   await using volume = await openVolume(join(await closedDatabase(), "volume.hf"));
   const cards = async (): Promise<readonly string[]> =>

@@ -3,6 +3,7 @@ import { type Command, Option } from "commander";
 import { common, type CommonOptions, reachOf } from "../common-options.ts";
 
 interface StatusFlags extends CommonOptions {
+  readonly details?: boolean;
   readonly space?: boolean;
   readonly watch?: boolean;
   readonly every?: string;
@@ -15,6 +16,7 @@ export function addStatusCommand(program: Command): void {
       .command("status")
       .description("show health, size, processes, last backup and recent errors, then details"),
   )
+    .option("--details", "for the folder of a database: also server, terms, votes and the use of space")
     .option("--space", "also what each dataset and snapshot holds, as df shows it")
     .addOption(
       new Option("--watch", "keep showing it, with rates, latencies and locks, until Ctrl-C").conflicts(
@@ -26,8 +28,14 @@ export function addStatusCommand(program: Command): void {
         watch: true,
       }),
     )
-    .action(async (url: string, { space = false, watch = false, every = "1", ...flags }: StatusFlags) => {
-      if (watch) return (await import("./status-watch.ts")).watchStatus({ url, every }, reachOf(flags));
-      return (await import("./volume.ts")).runStatus({ url, showsSpace: space }, reachOf(flags));
+    .action(async (url: string, given: StatusFlags) => {
+      const { details = false, space = false, watch = false, every = "1", ...flags } = given;
+      const showsDetails = details || flags.isFolder !== true;
+      if (watch)
+        return (await import("./status-watch.ts")).watchStatus({ url, every, showsDetails }, reachOf(flags));
+      return (await import("./volume.ts")).runStatus(
+        { url, showsSpace: space, showsDetails },
+        reachOf(flags),
+      );
     });
 }

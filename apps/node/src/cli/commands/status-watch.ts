@@ -29,16 +29,17 @@ const PASSING: ReadonlySet<string> = new Set(["retry", "fenced"]);
 
 /** Shows the volume until a signal comes or the reader goes. */
 export function watchStatus(
-  { url, every }: { readonly url: string; readonly every: string },
+  { url, every, showsDetails }: Pick<WatchSettings, "url" | "showsDetails"> & { readonly every: string },
   reach: ReachOptions,
 ): Promise<void> {
   const everyMs = 1000 * parseCount("--every", every.replace(/(?<=\d)s$/, ""), { least: 1, most: 60 });
-  return withEnding((ending) => new StatusWatch({ url, everyMs, reach, ending }).run());
+  return withEnding((ending) => new StatusWatch({ url, everyMs, showsDetails, reach, ending }).run());
 }
 
 interface WatchSettings {
   readonly url: string;
   readonly everyMs: number;
+  readonly showsDetails: boolean;
   readonly reach: ReachOptions;
   readonly ending: AbortSignal;
 }
@@ -96,7 +97,7 @@ class StatusWatch {
     this.#hasReader &&= await writeOut(
       reach.isJson
         ? `${toJson({ url, ...frame, history: undefined, health: undefined })}\n`
-        : textOf(url, frame),
+        : textOf(this.#settings, frame),
     );
   }
 
@@ -130,17 +131,20 @@ function unanswered(message: string): Frame {
   return { state: "unanswered", timeMs: Date.now(), message };
 }
 
-function textOf(url: string, frame: Frame): string {
-  const lines = [`${timeText(frame.timeMs)}  ${url}`, ...linesOf(frame)].map(visible);
+function textOf({ url, showsDetails }: WatchSettings, frame: Frame): string {
+  const lines = [`${timeText(frame.timeMs)}  ${url}`, ...linesOf(frame, { showsDetails })].map(visible);
   return process.stdout.isTTY && process.env["TERM"] !== "dumb"
     ? redrawn(lines, process.stdout.rows)
     : `${lines.join("\n")}\n\n`;
 }
 
-function linesOf(frame: Frame): readonly string[] {
+function linesOf(frame: Frame, options: Pick<WatchSettings, "showsDetails">): readonly string[] {
   switch (frame.state) {
-    case "served":
-      return [...healthLines(healthIn(frame), frame.timeMs), "", ...overviewLines(frame)];
+    case "served": {
+      // This command is none of the user's processes.
+      const shown = { ...frame, members: frame.members.filter(({ name }) => name !== defaultName()) };
+      return [...healthLines(healthIn(shown), frame.timeMs), "", ...overviewLines(shown, options)];
+    }
     case "at rest":
       return [...healthLines(frame.health, frame.timeMs), "", frame.message];
     case "unanswered":
@@ -149,13 +153,11 @@ function linesOf(frame: Frame): readonly string[] {
 }
 
 function healthIn({ warnings, space, members, lastBackupMs, recentErrors = [] }: Overview): Health {
-  // This command is none of the user's processes.
-  const others = members.filter(({ name }) => name !== defaultName());
   return {
     problems: warnings,
     sizeBytes: space.totalBytes,
     usedBytes: space.totalBytes - space.freeBytes,
-    processes: others.map(({ state }) => ({ isConnected: state === "connected" || state === "slow" })),
+    processes: members.map(({ state }) => ({ isConnected: state === "connected" || state === "slow" })),
     lastBackupMs,
     recentErrors,
   };

@@ -8,6 +8,7 @@ import { copyOnWriteOf } from "../../copy-on-write.ts";
 import { makeVolumeBy } from "../../make-volume.ts";
 import { fullnessWarnings } from "../../monitoring/fullness.ts";
 import { healthOf } from "../../monitoring/health.ts";
+import { givenLabel } from "../../volume-in-folder.ts";
 import { withEnding } from "../ending.ts";
 import { healthLines } from "../health-text.ts";
 import { hex, print, printWarning } from "../output.ts";
@@ -71,42 +72,58 @@ export async function runMkfs({
   if (copies?.isCopied === true) printWarning(isJson, copies.text);
 }
 
+/** What `status` is to show. */
+export interface StatusCommand {
+  readonly url: string;
+  readonly showsSpace: boolean;
+  /** Also what concerns the operator of a cluster, such as terms and votes. */
+  readonly showsDetails: boolean;
+}
+
 /** Prints what the server says of the volume. */
 export async function runStatus(
-  { url, showsSpace }: { readonly url: string; readonly showsSpace: boolean },
+  { url, showsSpace, showsDetails }: StatusCommand,
   reach: ReachOptions,
 ): Promise<void> {
   await withReadAccess(url, reach, async (access, _signal, { fsid, label }) => {
     const status = await access.status();
-    const server = status.members.find(({ rid }) => rid === status.server);
     const space = showsSpace ? await access.call(measureSpace, { isExact: false }) : undefined;
     const warnings = warningsOf(status, url);
     // This command is none of the user's processes.
     const whole = healthOf(status, url);
     const health = { ...whole, processes: whole.processes.filter((process) => !isOwn(process)) };
+    const members = status.members.filter((member) => !isOwn(member));
+    const name = givenLabel(label) === "" ? "" : ` "${label}"`;
     const state = { ...numbers(status), ...health, warnings };
     await print(reach.isJson, { url, fsid, label, ...state, space, via: access.via }, [
       ...healthLines(health, Date.now()),
       "",
-      `volume    ${hex(fsid)}${label === "" ? "" : ` "${label}"`} on ${url}, format ${status.formatVersion}`,
-      `server    ${serverText(status, server)}`,
-      `terms     ${termsText(status)}`,
-      `votes     ${votesText(status)}`,
-      `space     ${sizeOf(status.freeBlocks)} free of ${sizeOf(status.totalBlocks)}, ${sizeOf(status.quarantinedBlocks)} in quarantine`,
-      `kept      ${sizeOf(status.reservedBlocks)} of what is free, for deletions and compaction alone`,
-      `used      ${usesText(status)}`,
-      ...(status.quarantinedBlocks === 0n ? [] : quarantineLines(status)),
-      `segments  ${segmentsText(status)}`,
+      `volume    ${hex(fsid)}${name} on ${url}, format ${status.formatVersion}`,
+      ...(showsDetails ? detailLines(status) : []),
       ...warnings.map((message) => `warning   ${message}`),
-      ...servedLines(status.served),
-      `members   ${status.members.length}`,
-      ...status.members.map(
+      ...(showsDetails ? servedLines(status.served) : []),
+      `members   ${members.length}`,
+      ...members.map(
         (member) =>
           `  ${hex(member.rid)}  ${member.name}${member.isVoter ? "" : ", no voter"}${stateOf(member)}`,
       ),
       ...(space === undefined ? [] : ["", ...holderLines(space)]),
     ]);
   });
+}
+
+function detailLines(status: StatusReply): readonly string[] {
+  const server = status.members.find(({ rid }) => rid === status.server);
+  return [
+    `server    ${serverText(status, server)}`,
+    `terms     ${termsText(status)}`,
+    `votes     ${votesText(status)}`,
+    `space     ${sizeOf(status.freeBlocks)} free of ${sizeOf(status.totalBlocks)}, ${sizeOf(status.quarantinedBlocks)} in quarantine`,
+    `kept      ${sizeOf(status.reservedBlocks)} of what is free, for deletions and compaction alone`,
+    `used      ${usesText(status)}`,
+    ...(status.quarantinedBlocks === 0n ? [] : quarantineLines(status)),
+    `segments  ${segmentsText(status)}`,
+  ];
 }
 
 function warningsOf(status: StatusReply, url: string): readonly string[] {
