@@ -188,7 +188,7 @@ export { type ErrorCode, isHoldfastError } from "./error-code.ts";
 export { open } from "./open/open.ts";
 export type { ItemChange } from "./open/arguments.ts";
 export type { Database, DatabaseListener } from "./open/database.ts";
-export { FullError, LocationError, ObjectInterruptedError } from "./open/errors.ts";
+export { FullError, LocationError } from "./open/errors.ts";
 export { FileError } from "./cli/exit-codes.ts";
 export type { SavedBackup, SaveOptions } from "./open/backup.ts";
 export type { Objects, ObjectsOptions } from "./open/objects.ts";

@@ -222,6 +222,7 @@ export type { Receiving } from "./receiving/receiving.ts";
 export type * from "./receiving/types.ts";
 export { EndedMembers } from "./draining/ended-members.ts";
 export { Receipts } from "./receipts/receipts.ts";
+export { UploadTrail } from "./receipts/upload-trail.ts";
 export type { DamageStatus, DatasetLoss, SegmentLoss } from "@holdfast/volume";
 export type { SkippedDamage } from "./backup/backup-types.ts";
 export type { DamageCalls } from "./resting/damage-at-rest.ts";

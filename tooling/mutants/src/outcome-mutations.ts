@@ -36,6 +36,28 @@ export const OUTCOME_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "results-stay-with-receipt",
+    omission: "the next member cannot tell that an object was published",
+    edits: [
+      {
+        file: "packages/volume/src/records/member-records.ts",
+        text: "? RESULT : GRANT",
+        replacement: "? RESULT : RESULT",
+      },
+    ],
+  },
+  {
+    rule: "drafts-stay-with-receipt",
+    omission: "the draft of a paused writer is freed at its eviction",
+    edits: [
+      {
+        file: "packages/server/src/objects/paused-writers.ts",
+        text: "return !writer.isGivenUp;",
+        replacement: "return false;",
+      },
+    ],
+  },
+  {
     rule: "receipt-has-slots",
     omission: "a shipped write that the server has executed is made again",
     edits: [

@@ -29,26 +29,6 @@ export class LocationError extends HoldfastError<
   }
 }
 
-const INTERRUPTIONS = {
-  stream: "a stream cannot be read twice: write it again",
-  changed: "another process has changed it since: read it to see whether the bytes were appended",
-} as const;
-
-/** A membership has ended during the write of an object, and the write cannot be made again. */
-export class ObjectInterruptedError extends HoldfastError<
-  "ERR_HOLDFAST_OBJECT_INTERRUPTED",
-  { readonly store: string; readonly name: string; readonly reason: keyof typeof INTERRUPTIONS }
-> {
-  constructor(place: { readonly store: string; readonly name: string }, reason: keyof typeof INTERRUPTIONS) {
-    super(
-      "ERR_HOLDFAST_OBJECT_INTERRUPTED",
-      reason === "stream" ? "retry" : "conflict",
-      `this process lost its membership while it wrote ${JSON.stringify(place.name)} in the store ${JSON.stringify(place.store)}, and ${INTERRUPTIONS[reason]}`,
-      { ...place, reason },
-    );
-  }
-}
-
 /** The refusals of a volume that lacks blocks. Nothing was written. */
 export const SHORTAGES: readonly string[] = [
   "ERR_HOLDFAST_NO_SPACE",

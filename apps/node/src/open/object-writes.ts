@@ -1,11 +1,11 @@
 /*
  * Writes of objects that outlast an eviction, and make the volume grow.
  *
- * An object changes by one commit, which carries a version that the writer has drawn. If the membership ends before that commit is asked
- * for, nothing has happened. Otherwise the next membership looks whether the name has that version.
+ * An object changes by one commit. The next membership learns from the receipt whether that was made, and otherwise goes on: with bytes
+ * from their start, and with a stream behind the part that the server has recorded (docs/protocols/outcomes.md).
  */
 import { BLOCK_BYTES, checkLive, KIB, ownBytes, wrongType } from "@holdfast/environment";
-import { NoSpaceError } from "@holdfast/member";
+import { NoSpaceError, UploadTrail } from "@holdfast/member";
 import type {
   AppendOptions,
   DeleteOptions,
@@ -17,7 +17,7 @@ import type {
 import type { Lasting } from "../lasting/lasting.ts";
 import type { Membership } from "../lasting/membership.ts";
 import type { Volume } from "../open-volume.ts";
-import { hasCode, ObjectInterruptedError } from "./errors.ts";
+import { hasCode } from "./errors.ts";
 import { ObjectStream } from "./object-stream.ts";
 import type { SharedVolume } from "./shared-volume.ts";
 
@@ -66,41 +66,27 @@ export class ObjectWrites {
   ): Promise<ObjectInfo> {
     const { signal } = options;
     const content = contentOf(source);
-    /** The version that an attempt has asked to commit, and the one that an append has found. */
-    let asked: string | undefined;
-    let before: string | undefined;
-    const onCommit = (version: string): void => {
-      asked = version;
-      options.onCommit?.(version);
-    };
-    const attempt = async (store: ObjectStore, { volume }: Membership): Promise<ObjectInfo> => {
-      const place = { store: store.name, name };
-      if (asked !== undefined || kind === "append") {
-        const now = await store.stat(name, { signal });
-        if (now !== undefined && now.version === asked) return now;
-        // Another process may have written since. A put is right behind that too, but an append would be there twice.
-        if (kind === "append" && asked !== undefined && now?.version !== before)
-          throw new ObjectInterruptedError(place, "changed");
-        [asked, before] = [undefined, now?.version];
-      }
-      if (content instanceof ObjectStream && content.isBegun)
-        throw new ObjectInterruptedError(place, "stream");
+    const isStream = content instanceof ObjectStream;
+    const trail = new UploadTrail(
+      this.#shared.receipts,
+      isStream ? (offset) => content.release(offset) : undefined,
+    );
+    const size = options.size ?? (isStream ? undefined : content.length);
+    const attempt = (store: ObjectStore, { volume }: Membership): Promise<ObjectInfo> => {
       const makeRoom = (sizeBytes: number): Promise<void> => this.#makeRoom(volume, sizeBytes, signal);
-      const write = (from: ObjectSource): Promise<ObjectInfo> =>
-        store[kind](name, from, { ...options, onCommit });
-      if (content instanceof ObjectStream) {
-        // The store refuses a wrong size.
-        if (Number.isSafeInteger(options.size) && Number(options.size) > SMALL_BYTES)
-          await makeRoom(Number(options.size));
-        return await write(content.chunks(makeRoom));
-      }
-      if (content.length > SMALL_BYTES) await makeRoom(content.length);
-      return await this.#shared.withRoom(volume, Math.min(content.length, SMALL_BYTES), () => write(content));
+      const from = async (offset: number): Promise<ObjectSource> => {
+        const restBytes = isStream ? Number(size ?? 0) - offset : content.length;
+        if (restBytes > SMALL_BYTES) await makeRoom(restBytes);
+        return isStream ? content.chunks(offset, makeRoom) : content;
+      };
+      const write = (): Promise<ObjectInfo> => store[kind](name, trail.attempt(from), { ...options, size });
+      return isStream ? write() : this.#shared.withRoom(volume, Math.min(content.length, SMALL_BYTES), write);
     };
     try {
       return await this.#stores.repeat(attempt, signal);
     } finally {
-      if (content instanceof ObjectStream) content.close();
+      trail.end();
+      if (isStream) content.close();
     }
   }
 

@@ -49,6 +49,7 @@ export class SharedVolume {
   readonly lasting: LastingVolume;
   readonly events: EventEmitter<DatabaseEvents> = new EventEmitter<DatabaseEvents>().setMaxListeners(0);
   readonly member: MemberOptions;
+  readonly receipts: Receipts = new Receipts();
   readonly #exit: ExitWatch;
   readonly #file: VolumeFile;
   readonly #thread: ServerThread = new ServerThread();
@@ -61,7 +62,7 @@ export class SharedVolume {
     this.found = found;
     this.member = member;
     this.#file = new VolumeFile(found.url);
-    const receipts = new Receipts();
+    const { receipts } = this;
     const succession: Succession = {
       receipts,
       threadKeeper: { thread: this.#thread, withRoom: (volume, open) => this.withRoom(volume, 0, open) },

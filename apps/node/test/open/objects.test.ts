@@ -1,5 +1,5 @@
 /* Objects and backups of a database. */
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
@@ -93,18 +93,44 @@ test.each(["onProgress", "onCommit"])(
   },
 );
 
-test("a stream that meets an eviction is refused, and leaves no part of itself", async () => {
+test("a stream of text that meets an eviction within a character is written whole", async () => {
   const { db, evict } = await evictable();
   const files = await db.objects("files");
   async function* chunks(): AsyncGenerator<string> {
-    yield "first";
+    yield "first\uD83D";
     await evict();
-    yield "second";
+    yield "\uDE00second";
   }
 
-  await expect(files.put("a", chunks())).rejects.toMatchObject({ code: "ERR_HOLDFAST_OBJECT_INTERRUPTED" });
+  await files.put("a", chunks());
 
-  expect(await files.stat("a")).toBeUndefined();
+  expect(textOf(await files.read("a"))).toBe("first😀second");
+});
+
+test("a long stream goes on after each eviction, and leaves no other space", async () => {
+  const { db, server, evict } = await evictable();
+  const files = await db.objects("files");
+  const film = randomBytes(28 * MIB + 5);
+  const sha256 = createHash("sha256").update(film).digest("hex");
+  const buffer = Buffer.alloc(MIB - 1);
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    for (let index = 0; index * buffer.length < film.length; index += 1) {
+      if (index === 13 || index === 26) await evict();
+      yield buffer.subarray(0, film.copy(buffer, 0, index * buffer.length));
+    }
+  }
+  const progress: number[] = [];
+
+  await files.put("film", chunks(), {
+    sha256,
+    size: film.length,
+    onProgress: ({ doneBytes }) => progress.push(doneBytes),
+  });
+
+  expect(film.equals(await files.read("film"))).toBe(true);
+  expect(progress).toEqual([...new Set(progress)].toSorted((a, b) => a - b));
+  await files.delete("film");
+  await expect.poll(async () => (await server.status()).objectBlocks).toBe(0n);
 });
 
 test("a backup that meets an eviction begins again, and is whole", async () => {

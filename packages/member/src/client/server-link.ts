@@ -243,6 +243,11 @@ export class ServerLink {
     }
   }
 
+  /** The member whose link this is. */
+  get rid(): bigint {
+    return this.#options.rid;
+  }
+
   /** Searches for the server at once, because one is known to exist now. */
   seek(): void {
     this.#session.seek();

@@ -7,6 +7,7 @@ import type { Extent } from "@holdfast/alloc-extent";
 import { checkLive } from "@holdfast/environment";
 import {
   AbandonDraftRequest,
+  AdoptDraftRequest,
   cancellable,
   DeleteObjectRequest,
   DropStoreRequest,
@@ -38,7 +39,14 @@ import {
   TakeObjectBlocksRequest,
   UnpinRequest,
 } from "@holdfast/object-store";
-import { ExtentMessage, type Operation, OperationRefusedError } from "@holdfast/volume";
+import {
+  Command,
+  ExtentMessage,
+  type Operation,
+  OperationRefusedError,
+  ReceiptReply,
+  ReceiptRequest,
+} from "@holdfast/volume";
 import type { ServerLink } from "../client/server-link.ts";
 
 /** Operations in flight, and as many other requests. More wait here, so that locks and leases still fit into the session. */
@@ -68,6 +76,8 @@ const REFUSALS: ReadonlyMap<number, readonly [ObjectErrorCode, string]> = new Ma
 export interface Asking {
   readonly place?: ObjectPlace;
   readonly signal?: AbortSignal | undefined;
+  /** Hears the number of an operation before it is sent. */
+  readonly onSend?: ((operation: bigint) => void) | undefined;
 }
 
 type Unnumbered<T> = Omit<T, keyof Operation>;
@@ -158,6 +168,18 @@ export class ObjectClient {
     return ObjectHead.decode(await this.#operation(ObjectCommand.publish, encode, asking));
   }
 
+  async adopt(request: Unnumbered<AdoptDraftRequest>, asking: Asking): Promise<ObjectHead> {
+    const encode = (numbers: Operation): Uint8Array => AdoptDraftRequest.encode({ ...numbers, ...request });
+    return ObjectHead.decode(await this.#operation(ObjectCommand.adopt, encode, asking));
+  }
+
+  /** Resolves when that member is removed. */
+  async receipt(request: ReceiptRequest, asking: Asking): Promise<ReceiptReply> {
+    return ReceiptReply.decode(
+      await this.#request(Command.readReceipt, ReceiptRequest.encode(request), asking),
+    );
+  }
+
   async abandon(draft: number): Promise<void> {
     await this.#operation(
       ObjectCommand.abandon,
@@ -181,7 +203,11 @@ export class ObjectClient {
     encode: (numbers: Operation) => Uint8Array,
     asking: Asking,
   ): Promise<Uint8Array> {
-    return send(this.#operations, asking, () => this.#link.operation(command, encode));
+    const numbered = (numbers: Operation): Uint8Array => {
+      asking.onSend?.(numbers.operation);
+      return encode(numbers);
+    };
+    return send(this.#operations, asking, () => this.#link.operation(command, numbered));
   }
 }
 

@@ -31,16 +31,20 @@ import {
 } from "@holdfast/object-store";
 import { NoSpaceError } from "@holdfast/volume";
 import { toHex } from "@holdfast/wire-format";
-import { type ObjectClient, refusalError } from "./object-client.ts";
+import { TrailedSource, type UploadTrail } from "../receipts/upload-trail.ts";
+import { refusalError } from "./object-client.ts";
+import { resumeUpload, type Successor } from "./resume-upload.ts";
 
 /** Up to this size, writing in vain is cheaper than asking the server first. */
 const UNASKED_BYTES_MAX: number = MIB;
 
 const VERSION_BYTES = 16;
 
+/** A source that can be read only once keeps what is not recorded, which is about two such extents. */
+const KEPT_EXTENT_BYTES_MAX: number = 8 * MIB;
+
 /** What {@link Uploads} needs. */
-export interface UploadPorts extends WriterPorts {
-  readonly client: ObjectClient;
+export interface UploadPorts extends WriterPorts, Successor {
   readonly clock: Clock;
   readonly random: Random;
   readonly cryptography: Cryptography;
@@ -58,6 +62,17 @@ export interface Upload extends PutOptions {
   /** For the copy of an object from another volume: stored in place of a new version and time. */
   readonly attributes?: ObjectAttributes;
 }
+
+/** One member's part of an upload. */
+interface Attempt {
+  readonly signal: AbortSignal;
+  readonly trail?: UploadTrail;
+  /** The draft that the member has adopted. */
+  readonly adopted?: ObjectHead | undefined;
+  readonly read: () => SourceReader | Promise<SourceReader>;
+}
+
+type Read = (source: ObjectSource) => SourceReader;
 
 /** Where a range of a cached object belongs. */
 export interface RangeUpload {
@@ -81,7 +96,16 @@ export class Uploads {
   }
 
   put(upload: Upload, source: ObjectSource): Promise<ObjectHead> {
-    return this.#run(source, upload.signal, (reader, signal) => this.#put(upload, reader, signal));
+    return this.#run(upload.signal, async (read, signal) => {
+      if (!(source instanceof TrailedSource))
+        return await this.#put(upload, { signal, read: () => read(source) });
+      const { trail, from } = source;
+      const found = await resumeUpload(this.#ports, { ...upload, trail });
+      if (found?.isNamed === true) return found;
+      const rest = async (): Promise<SourceReader> =>
+        read(await unlessAborted(from(found?.filledBytes ?? 0), signal, () => signal.reason));
+      return await this.#put(upload, { signal, trail, adopted: found, read: rest });
+    });
   }
 
   /** Writes and records a range. The caller leaves `chunks` unchanged until the call settles. */
@@ -95,10 +119,10 @@ export class Uploads {
       for (const extent of extents.filter((_, index) => taken[index] === false)) blocks.put(extent);
       if (taken.includes(false)) outcome = "exists";
     };
-    return this.#run(chunks, range.signal, async (reader, signal) => {
+    return this.#run(range.signal, async (read, signal) => {
       try {
         const written = await new ObjectWriter(this.#ports, { place, offset, size, signal, record }).write(
-          reader,
+          read(chunks),
         );
         await record(written.extents);
         return outcome;
@@ -117,15 +141,15 @@ export class Uploads {
   }
 
   async #run<T>(
-    source: ObjectSource,
     signal: AbortSignal | undefined,
-    work: (reader: SourceReader, signal: AbortSignal) => Promise<T>,
+    work: (read: Read, signal: AbortSignal) => Promise<T>,
   ): Promise<T> {
     const { clock, ended, onUse } = this.#ports;
     const stop = makeAborter();
-    const reader = new SourceReader(source, clock, stop.signal);
+    let reader: SourceReader | undefined;
+    const read: Read = (source) => (reader = new SourceReader(source, clock, stop.signal));
     const watches = [signal, ended].map((cause) => onAbort(cause, () => stop.abort(cause?.reason)));
-    const running = work(reader, stop.signal).finally(() => {
+    const running = work(read, stop.signal).finally(() => {
       this.#running.delete(running);
       for (const unwatch of watches) unwatch();
       onUse();
@@ -134,38 +158,48 @@ export class Uploads {
     try {
       return await cancellable(running, signal, "writing the object");
     } finally {
-      reader.close();
+      reader?.close();
     }
   }
 
-  async #put(upload: Upload, reader: SourceReader, signal: AbortSignal): Promise<ObjectHead> {
-    const { client, clock, random, blocks, ended } = this.#ports;
+  async #put(upload: Upload, { signal, trail, adopted, read }: Attempt): Promise<ObjectHead> {
+    const { client, link, clock, random, blocks, ended } = this.#ports;
     const { store, place, isAppend, contentType, ifAbsent = false, ifVersion, onProgress } = upload;
     const totalBytes = upload.size === undefined ? undefined : Number(upload.size);
-    const digest = this.#digestFor(upload);
-    if ((totalBytes ?? Infinity) > UNASKED_BYTES_MAX)
-      await unlessAborted(this.#refuseEarly(upload), signal, () => signal.reason);
-    let draft = 0;
-    let doneBytes = 0;
+    let draft = adopted?.id ?? 0;
+    let recordedBytes = adopted?.filledBytes ?? 0;
+    let doneBytes = recordedBytes;
+    const seen: Pick<UploadTrail, "seenBytes" | "digest" | "sha256"> = trail ?? { seenBytes: 0 };
     const writer = new ObjectWriter(this.#ports, {
       place,
       offset: 0,
+      recordedBytes,
+      extentBytesMax: trail?.onRecorded && KEPT_EXTENT_BYTES_MAX,
       size: totalBytes,
       signal,
       onBytes: (bytes) => {
         this.#ports.onUse();
-        digest?.update(bytes);
         doneBytes += bytes.length;
+        if (doneBytes <= seen.seenBytes) return;
+        seen.digest?.update(bytes.subarray(seen.seenBytes - doneBytes));
+        seen.seenBytes = doneBytes;
         onProgress?.({ doneBytes, totalBytes });
       },
       record: async (extents) => {
         draft = (await this.#handOver(extents, client.record({ store, object: draft, extents }, { place })))
           .object;
+        if (trail?.onRecorded === undefined) return;
+        trail.draft = draft;
+        trail.onRecorded((recordedBytes += extents.reduce((sum, { bytes }) => sum + bytes, 0)));
       },
     });
     try {
+      const reader = await read();
+      const digest = (seen.digest ??= this.#digestFor(upload));
+      if ((totalBytes ?? Infinity) > UNASKED_BYTES_MAX)
+        await unlessAborted(this.#refuseEarly(upload), signal, () => signal.reason);
       const { size, extents } = await writer.write(reader);
-      const sha256 = digest?.digest();
+      const sha256 = digest && (seen.sha256 ??= digest.digest());
       if (
         sha256 !== undefined &&
         typeof upload.sha256 === "string" &&
@@ -203,14 +237,21 @@ export class Uploads {
         ifAbsent,
         ifVersion,
       };
-      const head = await this.#handOver(extents, client.publish(request, { place, signal: upload.signal }));
+      const onSend = (operation: bigint): void => {
+        if (trail !== undefined) trail.unanswered = { rid: link.rid, operation, version };
+      };
+      const published = client.publish(request, { place, signal: upload.signal, onSend });
+      const head = await this.#handOver(extents, published);
       draft = 0;
       // A write to a file that was removed or replaced must not be acknowledged.
       await this.#ports.device.checkName?.();
       return head;
     } catch (error) {
-      // The server drops the drafts of a member that has left.
-      if (draft !== 0 && !ended.aborted) await client.abandon(draft);
+      // The server drops the drafts of a member that has left, unless the next one adopts them.
+      if (draft !== 0 && !ended.aborted) {
+        await client.abandon(draft);
+        if (trail?.onRecorded !== undefined) trail.failure = { error };
+      }
       throw error;
     }
   }

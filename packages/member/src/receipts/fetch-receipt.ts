@@ -19,6 +19,7 @@ export async function fetchReceipt(fetcher: Fetcher, claim: Claim): Promise<bool
     const receipt = await read(fetcher, claim);
     if (receipt === undefined) claim.receipt.reject(new Error("the volume keeps no receipt of the member"));
     else claim.receipt.resolve(receipt);
+    await claim.released();
     await link.request(Command.dropReceipt, ReceiptRequest.encode(claim));
     return true;
   } catch (error) {

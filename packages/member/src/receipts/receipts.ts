@@ -2,7 +2,7 @@
  * Connects the members that follow each other in one process. An evicted member claims its receipt here, and the next one fetches it
  * (docs/protocols/outcomes.md).
  */
-import { type Deferred, deferred } from "@holdfast/environment";
+import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
 import type { Receipt } from "@holdfast/item-store";
 
 /** What a former member waits for. */
@@ -11,6 +11,8 @@ export interface Claim {
   /** The slots of its unanswered writes. */
   readonly slots: readonly number[];
   readonly receipt: Deferred<Receipt>;
+  /** Resolves when no upload needs the receipt any more. */
+  readonly released: () => Promise<unknown>;
 }
 
 /** Settles a claim. Resolves with false if a later member must try again, and never rejects. */
@@ -19,6 +21,7 @@ export type Fetch = (claim: Claim) => Promise<boolean>;
 /** The open claims of the successive openings of one volume. */
 export class Receipts {
   readonly #claims: Set<Claim> = new Set();
+  readonly #holds: Set<{ readonly rid: bigint; readonly end: Promise<void> }> = new Set();
   #newest: bigint | undefined;
 
   /** True if the newest opening that was given this object is the member `rid`. */
@@ -31,8 +34,21 @@ export class Receipts {
     const receipt = deferred<Receipt>();
     // A member without a write under way has no waiter.
     receipt.promise.catch(() => {});
-    this.#claims.add({ rid, slots, receipt });
+    const released = (): Promise<unknown> =>
+      Promise.all([...this.#holds].filter((hold) => hold.rid === rid).map(({ end }) => end));
+    this.#claims.add({ rid, slots, receipt, released });
     return receipt.promise;
+  }
+
+  /** If the member `rid` is evicted, the volume keeps its receipt, its drafts and its results until the returned function is called. */
+  hold(rid: bigint): Cancel {
+    const ended = deferred<void>();
+    const hold = { rid, end: ended.promise };
+    this.#holds.add(hold);
+    return () => {
+      this.#holds.delete(hold);
+      ended.resolve();
+    };
   }
 
   /** A member has joined, and fetches the receipts of those before it. */

@@ -61,6 +61,10 @@ export interface WriteJob {
   readonly place: ObjectPlace;
   /** Where the first byte belongs in the object. */
   readonly offset: number;
+  /** Bytes that an earlier writer has recorded. The source begins behind them, and they count in the size. */
+  readonly recordedBytes?: number | undefined;
+  /** Lowers the member's limit, so that the job records more often. */
+  readonly extentBytesMax?: number | undefined;
   /** The length that the source must have, if it is known. */
   readonly size: number | undefined;
   /** Ends the job, with its reason as the error. */
@@ -96,13 +100,16 @@ export class ObjectWriter {
   #failure: { readonly error: unknown } | undefined;
   #open: OpenExtent | undefined;
   readonly #sealed: ObjectExtent[] = [];
-  #doneBytes = 0;
+  readonly #extentBytesMax: number;
+  #doneBytes: number;
   #size: number | undefined;
 
   constructor(ports: WriterPorts, job: WriteJob) {
     this.#ports = ports;
     this.#job = job;
     this.#size = job.size;
+    this.#doneBytes = job.recordedBytes ?? 0;
+    this.#extentBytesMax = Math.min(ports.limits.extentBytesMax, job.extentBytesMax ?? Infinity);
   }
 
   /** Reads the source no faster than the device writes. After a failure, all blocks that were not recorded are back in the pool. */
@@ -182,7 +189,7 @@ export class ObjectWriter {
     // Extents of an unknown size double, so the unused blocks never exceed the used ones.
     const restBytes =
       this.#size === undefined ? Math.max(limits.writeBytes, this.#doneBytes) : this.#size - this.#doneBytes;
-    const wantedBytes = Math.min(limits.extentBytesMax, restBytes);
+    const wantedBytes = Math.min(this.#extentBytesMax, restBytes);
     const run = await blocks.take(extentBlocks(wantedBytes));
     const capacityBytes = fittingBytes(run.lengthBlocks, wantedBytes);
     return { run, capacityBytes, table: new DataView(new ArrayBuffer(tableBytes(capacityBytes))), bytes: 0 };
@@ -234,7 +241,7 @@ export class ObjectWriter {
   /** Records in the background. If this member dies, only blocks that are not recorded go into quarantine. */
   async #recordIfDue(): Promise<void> {
     const sealedBytes = this.#sealed.reduce((sum, { bytes }) => sum + bytes, 0);
-    if (sealedBytes < this.#ports.limits.extentBytesMax && this.#sealed.length < RECORDED_EXTENTS_MAX) return;
+    if (sealedBytes < this.#extentBytesMax && this.#sealed.length < RECORDED_EXTENTS_MAX) return;
     await this.#recording;
     this.#check();
     this.#recording = this.#record(this.#sealed.splice(0)).catch((error: unknown) => {

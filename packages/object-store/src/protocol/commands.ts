@@ -22,6 +22,7 @@ import {
 } from "./store-messages.ts";
 import {
   AbandonDraftRequest,
+  AdoptDraftRequest,
   DeleteObjectRequest,
   PublishObjectRequest,
   RecordExtentsReply,
@@ -48,6 +49,8 @@ export const ObjectCommand = {
   abandon: 46,
   /** DeleteObjectRequest → RemovalReply */
   delete: 47,
+  /** AdoptDraftRequest → ObjectHead */
+  adopt: 48,
   /** OpenObjectRequest → OpenObjectReply */
   open: 49,
   /** LocateRequest → LocatedExtents */
@@ -105,6 +108,7 @@ export const OBJECT_MESSAGE_FORMATS: readonly Format[] = [
   RecordExtentsReply,
   PublishObjectRequest,
   AbandonDraftRequest,
+  AdoptDraftRequest,
   DeleteObjectRequest,
   RemovalReply,
   KeepRequest,

@@ -1,5 +1,14 @@
 /* Messages that change objects (docs/protocols/objects.md). A refused request has changed nothing: its blocks stay with the sender. */
-import { array, bool, type MessageCodec, message, optional, uint, uint53 } from "@holdfast/wire-format";
+import {
+  array,
+  bool,
+  type MessageCodec,
+  message,
+  optional,
+  uint,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format";
 import { OBJECT_NAME_BYTES_MAX, OBJECT_LABEL_BYTES_MAX, RECORDED_EXTENTS_MAX } from "./limits.ts";
 import { NUMBERED, type Numbered } from "./numbered.ts";
 import { ObjectAttributes, ObjectExtent } from "./records.ts";
@@ -108,6 +117,20 @@ export const AbandonDraftRequest: MessageCodec<AbandonDraftRequest> = message<Ab
     ...NUMBERED,
     draft: uint53,
   },
+);
+
+/** Gives the sender a draft of an evicted member of its process. */
+export interface AdoptDraftRequest extends Numbered {
+  readonly store: number;
+  readonly draft: number;
+  /** The evicted member. The volume still has its receipt. */
+  readonly owner: bigint;
+}
+
+/** Codec of {@link AdoptDraftRequest}. */
+export const AdoptDraftRequest: MessageCodec<AdoptDraftRequest> = message<AdoptDraftRequest>(
+  "AdoptDraftRequest",
+  { ...NUMBERED, store: uint53, draft: uint53, owner: uint64 },
 );
 
 /** Removes a name and drops its object. */

@@ -50,7 +50,7 @@ export class ReceiptService implements Service {
   }
 
   /** W13: the answer waits for the member's removal, and for the commit of that. */
-  async #read({ rid }: ReceiptRequest): Promise<Uint8Array> {
+  async #read({ rid, operation }: ReceiptRequest): Promise<Uint8Array> {
     const { committer, roster } = this.#context;
     // The wait begins within the look, so that no removal falls between the two.
     const removal = await committer.read(async ({ members }) => {
@@ -61,9 +61,12 @@ export class ReceiptService implements Service {
     });
     roster.want(rid);
     await removal?.promise;
-    return ReceiptReply.encode({
-      replayed: await committer.readCommitted(({ members }) => members.receipt(rid)),
-    });
+    return await committer.readCommitted(async ({ members }) =>
+      ReceiptReply.encode({
+        replayed: await members.receipt(rid),
+        result: operation === undefined ? undefined : await members.result(rid, operation),
+      }),
+    );
   }
 
   async #drop(rids: readonly bigint[]): Promise<Uint8Array> {

@@ -17,12 +17,13 @@ import { withSpace } from "../space/with-space.ts";
 import type { ObjectListener } from "./object-change.ts";
 import { type Apply, type CommitsContext, ObjectCommits } from "./object-commits.ts";
 import { ObjectSpace } from "./object-space.ts";
+import type { PausedContext } from "./paused-writers.ts";
 import { Pins } from "./pins.ts";
 import { Reaper } from "./reaper.ts";
 import { hasGrowingTree } from "../commits/volume-trees.ts";
 import type { ObjectTree } from "./tree/object-tree.ts";
 
-type Context = CommitsContext & Pick<ServiceContext, "roster" | "sizes" | "log">;
+type Context = CommitsContext & Pick<ServiceContext, "roster" | "sizes" | "log"> & PausedContext;
 
 /** The objects at one server. */
 export class Objects {

@@ -9,6 +9,7 @@ import { ObjectKey } from "@holdfast/object-store";
 import type { ServiceContext } from "../service.ts";
 import type { ObjectChange } from "./object-change.ts";
 import type { Apply, ObjectCommits } from "./object-commits.ts";
+import { type PausedContext, PausedWriters } from "./paused-writers.ts";
 import { firstOf } from "./tree/key-range.ts";
 import { hasObjects } from "./tree/object-tree.ts";
 
@@ -19,7 +20,7 @@ const RETRY_MAX_MS = 60_000;
 /** Dropped objects that one change takes up. */
 const OBJECTS_PER_CHANGE = 256;
 
-type Context = Pick<ServiceContext, "committer" | "compactor" | "clock" | "log" | "onFatal">;
+type Context = Pick<ServiceContext, "committer" | "compactor" | "clock" | "log" | "onFatal"> & PausedContext;
 
 /** The reaper of one server. None of its promises rejects. */
 export class Reaper {
@@ -27,6 +28,7 @@ export class Reaper {
   readonly writers: Set<bigint> = new Set();
   readonly #context: Context;
   readonly #commits: ObjectCommits;
+  readonly #paused: PausedWriters;
   /** Dropped objects that wait for their readers. */
   readonly #waiting: Set<number> = new Set();
   #runningCount = 0;
@@ -39,6 +41,7 @@ export class Reaper {
   constructor(context: Context, commits: ObjectCommits) {
     this.#context = context;
     this.#commits = commits;
+    this.#paused = new PausedWriters(context, () => this.sweep());
   }
 
   /** True while blocks may become free without any further event. */
@@ -76,7 +79,13 @@ export class Reaper {
     });
   }
 
+  /** The same if drafts are kept for evicted members, whose receipts may have changed. */
+  sweepPaused(): void {
+    if (!this.#paused.isEmpty) this.sweep();
+  }
+
   close(): void {
+    this.#paused.close();
     this.#isClosed = true;
     this.#cancelRetry?.();
   }
@@ -122,12 +131,15 @@ export class Reaper {
   }
 
   async #dropOrphans(change: ObjectChange): Promise<boolean> {
+    const paused = new Set<bigint>();
     for await (const mark of change.tree.drafts.keys()) {
       const owner = ObjectKey.word(mark, 0);
       if (this.writers.has(owner)) continue;
-      if (!change.takeStep()) return true;
-      await change.abandon(owner, Number(ObjectKey.word(mark, 1)));
+      if (await this.#paused.mayReturn(change.trees, owner)) paused.add(owner);
+      else if (change.takeStep()) await change.abandon(owner, Number(ObjectKey.word(mark, 1)));
+      else return true;
     }
+    this.#paused.keepOnly(paused);
     return false;
   }
 

@@ -5,6 +5,7 @@
  */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import {
+  type AdoptDraftRequest,
   OBJECT_EXTENT_BYTES_MAX,
   type ObjectExtent,
   type ObjectHead,
@@ -47,6 +48,20 @@ export async function recordExtents(
   await tree.putHead(head);
   if (object === 0) await tree.drafts.add(rid, head.id);
   return { object: head.id, taken: extents.map(() => true) };
+}
+
+/** Passes a draft from an evicted member to `rid` (O13). @throws {@link RefusedError} */
+export async function adoptDraft(
+  { tree, trees }: ObjectChange,
+  rid: bigint,
+  { store, draft, owner }: AdoptDraftRequest,
+): Promise<ObjectHead> {
+  if (draft === 0 || (await trees.members.receipt(owner)) === undefined)
+    throw new RefusedError(ObjectRefusal.unknownObject, `draft ${draft} is of no evicted member`);
+  const head = await draftOf(tree, owner, { store, draft });
+  await tree.drafts.delete(owner, draft);
+  await tree.drafts.add(rid, draft);
+  return head;
 }
 
 /** The head of a draft of `rid`; for the id 0, a new one that is not in the tree yet. @throws {@link RefusedError} */

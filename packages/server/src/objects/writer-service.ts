@@ -1,6 +1,7 @@
 /* The requests that change objects and stores, and the life of drafts (docs/protocols/objects.md). Removals work on a full volume. */
 import {
   AbandonDraftRequest,
+  AdoptDraftRequest,
   DeleteObjectRequest,
   DropStoreRequest,
   ObjectCommand,
@@ -20,7 +21,7 @@ import type { Handler, Service, ServiceContext } from "../service.ts";
 import { deleteObject, publishObject } from "./naming.ts";
 import type { ObjectChange } from "./object-change.ts";
 import type { Objects } from "./objects.ts";
-import { recordExtents } from "./recording.ts";
+import { adoptDraft, recordExtents } from "./recording.ts";
 import { dropStore, putStore } from "./stores.ts";
 
 /** The writers of objects at one server. */
@@ -35,6 +36,7 @@ export class ObjectWriterService implements Service {
       ObjectCommand.abandon,
       this.#removal(AbandonDraftRequest, (change, { draft }, rid) => change.abandon(rid, draft)),
     ],
+    [ObjectCommand.adopt, (rid, body) => this.#adopt(rid, AdoptDraftRequest.decode(body))],
     [ObjectCommand.delete, this.#removal(DeleteObjectRequest, deleteObject)],
   ]);
   readonly #context: ServiceContext;
@@ -57,6 +59,14 @@ export class ObjectWriterService implements Service {
   memberGone(rid: bigint): void {
     this.#objects.reaper.writers.delete(rid);
     this.#objects.reaper.sweep();
+  }
+
+  memberRemoved(): void {
+    this.#objects.reaper.sweepPaused();
+  }
+
+  receiptDropped(): void {
+    this.#objects.reaper.sweepPaused();
   }
 
   close(): void {
@@ -91,6 +101,12 @@ export class ObjectWriterService implements Service {
   #record(rid: bigint, request: RecordExtentsRequest): Promise<Uint8Array> {
     return this.#objects.grow(rid, request, async (change) =>
       RecordExtentsReply.encode(await recordExtents(change, rid, request)),
+    );
+  }
+
+  #adopt(rid: bigint, request: AdoptDraftRequest): Promise<Uint8Array> {
+    return this.#objects.operate(rid, request, async (change) =>
+      ObjectHead.encode(await adoptDraft(change, rid, request)),
     );
   }
 

@@ -13,7 +13,7 @@
  *   rid, 9                  the machine id of its host, while it is a member or an owner
  *
  * One scan finds all entries of a member. They are removed together, the member's record last. Only the kinds 3, 4, 8 and 9 outlive the
- * membership, because a former member may still act.
+ * membership, because a former member may still act. Results stay as long as the receipt (W20).
  */
 import { JournalRegion } from "@holdfast/item-store";
 import { copyBytes, hexId, HoldfastError, utf8 } from "@holdfast/environment";
@@ -239,8 +239,10 @@ export class MemberRecords {
     return this.#tree.put(keyOf(rid, RECEIPT), ReceiptRecord.encode(receipt));
   }
 
-  /** Forgets a receipt. */
+  /** Forgets a receipt, and the results that have stayed for it. */
   async removeReceipt(rid: bigint): Promise<void> {
+    if ((await this.receipt(rid)) === undefined) return;
+    await this.#deleteRange(keyOf(rid, RESULT, 0n), keyOf(rid, RESULT, LAST_WORD));
     await this.#tree.delete(keyOf(rid, RECEIPT));
   }
 
@@ -307,7 +309,8 @@ export class MemberRecords {
 
   /** Removes everything of a member, its record last. */
   async remove(rid: bigint): Promise<void> {
-    await this.#deleteRange(keyOf(rid, GRANT, 0n), keyOf(rid, RESULT, LAST_WORD));
+    const lastKind = (await this.receipt(rid)) === undefined ? RESULT : GRANT;
+    await this.#deleteRange(keyOf(rid, GRANT, 0n), keyOf(rid, lastKind, LAST_WORD));
     await this.clearAway(rid);
     await this.#tree.delete(keyOf(rid, TIMES));
     await this.#tree.delete(keyOf(rid, WANTS_RECEIPT));
