@@ -24,7 +24,7 @@ import {
   type ItemRangeOptions,
   type PutOptions,
 } from "@holdfast/item-store";
-import { hasCode } from "../open/errors.ts";
+import { hasCode, SHORTAGES } from "../open/errors.ts";
 import type { LastingItems } from "../open/lasting-items.ts";
 import type { SetOptions } from "../open/options.ts";
 import { Rounds, type Waiting } from "../open/rounds.ts";
@@ -151,10 +151,7 @@ async function commitAll(waiting: readonly WaitingWrite[], commit: Commit): Prom
 /** True if nothing was written, and one of several writes may be the cause. */
 function isRefusal(error: unknown): boolean {
   if (!(error instanceof HoldfastError)) return isTypeError(error) || isRangeError(error);
-  return (
-    ["usage", "conflict"].includes(error.category) ||
-    hasCode(error, "ERR_HOLDFAST_NO_SPACE", "ERR_HOLDFAST_SPACE_FRAGMENTED")
-  );
+  return ["usage", "conflict"].includes(error.category) || hasCode(error, ...SHORTAGES);
 }
 
 function* partsOf(waiting: readonly WaitingWrite[]): Generator<readonly WaitingWrite[]> {

@@ -10,10 +10,10 @@ import {
   LATER_KEY,
   laterKey,
   laterOf,
-  parsed,
   readyKey,
   recordText,
   TAIL_KEY,
+  tailOf,
   type Ticket,
 } from "./records.ts";
 
@@ -76,7 +76,7 @@ export async function enqueue(
   }
   const ready = jobs.filter(({ isDelayed }) => !isDelayed);
   if (ready.length === 0) return;
-  const tail = parsed<number>(await transaction.get(TAIL_KEY)) ?? 0;
+  const tail = tailOf(await transaction.get(TAIL_KEY));
   for (const [index, { ticket }] of ready.entries()) {
     const key = readyKey(tail + index);
     transaction.put(key, recordText(key, ticket));

@@ -30,6 +30,7 @@ import {
   recordText,
   spareBytesOf,
   TAIL_KEY,
+  tailOf,
   type Ticket,
   wokenKey,
 } from "./records.ts";
@@ -201,8 +202,7 @@ export class Books {
     if (count === 0) return [];
     const { head } = this;
     // The tail only rises. A worker that need not read it does not conflict with producers.
-    const tail =
-      seenTail - head.next >= count ? seenTail : (parsed<number>(await this.#transaction.get(TAIL_KEY)) ?? 0);
+    const tail = seenTail - head.next >= count ? seenTail : tailOf(await this.#transaction.get(TAIL_KEY));
     const length = Math.min(count, tail - head.next);
     const ready = await this.tickets(Array.from({ length }, (_, index) => readyKey(head.next + index)));
     // One more tells where the delayed jobs begin afterwards.

@@ -1,11 +1,18 @@
-/* Adds jobs outside of transactions. Those that gather during one commit share the next, so they keep their order and never conflict. */
-import { type Deferred, deferred, KIB } from "@holdfast/environment";
+/*
+ * Adds jobs outside of transactions. Those that gather during one commit share the next, so they keep their order and never conflict.
+ *
+ * A write that waits for space holds the queue's lock until it is refused. A program that kept adding to a full database would leave the
+ * workers one step between two refusals, although only they make room. So after a refusal the producer stays away while they have jobs.
+ */
+import { type Deferred, deferred, KIB, sleep } from "@holdfast/environment";
 import { cancellable } from "@holdfast/object-store";
+import { nodeClock } from "@holdfast/platform-node";
+import { hasCode, SHORTAGES } from "../open/errors.ts";
 import type { Items } from "../open/items.ts";
 import type { Scope } from "../open/scope.ts";
 import { type AddedJob, enqueue, type NewJob, storeData } from "./adding.ts";
 import { insist } from "./insist.ts";
-import { dataKey } from "./records.ts";
+import { dataKey, HEAD_KEY, headOf } from "./records.ts";
 
 interface Waiting {
   readonly job: NewJob;
@@ -19,12 +26,20 @@ const BATCH_BYTES_MAX = 128 * KIB;
 /** About what a job takes beside its data. */
 const TICKET_BYTES = 256;
 
+/** It stays away so many times as long as the refusal took. That includes the wait behind other producers, so many of them stay away longer. */
+const AWAY_FACTOR = 4;
+const AWAY_MS_MAX = 5000;
+
+/** The pause between two looks at whether the workers still have jobs. */
+const LOOK_EVERY_MS = 100;
+
 /** The producer of one handle. */
 export class Producer {
   readonly #scope: Scope;
   readonly #items: Items<string>;
   readonly #waiting: Set<Waiting> = new Set();
   #isWriting = false;
+  #awayUntilMs = -Infinity;
 
   constructor(scope: Scope, items: Items<string>) {
     this.#scope = scope;
@@ -46,12 +61,23 @@ export class Producer {
   async #writeAll(): Promise<void> {
     this.#isWriting = true;
     while (this.#waiting.size > 0) {
-      const batch = this.#nextBatch();
+      // The write meets the same error, and passes it on.
+      if (nodeClock.now() < this.#awayUntilMs) await Promise.allSettled([this.#stayAway()]);
+      const [batch, begunAtMs] = [this.#nextBatch(), nodeClock.now()];
       await this.#write(batch).catch((error: unknown) => {
+        const nowMs = nodeClock.now();
+        if (hasCode(error, ...SHORTAGES))
+          this.#awayUntilMs = nowMs + Math.min(AWAY_MS_MAX, AWAY_FACTOR * (nowMs - begunAtMs));
         for (const { result } of batch) result.reject(error);
       });
     }
     this.#isWriting = false;
+  }
+
+  async #stayAway(): Promise<void> {
+    while (nodeClock.now() < this.#awayUntilMs && headOf(await this.#items.get(HEAD_KEY)).activeCount > 0)
+      await sleep(nodeClock, LOOK_EVERY_MS);
+    this.#awayUntilMs = -Infinity;
   }
 
   #nextBatch(): readonly Waiting[] {

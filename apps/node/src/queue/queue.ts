@@ -25,7 +25,7 @@ import {
   type WorkOptions,
 } from "./options.ts";
 import { Producer } from "./producer.ts";
-import { HEAD_KEY, headOf, LATER_KEY, laterOf, parsed, TAIL_KEY } from "./records.ts";
+import { HEAD_KEY, headOf, LATER_KEY, laterOf, TAIL_KEY, tailOf } from "./records.ts";
 import { type QueueWorker, Worker, type WorkerParts } from "./worker.ts";
 
 /** The jobs of a queue by their state, at one moment. */
@@ -84,7 +84,7 @@ export class Queue<Data = unknown> {
     );
     const head = headOf(headText);
     return {
-      waiting: (parsed<number>(tail) ?? 0) - head.next + head.returned.length,
+      waiting: tailOf(tail) - head.next + head.returned.length,
       delayed: laterOf(later).count,
       active: head.activeCount,
       failed: head.failedCount,

@@ -183,6 +183,11 @@ export function headOf(text: string | undefined): Head {
   );
 }
 
+/** The same for the tail. */
+export function tailOf(text: string | undefined): number {
+  return parsed<number>(text) ?? 0;
+}
+
 /** The same for the delayed jobs. */
 export function laterOf(text: string | undefined): Later {
   return parsed<Later>(text) ?? { count: 0 };

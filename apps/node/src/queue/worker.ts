@@ -23,7 +23,7 @@ import { Attempts, type JobHandler } from "./attempts.ts";
 import type { WorkOptions } from "./options.ts";
 import { Overseer } from "./overseer.ts";
 import { OWN_PROCESS, Presence } from "./presence.ts";
-import { HEAD_KEY, headOf, parsed, RENEWALS_PER_LEASE, STATE_PREFIX, TAIL_KEY } from "./records.ts";
+import { HEAD_KEY, headOf, RENEWALS_PER_LEASE, STATE_PREFIX, TAIL_KEY, tailOf } from "./records.ts";
 import { Settler } from "./settler.ts";
 import { Solitude } from "./solitude.ts";
 import { type Step, step, type Wish } from "./step.ts";
@@ -177,7 +177,7 @@ export class Worker<Data> implements QueueWorker {
       await this.#presence.open(scope.shared, name, signal);
       const [headText, tailText] = await items.getMany([HEAD_KEY, TAIL_KEY], { signal });
       const first = headOf(headText);
-      this.#seenTail = parsed<number>(tailText) ?? 0;
+      this.#seenTail = tailOf(tailText);
       this.#overseer.see(first);
       this.#woken.resolve();
       await this.#presence.tidy(first);
@@ -185,8 +185,8 @@ export class Worker<Data> implements QueueWorker {
         const change = changes.findLast(({ key }) => key === HEAD_KEY);
         const head = change && headOf(change.value);
         if (head !== undefined) this.#overseer.see(head);
-        this.#seenTail =
-          parsed<number>(changes.findLast(({ key }) => key === TAIL_KEY)?.value) ?? this.#seenTail;
+        const tail = changes.findLast(({ key }) => key === TAIL_KEY);
+        if (tail !== undefined) this.#seenTail = tailOf(tail.value);
         const hasNews = changes.some(({ key }) => key !== HEAD_KEY) || (head?.returned.length ?? 0) > 0;
         if (this.#last.hasSolo || (hasNews && this.#freeCount > 0)) this.#woken.resolve();
       }

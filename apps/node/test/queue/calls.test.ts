@@ -150,8 +150,8 @@ describe("failing", () => {
   test("failed jobs are listed in pages, retried and removed", async () => {
     const { mail } = await queueIn(":memory:", { attempts: 1 });
     for (const id of ["a", "b", "c"]) await mail.add(null, { id });
-    // oxlint-disable-next-line prefer-promise-reject-errors
-    const failing = mail.work(({ id }) => Promise.reject(id === "b" ? { code: 7 } : undefined));
+    const reasons: Record<string, unknown> = { b: { code: 7 } };
+    const failing = mail.work(({ id }) => Promise.reject(reasons[id]));
     await drained(mail);
     await failing.close();
     expect(await mail.failed({ after: "a", limit: 1 })).toMatchObject([{ id: "b", error: "{ code: 7 }" }]);

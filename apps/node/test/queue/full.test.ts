@@ -4,7 +4,7 @@ import { HoldfastStore } from "../../src/adapters/express-session.ts";
 import { KeyvHoldfast } from "../../src/adapters/keyv.ts";
 import type { Database } from "../../src/index.ts";
 import { newFolder, openHere, Program } from "../open/stage.ts";
-import { drained, NO_JOBS } from "./stage.ts";
+import { drained, NO_JOBS, until } from "./stage.ts";
 
 const MAX_SIZE_BYTES = 16 * 1024 * 1024;
 
@@ -40,6 +40,23 @@ describe("a database that is full", () => {
     expect(await drained(mail)).toEqual({ ...NO_JOBS, done: count });
     expect(errors).toEqual([]);
     expect((await mail.add("x".repeat(40_000))).isNew).toBe(true);
+  });
+
+  test("a program that keeps adding jobs does not hold the worker to one job between two refusals", async () => {
+    const mail = await (await smallDatabase()).queue("mail");
+    const addLarge = (): Promise<unknown> => mail.add(randomBytes(200_000).toString("hex"));
+    await Promise.all(Array.from({ length: 2000 }, (_, index) => mail.add(index)));
+    let startsCount = 0;
+    mail.work(() => (startsCount += 1));
+    await until(() => startsCount > 0);
+    await expect(async () => {
+      for (;;) await addLarge();
+    }).rejects.toMatchObject({ code: NO_SPACE });
+    const countBefore = startsCount;
+
+    await Promise.allSettled([addLarge()]);
+
+    expect(startsCount).toBeGreaterThanOrEqual(Math.min(2000, countBefore + 4));
   });
 
   test("a worker in a process that does not serve drains it too", async () => {
