@@ -1358,6 +1358,9 @@ importers:
       '@arethetypeswrong/cli':
         specifier: 0.18.5
         version: 0.18.5
+      '@arethetypeswrong/core':
+        specifier: 0.18.5
+        version: 0.18.5
       '@changesets/changelog-git':
         specifier: 0.2.1
         version: 0.2.1

@@ -1,38 +1,39 @@
-// Checks every published package as its users get it: publint on what would be packed, and the types as a bundler and
-// Node.js resolve them. The package at the root also has CommonJS, so each of its entries must resolve in every mode.
+// Checks every published package as its users get it: publint on its tarball, and the types as a bundler and Node.js resolve
+// them. The package at the root also has CommonJS, so each of its entries must resolve in every mode.
 //
-//     node tooling/dev/lint-packages.mjs
+//     npm run packages
 //
-// Needs a build. Two at a time: more do not help on two cores. Ends with `N passed, N failed`; status 1 if any failed.
-import { spawn } from "node:child_process";
+// Both tools run in this process: starting them costs far more than most packages do. Ends with `N passed, N failed`; status 1 if any failed.
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { getExitCode } from "@arethetypeswrong/cli/internal/getExitCode";
+import { typed } from "@arethetypeswrong/cli/internal/render";
+import { checkPackage, createPackageFromTarballData } from "@arethetypeswrong/core";
+import { publint } from "publint";
+import { formatMessage } from "publint/utils";
 import { ENTRIES } from "./dist/entries.js";
+import { readManifest, ROOT, tarballOf } from "./dist/workspace.js";
 
-const AT_A_TIME = 2;
-const CHECKS = [
-  ["publint", "--strict"],
-  ["attw", "--pack", ".", "--profile", "esm-only"],
-];
+/** The profile "esm-only" of attw. */
+const ESM_ONLY = { ignoreResolutions: ["node10", "node16-cjs"] };
 
-const root = new URL("../../", import.meta.url);
-const work = ["packages", "apps"]
-  .flatMap((row) => foldersIn(row))
-  .flatMap((folder) => CHECKS.map((check) => ({ folder, check })));
 const count = { passed: 0, failed: 0 };
-await Promise.all([checkRoot().then(runQueue), ...Array.from({ length: AT_A_TIME - 1 }, runQueue)]);
+const entrypoints = Object.keys(ENTRIES).map((name) => (name === "index" ? "." : `./${name}`));
+await check(".", packed("."), { entrypoints });
+for (const folder of publishedIn("packages")) await check(folder, packed(folder), ESM_ONLY);
+for (const folder of publishedIn("apps")) await check(folder, pack(folder), ESM_ONLY);
 console.log(`${count.passed} passed, ${count.failed} failed`);
 process.exitCode = count.failed === 0 ? 0 : 1;
 
 /** Folders of packages that are published. */
-function foldersIn(row) {
-  return readdirSync(new URL(row, root))
+function publishedIn(row) {
+  return readdirSync(join(ROOT, row))
     .map((name) => `${row}/${name}`)
     .filter((folder) => {
       try {
-        return JSON.parse(readFileSync(new URL(`${folder}/package.json`, root), "utf8")).private !== true;
+        return readManifest(folder).private !== true;
       } catch (error) {
         if (error.code === "ENOENT" || error.code === "ENOTDIR") return false;
         throw error;
@@ -40,48 +41,42 @@ function foldersIn(row) {
     });
 }
 
-/** Packing the root builds it, so both checks take one tarball. */
-async function checkRoot() {
+/** The tarball that `npm run tarballs` has made. */
+function packed(folder) {
+  return new Uint8Array(readFileSync(tarballOf(readManifest(folder))));
+}
+
+/** The tarball of an app. `npm run tarballs` makes none, since people get the app in the root's package. */
+function pack(folder) {
   const scratch = mkdtempSync(join(tmpdir(), "holdfast-packed-"));
-  const tarball = join(scratch, "holdfast.tgz");
-  const entries = Object.keys(ENTRIES).map((name) => (name === "index" ? "." : `./${name}`));
-  if (await passes(".", ["pnpm", "pack", "--out", tarball])) {
-    await passes(".", ["publint", "--strict", tarball]);
-    await passes(".", ["attw", tarball, "--profile", "strict", "--entrypoints", ...entries]);
-  }
-  rmSync(scratch, { recursive: true });
-}
-
-async function runQueue() {
-  for (let next = work.shift(); next !== undefined; next = work.shift())
-    await passes(next.folder, next.check);
-}
-
-/** Runs and counts one check. */
-async function passes(folder, check) {
-  const { status, output } = await run(folder, check);
-  count[status === 0 ? "passed" : "failed"] += 1;
-  if (status !== 0) console.error(`FAILED ${check.join(" ")} in ${folder}:\n${output}`);
-  return status === 0;
-}
-
-/** Runs a tool of node_modules/.bin in a folder. */
-function run(folder, [tool, ...args]) {
-  const bin = fileURLToPath(new URL(`node_modules/.bin/${tool}`, root));
-  return new Promise((resolve, reject) => {
-    const child = spawn(bin, args, {
-      cwd: new URL(folder, root),
-      // attw packs with the package manager that this names, by PATH.
-      env: {
-        ...process.env,
-        PATH: `${fileURLToPath(new URL("node_modules/.bin", root))}:${process.env.PATH}`,
-      },
-      stdio: ["ignore", "pipe", "pipe"],
+  const tarball = join(scratch, "package.tgz");
+  try {
+    execFileSync(join(ROOT, "node_modules/.bin/pnpm"), ["pack", "--out", tarball], {
+      cwd: join(ROOT, folder),
     });
-    let output = "";
-    child.stdout.on("data", (chunk) => (output += chunk));
-    child.stderr.on("data", (chunk) => (output += chunk));
-    child.on("error", reject);
-    child.on("close", (status) => resolve({ status, output }));
-  });
+    return new Uint8Array(readFileSync(tarball));
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
+}
+
+async function check(folder, tarball, typesOptions) {
+  report(`publint in ${folder}`, await manifestProblems(tarball));
+  report(`attw in ${folder}`, await typesProblems(tarball, typesOptions));
+}
+
+async function manifestProblems(tarball) {
+  const { messages, pkg } = await publint({ pack: { tarball: tarball.buffer }, strict: true });
+  return messages.filter(({ type }) => type === "error").map((message) => formatMessage(message, pkg));
+}
+
+async function typesProblems(tarball, options) {
+  const analysis = await checkPackage(createPackageFromTarballData(tarball), options);
+  if (!analysis.types) return ["the package has no types"];
+  return getExitCode(analysis, options) === 0 ? [] : [await typed(analysis, options)];
+}
+
+function report(name, problems) {
+  count[problems.length === 0 ? "passed" : "failed"] += 1;
+  if (problems.length > 0) console.error(`FAIL ${name}:\n${problems.join("\n")}`);
 }
