@@ -12,13 +12,15 @@
  *
  * The hints of a server that may rest (rest.ts) show nothing until it was woken, or has had the time to see this voter's hints.
  *
- * Every wait grows with the latency of the device, as this voter measures it and as the server's hints tell it (latency.ts).
+ * Every wait grows with the latency of the device, as this voter measures it and as the server's hints tell it (latency.ts), and
+ * with the number of voters (crowd.ts).
  *
  * A server that is over for certain (it resigned, its process is gone) is not waited for. The voter with the smallest rid goes
  * first, the others a heartbeat later, so that most such elections have one candidate. The votes are needed all the same.
  * A server that hands over names the voter that goes first. The others keep their order behind it, so an election follows if it stays away.
  */
 import { doubledPause } from "@holdfast/environment";
+import { Crowd } from "./crowd.ts";
 import type { Hint, VoterPlace } from "./hint.ts";
 import { type Latency, NO_LATENCY, slackMsOf, slowestMs } from "./latency.ts";
 import type { QuorumTiming } from "./quorum-timing.ts";
@@ -68,6 +70,8 @@ export type CampaignEvent =
   | { readonly type: "hints"; readonly hints: readonly Hint[]; readonly random: number }
   /** A reading of the term slots has found that terms up to this one are touched. */
   | { readonly type: "surveyed"; readonly term: bigint }
+  /** A look at the hints has shown that so many other voters write them. */
+  | { readonly type: "looked"; readonly votersCount: number }
   /** A probe has brought news, which the other voters wait for. */
   | { readonly type: "probed" }
   /** The driver has tried to wake {@link Campaign.sleeper}; `isReached`: its process has the connection. */
@@ -144,6 +148,9 @@ export class Campaign {
   #youngerNotBefore = Number.NEGATIVE_INFINITY;
   #backoffMs: number;
   readonly #flapHold: FlapHold;
+  readonly #crowd: Crowd;
+  /** What the crowd adds to each exchange, as of the latest event. */
+  #crowdMs = 0;
   #nextHintAt: number;
   #nextReadAt: number;
   #isReading = false;
@@ -165,6 +172,7 @@ export class Campaign {
     this.#backoffMs = config.timing.backoffMinMs;
     this.#silentSince = now;
     this.#flapHold = new FlapHold(config.timing.flapHoldMaxMs, now);
+    this.#crowd = new Crowd(config.timing.heartbeatMs);
     this.#nextHintAt = now;
     this.#nextReadAt = now;
   }
@@ -199,8 +207,14 @@ export class Campaign {
     return this.#wait;
   }
 
+  /** The time that a crowd of voters adds to one exchange through the device, in milliseconds. */
+  crowdMs(now: number): number {
+    return this.#crowd.slackMs(now);
+  }
+
   /** Takes one event and returns the effects it causes, in the order they must happen. */
   handle(event: CampaignEvent, now: number): readonly CampaignEffect[] {
+    this.#crowdMs = this.crowdMs(now);
     switch (event.type) {
       case "tick":
         return this.#tick(now, event.random);
@@ -208,6 +222,9 @@ export class Campaign {
         return this.#hear(event.term, now);
       case "hints":
         return this.#consider(event, now);
+      case "looked":
+        this.#crowd.see(1 + event.votersCount, now);
+        return [];
       case "probed":
         return [this.#writeHint(now)];
       case "knocked":
@@ -256,7 +273,8 @@ export class Campaign {
   }
 
   #writeHint(now: number): CampaignEffect {
-    this.#nextHintAt = now + this.#config.timing.heartbeatMs;
+    this.#nextHintAt =
+      now + this.#config.timing.heartbeatMs + (this.#role === "server" ? 0 : this.#crowdMs / 2);
     this.#saidReaching = this.#reaches(now);
     this.#counter += 1;
     const hint = {
@@ -326,11 +344,13 @@ export class Campaign {
     this.#wait = undefined;
     this.#sleeper = undefined;
     this.#isReading = false;
-    this.#nextReadAt = now + this.#readIntervalMs(now);
     this.#sightings.update(
       hints.filter((hint) => hint.rid !== rid && hint.term <= terms.last),
       now,
     );
+    this.#crowd.see(1 + this.#sightings.fresh(now).length, now);
+    this.#crowdMs = this.crowdMs(now);
+    this.#nextReadAt = now + this.#readIntervalMs(now);
     if (this.#role !== "voter") return [];
     const servedTerm = this.#sightings.servedTerm({ now, withStale: this.#servedTerm > 0n });
     if (servedTerm > this.#servedTerm) {
@@ -349,7 +369,7 @@ export class Campaign {
   /** Without sessions: the server's hint has changed since it was heard last. */
   #hearByHint(): boolean {
     const changedAt = this.#sightings.servingAt(this.#servedTerm);
-    if (changedAt === undefined || changedAt <= this.#heardAt) return false;
+    if (changedAt === undefined || changedAt <= this.#heardAt || this.#isOver()) return false;
     this.#hear(this.#servedTerm, changedAt);
     return true;
   }
@@ -455,8 +475,7 @@ export class Campaign {
     const { timing } = this.#config;
     if (this.isMember) return this.#silentSince + GREETING_SLACKS * this.#hintSlackMs(server);
     const latencyMs = Math.max(slowestMs(this.#latency), slowestMs(server.note ?? NO_LATENCY));
-    const openingMs =
-      LONG_TIMEOUTS * timing.electionTimeoutMs + GREETING_SLACKS * slackMsOf(latencyMs, timing);
+    const openingMs = LONG_TIMEOUTS * timing.electionTimeoutMs + GREETING_SLACKS * this.#slackMs(latencyMs);
     return this.#silentSince + openingMs;
   }
 
@@ -488,12 +507,16 @@ export class Campaign {
 
   /** On a slow device an election lasts longer than the back-off spreads the voters, so the younger ones wait for its result. */
   #headStartMs(): number {
-    return ELECTION_SLACKS * slackMsOf(this.#latency.plainMs, this.#config.timing) * (1 + this.#spread);
+    return ELECTION_SLACKS * this.#slackMs(this.#latency.plainMs) * (1 + this.#spread);
   }
 
   /** How much later than on a quick device this voter sees the next hint of that one. */
   #hintSlackMs(hint: Hint | undefined): number {
-    return slackMsOf(Math.max(this.#latency.plainMs, hint?.note?.plainMs ?? 0), this.#config.timing);
+    return this.#slackMs(Math.max(this.#latency.plainMs, hint?.note?.plainMs ?? 0));
+  }
+
+  #slackMs(latencyMs: number, timing: Pick<QuorumTiming, "heartbeatMs"> = this.#config.timing): number {
+    return slackMsOf(latencyMs, timing) + this.#crowdMs;
   }
 
   get #latency(): Latency {
@@ -551,7 +574,8 @@ export class Campaign {
     const { heartbeatMs } = this.#config.timing;
     const winnerIsSeenMs = this.#isOver() ? 1.5 * heartbeatMs : 0;
     // The rival needs several more requests, which outlast the back-off even on a device that is not slow for hints.
-    const rivalMs = ELECTION_SLACKS * slackMsOf(slowestMs(this.#latency), { heartbeatMs: heartbeatMs / 4 });
+    const rivalMs =
+      ELECTION_SLACKS * this.#slackMs(slowestMs(this.#latency), { heartbeatMs: heartbeatMs / 4 });
     this.#notBefore = now + winnerIsSeenMs + (this.#backoffMs + rivalMs) * (1 + random);
     this.#nextReadAt = Math.min(this.#notBefore, now + this.#readIntervalMs(now));
     this.#backoffMs = doubledPause(this.#backoffMs, this.#config.timing.backoffMaxMs);
@@ -587,7 +611,7 @@ export class Campaign {
 
   #readIntervalMs(now: number): number {
     const { heartbeatMs } = this.#config.timing;
-    return this.#isLong(now) ? SLOW_READ_HEARTBEATS * heartbeatMs : heartbeatMs / 2;
+    return (this.#isLong(now) ? SLOW_READ_HEARTBEATS * heartbeatMs : heartbeatMs / 2) + this.#crowdMs / 4;
   }
 
   #isLong(now: number): boolean {

@@ -76,7 +76,7 @@ const TERM_MAX: bigint = 1n << 62n;
 export interface Voter {
   /** True while this voter is to answer the probes of others. */
   readonly isProbing: boolean;
-  /** The time that a slow device adds to one exchange through it, in milliseconds; 0 for a quick device. */
+  /** The time that a slow device or a crowd of voters adds to one exchange through it, in milliseconds; usually 0. */
   readonly slackMs: number;
   /** `deviceStallMs`, or more on a slow device. */
   readonly stallMs: number;
@@ -193,7 +193,8 @@ class VoterDriver implements Voter {
   }
 
   get slackMs(): number {
-    return slackMsOf(this.#meter.usual.plainMs, this.#options.timing);
+    const crowdMs = this.#campaign.crowdMs(this.#ports.clock.now());
+    return slackMsOf(this.#meter.usual.plainMs, this.#options.timing) + crowdMs;
   }
 
   get stallMs(): number {
@@ -388,7 +389,9 @@ class VoterDriver implements Voter {
     const { clock } = this.#ports;
     try {
       const [all, isAllowed] = await Promise.all([this.#news.read(), mayRest()]);
-      this.#rest.look({ news: all.filter(({ rid }) => rid !== this.#options.rid), isAllowed }, clock.now());
+      const news = all.filter(({ rid }) => rid !== this.#options.rid);
+      this.#rest.look({ news, isAllowed }, clock.now());
+      this.#post({ type: "looked", votersCount: new Set(news.map(({ rid }) => rid)).size });
     } catch (error) {
       this.#rest.look({ news: [], isAllowed: false }, clock.now());
       if (!(error instanceof DeviceError)) throw error;
