@@ -1,5 +1,14 @@
-import { type Change, type Dataset, LocationError, openLastingDataset, type Volume } from "holdfast";
-import { LevelLocationError } from "./errors.ts";
+import {
+  type Change,
+  type Dataset,
+  type Entry,
+  LocationError,
+  openLastingDataset,
+  OutcomeUnknownError,
+  type ScanOptions,
+  type Volume,
+} from "holdfast";
+import { hasCode, LevelLocationError } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
 import { MAIN, openDataset } from "./open-dataset.ts";
 import type { HoldfastLevelOptions } from "./options.ts";
@@ -13,6 +22,8 @@ export interface Connection {
   readonly dataset: Dataset | undefined;
   /** Runs work that may be repeated. */
   read<T>(work: (dataset: Dataset) => Promise<T>): Promise<T>;
+  /** A scan of the live dataset. */
+  pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
   write(changes: readonly Change[]): Promise<void>;
   close(): Promise<void>;
 }
@@ -22,6 +33,7 @@ export function borrowed(dataset: Dataset): Connection {
   return {
     dataset,
     read: (work) => work(dataset),
+    pages: (scan) => dataset.pages(scan),
     write: (changes) => dataset.batch(changes),
     close: () => Promise.resolve(),
   };
@@ -52,9 +64,18 @@ export async function lasting(location: string, options: HoldfastLevelOptions): 
       return handle.dataset;
     },
     read: (work) => handle.read(work),
-    write: (changes) => handle.write((dataset) => dataset.batch(changes), sizeOf(changes)),
+    pages: (scan) => handle.pages(scan),
+    write: (changes) =>
+      handle.write((dataset) => dataset.batch(changes), sizeOf(changes)).catch(throwOfWrite),
     close: () => handle.close(),
   };
+}
+
+/** A write that the device has refused fails as it does on a volume that the program has opened. */
+function throwOfWrite(error: unknown): never {
+  const isRefused =
+    error instanceof OutcomeUnknownError && hasCode(error.cause, "ERR_HOLDFAST_JOURNAL_WRITE");
+  throw isRefused ? error.cause : error;
 }
 
 function inWordsOfLevel(error: unknown, location: string): unknown {

@@ -3,7 +3,7 @@
  *
  * A scan of the live dataset that fails after its first page is not continued, because no other scan has its moment.
  */
-import type { Bytes, Dataset, Entry, Snapshot } from "holdfast";
+import type { Bytes, Entry } from "holdfast";
 import { hasCode, isFenced, throwIfAborted } from "./errors.ts";
 import type { Range } from "./range.ts";
 import type { Rounds } from "./rounds.ts";
@@ -163,10 +163,11 @@ export class Cursor {
   #begin(range: Range, count: number): Promise<Scan> {
     const isFirst = this.#isFirstScan;
     this.#isFirstScan = false;
-    return this.#rounds.connection.read(async (dataset) => {
+    const { connection } = this.#rounds;
+    return connection.read(async () => {
       for (;;) {
         const snapshot = this.#snapshot;
-        const source: Dataset | Snapshot = snapshot === undefined ? dataset : await snapshot.items;
+        const source = snapshot === undefined ? connection : await snapshot.items;
         const limit = isFirst ? this.#firstLimit(range, count) : Infinity;
         // A scan that ends with its first page is the cheapest, so a known limit goes before the hint.
         const expectedItems = Math.max(count + 1, limit === Infinity ? FIRST_ENTRIES : limit);

@@ -79,12 +79,14 @@ async function* listing<Entry extends { readonly name: string }>(
 async function lastingObject(stores: Stores, name: string, first: OpenObjectOptions): Promise<OpenObject> {
   let latest: OpenObject | undefined;
   let isClosed = false;
+  /** Until the caller has the object, any version will do. */
+  let isGiven = false;
   const close = async (): Promise<void> => {
     isClosed = true;
     await latest?.close();
   };
   const objects = stores.derive(async (store) => {
-    latest = await (latest === undefined ? store.open(name, first) : openAgain(store, latest));
+    latest = await (isGiven && latest !== undefined ? openAgain(store, latest) : store.open(name, first));
     if (isClosed) await latest.close();
     return latest;
   });
@@ -95,6 +97,7 @@ async function lastingObject(stores: Stores, name: string, first: OpenObjectOpti
       await close();
       throw error;
     });
+  isGiven = true;
   return {
     ...info,
     read: (offset, into, options) =>

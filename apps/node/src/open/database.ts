@@ -73,15 +73,17 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   /** Destroys a dataset with all its items, for good. */
   async destroyDataset(name: string, options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);
-    let attemptsCount = 0;
     const { shared } = this.#scope;
+    let id: bigint | undefined;
     const destroy = async (volume: Volume): Promise<void> => {
-      attemptsCount += 1;
-      const recursive = await hasOnlyLedger(volume, name, signal);
-      await volume.destroyDataset(name, { recursive, signal }).catch((error: unknown) => {
-        // The former membership may have done it.
-        if (attemptsCount === 1 || !hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) throw error;
+      const [found] = await volume.datasetInfos({ under: name, signal }).catch((error: unknown) => {
+        if (!hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) throw error;
+        return [];
       });
+      // The former membership may have done it, and a later dataset of that name must stay.
+      if (id !== undefined && found?.id !== id) return;
+      id = found?.id;
+      await volume.destroyDataset(name, { recursive: await hasOnlyLedger(volume, name, signal), signal });
     };
     await this.#scope.call(() => shared.lasting.repeat(shared.growing(destroy, signal), signal));
   }

@@ -9,7 +9,8 @@ import {
   type OptionChecks,
   strictOptionsOf,
 } from "@holdfast/environment";
-import type { Dataset } from "@holdfast/item-store";
+import { type Dataset, type Entry, ResumableScan } from "@holdfast/item-store";
+import type { ScanOptions } from "@holdfast/member";
 import type { Lasting } from "../lasting/lasting.ts";
 import type { OpenVolumeOptions, Volume } from "../open-volume.ts";
 import { FIRST_SIZE_BYTES } from "./growth.ts";
@@ -35,6 +36,8 @@ export interface LastingDataset {
   readonly dataset: Dataset | undefined;
   /** Runs work that may be done twice. */
   read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R>;
+  /** A scan that goes on in its moment under the next membership. */
+  pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
   /** Runs work that makes one write of about `sizeBytes`, in the order of the calls. The volume of a folder grows for it. */
   write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R>;
   /** It does not wait for calls under way. If it fails, the handle stays open. */
@@ -112,6 +115,11 @@ class Handle implements LastingDataset {
 
   read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R> {
     return this.#share.dataset.repeat(work, undefined);
+  }
+
+  pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
+    const scan = new ResumableScan(options);
+    return this.#share.dataset.resume((dataset) => scan.pages(dataset), options.signal);
   }
 
   async write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R> {

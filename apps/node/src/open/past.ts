@@ -9,7 +9,6 @@ import {
 } from "@holdfast/item-store";
 import type { ScanOptions } from "@holdfast/member";
 import { keyOf, keysOf } from "./arguments.ts";
-import { hasCode } from "./errors.ts";
 import type { LastingItems } from "./lasting-items.ts";
 import { lastingPastScan } from "./lasting-scan.ts";
 import { type KeyRangeOptions, onlySignal, rangeOf } from "./options.ts";
@@ -38,12 +37,13 @@ export function destroySnapshot(
   name: string,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  let attemptsCount = 0;
+  let guid: string | undefined;
   return items.change(async (dataset) => {
-    attemptsCount += 1;
-    await dataset.destroySnapshot(name, { signal }).catch((error: unknown) => {
-      if (attemptsCount === 1 || !hasCode(error, "ERR_HOLDFAST_SNAPSHOT_UNKNOWN")) throw error;
-    });
+    const found = (await dataset.snapshots({ signal })).find((snapshot) => snapshot.name === name);
+    // A later snapshot of that name must stay.
+    if (guid !== undefined && found?.guid !== guid) return;
+    guid = found?.guid;
+    await dataset.destroySnapshot(name, { signal });
   }, signal);
 }
 

@@ -79,3 +79,26 @@ test("an event tells when to write ephemeral items again", async () => {
   await db.put("online", true, { ephemeral: true });
   expect(await db.has("online")).toBe(true);
 });
+
+test("destroying what does not exist is refused also when the call meets an eviction", async () => {
+  const { db, server } = await evictable();
+  const { rid = 0n } = (await server.status()).members.find(({ name }) => name === "evictable") ?? {};
+  const state = { isBack: false };
+  db.once("rejoined", () => void (state.isBack = true));
+  const refusals = async (destroy: () => Promise<void>): Promise<unknown[]> => {
+    const codes = new Set<unknown>();
+    while (!state.isBack) codes.add(await destroy().catch(({ code }: { code: string }) => code));
+    return [...codes];
+  };
+
+  const [datasets, snapshots] = await Promise.all([
+    refusals(() => db.destroyDataset("missing")),
+    refusals(() => db.destroySnapshot("missing")),
+    server.fence(rid, { isForced: true, operator: "test" }),
+  ]);
+
+  expect([datasets, snapshots]).toEqual([
+    ["ERR_HOLDFAST_DATASET_UNKNOWN"],
+    ["ERR_HOLDFAST_SNAPSHOT_UNKNOWN"],
+  ]);
+});
