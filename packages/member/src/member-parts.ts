@@ -373,6 +373,7 @@ export class MemberParts {
       sizes: this.#sizes,
       valueBytesMax: () => this.#receivedValueBytesMax(),
       limits: options.receiveLimits,
+      receipts: options.receipts,
       nextSegmentId: () => this.#nextSegmentId(),
     });
     this.sweeper = new DatasetSweeper({

@@ -18,7 +18,7 @@ import type { DatasetUsage } from "../limits/tally.ts";
 import { changesOf, countOptionsOf, type ItemChange, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import { type CountOptions, type KeyRangeOptions, onlySignal, rangeOf, type SetOptions } from "./options.ts";
 import { scanOf } from "./scan-of.ts";
-import { destroySnapshot, PastItems, takeSnapshot } from "./past.ts";
+import { destroySnapshot, PastItems, rollBack, takeSnapshot } from "./past.ts";
 import { type ItemsParts, type PartsOf, transact, type Transaction } from "./transaction.ts";
 
 /** Which changes to watch. */
@@ -165,7 +165,7 @@ export class Items<T = unknown> {
   /** Gives the dataset the content of a snapshot, all at once. Writes fail meanwhile. */
   async rollback(snapshot: string, options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);
-    await this.#parts.bytes.change((dataset) => dataset.rollback(snapshot, { signal }), signal);
+    await rollBack(this.#parts.bytes, snapshot, signal);
     await this.#parts.limit?.recount(signal);
   }
 

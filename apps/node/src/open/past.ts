@@ -31,6 +31,20 @@ export function takeSnapshot(
   }, signal);
 }
 
+/** Rolls a dataset back. That is a write, and happens once. */
+export function rollBack(
+  { scope, dataset }: LastingItems,
+  name: string,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  return scope.call(() =>
+    dataset.write(
+      scope.shared.growing((items) => items.rollback(name, { signal }), signal),
+      signal,
+    ),
+  );
+}
+
 /** Destroys a snapshot. */
 export function destroySnapshot(
   items: LastingItems,

@@ -4,7 +4,9 @@
 import type { ItemStore, JournalEnd, Receipt } from "@holdfast/item-store";
 import { Command, ReceiptReply, ReceiptRequest } from "@holdfast/volume";
 import type { ServerLink } from "../client/server-link.ts";
-import type { Claim } from "./receipts.ts";
+import type { Claim, Question } from "./receipts.ts";
+
+const NO_RECEIPT = "the volume keeps no receipt of the member";
 
 /** The member that fetches. */
 export interface Fetcher {
@@ -17,15 +19,26 @@ export async function fetchReceipt(fetcher: Fetcher, claim: Claim): Promise<bool
   const { link } = fetcher;
   try {
     const receipt = await read(fetcher, claim);
-    if (receipt === undefined) claim.receipt.reject(new Error("the volume keeps no receipt of the member"));
+    if (receipt === undefined) claim.receipt.reject(new Error(NO_RECEIPT));
     else claim.receipt.resolve(receipt);
+    for (const question of claim.questions()) await answer(fetcher, question);
     await claim.released();
     await link.request(Command.dropReceipt, ReceiptRequest.encode(claim));
     return true;
   } catch (error) {
-    if (link.failure === undefined) claim.receipt.reject(error);
+    if (link.failure !== undefined) return false;
+    claim.receipt.reject(error);
+    for (const { result } of claim.questions()) result.reject(error);
     return false;
   }
+}
+
+async function answer({ link }: Fetcher, question: Question): Promise<void> {
+  const { replayed, result } = ReceiptReply.decode(
+    await link.request(Command.readReceipt, ReceiptRequest.encode(question)),
+  );
+  if (replayed === undefined) question.result.reject(new Error(NO_RECEIPT));
+  else question.result.resolve(result);
 }
 
 async function read({ link, store }: Fetcher, { rid, slots }: Claim): Promise<Receipt | undefined> {

@@ -5,12 +5,21 @@
 import { type Cancel, type Deferred, deferred } from "@holdfast/environment";
 import type { Receipt } from "@holdfast/item-store";
 
+/** An operation of a former member, and its result if it has taken effect. */
+export interface Question {
+  readonly rid: bigint;
+  readonly operation: bigint;
+  readonly result: Deferred<Uint8Array | undefined>;
+}
+
 /** What a former member waits for. */
 export interface Claim {
   readonly rid: bigint;
   /** The slots of its unanswered writes. */
   readonly slots: readonly number[];
   readonly receipt: Deferred<Receipt>;
+  /** The open questions of that member. */
+  readonly questions: () => readonly Question[];
   /** Resolves when no upload needs the receipt any more. */
   readonly released: () => Promise<unknown>;
 }
@@ -22,6 +31,7 @@ export type Fetch = (claim: Claim) => Promise<boolean>;
 export class Receipts {
   readonly #claims: Set<Claim> = new Set();
   readonly #holds: Set<{ readonly rid: bigint; readonly end: Promise<void> }> = new Set();
+  readonly #questions: Set<Question> = new Set();
   #newest: bigint | undefined;
 
   /** True if the newest opening that was given this object is the member `rid`. */
@@ -36,8 +46,16 @@ export class Receipts {
     receipt.promise.catch(() => {});
     const released = (): Promise<unknown> =>
       Promise.all([...this.#holds].filter((hold) => hold.rid === rid).map(({ end }) => end));
-    this.#claims.add({ rid, slots, receipt, released });
+    const questions = (): Question[] => [...this.#questions].filter((question) => question.rid === rid);
+    this.#claims.add({ rid, slots, receipt, questions, released });
     return receipt.promise;
+  }
+
+  /** For a member that has just been evicted: the result of an unanswered operation, or undefined if that had no effect (W20). */
+  resultOf(rid: bigint, operation: bigint): Promise<Uint8Array | undefined> {
+    const question: Question = { rid, operation, result: deferred() };
+    this.#questions.add(question);
+    return question.result.promise.finally(() => this.#questions.delete(question));
   }
 
   /** If the member `rid` is evicted, the volume keeps its receipt, its drafts and its results until the returned function is called. */
@@ -61,5 +79,6 @@ export class Receipts {
   /** No member follows for now, so the writes that wait get an unknown outcome. A later member still drops their receipts. */
   giveUp(cause: unknown): void {
     for (const { receipt } of this.#claims) receipt.reject(cause);
+    for (const { result } of this.#questions) result.reject(cause);
   }
 }

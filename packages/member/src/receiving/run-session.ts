@@ -4,12 +4,13 @@
  * No operation is cancelled, because its blocks would have no known owner afterwards. A signal ends the work between two operations.
  */
 import { type BlockDevice, checkLive, type Clock, copyBytes, type Logger } from "@holdfast/environment";
-import type { RunItem, RunSink } from "@holdfast/item-store";
+import { OutcomeUnknownError, type RunItem, type RunSink } from "@holdfast/item-store";
 import { SegmentRef } from "@holdfast/segment";
 import {
   AcceptRequest,
   DiscardRequest,
   EMPTY_BODY,
+  EvictedError,
   type Operation,
   ReceiveCommand,
   type ReceiveSession,
@@ -19,6 +20,7 @@ import {
 import type { DoubtfulBlocks } from "../client/doubtful-blocks.ts";
 import type { ServerDirectory } from "../client/server-directory.ts";
 import type { ServerLink } from "../client/server-link.ts";
+import type { Receipts } from "../receipts/receipts.ts";
 import { explained, ReceiveError, type ReceiveNames } from "./errors.ts";
 import { RunBlocks } from "./run-blocks.ts";
 import { RunWriter } from "./run-writer.ts";
@@ -45,6 +47,8 @@ export interface ReceivePorts {
   readonly valueBytesMax: () => number;
   readonly limits: Partial<ReceiveLimits> | undefined;
   readonly nextSegmentId: () => bigint;
+  /** With them, an acceptance that meets an eviction waits for its outcome. */
+  readonly receipts?: Receipts | undefined;
 }
 
 /** The call that a session belongs to. */
@@ -102,9 +106,15 @@ export class RunSession implements RunSink {
     await this.#writer.release();
     await this.#ports.link.request(ReceiveCommand.awaitRoom, EMPTY_BODY, this.#call.signal);
     this.#checkLive();
-    await this.#operate(ReceiveCommand.accept, (operation) =>
-      AcceptRequest.encode({ ...operation, ...this.#session, nextId, tokenEpoch }),
-    );
+    let sent: bigint | undefined;
+    // An operation that fails at once has not left, and the receipt may have been read by now.
+    const isLinked = this.#ports.link.failure === undefined;
+    await this.#operate(ReceiveCommand.accept, (numbers) => {
+      if (isLinked) sent = numbers.operation;
+      return AcceptRequest.encode({ ...numbers, ...this.#session, nextId, tokenEpoch });
+    }).catch(async (error: unknown) => {
+      if (sent === undefined || !(await this.#hasTakenEffect(sent))) throw error;
+    });
   }
 
   /** Stages what can be staged, and returns all other blocks. */
@@ -139,6 +149,16 @@ export class RunSession implements RunSink {
         "a second error followed the end of a receive, rollback or clone",
       );
     }
+  }
+
+  /** W20: a second rollback would undo what others have written since the first one. */
+  async #hasTakenEffect(operation: bigint): Promise<boolean> {
+    const { link, rid, receipts } = this.#ports;
+    if (receipts === undefined || !(link.failure instanceof EvictedError)) return false;
+    const result = await receipts.resultOf(rid, operation).catch((cause: unknown) => {
+      throw new OutcomeUnknownError(link.term, { cause }, "under way when its member ended");
+    });
+    return result !== undefined;
   }
 
   #checkLive(): void {
