@@ -158,6 +158,11 @@ export class EntryBuilder {
   #end = HEADER_BYTES;
   #itemCount = 0;
 
+  /** Bytes of the items so far. */
+  get itemsBytes(): number {
+    return this.#end - HEADER_BYTES;
+  }
+
   /** Begins an entry whose items take `itemsBytes`; what was built before is gone. */
   begin(itemsBytes: number): void {
     const sizeBytes = entrySizeBlocks(itemsBytes) * BLOCK_BYTES;

@@ -8,6 +8,9 @@
  *
  * A transaction that exceeds even a long half gets an oversized one. The volume keeps no reserve for replaying such a half, so it is cut
  * back as soon as that transaction is flushed or refused.
+ *
+ * A short entry takes a whole block, so single puts fill a half with few items, and cause many small segments. The half then becomes sparse:
+ * longer, but for no more items than a long half takes. So the reserves cover its replay.
  */
 import { type Clock, invariant } from "@holdfast/environment";
 import { CHUNK_BLOCKS } from "@holdfast/segment";
@@ -24,7 +27,7 @@ const GROW_AGAIN_MS = 60_000;
 /** Options of {@link JournalSize}. */
 export interface JournalSizeOptions {
   readonly journal: Journal;
-  readonly ports: Pick<StorePorts, "moveJournal" | "moveJournalTo" | "resizeJournal">;
+  readonly ports: Pick<StorePorts, "moveJournal" | "moveJournalTo" | "resizeJournal" | "sparseHalfBlocks">;
   readonly clock: Pick<Clock, "now">;
   /** Length that halves grow to. */
   readonly halfBlocksMax: number;
@@ -43,6 +46,8 @@ export class JournalSize {
   #epoch = 0n;
   #beganMs = 0;
   #isFilledSoon = false;
+  #hadShortEntries = false;
+  #sparseNotBeforeMs = Number.NEGATIVE_INFINITY;
   #growNotBeforeMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: JournalSizeOptions) {
@@ -65,6 +70,7 @@ export class JournalSize {
       Math.ceil(halfBlocksMax / CHUNK_BLOCKS) * CHUNK_BLOCKS,
     );
     this.#growNotBeforeMs = Number.NEGATIVE_INFINITY;
+    this.#sparseNotBeforeMs = Number.NEGATIVE_INFINITY;
   }
 
   /** Bytes of items that one entry can have, once a half has grown for it. */
@@ -96,19 +102,27 @@ export class JournalSize {
   /** The present epoch ends here. */
   ending(): void {
     const { journal, clock } = this.#options;
-    const isFull = journal.freeBlocks * 2 < journal.half(journal.epoch).lengthBlocks;
+    const isFull = journal.freeBlocks * 2 < journal.capacityBlocks(journal.epoch);
+    this.#hadShortEntries = journal.hasShortEntries;
     this.#isFilledSoon = isFull && clock.now() - this.#beganMs < FILLED_SOON_MS;
   }
 
   /** The last epoch that ended is in segments: its half grows if it was filled soon. */
   async growIfBusy(epoch: bigint): Promise<void> {
-    if (this.#isFilledSoon) await this.#grow(epoch);
+    if (!this.#isFilledSoon) return;
+    if (this.#hadShortEntries) await this.#makeSparse(epoch);
+    await this.#grow(epoch);
+  }
+
+  /** The volume needs room. For a while, sparse halves are cut back when their epochs are recorded. */
+  giveWay(): void {
+    this.#sparseNotBeforeMs = this.#options.clock.now() + GROW_AGAIN_MS;
   }
 
   /** True if an entry with `itemsBytes` of items fits a half as long as the present one. */
   canHold(itemsBytes: number): boolean {
     const { journal } = this.#options;
-    return entrySizeBlocks(itemsBytes) <= journal.half(journal.epoch).lengthBlocks;
+    return entrySizeBlocks(itemsBytes) <= journal.capacityBlocks(journal.epoch);
   }
 
   /**
@@ -143,15 +157,34 @@ export class JournalSize {
     return Math.min(this.#options.journal.half(epoch).lengthBlocks, this.#usualBlocksMax);
   }
 
-  /** Cuts back the half of an epoch if it is oversized. None of its entries is needed. */
+  /** Cuts back the half of an epoch if it is oversized, or sparse and may not stay so. None of its entries is needed. */
   async cutBack(epoch: bigint): Promise<void> {
-    await this.#resize(epoch, this.usualBlocks(epoch));
+    const { journal } = this.#options;
+    const isSparse = journal.capacityBlocks(epoch) < journal.half(epoch).lengthBlocks;
+    if (!isSparse || this.#sparseBlocks === 0) return await this.#resize(epoch, this.usualBlocks(epoch));
+    // The volume may have grown.
+    journal.moved(epoch, journal.half(epoch), this.#usualBlocksMax);
   }
 
   /** Both halves, none of which has an entry that is needed, become as short as they were at first. */
   async shrink(): Promise<void> {
     const { epoch } = this.#options.journal;
     for (const half of [epoch - 1n, epoch]) await this.#resize(half, this.#restingBlocks);
+  }
+
+  /** The length that a sparse half may have now; 0 if there may be none. */
+  get #sparseBlocks(): number {
+    const { ports, clock } = this.#options;
+    return clock.now() < this.#sparseNotBeforeMs ? 0 : (ports.sparseHalfBlocks?.() ?? 0);
+  }
+
+  async #makeSparse(epoch: bigint): Promise<void> {
+    const { journal } = this.#options;
+    const [lengthBlocks, half] = [this.#sparseBlocks, journal.half(epoch)];
+    // A half that is sparse already moves only for twice its length.
+    if (lengthBlocks < 2 * Math.max(half.lengthBlocks, this.#usualBlocksMax)) return;
+    await this.#resize(epoch, lengthBlocks);
+    if (journal.half(epoch) === half) this.giveWay();
   }
 
   async #grow(epoch: bigint): Promise<void> {
@@ -166,6 +199,6 @@ export class JournalSize {
     const half = journal.half(epoch);
     if (half.lengthBlocks === lengthBlocks) return;
     const resized = await ports.resizeJournal?.(half, lengthBlocks);
-    if (resized !== undefined) journal.moved(epoch, resized);
+    if (resized !== undefined) journal.moved(epoch, resized, this.#usualBlocksMax);
   }
 }

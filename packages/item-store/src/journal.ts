@@ -89,6 +89,10 @@ export class Journal {
   #index = 0;
   #previous = 0;
   #usedBlocks = 0;
+  /** Bytes of items in the entries of this epoch. */
+  #itemsBytes = 0;
+  /** Of the halves that have moved. */
+  readonly #capacities: WeakMap<JournalHalf, number> = new WeakMap();
   #isWriting = false;
   /** The cut that the newest entry has taken, and its epoch if its header names a lower one. */
   #newestCut = 0;
@@ -155,14 +159,28 @@ export class Journal {
     return halfOfEpoch(this.#region, epoch);
   }
 
-  /** Blocks left in the present half. */
-  get freeBlocks(): number {
-    return halfOfEpoch(this.#region, this.#epoch).lengthBlocks - this.#usedBlocks;
+  /** Blocks that the items of an epoch may fill: the length of its half, or less if that half is sparse. */
+  capacityBlocks(epoch: bigint): number {
+    const half = this.half(epoch);
+    return this.#capacities.get(half) ?? half.lengthBlocks;
   }
 
-  /** An eighth of the present half, in blocks: when less is left it is time to record the epoch. */
+  /** Blocks left in the present half. */
+  get freeBlocks(): number {
+    return Math.min(
+      this.half(this.#epoch).lengthBlocks - this.#usedBlocks,
+      this.capacityBlocks(this.#epoch) - Math.ceil(this.#itemsBytes / BLOCK_BYTES),
+    );
+  }
+
+  /** True if the entries of this epoch leave most of their blocks empty. */
+  get hasShortEntries(): boolean {
+    return 2 * this.#itemsBytes < this.#usedBlocks * BLOCK_BYTES;
+  }
+
+  /** An eighth of the present half's capacity, in blocks: when less is left it is time to record the epoch. */
   get reserveBlocks(): number {
-    return halfOfEpoch(this.#region, this.#epoch).lengthBlocks / 8;
+    return this.capacityBlocks(this.#epoch) / 8;
   }
 
   /** True when less than {@link reserveBlocks} are left. */
@@ -195,6 +213,7 @@ export class Journal {
     });
     const address = halfOfEpoch(this.#region, this.#epoch).start + BigInt(this.#usedBlocks);
     const lengthBlocks = block.length / BLOCK_BYTES;
+    const { itemsBytes } = this.entry;
     invariant(lengthBlocks <= this.freeBlocks, "a journal entry stays within its half");
     this.#isWriting = true;
     this.#before = this.#newest;
@@ -209,6 +228,7 @@ export class Journal {
     }
     this.#isWriting = false;
     this.#usedBlocks += lengthBlocks;
+    this.#itemsBytes += itemsBytes;
     this.#writtenBlocks += lengthBlocks;
     this.#index += 1;
     this.#previous = checksum;
@@ -253,6 +273,7 @@ export class Journal {
     this.#index = 0;
     this.#previous = 0;
     this.#usedBlocks = 0;
+    this.#itemsBytes = 0;
   }
 
   /** The half of an epoch if it must not be written again. */
@@ -260,13 +281,18 @@ export class Journal {
     return this.#doubtfulEpochs.has(epoch) ? halfOfEpoch(this.#region, epoch) : undefined;
   }
 
-  /** Records a new place or length for the half of `epoch`. That half must hold no entry that is still needed. */
-  moved(epoch: bigint, half: JournalHalf): void {
+  /**
+   * Records a new place or length for the half of `epoch`. That half must hold no entry that is still needed.
+   *
+   * @param capacityBlocks - Less than its length makes it sparse.
+   */
+  moved(epoch: bigint, half: JournalHalf, capacityBlocks: number = half.lengthBlocks): void {
     const isOver = epoch === this.#recordedEpoch + 1n && epoch < this.#epoch;
     const isUnused = this.#recordedEpoch === this.#epoch - 1n && this.#usedBlocks === 0;
     invariant(!this.#isWriting || isOver, "a half that is written to stays where it is");
     invariant(isOver || isUnused, "a half moves before it is reused");
     this.#doubtfulEpochs.delete(epoch);
+    this.#capacities.set(half, Math.min(capacityBlocks, half.lengthBlocks));
     if (this.#before?.epoch === epoch) this.#before = undefined;
     if (this.#newest?.epoch === epoch) this.#newest = undefined;
     const { first, second } = this.#region;

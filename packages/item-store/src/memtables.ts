@@ -214,7 +214,8 @@ export class Memtables {
    * @returns Blocks to keep in the pool for the remaining items.
    */
   async writeOut(): Promise<number> {
-    const { journal, turn } = this.#options;
+    const { journal, turn, size } = this.#options;
+    size.giveWay();
     if (this.#isResting && !this.#isAwaitingBlocks) await this.#shrinkJournal();
     const isWorthwhile =
       this.#active.tombstoneCount > 0 || blocksToWrite(itemsBytesOf(this.#active)) >= WORTHWHILE_BLOCKS;

@@ -189,6 +189,8 @@ export interface StorePorts extends RetiredOptions {
    * @returns The half as it is now, which may be as before.
    */
   resizeJournal?(half: JournalHalf, lengthBlocks: number): Promise<JournalHalf>;
+  /** Blocks that half the journal may have now while its entries are short; 0 if it should keep its usual length. */
+  sparseHalfBlocks?(): number;
   /** Commits level-0 segments and the epoch that they hold, exactly once; afterwards {@link manifest} has them. */
   recordSegments(segments: readonly SegmentRef[], journalEpoch: bigint): Promise<void>;
   /** A segment is not what was written. It is damaged if the newest manifest has it. */

@@ -77,6 +77,7 @@ import {
   FlushFailedError,
   NoSpaceError,
   sizesFor,
+  sparseHalfBlocksFor,
   SPARES_MAX,
   VOLUME_FORMAT_HASH,
   memberTimesOf,
@@ -433,6 +434,7 @@ export class MemberParts {
         moveJournal: (half, lengthBlocks) => journal.move(half, lengthBlocks),
         moveJournalTo: (half, run) => journal.moveTo(half, run),
         resizeJournal: (half, lengthBlocks) => journal.resize(half, lengthBlocks),
+        sparseHalfBlocks: () => this.#sparseHalfBlocks(),
         recordSegments: (segments, journalEpoch) => this.#recordSegments(segments, journalEpoch),
         nextSegmentId: () => this.#nextSegmentId(),
       },
@@ -575,6 +577,12 @@ export class MemberParts {
       ...(longValues && { queueBytesMax: LONG_VALUES_QUEUED_MAX * LONG_VALUE_BYTES_MAX }),
       ...storeLimits,
     };
+  }
+
+  /** The server's member writes for all others. A volume of a fixed size keeps these blocks for data. */
+  #sparseHalfBlocks(): number {
+    const isAllowed = this.#options.grower !== undefined && this.reign?.isServing === true;
+    return isAllowed ? sparseHalfBlocksFor(this.geometry.layout.dataCount) : 0;
   }
 
   /** The sender has chosen the lengths. So every member takes long values from it, unless the volume is too small for its own ones. */
@@ -1048,7 +1056,7 @@ export class MemberParts {
     const committed = checkCommitted({
       link: this.link,
       newestSeen: this.#newestSeen,
-      readTermStatus: (term) => this.#termStatus.read(term),
+      readTermStatus: (term) => this.#termStatus.read(term, this.reign?.settledSeq(term)),
     });
     await Promise.all([committed, this.#checkName()]);
   }

@@ -109,6 +109,11 @@ export class Reign {
     return this.#voter.isProbing;
   }
 
+  /** See {@link Leadership.settledSeq}; undefined unless this process serves that term. */
+  settledSeq(term: bigint): bigint | undefined {
+    return this.#role?.term === term ? this.#role.settledSeq : undefined;
+  }
+
   /** See {@link Voter.slackMs}. */
   get slackMs(): number {
     return this.#voter.slackMs;

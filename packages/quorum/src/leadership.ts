@@ -17,6 +17,8 @@ export interface Leadership {
   limit(terms: TermLimits): void;
   /** True if the next record says of the terms what the newest one does not. */
   readonly hasNews: boolean;
+  /** The number of the term's newest record; undefined while another one may be on its way to the device. Nobody else writes one. */
+  readonly settledSeq?: bigint | undefined;
   /**
    * Commits a payload. One at a time: the caller gathers what comes meanwhile; a second call is a bug.
    *

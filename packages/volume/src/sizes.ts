@@ -63,6 +63,9 @@ const GRANT_BLOCKS: Bounds = { least: 128, most: 1024, share: 512n };
 /** A half of 16 MiB holds a memtable; one of 1 MiB a group of transactions. */
 const JOURNAL_HALF_BLOCKS: Bounds = { least: 256, most: 4096, share: 128n };
 
+/** A half whose entries are short. */
+const SPARSE_HALF_BLOCKS: Bounds = { ...JOURNAL_HALF_BLOCKS, share: 16n };
+
 /** A transaction needs free space of {@link LONG_HALF_ROOM} times its size, so the longest one fits while a quarter of the volume is free. */
 const TRANSACTION_BLOCKS: Bounds = { least: 256, most: JOURNAL_ENTRY_BYTES_MAX / BLOCK_BYTES, share: 16n };
 
@@ -136,6 +139,11 @@ export function longLimitsFor(dataCount: bigint): Pick<VolumeSizes, "transaction
   // One block for the key, the lifetime and the header of the entry.
   const valueBytesMax = Math.min(LONG_VALUE_BYTES_MAX, (transactionBlocks - 1) * BLOCK_BYTES);
   return { transactionBlocks, valueBytesMax };
+}
+
+/** Blocks of a journal half whose entries are short. It holds no more items than one of `journalHalfBlocks`. */
+export function sparseHalfBlocksFor(dataCount: bigint): number {
+  return within(SPARSE_HALF_BLOCKS, dataCount);
 }
 
 function keptRunBlocks(journalHalfBlocks: number): number {

@@ -3,8 +3,19 @@
  *
  * The blocks rarely change between two readings. So they are read into reused buffers and compared, and checksums and hashes are
  * computed only after a change. That halves the cost of a reading and spares the garbage collector.
+ *
+ * Only a term's server writes its records. So that server's own member reads them only after a commit, or during one. A later term is
+ * announced by others, so its marks are read each time.
  */
-import { type QuorumRegion, type ReadPorts, readTermStatus, type TermStatus } from "@holdfast/quorum";
+import { blockOffset } from "@holdfast/environment";
+import {
+  type QuorumRegion,
+  type ReadPorts,
+  readTermStatus,
+  recordBlock,
+  type TermStatus,
+  useOf,
+} from "@holdfast/quorum";
 
 /** The device reads of a reading that finds no damage and no candidate for a later term. */
 const SOUND_READS_MAX = 3;
@@ -19,27 +30,38 @@ interface CachedRead {
   readonly nextWords: Int32Array;
 }
 
+interface Reading {
+  readonly term: bigint;
+  readonly status: TermStatus;
+  readonly reads: readonly CachedRead[];
+  /** Those that are not of the term's records. */
+  readonly markReads: readonly CachedRead[];
+}
+
 /** Reads the status of a member's term repeatedly. */
 export class TermStatusReader {
   /** Learns of the extents that terms move to, so that each is searched once. */
   #region: QuorumRegion;
   readonly #ports: ReadPorts;
   /** Undefined while a reading uses its buffers. A concurrent reading does without the cache. */
-  #last:
-    | { readonly term: bigint; readonly status: TermStatus; readonly reads: readonly CachedRead[] }
-    | undefined;
+  #last: Reading | undefined;
 
   constructor(region: QuorumRegion, ports: ReadPorts) {
     this.#region = region;
     this.#ports = ports;
   }
 
-  /** Returns the same as {@link readTermStatus}. Every device read begins after the call. */
-  async read(term: bigint): Promise<TermStatus> {
+  /**
+   * Returns the same as {@link readTermStatus}. Every device read begins after the call.
+   *
+   * @param settledSeq - Given if this process serves the term, and has begun no record after this one.
+   */
+  async read(term: bigint, settledSeq?: bigint): Promise<TermStatus> {
     const last = this.#last;
     if (last?.term === term) {
       this.#last = undefined;
-      if (await this.#isUnchanged(last.reads)) {
+      const knowsRecords = settledSeq !== undefined && settledSeq === last.status.record?.seq;
+      if (await this.#isUnchanged(knowsRecords ? last.markReads : last.reads)) {
         this.#last = last;
         return last.status;
       }
@@ -82,8 +104,14 @@ export class TermStatusReader {
     if (extents !== undefined) this.#region = { ...this.#region, extents };
     // Further reads depend on the results of the first ones, so they cannot simply be repeated.
     const isSound = !status.isSuperseded && !status.isDamaged && reads.length <= SOUND_READS_MAX;
-    this.#last = isSound ? { term, status, reads } : undefined;
+    this.#last = isSound ? { term, status, reads, markReads: this.#withoutRecords(term, reads) } : undefined;
     return status;
+  }
+
+  #withoutRecords(term: bigint, reads: readonly CachedRead[]): readonly CachedRead[] {
+    const use = useOf(this.#region, term);
+    const copies = new Set([recordBlock(use, term, 0), recordBlock(use, term, 1)].map(blockOffset));
+    return reads.filter(({ offsetBytes }) => !copies.has(offsetBytes));
   }
 }
 

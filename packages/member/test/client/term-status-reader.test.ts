@@ -69,3 +69,24 @@ test("a copy that could not be read is asked for again by the next look", async 
 
   expect(reads).toContain(bad);
 });
+
+test("W1: the server's own member reads the records only if its server has begun another one, and always sees a later term", async () => {
+  const { world, server, look, reads } = await fixture();
+  const { leadership } = server;
+  const check = async (): Promise<unknown> => {
+    reads.length = 0;
+    const { isSuperseded, record } = await look.read(leadership.term, leadership.settledSeq);
+    return { isSuperseded, seq: record?.seq, hasReadRecords: reads.length > 1 };
+  };
+  await check();
+  expect(await check()).toEqual({ isSuperseded: false, seq: 1n, hasReadRecords: false });
+
+  const committed = leadership.commit(leadership.adopted.payload, "memory:1");
+  expect(await check()).toMatchObject({ hasReadRecords: true });
+  await committed;
+  expect(await check()).toMatchObject({ seq: 2n });
+  expect(await check()).toEqual({ isSuperseded: false, seq: 2n, hasReadRecords: false });
+
+  await world.serve(2n);
+  expect(await check()).toMatchObject({ isSuperseded: true });
+});

@@ -1,5 +1,5 @@
 import { MIB } from "@holdfast/environment";
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
 const LONG = "x".repeat(60_000);
@@ -127,6 +127,55 @@ test("a member leaves in order while its journal shrinks", async () => {
   expect(await rows(server)).toHaveLength(69);
   expect(server.losses).toEqual([]);
   expect(writer.losses).toEqual([]);
+});
+
+describe("single puts of the server's member, on a volume of 64 MiB that can grow", () => {
+  /** Of 1 MiB, and of a sixteenth of the data blocks. */
+  const [USUAL_BLOCKS, SPARSE_BLOCKS_MIN] = [256, 900];
+
+  beforeEach(async () => {
+    world = await MemberWorld.format({ sizeBytes: 64 * MIB });
+    server = await world.open({ grower: { onShortage: () => {}, mayGainSpares: () => true } });
+    await putSingly("a", 500);
+  });
+
+  async function putSingly(prefix: string, count: number, value = "v"): Promise<void> {
+    const data = await server.member.dataset();
+    for (let index = 0; index < count; index += 1) await world.finish(data.put(`${prefix}${index}`, value));
+  }
+
+  async function flushesCount(): Promise<number> {
+    await world.clock.advance(100);
+    return Number((await world.finish(server.member.status())).manifestVersion);
+  }
+
+  test("do not end an epoch with each 224 of them, and a replay finds them all", async () => {
+    const before = await flushesCount();
+
+    await putSingly("b", 600);
+
+    expect(await flushesCount()).toBe(before);
+    server.host.kill();
+    expect(await rows(await world.open())).toHaveLength(1100);
+  });
+
+  test("leave a journal whose halves take no more items than the reserves cover", async () => {
+    const before = await flushesCount();
+
+    await putSingly("b", 20, LONG);
+
+    expect(await flushesCount()).toBe(before + 1);
+  });
+
+  test("leave a journal that takes a long transaction, and shrinks at rest", async () => {
+    expect(lengths(server).filter((blocks) => Number(blocks) >= SPARSE_BLOCKS_MIN)).toHaveLength(2);
+
+    await write(server, "b", 40);
+    await world.clock.advance(REST_MS);
+
+    expect(lengths(server).slice(-2)).toEqual([USUAL_BLOCKS, USUAL_BLOCKS]);
+    expect(await rows(server)).toHaveLength(540);
+  });
 });
 
 /** Writes until the volume refuses more. */

@@ -49,6 +49,7 @@ class LeadershipDriver implements Leadership {
   /** What the newest record says, written or being written. */
   #saidTerms: TermLimits | undefined;
   #isCommitting = false;
+  #committedSeq: bigint | undefined;
   /** The commit under way, or the last one; its writes may outlast the wait for it. */
   #writing: Promise<CommitOutcome | undefined> = Promise.resolve(undefined);
   #isSignedOut = false;
@@ -76,6 +77,10 @@ class LeadershipDriver implements Leadership {
     return this.#terms !== this.#saidTerms;
   }
 
+  get settledSeq(): bigint | undefined {
+    return this.#isCommitting || this.#end !== undefined ? undefined : this.#committedSeq;
+  }
+
   limit(terms: TermLimits): void {
     this.#terms = terms;
   }
@@ -93,6 +98,7 @@ class LeadershipDriver implements Leadership {
     this.#isCommitting = false;
     switch (outcome.type) {
       case "committed":
+        this.#committedSeq = outcome.seq;
         return outcome.seq;
       case "deposed":
         throw this.#finish(new DeposedError(this.term, outcome.by));

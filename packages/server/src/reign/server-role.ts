@@ -199,6 +199,11 @@ export class ServerRole {
     return this.#leadership.term;
   }
 
+  /** See {@link Leadership.settledSeq}. */
+  get settledSeq(): bigint | undefined {
+    return this.#leadership.settledSeq;
+  }
+
   /** True once the reign is over. */
   get isEnded(): boolean {
     return this.#isEnded;
