@@ -161,6 +161,9 @@ interface RunningJob {
 type Alongside = (trees: VolumeTrees) => Promise<void>;
 
 /** The outcome of trying to start a plan. */
+/** A merge of 4 MiB takes long enough to profit from practice. */
+const LARGE_MERGE_BLOCKS = 1024;
+
 type Start = "started" | "no-worker" | "no-space";
 
 interface RestingJob {
@@ -190,6 +193,8 @@ export class Compactor {
   });
   readonly #waitingFlushes: WaitingFlushes = new WaitingFlushes();
   #turn = 0;
+  /** The member that has first finished a large merge. It has a thread and compiled code for the next one, which others would have to start. */
+  #practised: bigint | undefined;
   /** Times that blocks came free. */
   #gainCount = 0;
   /** The last round without gain: {@link #gainCount} at that time, and when this finding expires. */
@@ -417,6 +422,7 @@ export class Compactor {
     const running = this.#running.get(id);
     if (running?.worker === rid) this.#running.delete(id);
     if (running?.result !== undefined) this.#took(running, running.result);
+    if (running?.result !== undefined && isLarge(running.job)) this.#practised ??= rid;
     this.lookForWork();
   }
 
@@ -424,6 +430,7 @@ export class Compactor {
   failed(rid: bigint, id: bigint): void {
     const running = this.#running.get(id);
     if (running?.worker === rid) this.#rest(running.job);
+    if (this.#practised === rid) this.#practised = undefined;
     this.lookForWork();
   }
 
@@ -754,6 +761,7 @@ export class Compactor {
         "a member refused a compaction",
       );
     this.#rest(job);
+    if (this.#practised === worker) this.#practised = undefined;
     // If the answer was lost, the worker may have taken the job and be writing. It then returns the blocks itself.
     const taking = refusal === CALL_ANSWER_DROPPED ? Promise.resolve() : this.#takeBack(job, worker);
     taking.then(
@@ -805,6 +813,8 @@ export class Compactor {
     const jobsOf = (rid: bigint): number =>
       [...this.#running.values()].filter(({ worker }) => worker === rid).length;
     const free = workers().filter((rid) => jobsOf(rid) < limits.jobsPerMember);
+    if (this.#practised !== undefined && !workers().includes(this.#practised)) this.#practised = undefined;
+    if (this.#practised !== undefined && jobsOf(this.#practised) === 0) return this.#practised;
     this.#turn += 1;
     return free[this.#turn % Math.max(1, free.length)];
   }
@@ -818,6 +828,10 @@ function halvesOf(blocks: number): readonly number[] {
   const halves: number[] = [];
   for (let half = blocks; half >= CHUNK_BLOCKS; half /= 2) halves.push(half - (half % CHUNK_BLOCKS));
   return halves;
+}
+
+function isLarge({ isMove, upper, lower }: CompactionJob): boolean {
+  return !isMove && occupiedBlocksOf([...upper, ...lower]) >= LARGE_MERGE_BLOCKS;
 }
 
 /** Blocks that segments occupy. */
