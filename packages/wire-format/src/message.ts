@@ -37,10 +37,17 @@ export interface MessageCodec<V> extends Kind<V> {
 export function message<V>(name: string, shape: { readonly [K in keyof V]-?: Kind<V[K]> }): MessageCodec<V> {
   const entries = Object.entries(shape) as [keyof V & string, Kind<V[keyof V & string]>][];
   const signature = `${name}[${entries.map(([key, kind]) => `${key}:${kind.kind}`).join(",")}]`;
+  const fields = entries.map(([key, kind]) => ({ key, kind }));
   return { name, kind: signature, signature, pack, unpack, encode, decode };
 
   function pack(value: V): unknown {
-    return entries.map(([key, kind]) => within(key, () => kind.pack(value[key])));
+    const data: unknown[] = [];
+    try {
+      for (const { key, kind } of fields) data.push(kind.pack(value[key]));
+    } catch (cause) {
+      throw fieldError(fields[data.length]?.key, cause);
+    }
+    return data;
   }
 
   function unpack(data: unknown): V {
@@ -48,9 +55,15 @@ export function message<V>(name: string, shape: { readonly [K in keyof V]-?: Kin
     if (data.length !== entries.length)
       throw new RangeError(`${data.length} fields instead of ${entries.length}`);
     const value: Partial<V> = {};
-    entries.forEach(([key, kind], index) => {
-      value[key] = within(key, () => kind.unpack(data[index]));
-    });
+    let index = 0;
+    try {
+      for (const { key, kind } of fields) {
+        value[key] = kind.unpack(data[index]);
+        index += 1;
+      }
+    } catch (cause) {
+      throw fieldError(fields[index]?.key, cause);
+    }
     // Every field of the shape was set, and the shape has every key of V.
     return value as V;
   }
@@ -109,13 +122,12 @@ function decodeData(name: string, bytes: Uint8Array): unknown {
  */
 function refuseBombs(name: string, bytes: Uint8Array): void {
   const remaining: number[] = [];
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   let offset = 0;
   // Items that are announced and have not begun; each takes a byte at least.
   let owed = 1;
   while (offset < bytes.length && owed > 0) {
-    const { next, children } = step(view, offset);
-    offset = next;
+    const children = childrenAt(bytes, offset);
+    offset = endOfHeadAt(bytes, offset);
     owed += children - 1;
     if (owed > Math.max(bytes.length - offset, 0)) {
       const reason = `${name} announces ${owed} more entries, ${Math.max(bytes.length - offset, 0)} bytes are left`;
@@ -140,29 +152,39 @@ function finishOne(remaining: number[]): void {
   }
 }
 
-/** Where the item behind the one at `offset` starts, and how many children that one has. */
-function step(view: DataView, offset: number): { readonly next: number; readonly children: number } {
-  const tag = view.getUint8(offset);
-  if (tag <= 0x7f || tag >= 0xe0) return { next: offset + 1, children: 0 };
-  if (tag <= 0x8f) return { next: offset + 1, children: 2 * (tag & 0x0f) };
-  if (tag <= 0x9f) return { next: offset + 1, children: tag & 0x0f };
-  if (tag <= 0xbf) return { next: offset + 1 + (tag & 0x1f), children: 0 };
-  const [header, kind] = TAGS[tag - 0xc0] as readonly [number, "fixed" | "array" | "map" | "sized"];
-  const count = kind === "fixed" ? 0 : lengthAt(view, offset + 1, header);
-  if (kind === "array") return { next: offset + 1 + header, children: count };
-  if (kind === "map") return { next: offset + 1 + header, children: 2 * count };
-  return { next: offset + 1 + header + count, children: 0 };
+/** How many children the item at `offset` has. */
+function childrenAt(bytes: Uint8Array, offset: number): number {
+  const tag = bytes[offset] ?? 0;
+  if (tag <= 0x7f) return 0;
+  if (tag <= 0x8f) return 2 * (tag & 0x0f);
+  if (tag <= 0x9f) return tag & 0x0f;
+  if (tag < 0xdc || tag > 0xdf) return 0;
+  const tagged = TAGS[tag - 0xc0] as Tagged;
+  return (tagged[1] === "map" ? 2 : 1) * lengthAt(bytes, offset + 1, tagged[0]);
 }
 
-function lengthAt(view: DataView, offset: number, sizeBytes: number): number {
-  // A length cut off by the end of the input: the decoder will say so.
-  if (offset + sizeBytes > view.byteLength) return 0;
-  if (sizeBytes === 1) return view.getUint8(offset);
-  return sizeBytes === 2 ? view.getUint16(offset) : view.getUint32(offset);
+/** Where the first child of the item at `offset` starts, or else the item behind it. */
+function endOfHeadAt(bytes: Uint8Array, offset: number): number {
+  const tag = bytes[offset] ?? 0;
+  if (tag <= 0x9f || tag >= 0xe0) return offset + 1;
+  if (tag <= 0xbf) return offset + 1 + (tag & 0x1f);
+  const tagged = TAGS[tag - 0xc0] as Tagged;
+  return offset + 1 + tagged[0] + (tagged[1] === "sized" ? lengthAt(bytes, offset + 1, tagged[0]) : 0);
 }
+
+function lengthAt(bytes: Uint8Array, offset: number, sizeBytes: number): number {
+  // A length cut off by the end of the input: the decoder will say so.
+  if (offset + sizeBytes > bytes.length) return 0;
+  let length = 0;
+  for (let index = offset; index < offset + sizeBytes; index += 1)
+    length = 256 * length + (bytes[index] ?? 0);
+  return length;
+}
+
+type Tagged = readonly [number, "fixed" | "array" | "map" | "sized"];
 
 /** For each tag from 0xc0 to 0xdf: bytes behind the tag that are fixed or that hold a length. Extensions are skipped roughly: the decoder refuses them. */
-const TAGS: readonly (readonly [number, "fixed" | "array" | "map" | "sized"])[] = [
+const TAGS: readonly Tagged[] = [
   [0, "fixed"],
   [0, "fixed"],
   [0, "fixed"],
@@ -197,12 +219,8 @@ const TAGS: readonly (readonly [number, "fixed" | "array" | "map" | "sized"])[] 
   [4, "map"],
 ];
 
-function within<T>(key: string, action: () => T): T {
-  try {
-    return action();
-  } catch (cause) {
-    throw new RangeError(`${key}: ${text(cause)}`, { cause });
-  }
+function fieldError(key: string | undefined, cause: unknown): RangeError {
+  return new RangeError(`${key}: ${text(cause)}`, { cause });
 }
 
 function shapeError(name: string, cause: unknown): MessageError {

@@ -19,6 +19,10 @@ export const SERVED_ZONE = 3;
 /** Slots of one member, and so its shipped writes that may be unanswered. */
 export const SLOTS_PER_MEMBER = 64;
 
+/** Numbers are encoded here. A view of a new short array would move that array out of V8's heap. */
+const word = new Uint8Array(8);
+const wordView = new DataView(word.buffer);
+
 /** All slots of all members. */
 export const SLOT_RANGE: KeyRange = lockRangeOf(slotKey(0n, 0));
 
@@ -27,8 +31,8 @@ export function slotItem(
   rid: bigint,
   { slot, sequence }: Pick<OperateRequest, "slot" | "sequence">,
 ): Operation {
-  const value = new Uint8Array(8);
-  new DataView(value.buffer).setBigUint64(0, sequence, true);
+  wordView.setBigUint64(0, sequence, true);
+  const value = word.slice();
   return { key: slotKey(rid, slot), value };
 }
 
@@ -41,7 +45,8 @@ export function ownerOfSlot(key: Key): bigint {
 export function slotKey(rid: bigint, slot: number): Key {
   const key = new Uint8Array(KEY_BYTES);
   key[0] = SERVED_ZONE;
-  new DataView(key.buffer).setBigUint64(LOCK_PREFIX_BYTES, rid);
+  wordView.setBigUint64(0, rid);
+  key.set(word, LOCK_PREFIX_BYTES);
   key[LOCK_PREFIX_BYTES + 8] = slot;
   return key;
 }

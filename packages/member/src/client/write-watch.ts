@@ -47,16 +47,20 @@ export class WriteWatch {
           });
           return write;
         }
-        const blocks = new DoubtfulBlocks();
-        blocks.add(offsetBytes, bytes.length);
-        if (!options.isDurable) this.#unflushed.addAll(blocks);
+        const { length } = bytes;
+        const doubt = (): void => {
+          const blocks = new DoubtfulBlocks();
+          blocks.add(offsetBytes, length);
+          this.#doubt(blocks);
+        };
+        if (!options.isDurable) this.#unflushed.add(offsetBytes, length);
         const failed = (error: unknown): void => {
-          if (!isOutOfSpace(error)) this.#doubt(blocks);
+          if (!isOutOfSpace(error)) doubt();
         };
         const { repeated } = options;
         if (repeated === undefined) return this.#follow(device.write(offsetBytes, bytes, options), failed);
         const tell = (): void => {
-          this.#doubt(blocks);
+          doubt();
           repeated();
         };
         return this.#follow(device.write(offsetBytes, bytes, { ...options, repeated: tell }), failed);
