@@ -170,6 +170,7 @@ export {
   type DatasetTransaction,
   type Entry,
   type ScanOptions as DatasetScanOptions,
+  viewSoon,
 } from "./datasets/dataset.ts";
 export type * from "./datasets/dataset-info.ts";
 export * from "./datasets/dataset-names.ts";

@@ -284,6 +284,11 @@ export class ItemStore {
       cache,
       segments: this.#segments,
       deadlines,
+      coversWhole: ({ range }) => {
+        const hold = ports.locks.tryAcquire(range, "read");
+        hold?.release();
+        return hold !== undefined;
+      },
     });
     this.#shipping = new Shipping({
       ports,
@@ -348,42 +353,65 @@ export class ItemStore {
    * @param read - Is lent the value, undefined if there is none, while it runs. It does not write to it or keep it.
    * @throws as {@link get}, and what `read` throws.
    */
-  async view<T>(key: Key, read: (value: Uint8Array | undefined) => T, signal?: AbortSignal): Promise<T> {
-    checkKey("key", key);
-    checkFunction("read", read);
+  view<T>(key: Key, read: (value: Uint8Array | undefined) => T, signal?: AbortSignal): Promise<T> {
+    try {
+      checkKey("key", key);
+      checkFunction("read", read);
+      return Promise.resolve(this.viewSoon(key, read, signal));
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /** Like {@link view}, without a promise if the value is in memory; for {@link Dataset}, which has checked the arguments. */
+  viewSoon<T>(
+    key: Key,
+    read: (value: Uint8Array | undefined) => T,
+    signal: AbortSignal | undefined,
+  ): T | Promise<T> {
     checkLive(signal, "the read");
-    if (this.#isOver) await this.#refuse();
+    if (this.#isOver) return this.#refuse();
     this.#warmReadCount += 1;
-    const isTurnOver = this.#warmReadCount % WARM_READS_PER_TURN === 0;
-    let known = this.#known(key);
-    if (known !== UNKNOWN && !isTurnOver) {
-      this.#meter.cachedReadsCount += 1;
-      return read(known);
-    }
-    const [own, range] = [copyBytes(key), this.#ranges.of(key)];
-    if (isTurnOver) {
-      await this.#ports.clock.yield();
-      this.#check();
-      known = this.#known(own);
-    }
-    const following = known === UNKNOWN ? this.#follower.near(range) : undefined;
-    if (following !== undefined && (await following.look(signal)))
-      known = this.#follower.known(following, own, range);
-    if (known === UNKNOWN)
-      return read(await this.#meter.time("read", this.#meter.begin(), this.#get(own, signal)));
-    this.#meter.cachedReadsCount += 1;
-    return read(known);
+    if (this.#warmReadCount % WARM_READS_PER_TURN === 0)
+      return this.#viewNextTurn(copyBytes(key), read, signal);
+    const known = this.#atOnce(key);
+    return known === UNKNOWN ? this.#viewLater(copyBytes(key), read, signal) : read(known);
+  }
+
+  async #viewNextTurn<T>(
+    key: Key,
+    read: (value: Uint8Array | undefined) => T,
+    signal: AbortSignal | undefined,
+  ): Promise<T> {
+    await this.#ports.clock.yield();
+    this.#check();
+    const known = this.#atOnce(key);
+    return known === UNKNOWN ? await this.#viewLater(key, read, signal) : read(known);
+  }
+
+  async #viewLater<T>(
+    key: Key,
+    read: (value: Uint8Array | undefined) => T,
+    signal: AbortSignal | undefined,
+  ): Promise<T> {
+    return read(await this.#meter.time("read", this.#meter.begin(), this.#get(key, signal)));
   }
 
   /** Like {@link get}, but synchronous: undefined if a block is not cached, or neither is the lock and the range is not followed. For warm paths. */
   tryGet(key: Key): { readonly value: Uint8Array | undefined } | undefined {
     checkKey("key", key);
     this.#check();
-    const own = this.#known(key);
-    const known = own === UNKNOWN ? this.#follower.tryGet(key, this.#ranges.of(key)) : own;
-    if (known === UNKNOWN) return undefined;
-    this.#meter.cachedReadsCount += 1;
-    return { value: copyOf(known) };
+    const known = this.#atOnce(key);
+    return known === UNKNOWN ? undefined : { value: copyOf(known) };
+  }
+
+  /** Reads under a cached lock, or from the file of a feed. */
+  #atOnce(key: Key): Lookup {
+    const range = this.#ranges.of(key);
+    const own = this.#known(key, range);
+    const known = own === UNKNOWN ? this.#follower.tryGet(key, range) : own;
+    if (known !== UNKNOWN) this.#meter.cachedReadsCount += 1;
+    return known;
   }
 
   async #get(key: Key, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
@@ -405,8 +433,7 @@ export class ItemStore {
   }
 
   /** Looks a key up in memory, if its lock is cached and the lease is valid. */
-  #known(key: Key): Lookup {
-    const range = this.#ranges.of(key);
+  #known(key: Key, range: CachedRange = this.#ranges.of(key)): Lookup {
     const hold = this.#router.tryRead(key, range);
     if (hold === undefined) return UNKNOWN;
     const value = this.#reads.tryGet(key, range);

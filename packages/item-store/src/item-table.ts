@@ -119,15 +119,15 @@ export class ItemTable {
    * Writes an item: a new row, newest of its key.
    *
    * @param value - Within the table's limit, copied; undefined for a tombstone.
+   * @param hash - The key's {@link hashKey}, if the caller has it.
    * @throws RangeError when the value is longer.
    */
-  put(key: Key, seq: bigint, value: Uint8Array | undefined): void {
+  put(key: Key, seq: bigint, value: Uint8Array | undefined, hash: number = hashKey(key)): void {
     if (value !== undefined && value.length > this.#valueBytesMax)
       throw new RangeError(`a value has at most ${this.#valueBytesMax} bytes, not ${value.length}`);
     if (key.length !== KEY_BYTES) checkKey("key", key);
     if (2 * this.#count === this.#slots.length) this.#grow();
     const row = this.#count;
-    const hash = hashKey(key);
     const rows = this.#rows;
     const offset = row * ROW_STRIDE_BYTES;
     if (key.length === KEY_BYTES) rows.set(key, offset);

@@ -19,6 +19,9 @@ export interface OpenSegmentsOptions extends DamagedSegmentsOptions {
   readonly isListed?: (ref: SegmentRef) => boolean;
 }
 
+/** Resolves with true if a read has failed with this error because a newer manifest has freed the segment. */
+export type IsMerged = (ref: SegmentRef, error: unknown) => Promise<boolean>;
+
 interface Opened {
   readonly reader: SegmentReader;
   isUsed: boolean;
@@ -45,8 +48,9 @@ export class OpenSegments {
   }
 
   /** Opens a segment that {@link find} does not have; once for all who ask at the same time. */
-  open(ref: SegmentRef): Promise<SegmentReader> {
-    const opening = this.#opening.get(ref.id) ?? this.#open(ref).finally(() => this.#opening.delete(ref.id));
+  open(ref: SegmentRef, isMerged?: IsMerged): Promise<SegmentReader> {
+    const opening =
+      this.#opening.get(ref.id) ?? this.#open(ref, isMerged).finally(() => this.#opening.delete(ref.id));
     this.#opening.set(ref.id, opening);
     return opening;
   }
@@ -72,10 +76,13 @@ export class OpenSegments {
     for (const id of this.#opened.keys()) this.close(id);
   }
 
-  async #open(ref: SegmentRef): Promise<SegmentReader> {
+  async #open(ref: SegmentRef, isMerged: IsMerged | undefined): Promise<SegmentReader> {
     const { device, fsid, budget } = this.#options;
-    const reader = await SegmentReader.open(device, fsid, ref, budget.blocks).catch((error: unknown) =>
-      this.damage.rebuilt(ref, error),
+    const reader = await SegmentReader.open(device, fsid, ref, budget.blocks).catch(
+      async (error: unknown) => {
+        if (await isMerged?.(ref, error)) throw error;
+        return await this.damage.rebuilt(ref, error);
+      },
     );
     if (this.#opened.size >= this.#sweepAtCount) this.#sweep();
     this.#makeRoom(sizeOf(reader));

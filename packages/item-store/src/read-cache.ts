@@ -34,6 +34,15 @@ const ADOPT_ROWS_MIN = 4096;
 /** Up to so many rows are copied too, in some milliseconds, if their adoption would push out much more than they are. */
 const COPY_ROWS_MAX = 32_768;
 
+/** They are also copied if there were so many lookups for each: these would lose more time in two further generations. */
+const FINDS_PER_COPY = 3;
+
+/** Items are cached before they are asked for only in this part of the cache. */
+const UNASKED_SHARE = 1 / 2;
+
+/** From this part on, the oldest generation will soon be dropped. */
+const CROWDED_SHARE = 2 / 3;
+
 interface Generation {
   /** Counts up. */
   readonly number: number;
@@ -54,6 +63,10 @@ export class ReadCache {
   #generations: Generation[] = [];
   #generationCount = 0;
   #stamp = 1;
+  /** The same, as rows store it. */
+  #rowStamp = 1n;
+  /** Lookups since the last flush. */
+  #findCount = 0;
   /** Reads that began at a lower stamp are not kept. */
   #keptFrom = 0;
   /** Rows with a lower stamp are ignored. Raised when a range is dropped that is not a lock range. */
@@ -80,6 +93,7 @@ export class ReadCache {
   /** Raises the present stamp: what is cached or being read now is older than what it returns. */
   nextStamp(): number {
     this.#stamp += 1;
+    this.#rowStamp += 1n;
     return this.#stamp;
   }
 
@@ -93,12 +107,14 @@ export class ReadCache {
   /** Looks up `key`, which lies in `range`. @param hash - Its {@link hashKey}. */
   find(key: Key, range: CachedRange, hash: number = hashKey(key)): Lookup {
     const validFrom = Math.max(range.validFrom, this.#floor);
+    this.#findCount += 1;
     for (let index = 0; index < this.#generations.length; index += 1) {
       const { table, stamp } = this.#generations[index] as Generation;
       const row = table.find(key, hash);
       if (row < 0 || (stamp ?? table.smallSeqAt(row)) < validFrom) continue;
       const value = table.valueAt(row);
-      if (index > 1 && index === this.#generations.length - 1) this.#insert(key, value);
+      if (index > 1 && index === this.#generations.length - 1 && this.#isCrowded)
+        this.#insert(key, value, hash);
       return value;
     }
     return this.isComplete(range) ? undefined : UNKNOWN;
@@ -112,6 +128,18 @@ export class ReadCache {
   /** Keeps what was read of `key`; `value` undefined: it is absent. @param stamp - Taken before the read began. */
   add(key: Key, value: Uint8Array | undefined, range: CachedRange, stamp: number): void {
     if (this.accepts(range, stamp)) this.#insert(key, value);
+  }
+
+  /** True while items that nobody has asked for push nothing out. */
+  get hasRoom(): boolean {
+    return this.sizeBytes < this.#bytesMax * UNASKED_SHARE;
+  }
+
+  /** Like {@link add}, for an item that was read in this step, and that the cache may have already. */
+  addUnlessKnown(key: Key, value: Uint8Array | undefined, range: CachedRange): void {
+    const hash = hashKey(key);
+    if (this.accepts(range, this.#stamp) && this.find(key, range, hash) === UNKNOWN)
+      this.#insert(key, value, hash);
   }
 
   /** Bytes of items that one scan may keep here. */
@@ -146,10 +174,13 @@ export class ReadCache {
   /** Takes over what a memtable holds, whose items are in the manifest from now on. */
   adopt(table: ItemTable): void {
     this.refuseRunningReads();
-    if (this.#isBetterCopied(table)) {
+    const isCopied = this.#isBetterCopied(table);
+    this.#findCount = 0;
+    if (isCopied) {
       for (let row = 0; row < table.rowCount; row += 1) {
         const key = table.keyAt(row);
-        if (table.find(key) === row) this.#insert(key, table.valueAt(row));
+        const hash = hashKey(key);
+        if (table.find(key, hash) === row) this.#insert(key, table.valueAt(row), hash);
       }
       return;
     }
@@ -172,17 +203,24 @@ export class ReadCache {
     }
   }
 
-  /** An adoption takes the places of two generations, however small the table is. */
+  get #isCrowded(): boolean {
+    return (
+      this.#generations.length >= CACHE_GENERATIONS_MAX - 1 || this.sizeBytes > this.#bytesMax * CROWDED_SHARE
+    );
+  }
+
+  /** An adoption takes the places of two generations, however small the table is, and each lookup passes them. */
   #isBetterCopied({ rowCount, sizeBytes }: ItemTable): boolean {
     const pushedOut = this.#generations.slice(CACHE_GENERATIONS_MAX - 2);
     const lostBytes = pushedOut.reduce((sum, { table }) => sum + table.sizeBytes, 0);
-    return rowCount < ADOPT_ROWS_MIN || (rowCount <= COPY_ROWS_MAX && lostBytes > 2 * sizeBytes);
+    const isWorthIt = lostBytes > 2 * sizeBytes || this.#findCount > FINDS_PER_COPY * rowCount;
+    return rowCount < ADOPT_ROWS_MIN || (rowCount <= COPY_ROWS_MAX && isWorthIt);
   }
 
-  #insert(key: Key, value: Uint8Array | undefined): void {
+  #insert(key: Key, value: Uint8Array | undefined, hash?: number): void {
     if (this.#bytesMax === 0) return;
     const { table } = this.#newest();
-    table.put(key, BigInt(this.#stamp), value);
+    table.put(key, this.#rowStamp, value, hash);
     if (table.sizeBytes * CACHE_GENERATIONS_MAX > this.#bytesMax) this.#begin();
     else this.#trim();
   }

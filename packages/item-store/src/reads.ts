@@ -18,6 +18,8 @@ import { hashKey } from "./item-table.ts";
 import type { Deadlines } from "./lifetimes/deadlines.ts";
 import type { CachedRange } from "./lock-ranges.ts";
 import type { Memtables } from "./memtables.ts";
+import { Neighbours, type NeighbourSources } from "./neighbours.ts";
+import type { IsMerged } from "./open-segments.ts";
 import type { StorePorts } from "./ports.ts";
 import { type Lookup, type ReadCache, UNKNOWN } from "./read-cache.ts";
 import type { MemoryRows, SegmentLookup } from "./segment-lookup.ts";
@@ -26,12 +28,13 @@ import type { MemoryRows, SegmentLookup } from "./segment-lookup.ts";
 const STALE_READS_MAX = 32;
 
 /** What reads work with. */
-export interface ReadSources {
+export interface ReadSources extends Pick<NeighbourSources, "coversWhole"> {
   readonly ports: StorePorts;
   readonly memtables: Pick<Memtables, "find" | "tables">;
   readonly cache: ReadCache;
   readonly segments: SegmentLookup;
   readonly deadlines: Pick<Deadlines, "overdueAt">;
+  readonly isMerged?: IsMerged;
 }
 
 /** Reads keys. */
@@ -41,10 +44,14 @@ export class Reads {
   readonly #cache: ReadCache;
   readonly #segments: SegmentLookup;
   readonly #deadlines: ReadSources["deadlines"];
+  readonly #neighbours: Neighbours;
+  readonly #isMerged: IsMerged | undefined;
   readonly #memory: MemoryRows = (range) =>
     this.#memtables.tables.map((table) => table.snapshot()(range, false));
 
-  constructor({ ports, memtables, cache, segments, deadlines }: ReadSources) {
+  constructor({ ports, memtables, cache, segments, deadlines, coversWhole, isMerged }: ReadSources) {
+    this.#neighbours = new Neighbours({ ports, cache, readers: segments.readers, coversWhole });
+    this.#isMerged = isMerged;
     this.#deadlines = deadlines;
     this.#ports = ports;
     this.#memtables = memtables;
@@ -72,7 +79,7 @@ export class Reads {
       const stamp = this.#cache.stamp;
       const { version, view } = this.#ports.manifest();
       try {
-        const value = await this.#segments.get(key, view, this.#memory);
+        const value = await this.#segments.get(key, view, this.#memory, this.#isMerged);
         const newer = this.#remembered(key, range);
         if (newer !== UNKNOWN) return newer;
         this.#cache.add(key, value, range, stamp);
@@ -85,8 +92,14 @@ export class Reads {
 
   #inMemory(key: Key, range: CachedRange): Lookup {
     const known = this.#remembered(key, range);
-    if (known !== UNKNOWN) return known;
-    const value = this.#segments.tryGet(key, this.#ports.manifest().view.sourcesFor(key));
+    return known === UNKNOWN ? this.#inBlocks(key, range) : known;
+  }
+
+  #inBlocks(key: Key, range: CachedRange): Lookup {
+    const sources = this.#ports.manifest().view.sourcesFor(key);
+    const value = this.#segments.tryGet(key, sources, (reader, number, rows) =>
+      this.#neighbours.take(range, reader, number, rows),
+    );
     if (value !== UNKNOWN) this.#cache.add(key, value, range, this.#cache.stamp);
     return value;
   }

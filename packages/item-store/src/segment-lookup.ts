@@ -9,11 +9,12 @@ import {
   type OpenCursor,
   type SegmentReader,
   type SegmentRef,
+  type TakeRows,
   concatenateCursors,
 } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { DamagedSegments, Witness } from "./damage/damaged-segments.ts";
-import { OpenSegments, type OpenSegmentsOptions } from "./open-segments.ts";
+import { type IsMerged, OpenSegments, type OpenSegmentsOptions } from "./open-segments.ts";
 import type { StoreManifestView } from "./ports.ts";
 import { type Lookup, UNKNOWN } from "./read-cache.ts";
 
@@ -39,10 +40,10 @@ export class SegmentLookup {
   }
 
   /** Looks `key` up in `sources`, newest first, in the memory of this host; {@link UNKNOWN} if that takes a wait. */
-  tryGet(key: Key, sources: readonly SegmentRef[]): Lookup {
+  tryGet(key: Key, sources: readonly SegmentRef[], take?: TakeRows): Lookup {
     this.#probe.set(key);
     for (const ref of sources) {
-      const item = this.#readers.find(ref)?.tryRead(this.#probe) ?? "unread";
+      const item = this.#readers.find(ref)?.tryRead(this.#probe, take) ?? "unread";
       if (item === "unread") return UNKNOWN;
       if (item !== "absent") return item.value;
     }
@@ -52,18 +53,25 @@ export class SegmentLookup {
   /**
    * Looks `key` up in the segments of a view, newest first.
    *
+   * @param isMerged - Asked before a stale segment is examined for damage, which reads all of it.
    * @throws {@link StaleSegmentError} `ERR_HOLDFAST_SEGMENT_STALE` when the manifest is out of date.
    */
-  async get(key: Key, view: StoreManifestView, memory?: MemoryRows): Promise<Uint8Array | undefined> {
+  async get(
+    key: Key,
+    view: StoreManifestView,
+    memory?: MemoryRows,
+    isMerged?: IsMerged,
+  ): Promise<Uint8Array | undefined> {
     for (const ref of view.sourcesFor(key)) {
       let reader: SegmentReader | undefined;
       try {
-        reader = this.#readers.find(ref) ?? (await this.#readers.open(ref));
+        reader = this.#readers.find(ref) ?? (await this.#readers.open(ref, isMerged));
         const known = reader.tryGet(this.#probe.set(key));
         if (known === "absent") continue;
         const item = known === "unread" ? await reader.get(key) : known;
         if (item !== undefined) return item.value;
       } catch (error) {
+        if (await isMerged?.(ref, error)) throw error;
         const range = { start: key, end: key };
         const pass = this.#passFor(ref, view, { range, memory, isLookup: true });
         // A lookup reads one block. If that one is sound, the failure has another cause.

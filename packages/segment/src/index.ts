@@ -49,7 +49,7 @@ export {
   concatenateCursors,
   mergeCursors,
 } from "./merge.ts";
-export { type Located, type SegmentItem, SegmentReader } from "./reader.ts";
+export { type BlockRows, type Located, type SegmentItem, SegmentReader, type TakeRows } from "./reader.ts";
 export { RowBuffer } from "./row-buffer.ts";
 export { type Gap, type LostKeys, Salvage } from "./salvage.ts";
 export type { PassBlock } from "./segment-cursor.ts";

@@ -4,6 +4,15 @@
  */
 import { KEY_BYTES, KEY_BYTES_MAX, type Key, checkKey } from "@holdfast/wire-format";
 
+/** Where a key stands in memory: its first 32 bytes, and the rest of a long one. */
+interface KeyPlace {
+  readonly row: DataView;
+  readonly rowOffset: number;
+  readonly tails?: DataView;
+  readonly tailOffset?: number;
+  readonly tailLength?: number;
+}
+
 /** A key made ready for looking up in many segments: its words and its hash. Reusable; no lookup keeps it. */
 export class KeyProbe {
   /** {@link hashKey} of the key. */
@@ -30,13 +39,28 @@ export class KeyProbe {
   /** Takes another key by copying it. */
   set(key: Key): this {
     checkKey("key", key);
-    if (key.length > this.#bytes.length) {
-      this.#bytes = new Uint8Array(KEY_BYTES_MAX);
-      this.#view = new DataView(this.#bytes.buffer);
-    }
+    this.#makeRoom(key.length);
     this.#bytes.set(key);
-    this.tailLength = key.length - KEY_BYTES;
-    this.hash = hashKey(this.#view, 0, this.#view, KEY_BYTES, this.tailLength);
+    return this.#hashed(key.length - KEY_BYTES);
+  }
+
+  /** Takes the key at the position of a cursor. */
+  setAt({ row, rowOffset, tails = row, tailOffset = 0, tailLength = 0 }: KeyPlace): this {
+    this.#makeRoom(KEY_BYTES + tailLength);
+    copyWords(row, rowOffset, this.#view, 0, KEY_BYTES);
+    copyWords(tails, tailOffset, this.#view, KEY_BYTES, tailLength);
+    return this.#hashed(tailLength);
+  }
+
+  #makeRoom(keyBytes: number): void {
+    if (keyBytes <= this.#bytes.length) return;
+    this.#bytes = new Uint8Array(KEY_BYTES_MAX);
+    this.#view = new DataView(this.#bytes.buffer);
+  }
+
+  #hashed(tailLength: number): this {
+    this.tailLength = tailLength;
+    this.hash = hashKey(this.#view, 0, this.#view, KEY_BYTES, tailLength);
     return this;
   }
 }

@@ -33,6 +33,12 @@ export interface SegmentItem {
 /** Answer of a lookup that does no I/O: found, certainly absent, or the data block is not in memory. */
 export type Located = "found" | "absent" | "unread";
 
+/** The rows of one data block. */
+export type BlockRows = Pick<DataBlock, "itemCount" | "pointAt">;
+
+/** Is lent the block in which a key was found. True if it has kept the items, so that the block cache need not. It must not read blocks. */
+export type TakeRows = (reader: SegmentReader, number: number, rows: BlockRows) => boolean;
+
 const checkFsid = bigintIn(0n, U64_MAX);
 
 // Shared by all readers, so that none keeps a block alive beside the cache. Never used across an await.
@@ -93,14 +99,18 @@ export class SegmentReader {
   }
 
   /** As {@link tryGet}, but it also takes a block that the device's page cache gives at once. */
-  tryRead(probe: KeyProbe): SegmentItem | "absent" | "unread" {
+  tryRead(probe: KeyProbe, take?: TakeRows): SegmentItem | "absent" | "unread" {
     const number = this.#index.candidateFor(probe);
     if (number < 0) return "absent";
     const cached = this.#blocks.cached(number);
-    const block = cached ?? this.#blocks.tryRead(number, SCRATCH);
+    const block = cached ?? this.#blocks.tryReadOnce(number, SCRATCH);
     if (block === undefined) return "unread";
-    if (!locateIn(block, probe, FOUND)) return "absent";
-    return cached === undefined ? { seq: seqAt(FOUND), value: COPIES.of(FOUND) } : itemAt(FOUND);
+    let item: SegmentItem | undefined;
+    if (locateIn(block, probe, FOUND))
+      item = cached === undefined ? { seq: seqAt(FOUND), value: COPIES.of(FOUND) } : itemAt(FOUND);
+    const isTaken = item !== undefined && take?.(this, number, block) === true;
+    if (cached === undefined && !isTaken) this.#blocks.offer(number, block);
+    return item ?? "absent";
   }
 
   /**

@@ -86,14 +86,19 @@ export class StoredBlocks {
 
   /** A block if the page cache gives it at once; valid until `scratch` is used again. */
   tryRead(number: number, scratch: Scratch): DataBlock | undefined {
+    const block = this.tryReadOnce(number, scratch);
+    if (block !== undefined) this.offer(number, block);
+    return block;
+  }
+
+  /** The same, without an offer to the block cache. */
+  tryReadOnce(number: number, scratch: Scratch): DataBlock | undefined {
     const { pageCache } = this.#device;
     const sizeBytes = this.sizeOf(number);
     if (pageCache === undefined || sizeBytes > SCRATCH_BYTES_MAX) return undefined;
     const space = scratch.take(sizeBytes);
     if (!pageCache.tryRead(this.#offsetOf(number), space.bytes)) return undefined;
-    const block = this.#verified(number, space);
-    if (block !== undefined) this.offer(number, block);
-    return block;
+    return this.#verified(number, space);
   }
 
   /** Reads one block into the block cache; one read for all who ask at once. */

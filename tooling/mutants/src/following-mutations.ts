@@ -35,7 +35,11 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     rule: "read-needs-look",
     omission: "a follower reads what an earlier look has found",
     edits: [
-      { file: `${STORE}/item-store.ts`, text: "await following.look(signal)", replacement: "true" },
+      {
+        file: `${FOLLOWING}/follower.ts`,
+        text: "following?.readFile() === true",
+        replacement: "following !== undefined",
+      },
       { file: `${FOLLOWING}/following.ts`, text: "await this.look(signal)", replacement: "true" },
     ],
   },

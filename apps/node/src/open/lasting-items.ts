@@ -10,12 +10,13 @@ import {
   type ItemRangeOptions,
   type LifetimeOptions,
   type PutOptions,
+  viewSoon,
   type Watcher,
   type WatchOptions,
   type WriteOptions,
 } from "@holdfast/item-store";
 import type { ScanOptions } from "@holdfast/member";
-import type { Lasting, Work } from "../lasting/lasting.ts";
+import type { Lasting, Tenure, Work } from "../lasting/lasting.ts";
 import type { Membership } from "../lasting/membership.ts";
 import { entriesOf, lastingPages } from "./lasting-scan.ts";
 import { lastingWatch } from "./lasting-watch.ts";
@@ -39,7 +40,25 @@ export class LastingItems implements ByteItems {
   }
 
   view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T> {
-    return this.read((dataset) => dataset.view(key, read, options), signalOf(options));
+    const [signal, { now }] = [signalOf(options), this.dataset];
+    if (now === undefined || this.scope.isClosed)
+      return this.read((dataset) => dataset.view(key, read, signal), signal);
+    // Most reads end in this step, so that nothing needs to keep the process or the membership.
+    this.scope.begin();
+    let outcome: T | Promise<T>;
+    try {
+      outcome = viewSoon(now.value, key, read, signal);
+    } catch (error) {
+      outcome = Promise.reject(error);
+    }
+    if (outcome instanceof Promise)
+      return this.#finish(
+        { value: outcome, membership: now.membership },
+        (dataset) => dataset.view(key, read, signal),
+        signal,
+      );
+    this.scope.end();
+    return Promise.resolve(outcome);
   }
 
   getMany(keys: readonly Bytes[], options?: Cancellation): Promise<(Uint8Array | undefined)[]> {
@@ -123,6 +142,24 @@ export class LastingItems implements ByteItems {
   /** The same for work that needs room. */
   change<R>(work: Work<Dataset, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
     return this.read(this.scope.shared.growing(work, signal), signal);
+  }
+
+  /** Like {@link read}, for a call of the scope whose first attempt has begun. */
+  async #finish<R>(
+    first: Tenure<Promise<R>>,
+    work: Work<Dataset, Promise<R>>,
+    signal: AbortSignal | undefined,
+  ): Promise<R> {
+    const release = this.dataset.hold();
+    try {
+      return await first.value;
+    } catch (error) {
+      if (!(await first.membership.isLostWith(error))) throw error;
+      return await this.dataset.repeat(work, signal);
+    } finally {
+      release();
+      this.scope.end();
+    }
   }
 
   #write<R>(sizeBytes: number, signal: AbortSignal | undefined, work: Work<Dataset, Promise<R>>): Promise<R> {

@@ -134,10 +134,31 @@ export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | 
   Partial<
     Pick<
       ItemStore,
-      "scanLiving" | "spare" | "gates" | "lifetimes" | "past" | "directory" | "logReader" | "obstacle"
+      | "viewSoon"
+      | "scanLiving"
+      | "spare"
+      | "gates"
+      | "lifetimes"
+      | "past"
+      | "directory"
+      | "logReader"
+      | "obstacle"
     >
   > &
   Partial<Pick<ItemsAtRest, "fixedManifest">>;
+
+/** Like {@link Dataset.view}, without a promise if the value is in memory. It may throw where that rejects. */
+export function viewSoon<T>(
+  dataset: Dataset,
+  key: Bytes,
+  read: (value: Uint8Array | undefined) => T,
+  signal: AbortSignal | undefined,
+): T | Promise<T> {
+  return viewIn(dataset, key, read, signal);
+}
+
+/** Only code within the class can reach a dataset's store. */
+let viewIn: typeof viewSoon;
 
 /**
  * A named map of items.
@@ -156,6 +177,10 @@ export class Dataset {
   readonly #store: DatasetStore;
   readonly #log: Logger;
   #hasWarned = false;
+
+  static {
+    viewIn = (dataset, key, read, signal) => dataset.#view(dataset.#keys.key(key), read, signal);
+  }
 
   constructor(store: DatasetStore, name: string, id: bigint, log: Logger = SILENT_LOGGER, life?: Life) {
     this.#store = store;
@@ -246,7 +271,7 @@ export class Dataset {
     // An async function would cost a warm read a fifth of its time.
     try {
       checkFunction("read", read);
-      return this.#view(this.#keys.key(key), read, signalOf(options));
+      return Promise.resolve(this.#view(this.#keys.key(key), read, signalOf(options)));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -550,14 +575,16 @@ export class Dataset {
     key: Key,
     read: (value: Uint8Array | undefined) => T,
     signal: AbortSignal | undefined,
-  ): Promise<T> {
-    const { life, lifetimes } = this.#binding;
+  ): T | Promise<T> {
+    const { life, lifetimes, store } = this.#binding;
     const checked = (stored: Uint8Array | undefined): T | Promise<T> =>
       life?.isCertain !== false && lifetimes.isPlain(stored)
         ? read(stored && userValueOf(stored))
         : this.#living(key, copyOf(stored), signal).then((row) => read(row && userValueOf(row)));
     // A promise that resolves with a promise takes on its result.
-    return this.#store.view(key, checked, signal) as Promise<T>;
+    return (
+      store.viewSoon === undefined ? store.view(key, checked, signal) : store.viewSoon(key, checked, signal)
+    ) as T | Promise<T>;
   }
 
   /** Judges a row that was just fetched. The result counts only if the dataset still exists. */

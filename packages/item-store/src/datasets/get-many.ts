@@ -13,7 +13,7 @@ export const READS_AT_ONCE_MAX = 32;
 export async function getMany(
   keys: DatasetKeys,
   userKeys: readonly Bytes[],
-  get: (key: Key) => Promise<Uint8Array | undefined>,
+  get: (key: Key) => Uint8Array | undefined | Promise<Uint8Array | undefined>,
 ): Promise<(Uint8Array | undefined)[]> {
   if (!Array.isArray(userKeys)) throw wrongType("keys", "an array", userKeys);
   const own = Array.from(userKeys, (key: Bytes, index) => keys.key(key, `keys[${index}]`));

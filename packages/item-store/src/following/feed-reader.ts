@@ -10,7 +10,7 @@ import type { FeedPiece, FeedStart } from "./messages.ts";
 import type { FollowPorts } from "./ports.ts";
 
 /** Most looks find a few short entries or none. */
-const FIRST_READ_BYTES = 4096;
+const FIRST_READ_BYTES = 2048;
 const BUFFER_BYTES = 65_536;
 
 /** A write in progress is usually over at the next read. */

@@ -5,6 +5,7 @@
  * has not reported to a later server.
  */
 import { CancelledError, unlessAborted } from "@holdfast/environment";
+import { type SegmentRef, StaleSegmentError } from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Deadlines } from "../lifetimes/deadlines.ts";
 import { type CachedRange, LOCK_PREFIX_BYTES, type LockRanges } from "../lock-ranges.ts";
@@ -66,7 +67,15 @@ export class Following {
     this.#sources = sources;
     this.overlay = new Overlay(start, ranges, cache);
     this.#reader = new FeedReader(start, { ...link, clock: ports.clock }, this.overlay);
-    this.#reads = new Reads({ ports, memtables: this.overlay, cache, segments, deadlines: NO_DEADLINES });
+    this.#reads = new Reads({
+      ports,
+      memtables: this.overlay,
+      cache,
+      segments,
+      deadlines: NO_DEADLINES,
+      coversWhole: () => true,
+      isMerged: (ref, error) => this.#isMerged(ref, error),
+    });
     this.#catchUp();
   }
 
@@ -181,6 +190,19 @@ export class Following {
   #isOverdue(): boolean {
     const { dueMs } = this.overlay;
     return dueMs !== Infinity && dueMs <= this.#sources.ports.clock.wallMs();
+  }
+
+  /** No lock tells a follower of merges, so it often meets freed segments. */
+  async #isMerged(ref: SegmentRef, error: unknown): Promise<boolean> {
+    if (!(error instanceof StaleSegmentError)) return false;
+    const { ports } = this.#sources;
+    const isListed = (): boolean =>
+      ports
+        .manifest()
+        .view.sourcesFor(ref.first)
+        .some(({ id }) => id === ref.id);
+    if (isListed()) await ports.refreshManifest();
+    return !isListed();
   }
 
   async #ask(): Promise<Sight | undefined> {
