@@ -35,13 +35,18 @@ export type SlotState =
 
 /** Judges what was read at `address`, a block of the slots or of the records; undefined means the read failed. */
 export function readSlot(region: QuorumRegion, address: bigint, block: Uint8Array | undefined): SlotState {
-  if (block === undefined) return UNREADABLE;
+  if (block === undefined || isBlank(block)) return UNREADABLE;
   const slot = judgeSlot(region, address, block);
   const other =
     slot.state === "unreadable" && slot.lap === undefined ? otherCopyOf(region, address) : undefined;
   if (other === undefined) return slot;
   const meant = judgeSlot(region, other, block);
   return meant.state === "record" ? { state: "misplaced", record: meant.record } : slot;
+}
+
+/** True if the block has a zero where its magic begins. Searches pass many that were never written, and an error for each would cost more than the read. */
+function isBlank(block: Uint8Array): boolean {
+  return block[4] === 0;
 }
 
 /** The place of the same record in the other copy, for a block of the records. */
@@ -69,7 +74,7 @@ export function splitterLap(
   address: bigint,
   block: Uint8Array | undefined,
 ): SplitterLap | undefined {
-  if (block === undefined) return undefined;
+  if (block === undefined || isBlank(block)) return undefined;
   return unlessDamaged(() => {
     const types = [BlockType.pristine, BlockType.splitterX, BlockType.splitterY];
     const { header, payload } = openBlock(block, { fsid: region.fsid, address, types });
@@ -81,7 +86,7 @@ export function splitterLap(
 
 /** The term that a record's block names, of whatever lap; 0 if it is pristine or unreadable. */
 export function recordTerm({ fsid }: QuorumRegion, address: bigint, block: Uint8Array | undefined): bigint {
-  if (block === undefined) return 0n;
+  if (block === undefined || isBlank(block)) return 0n;
   const types = [BlockType.pristine, ...TYPES.record];
   return unlessDamaged(() => openBlock(block, { fsid, address, types }).header.term) ?? 0n;
 }
