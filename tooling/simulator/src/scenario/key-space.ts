@@ -27,6 +27,9 @@ export const ABSENCE_KEY = "N-absence";
 /** The key of members that stand still, in a lock range of its own. */
 export const STANDSTILL_KEY = "M-standstill";
 
+/** The key of followers that stand still, in a lock range of its own. */
+export const FOLLOWED_KEY = "L-followed";
+
 /** The key that each member writes and reads after the faults. No client uses it, so that hides no lost write. */
 export const PROBE_KEY = "P-probe";
 

@@ -26,7 +26,10 @@ const HASTY: MemberTiming = {
 };
 
 /** The times of a process. */
-export function timingOf({ hasMixedTimes }: RunConfig, { random }: SimulatedProcess): MemberTiming {
+export function timingOf(
+  { hasMixedTimes }: Pick<RunConfig, "hasMixedTimes">,
+  { random }: SimulatedProcess,
+): MemberTiming {
   const drawn = hasMixedTimes
     ? random.fork("timing").pick([DEFAULT_MEMBER_TIMING, PATIENT, HASTY])
     : undefined;

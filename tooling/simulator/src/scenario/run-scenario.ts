@@ -31,7 +31,7 @@ import type { Cluster } from "./cluster.ts";
 import { SessionLoad } from "../sessions/session-load.ts";
 import { Counters } from "./counters.ts";
 import { describeError, Fleet } from "./fleet.ts";
-import { KeySpace, STANDSTILL_KEY } from "./key-space.ts";
+import { FOLLOWED_KEY, KeySpace, STANDSTILL_KEY } from "./key-space.ts";
 import { Recorder } from "./recorder.ts";
 import { isExcused } from "./excuses.ts";
 import { toViolation, type Violation } from "./violation.ts";
@@ -181,7 +181,7 @@ class Scenario {
     this.#duels = new DuelJudge(fleet, onViolation);
     this.#recorder = new Recorder(world, `seed ${seed}, ${hostCount} members`);
     const hasStandstills = config.hasMixedTimes && load.clientCount > 0;
-    const keys = new KeySpace(load, hasStandstills ? [STANDSTILL_KEY] : []);
+    const keys = new KeySpace(load, hasStandstills ? [STANDSTILL_KEY, FOLLOWED_KEY] : []);
     this.#workload = new Workload({
       world,
       counters,
