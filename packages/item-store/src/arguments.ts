@@ -115,17 +115,11 @@ export function ownScanOptions(options: unknown): ScanOptions {
   return { ...options };
 }
 
-/** Wraps a transaction for its body. Arguments and results are copied, so that the body cannot alter recorded reads. */
+/** Wraps a transaction for its body. Ranges and writes are checked and copied, so that the body cannot alter them afterwards. */
 export function guardedTransaction(inner: LivingTransaction, valueBytesMax: number): LivingTransaction {
   return {
-    async get(key) {
-      const value = await inner.get(ownKey("key", key));
-      return value && copyBytes(value);
-    },
-    async getLiving(key) {
-      const value = await inner.getLiving(ownKey("key", key));
-      return value && copyBytes(value);
-    },
+    get: (key) => inner.get(key),
+    getLiving: (key) => inner.getLiving(key),
     scanLiving: (scan) => inner.scanLiving({ ...scan, range: copyRange("range", scan.range) }),
     useReserve: () => inner.useReserve?.(),
     put: (key, value) => inner.put(ownKey("key", key), ownValue("value", value, valueBytesMax)),

@@ -107,6 +107,11 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
     edits: [{ file: `${SERVED}/parts.ts`, text: "return whole;", replacement: "return lock;" }],
   },
   {
+    rule: "shared-commits-apart",
+    omission: "transactions share an operation although one writes what another has read",
+    edits: [{ file: `${SERVED}/shared-commits.ts`, text: "!this.#mayJoin(share)", replacement: "false" }],
+  },
+  {
     rule: "writes-keep-order",
     omission: "a write does not wait for earlier writes of its member to the same range",
     edits: [

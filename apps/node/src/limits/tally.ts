@@ -106,11 +106,6 @@ export class Tally {
       if (keys.size > 0) await limit.count(this.#within, [...keys], lanes.next(limit));
   }
 
-  /** True if the run has used no dataset with a limit. */
-  get isEmpty(): boolean {
-    return this.#written.size === 0;
-  }
-
   #track<R>(call: Promise<R>): Promise<R> {
     this.#underWay.push(call);
     return call;

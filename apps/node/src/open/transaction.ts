@@ -73,22 +73,26 @@ const USUAL_BYTES = 4096;
 
 class NotOpenSignal extends Error {}
 
-/** The runs behind the calls that bodies were given. */
-const runs: WeakMap<object, VolumeTransaction> = new WeakMap();
+/** Among the calls that a body is given. */
+const USE_RESERVE: unique symbol = Symbol("use reserve");
 
-/** Lets a run commit on a full database, as deletions do. Its writes must not make the data larger. */
-export function useReserve(transaction: Transaction): void {
-  runs.get(transaction)?.useReserve?.();
+interface OwnTransaction<T> extends Transaction<T> {
+  readonly [USE_RESERVE]?: (() => void) | undefined;
 }
 
-/** Runs a transaction that begins in `home`. */
-export async function transact<T, R>(
+/** Lets a run commit on a full database, as deletions do. Its writes must not make the data larger. */
+export function useReserve(transaction: OwnTransaction<unknown>): void {
+  transaction[USE_RESERVE]?.();
+}
+
+/** Runs a transaction that begins in `home`. @throws TypeError at once unless `body` is a function. */
+export function transact<T, R>(
   home: ItemsParts<T>,
   body: (transaction: Transaction<T>) => R | Promise<R>,
   options: Transacting,
 ): Promise<R> {
   checkFunction("run", body);
-  return await transactWithin(home, (within) => body(within(home)), options);
+  return transactWithin(home, (within) => body(within(home)), options);
 }
 
 /** The same for a body that has the parts of its datasets. */
@@ -97,33 +101,31 @@ export async function transactWithin<R>(
   body: (within: Within) => R | Promise<R>,
   { partsOf = () => undefined, sizeBytes = USUAL_BYTES, signal }: Transacting,
 ): Promise<R> {
-  const lanes = new Lanes();
+  let lanes: Lanes | undefined;
   let shortagesCount = 0;
   const { scope, dataset } = home.bytes;
   const missing = new Set<Lasting<Dataset>>();
   const rids: bigint[] = [];
-  const attempt = async (_dataset: Dataset, membership: Membership): Promise<R> => {
+  const attempt = (_dataset: Dataset, membership: Membership): Promise<R> => {
     // A body that computes for long, while others need its locks, causes an eviction in each run.
     const { rid } = membership.volume;
     if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
-      throw new ConflictError(TRANSACTION_ATTEMPTS_MAX);
-    return await membership.volume.transaction(
-      async (inner) => {
-        const run = new Run({ inner, membership, home, partsOf, missing });
-        const result = await run.later.behind(() => body(run.within));
-        if (!run.tally.isEmpty) {
-          // Deletions must not be refused for the counters that they change.
-          if (!run.hasPut) inner.useReserve?.();
-          await run.tally.count(lanes);
-        }
-        // The body may have caught the signal, and gone on without some of its writes.
-        if (missing.size > 0) throw new NotOpenSignal();
-        return result;
-      },
-      { signal },
-    );
+      return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
+    return membership.volume.transaction(async (inner) => {
+      const run = new Run({ inner, membership, home, partsOf, missing });
+      const result = await run.later.behind(() => body(run.within));
+      if (run.tally !== undefined) {
+        // Deletions must not be refused for the counters that they change.
+        if (!run.hasPut) inner.useReserve?.();
+        await run.tally.count((lanes ??= new Lanes()));
+      }
+      // The body may have caught the signal, and gone on without some of its writes.
+      if (missing.size > 0) throw new NotOpenSignal();
+      return result;
+    }, signal);
   };
-  return await scope.call(async () => {
+  scope.begin();
+  try {
     for (;;) {
       try {
         return await scope.shared.write(dataset, attempt, { sizeBytes, signal });
@@ -134,7 +136,9 @@ export async function transactWithin<R>(
       for (const other of missing) await other.current(signal).finally(other.hold());
       missing.clear();
     }
-  });
+  } finally {
+    scope.end();
+  }
 }
 
 interface RunOptions {
@@ -149,8 +153,9 @@ interface RunOptions {
 /** One run of a body. */
 class Run {
   readonly within: Within = (parts) => this.in(parts);
-  readonly tally: Tally = new Tally(this.within);
   readonly later: LaterWork = new LaterWork();
+  /** Undefined while the run has used no dataset with a limit. */
+  tally: Tally | undefined;
   /** True once the run has written a value, in any dataset. */
   hasPut = false;
   readonly #options: RunOptions;
@@ -167,31 +172,37 @@ class Run {
       throw new NotOpenSignal("the transaction runs again when this dataset is open");
     }
     const calls = this.#callsOf(inner.in(new EncodedDataset(now.value, encoding)), bytes);
-    const given = limit === undefined ? calls : this.tally.noting(calls, limit);
-    runs.set(given, inner);
-    return given;
+    return limit === undefined ? calls : (this.tally ??= new Tally(this.within)).noting(calls, limit);
   }
 
-  #callsOf<T>(part: EncodedTransaction<T>, { scope }: LastingItems): Transaction<T> {
-    const { membership } = this.#options;
+  #callsOf<T>(part: EncodedTransaction<T>, { scope }: LastingItems): OwnTransaction<T> {
+    const { inner, membership } = this.#options;
     return {
-      get: async (key, options) => await part.get(keyOf(key), signalWithin(options)),
-      getMany: async (keys, options) => await part.getMany(keysOf(keys), signalWithin(options)),
-      has: async (key, options) => (await part.lifetime(keyOf(key), signalWithin(options))) !== undefined,
-      lifetime: async (key, options) => await part.lifetime(keyOf(key), signalWithin(options)),
+      get(key, options) {
+        try {
+          return part.get(keyOf(key), onlySignal(options));
+        } catch (error) {
+          return Promise.reject(error);
+        }
+      },
+      getMany: async (keys, options) => await part.getMany(keysOf(keys), onlySignal(options)),
+      has: async (key, options) => (await part.lifetime(keyOf(key), onlySignal(options))) !== undefined,
+      lifetime: async (key, options) => await part.lifetime(keyOf(key), onlySignal(options)),
       scan: (options) => part.scan(rangeOf(options)),
       count: async (options) => await part.count(rangeOf(options)),
       put: (key, value, options) => {
         this.hasPut = true;
-        part.put(keyOf(key), value, owned(scope, membership, setOptionsOf(options) ?? {}));
+        const [own, given] = [keyOf(key), setOptionsOf(options)];
+        part.put(own, value, given && owned(scope, membership, given));
       },
-      delete: (key, options) => part.delete(keyOf(key), signalWithin(options)),
+      delete: (key, options) => part.delete(keyOf(key), onlySignal(options)),
       increment: async (key, by, options) => {
         this.hasPut = true;
         return await part.increment(keyOf(key), by, owned(scope, membership, countOptionsOf(options) ?? {}));
       },
       deleteRange: async (options) => await part.deleteRange(rangeOf(options)),
       in: this.#enter.bind(this),
+      [USE_RESERVE]: () => inner.useReserve?.(),
     };
   }
 
@@ -209,8 +220,4 @@ class Run {
     parts.bytes.scope.check();
     return parts;
   }
-}
-
-function signalWithin(options: SignalOptions | undefined): SignalOptions {
-  return { signal: onlySignal(options) };
 }

@@ -67,14 +67,21 @@ export function openCursor(part: TransactionPart, options: ScanOptions): Transac
 /** The calls are functions of their own, so a body may take them apart. */
 export function partOf(run: Run, binding: Binding): TransactionPart {
   const { inner, order } = run;
-  const { keys, lifetimes } = binding;
+  const { keys, lifetimes, life } = binding;
   const calls = new Calls(run, binding);
   const get = async (key: Key): Promise<Uint8Array | undefined> => {
-    const stored = await order.after(() => calls.read(key));
+    const stored = await (order.isIdle ? inner.getLiving(key) : order.after(() => inner.getLiving(key)));
+    if (life?.isCertain === false) await life.confirm(run.signal);
     return hasLifetime(stored) ? copyBytes(userValueOf(stored)) : stored;
   };
   const part: OwnPart = {
-    get: async (key, options) => await readWith(options, () => get(keys.key(key))),
+    get(key, options) {
+      try {
+        return options === undefined ? get(keys.key(key)) : readWith(options, () => get(keys.key(key)));
+      } catch (error) {
+        return Promise.reject(error);
+      }
+    },
     getMany: async (userKeys, options) => await readWith(options, () => getMany(keys, userKeys, get)),
     put: (key, value, options) => calls.put(keys.key(key), bytesOf("value", value), putOptionsOf(options)),
     delete(key, options) {

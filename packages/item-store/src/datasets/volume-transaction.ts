@@ -37,18 +37,22 @@ export async function transactAcross<T>(
   checkFunction("run", run);
   let stay: Deferred<void> | undefined;
   let hasFailed = false;
-  const enter = (lives: ReadonlySet<Life>): Promise<void> =>
-    new Promise((resolve, reject) => {
-      stay = deferred();
-      const { promise } = stay;
-      // The gates may never be entered, and the caller gets the error anyway.
-      promise.catch(() => {});
+  /** Undefined if the gates are entered at once. */
+  const enter = (lives: ReadonlySet<Life>): Promise<void> | undefined => {
+    stay = deferred();
+    const { promise } = stay;
+    const [first] = lives;
+    if (lives.size === 1 && first?.tryDuring(() => promise) !== undefined) return undefined;
+    // The gates may never be entered, and the caller gets the error anyway.
+    promise.catch(() => {});
+    return new Promise((resolve, reject) => {
       const entered = (): Promise<void> => {
         resolve();
         return promise;
       };
       duringAll(lives, entered, signal).catch(reject);
     });
+  };
   const body = async (inner: LivingTransaction): Promise<T> => {
     stay?.resolve();
     const lives = new Set<Life>();
@@ -59,7 +63,8 @@ export async function transactAcross<T>(
       return result;
     } finally {
       // The body of a cancelled transaction may end later, and nobody would leave its gates.
-      if (lives.size > 0 && !hasFailed) await enter(lives);
+      const entering = lives.size > 0 && !hasFailed ? enter(lives) : undefined;
+      if (entering !== undefined) await entering;
     }
   };
   try {

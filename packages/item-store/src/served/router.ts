@@ -16,6 +16,7 @@ import { overlapOf } from "../scans/key-ranges.ts";
 import { type Locking, Spans } from "../scans/spans.ts";
 import { acquireAll, type HeldLocks, inKeyOrder, releaseAll } from "../submit.ts";
 import {
+  DECLINED,
   isShippable,
   OperateOutcome,
   type OperateReply,
@@ -27,6 +28,7 @@ import type { Operation } from "../group-commit.ts";
 import { LastWrites } from "./last-writes.ts";
 import { OwnParts } from "./parts.ts";
 import { RequestBudget } from "./request-budget.ts";
+import { SharedCommits } from "./shared-commits.ts";
 import { SharedReads } from "./shared-reads.ts";
 import type { Departure, Shipping } from "./shipping.ts";
 import type { LogWriter } from "../watch/log-writer.ts";
@@ -70,6 +72,7 @@ export class Router {
   readonly parts: OwnParts;
   readonly spans: Spans;
   readonly lastWrites: LastWrites;
+  readonly sharedCommits: SharedCommits;
   readonly #ports: StorePorts;
   readonly #shipping: Shipping;
   readonly #logs: LogWriter;
@@ -86,6 +89,9 @@ export class Router {
     this.parts = new OwnParts(ports.locks);
     this.spans = new Spans(ports.locks, ranges, this.#budget);
     this.lastWrites = new LastWrites(ports.clock);
+    this.sharedCommits = new SharedCommits(ports.clock, (shipment, all) =>
+      this.#commitTogether(shipment, all),
+    );
     this.#ports = ports;
     this.#shipping = shipping;
   }
@@ -189,6 +195,17 @@ export class Router {
     return this.#advice.has(range.id);
   }
 
+  /** True if all these ranges are served, and this member has none of their locks. */
+  areShipped(wanted: ReadonlyMap<CachedRange, LockMode>): boolean {
+    for (const [{ range }, mode] of wanted) {
+      if (!this.#advice.has(range.id)) return false;
+      const hold = this.#ports.locks.tryAcquire(range, mode);
+      hold?.release();
+      if (hold !== undefined) return false;
+    }
+    return true;
+  }
+
   /** The lock, or undefined if the range is served. */
   async acquireUnlessServed(
     range: LockRange,
@@ -217,6 +234,24 @@ export class Router {
     if (reply.served.length > 0) this.#advise(range.range.id);
     this.#follower.shipped(reply.served);
     return reply.items;
+  }
+
+  /** It takes no lock: after any other answer than `done`, each transaction finds its own route. */
+  async #commitTogether(shipment: Shipment, ranges: ReadonlySet<CachedRange>): Promise<ShipmentResult> {
+    const { server } = this.#ports;
+    if (server === undefined) return DECLINED;
+    const wanted = new Map<CachedRange, LockMode>();
+    for (const range of ranges) wanted.set(range, "write");
+    const reply = await this.#ship(server, { wanted, shipment, signal: undefined });
+    this.#takeAdvice(wanted, reply);
+    return reply;
+  }
+
+  #takeAdvice(wanted: Call["wanted"], { outcome, served }: OperateReply): void {
+    // A closing server has no advice, nor has one that was asked in place of its predecessor.
+    const isAdvice = outcome === OperateOutcome.delegated || served.length > 0;
+    if (isAdvice) for (const { range } of wanted.keys()) this.#advice.delete(range.id);
+    for (const start of served) this.#advise(lockIdOf({ start, end: start }));
   }
 
   /** Apart from {@link tryRead}, so that a warm read allocates no closure. */
@@ -271,10 +306,7 @@ export class Router {
       if (held !== undefined && !this.#logs.lacksLock(call.wanted)) return { held };
       if (held !== undefined) releaseAll(held);
       const result = await this.#ship(server, call);
-      // A closing server has no advice, nor has one that was asked in place of its predecessor.
-      const isAdvice = result.outcome === OperateOutcome.delegated || result.served.length > 0;
-      if (isAdvice) for (const { range } of call.wanted.keys()) this.#advice.delete(range.id);
-      for (const start of result.served) this.#advise(lockIdOf({ start, end: start }));
+      this.#takeAdvice(call.wanted, result);
       for (const part of result.parts) await this.parts.adopt(server, part, call.signal);
       if (result.outcome === OperateOutcome.declined) return await this.#declined(call, result);
       if (call.shipment.writes.length === 0) this.#follower.shipped(result.served);

@@ -3,14 +3,17 @@
  */
 import { copyBytes } from "@holdfast/environment";
 import { hasLifetime, type Lifetime, LIFETIME_BYTES, readLifetime } from "@holdfast/segment";
-import type { Key, KeyRange } from "@holdfast/wire-format";
+import { checkKey, type Key, type KeyRange } from "@holdfast/wire-format";
 import { ScanExpiredError } from "../errors.ts";
+import type { Following } from "../following/following.ts";
 import type { Operation } from "../group-commit.ts";
 import { hasEnded } from "../lifetimes/lifetimes.ts";
 import { AliveTally } from "../lifetimes/seen-alive.ts";
 import type { CachedRange } from "../lock-ranges.ts";
 import type { PastRead } from "../one-moment.ts";
 import type { ScanItem } from "../page.ts";
+import type { StoreLockHold } from "../ports.ts";
+import { UNKNOWN } from "../read-cache.ts";
 import { scanPages } from "../scans/scan.ts";
 import { inSameMoment, Walk } from "../scans/walk.ts";
 import { keyName, type Watcher } from "../watches.ts";
@@ -55,6 +58,8 @@ export class Body implements LivingTransaction, Watcher {
   readonly #cursors: RangeCursor[] = [];
   /** Each lifetime is judged once, so that two reads of one key agree. */
   #judged: Map<string, Promise<boolean>> | undefined;
+  /** The feed at which this run has looked. Further reads need no look, because the commit validates them. */
+  #looked: Following | undefined;
   #isEnded = false;
 
   constructor(sources: TransactionSources, given: Given, signal: AbortSignal | undefined) {
@@ -78,48 +83,22 @@ export class Body implements LivingTransaction, Watcher {
     this.usesReserve = true;
   }
 
-  get(key: Key): Promise<Uint8Array | undefined> {
-    return this.#get(key, keyName(key));
-  }
-
-  async #get(key: Key, name: string): Promise<Uint8Array | undefined> {
-    this.#checkOpen();
-    const { watches, ranges, commits } = this.#sources;
-    const known = this.writes.get(name) ?? this.reads.get(name);
-    if (known !== undefined) return known.value;
-    this.#checkRoom();
-    const ownKey = copyBytes(key);
-    this.#watched.add(name);
-    watches.watch(name, this);
-    this.readPosition = commits.position;
-    const given = this.#given.values.get(name);
-    if (given !== undefined) {
-      this.reads.set(name, given);
-      return given.value;
-    }
-    const range = ranges.of(ownKey);
-    try {
-      const value = await this.#load(ownKey, range);
-      // Concurrent reads of one key must agree, because only one value is validated.
-      const read = this.reads.get(name) ?? { key: ownKey, range, value };
-      this.reads.set(name, read);
-      return read.value;
-    } finally {
-      // If the body ended without awaiting this read, the watch must be removed here.
-      if (this.#isEnded) watches.unwatch([name], this);
-    }
+  /** The key is checked and the value copied, so that the body cannot alter a recorded read. */
+  async get(key: Key): Promise<Uint8Array | undefined> {
+    checkKey("key", key);
+    const { value } = await this.#find(key, keyName(key));
+    return value && copyBytes(value);
   }
 
   async getLiving(key: Key): Promise<Uint8Array | undefined> {
+    checkKey("key", key);
     const name = keyName(key);
     const isOwn = this.writes.get(name) !== undefined;
-    const stored = await this.#get(key, name);
-    if (!hasLifetime(stored)) return stored;
-    if (isOwn) return this.#ownWrite({ key, value: stored }).value;
-    const [header, lifetime] = [keyName(stored.subarray(0, LIFETIME_BYTES)), readLifetime(stored)];
-    this.#judged ??= new Map();
-    if (!this.#judged.has(header)) this.#judged.set(header, this.#judge(lifetime));
-    return (await this.#judged.get(header)) === true ? stored : undefined;
+    const item = await this.#find(key, name);
+    const stored = item.value;
+    if (!hasLifetime(stored)) return stored && copyBytes(stored);
+    const isAlive = isOwn ? this.#ownWrite(item).value !== undefined : await this.#isAlive(stored);
+    return isAlive ? copyBytes(stored) : undefined;
   }
 
   scanLiving(scan: TransactionScan): TransactionCursor<ScanItem> {
@@ -157,19 +136,69 @@ export class Body implements LivingTransaction, Watcher {
     for (const cursor of this.#cursors) void cursor.close();
   }
 
-  async #load(key: Key, range: CachedRange): Promise<Uint8Array | undefined> {
-    const { router, reads } = this.#sources;
-    const moment = this.#given.lasting?.covering(range.range);
-    if (moment !== undefined)
-      return await inSameMoment(moment, () => moment.get(key)).catch((error: unknown) => this.#fail(error));
-    this.isOfOneMoment = false;
-    const hold = router.tryRead(key, range) ?? (await router.read(key, range, this.#signal));
-    if ("value" in hold) return hold.value;
+  #find(key: Key, name: string): Operation | Promise<Operation> {
+    this.#checkOpen();
+    const { watches, ranges, commits, follower } = this.#sources;
+    const known = this.writes.get(name) ?? this.reads.get(name);
+    if (known !== undefined) return known;
+    this.#checkRoom();
+    this.#watched.add(name);
+    watches.watch(name, this);
+    this.readPosition = commits.position;
+    const given = this.#given.values.get(name);
+    if (given !== undefined) return this.#record(name, given);
+    const ownKey = copyBytes(key);
+    const range = ranges.of(ownKey);
+    const value = this.#looked === undefined ? UNKNOWN : follower.known(this.#looked, ownKey, range);
+    if (value === UNKNOWN) return this.#load(name, ownKey, range);
+    return this.#record(name, { key: ownKey, range, value });
+  }
+
+  /** Concurrent reads of one key must agree, because only one value is validated. */
+  #record(name: string, read: PastRead): PastRead {
+    const first = this.reads.get(name);
+    if (first === undefined) this.reads.set(name, read);
+    return first ?? read;
+  }
+
+  async #load(name: string, key: Key, range: CachedRange): Promise<PastRead> {
+    const { router, reads, follower, watches } = this.#sources;
+    const { lasting } = this.#given;
+    let hold: Pick<StoreLockHold, "release"> | undefined;
     try {
-      return await reads.get(key, range);
+      const moment = lasting?.covering(range.range);
+      if (moment !== undefined) {
+        const value = await inSameMoment(moment, () => moment.get(key)).catch((error: unknown) =>
+          this.#fail(error),
+        );
+        return this.#record(name, { key, range, value });
+      }
+      this.isOfOneMoment = false;
+      const { following } = follower;
+      hold = router.tryRead(key, range);
+      const fetching = hold === undefined ? follower.get(key, range, this.#signal) : UNKNOWN;
+      const followed = fetching === UNKNOWN ? UNKNOWN : await fetching;
+      if (followed !== UNKNOWN) {
+        if (lasting === undefined) this.#looked = following;
+        return this.#record(name, { key, range, value: followed });
+      }
+      const route = hold ?? (await router.read(key, range, this.#signal));
+      if ("value" in route) return this.#record(name, { key, range, value: route.value });
+      hold = route;
+      return this.#record(name, { key, range, value: await reads.get(key, range) });
     } finally {
-      hold.release();
+      hold?.release();
+      // If the body ended without awaiting this read, the watch must be removed here.
+      if (this.#isEnded) watches.unwatch([name], this);
     }
+  }
+
+  #isAlive(stored: Uint8Array): Promise<boolean> {
+    const header = keyName(stored.subarray(0, LIFETIME_BYTES));
+    this.#judged ??= new Map();
+    const verdict = this.#judged.get(header) ?? this.#judge(readLifetime(stored));
+    this.#judged.set(header, verdict);
+    return verdict;
   }
 
   #committedPages(scan: TransactionScan): AsyncGenerator<readonly ScanItem[]> {

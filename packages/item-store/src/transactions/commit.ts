@@ -75,7 +75,11 @@ export class Commit {
     const call = this.#callFor(operations, failureCount);
     if (this.#isOvertaken && !router.needsServer(call)) return false;
     const itemsBytes = checkedSizeBytes(operations, itemsBytesMax());
+    const shared = this.#share(call);
+    if (shared !== undefined && (await shared)) return true;
     const { held, result } = await router.route(call);
+    if (result?.outcome === OperateOutcome.conflict)
+      router.sharedCommits.conflicted(call.shipment.reads, result.items);
     if (result?.outcome === OperateOutcome.done && turn !== undefined)
       router.lastWrites.remember(this.#byName(operations));
     if (held === undefined) return this.#isDone(result);
@@ -123,6 +127,16 @@ export class Commit {
 
   get #isOvertaken(): boolean {
     return this.#body.overtakenAt !== undefined;
+  }
+
+  /** A shared operation has no turn, one rule for space, and cannot be taken back for one caller. */
+  #share({ wanted, shipment, signal }: Call): Promise<boolean> | undefined {
+    const { router } = this.#sources;
+    const { ranges, usesReserve, failureCount, alive } = shipment;
+    const isPlain = failureCount === 0 && (ranges ?? usesReserve ?? signal) === undefined;
+    if (!isPlain || !router.areShipped(wanted)) return undefined;
+    const { reads, writes } = this.#body;
+    return router.sharedCommits.commit({ reads, writes: writes.byName, alive, ranges: wanted.keys() });
   }
 
   #callFor(writes: readonly Operation[], failureCount: number | undefined): Call {

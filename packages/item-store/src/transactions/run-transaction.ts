@@ -13,7 +13,7 @@ import { ConflictError } from "../errors.ts";
 import { KEPT_MS_MAX } from "../served/kept-keys.ts";
 import { Body } from "./body.ts";
 import { Commit, type Found, NOTHING_FOUND } from "./commit.ts";
-import { takeLastingMoment } from "./lasting-moment.ts";
+import { type LastingMoment, takeLastingMoment } from "./lasting-moment.ts";
 import { LockRangeSet } from "./lock-range-set.ts";
 import type { LivingTransaction, TransactionSources } from "./transaction.ts";
 
@@ -43,27 +43,33 @@ export async function runTransaction<T>(
   run: (transaction: LivingTransaction) => Promise<T>,
   signal: AbortSignal | undefined,
 ): Promise<T> {
-  const { ports, commits, turns } = sources;
-  const guess = sources.router.lastWrites.take();
+  const { ports, commits, turns, router } = sources;
+  const guess = router.lastWrites.take();
   let found: Found = guess === undefined ? NOTHING_FOUND : { values: guess, isOfOneMoment: false };
   // They add up, so that a body whose keys depend on what it reads finds them all in the end.
-  const momentLocks = new LockRangeSet();
+  let momentLocks: LockRangeSet | undefined;
   let isSlow = false;
   let expiredCount = 0;
   const cancelled = (): Error =>
     new CancelledError("the transaction", { cause: signal?.reason, obstacle: ports.locks.obstacle?.() });
   let endTurn: (() => void) | undefined;
+  router.sharedCommits.runningCount += 1;
   try {
     for (let attemptCount = 1; attemptCount <= TRANSACTION_ATTEMPTS_MAX; attemptCount += 1) {
-      for (const range of found.locks ?? []) momentLocks.add(range);
-      const lasting = found.locks && (await takeLastingMoment(sources, momentLocks, signal));
+      let lasting: LastingMoment | undefined;
+      if (found.locks !== undefined) {
+        momentLocks ??= new LockRangeSet();
+        for (const range of found.locks) momentLocks.add(range);
+        lasting = await takeLastingMoment(sources, momentLocks, signal);
+      }
       const body = new Body(sources, lasting === undefined ? found : { ...found, lasting }, signal);
       try {
-        const begunMs = ports.clock.now();
+        // Waits for locks and servers slow down early runs too.
+        const begunMs = attemptCount > PATIENT_ATTEMPTS ? ports.clock.now() : undefined;
         const outcome = await unlessAborted(settle(run(body)), signal, cancelled);
         if (body.hasExpired && (expiredCount += 1) < EXPIRED_RUNS_MAX) continue;
-        // A body that outlasts every turn would hold others up in vain. Waits for locks and servers slow down early runs too.
-        isSlow ||= attemptCount > PATIENT_ATTEMPTS && ports.clock.now() - begunMs >= KEPT_MS_MAX;
+        // A body that outlasts every turn would hold others up in vain.
+        isSlow ||= begunMs !== undefined && ports.clock.now() - begunMs >= KEPT_MS_MAX;
         const failureCount = isSlow ? undefined : attemptCount - 1;
         const commit: Commit = new Commit(sources, body, { failureCount, turn: found.turn, signal });
         const writes = outcome.isDone ? body.writes.all : [];
@@ -88,6 +94,7 @@ export async function runTransaction<T>(
     }
     throw new ConflictError(TRANSACTION_ATTEMPTS_MAX);
   } finally {
+    router.sharedCommits.runningCount -= 1;
     endTurn?.();
   }
 }

@@ -15,6 +15,10 @@ export class WriteSet {
     return [...this.#byName.values()];
   }
 
+  get byName(): ReadonlyMap<string, Operation> {
+    return this.#byName;
+  }
+
   get(name: string): Operation | undefined {
     return this.#byName.get(name);
   }

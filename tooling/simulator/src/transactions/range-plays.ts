@@ -2,7 +2,7 @@
  * Transactions that read ranges, while other calls put items into them and take items out.
  */
 import type { KeySpan } from "../judge/item-model.ts";
-import { oneOf, type Play, someLease, somePauseMs, together } from "./play.ts";
+import { msUntil, oneOf, type Play, someLease, somePauseMs, together, wallMsIn } from "./play.ts";
 import type { RecordedReads } from "./recorded-reads.ts";
 import type { RecordedTransaction } from "./recorded-transaction.ts";
 import { counterOn, keysOn, spanOf } from "./rooms.ts";
@@ -35,6 +35,19 @@ export async function audit(play: Play): Promise<void> {
     () => move(play),
     () => move(play),
   ]);
+}
+
+/** Transactions of one member end at once, so they may share an operation. Each reads one key of a shelf and writes one. */
+export async function exchange(play: Play): Promise<void> {
+  const [host, keys] = [play.host(), keysOn(oneOf(play, play.room.shelves))];
+  const endMs = wallMsIn(play, 1 + play.spreadMs);
+  const body = async (run: RecordedTransaction): Promise<void> => {
+    const key = oneOf(play, keys);
+    await run.reads.get(key);
+    run.put(play.random.chance(0.7) ? key : oneOf(play, keys));
+    await run.pause(msUntil(play, endMs));
+  };
+  await Promise.all(Array.from({ length: SEATS }, () => play.calls.transact(host, "exchange", body)));
 }
 
 /** Plain writes, with which members get their range served and then split. A conflict or the reaper at the server would cross the parts. */

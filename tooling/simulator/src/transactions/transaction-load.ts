@@ -12,7 +12,7 @@ import type { RandomStream } from "../world/random-stream.ts";
 import { ItemCalls } from "./item-calls.ts";
 import { raceCounter, raceEnd } from "./lifetime-plays.ts";
 import type { Play } from "./play.ts";
-import { audit, book, keepApart } from "./range-plays.ts";
+import { audit, book, exchange, keepApart } from "./range-plays.ts";
 import { type Room, roomOf, spanOf } from "./rooms.ts";
 import { scanAmongMoves, scanSlowly, writeBulk } from "./scan-plays.ts";
 
@@ -98,6 +98,7 @@ export class TransactionLoad {
     if (dice < 0.3) return book(play);
     if (dice < 0.42) return audit(play);
     if (dice < 0.52) return scanAmongMoves(play);
+    if (dice < 0.58) return exchange(play);
     return dice > 0.92 && this.#config.isExpiring ? raceCounter(play) : raceEnd(play);
   }
 

@@ -1,0 +1,128 @@
+/*
+ * Lets the transactions of one member that end in one turn of the event loop share one operation (D25).
+ *
+ * None of them writes a key that another one reads or writes, so together they are one transaction. The server validates and commits it like
+ * any other. If it is not done, nothing was written, and each goes alone. Keys that have caused a conflict stay out, because they would make
+ * the others fail with them.
+ */
+import type { Clock } from "@holdfast/environment";
+import type { Operation } from "../group-commit.ts";
+import type { SeenAlive } from "../lifetimes/seen-alive.ts";
+import type { CachedRange } from "../lock-ranges.ts";
+import { isSameValue } from "../one-moment.ts";
+import { keyName } from "../watches.ts";
+import { OperateOutcome, type Shipment, type ShipmentResult, shippedBytes } from "./messages.ts";
+
+/** The first run of a transaction that has read no range. Its items are listed by the names of their keys. */
+export interface Share {
+  readonly reads: ReadonlyMap<string, Operation>;
+  readonly writes: ReadonlyMap<string, Operation>;
+  readonly alive: SeenAlive | undefined;
+  readonly ranges: Iterable<CachedRange>;
+}
+
+/** Sends an operation on these ranges. It takes no lock. */
+export type ShipTogether = (shipment: Shipment, ranges: ReadonlySet<CachedRange>) => Promise<ShipmentResult>;
+
+/** Beyond this size the items cost more than the message. */
+const SHARED_BYTES_MAX = 65_536;
+
+/** Keys that are remembered as contended. Forgetting one costs a round trip. */
+const CONTENDED_MAX = 256;
+
+interface Batch {
+  readonly reads: Operation[];
+  readonly writes: Operation[];
+  readonly access: Map<string, "read" | "write">;
+  readonly ranges: Set<CachedRange>;
+  readonly isDone: Promise<boolean>;
+  untilMs: number;
+  sizeBytes: number;
+  count: number;
+}
+
+/** The commits of one store that are about to leave. */
+export class SharedCommits {
+  /** Transactions under way in the store. One that is alone waits for no other. */
+  runningCount = 0;
+  readonly #clock: Clock;
+  readonly #ship: ShipTogether;
+  /** Oldest first. */
+  readonly #contended: Set<string> = new Set();
+  #batch: Batch | undefined;
+
+  constructor(clock: Clock, ship: ShipTogether) {
+    this.#clock = clock;
+    this.#ship = ship;
+  }
+
+  /** Resolves with true when the transaction is committed. After false or undefined nothing is written, and it must go alone. */
+  commit(share: Share): Promise<boolean> | undefined {
+    if (this.runningCount < 2 || !this.#mayJoin(share)) return undefined;
+    const [reads, writes] = [[...share.reads.values()], [...share.writes.values()]];
+    const sizeBytes = shippedBytes(reads) + shippedBytes(writes);
+    if (sizeBytes > SHARED_BYTES_MAX / 2) return undefined;
+    const batch =
+      this.#batch !== undefined && this.#batch.sizeBytes + sizeBytes <= SHARED_BYTES_MAX
+        ? this.#batch
+        : this.#begin();
+    batch.reads.push(...reads);
+    batch.writes.push(...writes);
+    for (const name of share.reads.keys()) batch.access.set(name, "read");
+    for (const name of share.writes.keys()) batch.access.set(name, "write");
+    for (const range of share.ranges) batch.ranges.add(range);
+    batch.untilMs = Math.min(batch.untilMs, share.alive?.untilMs ?? Infinity);
+    batch.sizeBytes += sizeBytes;
+    batch.count += 1;
+    return batch.isDone;
+  }
+
+  /** The server has answered these reads with a conflict, and with the values that it found, in the same order. */
+  conflicted(reads: readonly Operation[], found: readonly Operation[]): void {
+    for (const [index, { key, value }] of found.entries())
+      if (!isSameValue(value, reads[index]?.value)) this.#remember(keyName(key));
+  }
+
+  #remember(name: string): void {
+    this.#contended.delete(name);
+    this.#contended.add(name);
+    const [oldest = name] = this.#contended;
+    if (this.#contended.size > CONTENDED_MAX) this.#contended.delete(oldest);
+  }
+
+  #mayJoin({ reads, writes, alive }: Share): boolean {
+    // The question about owners would hold the others up.
+    if (alive !== undefined && alive.owners.length > 0) return false;
+    const access = this.#batch?.access;
+    for (const name of reads.keys())
+      if (this.#contended.has(name) || access?.get(name) === "write") return false;
+    for (const name of writes.keys())
+      if (this.#contended.has(name) || access?.has(name) === true) return false;
+    return true;
+  }
+
+  #begin(): Batch {
+    const batch: Batch = {
+      reads: [],
+      writes: [],
+      access: new Map(),
+      ranges: new Set(),
+      isDone: this.#clock.yield().then(() => this.#send(batch)),
+      untilMs: Infinity,
+      sizeBytes: 0,
+      count: 0,
+    };
+    return (this.#batch = batch);
+  }
+
+  async #send(batch: Batch): Promise<boolean> {
+    if (this.#batch === batch) this.#batch = undefined;
+    const { reads, writes, ranges, untilMs, count } = batch;
+    // Alone it gets a turn after a conflict.
+    if (count === 1) return false;
+    const alive = untilMs === Infinity ? undefined : { untilMs, owners: [] };
+    const { outcome, items } = await this.#ship({ reads, writes, alive }, ranges);
+    if (outcome === OperateOutcome.conflict) this.conflicted(reads, items);
+    return outcome === OperateOutcome.done;
+  }
+}
