@@ -155,15 +155,15 @@ export class ManifestView {
 
   /** The runs of {@link runsIn}, each in the direction of a scan. A run costs only as much as is walked of it. */
   walksIn(range: KeyRange, isReverse: boolean): readonly Iterable<SegmentRef>[] {
-    const walks: Iterable<SegmentRef>[] = this.levelZero
-      .within(range)
-      .map(({ single, from, to }) =>
-        single === undefined ? new LevelWalk(this.level(0), { from, to }, isReverse) : [single],
+    const walks: Iterable<SegmentRef>[] = [];
+    for (const source of this.levelZero.within(range))
+      walks.push(
+        source.single === undefined ? new LevelWalk(this.level(0), source, isReverse) : [source.single],
       );
-    for (const level of this.#levels.slice(1)) {
-      const { from, to } = positionsOf(range, level);
-      if (from >= to) continue;
-      walks.push(new LevelWalk(level, { from, to }, isReverse));
+    for (let number = 1; number < this.#levels.length; number += 1) {
+      const level = this.level(number);
+      const positions = positionsOf(range, level);
+      if (positions.from < positions.to) walks.push(new LevelWalk(level, positions, isReverse));
     }
     return walks;
   }
@@ -295,9 +295,11 @@ function positionOf(ref: SegmentRef, level: Level): number {
 
 /** The positions of the segments that overlap a range, on a level from 1 on; `to` is not included. */
 function positionsOf({ start, end }: KeyRange, level: Level): Positions {
+  // Most ranges of scans have an open end.
+  const isOpen = compareBytes(level.get(level.length - 1)?.first ?? end, end) <= 0;
   return {
     from: level.countWhile(({ last }) => compareBytes(last, start) < 0),
-    to: level.countWhile(({ first }) => compareBytes(first, end) <= 0),
+    to: isOpen ? level.length : level.countWhile(({ first }) => compareBytes(first, end) <= 0),
   };
 }
 
@@ -326,8 +328,14 @@ class LevelWalk implements Iterable<SegmentRef> {
     this.#isReverse = isReverse;
   }
 
-  *[Symbol.iterator](): Generator<SegmentRef> {
-    for (let step = 0; step < this.#to - this.#from; step += 1)
-      yield this.#level.get(this.#isReverse ? this.#to - 1 - step : this.#from + step) as SegmentRef; // within the level
+  [Symbol.iterator](): Iterator<SegmentRef> {
+    const stride = this.#isReverse ? -1 : 1;
+    let at = (this.#isReverse ? this.#to - 1 : this.#from) - stride;
+    const next = (): IteratorResult<SegmentRef> => {
+      at += stride;
+      const value = this.#from <= at && at < this.#to ? this.#level.get(at) : undefined;
+      return value === undefined ? { value, done: true } : { value, done: false };
+    };
+    return { next };
   }
 }

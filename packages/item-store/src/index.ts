@@ -154,6 +154,8 @@ export type * from "./datasets/any-dataset.ts";
 export type { VolumeChange } from "./datasets/changes.ts";
 export { DatasetDestroyedError } from "./datasets/life.ts";
 export { deleteRemains } from "./datasets/remains.ts";
+export { itemsOf, ownEntryOf, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
+export { isWaiting } from "./scans/short-scan.ts";
 export { ResumableScan } from "./datasets/resumable-scan.ts";
 export { spareMoment } from "./datasets/spare-moment.ts";
 export { type PartOptions, partSignalOf, readWith } from "./datasets/part-options.ts";

@@ -49,6 +49,7 @@ import { Reads } from "./reads.ts";
 import type { Receipt } from "./receipt.ts";
 import { ScanPace } from "./scan-pace.ts";
 import { type Scan, type ScanOptions, scanPages, type ScanSources, stepwisePages } from "./scans/scan.ts";
+import { type ScanAttempt, type ShortScan, tryShortScan } from "./scans/short-scan.ts";
 import { SparedSegments } from "./scans/spared-segments.ts";
 import { SegmentLookup } from "./segment-lookup.ts";
 import { Executor } from "./served/executor.ts";
@@ -549,6 +550,7 @@ export class ItemStore {
       deadlines: this.#deadlines,
       spared: this.#spared,
       route: (call) => this.#router.route(call),
+      tryRoute: (call) => this.#router.tryAcquire(call),
       follower: this.#follower,
       lockUnlessServed: (call) => this.#router.lockUnlessServed(call),
       hasOwnedRows: () => this.#hasOwnedRows,
@@ -596,6 +598,14 @@ export class ItemStore {
       isLiving: true,
     };
     return this.#isOver || signal?.aborted === true ? this.#scan(() => scan) : this.#pages(scan);
+  }
+
+  /** Tries to find all entries of {@link scanLiving} in one pass. */
+  tryScanLiving(scan: ShortScan): ScanAttempt {
+    if (this.#isOver) return undefined;
+    const beganMs = this.#ports.server && this.#meter.begin();
+    const attempt = tryShortScan(this.#sources, scan);
+    return beganMs === undefined ? attempt : this.#meter.timeAttempt("scan", beganMs, attempt);
   }
 
   /** All rows of a range, each page as of its own moment. It cannot expire, so it suits work that frees space. */

@@ -63,23 +63,14 @@ export class Page {
 
   /** Copies an item from where a cursor has it; it is no tombstone. */
   add(position: ItemPosition): void {
-    const {
-      row,
-      rowOffset,
-      values,
-      valueOffset,
-      valueLength,
-      tails,
-      tailOffset = 0,
-      tailLength = 0,
-    } = position;
+    const { row, rowOffset, valueLength, tails, tailOffset = 0, tailLength = 0 } = position;
     const keyBytes = KEY_BYTES + tailLength;
     const start = this.#reserve(keyBytes);
     copyWords(row, rowOffset, this.#view, start, KEY_BYTES);
     if (tailLength > 0 && tails !== undefined)
       copyWords(tails, tailOffset, this.#view, start + KEY_BYTES, tailLength);
     const key = new Uint8Array(this.#memory, start, keyBytes);
-    this.items.push({ key, value: this.#copy(values, valueOffset, valueLength) });
+    this.items.push({ key, value: this.copyValue(position) });
     this.sizeBytes += keyBytes + valueLength;
   }
 
@@ -91,7 +82,8 @@ export class Page {
     this.sizeBytes += KEY_BYTES + tailLength + valueLength;
   }
 
-  #copy(source: DataView, offset: number, length: number): Uint8Array {
+  /** A copy of a value in the memory of this page. */
+  copyValue({ values: source, valueOffset: offset, valueLength: length }: ItemPosition): Uint8Array {
     if (length > BULK_COPY_BYTES && length * 4 > this.#bufferBytes)
       return copyBytes(viewOf(source, offset, length));
     const start = this.#reserve(length);

@@ -81,10 +81,12 @@ export class SegmentLookup {
     return undefined;
   }
 
-  /** Cursors, newest source first: one for each source of level 0, one for each deeper level. Segments are opened when they are reached. */
-  cursors(view: StoreManifestView, walk: SegmentWalk): readonly ItemCursor[] {
+  /** Cursors, newest source first: one for each source of level 0, one for each deeper level. Segments are opened when they are reached. @param cursors - Those of newer rows. */
+  cursors(view: StoreManifestView, walk: SegmentWalk, cursors: ItemCursor[] = []): readonly ItemCursor[] {
     const runs = view.walksIn?.(walk.range, walk.isReverse) ?? runsOf(view, walk);
-    return runs.map((run) => concatenateCursors(this.#openers(run, view, walk)));
+    const open = (ref: SegmentRef): ReturnType<OpenCursor> => this.#cursorOf(ref, view, walk);
+    for (const run of runs) cursors.push(concatenateCursors(new Openers(run, open)));
+    return cursors;
   }
 
   /** The open segments, which readers of snapshots share. */
@@ -98,20 +100,19 @@ export class SegmentLookup {
     else this.#readers.close(segment);
   }
 
-  *#openers(run: Iterable<SegmentRef>, view: StoreManifestView, walk: SegmentWalk): Generator<OpenCursor> {
+  #cursorOf(ref: SegmentRef, view: StoreManifestView, walk: SegmentWalk): ReturnType<OpenCursor> {
     const { range, isReverse, reached } = walk;
-    for (const ref of run)
-      yield () => {
-        reached?.(ref);
-        const pass = this.#passFor(ref, view, walk);
-        return (
-          this.#readers.find(ref)?.cursor(range, isReverse, pass) ??
-          this.#readers.open(ref).then(
-            (reader) => reader.cursor(range, isReverse, pass),
-            (error: unknown) => pass(undefined, error).then(() => concatenateCursors([])),
-          )
-        );
-      };
+    reached?.(ref);
+    let made: ReturnType<DamagedSegments["passFor"]> | undefined;
+    const pass: NonNullable<typeof made> = (number, error) =>
+      (made ??= this.#passFor(ref, view, walk))(number, error);
+    return (
+      this.#readers.find(ref)?.cursor(range, isReverse, pass) ??
+      this.#readers.open(ref).then(
+        (reader) => reader.cursor(range, isReverse, pass),
+        (error: unknown) => pass(undefined, error).then(() => concatenateCursors([])),
+      )
+    );
   }
 
   /** Each row in memory or in an earlier source of the view replaces a lost one. A lookup has passed those already, and would miss a later row. */
@@ -139,6 +140,26 @@ export class SegmentLookup {
       ].map((open) => ({ open, replaces: () => !isLookup }));
     };
     return this.#readers.damage.passFor({ ref, range, witnessesIn });
+  }
+}
+
+/** Opens the segments of a run one by one. A generator would cost a short scan more than its search. */
+class Openers implements IterableIterator<OpenCursor> {
+  readonly #refs: Iterator<SegmentRef>;
+  readonly #open: (ref: SegmentRef) => ReturnType<OpenCursor>;
+
+  constructor(run: Iterable<SegmentRef>, open: (ref: SegmentRef) => ReturnType<OpenCursor>) {
+    this.#refs = run[Symbol.iterator]();
+    this.#open = open;
+  }
+
+  next(): IteratorResult<OpenCursor> {
+    const step = this.#refs.next();
+    return step.done === true ? step : { value: () => this.#open(step.value), done: false };
+  }
+
+  [Symbol.iterator](): this {
+    return this;
   }
 }
 

@@ -11,7 +11,7 @@ import {
   KeyProbe,
   noPosition,
 } from "@holdfast/segment";
-import { compareBytes, type Key, type KeyRange } from "@holdfast/wire-format";
+import { checkKey, compareBytes, type Key, type KeyRange } from "@holdfast/wire-format";
 import { ROW_STRIDE_BYTES } from "./row-order.ts";
 
 /** What a cursor asks of its table. */
@@ -53,8 +53,10 @@ export class TableCursor implements PositionedCursor {
     this.#runs = runs;
     this.#isReverse = isReverse;
     if (runs.length === 0) return;
-    START.set(range.start);
-    END.set(range.end);
+    checkKey("key", range.start);
+    checkKey("key", range.end);
+    START.setBound(range.start);
+    END.setBound(range.end);
     for (const run of runs) {
       const first = this.#firstPlace(run, START, false);
       const end = Math.max(first, this.#firstPlace(run, END, true));

@@ -47,11 +47,13 @@ const checkDataset = bigintIn(0n, U64_MAX);
 
 /** Makes the keys of one dataset: what they have in common is prepared once, so that a key costs one small array. */
 export class DatasetKeys {
+  /** {@link datasetRange} of the dataset. Nobody writes to it. */
+  readonly all: KeyRange;
   readonly #prefix: Uint8Array;
 
   /** @param dataset - Identity of the dataset, 0 … 2^64−1. */
   constructor(dataset: bigint) {
-    checkDataset("dataset", dataset);
+    this.all = datasetRange(dataset);
     this.#prefix = datasetPrefix(dataset, 0).subarray(0, USER_KEY_OFFSET);
   }
 
@@ -141,6 +143,16 @@ export function hasUserKey(key: Key): boolean {
 export function hasUserKeyAt({ row, rowOffset, tailLength = 0 }: ItemPosition): boolean {
   const length = row.getUint8(rowOffset + LENGTH_OFFSET);
   return tailLength > 0 || (length >= 1 && length <= HEAD_BYTES);
+}
+
+/** {@link userKeyBytes} for the row at a cursor, of which {@link hasUserKeyAt} is true. */
+export function userKeyAt(position: ItemPosition): Uint8Array {
+  const { row, rowOffset, tails = row, tailOffset = 0, tailLength = 0 } = position;
+  const headBytes = tailLength > 0 ? HEAD_BYTES : row.getUint8(rowOffset + LENGTH_OFFSET);
+  const bytes = new Uint8Array(headBytes + tailLength);
+  for (let at = 0; at < headBytes; at += 1) bytes[at] = row.getUint8(rowOffset + USER_KEY_OFFSET + at);
+  for (let at = 0; at < tailLength; at += 1) bytes[HEAD_BYTES + at] = tails.getUint8(tailOffset + at);
+  return bytes;
 }
 
 /** Identity of the dataset that a key belongs to. */

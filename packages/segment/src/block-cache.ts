@@ -53,9 +53,14 @@ export class BlockCache {
     this.#makeRoom(0);
   }
 
+  /** True if a block would displace none. */
+  hasRoom(blockBytes: number): boolean {
+    return this.#usedBytes + blockBytes + ENTRY_BYTES <= this.#limitBytes;
+  }
+
   /** Decides about a block that is cheap to get again: true while there is room, and then so seldom that mostly frequent blocks get in. */
   admits(blockBytes: number): boolean {
-    if (this.#usedBytes + blockBytes + ENTRY_BYTES <= this.#limitBytes) return true;
+    if (this.hasRoom(blockBytes)) return true;
     this.#offerCount = (this.#offerCount + 1) % ADMITTED_SHARE;
     return this.#offerCount === 0;
   }

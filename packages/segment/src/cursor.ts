@@ -104,7 +104,10 @@ export class HeldKey {
   #tailBytesMax = PIECE_BYTES - HELD_TAIL;
 
   constructor() {
-    if (slabLeftBytes === 0) [slab, slabLeftBytes] = [memoryOf(SLAB_BYTES), SLAB_BYTES];
+    if (slabLeftBytes === 0) {
+      slab = memoryOf(SLAB_BYTES);
+      slabLeftBytes = SLAB_BYTES;
+    }
     slabLeftBytes -= PIECE_BYTES;
     this.#memory = slab;
     this.#pointAt(slabLeftBytes);

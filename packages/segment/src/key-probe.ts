@@ -39,9 +39,15 @@ export class KeyProbe {
   /** Takes another key by copying it. */
   set(key: Key): this {
     checkKey("key", key);
+    return this.setBound(key).#hashed(key.length - KEY_BYTES);
+  }
+
+  /** Like {@link set}, for a checked key that is only compared: {@link hash} is not its own. */
+  setBound(key: Key): this {
     this.#makeRoom(key.length);
     this.#bytes.set(key);
-    return this.#hashed(key.length - KEY_BYTES);
+    this.tailLength = key.length - KEY_BYTES;
+    return this;
   }
 
   /** Takes the key at the position of a cursor. */

@@ -63,7 +63,7 @@ class MergeCursor implements MergedCursor {
   readonly #dropTombstones: boolean;
   readonly #sign: number;
   /** Sources that have not made their first step. */
-  #unstarted: Source[];
+  #unstarted: Source[] = [];
   /** Sources with a current item, the one to show first at the front. */
   readonly #sources: Source[] = [];
   #mustStep = false;
@@ -75,7 +75,8 @@ class MergeCursor implements MergedCursor {
     this.#dropTombstones = options.dropTombstones;
     this.#isByAge = options.isByAge === true;
     this.#sign = options.isReverse === true ? -1 : 1;
-    this.#unstarted = cursors.map((cursor, age) => ({ cursor: positioned(cursor), age }));
+    for (const cursor of cursors)
+      this.#unstarted.push({ cursor: positioned(cursor), age: this.#unstarted.length });
   }
 
   get position(): ItemPosition {
@@ -179,7 +180,8 @@ class MergeCursor implements MergedCursor {
     const order = comparePositions(left, right);
     if (order !== 0) return order * this.#sign < 0;
     if (this.#isByAge) return a.age < b.age;
-    const [leftSeq, rightSeq] = [seqAt(left), seqAt(right)];
+    const leftSeq = seqAt(left);
+    const rightSeq = seqAt(right);
     return leftSeq === rightSeq ? a.age < b.age : leftSeq > rightSeq;
   }
 

@@ -52,13 +52,14 @@ export class CachedBlocks implements BlockSource {
       const run = holds(ahead, number) ? ahead : await this.#read(number, limit);
       const hasMore = limit < run.from || limit > run.to;
       this.#run = run;
+      if (this.#readCount === 1) this.#blocks.keepWhileRoom(run);
       // A failed read is repeated if the walk gets there, and fails it then.
       this.#next =
         isLong && hasMore
           ? this.#read(limit < number ? run.from - 1 : run.to + 1, limit).catch(() => undefined)
           : undefined;
     }
-    return this.#fromRun(number) ?? (await this.#blocks.load(number));
+    return this.#blocks.cached(number) ?? this.#fromRun(number) ?? (await this.#blocks.load(number));
   }
 
   #read(number: number, limit: number): Promise<BlockRun> {

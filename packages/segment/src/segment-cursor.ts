@@ -37,8 +37,8 @@ export class SegmentCursor implements PositionedCursor {
     this.#source = source;
     this.#isReverse = isReverse;
     this.#range = { start: copyBytes(range.start), end: copyBytes(range.end) };
-    this.#lowest = Math.max(0, index.blockOf(PROBE.set(range.start)));
-    this.#highest = index.blockOf(PROBE.set(range.end));
+    this.#lowest = Math.max(0, index.blockOf(PROBE.setBound(range.start)));
+    this.#highest = index.blockOf(PROBE.setBound(range.end));
     this.#nextBlock = isReverse ? this.#highest : this.#lowest;
   }
 
@@ -96,9 +96,12 @@ export class SegmentCursor implements PositionedCursor {
   #enter(block: DataBlock): void {
     const number = this.#nextBlock;
     const { start, end } = this.#range;
-    const from = number === this.#lowest ? block.lowerBound(PROBE.set(start).view, 0, PROBE.tailLength) : 0;
+    const from =
+      number === this.#lowest ? block.lowerBound(PROBE.setBound(start).view, 0, PROBE.tailLength) : 0;
     const to =
-      number === this.#highest ? block.upperBound(PROBE.set(end).view, 0, PROBE.tailLength) : block.itemCount;
+      number === this.#highest
+        ? block.upperBound(PROBE.setBound(end).view, 0, PROBE.tailLength)
+        : block.itemCount;
     this.#block = block;
     this.#left = Math.max(0, to - from);
     this.#row = this.#isReverse ? to - 1 : from;

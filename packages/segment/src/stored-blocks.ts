@@ -160,6 +160,14 @@ export class StoredBlocks {
     if (this.#cache.admits(this.sizeOf(number))) this.keep(number, block.copy());
   }
 
+  /** Keeps copies of the blocks of a run, as far as they displace nothing: each would otherwise cost a read of its own. */
+  keepWhileRoom(run: BlockRun): void {
+    for (let number = run.from; number <= run.to && this.#cache.hasRoom(this.sizeOf(number)); number += 1) {
+      const block = this.#cached.has(number) ? undefined : this.blockIn(run, number);
+      if (block !== undefined) this.keep(number, block.copy());
+    }
+  }
+
   /** Gives its part of the block cache back, and keeps nothing from now on. */
   close(): void {
     this.#isClosed = true;

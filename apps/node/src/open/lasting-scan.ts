@@ -1,9 +1,9 @@
 /* Scans of a database. Each goes on under the next membership, behind the last item that it has shown, and in the same moment. */
 import { copyBytes } from "@holdfast/environment";
-import { ResumableScan, type Snapshot } from "@holdfast/item-store";
+import { isWaiting, itemsOf, ownEntryOf, pagesOf, ResumableScan, type Snapshot } from "@holdfast/item-store";
 import type { Dataset, Entry, ScanOptions } from "@holdfast/member";
 import { equalBytes } from "@holdfast/wire-format";
-import type { Lasting } from "../lasting/lasting.ts";
+import type { Lasting, Work } from "../lasting/lasting.ts";
 import type { Scope } from "./scope.ts";
 
 type Pages = AsyncGenerator<readonly Entry[], void, void>;
@@ -11,7 +11,24 @@ type Pages = AsyncGenerator<readonly Entry[], void, void>;
 /** A scan of a dataset, page by page. The values are lent. */
 export function lastingPages(scope: Scope, dataset: Lasting<Dataset>, options: ScanOptions): Pages {
   const scan = new ResumableScan(options, "lent");
-  return dataset.resume((items) => scan.pages(items), options.signal, scope);
+  return pagesOf({
+    tryAll() {
+      scope.check();
+      const release = dataset.hold();
+      try {
+        const { now } = dataset;
+        const attempt = now && scan.tryAll(now.value);
+        if (now === undefined || !isWaiting(attempt)) return attempt;
+        // Under a later membership the scan begins again, in the usual way.
+        const wait: Work<Dataset, typeof attempt> = (_, membership) =>
+          membership === now.membership ? attempt : Promise.resolve(undefined);
+        return dataset.repeat(wait, options.signal, scope);
+      } finally {
+        release();
+      }
+    },
+    pages: () => dataset.resume((items) => scan.pages(items), options.signal, scope),
+  });
 }
 
 /** A scan of a snapshot, which must be the same one under each membership. */
@@ -40,6 +57,6 @@ export function lastingPastScan(
 }
 
 /** The items of pages, each value in memory of its own. */
-export async function* entriesOf(pages: Pages): AsyncGenerator<Entry, void, void> {
-  for await (const page of pages) for (const entry of page) yield { ...entry, value: copyBytes(entry.value) };
+export function entriesOf(pages: Pages): AsyncGenerator<Entry, void, void> {
+  return itemsOf(pages, ownEntryOf);
 }

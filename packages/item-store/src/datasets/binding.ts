@@ -3,10 +3,11 @@
  */
 import { wrongType } from "@holdfast/environment";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
+import { isWaiting, type ScanAttempt } from "../scans/short-scan.ts";
 import type { DatasetKeys } from "../user-key.ts";
 import type { DatasetStore, Entry } from "./dataset.ts";
 import type { Life } from "./life.ts";
-import type { ScanPlan } from "./scan-options.ts";
+import { hasRange, type ScanPlan } from "./scan-options.ts";
 
 /** What a handle stands for. */
 export interface Binding {
@@ -26,6 +27,13 @@ export const BINDINGS: WeakMap<object, Binding> = new WeakMap();
 /** The binding of a value; undefined if it is no handle. */
 export function findBinding(value: unknown): Binding | undefined {
   return typeof value === "object" && value !== null ? BINDINGS.get(value) : undefined;
+}
+
+/** Tries to find all entries of a scan in one pass. A cancellation and a destruction are left to the usual way, which reports them. */
+export function tryScan({ store, life }: Binding, plan: ScanPlan): ScanAttempt {
+  const counts = (): boolean => plan.signal?.aborted !== true && life?.isCertain !== false;
+  const attempt = hasRange(plan) && counts() ? store.tryScanLiving?.(plan) : undefined;
+  return isWaiting(attempt) ? attempt.then((entries) => (counts() ? entries : undefined)) : attempt;
 }
 
 /** The binding of the argument `name`. @throws TypeError unless it is a dataset of this store. */

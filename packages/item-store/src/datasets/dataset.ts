@@ -36,6 +36,7 @@ import type {
 } from "../past/types.ts";
 import type { CloneOptions, RollbackOptions } from "../restoring/types.ts";
 import type { Codec, Encoding } from "../values/codecs.ts";
+import { itemsOf, ownEntryOf, pagesOf } from "../scans/scan-steps.ts";
 import { unchangingPages } from "../scans/unchanging-scan.ts";
 import { checkStep, increment } from "../values/counters.ts";
 import { EncodedDataset } from "../values/encoded-dataset.ts";
@@ -56,7 +57,7 @@ import {
 } from "@holdfast/environment";
 import { hasLifetime, readLifetime } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
-import { type Binding, BINDINGS } from "./binding.ts";
+import { type Binding, BINDINGS, tryScan } from "./binding.ts";
 import { bytesOf, operationOf, writeDuring } from "./changes.ts";
 import { IDS_PER_CALL_MAX, propertiesOf } from "./dataset-arguments.ts";
 import type { DatasetCallOptions, DatasetInfo, DatasetProperties } from "./dataset-info.ts";
@@ -136,6 +137,7 @@ export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | 
       ItemStore,
       | "viewSoon"
       | "scanLiving"
+      | "tryScanLiving"
       | "spare"
       | "gates"
       | "lifetimes"
@@ -395,7 +397,7 @@ export class Dataset {
    * larger buffers. They are the caller's own, but do not transfer `value.buffer`, and copy a value that is kept for long.
    */
   pages(options?: ScanOptions | AbortSignal): AsyncGenerator<readonly Entry[], void, void> {
-    return this.#pages(keepOutcome(() => scanPlanOf(this.#binding, options)));
+    return this.#scan(options, "copied");
   }
 
   /**
@@ -404,7 +406,7 @@ export class Dataset {
    * @throws {@link ScanExpiredError} `ERR_HOLDFAST_SCAN_EXPIRED` when the volume needs the space of items that were replaced since.
    */
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<Entry, void, void> {
-    return entriesOf(this.pages(options));
+    return itemsOf(this.#scan(options, "lent"), ownEntryOf);
   }
 
   /**
@@ -511,6 +513,14 @@ export class Dataset {
     return past.of({ id: this.#id, name: this.name }, this.#log);
   }
 
+  #scan(
+    options: ScanOptions | AbortSignal | undefined,
+    values: ScanPlan["values"],
+  ): AsyncGenerator<readonly Entry[], void, void> {
+    const plan = keepOutcome(() => scanPlanOf(this.#binding, options, values));
+    return pagesOf({ tryAll: () => tryScan(this.#binding, plan()), pages: () => this.#pages(plan) });
+  }
+
   async *#pages(plan: () => ScanPlan): AsyncGenerator<readonly Entry[], void, void> {
     const { range, limit, expectedItems, isReverse, signal, moment, onMoment, onPage, values } = plan();
     const { life, store } = this.#binding;
@@ -598,10 +608,6 @@ export class Dataset {
     await life?.confirm(signal);
     return row;
   }
-}
-
-async function* entriesOf(pages: AsyncIterable<readonly Entry[]>): AsyncGenerator<Entry, void, void> {
-  for await (const page of pages) for (const entry of page) yield { ...entry, value: copyBytes(entry.value) };
 }
 
 /** Reports a wrong argument at the first step. */

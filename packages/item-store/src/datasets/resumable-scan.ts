@@ -4,7 +4,8 @@
 import { invariant } from "@holdfast/environment";
 import { rest } from "../scans/key-ranges.ts";
 import type { Moment } from "../scans/moment.ts";
-import { findBinding } from "./binding.ts";
+import type { ScanAttempt } from "../scans/short-scan.ts";
+import { findBinding, tryScan } from "./binding.ts";
 import type { Dataset, Entry, ScanOptions } from "./dataset.ts";
 import { type ScanPlan, scanPlanOf } from "./scan-options.ts";
 
@@ -19,6 +20,12 @@ export class ResumableScan {
   constructor(options: ScanOptions, values: ScanPlan["values"] = "copied") {
     this.#values = values;
     this.#options = options;
+  }
+
+  /** Before {@link pages}: tries to find all items in one pass. */
+  tryAll(dataset: Dataset): ScanAttempt {
+    const binding = findBinding(dataset);
+    return binding && tryScan(binding, scanPlanOf(binding, this.#options, this.#values));
   }
 
   /** The pages that no earlier call has yielded. */

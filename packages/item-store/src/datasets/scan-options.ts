@@ -15,7 +15,7 @@ import { compareBytes, type KeyRange } from "@holdfast/wire-format";
 import { KeyTooLongError } from "../errors.ts";
 import type { ScanItem } from "../page.ts";
 import type { Scan } from "../scans/scan.ts";
-import { type DatasetKeys, datasetRange, prefixRange, USER_KEY_BYTES_MAX } from "../user-key.ts";
+import { type DatasetKeys, prefixRange, USER_KEY_BYTES_MAX } from "../user-key.ts";
 import type { Bytes, ScanOptions } from "./dataset.ts";
 
 /** No character takes more than three bytes for each of its UTF-16 units. */
@@ -65,10 +65,16 @@ export interface ScanPlan extends Pick<Scan, "moment" | "onMoment" | "values"> {
   readonly onPage?: (page: readonly ScanItem[]) => void;
 }
 
+/** True if a key can be in the scan. */
+export function hasRange(plan: ScanPlan): plan is ScanPlan & { readonly range: KeyRange } {
+  return plan.range !== undefined;
+}
+
 /** The checked request for a scan of a dataset. */
 export function scanPlanOf(
   { id, keys }: { readonly id: bigint; readonly keys: DatasetKeys },
   given: ScanOptions | AbortSignal | undefined,
+  values: ScanPlan["values"] = "copied",
 ): ScanPlan {
   const {
     from,
@@ -79,7 +85,7 @@ export function scanPlanOf(
     isReverse = false,
     signal,
   } = scanOptionsOf(given);
-  let { start, end } = prefix === undefined ? datasetRange(id) : prefixRange(id, ownBytes("prefix", prefix));
+  let { start, end } = prefix === undefined ? keys.all : prefixRange(id, ownBytes("prefix", prefix));
   const first = from === undefined ? start : keys.key(from, "from");
   const last = to === undefined ? end : keys.key(to, "to");
   if (compareBytes(first, start) > 0) start = first;
@@ -90,5 +96,6 @@ export function scanPlanOf(
     expectedItems,
     isReverse,
     signal,
+    values,
   };
 }

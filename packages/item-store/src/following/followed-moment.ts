@@ -50,6 +50,20 @@ export function followedMoment(
   return new Capture(sources, { following, followed: [...followed], hasOthers, read }).take();
 }
 
+/** A moment of `keys`, which lie in one followed lock range, if its look needs no wait. */
+export function tryFollowedMoment(
+  sources: MomentSources,
+  lock: CachedRange,
+  keys: KeyRange,
+): Moment | undefined {
+  const { following } = sources.follower;
+  const sight = following?.trySight();
+  if (following === undefined || sight === undefined) return undefined;
+  sources.follower.scanned(lock, keys);
+  const read = { ranges: [keys], needsCensus: false, signal: undefined };
+  return new Capture(sources, { following, followed: [lock], hasOthers: false, read }).at(sight, undefined);
+}
+
 interface Subject {
   readonly following: Following;
   readonly followed: readonly CachedRange[];
@@ -83,6 +97,20 @@ class Capture {
     }
   }
 
+  /** The moment of a look that has just ended. */
+  at({ nowMs }: Sight, census: Census | undefined): Moment | undefined {
+    const sources = this.#sources;
+    const { following, followed, hasOthers, read } = this.#subject;
+    const theirs = following.capture(followed, nowMs);
+    if (theirs === undefined || sources.deadlines.overdueIn(read.ranges, nowMs) !== undefined)
+      return undefined;
+    const tables = hasOthers
+      ? [...sources.memtables.tables.map((table) => table.snapshot()), ...theirs]
+      : theirs;
+    const overlay = { tables, hasOwnedRows: following.overlay.hasOwnedRows };
+    return new Moment(sources, { nowMs, census, overlay }, read.signal);
+  }
+
   /** The server may commit at any time. So the owners of the look are known only if they are the same before and after it. */
   async #withCensus(): Promise<Moment | "spoiled" | undefined> {
     const [{ lifetimes }, { signal }] = [this.#sources, this.#subject.read];
@@ -95,7 +123,7 @@ class Capture {
 
   #look(census: Census | undefined): Moment | undefined | Promise<Moment | "spoiled" | undefined> {
     const sight = this.#subject.following.trySight();
-    return sight === undefined ? this.#lookByRequest(census) : this.#capture(sight, census);
+    return sight === undefined ? this.#lookByRequest(census) : this.at(sight, census);
   }
 
   async #lookByRequest(census: Census | undefined): Promise<Moment | "spoiled" | undefined> {
@@ -104,16 +132,6 @@ class Capture {
     const sight = await following.askForSight(read.signal);
     if (sight === undefined) return undefined;
     const hasWritten = hasOthers && (memtables.active !== table || table.rowCount !== rowCount);
-    return hasWritten || !following.shows(sight) ? "spoiled" : this.#capture(sight, census);
-  }
-
-  #capture({ nowMs }: Sight, census: Census | undefined): Moment | undefined {
-    const [sources, { following, followed, hasOthers, read }] = [this.#sources, this.#subject];
-    const tables = following.capture(followed, nowMs);
-    if (tables === undefined || sources.deadlines.overdueIn(read.ranges, nowMs) !== undefined)
-      return undefined;
-    const ownTables = hasOthers ? sources.memtables.tables.map((table) => table.snapshot()) : [];
-    const overlay = { tables: [...ownTables, ...tables], hasOwnedRows: following.overlay.hasOwnedRows };
-    return new Moment(sources, { nowMs, census, overlay }, read.signal);
+    return hasWritten || !following.shows(sight) ? "spoiled" : this.at(sight, census);
   }
 }

@@ -156,15 +156,13 @@ export class Following {
     if (!this.#counts() || this.overlay.dueMs <= nowMs || !ranges.every((range) => this.has(range)))
       return undefined;
     const runs = runsOf(ranges);
-    return this.overlay.tables.flatMap((table) => {
+    const tables: MomentTable[] = [];
+    for (const table of this.overlay.tables) {
       const cursorOf = table.snapshot();
       // A table may have old rows of other ranges.
-      return runs.map(
-        (run): MomentTable =>
-          (range, isReverse) =>
-            cursorOf(overlapOf(range, run), isReverse),
-      );
-    });
+      for (const run of runs) tables.push((range, isReverse) => cursorOf(overlapOf(range, run), isReverse));
+    }
+    return tables;
   }
 
   /** Resolves when the ranges that have begun count. */
@@ -246,6 +244,7 @@ function cancellable<T>(waiting: Promise<T>, signal: AbortSignal | undefined): P
 
 /** The keys of lock ranges, with neighbours joined. */
 function runsOf(ranges: readonly CachedRange[]): readonly KeyRange[] {
+  if (ranges.length === 1) return ranges.map(({ range }) => range);
   const runs: KeyRange[] = [];
   for (const { range } of ranges.toSorted((a, b) => (a.range.id < b.range.id ? -1 : 1))) {
     const last = runs.at(-1);

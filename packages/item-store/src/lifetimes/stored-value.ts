@@ -21,8 +21,12 @@ export function userValueOf(stored: Uint8Array): Uint8Array {
 
 /** A living item as users see it. Its value is a view. */
 export function storedEntryOf({ key, value }: ScanItem): ScanItem & EntryLifetime {
-  if (!hasLifetime(value)) return { key: userKeyBytes(key), value };
-  return { key: userKeyBytes(key), value: userValueOf(value), ...fieldsOf(readLifetime(value)) };
+  return hasLifetime(value) ? entryWith(userKeyBytes(key), value) : { key: userKeyBytes(key), value };
+}
+
+/** The same for a user's key, and a stored value that begins with a lifetime. */
+export function entryWith(key: Uint8Array, stored: Uint8Array): ScanItem & EntryLifetime {
+  return { key, value: userValueOf(stored), ...fieldsOf(readLifetime(stored)) };
 }
 
 /** The fields with which an entry shows a lifetime. */

@@ -9,6 +9,8 @@ export interface EndedCall {
   readonly failure: { readonly error: unknown } | undefined;
 }
 
+type Attempt<T> = readonly T[] | undefined | Promise<readonly T[] | undefined>;
+
 /** Counts and times calls. */
 export class CallMeter {
   /** The store raises it for each read from memory. */
@@ -51,6 +53,14 @@ export class CallMeter {
   /** Times a scan from its first step to its last one. */
   timeScan<T>(pages: AsyncGenerator<T>): AsyncGenerator<T> {
     return this.#isStarted ? this.#timedScan(pages) : pages;
+  }
+
+  /** Like {@link time}, for an attempt that may need no wait. One that gives undefined is no call. */
+  timeAttempt<T>(kind: CallKind, beganMs: number, attempt: Attempt<T>): Attempt<T> {
+    const ended = (result: readonly T[] | undefined): void => result && this.#end(kind, beganMs, undefined);
+    if (attempt === undefined || "length" in attempt) ended(attempt);
+    else attempt.then(ended, (error: unknown) => this.#end(kind, beganMs, { error }));
+    return attempt;
   }
 
   /** A copy of the counts so far. */

@@ -3,7 +3,13 @@
  * consist of never changes, so a moment needs no lock. It is true for the lock ranges that were held at the capture (W6).
  */
 import type { Clock } from "@holdfast/environment";
-import { type Lifetime, mergeCursors, OWNED_END_MS, type PositionedCursor } from "@holdfast/segment";
+import {
+  type ItemCursor,
+  type Lifetime,
+  mergeCursors,
+  OWNED_END_MS,
+  type PositionedCursor,
+} from "@holdfast/segment";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Follower } from "../following/follower.ts";
 import type { ItemTable } from "../item-table.ts";
@@ -16,7 +22,7 @@ import type { Memtables } from "../memtables.ts";
 import type { StoreManifestView, StorePorts } from "../ports.ts";
 import type { ReadCache } from "../read-cache.ts";
 import type { ScanPace } from "../scan-pace.ts";
-import type { SegmentLookup } from "../segment-lookup.ts";
+import type { SegmentLookup, SegmentWalk } from "../segment-lookup.ts";
 import type { HeldLocks } from "../submit.ts";
 import type { Locking } from "./spans.ts";
 import type { SparedSegments } from "./spared-segments.ts";
@@ -87,14 +93,16 @@ export class Moment {
   /** A cursor over the rows of `range`, without deletions. */
   cursor(range: KeyRange, isReverse: boolean): PositionedCursor {
     const { segments, renewal } = this.sources;
-    const tables = this.#tables.map((cursorOf) => cursorOf(range, isReverse));
-    const stored = segments.cursors(this.view, {
+    const cursors: ItemCursor[] = [];
+    for (const cursorOf of this.#tables) cursors.push(cursorOf(range, isReverse));
+    const walk: SegmentWalk = {
       range,
       isReverse,
       memory: (gap) => this.#inMemory(gap),
       reached: (ref) => renewal.walked([ref]),
-    });
-    return mergeCursors([...tables, ...stored], { dropTombstones: true, isReverse, isByAge: true });
+    };
+    segments.cursors(this.view, walk, cursors);
+    return mergeCursors(cursors, { dropTombstones: true, isReverse, isByAge: true });
   }
 
   /** The stored value of a key. */

@@ -13,7 +13,7 @@ import { leadingKeys, runOf } from "../lock-ranges.ts";
 import { SCAN_PAGE_ITEMS_MAX, type ScanItem } from "../page.ts";
 import { OperateOutcome } from "../served/messages.ts";
 import type { Call, Route } from "../served/router.ts";
-import { releaseAll } from "../submit.ts";
+import { type HeldLocks, releaseAll } from "../submit.ts";
 import { rest } from "./key-ranges.ts";
 import { Moment, type MomentSources } from "./moment.ts";
 import { MomentTaker } from "./moment-taker.ts";
@@ -53,6 +53,8 @@ export interface ScanSources extends MomentSources {
   readonly spans: Spans;
   /** Takes the locks of a call, or has the server execute it. */
   route(call: Call): Route | Promise<Route>;
+  /** The locks of a call, if all are cached. */
+  tryRoute(call: Call): HeldLocks | undefined;
 }
 
 /** The beginning of a scan. */
@@ -168,8 +170,15 @@ async function adopted(sources: ScanSources, scan: Scan, former: Moment): Promis
   return { items: [], walk: new Walk(moment, scan.range, scan), release };
 }
 
-function callOf(
-  { range, limit = Infinity, isReverse, isLiving, signal }: Scan,
+/** The call that takes the locks of `reach`, or ships the scan. */
+export function callOf(
+  {
+    range,
+    limit = Infinity,
+    isReverse,
+    isLiving = true,
+    signal,
+  }: Pick<Scan, "range" | "isReverse"> & Partial<Scan>,
   reach: KeyRange,
   lockCount: number,
 ): Call {

@@ -20,6 +20,7 @@ import type {
   PutOptions,
   WriteOptions,
 } from "../lifetimes/types.ts";
+import { itemsOf } from "../scans/scan-steps.ts";
 import { DecodedWatcher } from "../watch/decoded-watcher.ts";
 import type { Watcher, WatchEvent, WatchOptions } from "../watch/types.ts";
 import { type Codec, codecOf, DecodingError, type Encoding } from "./codecs.ts";
@@ -171,7 +172,10 @@ export class EncodedDataset<T> {
 
   scan(options?: ScanOptions | AbortSignal): AsyncGenerator<EncodedEntry<T>, void, void> {
     const pages = this.#items.pages?.(options);
-    return pages === undefined ? this.#entries(this.#items.scan(options)) : this.#entriesOfPages(pages);
+    if (pages === undefined) return this.#entries(this.#items.scan(options));
+    return itemsOf(pages, (entry) =>
+      entryOf(textOf(entry.key), this.#decodeLent(entry.key, entry.value), entry),
+    );
   }
 
   watch(options?: WatchOptions | AbortSignal): Watcher<WatchEvent<string, T>> {
@@ -213,15 +217,6 @@ export class EncodedDataset<T> {
   async *#entries(entries: AsyncIterable<Entry>): AsyncGenerator<EncodedEntry<T>, void, void> {
     for await (const entry of entries)
       yield entryOf(textOf(entry.key), this.#decode(entry.key, entry.value), entry);
-  }
-
-  /** Each generator that an item passes costs as much as finding it, so this is the only one. */
-  async *#entriesOfPages(
-    pages: AsyncIterable<readonly Entry[]>,
-  ): AsyncGenerator<EncodedEntry<T>, void, void> {
-    for await (const page of pages)
-      for (const entry of page)
-        yield entryOf(textOf(entry.key), this.#decodeLent(entry.key, entry.value), entry);
   }
 
   #given(value: T | undefined): Bytes | undefined {

@@ -1,0 +1,169 @@
+/*
+ * A short scan: one moment, from a look or from cached locks, and one pass that waits only for a block that is not in memory.
+ *
+ * It is only an attempt. It gives all items of the scan or none, and after none the caller scans in the usual way, at a later moment.
+ */
+import {
+  type ItemPosition,
+  lifetimeAt,
+  type PositionedCursor,
+  StaleSegmentError,
+  valueAt,
+} from "@holdfast/segment";
+import type { KeyRange } from "@holdfast/wire-format";
+import type { Entry } from "../datasets/dataset.ts";
+import { tryFollowedMoment } from "../following/followed-moment.ts";
+import { entryWith } from "../lifetimes/stored-value.ts";
+import { leadingKeys, runOf } from "../lock-ranges.ts";
+import { Page, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "../page.ts";
+import { releaseAll } from "../submit.ts";
+import { hasUserKeyAt, userKeyAt } from "../user-key.ts";
+import { overlapOf } from "./key-ranges.ts";
+import { Moment } from "./moment.ts";
+import { callOf, type Scan, type ScanSources } from "./scan.ts";
+
+/** Rows after which a scan without a small limit is taken for a long one. It reads them again. */
+const TRIAL_ROWS_MAX = 64;
+
+/** All items that users see; undefined if the scan must go the usual way. */
+type ShortScanResult = readonly Entry[] | undefined;
+
+/** A promise only if the pass has to wait. */
+export type ScanAttempt = ShortScanResult | Promise<ShortScanResult>;
+
+/** What is read. */
+export interface ShortScan extends Pick<Scan, "range" | "isReverse" | "expectedItems" | "values"> {
+  readonly limit: number;
+}
+
+/** @param scan - Its range is not empty. */
+export function tryShortScan(sources: ScanSources, scan: ShortScan): ScanAttempt {
+  const { range, limit, isReverse, expectedItems = Infinity } = scan;
+  const { first, last } = runOf(range);
+  const isLimited = limit <= Math.min(expectedItems, SCAN_PAGE_ITEMS_MAX);
+  if (limit === 0 || (!isLimited && last > first)) return undefined;
+  const lock = sources.ranges.at(range.start, isReverse ? last : first);
+  const isFollowed = sources.follower.near(lock) !== undefined;
+  const lockCount = isFollowed || last === first ? 1 : sources.spans.widened(scan, 0, 1);
+  const reach = lockCount === 1 ? overlapOf(range, lock.range) : leadingKeys(scan, lockCount);
+  const moment = isFollowed
+    ? tryFollowedMoment(sources, lock, reach)
+    : tryLockedMoment(sources, { scan, reach, lockCount });
+  // W5
+  if (moment === undefined || !sources.ports.lease.isValid) return undefined;
+  const pass = new Pass(moment, moment.cursor(reach, isReverse), {
+    limit,
+    rowsMax: isLimited ? limit + TRIAL_ROWS_MAX : Math.min(expectedItems, TRIAL_ROWS_MAX),
+    isLent: scan.values === "lent",
+    hasAllKeys: lockCount > last - first,
+  });
+  return pass.run();
+}
+
+/** True if the pass has to wait. */
+export function isWaiting(attempt: ScanAttempt): attempt is Promise<ShortScanResult> {
+  return attempt !== undefined && !Array.isArray(attempt);
+}
+
+function tryLockedMoment(
+  sources: ScanSources,
+  {
+    scan,
+    reach,
+    lockCount,
+  }: { readonly scan: ShortScan; readonly reach: KeyRange; readonly lockCount: number },
+): Moment | undefined {
+  const held = sources.tryRoute(callOf(scan, reach, lockCount));
+  if (held === undefined) return undefined;
+  try {
+    const nowMs = sources.ports.clock.wallMs();
+    if (sources.deadlines.overdueIn([reach], nowMs) !== undefined) return undefined;
+    return new Moment(sources, { nowMs, census: undefined }, undefined);
+  } finally {
+    releaseAll(held);
+  }
+}
+
+interface PassOptions {
+  readonly limit: number;
+  /** Of items and of ended ones. */
+  readonly rowsMax: number;
+  readonly isLent: boolean;
+  /** True if the scan ends with the cursor. */
+  readonly hasAllKeys: boolean;
+}
+
+class Pass {
+  readonly #moment: Moment;
+  readonly #cursor: PositionedCursor;
+  readonly #options: PassOptions;
+  readonly #entries: Entry[] = [];
+  #rowCount = 0;
+  #sizeBytes = 0;
+  #copies: Page | undefined;
+
+  constructor(moment: Moment, cursor: PositionedCursor, options: PassOptions) {
+    this.#moment = moment;
+    this.#cursor = cursor;
+    this.#options = options;
+  }
+
+  run(): ScanAttempt {
+    const isWhole = this.#readFrom(this.#cursor.nextSync());
+    return isWhole === undefined ? this.#runWithWaits() : this.#resultOf(isWhole);
+  }
+
+  async #runWithWaits(): Promise<ShortScanResult> {
+    try {
+      for (;;) {
+        const isWhole = this.#readFrom(await this.#cursor.next());
+        this.#moment.sources.check();
+        if (isWhole !== undefined) return await this.#resultOf(isWhole);
+      }
+    } catch (error) {
+      // The usual way fetches a newer manifest.
+      if (error instanceof StaleSegmentError) return undefined;
+      throw error;
+    }
+  }
+
+  /** Goes on from a step of the cursor. True if the scan is whole, false if it cannot be so, undefined if a block is missing. */
+  #readFrom(firstStep: boolean | undefined): boolean | undefined {
+    const { limit, hasAllKeys } = this.#options;
+    for (let hasRow = firstStep; hasRow !== undefined; hasRow = this.#cursor.nextSync()) {
+      if (!hasRow) return hasAllKeys;
+      if (!this.#take(this.#cursor.position)) return false;
+      if (this.#entries.length === limit) return true;
+    }
+    return undefined;
+  }
+
+  /** False for a row that a short scan cannot have. */
+  #take(position: ItemPosition): boolean {
+    const { limit, rowsMax, isLent } = this.#options;
+    this.#rowCount += 1;
+    if (this.#rowCount > rowsMax || this.#sizeBytes >= SCAN_PAGE_BYTES_MAX) return false;
+    const lifetime = lifetimeAt(position);
+    // Only the server knows whether an owner lives, and an item without a key must be reported.
+    if (lifetime?.owner !== undefined || !hasUserKeyAt(position)) return false;
+    if (lifetime !== undefined && this.#moment.isAlive(lifetime) !== true) return true;
+    const key = userKeyAt(position);
+    const lent = isLent && position.isLasting === true ? valueAt(position) : undefined;
+    const value = lent ?? (this.#copies ??= new Page(Math.min(limit, rowsMax))).copyValue(position);
+    this.#entries.push(lifetime === undefined ? { key, value } : entryWith(key, value));
+    this.#sizeBytes += key.length + position.valueLength;
+    return true;
+  }
+
+  #resultOf(isWhole: boolean): ScanAttempt {
+    if (!isWhole) return undefined;
+    const { pace, ports } = this.#moment.sources;
+    const items = this.#entries;
+    const isDue = pace.isDueAfter({
+      items,
+      sizeBytes: this.#sizeBytes,
+      omittedCount: this.#rowCount - items.length,
+    });
+    return isDue ? ports.clock.yield().then(() => items) : items;
+  }
+}
