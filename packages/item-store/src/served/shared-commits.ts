@@ -2,8 +2,8 @@
  * Lets the transactions of one member that end in one turn of the event loop share one operation (D25).
  *
  * None of them writes a key that another one reads or writes, so together they are one transaction. The server validates and commits it like
- * any other. If it is not done, nothing was written, and each goes alone. Keys that have caused a conflict stay out, because they would make
- * the others fail with them.
+ * any other. If it is not done, nothing was written, and each goes alone. Keys that have just caused a conflict stay out, because they
+ * would make the others fail with them.
  */
 import type { Clock } from "@holdfast/environment";
 import type { Operation } from "../group-commit.ts";
@@ -30,6 +30,9 @@ const SHARED_BYTES_MAX = 65_536;
 /** Keys that are remembered as contended. Forgetting one costs a round trip. */
 const CONTENDED_MAX = 256;
 
+/** A key that has caused no conflict for so long costs more alone than it risks with others. */
+const CONTENDED_MS = 1000;
+
 interface Batch {
   readonly reads: Operation[];
   readonly writes: Operation[];
@@ -47,8 +50,8 @@ export class SharedCommits {
   runningCount = 0;
   readonly #clock: Clock;
   readonly #ship: ShipTogether;
-  /** Oldest first. */
-  readonly #contended: Set<string> = new Set();
+  /** When each key has last caused a conflict, oldest first. */
+  readonly #contended: Map<string, number> = new Map();
   #batch: Batch | undefined;
 
   constructor(clock: Clock, ship: ShipTogether) {
@@ -85,9 +88,14 @@ export class SharedCommits {
 
   #remember(name: string): void {
     this.#contended.delete(name);
-    this.#contended.add(name);
-    const [oldest = name] = this.#contended;
+    this.#contended.set(name, this.#clock.now());
+    const [oldest = name] = this.#contended.keys();
     if (this.#contended.size > CONTENDED_MAX) this.#contended.delete(oldest);
+  }
+
+  #isContended(name: string): boolean {
+    const atMs = this.#contended.get(name);
+    return atMs !== undefined && this.#clock.now() - atMs < CONTENDED_MS;
   }
 
   #mayJoin({ reads, writes, alive }: Share): boolean {
@@ -95,9 +103,8 @@ export class SharedCommits {
     if (alive !== undefined && alive.owners.length > 0) return false;
     const access = this.#batch?.access;
     for (const name of reads.keys())
-      if (this.#contended.has(name) || access?.get(name) === "write") return false;
-    for (const name of writes.keys())
-      if (this.#contended.has(name) || access?.has(name) === true) return false;
+      if (this.#isContended(name) || access?.get(name) === "write") return false;
+    for (const name of writes.keys()) if (this.#isContended(name) || access?.has(name) === true) return false;
     return true;
   }
 

@@ -38,7 +38,7 @@ test("D25: a transaction that reads what another one writes does not share its o
   expect(await without("shared-commits-apart").crossKeys()).toEqual([1, 1]);
 });
 
-test("a conflict runs only its own transaction again, whose key then goes alone", async () => {
+test("a conflict runs only its own transaction again, whose key then goes alone for a second", async () => {
   const { crowd, one, other } = await followed();
   let written: Promise<void> | undefined;
 
@@ -46,7 +46,11 @@ test("a conflict runs only its own transaction again, whose key then goes alone"
 
   expect(runCounts).toEqual([1, 2, 1, 1]);
   expect(await operationsOf(crowd, () => incrementAll(one))).toBe(2);
-  expect(await valuesOf(crowd, other)).toEqual(["2", "12", "2", "2"]);
+  await crowd.finish(
+    crowd.repeat(1000, () => other.items.put("counter", "0").then(() => increment(one)), 100),
+  );
+  expect(await operationsOf(crowd, () => incrementAll(one))).toBe(1);
+  expect(await valuesOf(crowd, other)).toEqual(["3", "13", "3", "3"]);
 });
 
 test("a shared operation does not commit after an item that one of its transactions saw has ended", async () => {
