@@ -45,7 +45,8 @@ export function runOf({ start, end }: KeyRange): LockRun {
 
 /** All keys of a run in the family of `key`. */
 export function keysOfRun(key: Key, { first, last }: LockRun): KeyRange {
-  const [start, end] = [new Uint8Array(KEY_BYTES), new Uint8Array(KEY_BYTES).fill(0xff)];
+  const start = new Uint8Array(KEY_BYTES);
+  const end = new Uint8Array(KEY_BYTES).fill(0xff);
   for (let index = 0; index < FAMILY_BYTES; index += 1) {
     const value = key[index] ?? 0;
     start[index] = value;

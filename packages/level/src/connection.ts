@@ -22,7 +22,7 @@ export interface Connection {
   readonly dataset: Dataset | undefined;
   /** Runs work that may be repeated. */
   read<T>(work: (dataset: Dataset) => Promise<T>): Promise<T>;
-  /** A scan of the live dataset. */
+  /** A scan of the live dataset. Its values are lent. */
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
   write(changes: readonly Change[]): Promise<void>;
   close(): Promise<void>;

@@ -34,6 +34,8 @@ interface Scan {
   readonly isLive: boolean;
   /** The images that were kept until its first page was read. Later ones hide writes that it does not show. */
   readonly imagesCount: number;
+  /** Its first step, until that is used. */
+  first: Step | undefined;
   /** The next step, if it has been asked for. A failed one stays, since the scan would seem complete afterwards. */
   step: Promise<Step> | undefined;
   /** Entries until its limit. */
@@ -96,7 +98,7 @@ export class Cursor {
 
   async close(): Promise<void> {
     this.#unread = undefined;
-    await this.#endScan();
+    if (this.#scan !== undefined) await this.#endScan();
     if (this.#view !== undefined) await this.#rounds.views.close(this.#view);
   }
 
@@ -104,7 +106,7 @@ export class Cursor {
     this.#entries = this.#entries.slice(this.#place);
     this.#place = 0;
     try {
-      await this.#view?.ready;
+      if (this.#view?.ready !== undefined) await this.#view.ready;
       let sizeBytes = 0;
       while (this.#unread !== undefined && this.#entries.length < count && sizeBytes < BUFFER_BYTES_MAX) {
         for (const entry of await this.#page(this.#unread, count)) {
@@ -131,12 +133,13 @@ export class Cursor {
     });
     let step: Step;
     try {
-      step = await this.#rounds.connection.read(() => (scan.step ??= scan.pages.next()));
+      step = scan.first ?? (await this.#rounds.connection.read(() => (scan.step ??= scan.pages.next())));
     } catch (error) {
       if (this.#mayResume || !scan.isLive) this.#scan = undefined;
       if (this.#mayResume && (isFenced(error) || hasCode(error, "ERR_HOLDFAST_SCAN_EXPIRED"))) return [];
       throw error;
     }
+    scan.first = undefined;
     scan.step = undefined;
     const undo = (range: Range, entries: readonly Entry[]): readonly Entry[] =>
       this.#view?.images.undo(range, entries, scan.imagesCount) ?? entries;
@@ -145,7 +148,10 @@ export class Cursor {
       return undo(unread, []);
     }
     scan.leftCount -= step.value.length;
-    if (scan.leftCount === 0) await this.#endScan();
+    if (scan.leftCount === 0) {
+      this.#scan = undefined;
+      await scan.pages.return?.();
+    }
     const page = within(unread, step.value);
     const final = page.at(-1);
     if (final === undefined) return [];
@@ -172,11 +178,17 @@ export class Cursor {
         // A scan that ends with its first page is the cheapest, so a known limit goes before the hint.
         const expectedItems = Math.max(count + 1, limit === Infinity ? FIRST_ENTRIES : limit);
         const pages = source.pages(range.scan({ limit, expectedItems, signal: this.#signal }));
-        const step = pages.next();
-        await step;
+        const first = await pages.next();
         const imagesCount = this.#view?.images.count ?? 0;
         if (snapshot === this.#snapshot)
-          return { pages, step, imagesCount, isLive: snapshot === undefined, leftCount: limit };
+          return {
+            pages,
+            first,
+            step: undefined,
+            imagesCount,
+            isLive: snapshot === undefined,
+            leftCount: limit,
+          };
         // The view has moved meanwhile, so this page may show writes that have no images.
         await pages.return();
       }
@@ -206,6 +218,7 @@ export class Cursor {
 /** Only the entries at the ends of a page can lie outside the range of its scan. */
 function within(range: Range, page: readonly Entry[]): readonly Entry[] {
   const isOutside = (entry: Entry | undefined): boolean => entry !== undefined && !range.has(entry.key);
-  const [start, end] = [isOutside(page[0]) ? 1 : 0, page.length - (isOutside(page.at(-1)) ? 1 : 0)];
+  const start = isOutside(page[0]) ? 1 : 0;
+  const end = page.length - (isOutside(page.at(-1)) ? 1 : 0);
   return end - start === page.length ? page : page.slice(start, end);
 }

@@ -35,6 +35,7 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     rule: "read-needs-look",
     omission: "a follower reads what an earlier look has found",
     edits: [
+      { file: `${FOLLOWING}/following.ts`, text: "if (!this.readFile()) return undefined;", replacement: "" },
       {
         file: `${FOLLOWING}/follower.ts`,
         text: "following?.readFile() === true",

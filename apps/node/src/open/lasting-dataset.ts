@@ -9,11 +9,12 @@ import {
   type OptionChecks,
   strictOptionsOf,
 } from "@holdfast/environment";
-import { type Dataset, type Entry, ResumableScan } from "@holdfast/item-store";
+import type { Dataset, Entry } from "@holdfast/item-store";
 import type { ScanOptions } from "@holdfast/member";
 import type { Lasting } from "../lasting/lasting.ts";
 import type { OpenVolumeOptions, Volume } from "../open-volume.ts";
 import { FIRST_SIZE_BYTES } from "./growth.ts";
+import { lastingPages } from "./lasting-scan.ts";
 import { findVolume, type FoundVolume, MEMORY } from "./location.ts";
 import { checkedLater } from "./options.ts";
 import { SharedVolume } from "./shared-volume.ts";
@@ -36,7 +37,7 @@ export interface LastingDataset {
   readonly dataset: Dataset | undefined;
   /** Runs work that may be done twice. */
   read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R>;
-  /** A scan that goes on in its moment under the next membership. */
+  /** A scan that goes on in its moment under the next membership. Its values are views of caches: do not write to them. */
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
   /** Runs work that makes one write of about `sizeBytes`, in the order of the calls. The volume of a folder grows for it. */
   write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R>;
@@ -118,8 +119,7 @@ class Handle implements LastingDataset {
   }
 
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
-    const scan = new ResumableScan(options);
-    return this.#share.dataset.resume((dataset) => scan.pages(dataset), options.signal);
+    return lastingPages(undefined, this.#share.dataset, options);
   }
 
   async write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R> {

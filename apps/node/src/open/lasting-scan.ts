@@ -9,23 +9,22 @@ import type { Scope } from "./scope.ts";
 type Pages = AsyncGenerator<readonly Entry[], void, void>;
 
 /** A scan of a dataset, page by page. The values are lent. */
-export function lastingPages(scope: Scope, dataset: Lasting<Dataset>, options: ScanOptions): Pages {
+export function lastingPages(
+  scope: Scope | undefined,
+  dataset: Lasting<Dataset>,
+  options: ScanOptions,
+): Pages {
   const scan = new ResumableScan(options, "lent");
   return pagesOf({
     tryAll() {
-      scope.check();
-      const release = dataset.hold();
-      try {
-        const { now } = dataset;
-        const attempt = now && scan.tryAll(now.value);
-        if (now === undefined || !isWaiting(attempt)) return attempt;
-        // Under a later membership the scan begins again, in the usual way.
-        const wait: Work<Dataset, typeof attempt> = (_, membership) =>
-          membership === now.membership ? attempt : Promise.resolve(undefined);
-        return dataset.repeat(wait, options.signal, scope);
-      } finally {
-        release();
-      }
+      scope?.check();
+      const { now } = dataset;
+      const attempt = now && scan.tryAll(now.value);
+      if (now === undefined || !isWaiting(attempt)) return attempt;
+      // Under a later membership the scan begins again, in the usual way.
+      const wait: Work<Dataset, typeof attempt> = (_, membership) =>
+        membership === now.membership ? attempt : Promise.resolve(undefined);
+      return dataset.repeat(wait, options.signal, scope);
     },
     pages: () => dataset.resume((items) => scan.pages(items), options.signal, scope),
   });

@@ -73,14 +73,16 @@ function tryLockedMoment(
     lockCount,
   }: { readonly scan: ShortScan; readonly reach: KeyRange; readonly lockCount: number },
 ): Moment | undefined {
-  const held = sources.tryRoute(callOf(scan, reach, lockCount));
-  if (held === undefined) return undefined;
+  const hold = sources.spans.tryHoldOne(reach);
+  const held = hold === undefined ? sources.tryRoute(callOf(scan, reach, lockCount)) : undefined;
+  if (hold === undefined && held === undefined) return undefined;
   try {
     const nowMs = sources.ports.clock.wallMs();
     if (sources.deadlines.overdueIn([reach], nowMs) !== undefined) return undefined;
     return new Moment(sources, { nowMs, census: undefined }, undefined);
   } finally {
-    releaseAll(held);
+    hold?.release();
+    if (held !== undefined) releaseAll(held);
   }
 }
 

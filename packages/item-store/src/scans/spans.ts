@@ -110,6 +110,17 @@ export class Spans {
     return held && this.#complete(call, plan, held);
   }
 
+  /** The one lock that has all of `range`, if it is cached: that of a lock range, or a span. */
+  tryHoldOne(range: KeyRange): StoreLockHold | undefined {
+    const { first, last } = runOf(range);
+    const known = first === last ? undefined : this.#datasets.get(familyNameOf(range.start));
+    const lock =
+      first === last
+        ? this.#ranges.at(range.start, first)
+        : known?.spans.find((span) => span.first <= first && last <= span.last)?.lock;
+    return lock && this.#locks.tryAcquire(lock.range, "read");
+  }
+
   /** Like {@link tryHold}, and fetches what is missing. If `take` ends without locks, that is the result. */
   async hold<C extends Locking, T extends { readonly held?: HeldLocks | undefined }>(
     call: C,

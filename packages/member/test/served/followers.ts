@@ -98,6 +98,15 @@ const STORIES = {
     return textOf(await crowd.finish(other.items.put("counter", "1").then(() => one.items.get("counter"))));
   },
 
+  async scanAfterWrite(): Promise<unknown> {
+    const { crowd, one, other } = await followed();
+    const put = other.items.put("counter", "1");
+    const { value: entry } = await crowd.finish(
+      put.then(() => one.items.scan({ from: "c", limit: 1 }).next()),
+    );
+    return entry && textOf(entry.value);
+  },
+
   async pausedBeyondLease(): Promise<unknown> {
     const stage = await followed();
     stage.one.loop.block();

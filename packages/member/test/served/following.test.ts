@@ -10,6 +10,7 @@ const BOTH: readonly Way[] = ["file", "request"];
 const RULES: readonly (readonly [string, Story, readonly Way[], unknown, string])[] = [
   ["D31: a write that a deposed server lands is never read", "lostWrite", FILE, [], "feed-after-check"],
   ["D32: a write is read as soon as it is answered", "readAfterWrite", BOTH, "1", "feed-before-answer"],
+  ["D33: each short scan has a look of its own", "scanAfterWrite", FILE, "1", "read-needs-look"],
   ["D33: each read has a look of its own", "readAfterWrite", BOTH, "1", "read-needs-look"],
   [
     "D34: a follower that wakes up late reads nothing",
@@ -58,10 +59,9 @@ const RULES: readonly (readonly [string, Story, readonly Way[], unknown, string]
   ],
 ];
 
-const without = await importMutants<{ play: typeof play }>(
-  new URL("followers.ts", import.meta.url),
-  RULES.map((rule) => rule[4]),
-);
+const without = await importMutants<{ play: typeof play }>(new URL("followers.ts", import.meta.url), [
+  ...new Set(RULES.map((rule) => rule[4])),
+]);
 
 test.each(RULES)("%s", async (...[_name, story, ways, seen, rule]) => {
   for (const way of ways) {
