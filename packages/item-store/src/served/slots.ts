@@ -8,6 +8,7 @@
  *       19     1  slot
  *       20    12  zeros
  */
+import { copyBytes } from "@holdfast/environment";
 import { KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format";
 import type { Operation } from "../group-commit.ts";
 import { LOCK_PREFIX_BYTES, lockRangeOf } from "../lock-ranges.ts";
@@ -32,7 +33,7 @@ export function slotItem(
   { slot, sequence }: Pick<OperateRequest, "slot" | "sequence">,
 ): Operation {
   wordView.setBigUint64(0, sequence, true);
-  const value = word.slice();
+  const value = copyBytes(word);
   return { key: slotKey(rid, slot), value };
 }
 
