@@ -5,12 +5,16 @@
  * An item is cached as if it had been read in the same step: under the lock of its whole range, and only if no newer segment may have its
  * key. Each block is taken once, in place of its copy in the block cache, so this needs no further memory.
  */
+import { BLOCK_BYTES, MIB } from "@holdfast/environment";
 import { type BlockRows, KeyProbe, noPosition, type SegmentReader, valueAt } from "@holdfast/segment";
 import type { Key } from "@holdfast/wire-format";
 import { type CachedRange, LOCK_PREFIX_BYTES } from "./lock-ranges.ts";
 import type { OpenSegments } from "./open-segments.ts";
 import type { StorePorts } from "./ports.ts";
 import type { ReadCache } from "./read-cache.ts";
+
+/** With more blocks in the manifest, copies of items that nobody has asked for cost more than the reads of the page cache that they save. */
+const MANIFEST_BLOCKS_MAX = (64 * MIB) / BLOCK_BYTES;
 
 // Never used across an await.
 const [FIRST, PROBE] = [new KeyProbe(), new KeyProbe()];
@@ -35,10 +39,11 @@ export class Neighbours {
     this.#sources = sources;
   }
 
-  /** Caches the items of `range` in a block of the present manifest. False if it has left the block alone. */
+  /** Caches the items of `range` in a block of the present manifest. True if the block cache need not keep the block. */
   take(range: CachedRange, reader: SegmentReader, number: number, rows: BlockRows): boolean {
-    const { cache, coversWhole } = this.#sources;
+    const { ports, cache, coversWhole } = this.#sources;
     if (rows.itemCount === 1 || !cache.hasRoom) return false;
+    if ((ports.manifest().view.blocks ?? 0) > MANIFEST_BLOCKS_MAX) return true;
     const taken = this.#taken.get(reader) ?? new Set();
     const newer = taken.has(number) || !coversWhole(range) ? undefined : this.#newerThan(reader, rows);
     if (newer === undefined) return false;

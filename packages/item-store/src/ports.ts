@@ -118,7 +118,7 @@ export interface StorePool extends StoreSpace {
 
 /** What reads need of a manifest: the segments that may hold a key or keys of a range, newest first. */
 export type StoreManifestView = Pick<ManifestView, "sourcesFor" | "sourcesIn"> &
-  Partial<Pick<ManifestView, "walksIn" | "has">>;
+  Partial<Pick<ManifestView, "walksIn" | "has" | "blocks">>;
 
 /** What the world gives an item store. */
 export interface StorePorts extends RetiredOptions {

@@ -37,8 +37,8 @@ const COPY_ROWS_MAX = 32_768;
 /** They are also copied if there were so many lookups for each: these would lose more time in two further generations. */
 const FINDS_PER_COPY = 3;
 
-/** Items are cached before they are asked for only in this part of the cache. */
-const UNASKED_SHARE = 1 / 2;
+/** Up to this part, further items push nothing out. */
+const ROOMY_SHARE = 1 / 2;
 
 /** From this part on, the oldest generation will soon be dropped. */
 const CROWDED_SHARE = 2 / 3;
@@ -130,9 +130,9 @@ export class ReadCache {
     if (this.accepts(range, stamp)) this.#insert(key, value);
   }
 
-  /** True while items that nobody has asked for push nothing out. */
+  /** True while the cache is far from its limit. */
   get hasRoom(): boolean {
-    return this.sizeBytes < this.#bytesMax * UNASKED_SHARE;
+    return this.sizeBytes < this.#bytesMax * ROOMY_SHARE;
   }
 
   /** Like {@link add}, for an item that was read in this step, and that the cache may have already. */

@@ -95,3 +95,15 @@ test("an item of another lock range is not cached with the block that it shares"
 
   expect(await read(store, "b1")).toEqual(["new"]);
 });
+
+test("in a large volume a get keeps neither the block nor its other items", async () => {
+  const server = new Server();
+  await write(openMember(server, 11n).store, { a1: "1", a2: "2", a3: "3" });
+  Object.defineProperty(server.manifest.view, "blocks", { value: 1 << 20 });
+  const { store, reads } = openReader(server);
+  await read(store, "a1-opens-the-segment");
+  reads.length = 0;
+
+  expect(await read(store, "a2", "a3", "a2", "a3")).toEqual(["2", "3", "2", "3"]);
+  expect(reads).toHaveLength(2);
+});

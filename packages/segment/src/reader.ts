@@ -36,7 +36,7 @@ export type Located = "found" | "absent" | "unread";
 /** The rows of one data block. */
 export type BlockRows = Pick<DataBlock, "itemCount" | "pointAt">;
 
-/** Is lent the block in which a key was found. True if it has kept the items, so that the block cache need not. It must not read blocks. */
+/** Is lent the block in which a key was found. True if the block cache need not keep it. It must not read blocks. */
 export type TakeRows = (reader: SegmentReader, number: number, rows: BlockRows) => boolean;
 
 const checkFsid = bigintIn(0n, U64_MAX);

@@ -22,6 +22,10 @@ const GROUP_BYTES_MAX = 131_072;
 /** Whole groups are read once a segment has had so many short reads, and one for each two groups: its other blocks will be wanted too. */
 const SHORT_READS_MIN = 4;
 
+/** Buffers for groups that are kept for the next read. Allocating one for each read would cause full garbage collections. */
+const SPARE_BUFFERS_MAX = 8;
+const SPARE_BUFFERS: Uint8Array[] = [];
+
 /** Data blocks `from` … `to` as they were read, not verified yet. */
 export interface BlockRun {
   readonly from: number;
@@ -176,17 +180,32 @@ export class StoredBlocks {
   }
 
   async #load(number: number): Promise<DataBlock> {
-    const run = this.#device.pageCache && (await this.readRun(number, number));
-    const found = run && this.blockIn(run, number);
-    const near = run?.from === run?.to ? found : found?.copy();
+    const near = this.#device.pageCache && (await this.#loadNear(number));
     const block = near ?? (await this.readFromDevice(number, number))[0];
     invariant(block !== undefined, "a read gives the block that was asked for");
     this.keep(number, block);
     return block;
   }
 
-  async #readRun(from: number, to: number): Promise<BlockRun> {
-    const bytes = new Uint8Array(this.sizeOf(from, to));
+  /** A block through the page cache, in memory of its own. */
+  async #loadNear(number: number): Promise<DataBlock | undefined> {
+    const wider = this.#widened(number, number);
+    if (wider !== undefined) {
+      const buffer = SPARE_BUFFERS.pop() ?? new Uint8Array(GROUP_BYTES_MAX);
+      // A bad sector beside the block must not fail its read. The buffer of a failed read may still be written to.
+      const run = await this.#readRun(wider.from, wider.to, buffer).catch(() => undefined);
+      if (run !== undefined) {
+        const block = this.blockIn(run, number)?.copy();
+        if (SPARE_BUFFERS.length < SPARE_BUFFERS_MAX) SPARE_BUFFERS.push(buffer);
+        return block;
+      }
+    }
+    return this.blockIn(await this.#readRun(number, number), number);
+  }
+
+  async #readRun(from: number, to: number, buffer?: Uint8Array): Promise<BlockRun> {
+    const sizeBytes = this.sizeOf(from, to);
+    const bytes = buffer?.subarray(0, sizeBytes) ?? new Uint8Array(sizeBytes);
     await (this.#device.pageCache ?? this.#device).read(this.#offsetOf(from), bytes);
     return { from, to, bytes };
   }

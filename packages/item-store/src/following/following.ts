@@ -107,8 +107,7 @@ export class Following {
     if (!(await this.look(signal))) return UNKNOWN;
     const followed = this.overlay.followed(range);
     if (followed === undefined || this.#isOverdue()) return UNKNOWN;
-    const known = this.#reads.tryGet(key, followed);
-    const value = known === UNKNOWN ? await this.#reads.get(key, followed) : known;
+    const value = await this.#reads.get(key, followed);
     return this.#counts() && followed.validFrom !== Infinity ? value : UNKNOWN;
   }
 
