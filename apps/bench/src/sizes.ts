@@ -182,7 +182,7 @@ export const FULL_SIZES: Sizes = {
   replication: { fileSystems: ["zfs", "btrfs"], datasets: 20, rounds: 5, largeBytes: 512 << 20 },
   start: { rounds: 41 },
   open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, hasSqlite: true },
-  mixes: { rounds: 1, keysCount: 100_000, warmUpMs: 8000, durationMs: 3000 },
+  mixes: { rounds: 1, keysCount: 100_000, warmUpMs: 16_000, durationMs: 4000 },
 };
 
 /** Enough to see a row move by half. */

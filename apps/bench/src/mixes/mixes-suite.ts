@@ -38,7 +38,7 @@ export interface MixesSizes {
 const USUAL_PROCESSES_COUNT = 4;
 
 /** The peers are native code, and reach their rate within a second. Ours has to be compiled first. */
-const PEERS_WARM_UP_SHARE = 1 / 4;
+const PEERS_WARM_UP_SHARE = 1 / 8;
 
 /** The runs of a mix, by store. */
 type Runs = ReadonlyMap<StoreName, readonly Outcomes[]>;
