@@ -424,7 +424,7 @@ describe("item-store", async () => {
     Catalog Dataset refuseForeignBounds refuseMisnamedValue EntryBuilder ItemTable ItemsAtRest Journal LockRanges ReadCache TableCursor datasetOf
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey spareMoment itemSizeBytes lockRangeOf partHas partLockName partOfLock
     keysOfSpan leadingKeys placeOfLock
-    createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf ResumableScan checkStoredLength
+    createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf ResumableScan checkStoredLength isWaiting itemsOf ownEntryOf pagesOf
     changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView spareMoment viewSoon
     EncodedDataset checkDeletedRange checkItemRange checkLifetime refuseMisnamedLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf
