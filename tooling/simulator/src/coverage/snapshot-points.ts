@@ -24,8 +24,8 @@ const COUNTED = {
   "dataset-destroyed": "a dataset with a past was destroyed",
 };
 
-/** About three seeds in a hundred meet it, so a hundred seeds may miss it. */
-const RARE: ReadonlySet<string> = new Set(["cut-void"]);
+/** Three or four seeds in a hundred meet each, so a hundred seeds may miss it. */
+const RARE: ReadonlySet<string> = new Set(["cut-void", "promoted"]);
 
 /** The points of snapshots. */
 export const SNAPSHOT_POINTS: readonly { name: string; frequency: "common" | "rare"; what: string }[] =
