@@ -84,23 +84,28 @@ export function increment(binding: Binding, key: Key, step: Step): Promise<numbe
     queues.set(name, queue);
     // Calls of the same turn join the first transaction.
     await Promise.resolve();
-    while (queue.length > 0) await commit(binding, key, queue.splice(0));
+    for (let steps = queue.splice(0); steps.length > 0;)
+      steps = [...(await commit(binding, key, steps)), ...queue.splice(0)];
     queues.delete(name);
   };
   if (!queues.has(name)) void drain();
   return unlessAborted(result.promise, step.signal, () => cancelled(step, binding.store.obstacle?.()));
 }
 
-async function commit(binding: Binding, key: Key, steps: readonly Waiting[]): Promise<void> {
+/** Resolves with the steps that are left for the next transaction. */
+async function commit(binding: Binding, key: Key, steps: readonly Waiting[]): Promise<readonly Waiting[]> {
   const { store, life } = binding;
   const run = (): Promise<ReadonlyMap<Waiting, number | Error>> =>
     store.transaction((transaction) => apply(transaction, key, steps));
   try {
-    for (const [{ result }, outcome] of await (life?.during(run, undefined) ?? run()))
+    const outcomes = await (life?.during(run, undefined) ?? run());
+    for (const [{ result }, outcome] of outcomes)
       if (typeof outcome === "number") result.resolve(outcome);
       else result.reject(outcome);
+    return steps.slice(outcomes.size);
   } catch (error) {
     for (const { result } of steps) result.reject(error);
+    return [];
   }
 }
 
@@ -117,8 +122,11 @@ async function apply(
     const outcome = step.signal?.aborted === true ? cancelled(step) : sumOf(key, count, step.by);
     outcomes.set(step, outcome);
     if (typeof outcome !== "number") continue;
-    if (count === undefined) ({ lifetime } = step);
+    const isNew = count === undefined;
+    if (isNew) ({ lifetime } = step);
     count = outcome;
+    // That lifetime may be over already, and later steps would end with it. The next transaction judges it.
+    if (isNew && lifetime !== undefined) break;
   }
   if (count !== before) transaction.put(key, storedValueOf(utf8.encode(String(count)), lifetime));
   return outcomes;

@@ -73,6 +73,20 @@ test("a counter keeps the end that it got when it was created, and then begins a
     expect(counts).toEqual([1, 2, 1, 2]);
   }));
 
+test("increments are not lost with a counter that another one of their turn has created already ended", () =>
+  withPast(async ({ world, here }) => {
+    const ended = { expiresAtMs: world.clock.wallMs() - 1 };
+
+    const counts = await Promise.all([
+      here.increment("n", 100, ended),
+      here.increment("n"),
+      here.increment("n"),
+    ]);
+
+    expect(counts).toEqual([100, 1, 2]);
+    expect(textOf(await here.get("n"))).toBe("2");
+  }));
+
 test("of many that compare and set one key, one wins; an empty value is not an absent one", () =>
   withPast(async ({ here, there }) => {
     const won = await Promise.all(
