@@ -197,6 +197,8 @@ test("a put that loses its server gives up after --wait, also when it leaves", a
   await new Promise((resolve) => put.stdin?.write(CONTENT, resolve));
 
   for (const { child } of voters) child.kill("SIGKILL");
+  // A put that has got all its blocks by now would only wait for more input.
+  put.stdin?.end();
 
   expect(await exit).toEqual([4, null]);
   expect(String(await stderr)).toMatch(/cannot leave in order: .*within 10 s/);
