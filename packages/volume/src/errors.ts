@@ -16,7 +16,7 @@ export class EvictedError extends HoldfastError<"ERR_HOLDFAST_EVICTED", { readon
     super(
       "ERR_HOLDFAST_EVICTED",
       "fenced",
-      `member ${hexId(rid)} was evicted: calls that had not returned have an unknown outcome; open the volume again`,
+      `member ${hexId(rid)} was evicted: a handle of open() joins again by itself; with openVolume(), calls that had not returned have an unknown outcome; open the volume again`,
       { rid },
       options,
     );
