@@ -10,7 +10,7 @@ import { InFlight, type ReplyTarget } from "./in-flight.ts";
 import { NbdProtocolError } from "./nbd-error.ts";
 import type { NbdExport } from "./negotiation.ts";
 import type { Piece } from "./piece.ts";
-import { COMMAND, COMMAND_FUA, EXPORT_FLAG } from "./protocol.ts";
+import { COMMAND, COMMAND_FUA, COMMAND_WHOLE, EOVERFLOW, EXPORT_FLAG } from "./protocol.ts";
 import { ReplyParser } from "./reply-parser.ts";
 import { RequestSender } from "./request-sender.ts";
 
@@ -49,6 +49,8 @@ class Entry implements ReplyTarget {
   readonly sentMs: number;
   /** See {@link RequestSender.send}. */
   payloadEnd = 0;
+  /** True for a read that was sent with {@link COMMAND_WHOLE}. */
+  isWhole = false;
   /** An answer that came while the socket still had the payload: servers answer the first of many that leave together. */
   early: { readonly errno: number; readonly said: string } | undefined;
 
@@ -75,6 +77,11 @@ export class Connection {
   readonly #parser: ReplyParser<Entry>;
   readonly #sender: RequestSender;
   readonly #hasFua: boolean;
+  /**
+   * Shorter reads are asked for in one chunk. If a read that may come in several fails, qemu-nbd gives no error: it closes the
+   * connection, with all writes in flight.
+   */
+  #wholeBelowBytes: number;
   /** Answered writes that wait for a flush, where the server has no FUA. */
   #unflushed: Piece[] = [];
   #isFlushing = false;
@@ -89,6 +96,7 @@ export class Connection {
     this.export = facts;
     this.#stream = stream;
     this.#hasFua = (facts.flags & EXPORT_FLAG.fua) !== 0;
+    this.#wholeBelowBytes = (facts.flags & EXPORT_FLAG.wholeReads) === 0 ? 0 : Infinity;
     this.#sender = new RequestSender(stream, () => this.#sent());
     this.#parser = new ReplyParser(this.#inFlight, facts.isStructured, (slot, errno, said) =>
       this.#answered(slot, errno, said),
@@ -122,7 +130,8 @@ export class Connection {
   /** Sends a piece; only with room for it. */
   send(piece: Piece, nowMs: number): void {
     const entry = new Entry(piece, COVERS_NOTHING, nowMs);
-    const flags = piece.isDurable && this.#hasFua ? COMMAND_FUA : 0;
+    entry.isWhole = entry.isRead && piece.lengthBytes < this.#wholeBelowBytes;
+    const flags = (piece.isDurable && this.#hasFua ? COMMAND_FUA : 0) | (entry.isWhole ? COMMAND_WHOLE : 0);
     this.#put(entry, piece.command, flags, piece.verb === "write" ? piece.memory : undefined);
   }
 
@@ -212,8 +221,15 @@ export class Connection {
     }
     this.#inFlight.remove(slot);
     const { piece, covers } = entry;
-    if (covers.length > 0) this.#flushed(covers, errno, said);
-    else if (piece !== undefined) this.#settle(piece, errno, said);
+    if (covers.length > 0) return this.#flushed(covers, errno, said);
+    if (piece === undefined) return;
+    if (entry.isWhole && errno === EOVERFLOW) this.#readInChunks(piece, entry.sentMs);
+    else this.#settle(piece, errno, said);
+  }
+
+  #readInChunks(piece: Piece, sentMs: number): void {
+    this.#wholeBelowBytes = Math.min(this.#wholeBelowBytes, piece.lengthBytes);
+    this.send(piece, sentMs);
   }
 
   /** The socket is done with a payload. */

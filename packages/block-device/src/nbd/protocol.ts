@@ -69,8 +69,18 @@ export const EXPORT_FLAG: {
   readonly fua: 8;
   readonly trim: 32;
   readonly writeZeroes: 64;
+  readonly wholeReads: 128;
   readonly multiConn: 256;
-} = { hasFlags: 1, readOnly: 2, flush: 4, fua: 8, trim: 32, writeZeroes: 64, multiConn: 256 };
+} = {
+  hasFlags: 1,
+  readOnly: 2,
+  flush: 4,
+  fua: 8,
+  trim: 32,
+  writeZeroes: 64,
+  wholeReads: 128,
+  multiConn: 256,
+};
 
 /** Commands of the transmission phase. */
 export const COMMAND: {
@@ -84,6 +94,8 @@ export const COMMAND: {
 
 /** Flag of a command: its effect is on stable storage when it is answered. */
 export const COMMAND_FUA = 1;
+/** Flag of a read ("don't fragment"): its data come in one chunk. */
+export const COMMAND_WHOLE = 4;
 
 /** Types of chunks of a structured reply; errors have bit 15. */
 export const CHUNK: {
@@ -113,12 +125,14 @@ export const DEFAULT_PAYLOAD_BYTES_MAX: number = 32 * 1024 * 1024;
 
 /** The server shuts down and did not do what was asked; another one may. */
 export const ESHUTDOWN = 108;
+/** The request is too long; a read may be so only with {@link COMMAND_WHOLE}. */
+export const EOVERFLOW = 75;
 /** The server cannot do what was asked, or not in a fast way. */
 export const ENOTSUP = 95;
 
 /** True for the errors by which servers say that a range is too long for them; EINVAL has other meanings, too. */
 export function isTooLong(errno: number): boolean {
-  return errno === 22 || errno === 75;
+  return errno === 22 || errno === EOVERFLOW;
 }
 
 /** Names and meanings of the errors a reply may carry. */
@@ -128,7 +142,7 @@ export const ERRORS: ReadonlyMap<number, { readonly name: string; readonly meani
   [12, { name: "ENOMEM", meaning: "it is out of memory" }],
   [22, { name: "EINVAL", meaning: "it calls the request invalid" }],
   [28, { name: "ENOSPC", meaning: "its storage is full" }],
-  [75, { name: "EOVERFLOW", meaning: "the request is too long for it" }],
+  [EOVERFLOW, { name: "EOVERFLOW", meaning: "the request is too long for it" }],
   [ENOTSUP, { name: "ENOTSUP", meaning: "it cannot do this" }],
   [ESHUTDOWN, { name: "ESHUTDOWN", meaning: "it is shutting down" }],
 ]);

@@ -1,10 +1,10 @@
 /*
- * Trimming and zeroing, which servers may refuse for their length without ever having told a limit.
+ * Trimming, zeroing and reads in one chunk, which servers may refuse for their length without ever having told a limit.
  */
 import { expect, test } from "vitest";
-import { COMMAND, EXPORT_FLAG } from "../../src/nbd/protocol.ts";
+import { CHUNK, COMMAND, COMMAND_WHOLE, EXPORT_FLAG } from "../../src/nbd/protocol.ts";
 import { openScripted } from "./scripted-device.ts";
-import { SCRIPTED_EXPORT, type ScriptedExport, type ScriptedRequest } from "./scripted-server.ts";
+import { chunk, SCRIPTED_EXPORT, type ScriptedExport, type ScriptedRequest } from "./scripted-server.ts";
 
 const [EINVAL, EOVERFLOW, ENOTSUP] = [22, 75, 95];
 const MIB = 1024 * 1024;
@@ -74,4 +74,25 @@ test("a server that cannot zero is sent zeros; one that cannot trim is left alon
 
   expect(requests.map(({ command }) => command)).toEqual([COMMAND.trim, COMMAND.writeZeroes, COMMAND.write]);
   expect(requests.at(-1)?.payload.every((byte) => byte === 0)).toBe(true);
+});
+
+test("a read that the server calls too long for one chunk comes in several", async () => {
+  const { device, requests } = await openScripted(
+    ({ peer, cookie, flags, offset, length }) => {
+      if (flags === COMMAND_WHOLE && length > 65_536) return peer.answer(cookie, EOVERFLOW);
+      const data = Buffer.alloc(8 + length, 7);
+      data.writeBigUInt64BE(BigInt(offset));
+      peer.socket.write(chunk(cookie, CHUNK.data, data, true));
+    },
+    {},
+    () => ({ ...EXPORT, flags: EXPORT.flags | EXPORT_FLAG.wholeReads, isStructured: true }),
+  );
+  const bytes = new Uint8Array(131_072);
+
+  await device.read(0n, bytes);
+  await device.read(0n, new Uint8Array(131_072));
+  await device.read(0n, new Uint8Array(4096));
+
+  expect(bytes.every((byte) => byte === 7)).toBe(true);
+  expect(requests.map(({ flags }) => flags)).toEqual([COMMAND_WHOLE, 0, 0, COMMAND_WHOLE]);
 });

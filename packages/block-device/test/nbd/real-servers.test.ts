@@ -268,6 +268,26 @@ describeWith(["qemu-nbd"], "qemu-nbd", () => {
   });
 });
 
+describeWith(["qemu-nbd"], "a read that the storage behind qemu-nbd refuses", () => {
+  test.each([
+    ["a bad sector", 5, { code: "ERR_HOLDFAST_DEVICE_READ", cause: { facts: { errno: "EIO" } } }],
+    ["Ceph's blocklist", 108, { code: "ERR_HOLDFAST_DEVICE_FENCED" }],
+  ])("names its cause instead of running out of time: %s", async (_cause, errno, expected) => {
+    await place.clear();
+    // A hole would not be read.
+    await writeFile(place.image, pattern(1 << 20, 1), { flag: "r+" });
+    const rules = place.path("rules");
+    await writeFile(rules, `[inject-error]\nevent = "read_aio"\nerrno = "${errno}"\n`);
+    await place.qemu(`refusing-${errno}`, [], `blkdebug:${rules}:${place.image}`);
+    const device = await openBlockDevice(unixUrl(`refusing-${errno}`));
+
+    for (const length of [4096, 1 << 20])
+      await expect(device.read(0n, new Uint8Array(length))).rejects.toMatchObject(expected);
+
+    await device.close();
+  });
+});
+
 describeWith(["qemu-nbd"], "qemu-nbd for one client", () => {
   test("cannot be shared", async () => {
     await place.clear();

@@ -22,6 +22,7 @@ export const SCRIPTED_EXPORT: ScriptedExport = {
 
 /** A request as it came. */
 export interface ScriptedRequest {
+  readonly flags: number;
   readonly command: number;
   readonly cookie: bigint;
   readonly offset: number;
@@ -181,6 +182,15 @@ async function serve(
     if (command === 2) {
       peer.farewell = "disconnect";
       peer.socket.end();
-    } else handle({ command, cookie: head.readBigUInt64BE(8), offset, length, payload, peer });
+    } else
+      handle({
+        flags: head.readUInt16BE(4),
+        command,
+        cookie: head.readBigUInt64BE(8),
+        offset,
+        length,
+        payload,
+        peer,
+      });
   }
 }

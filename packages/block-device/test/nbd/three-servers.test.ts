@@ -6,6 +6,7 @@ import { connect, createServer } from "node:net";
 import { pattern, sameBytes } from "@holdfast/conformance";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { openNbdDevice } from "../../src/index.ts";
+import { REQUEST_BYTES, REQUEST_MAGIC } from "../../src/nbd/protocol.ts";
 import {
   describeWith,
   freePort,
@@ -115,11 +116,15 @@ for (const { program, start } of SERVERS)
     });
   });
 
-/** What a server says when the first 64 KiB of an export without data are read, in hexadecimal digits. */
+/** What a server says when the first 64 KiB of an export without data are read, in hexadecimal digits. It may answer in chunks. */
 async function answersOf(socket: string, exportName = ""): Promise<string> {
   const said: Buffer[] = [];
   const relay = createServer((near) => {
     const far = connect(place.path(socket));
+    near.on("data", (bytes: Buffer) => {
+      if (bytes.length === REQUEST_BYTES && bytes.readUInt32BE(0) === REQUEST_MAGIC)
+        bytes.writeUInt16BE(0, 4);
+    });
     near.pipe(far);
     far.on("data", (bytes: Buffer) => said.push(bytes));
     far.pipe(near);
