@@ -11,6 +11,7 @@ import { LoopDevice } from "@holdfast/real-faults";
 import { makeVolume } from "holdfast";
 import { BRIDGE_URL, CephCluster, IMAGE } from "./ceph/ceph-cluster.ts";
 import { Hub } from "./hub.ts";
+import { interruption } from "./interruption.ts";
 import { Lab } from "./lab.ts";
 import { Machine } from "./machine.ts";
 
@@ -23,6 +24,13 @@ interface Stage {
   readonly lab: Lab;
   readonly hub: Hub;
   readonly hosts: readonly [Machine, Machine];
+}
+
+interface Examination {
+  readonly title: string;
+  readonly url: string;
+  readonly fence?: string;
+  readonly finds?: RegExp;
 }
 
 const PARTS: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
@@ -77,7 +85,15 @@ const PARTS: Readonly<Record<string, (stage: Stage) => Promise<void>>> = {
     const finds = /^PROBLEM +disk .*exclusive lock/m;
     await examine(stage, { title: "an RBD image with the default features", url: BRIDGE_URL, finds });
     await ceph.run("rbd", "feature", "disable", IMAGE, "fast-diff", "object-map", "exclusive-lock");
-    await examine(stage, { title: "the same after the doctor's remedy", url: BRIDGE_URL });
+    const { fence } = ceph;
+    await examine(stage, { title: "the same after the remedy, with its fence", url: BRIDGE_URL, fence });
+    await ceph.run("rbd", "create", `${IMAGE}-other`, "--size=64M");
+    await examine(stage, {
+      title: "the fence of another image",
+      url: BRIDGE_URL,
+      fence: fence.replace(IMAGE, `${IMAGE}-other`),
+      finds: /^PROBLEM +fence .*does not hold the volume/m,
+    });
   },
 };
 
@@ -85,11 +101,10 @@ const asked = process.argv.slice(2);
 const strange = asked.find((name) => !Object.hasOwn(PARTS, name));
 if (strange !== undefined)
   throw new RangeError(`the parts are ${Object.keys(PARTS).join(", ")}, not ${strange}`);
-const interrupted = new AbortController();
-for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => interrupted.abort());
+const signal = interruption();
 for (const [name, part] of Object.entries(PARTS)) {
   if (asked.length > 0 && !asked.includes(name)) continue;
-  await Lab.with(interrupted.signal, async (lab) => {
+  await Lab.with(signal, async (lab) => {
     const hub = await Hub.make(lab);
     const hosts = [await Machine.add(lab, hub), await Machine.add(lab, hub)] as const;
     for (const host of hosts) await host.boot();
@@ -99,11 +114,8 @@ for (const [name, part] of Object.entries(PARTS)) {
 console.log("doctor found each fault, and no other");
 
 /** Prints the reports of both hosts. @throws Error unless each has exactly the expected problem, or is all "ok". */
-async function examine(
-  { hosts }: Stage,
-  { title, url, finds }: { readonly title: string; readonly url: string; readonly finds?: RegExp },
-): Promise<void> {
-  const words = ["doctor", url, "--listen", "auto:7000", "--fence", "none", "--wait", "15"];
+async function examine({ hosts }: Stage, { title, url, fence = "none", finds }: Examination): Promise<void> {
+  const words = ["doctor", url, "--listen", "auto:7000", "--fence", fence, "--wait", "15"];
   const beganMs = performance.now();
   const reports = await Promise.all(
     hosts.map((host) => text(host.start([process.execPath, COMMAND, ...words]).channel.output)),

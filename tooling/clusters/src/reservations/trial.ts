@@ -31,6 +31,7 @@ const TIMING_FACTOR = 5;
 const FENCE = "reservations?drain=5&grace=0";
 
 const PUT = `HOLDFAST_FENCE=reservations holdfast put ${ISCSI_DISK} back 1`;
+const DOCTOR = `holdfast doctor ${ISCSI_DISK} --hosts 1 --fence reservations`;
 
 interface Host {
   readonly guest: Guest;
@@ -78,6 +79,10 @@ export async function tryReservations(lab: Lab, tell: (line: string) => void): P
 
   await first.guest.shell(`kill ${paused}; ${PUT}`);
   tell(`without process ${paused}, the guest registers and writes again`);
+  const report = await first.guest.shell(`${DOCTOR} || true`);
+  tell(`the doctor there:\n${report}`);
+  assert.match(report, /^ok +fence .*registered keys: 2; this boot is among them/m);
+  assert.match(report, /forgets its reservation/);
   const { isSound, findings } = await checkVolume(lun);
   assert.ok(isSound, inspect(findings));
   tell("the volume is sound");
