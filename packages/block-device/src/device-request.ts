@@ -1,6 +1,7 @@
 /*
  * What the devices of this package have in common: the check of a request, and its error.
  */
+import { constants } from "node:os";
 import {
   checkBoolean,
   checkFunction,
@@ -57,6 +58,9 @@ const RESERVATION_CONFLICT = -52;
 const NOT_REGISTERED =
   'the disk is reserved for other hosts (reservation conflict); end the processes of this host that write to it, then open it with the fence "reservations"';
 
+const FORGOTTEN =
+  "was replaced while it was open: its server no longer knows the file (ESTALE), which was deleted or is not exported any more; open the volume again";
+
 /** An error of one request. */
 export function requestError(
   code: DeviceErrorCode,
@@ -66,12 +70,14 @@ export function requestError(
   cause?: unknown,
 ): DeviceError {
   const { verb, offsetBytes, lengthBytes } = request;
-  if (isError(cause) && "errno" in cause && cause.errno === RESERVATION_CONFLICT)
-    return fencedError({ device, offsetBytes, lengthBytes }, NOT_REGISTERED);
+  const facts = { device, offsetBytes, lengthBytes };
+  if (errnoOf(cause) === RESERVATION_CONFLICT) return fencedError(facts, NOT_REGISTERED);
+  if (isStale(cause))
+    return new DeviceError("ERR_HOLDFAST_DEVICE_REPLACED", `device ${device} ${FORGOTTEN}`, facts);
   return new DeviceError(
     code,
     `${verb} of ${lengthBytes} bytes at ${offsetBytes} of device ${device} failed: ${reason}`,
-    { device, offsetBytes, lengthBytes },
+    facts,
     cause === undefined ? undefined : { cause },
   );
 }
@@ -131,6 +137,15 @@ export function reasonOf(error: unknown): string {
 /** The system's name of an error, such as `EINVAL`, if it has one. */
 export function systemCode(error: unknown): string | undefined {
   return isError(error) && "code" in error && typeof error.code === "string" ? error.code : undefined;
+}
+
+/** True if the server of a file no longer knows it. Node.js has no name for ESTALE. */
+export function isStale(error: unknown): boolean {
+  return errnoOf(error) === -constants.errno.ESTALE;
+}
+
+function errnoOf(error: unknown): unknown {
+  return isError(error) && "errno" in error ? error.errno : undefined;
 }
 
 /** EINVAL is Linux's; the other two are of FUSE and of old network file systems. */

@@ -21,10 +21,21 @@ const EXCLUSIVE_MAGICS: ReadonlySet<number> = new Set([
   0xef53, 0x58465342, 0x9123683e, 0xf2f52010, 0x2fc12fc1, 0x01021994, 0x794c7630,
 ]);
 
+const NFS_MAGIC = 0x6969;
+
 /** NFS, SMB in three forms, Ceph, AFS in two forms, Lustre, GPFS, GFS2 and OCFS2. */
 const NETWORK_MAGICS: ReadonlySet<number> = new Set([
-  0x6969, 0x517b, 0xff534d42, 0xfe534d42, 0x00c36400, 0x5346414f, 0x6b414653, 0x0bd00bd0, 0x47504653,
-  0x01161970, 0x7461636f,
+  NFS_MAGIC,
+  0x517b,
+  0xff534d42,
+  0xfe534d42,
+  0x00c36400,
+  0x5346414f,
+  0x6b414653,
+  0x0bd00bd0,
+  0x47504653,
+  0x01161970,
+  0x7461636f,
 ]);
 
 const TYPES: Readonly<Record<Exclude<FileSystemKind, "unknown">, string>> = {
@@ -49,6 +60,11 @@ export async function fileSystemKind(path: string): Promise<FileSystemKind> {
   // It passes each write to the folder below, which another mount namespace may hide.
   const below = await kindByMagic(mount.source).catch(() => "unknown" as const);
   return below === "unknown" ? kindOfMount(mount) : below;
+}
+
+/** True if `path` is on NFS. */
+export async function isOnNfs(path: string): Promise<boolean> {
+  return (await statfs(path)).type === NFS_MAGIC;
 }
 
 /** The kind of a file system, by its line in the list of mounts. */

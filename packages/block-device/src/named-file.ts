@@ -7,14 +7,16 @@
  * Each write asks this before it is acknowledged, so it must be cheap, and `stat` is not: it asks for the times of the file, and
  * from Linux 6.13 on the next write has to give such a file a time of its own, which takes longer than all else here. The
  * kernel also knows an open file's own path, and marks it when the file is deleted or another one is moved over it.
+ *
+ * A client of NFS answers from its caches, so the folder is asked anew each time. And there a renamed file counts as deleted: a host that
+ * deletes a file which it has open only renames it, to `.nfs…`, and removes that when it closes the file.
  */
 import { type BigIntStats, fstat, readlinkSync, stat, statSync } from "node:fs";
-import { open } from "node:fs/promises";
-import { constants } from "node:os";
-import { resolve } from "node:path";
-import { DeviceError, isError, type Logger } from "@holdfast/environment";
+import { open, realpath } from "node:fs/promises";
+import { dirname, resolve } from "node:path";
+import { DeviceError, type Logger } from "@holdfast/environment";
 import { monotonicMs } from "@holdfast/environment/real-time";
-import { measureError } from "./device-request.ts";
+import { isStale, measureError, systemCode } from "./device-request.ts";
 
 /**
  * How long an open file's own path is enough. It does not tell that something was mounted over the file, which hides what is
@@ -29,6 +31,7 @@ export interface NamedFileOptions {
   readonly descriptor: number;
   /** True if its file system is one of this host, which answers for an open file from memory. */
   readonly isLocal: boolean;
+  readonly isOnNfs: boolean;
   /** Told when the file was renamed. */
   readonly log: Logger;
 }
@@ -39,21 +42,25 @@ export class NamedFile {
   /** The program may change its working directory. */
   readonly #path: string;
   readonly #opened: BigIntStats;
+  /** The folder that holds the file, if that is on NFS. */
+  readonly #nfsFolder: string | undefined;
   #sizeBytes: bigint;
   #isRenameTold = false;
   /** When the path was followed last, and led to the file. */
   #followedMs: number = Number.NEGATIVE_INFINITY;
 
-  private constructor(options: NamedFileOptions, opened: BigIntStats) {
+  private constructor(options: NamedFileOptions, opened: BigIntStats, nfsFolder: string | undefined) {
     this.#options = options;
     this.#path = resolve(options.path);
     this.#opened = opened;
+    this.#nfsFolder = nfsFolder;
     this.#sizeBytes = opened.size;
   }
 
   /** Takes note of an open file. */
   static async of(options: NamedFileOptions): Promise<NamedFile> {
-    return new NamedFile(options, await factsOf(options.descriptor));
+    const nfsFolder = options.isOnNfs ? dirname(await realpath(options.path)) : undefined;
+    return new NamedFile(options, await factsOf(options.descriptor), nfsFolder);
   }
 
   /** @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_REPLACED` when the file was deleted or cut off, or another one has its name. */
@@ -62,6 +69,7 @@ export class NamedFile {
     const now = monotonicMs();
     // A path with a symbolic link in it is never the file's own, and is followed each time: the link may lead elsewhere.
     if (isLocal && now - this.#followedMs < OWN_PATH_MS && ownPathOf(descriptor) === this.#path) return;
+    if (this.#nfsFolder !== undefined) await refreshNames(this.#nfsFolder);
     const found = isLocal ? factsNow(this.#path) : await factsAt(this.#path);
     if (found !== undefined && isSame(found, this.#opened)) {
       this.#checkSize(found);
@@ -70,6 +78,10 @@ export class NamedFile {
     }
     const facts = await this.#factsUnlessStale();
     const nlink = facts?.nlink ?? 0n;
+    if (nlink > 0n && this.#nfsFolder !== undefined && (found !== undefined || (await isMissing(this.#path))))
+      throw this.#error(
+        "was replaced while it was open: the file was deleted or renamed, which NFS does not tell apart; open the volume again",
+      );
     if (found !== undefined) throw this.#replaced(`${this.#path} is another file now`, nlink);
     if (facts === undefined || nlink === 0n) throw this.#replaced("the file was deleted", nlink);
     this.#checkSize(facts);
@@ -139,14 +151,25 @@ function ownPathOf(descriptor: number): string | undefined {
   }
 }
 
-/** By its number: Node.js has no name for it. */
-function isStale(error: unknown): boolean {
-  return isError(error) && "errno" in error && error.errno === -constants.errno.ESTALE;
-}
-
 /** A client of NFS keeps the size of a file for up to a minute, but asks its server whenever the file is opened. */
 async function refreshFacts(descriptor: number): Promise<void> {
   if (ownPathOf(descriptor) !== undefined) await (await open(`/proc/self/fd/${descriptor}`, "r")).close();
+}
+
+/**
+ * A client of NFS keeps the names of a folder as long, also that of a file which it opens. Opening the folder makes it ask whether they have
+ * changed. If that fails, the look at the file tells what can be told.
+ */
+async function refreshNames(folder: string): Promise<void> {
+  const opened = await open(folder, "r").catch(() => undefined);
+  await opened?.close();
+}
+
+/** False also if the path cannot be seen. */
+function isMissing(path: string): Promise<boolean> {
+  return new Promise((resolvePromise) => {
+    stat(path, (error) => resolvePromise(systemCode(error) === "ENOENT"));
+  });
 }
 
 function factsOf(descriptor: number): Promise<BigIntStats> {

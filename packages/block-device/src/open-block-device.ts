@@ -23,7 +23,7 @@ import { devicePath } from "./device-path.ts";
 import { openError, reasonOf, refusesDirect, systemCode } from "./device-request.ts";
 import { FileDevice } from "./file-device.ts";
 import { closeDescriptor, openDescriptor, readWhole } from "./file-handle.ts";
-import { fileSystemKind } from "./file-systems.ts";
+import { fileSystemKind, isOnNfs } from "./file-systems.ts";
 import { openMemoryDevice } from "./memory-device.ts";
 import { NamedFile } from "./named-file.ts";
 import { isNbdUrl } from "./nbd/nbd-url.ts";
@@ -141,7 +141,14 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
     const identity = await identityOfDescriptor(descriptor);
     const log = options.log ?? SILENT_LOGGER;
     const name = facts.isFile()
-      ? await NamedFile.of({ url, path, descriptor, log, isLocal: found.isLocal })
+      ? await NamedFile.of({
+          url,
+          path,
+          descriptor,
+          log,
+          isLocal: found.isLocal,
+          isOnNfs: !found.isLocal && (await isOnNfs(path)),
+        })
       : undefined;
     const isCached = options.usesPageCache === true && facts.isFile() && (await allowsCachedReads(path));
     const cachedDescriptor = isCached ? await openDescriptor(path, constants.O_RDONLY) : undefined;

@@ -1,3 +1,4 @@
+import { constants } from "node:os";
 import { expect, test } from "vitest";
 import { graver, requestError } from "../src/device-request.ts";
 
@@ -21,4 +22,11 @@ test("a fence is reported even if another piece of the write has failed first", 
 
   expect(broken).toMatchObject({ code: "ERR_HOLDFAST_DEVICE_WRITE", category: "io" });
   expect(graver(broken, fenced)).toBe(fenced);
+});
+
+test("a write to a file that its NFS server has forgotten is called replaced, not unknown error 116", () => {
+  expect(failedWrite(-constants.errno.ESTALE)).toMatchObject({
+    code: "ERR_HOLDFAST_DEVICE_REPLACED",
+    message: expect.stringContaining("no longer knows the file"),
+  });
 });

@@ -1,9 +1,10 @@
-import { link, mkdtemp, rename, rm, symlink, truncate, unlink } from "node:fs/promises";
+import { link, mkdtemp, open, rename, rm, symlink, truncate, unlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createVolumeFile, openBlockDevice, type OpenedBlockDevice } from "../src/index.ts";
+import { NamedFile } from "../src/named-file.ts";
 
 const REPLACED = { code: "ERR_HOLDFAST_DEVICE_REPLACED" };
 let directory = "";
@@ -100,4 +101,18 @@ test("a file that was renamed goes on, with one warning that names its new path"
   await rename(newer, path);
   await expect(device.checkName?.()).rejects.toMatchObject(REPLACED);
   await Promise.all([device, other].map((each) => each.close()));
+});
+
+// `npm run soak -- nfs-files` tries the caches of a real client.
+test("a file that a host of NFS has deleted while it was open there does not pass for renamed", async () => {
+  const path = join(directory, "shared");
+  const file = await open(path, "w");
+  const options = { url: path, path, descriptor: file.fd, log: SILENT_LOGGER };
+  const name = await NamedFile.of({ ...options, isLocal: false, isOnNfs: true });
+  await name.check();
+
+  await rename(path, join(directory, ".nfs0000000000ea200600000001"));
+
+  await expect(name.check()).rejects.toMatchObject(REPLACED);
+  await file.close();
 });

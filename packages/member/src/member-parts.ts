@@ -68,7 +68,7 @@ import { SparedBlocks } from "./client/spared-blocks.ts";
 import { TermStatusReader } from "./client/term-status-reader.ts";
 import { UnsharedDevice } from "./client/unshared-device.ts";
 import { watchLink } from "./client/watch-link.ts";
-import { withFenceWatch } from "./client/fenced-device.ts";
+import { withLossWatch } from "./client/loss-watch.ts";
 import { withWriteGuard } from "./client/write-guard.ts";
 import { WriteWatch } from "./client/write-watch.ts";
 import {
@@ -285,7 +285,7 @@ export class MemberParts {
     const layout = layoutFor(blockOffset(superBlock.blockCount), termsMax);
     this.#region = quorumRegionOf(superBlock, layout);
     const { hintsBlock, hintsCount } = this.#region;
-    const watched = withFenceWatch(given.device, (error) => this.link.fail(error));
+    const watched = withLossWatch(given.device, (error) => this.link.fail(error));
     const guarded = withWriteGuard(watched, () => ({
       ...given,
       superBlock,
@@ -306,7 +306,7 @@ export class MemberParts {
     const options = { ...given, device: gate.device, log: this.#errors.log };
     const { device, clock, log, processes } = options;
     this.#options = options;
-    this.#device = given.device;
+    this.#device = watched;
     this.#serverWatch = new ProcessWatch({
       clock,
       processes,
@@ -754,7 +754,7 @@ export class MemberParts {
   async #findServer(term: bigint): Promise<string | undefined> {
     const { device, clock } = this.#options;
     // The server may be missing because the file was truncated or replaced.
-    await this.#checkName();
+    await this.#device.checkName?.();
     const record = await readNewestRecord(this.#region, { device, clock }, term);
     if (record === undefined) {
       const error = await foreignVolume(device, this.superBlock);
@@ -1086,18 +1086,8 @@ export class MemberParts {
       newestSeen: this.#newestSeen,
       readTermStatus: (term) => this.#termStatus.read(term, this.reign?.settledSeq(term)),
     });
-    await Promise.all([committed, this.#checkName()]);
-  }
-
-  /** Writes to a file that was removed or replaced must not be acknowledged. */
-  async #checkName(): Promise<void> {
-    try {
-      await this.#device.checkName?.();
-    } catch (error) {
-      if (error instanceof DeviceError && error.code === "ERR_HOLDFAST_DEVICE_REPLACED")
-        this.link.fail(error);
-      throw error;
-    }
+    // Writes to a file that was removed or replaced must not be acknowledged.
+    await Promise.all([committed, this.#device.checkName?.()]);
   }
 
   #nextSegmentId(): bigint {

@@ -20,10 +20,10 @@ import { WORKER_PROGRAM } from "./worker-program.ts";
 const NAMES = ["guest1", "guest2"];
 
 /** A guest's memory, in MiB. Its files take 150 of them. */
-const MEBIBYTES = 900;
+export const MEBIBYTES = 900;
 
 /** Emulated processors are that much slower. */
-const TIMING_FACTOR = 5;
+export const TIMING_FACTOR = 5;
 
 const WORKER_PATH = "/app/worker.mjs";
 

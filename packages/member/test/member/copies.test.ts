@@ -115,6 +115,20 @@ test("a member whose file was replaced under it acknowledges nothing more, and l
   expect(member.losses).toMatchObject([{ code: "ERR_HOLDFAST_DEVICE_REPLACED" }]);
 });
 
+test("a member whose write is refused, since another host has deleted the file, leaves with that reason", async () => {
+  const world = await MemberWorld.format();
+  const member = await world.open();
+  await put(world, member, "k", "1");
+  const facts = { device: "memory:test", offsetBytes: 0n, lengthBytes: 0 };
+
+  Object.assign(world.device, {
+    write: () => Promise.reject(new DeviceError("ERR_HOLDFAST_DEVICE_REPLACED", "stale", facts)),
+  });
+
+  await expect(put(world, member, "k", "2")).rejects.toMatchObject({ code: "ERR_HOLDFAST_DEVICE_REPLACED" });
+  expect(member.losses).toMatchObject([{ code: "ERR_HOLDFAST_DEVICE_REPLACED" }]);
+});
+
 test("a member whose server is gone, since their file was cut off, leaves with the reason instead of waiting", async () => {
   const world = await MemberWorld.format();
   const server = await world.open();

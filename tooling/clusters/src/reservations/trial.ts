@@ -8,24 +8,14 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { inspect } from "node:util";
-import {
-  attachLun,
-  bootGuest,
-  type Guest,
-  ISCSI_DISK,
-  iscsiTarget,
-  makeHostImage,
-} from "@holdfast/file-systems";
-import { checkVolume, DEFAULT_MEMBER_TIMING, makeVolume } from "holdfast";
+import { attachLun, ISCSI_DISK, iscsiTarget } from "@holdfast/file-systems";
+import { checkVolume, makeVolume } from "holdfast";
 import { storagePlace } from "../guest-hosts.ts";
+import { bootTwo, memberOptions, type TrialHost } from "../guest-trial.ts";
 import { Hub } from "../hub.ts";
 import type { Lab } from "../lab.ts";
 
 const WRITER_PATH = "/app/writer.mjs";
-const MEBIBYTES = 900;
-
-/** Emulated processors are that much slower. */
-const TIMING_FACTOR = 5;
 
 /** tgtd cannot abort commands. Its file is local, so a short wait is enough. */
 const FENCE = "reservations?drain=5&grace=0";
@@ -33,18 +23,13 @@ const FENCE = "reservations?drain=5&grace=0";
 const PUT = `HOLDFAST_FENCE=reservations holdfast put ${ISCSI_DISK} back 1`;
 const DOCTOR = `holdfast doctor ${ISCSI_DISK} --hosts 1 --fence reservations`;
 
-interface Host {
-  readonly guest: Guest;
-  readonly address: string;
-}
-
 interface Writer {
   /** Waits for a line that fits, after the one that it has given last. */
   readonly next: (pattern: RegExp) => Promise<string>;
   readonly close: () => Promise<unknown>;
 }
 
-/** Runs the trial, and tells each step. @throws AssertionError, or an Error that names what did not happen. */
+/** The trial. */
 export async function tryReservations(lab: Lab, tell: (line: string) => void): Promise<void> {
   const lun = join(lab.directory, "lun.img");
   await makeVolume(lun, { sizeBytes: 128n << 20n });
@@ -88,35 +73,20 @@ export async function tryReservations(lab: Lab, tell: (line: string) => void): P
   tell("the volume is sound");
 }
 
-async function startHosts(lab: Lab, lun: string): Promise<readonly [Host, Host]> {
+async function startHosts(lab: Lab, lun: string): Promise<readonly [TrialHost, TrialHost]> {
   const hub = await Hub.make(lab);
-  const image = join(lab.directory, "image");
   const files = { [WRITER_PATH]: fileURLToPath(new URL("writer-process.js", import.meta.url)) };
-  makeHostImage(image, { commands: ["sg_persist"], files }, console.error);
   const place = storagePlace(lab, hub);
   const target = iscsiTarget(place, lun);
   lab.defer(() => target.kill());
   await target.start();
-  const boot = async (hostName: string): Promise<Host> => {
-    const { prefix, name, address } = await hub.addTap();
-    // A guest's shell is reached over loopback.
-    await lab.run([...prefix, "ip", "link", "set", "lo", "up"]);
-    const guest = await bootGuest(image, MEBIBYTES, { enter: prefix, tap: name, address, hostName });
-    lab.defer(() => guest.close());
-    await attachLun(guest, place);
-    return { guest, address };
-  };
-  return await Promise.all([boot("guest1"), boot("guest2")]);
+  return await bootTwo({ lab, hub }, { commands: ["sg_persist"], files }, (guest) => attachLun(guest, place));
 }
 
 /** Resolves after the member's first write. */
-async function startWriter(lab: Lab, { guest, address }: Host): Promise<Writer> {
-  const timing: unknown = JSON.parse(
-    JSON.stringify(DEFAULT_MEMBER_TIMING, (_name, value: unknown) =>
-      typeof value === "number" ? TIMING_FACTOR * value : value,
-    ),
-  );
-  const options = { fence: FENCE, listen: `tls://${address}:7000`, timing, pollMaxUs: 0 };
+async function startWriter(lab: Lab, host: TrialHost): Promise<Writer> {
+  const { guest, address } = host;
+  const options = { ...memberOptions(host), fence: FENCE };
   const child = guest.run("node", [WRITER_PATH, ISCSI_DISK, JSON.stringify(options)]);
   const lines: string[] = [];
   for (const input of [child.stdout, child.stderr])
