@@ -2,8 +2,11 @@
 import { mkdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { delimiter } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { Blocklist } from "../../../../src/volume/fencing/fences/ceph/blocklist.ts";
 import { clientsAt } from "../../../../src/volume/fencing/fences/ceph/bridge-clients.ts";
 import { kernelClientOf } from "../../../../src/volume/fencing/fences/ceph/kernel-client.ts";
+import { RbdImage } from "../../../../src/volume/fencing/fences/ceph/rbd-image.ts";
+import { chooseFence } from "../../../../src/volume/fencing/fences/fence-text.ts";
 import { examineFence } from "../../../../src/volume/fencing/fences/named-fence.ts";
 import { useWorkplace } from "../../../holdfast-process.ts";
 import { ask, bridgedPlace, enrolled, writeScript } from "./fence-bench.ts";
@@ -144,4 +147,18 @@ test("a mapped image must be the named one, and have a kernel client of its own"
   expect(await client()).toBe(DEAD);
   await map(1, { client_addr: DEAD });
   await expect(client()).rejects.toThrow("noshare");
+});
+
+test("a host whose kernel client is on the blocklist is told at its next opening that it is fenced", async () => {
+  const sysfs = place.path("fenced-sys");
+  for (const folder of ["dev/block", "bus/rbd/devices/0"])
+    await mkdir(`${sysfs}/${folder}`, { recursive: true });
+  await symlink("../../devices/rbd/0/block/rbd0", `${sysfs}/dev/block/252:0`);
+  for (const [name, text] of Object.entries({ pool: "rbd", name: "volume", client_addr: DEAD }))
+    await writeFile(`${sysfs}/bus/rbd/devices/0/${name}`, `${text}\n`);
+  const { device, signal } = await bridgedPlace();
+  const mapped = Object.create(device, { url: { value: "/dev/rbd0" }, identity: { value: "disk:252:0" } });
+  const fence = new Blocklist(new RbdImage((await chooseFence(FENCE)).setting), mapped, sysfs);
+
+  await expect(fence.enrol(signal)).rejects.toMatchObject({ code: "ERR_HOLDFAST_DEVICE_FENCED" });
 });

@@ -54,13 +54,16 @@ export const BLOCKLIST: FenceKind = {
   open: (setting, { device }) => Promise.resolve(new Blocklist(new RbdImage(setting), device)),
 };
 
-class Blocklist implements OpenedFence {
+/** The fence on one device. */
+export class Blocklist implements OpenedFence {
   /** By rule 3, it harms no process that lives. */
   readonly scope = "process";
   readonly #image: RbdImage;
   readonly #device: OpenedBlockDevice;
+  readonly #sysfs: string;
 
-  constructor(image: RbdImage, device: OpenedBlockDevice) {
+  constructor(image: RbdImage, device: OpenedBlockDevice, sysfs = "/sys") {
+    this.#sysfs = sysfs;
     this.#image = image;
     this.#device = device;
   }
@@ -71,6 +74,7 @@ class Blocklist implements OpenedFence {
       const clients = await this.#ownClients(signal);
       const tag = clients.join(",");
       if (tag !== "" && `ceph:${tag}`.length <= FENCE_TAG_BYTES_MAX) return tag;
+      if (tag === "") await this.#checkKernelClient(signal);
       if (tag === "" && looks >= RENEWAL_LOOKS) throw this.#notWatching();
       if (looks >= EXPIRY_LOOKS)
         throw new FenceSetupError({
@@ -139,11 +143,28 @@ class Blocklist implements OpenedFence {
 
   /** The watchers of which one carries the writes of this process. Empty while that one has no watch. */
   async #ownClients(signal: AbortSignal): Promise<readonly string[]> {
-    const { url, identity } = this.#device;
+    const { url } = this.#device;
     const watchers = (await this.#image.watchers(signal)).filter((client) => CLIENT.test(client));
     if (isNbdUrl(url)) return clientsAt(await addressesOfBridge(parseNbdUrl(url).place), watchers);
-    const own = await kernelClientOf({ number: identity.slice("disk:".length), spec: this.#image.spec });
+    const own = await this.#kernelClient();
     return watchers.filter((client) => client === own);
+  }
+
+  #kernelClient(): Promise<string> {
+    const number = this.#device.identity.slice("disk:".length);
+    return kernelClientOf({ number, spec: this.#image.spec }, this.#sysfs);
+  }
+
+  /** Linux fails the requests of a client on the blocklist with a plain EIO. */
+  async #checkKernelClient(signal: AbortSignal): Promise<void> {
+    const { url } = this.#device;
+    if (isNbdUrl(url)) return;
+    const own = await this.#kernelClient();
+    if (!(await this.#image.blocklist(signal)).has(own)) return;
+    throw fencedError(
+      { device: url, offsetBytes: 0n, lengthBytes: 0 },
+      `its Ceph client ${own} is on the blocklist: end the processes that use it, then unmap and map the image`,
+    );
   }
 
   /** The clients of another image, or of another cluster, say nothing about this volume. The kernel names its image itself. */
