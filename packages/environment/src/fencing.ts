@@ -107,7 +107,10 @@ export interface FenceAgent {
   readonly scope?: FenceScope;
   /** What the agents of others must cut to fence this process, at most 160 bytes. It is committed before the process gets any block. */
   readonly tag?: string;
-  /** How long a server leaves a dead member's host time to start another member, before it asks, in milliseconds. Default 0. */
+  /**
+   * How long a server leaves a dead member's host time to start another member, before it asks, in milliseconds. Default 0, but 30 s for a
+   * former server that never joined: its process may still be opening the volume.
+   */
   readonly graceMs?: number;
   /**
    * Called after an interruption of the device, before this process writes again. "holds": a cut of {@link tag} still stops its writes.

@@ -128,6 +128,25 @@ test("B9: a server that was replaced during a cut before it had joined starts it
   expect(host.events).toContain("member.opens-again");
 });
 
+test("a host that is still opening the volume is not fenced because its server was deposed", async () => {
+  const [world, fenceAgent] = [await MemberWorld.format(), new TestAgent()];
+  const path = new DevicePath(world.device);
+  const { host, opening } = world.begin({ device: path.device });
+  host.onLog = ({ facts }) => {
+    if (facts.event === "server.elected") path.cut();
+  };
+  await world.until(() => host.events.includes("server.elected"));
+  host.onLog = () => {};
+  await world.open({ fenceAgent });
+  await world.clock.advance(3000);
+
+  path.restore();
+  await world.finish(opening);
+  await world.clock.advance(40_000);
+
+  expect(fenceAgent.asked).toEqual([]);
+});
+
 test("a member whose fence would miss its writes after a cut writes nothing, and ends", async () => {
   const world = await MemberWorld.format();
   const [path, stale] = [new DevicePath(world.device), new Error("it writes through another client")];

@@ -72,6 +72,12 @@ const AGENT_RETRY_MAX_MS = 300_000;
 /** Longest pause when the search only inspects a process. */
 const PROCESS_RETRY_MAX_MS = 10_000;
 
+/**
+ * Default grace period of a former server that never joined. Hosts that start together depose each other, so its host is probably healthy,
+ * and is about to join.
+ */
+const OPENING_GRACE_MS = 30_000;
+
 /** What the status shows for an owner whose host the agent must not cut off. */
 const INHABITED_PROBLEM = "not run, because a member lives on that host";
 
@@ -93,8 +99,8 @@ export class Fencing {
   readonly #attempts: Map<bigint, number> = new Map();
   /** The agent's latest reason for not confirming, by owner. */
   readonly #problems: Map<bigint, string> = new Map();
-  /** When the agent may first be asked, by owner. */
-  readonly #graceEnds: Map<bigint, number> = new Map();
+  /** When the agent may first be asked, by owner. A former server that joins and is evicted gets another `sinceMs`. */
+  readonly #graceEnds: Map<bigint, { readonly sinceMs: bigint; readonly endMs: number }> = new Map();
   readonly #retries: Deadlines;
   readonly #releasing: Mutex = new Mutex();
   /** Agents at work. */
@@ -244,13 +250,16 @@ export class Fencing {
 
   /**
    * The grace period begins with the eviction, so that it also ends while servers keep changing. A wall clock that is behind the former
-   * server's cannot lengthen it.
+   * server's cannot lengthen it. A server that never joined has no time of eviction, so each server counts from its first look.
    */
-  #graceLeftMs(rid: bigint, { sinceMs }: OwnerRecord): number {
+  #graceLeftMs(rid: bigint, { sinceMs, name }: OwnerRecord): number {
     const { clock, agent } = this.#options;
     const passedMs = sinceMs === 0n ? 0 : Math.max(0, clock.wallMs() - Number(sinceMs));
-    const endMs = this.#graceEnds.get(rid) ?? clock.now() + (agent?.graceMs ?? 0) - passedMs;
-    this.#graceEnds.set(rid, endMs);
+    const hasNeverJoined = sinceMs === 0n && name === "";
+    const graceMs = agent?.graceMs ?? (hasNeverJoined ? OPENING_GRACE_MS : 0);
+    const known = this.#graceEnds.get(rid);
+    const endMs = known?.sinceMs === sinceMs ? known.endMs : clock.now() + graceMs - passedMs;
+    this.#graceEnds.set(rid, { sinceMs, endMs });
     return Math.max(0, endMs - clock.now());
   }
 

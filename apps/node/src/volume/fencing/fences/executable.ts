@@ -13,7 +13,7 @@ const NO_LIMIT_MS = 0x7fff_ffff;
 export const EXECUTABLE: FenceKind = {
   optionNames: ["tag", "scope"],
   timeoutMs: 30_000,
-  // Hosts that start together may depose a server that has not joined yet. Its host is healthy.
+  // Long enough for a restarted process, or a server that was deposed before it joined, to join and protect its host.
   graceMs: 30_000,
   isForAnyMember: true,
   open,
