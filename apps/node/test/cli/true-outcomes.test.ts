@@ -88,3 +88,28 @@ test("a slow device is a warning of the status page, and an owner without a name
     "a former server that recorded no name, process 42 of the host ada",
   );
 });
+
+test("a killed program whose server ran in a thread is one row of the quarantine, and a restarted container another", async () => {
+  await using volume = await openVolume(await place.volume("rows.hf"));
+  const common = {
+    extentCount: 1,
+    isMember: false,
+    name: "pod/1",
+    hostName: "pod",
+    pid: 1,
+    evidence: "none",
+    problem: "",
+  };
+  const quarantine = [
+    { ...common, rid: 1n, blocks: 768, sinceMs: 1000n },
+    { ...common, rid: 3n, blocks: 512, sinceMs: 60_000n },
+    { ...common, rid: 5n, blocks: 256, sinceMs: 1002n },
+  ];
+
+  const lines = quarantineLines({ ...(await volume.status()), quarantinedBlocks: 1536n, quarantine });
+
+  expect(lines.slice(1)).toEqual([
+    "  0000000000000001,0000000000000005  4 MiB  pod/1, gone since 1970-01-01T00:00:01.000Z, not confirmed dead",
+    "  0000000000000003  2 MiB  pod/1, gone since 1970-01-01T00:01:00.000Z, not confirmed dead",
+  ]);
+});

@@ -19,7 +19,10 @@ export function addFenceCommand(program: Command): void {
       .command("fence")
       .description("list the blocks that dead members may still write to; confirm that they never will"),
   )
-    .argument("[rid]", "the member, as status prints it; without it the quarantine is listed")
+    .argument(
+      "[rid]",
+      "the member, or several with commas, as status prints them; without it the quarantine is listed",
+    )
     .option("--list", "list the quarantine")
     .option("--absent", "all members and former members that show no sign of life")
     .option("--host <name>", "only the absent members that ran on this host")

@@ -14,11 +14,12 @@ import { counted } from "../../volume/monitoring/figures.ts";
 import { withEnding } from "../ending.ts";
 import { hex, print, printWarning } from "../output/output.ts";
 import { type ReachOptions, superForCommand, withAccess, withRunningMember } from "../reach/reach.ts";
+import { type ProcessRow, processRows } from "./process-rows.ts";
 
 /** The member to fence. */
 export interface FenceCommand {
   readonly url: string;
-  /** The member's id as `status` prints it. If undefined, the quarantine is listed. */
+  /** The ids of a process's members as `status` prints them, with commas between. If undefined, the quarantine is listed. */
   readonly rid: string | undefined;
   /** The operator has confirmed the promise. */
   readonly isConfirmed: boolean;
@@ -30,8 +31,11 @@ export interface FenceCommand {
 }
 
 /** Lists the quarantine, or fences a member. */
-export function runFence(command: FenceCommand, reach: ReachOptions): Promise<void> {
-  return command.rid === undefined ? list(command, reach) : fence(command, parseRid(command.rid), reach);
+export async function runFence(command: FenceCommand, reach: ReachOptions): Promise<void> {
+  if (command.rid === undefined) return await list(command, reach);
+  const rids = [...new Set(command.rid.split(",").map(parseRid))];
+  if (!command.isConfirmed) throw new UsageError(promiseOf(rids));
+  for (const rid of rids) await fence(command, rid, reach);
 }
 
 /** Several members to fence. */
@@ -122,11 +126,10 @@ function list({ url, isJson }: FenceCommand, reach: ReachOptions): Promise<void>
 }
 
 async function fence(
-  { url, isConfirmed, isForced, hasEnded, isJson }: FenceCommand,
+  { url, isForced, hasEnded, isJson }: FenceCommand,
   rid: bigint,
   reach: ReachOptions,
 ): Promise<void> {
-  if (!isConfirmed) throw new UsageError(promiseOf(rid));
   const hasExited = async (): Promise<boolean> =>
     !isMemberAddress(url) && (await (await import("./fence-ends.ts")).hasExitedOn(url, rid));
   const answered = await withRunningMember(url, reach, async (access) => ({
@@ -178,8 +181,8 @@ function processLines<T extends Omit<UnconfirmedProcess, "isMember" | "isVoting"
   processes: readonly T[],
   noteOf: (process: T) => string,
 ): readonly string[] {
-  const rows = processes.map((other) => [
-    hex(other.rid),
+  const rows = processRows(processes, noteOf).map((other) => [
+    idsOf(other.rids),
     sizeOf(BigInt(other.blocks)),
     other.hostName === "" ? "host unknown" : `host ${other.hostName}, process ${other.pid}`,
     other.name,
@@ -193,25 +196,32 @@ export function quarantineDocument({ quarantine }: Pick<StatusReply, "quarantine
   return quarantine.map((owner) => ({ ...owner, sinceMs: Number(owner.sinceMs) }));
 }
 
-/** One line for each owner of blocks in quarantine. */
+/** One line for each process that has blocks in quarantine. */
 export function quarantineLines(status: StatusReply): readonly string[] {
   const { quarantine, quarantinedBlocks, totalBlocks, isQuarantineAlarming } = status;
   if (quarantinedBlocks === 0n) return ["quarantine  empty"];
   const sum = `${sizeOf(quarantinedBlocks)} of ${sizeOf(totalBlocks)}`;
   const alarm = isQuarantineAlarming ? ": more than a tenth, fence dead members" : "";
-  return [`quarantine  ${sum}${alarm}`, ...quarantine.map(ownerLine)];
+  return [`quarantine  ${sum}${alarm}`, ...processRows(quarantine, stateOf).map(ownerLine)];
 }
 
-function ownerLine(owner: QuarantineStatus): string {
-  const { rid, blocks, name, isMember, evidence, problem, sinceMs } = owner;
+function ownerLine(owner: ProcessRow<QuarantineStatus>): string {
+  const { rids, blocks, name, sinceMs } = owner;
   const since = sinceMs === 0n ? "" : `, gone since ${new Date(Number(sinceMs)).toISOString()}`;
+  return `  ${idsOf(rids)}  ${sizeOf(BigInt(blocks))}  ${name || namelessText(owner)}${since}, ${stateOf(owner)}`;
+}
+
+function stateOf({ isMember, evidence, problem }: QuarantineStatus): string {
   const state = isMember
     ? "still a member"
     : evidence === "none"
       ? "not confirmed dead"
       : `confirmed by ${evidence}`;
-  const agent = problem === "" ? "" : `; the fence agent: ${problem}`;
-  return `  ${hex(rid)}  ${sizeOf(BigInt(blocks))}  ${name || namelessText(owner)}${since}, ${state}${agent}`;
+  return problem === "" ? state : `${state}; the fence agent: ${problem}`;
+}
+
+function idsOf(rids: readonly bigint[]): string {
+  return rids.map((rid) => hex(rid)).join(",");
 }
 
 /** The name is recorded at the join. An owner without a name either never joined or gave none. */
@@ -220,9 +230,9 @@ function namelessText({ hostName, pid, isMember }: QuarantineStatus): string {
   return hostName === "" ? `${what} and no host` : `${what}, process ${pid} of the host ${hostName}`;
 }
 
-function promiseOf(rid: bigint): string {
+function promiseOf(rids: readonly bigint[]): string {
   return (
-    `by fencing ${hex(rid)} you promise that it can never write to this volume again: its process has ended, or its host is off or ` +
+    `by fencing ${idsOf(rids)} you promise that it can never write to this volume again: its process has ended, or its host is off or ` +
     "cut off from the device, and none of its writes is still in flight. If that is wrong, data will be destroyed. " +
     "Nothing was done; add --yes to promise it"
   );

@@ -94,6 +94,21 @@ test("what a dead member of another host held waits for an operator, who must pr
   expect((await statusOf(url)).quarantinedBlocks).toBe(0);
 });
 
+test("one command fences all members of a row, and none if an id is malformed", async () => {
+  const url = await place.volume("row.hf");
+  await place.member(url);
+  const dead = [await startRemote(url), await startRemote(url)];
+  await Promise.all(dead.map(({ child }) => kill(child)));
+  const ids = dead.map(({ rid }) => rid).join(",");
+
+  const malformed = await place.run(["fence", url, `${ids},`, "--yes"]);
+  const fenced = await place.succeed(["fence", url, ids, "--ended", "--yes"]);
+
+  expect(malformed.code).toBe(2);
+  expect(fenced.match(/(?<=^fenced )\w+/gm)?.join(",")).toBe(ids);
+  expect((await statusOf(url)).quarantinedBlocks).toBe(0);
+});
+
 test("where nobody serves, the command that fences serves", async () => {
   const url = await place.volume("alone.hf");
   const server = await place.member(url);
