@@ -26,6 +26,7 @@ export const DamageCommand = {
   repair: 192,
   reportObject: 193,
   giveUpJournal: 194,
+  checkEvictions: 195,
 } as const;
 
 /** Names a segment. */

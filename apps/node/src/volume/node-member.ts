@@ -2,7 +2,13 @@
 import { hostname } from "node:os";
 import { type OpenedBlockDevice, usableMemoryBytes } from "@holdfast/block-device";
 import type { Logger } from "@holdfast/environment";
-import { EndedMembers, type Member, openMember, type OpenMemberOptions } from "@holdfast/member";
+import {
+  damageOfEvicted,
+  EndedMembers,
+  type Member,
+  openMember,
+  type OpenMemberOptions,
+} from "@holdfast/member/internal";
 import { completeTiming, type SomeTiming, type SuperBlock } from "@holdfast/volume/internal";
 import {
   backgroundClock,
@@ -48,6 +54,23 @@ const endedMembers = new EndedMembers();
 /** The default name of a process in the status. */
 export function defaultName(): string {
   return `${hostname()}/${process.pid}`;
+}
+
+/** As `damageOfEvicted`, with the drivers of Node.js. */
+export function findKnownDamage(
+  { device, superBlock, log }: OpenedVolume,
+  settings: MemberSettings,
+): Promise<OpenMemberOptions["knownDamage"]> {
+  return damageOfEvicted(superBlock, { device, clock: nodePorts.clock }, async () => {
+    const transport = createNodeTransport({ key: superBlock.key, log, pollMaxUs: 0 });
+    const { sockets } = await hostEvidence(device, { ...settings, transport, log });
+    return {
+      ...nodePorts,
+      transport,
+      ...(sockets && { sockets }),
+      timing: completeTiming(settings.timing ?? {}),
+    };
+  });
 }
 
 /** Joins the volume. `more` goes to `openMember` as it is. The caller closes the device. */

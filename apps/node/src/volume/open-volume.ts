@@ -30,7 +30,6 @@ import {
 import { CACHE_BYTES_MIN } from "@holdfast/item-store";
 import { checkLockLease } from "@holdfast/lock-client/internal";
 import {
-  damageOfEvicted,
   Member,
   type OpenMemberOptions,
   openNewestCommit,
@@ -53,7 +52,7 @@ import { openFenced } from "./fencing/open-fence.ts";
 import { openWithTerms } from "./fencing/opening-renewal.ts";
 import { checkListenAddress, DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import { findTelemetry } from "./monitoring/find-telemetry.ts";
-import { openNodeMember } from "./node-member.ts";
+import { findKnownDamage, openNodeMember } from "./node-member.ts";
 import { noticeLog } from "./notices.ts";
 import { deputySettingsOf } from "./threads/server/deputy-settings.ts";
 import { type Principal, ServerThread } from "./threads/server/server-thread.ts";
@@ -347,14 +346,12 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       return new Volume(await read(superBlock, watchPorts(device)), device);
     }
     const { growsToBlocks, fencesFirst, givesUpJournals } = options;
+    const opened = { url, device, superBlock, log };
     // An opening that is bound to fail would use up a term and a spare, and leave a journal behind.
     const knownDamage =
-      givesUpJournals === undefined
-        ? await damageWithin(limit, damageOfEvicted(superBlock, { device, clock: nodePorts.clock }))
-        : undefined;
+      givesUpJournals === undefined ? await damageWithin(limit, findKnownDamage(opened, options)) : undefined;
     if (knownDamage !== undefined && growsToBlocks === undefined && fencesFirst === undefined)
       throw knownDamage;
-    const opened = { url, device, superBlock, log };
     const isDialled = listen !== false && options.rest?.isPrivate !== true;
     const own = isDialled
       ? { ...options, listen: await resolveListenAddress(listen, opened, limit.signal) }

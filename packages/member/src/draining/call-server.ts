@@ -24,8 +24,8 @@ export interface ServerCallOptions extends Required<SessionPorts> {
   readonly superBlock: SuperBlock;
   readonly region: QuorumRegion;
   readonly timing: MemberTiming;
-  /** The member that has ended. A record that names it as the server is out of date. */
-  readonly rid: bigint;
+  /** The caller's member, if one has ended. A record that names it as the server is out of date. */
+  readonly rid?: bigint;
   readonly signal: AbortSignal;
 }
 

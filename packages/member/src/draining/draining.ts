@@ -26,6 +26,7 @@ export type Ask = (command: number, body: Uint8Array) => Promise<unknown>;
 
 /** What {@link Draining} needs. */
 export interface DrainingOptions extends Omit<ServerCallOptions, "signal"> {
+  readonly rid: bigint;
   readonly ended: EndedMembers;
   /** Every write of this member passes it. */
   readonly gate: WriteGate;

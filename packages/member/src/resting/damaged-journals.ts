@@ -1,6 +1,12 @@
-/* Finds the journals that cannot be replayed, and says what giving them up costs. It reads the device alone, also beside a server. */
+/* Finds the journals that cannot be replayed, and says what giving them up costs. It needs only the device, and also works beside a server. */
 import { BTree } from "@holdfast/btree";
-import { DeviceError, HoldfastError } from "@holdfast/environment";
+import {
+  blockOffset,
+  DeviceError,
+  HoldfastError,
+  makeAborter,
+  SILENT_LOGGER,
+} from "@holdfast/environment/internal";
 import {
   datasetOf,
   JournalDamagedError,
@@ -11,17 +17,22 @@ import {
   verifyJournal,
 } from "@holdfast/item-store/internal";
 import {
+  DamageCommand,
   type DatasetLoss,
   DatasetTree,
+  EMPTY_BODY,
+  layoutFor,
   livingVoters,
   type MemberRecord,
   MemberRecords,
   NodeStore,
+  quorumRegionOf,
   readCurrentCommit,
   type SuperBlock,
   type VolumeCommit,
 } from "@holdfast/volume/internal";
 import { compareBytes, equalBytes } from "@holdfast/wire-format/internal";
+import { callServer, type ServerCallOptions } from "../draining/call-server.ts";
 import { type RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
 
 /** What the damage of one journal has cost. */
@@ -39,6 +50,12 @@ export interface JournalLoss {
   readonly mark: number;
 }
 
+/** What a call to the server needs besides the device and a clock. */
+export type CallPorts = Pick<
+  ServerCallOptions,
+  "transport" | "sockets" | "random" | "cryptography" | "timing"
+>;
+
 interface DamagedJournal {
   readonly replay: JournalReplay;
   readonly record: MemberRecord;
@@ -51,11 +68,25 @@ interface Holder {
   readonly snapshots: readonly { readonly name: string; readonly cut: number }[];
 }
 
-/** The error that the next server would end with, if the journal of an evicted member is damaged. */
+/** Reading the records of so many members costs about as much as asking the server. */
+const CROWD_MEMBERS = 32;
+
+/**
+ * The error that the next server would end with, if the journal of an evicted member is damaged.
+ *
+ * @param callPorts - Called only for a crowd. Its server is asked first, so that an opening need not read all members.
+ */
 export async function damageOfEvicted(
   superBlock: SuperBlock,
   ports: RestingPorts,
+  callPorts: () => Promise<CallPorts>,
 ): Promise<JournalDamagedError | undefined> {
+  const first = [...(await membersIn(superBlock, ports, CROWD_MEMBERS)).values()];
+  const hasNone =
+    first.length < CROWD_MEMBERS
+      ? first.every(({ isEvicted }) => !isEvicted)
+      : await serverEvictsNone(superBlock, { ...(await callPorts()), ...ports });
+  if (hasNone) return undefined;
   const found = await findDamaged(superBlock, ports, ({ isEvicted }) => isEvicted);
   return found.map(({ error }) => error).find((error) => error instanceof JournalDamagedError);
 }
@@ -85,6 +116,27 @@ export async function journalLosses(
     });
   }
   return losses;
+}
+
+/** False also if no server answers in time. */
+async function serverEvictsNone(superBlock: SuperBlock, ports: RestingPorts & CallPorts): Promise<boolean> {
+  const { clock, timing } = ports;
+  const region = quorumRegionOf(
+    superBlock,
+    layoutFor(blockOffset(superBlock.blockCount), superBlock.termsMax),
+  );
+  const limit = makeAborter();
+  const cancel = clock.at(clock.now() + timing.recoveryMs, () => limit.abort());
+  try {
+    const options = { ...ports, superBlock, region, log: SILENT_LOGGER, signal: limit.signal };
+    await callServer(options, DamageCommand.checkEvictions, EMPTY_BODY);
+    return true;
+  } catch (error) {
+    if (error instanceof HoldfastError) return false;
+    throw error;
+  } finally {
+    cancel();
+  }
 }
 
 /** A read may race the writer, or a server that frees the journal. So damage counts only if a later commit shows the same. */
@@ -117,11 +169,12 @@ async function findDamaged(
 async function membersIn(
   superBlock: SuperBlock,
   ports: RestingPorts,
+  countMax?: number,
 ): Promise<ReadonlyMap<bigint, MemberRecord>> {
   try {
     const { state } = await readCurrentCommit(superBlock, ports);
     const nodes = new NodeStore(ports.device, superBlock.fsid);
-    return await new MemberRecords(new BTree(state.membersRoot, nodes)).list();
+    return await new MemberRecords(new BTree(state.membersRoot, nodes)).list(countMax);
   } catch (error) {
     if (error instanceof HoldfastError) return new Map();
     throw error;

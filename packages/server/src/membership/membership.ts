@@ -88,6 +88,8 @@ export class Membership implements Service {
   #isSettledAlone = false;
   /** Evictions whose mark is being committed. */
   #markingCount = 0;
+  /** Members whose eviction has begun and not ended, under this server or a former one. */
+  readonly #evicting: Set<bigint> = new Set();
 
   constructor(options: MembershipOptions) {
     this.#options = options;
@@ -234,7 +236,10 @@ export class Membership implements Service {
   open(members: ReadonlyMap<bigint, MemberRecord>, away: readonly bigint[]): readonly bigint[] {
     const { former, isBehindOutage, leadership, services } = this.#options;
     const evicted = [...members].filter(([, record]) => record.isEvicted).map(([rid]) => rid);
-    for (const rid of evicted) this.roster.bar(rid);
+    for (const rid of evicted) {
+      this.roster.bar(rid);
+      this.#evicting.add(rid);
+    }
     this.#courtesy.open(away);
     // Members under eviction are awaited too: their locks are released only when the eviction is complete.
     services.opened([...members.keys()]);
@@ -348,6 +353,13 @@ export class Membership implements Service {
     this.#farewells.review();
     this.#options.services.votesChanged();
     return reply;
+  }
+
+  /** Refuses while a journal waits for its replay. A successor may have evicted others, so the answer follows a check (E8). */
+  async checkEvictions(): Promise<Uint8Array> {
+    await this.#options.leadership.check();
+    if (this.#evicting.size > 0) throw new RefusedError(Refusal.busy, "an eviction is under way");
+    return EMPTY_BODY;
   }
 
   /** Stops looking for evidence. The next server finishes any release in progress. */
@@ -513,6 +525,7 @@ export class Membership implements Service {
     const { sessions, services } = this.#options;
     // Bar it first: a report of locks that is in flight is then refused, by the roster or by the mark.
     this.roster.bar(rid);
+    this.#evicting.add(rid);
     this.#markingCount += 1;
     await this.#evictions.mark(rid, this.fencing.evidenceOf(rid));
     this.#markingCount -= 1;
@@ -524,6 +537,7 @@ export class Membership implements Service {
 
   /** Step 4: releases the member's locks, then its blocks. It is separate because a replay that lacks space ends in a later retry. */
   #evicted(rid: bigint): void {
+    this.#evicting.delete(rid);
     this.#leave(rid, this.fencing.evidenceOf(rid).kind === "none" ? "evicted" : "dead");
     this.#farewells.review();
     this.fencing.evicted(rid);

@@ -8,7 +8,7 @@
 import { copyBytes, DeviceError, type Logger } from "@holdfast/environment/internal";
 import { COMMAND_FAREWELL, type Respond } from "@holdfast/net-reliable/internal";
 import { DeposedError, DeviceStalledError, RecordWriteError } from "@holdfast/quorum";
-import { Command, EMPTY_BODY, Refusal } from "@holdfast/volume/internal";
+import { Command, DamageCommand, EMPTY_BODY, Refusal } from "@holdfast/volume/internal";
 import type { Membership } from "../membership/membership.ts";
 import { refusalFor } from "../refusals.ts";
 import { Services } from "../service.ts";
@@ -18,7 +18,7 @@ export interface RequestRouterOptions {
   readonly membership: Membership;
   readonly services: Services;
   readonly status: () => Promise<Uint8Array>;
-  /** Ends the session of a member that has left. */
+  /** Ends the session of a member that has left, or of a process that is no member. */
   readonly forgetSession: (rid: bigint) => void;
   readonly onFatal: (error: unknown) => void;
   readonly log: Logger;
@@ -77,6 +77,12 @@ export class RequestRouter {
           },
           membership.farewell(rid, body),
         );
+      case DamageCommand.checkEvictions:
+        return this.#answer((error, reply) => {
+          respond(error, reply);
+          // Each opening asks in a session of its own. Until they expire, these would use up the server's sessions.
+          if (!membership.roster.isPresent(rid)) forgetSession(rid);
+        }, membership.checkEvictions());
       case Command.drained:
         return this.#answer(respond, membership.fencing.drained(body));
       case Command.status:

@@ -118,11 +118,12 @@ export class MemberRecords {
     return this.#tree.put(keyOf(rid, RECORD), MemberRecord.encode(record));
   }
 
-  /** Every member with its record, by rid. */
-  async list(): Promise<ReadonlyMap<bigint, MemberRecord>> {
+  /** Every member with its record, by rid; only the first `countMax` of them if there are more. */
+  async list(countMax: number = Infinity): Promise<ReadonlyMap<bigint, MemberRecord>> {
     const members = new Map<bigint, MemberRecord>();
     for await (const { key, value } of this.#tree.scan()) {
       if (key[8] === RECORD) members.set(wordAt(key, 0), MemberRecord.decode(value));
+      if (members.size === countMax) break;
     }
     return members;
   }

@@ -14,6 +14,9 @@ export interface CrowdAnswer {
   readonly failures: readonly string[];
 }
 
+/** A join waits for a commit. Those that wait together share one. */
+const JOINS_AT_ONCE = 8;
+
 const [url = "", timingText = ""] = process.argv.slice(2);
 const timing: MemberTiming = JSON.parse(timingText);
 const members: Volume[] = [];
@@ -33,7 +36,10 @@ async function obey(order: CrowdOrder): Promise<readonly string[]> {
       return [];
     }
     case "join":
-      for (const name of order.datasets) members.push(await join(name, order.lockCount));
+      for (let from = 0; from < order.datasets.length; from += JOINS_AT_ONCE) {
+        const names = order.datasets.slice(from, from + JOINS_AT_ONCE);
+        members.push(...(await Promise.all(names.map((name) => join(name, order.lockCount)))));
+      }
       return [];
     case "read": {
       const reads = members.map(async (volume) => (await volume.dataset()).get(Uint8Array.of(0)));
