@@ -245,9 +245,11 @@ export class FreeSpace {
    * @returns The longest such rest; undefined when there is none.
    */
   async allocateRest(neighbours: readonly Extent[]): Promise<Extent | undefined> {
+    // The other part of a chunk may have been granted in several pieces.
+    const joined = new ExtentSet(neighbours);
     return await this.#atomically(async () => {
       let best: Candidate | undefined;
-      for (const neighbour of neighbours) {
+      for (const neighbour of joined.extents()) {
         const end = extentEnd(neighbour);
         const behind = extentByStart(await this.#tree.floor(startKey(end)));
         if (behind?.start === end) best = longer(best, this.#rest(behind, neighbour));

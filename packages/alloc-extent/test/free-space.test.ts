@@ -303,6 +303,16 @@ test("counters read back from their bytes", () => {
   expect(FreeSpaceCounters.decode(FreeSpaceCounters.encode(counters))).toEqual(counters);
 });
 
+test("the rest of a chunk is not lost to who got its other part in pieces", async () => {
+  const tree = new BTree(NO_BLOCK, new BlockStore());
+  const space = new FreeSpace(tree, { start: 0n, lengthBlocks: 1000 }, NO_FREE_SPACE, 64);
+  for (const free of [extent(64, 54), extent(150, 42)]) await space.add(free);
+  commit(space);
+
+  expect(await space.allocateRest([extent(118, 3), extent(121, 7)])).toEqual(extent(64, 54));
+  expect(await space.allocateRest([extent(128, 2), extent(130, 20)])).toEqual(extent(150, 42));
+});
+
 test("the rest of a chunk goes to who has its other part, and nothing of other chunks does", async () => {
   const tree = new BTree(NO_BLOCK, new BlockStore());
   const space = new FreeSpace(tree, { start: 0n, lengthBlocks: 1000 }, NO_FREE_SPACE, 64);

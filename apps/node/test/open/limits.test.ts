@@ -181,8 +181,7 @@ describe("a dataset that drops its oldest items", () => {
   });
 
   test("does not fill a volume, however much is written to it", async () => {
-    // 40 MB pass through it. Of 16 MiB, the fixed parts and a busy journal leave too little for 2 MiB of items.
-    const db = await openHere(await newFolder(), { maxSizeBytes: 32 * 2 ** 20 });
+    const db = await openHere(await newFolder(), { maxSizeBytes: 16 * 2 ** 20 });
     const cache = await db.dataset("cache", {
       encoding: "bytes",
       limitBytes: 2 * 2 ** 20,
