@@ -15,6 +15,8 @@ const VALUE = "v".repeat(200);
 const MIB = 2 ** 20;
 /** Merges leave a little. */
 const LEFT_SHARE = 0.1;
+/** Fewer than 1,000 deletions cause no flush, so the last sessions may keep their space: about 0.4 MiB. */
+const UNFLUSHED_BYTES = MIB / 2;
 const REPORT_MS = 3000;
 
 const { values } = parseArgs({
@@ -54,7 +56,8 @@ async function run(volume: Volume, sessions: Dataset): Promise<void> {
     `${kept.length * BATCH} sessions are written; they end between ${spanMs / 1000} and ${spanMs / 500} s`,
   );
   let usedBytes = fullBytes;
-  const isDone = (): boolean => Date.now() > firstEndMs + spanMs && usedBytes <= LEFT_SHARE * fullBytes;
+  const isDone = (): boolean =>
+    Date.now() > firstEndMs + spanMs && usedBytes <= LEFT_SHARE * fullBytes + UNFLUSHED_BYTES;
   while (!isDone() && Date.now() < firstEndMs + 4 * spanMs) {
     await sleep(REPORT_MS);
     usedBytes = await report(volume);
@@ -70,6 +73,6 @@ async function report(volume: Volume): Promise<number> {
   const usedBytes = (await volume.space()).datasetBytes;
   const { user, system } = process.cpuUsage();
   const costs = `${((user + system) / 1e6).toFixed(1)} s of processor time, ${Math.round(process.memoryUsage.rss() / MIB)} MiB of memory`;
-  console.log(`${Math.round(process.uptime())} s: ${Math.round(usedBytes / MIB)} MiB of items, ${costs}`);
+  console.log(`${Math.round(process.uptime())} s: ${(usedBytes / MIB).toFixed(2)} MiB of items, ${costs}`);
   return usedBytes;
 }
