@@ -23,6 +23,7 @@ export * from "./membership/roster.ts";
 export * from "./membership/unconfirmed.ts";
 export type * from "./operations/operation-host.ts";
 export { listObjects } from "./objects/listing.ts";
+export { answerPartials } from "./receives/partials.ts";
 export * from "./refusals.ts";
 export type { Rescue } from "./reign/borrowing.ts";
 export * from "./reign/device-watch.ts";

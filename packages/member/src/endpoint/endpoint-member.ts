@@ -14,8 +14,8 @@ import type { Receiving } from "../receiving/receiving.ts";
 /** What an endpoint uses of its member. */
 export interface EndpointMember {
   readonly fsid: bigint;
-  readonly namedLocks: NamedLocks;
-  readonly receiving: Receiving;
+  readonly namedLocks: Pick<NamedLocks, "lock" | "tryLock">;
+  readonly receiving: Pick<Receiving, "partials" | "tokenEpoch" | "begin" | "discard">;
   dataset(name: string, options?: Cancellation): Promise<Dataset>;
   datasets(options?: Cancellation): Promise<readonly string[]>;
   datasetInfos(options?: DatasetInfosOptions): Promise<readonly DatasetInfo[]>;

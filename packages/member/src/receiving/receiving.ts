@@ -81,22 +81,9 @@ export class Receiving {
   async partials(options?: Cancellation): Promise<readonly PartialStream[]> {
     const signal = signalOf(options);
     checkLive(signal, "listing the streams");
-    const all: PartialStream[] = [];
-    for (;;) {
-      const body = PartialsRequest.encode({ from: (all.at(-1)?.dataset ?? 0n) + 1n });
-      const { partials } = PartialsReply.decode(
-        await this.#ports.link.request(ReceiveCommand.partials, body, signal),
-      );
-      for (const { dataset, fromGuid, guid, after, stagedBlocks } of partials)
-        all.push({
-          dataset,
-          fromGuid,
-          toGuid: guid,
-          after: after && userKeyBytes(after),
-          sizeBytes: stagedBlocks * BLOCK_BYTES,
-        });
-      if (partials.length < PARTIALS_PER_MESSAGE) return all;
-    }
+    return await listPartials((from) =>
+      this.#ports.link.request(ReceiveCommand.partials, PartialsRequest.encode({ from }), signal),
+    );
   }
 
   /** This volume's epoch of tokens, for the `accept` of a stream that it sends. */
@@ -123,5 +110,25 @@ export class Receiving {
       target: name,
       snapshot: "",
     });
+  }
+}
+
+/** Collects the streams that can be resumed, from a server or from a volume at rest. */
+export async function listPartials(
+  ask: (from: bigint) => Promise<Uint8Array>,
+): Promise<readonly PartialStream[]> {
+  const all: PartialStream[] = [];
+  for (;;) {
+    const from = (all.at(-1)?.dataset ?? 0n) + 1n;
+    const { partials } = PartialsReply.decode(await ask(from));
+    for (const { dataset, fromGuid, guid, after, stagedBlocks } of partials)
+      all.push({
+        dataset,
+        fromGuid,
+        toGuid: guid,
+        after: after && userKeyBytes(after),
+        sizeBytes: stagedBlocks * BLOCK_BYTES,
+      });
+    if (partials.length < PARTIALS_PER_MESSAGE) return all;
   }
 }

@@ -75,6 +75,12 @@ export class ObjectsAtRest {
     return checkedStore(new PlainStore(state, this.#parts));
   }
 
+  /** The stores as an endpoint reads them. */
+  async plainStores(signal: AbortSignal | undefined): Promise<ReadonlyMap<string, PlainStore>> {
+    const { stores } = await this.#parts.client.stores({}, { signal });
+    return new Map(stores.map((state) => [state.name, new PlainStore(state, this.#parts)]));
+  }
+
   /** The objects as a backup reads them. */
   keep(): ObjectKeep {
     return new ObjectKeep(this.#parts, 0);

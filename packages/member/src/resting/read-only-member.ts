@@ -8,9 +8,14 @@ import {
   signalOf,
 } from "@holdfast/environment/internal";
 import { LIST_LOCKS_OPTIONS } from "@holdfast/lock-client/internal";
+import { answerPartials } from "@holdfast/server/internal";
 import { ClosedError, type SuperBlock } from "@holdfast/volume";
 import { loadBackup } from "../backup/load-backup.ts";
+import type { EndpointMember } from "../endpoint/endpoint-member.ts";
+import type { EndpointParts } from "../endpoint/endpoint-parts.ts";
+import { loadEndpoint } from "../endpoint/load-endpoint.ts";
 import type { Member } from "../member.ts";
+import { listPartials } from "../receiving/receiving.ts";
 import { damageAtRest, type DamageCalls } from "./damage-at-rest.ts";
 import type { ObjectsAtRest } from "./objects-at-rest.ts";
 import { refuseWrite } from "./store-at-rest.ts";
@@ -35,7 +40,7 @@ export async function openReadOnly(superBlock: SuperBlock, ports: RestingPorts):
   return readOnlyMember(await VolumeAtRest.recover(superBlock, ports), superBlock, ports).calls;
 }
 
-/** The same beside members that run, and with backups. @throws as {@link VolumeAtRest.ofNewestCommit}. */
+/** The same beside members that run, with backups and an endpoint that only reads. @throws as {@link VolumeAtRest.ofNewestCommit}. */
 export async function openNewestCommit(
   superBlock: SuperBlock,
   ports: RestingPorts,
@@ -60,6 +65,22 @@ function withBackups(
   const { calls: reader, objects } = readOnlyMember(volume, superBlock, ports);
   return {
     ...reader,
+    async endpoint(options) {
+      const receiving: EndpointMember["receiving"] = {
+        partials: () => listPartials((from) => volume.readTrees((trees) => answerPartials(trees, from))),
+        tokenEpoch: async () => volume.tokenEpoch,
+        begin: refuseWrite,
+        discard: refuseWrite,
+      };
+      const parts: EndpointParts = {
+        member: { ...reader, receiving },
+        clock: ports.clock,
+        sizeBytes: volume.sizeBytes,
+        stores: async (signal) => (await objects()).plainStores(signal),
+        putStore: refuseWrite,
+      };
+      return (await loadEndpoint()).volumeEndpoint(parts, options);
+    },
     async *backup(options) {
       const { sizeBytes, tokenEpoch } = volume;
       const parts = { reader, objects: (await objects()).keep(), sizeBytes, tokenEpoch };

@@ -8,8 +8,6 @@ import {
   BeginStreamRequest,
   DiscardRequest,
   EMPTY_BODY,
-  PARTIALS_PER_MESSAGE,
-  PartialsReply,
   PartialsRequest,
   ReceiveCommand,
   ReceiveSession,
@@ -25,6 +23,7 @@ import type { Handler, Service, ServiceContext } from "../service.ts";
 import { beginRestore, beginStream, isReplaceable } from "./beginning.ts";
 import { receiveOf, refused } from "./conditions.ts";
 import { acceptReceive, discardReceive } from "./ending.ts";
+import { answerPartials } from "./partials.ts";
 import { ReceiveSweeper } from "./receive-sweeper.ts";
 import { stageSegments, stateOf } from "./staging.ts";
 
@@ -181,15 +180,7 @@ export class ReceiveService implements Service {
     const { from } = PartialsRequest.decode(body);
     const { committer, compactor } = this.#context;
     await compactor.loadManifest();
-    return await committer.readCommitted(async (trees) => {
-      const partials: ReceiveState[] = [];
-      for await (const record of new ReceiveTable(trees.datasets).all(from)) {
-        const isResumable =
-          record.restore === undefined && (await trees.datasets.get(record.dataset))?.isReceiving === true;
-        if (isResumable && partials.push(await stateOf(trees, record)) === PARTIALS_PER_MESSAGE) break;
-      }
-      return PartialsReply.encode({ partials });
-    });
+    return await committer.readCommitted((trees) => answerPartials(trees, from));
   }
 
   async datasetDestroyed(dataset: bigint): Promise<void> {

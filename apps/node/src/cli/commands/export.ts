@@ -5,6 +5,7 @@ import { visibleJson } from "@holdfast/environment/internal";
 import type { ChangedEntry, Entry, LostItems } from "@holdfast/item-store";
 import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
+import { hasEarlierFormat } from "../../volume/files/earlier-format.ts";
 import { modeOfCopy } from "../../volume/files/file-privacy.ts";
 import { writeWholeFile } from "../../volume/files/whole-file.ts";
 import { ExitCode } from "../exit-codes.ts";
@@ -81,7 +82,7 @@ async function writeSound(
       const dataset = await volume.dataset(name, signal);
       return await writePages(dataset.changePages({ to: given ?? PRESENT, onDamage, signal }), write);
     });
-  if (journals.length > 0) return await alone();
+  if (journals.length > 0 || (await hasEarlierFormat(url))) return await alone();
   const begun = { hasOutput: false };
   try {
     return await withOwnVolume(url, reach, async (volume, signal) => {

@@ -4,6 +4,7 @@ import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment/inte
 import type { JournalLoss } from "@holdfast/member/internal";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import type { DatasetLoss } from "@holdfast/volume";
+import { hasEarlierFormat } from "../../volume/files/earlier-format.ts";
 import { counted } from "../../volume/monitoring/figures.ts";
 import type { Volume } from "../../volume/volume.ts";
 import type { RepairReport } from "../../volume/repairing/repair-types.ts";
@@ -44,6 +45,7 @@ export async function runRepair(command: RepairCommand): Promise<number> {
   const journals = await lostJournals(url);
   if (journals.length > 0)
     return await (isDry ? listAlone(command, journals) : repairJournals(command, journals));
+  if (isDry && (await hasEarlierFormat(url))) return await listAlone(command, journals);
   const begun = { hasJoined: false };
   try {
     return await withOwnVolume(url, command, async (volume, signal) => {

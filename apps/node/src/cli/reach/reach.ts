@@ -11,6 +11,7 @@ import { isAbandoned, removeSocket, socketAddresses } from "../../access/admin/a
 import { CommandAccess } from "../../access/command-access.ts";
 import { MemberCaller } from "../../access/member-caller.ts";
 import { localProof, socketCaller } from "../../access/socket-caller.ts";
+import { hasEarlierFormat } from "../../volume/files/earlier-format.ts";
 import { type LocalSuper, superOf } from "../../volume/files/super-of.ts";
 import { noticeLog } from "../../volume/notices.ts";
 import type { OpenVolumeOptions } from "../../volume/open-volume.ts";
@@ -230,7 +231,8 @@ async function reach(
   }
   const join = async (): Promise<MemberCaller> =>
     new MemberCaller(await joinVolume(url, found, options, ending));
-  if (options.purpose !== "reading") return await join();
+  const { purpose } = options;
+  if (purpose !== "reading" && !(purpose === "listing" && (await hasEarlierFormat(url)))) return await join();
   const { openAtRest } = await import("./open-at-rest.ts");
   return (await openAtRest(url, found, { join, tell })) ?? (await join());
 }

@@ -44,6 +44,10 @@ test.each([
   ["status URL", "format 1"],
   ["df URL", "journalled"],
   ["locks URL --json", "volume at rest"],
+  ["repair URL --dry-run", "nothing to repair"],
+  ["export URL - --dataset journalled --skip-damage", '"journalled"'],
+  ["fence URL --list --json", '"quarantine"'],
+  ["replicate URL URL.replica.hf --dry-run", "journalled"],
   ["check URL --json", '"isSound":true'],
 ])("`%s` answers for a volume whose member was killed, and changes no byte", async (line, answer) => {
   const path = await unpack(KILLED);
@@ -60,9 +64,8 @@ test.each([
   "put URL ada 1815",
   "object list URL",
   "cache status URL",
-  "fence URL --list",
   "backup URL URL.backup --quiet",
-  "replicate URL#set-1 URL.replica.hf --dry-run",
+  "replicate URL#set-1 URL.replica.hf",
 ])("`%s` needs a membership, and says that it has upgraded the volume", async (line) => {
   const path = await unpack(CLOSED);
 
@@ -80,12 +83,25 @@ test.each([
   expect(await workplace.succeed(["put", path, "alan", "1912"])).toBe("");
 });
 
+test("a dry run of a replication upgrades neither side, also through ssh", async () => {
+  const [source, target] = [await unpack(CLOSED), await unpack(EMPTY)];
+  const digests = [await digestOf(source), await digestOf(target)];
+  await writeFile(workplace.path("ssh"), '#!/bin/bash\nexec bash -c "${@: -1}"\n', { mode: 0o755 });
+
+  const { stdout } = await workplace.shell(
+    `holdfast replicate 'ssh://there${source}' '${target}' --dry-run --ssh ./ssh --remote-command "$node $main"`,
+  );
+
+  expect(stdout).toContain("set-1");
+  expect([await digestOf(source), await digestOf(target)]).toEqual(digests);
+});
+
 test("a replication says that it has upgraded a volume on another host", async () => {
   const path = await unpack(CLOSED);
   await writeFile(workplace.path("ssh"), '#!/bin/bash\nexec bash -c "${@: -1}"\n', { mode: 0o755 });
 
   const { stderr } = await workplace.shell(
-    `holdfast replicate 'ssh://there${path}#set-1' copy.hf --dry-run --ssh ./ssh --remote-command "$node $main"`,
+    `holdfast replicate 'ssh://there${path}#set-1' copy.hf --ssh ./ssh --remote-command "$node $main"`,
   );
 
   expect(stderr).toMatch(new RegExp(`warning: there: .*${UPGRADED.source}`));

@@ -1,10 +1,16 @@
 /* The membership of a side. It begins with the first call, and ends when it is idle or lost. */
-import { type VolumeEndpoint, VolumeEndpointError } from "@holdfast/member";
+import { NoRestError, type VolumeEndpoint, VolumeEndpointError } from "@holdfast/member/internal";
 import { printWarning } from "../../output/output.ts";
+import { hasEarlierFormat } from "../../../volume/files/earlier-format.ts";
 import { LastingVolume } from "../../../volume/lasting/lasting-volume.ts";
 import type { Membership } from "../../../volume/lasting/membership.ts";
 import { noticeLog } from "../../../volume/notices.ts";
-import { openGrown, openVolume, type OpenVolumeOptions } from "../../../volume/open-volume.ts";
+import {
+  openBesideMembers,
+  openGrown,
+  openVolume,
+  type OpenVolumeOptions,
+} from "../../../volume/open-volume.ts";
 import type { VolumeSide } from "./side-address.ts";
 
 /** A volume that is idle for this long is closed, so that its disk can be removed. */
@@ -24,6 +30,8 @@ export interface MembershipOptions {
 /** Runs calls on the endpoint of a volume. The runner repeats a call that failed with its membership. */
 export interface SideCalls {
   use<T>(call: (endpoint: VolumeEndpoint) => Promise<T>): Promise<T>;
+  /** Like `use`, for a call that changes nothing. It does not join a volume that joining would upgrade. */
+  read<T>(call: (endpoint: VolumeEndpoint) => Promise<T>): Promise<T>;
   iterate<T>(call: (endpoint: VolumeEndpoint) => AsyncIterable<T>): AsyncGenerator<T>;
   /** Has the server commit a larger size. Uses a separate membership, because a full volume admits no member until it has grown. */
   commitSize(blockCount: bigint, signal: AbortSignal | undefined): Promise<void>;
@@ -57,8 +65,9 @@ export function sideCalls({ url, root, stores }: VolumeSide, options: Membership
     idle: { afterMs: IDLE_MS, onError },
     onLost: (error) => (loss = error),
   });
+  const place = { url, dataset: root || undefined, stores };
   const endpoints = volume.derive(async (current, membership) => {
-    const endpoint = await current.endpoint({ url, dataset: root || undefined, stores });
+    const endpoint = await current.endpoint(place);
     opened.set(membership, endpoint);
     return endpoint;
   });
@@ -67,15 +76,31 @@ export function sideCalls({ url, root, stores }: VolumeSide, options: Membership
     const message = `this process is no longer a member of ${url}: ${String(loss)}`;
     return new VolumeEndpointError("ERR_HOLDFAST_REPLICA_INTERRUPTED", message, { cause: error });
   };
+  const use: SideCalls["use"] = (call) =>
+    endpoints.once(async (endpoint, membership) => {
+      try {
+        return await call(endpoint);
+      } catch (error) {
+        throw explained(error, membership);
+      }
+    }, undefined);
   return {
-    use: (call) =>
-      endpoints.once(async (endpoint, membership) => {
+    use,
+    async read(call) {
+      if (!(await hasEarlierFormat(url))) return await use(call);
+      try {
+        const reader = await openBesideMembers(url, {});
         try {
-          return await call(endpoint);
-        } catch (error) {
-          throw explained(error, membership);
+          return await call(await reader.endpoint(place));
+        } finally {
+          await reader.close();
         }
-      }, undefined),
+      } catch (error) {
+        // Another call may have joined meanwhile, in order to write.
+        if (!(error instanceof NoRestError) || (await hasEarlierFormat(url))) throw error;
+        return await use(call);
+      }
+    },
     async *iterate(call) {
       const release = endpoints.hold();
       let membership: Membership | undefined;

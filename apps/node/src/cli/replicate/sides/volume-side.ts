@@ -21,6 +21,7 @@ import { NotFoundError } from "../../exit-codes.ts";
 import { volumeSizeOf } from "../../../volume/growing/volume-size.ts";
 import { makeVolumeBy } from "../../../volume/make-volume.ts";
 import { LocationError } from "../../../open/errors.ts";
+import { hasEarlierFormat } from "../../../volume/files/earlier-format.ts";
 import { makeFolder, statOf } from "../../../volume/files/folders.ts";
 import { superOf } from "../../../volume/files/super-of.ts";
 import { VOLUME_NAME } from "../../../volume/files/volume-in-folder.ts";
@@ -42,8 +43,8 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
     membership.use(call).catch(async (error: unknown) => {
       throw await withSpaceAdvice(error, url);
     });
-  const copy = <T>(call: (calls: VolumeCopyCalls) => Promise<T>): Promise<T> =>
-    membership.use(({ volume: { copying } }) => {
+  const copy = <T>(call: (calls: VolumeCopyCalls) => Promise<T>, way: "use" | "read" = "use"): Promise<T> =>
+    membership[way](({ volume: { copying } }) => {
       invariant(copying !== undefined, "a volume of this release copies its stores");
       return call(copying);
     });
@@ -51,14 +52,21 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
     nameOf: (path) => sideText({ ...side, root: [root, path].filter((part) => part !== "").join("/") }),
     traits: async () => VOLUME_TRAITS,
     async *datasets(signal) {
-      if (!(await isMissing(url))) yield* membership.iterate((endpoint) => endpoint.datasets(signal));
+      if (await isMissing(url)) return;
+      if (!(await hasEarlierFormat(url)))
+        return yield* membership.iterate((endpoint) => endpoint.datasets(signal));
+      yield* await membership.read(async (endpoint) => {
+        const states = [];
+        for await (const state of endpoint.datasets(signal)) states.push(state);
+        return states;
+      });
     },
     dataset: async (...call) =>
-      (await isMissing(url)) ? undefined : await membership.use((endpoint) => endpoint.dataset(...call)),
+      (await isMissing(url)) ? undefined : await membership.read((endpoint) => endpoint.dataset(...call)),
     createSnapshots: (...call) => membership.use((endpoint) => endpoint.createSnapshots(...call)),
     destroySnapshots: (...call) => membership.use((endpoint) => endpoint.destroySnapshots(...call)),
     protect: (...call) => membership.use((endpoint) => endpoint.protect(...call)),
-    estimateBytes: (...call) => membership.use((endpoint) => endpoint.estimateBytes(...call)),
+    estimateBytes: (...call) => membership.read((endpoint) => endpoint.estimateBytes(...call)),
     send: (...call) => membership.iterate((endpoint) => endpoint.send(...call)),
     settle: (...call) => membership.use((endpoint) => endpoint.settle(...call)),
     forget: (...call) => membership.use(async (endpoint) => await endpoint.forget?.(...call)),
@@ -83,18 +91,20 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
       ...(mayCreate && {
         grow: (sizeBytes, signal) => growSide(url, sizeBytes, { calls: membership, signal }),
       }),
-      namedObjects: (...call) => membership.use(({ volume }) => volume.namedObjects(...call)),
-      storedObjects: (...call) => membership.use(({ volume }) => volume.storedObjects(...call)),
-      lackingObjects: (...call) => membership.use(({ volume }) => volume.lackingObjects(...call)),
+      namedObjects: (...call) => membership.read(({ volume }) => volume.namedObjects(...call)),
+      storedObjects: (...call) => membership.read(({ volume }) => volume.storedObjects(...call)),
+      // With a path, it takes a lock for the transfer.
+      lackingObjects: (path, ...rest) =>
+        membership[path === undefined ? "read" : "use"](({ volume }) => volume.lackingObjects(path, ...rest)),
       sweepObjects: (...call) => membership.use(({ volume }) => volume.sweepObjects(...call)),
       copying: {
         stores: async (...call) =>
           (await isMissing(url))
             ? { stores: [], isWhole: root === "", isConfined: side.stores !== undefined }
-            : await copy((calls) => calls.stores(...call)),
+            : await copy((calls) => calls.stores(...call), "read"),
         putStore: (...call) => copy((calls) => calls.putStore(...call)),
         putSettings: (...call) => copy((calls) => calls.putSettings(...call)),
-        receivedObjects: (...call) => copy((calls) => calls.receivedObjects(...call)),
+        receivedObjects: (...call) => copy((calls) => calls.receivedObjects(...call), "read"),
         releaseObjects: (...call) => copy((calls) => calls.releaseObjects(...call)),
         sweepReleased: (...call) => copy((calls) => calls.sweepReleased(...call)),
       },
