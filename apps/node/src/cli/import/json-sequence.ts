@@ -13,7 +13,7 @@ const endOfGap = before(/[\S\r\n]/g);
 const endOfPlainText = before(/["\\\r\n]/g);
 
 /** A line end before a line that begins a record: an object within one line, or an unindented line that continues nothing. */
-// oxlint-disable-next-line no-control-regex
+// oxlint-disable-next-line no-control-regex -- U+001E separates the records of RFC 7464
 const BEFORE_RECORD = /[\r\n](?:(?=[\uFEFF\u001E]|\{ *")|(?=[^\s"}\]])(?<![[,:]\r?\n?))/;
 
 /** Reads to the end of the source. */

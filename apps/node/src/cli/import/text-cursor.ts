@@ -13,7 +13,7 @@ export type Reading<Result = void> = Generator<SourceRecord | undefined, Result,
 export type EndFinder = (text: string, start: number) => number | undefined;
 
 /** With byte order marks of files that were joined, and the record separators of RFC 7464. */
-// oxlint-disable-next-line no-control-regex
+// oxlint-disable-next-line no-control-regex -- U+001E separates the records of RFC 7464
 const NO_SPACE = /[^\s\u001E]/g;
 
 /** The unread part of a source. Offsets count from its first character. */
