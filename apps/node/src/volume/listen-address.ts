@@ -9,29 +9,12 @@ const EVERYWHERE = /^(?:tcp|tls):\/\/(?:0\.0\.0\.0|\[[0:]+\]):/i;
 /** A relative path has a different meaning in each process. */
 const RELATIVE = /^unix:(?!\/)./i;
 
-const AUTO = /^auto(?::(\d{1,5}))?$/;
-
-const PORT_MAX = 65_535;
-
-/** The port of `auto` or `auto:PORT`, where 0 is any free one. Undefined for other addresses. */
-export function autoPortOf(address: string): number | undefined {
-  const match = AUTO.exec(address);
-  const port = Number(match?.[1] ?? 0);
-  return match === null || port > PORT_MAX ? undefined : port;
-}
-
 /**
  * Refuses an address that others could not dial. The address is written to the volume unchanged, for them to find.
  *
  * @throws TransportError `ERR_HOLDFAST_ADDRESS_INVALID`.
  */
 export function checkListenAddress(address: string): void {
-  if (/^auto\b/i.test(address) && autoPortOf(address) === undefined)
-    throw new TransportError(
-      "ERR_HOLDFAST_ADDRESS_INVALID",
-      `cannot listen at ${address}: write auto, or auto:PORT with a port of up to ${PORT_MAX}`,
-      address,
-    );
   if (RELATIVE.test(address))
     throw new TransportError(
       "ERR_HOLDFAST_ADDRESS_INVALID",

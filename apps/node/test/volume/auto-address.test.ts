@@ -64,10 +64,10 @@ test("equal default routes and bridges for containers are listed, not guessed", 
 test("a misspelt auto is refused with its forms", async () => {
   const url = await place.volume("misspelt.hf");
 
-  for (const listen of ["auto:", "auto:65536", "auto:http", "AUTO"])
+  for (const listen of ["atuo", "atuo:7000", "auto:", "auto:65536", "auto:http", "AUTO"])
     await expect(openVolume(url, { listen })).rejects.toMatchObject({
       code: "ERR_HOLDFAST_ADDRESS_INVALID",
-      message: expect.stringContaining("write auto, or auto:PORT"),
+      message: expect.stringContaining("write auto, auto:PORT, tls://"),
     });
 });
 

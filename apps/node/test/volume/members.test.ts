@@ -133,7 +133,7 @@ test("an address that is taken, malformed or of another host ends a member befor
   ]);
   expect(results.map(({ stderr }) => stderr)).toEqual([
     `holdfast: cannot listen at tcp://127.0.0.1:${port}: somebody listens there already (ERR_HOLDFAST_ADDRESS_IN_USE)\n`,
-    'holdfast: cannot listen at localhost:80: "localhost:80" is none of tcp://HOST:PORT, tls://HOST:PORT, unix:/PATH (ERR_HOLDFAST_ADDRESS_INVALID)\n',
+    "holdfast: cannot listen at localhost:80: write auto, auto:PORT, tls://HOST:PORT, tcp://HOST:PORT or unix:/PATH, with a port of up to 65535 (ERR_HOLDFAST_ADDRESS_INVALID)\n",
     expect.stringContaining("cannot listen at tls://192.0.2.1:0: "),
   ]);
 });

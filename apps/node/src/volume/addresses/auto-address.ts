@@ -6,24 +6,28 @@ import { blockOffset, TransportError, unlessAborted } from "@holdfast/environmen
 import { formatHostAddress, nodeClock, parseAddress } from "@holdfast/platform-node/internal";
 import { readNewestRecord } from "@holdfast/quorum/internal";
 import { layoutFor, quorumRegionOf } from "@holdfast/volume/internal";
-import { autoPortOf } from "../listen-address.ts";
 import type { OpenedVolume } from "../node-member.ts";
 import { chooseAddress, type RouteSources } from "./choose-address.ts";
 import { type OwnAddress, readHostNetwork, sourceTowards } from "./host-network.ts";
+
+const AUTO = /^auto(?::(\d{1,5}))?$/;
+
+const PORT_MAX = 65_535;
 
 /**
  * The address at which to listen. Any other than `auto` stays as it is.
  *
  * @param signal - Ends the wait for the device and for names. The choice is then made without them.
- * @throws {@link TransportError} `ERR_HOLDFAST_LISTEN` when this host has no such address, or several equal ones.
+ * @throws {@link TransportError} `ERR_HOLDFAST_LISTEN` when this host has no such address, or several equal ones;
+ *   `ERR_HOLDFAST_ADDRESS_INVALID` for a text that is no address.
  */
 export async function resolveListenAddress(
   listen: string,
   volume: OpenedVolume,
   signal: AbortSignal,
 ): Promise<string> {
+  if (parseAddress(listen) !== undefined) return listen;
   const port = autoPortOf(listen);
-  if (port === undefined) return listen;
   const sources = await unlessAborted(routeSources(volume), signal, () => signal.reason).catch(
     (error: unknown) => {
       if (!signal.aborted) throw error;
@@ -44,6 +48,18 @@ export async function resolveListenAddress(
       ? "this host has only loopback, link-local or temporary addresses; bring its network up first"
       : `no route shows which address the other hosts reach; write one of these in its place: ${candidates}`;
   throw new TransportError("ERR_HOLDFAST_LISTEN", `cannot listen at ${listen}: ${why}`, listen);
+}
+
+/** 0 is any free port. The transport does not know `auto`, so its own refusal would leave that form out. */
+function autoPortOf(listen: string): number {
+  const match = AUTO.exec(listen);
+  const port = Number(match?.[1] ?? 0);
+  if (match !== null && port <= PORT_MAX) return port;
+  throw new TransportError(
+    "ERR_HOLDFAST_ADDRESS_INVALID",
+    `cannot listen at ${listen}: write auto, auto:PORT, tls://HOST:PORT, tcp://HOST:PORT or unix:/PATH, with a port of up to ${PORT_MAX}`,
+    listen,
+  );
 }
 
 async function routeSources(volume: OpenedVolume): Promise<RouteSources> {
