@@ -47,7 +47,7 @@ function comparable(output: string): readonly string[] {
     .replaceAll(/[\d.]+ (?:B|KiB|MiB) (?=free|used of|in quarantine|of the free space)/g, "SIZE ")
     .replaceAll(/(?<=items |journals |to members |metadata )[\d.]+ (?:B|KiB|MiB)/g, "SIZE")
     .replaceAll(/in [\d.]+ s \(\d+\/s\)/g, "in TIME")
-    .replaceAll(/(?<=process |term |terms +|level 0: |"time":|"pid":|"term":)\d+/g, "NUMBER")
+    .replaceAll(/(?<=process |election |terms +|level 0: |"time":|"pid":|"term":)\d+/g, "NUMBER")
     .replaceAll(/\d+ ?s(?= ago)/g, "TIME")
     .replaceAll(/(?<=, Holdfast )\S+/g, "RELEASE")
     .replaceAll(/"hostname":"[^"]*"/g, "HOST")

@@ -16,7 +16,7 @@ export function addStatusCommand(program: Command): void {
       .command("status")
       .description("show health, size, processes, last backup and recent errors, then details"),
   )
-    .option("--details", "for the folder of a database: also server, terms, votes and the use of space")
+    .option("--details", "for the folder of a database: also the server, its elections and the use of space")
     .option("--space", "also the space of each dataset and snapshot, as df shows it")
     .addOption(
       new Option("--watch", "keep showing it, with rates, latencies and locks, until Ctrl-C").conflicts(

@@ -147,8 +147,8 @@ function warningsOf(status: StatusReply, url: string): readonly string[] {
 
 function serverText({ server, term, release }: StatusReply, member: MemberStatus | undefined): string {
   if (server === 0n)
-    return `none, no process has the volume open; the last one was Holdfast ${release} in term ${term}`;
-  return `${hex(server)} ${member?.name ?? ""} since term ${term}, Holdfast ${release}${isOwn(member) ? OWN : ""}`;
+    return `none, no process has the volume open; the last one was Holdfast ${release}, from election ${term}`;
+  return `${hex(server)} ${member?.name ?? ""} since election ${term}, Holdfast ${release}${isOwn(member) ? OWN : ""}`;
 }
 
 /** A command that elects itself uses up a term each time. */
@@ -165,7 +165,9 @@ function termsText({
   termsMax,
 }: Pick<StatusReply, "server" | "termsUsed" | "termsMax">): string {
   const isPlenty = server === 0n || 100 * termsUsed < 95 * termsMax;
-  const advice = isPlenty ? "" : "; fence the servers that died, or stop all members for a moment";
+  const advice = isPlenty
+    ? "; each election of a server uses one"
+    : "; fence the servers that died, or stop all members for a moment";
   return `${termsUsed} of ${termsMax} used (${Math.floor((100 * termsUsed) / termsMax)} %)${advice}`;
 }
 

@@ -23,7 +23,7 @@ export function overviewLines(
     `volume    ${fsid}${label === "" ? "" : ` "${label}"`}, ${formatSize(space.freeBytes)} free of ${formatSize(space.totalBytes)}`,
     ...(showsDetails
       ? [
-          `server    ${server.name}, term ${server.term}, for ${formatDuration(server.servedMs)}`,
+          `server    ${server.name}, election ${server.term}, for ${formatDuration(server.servedMs)}`,
           `segments  ${levels.map((count, level) => `level ${level}: ${count}`).join(", ") || "none"}`,
         ]
       : []),

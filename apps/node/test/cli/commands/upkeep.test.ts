@@ -74,7 +74,7 @@ test("a status that had to elect itself says so, since each such command uses up
   const served = await place.succeed(["status", url]);
 
   const own =
-    /server .* since term \d+, Holdfast \S+, this command itself, since no other member serves: keep a member running/;
+    /server .* since election \d+, Holdfast \S+, this command itself, since no other member serves: keep a member running/;
   expect(alone).toMatch(own);
   expect(served).not.toMatch(own);
 });
