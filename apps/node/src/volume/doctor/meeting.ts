@@ -47,7 +47,7 @@ export interface Turn {
 /** What a meeting has observed. */
 export interface Minutes {
   readonly peers: readonly Peer[];
-  /** Recent cards of unfinished doctors that took no part. `isRunning` if the card was seen to change. */
+  /** Recent cards of doctors that took no part. `isRunning` if the card was seen to change. */
   readonly outsiders: readonly { readonly card: Card; readonly isRunning: boolean }[];
   readonly turns: readonly Turn[];
 }
@@ -76,7 +76,7 @@ const SILENCE_MS = 30_000;
 /** A finished doctor keeps its card in place this long for a finished peer that does not answer. */
 const PARTING_MS = 5000;
 
-/** A card that is older than the wait by this much was left by an earlier run. */
+/** A card that was this old when the doctor began belongs to an earlier examination. */
 const RECENT_MS = 60_000;
 
 /** One doctor's part in a meeting. */
@@ -109,10 +109,12 @@ export class Meeting {
     await this.#race();
     await this.#takeTurns();
     await this.#part();
-    const sinceMs = this.#ports.clock.wallMs() - this.#nowMs - RECENT_MS;
+    // Of two doctors that do not wait for each other, at least one finds the other's card now.
+    await this.#read();
+    const wallMs = this.#ports.clock.wallMs();
+    const isRecent = (card: Card): boolean => Math.abs(wallMs - card.wallMs) < this.#nowMs + RECENT_MS;
     const outsiders = [...this.#others.values()].filter(
-      ({ card, isRunning }) =>
-        !this.#peers.has(card.id) && (isRunning || (card.step !== Step.finished && card.wallMs > sinceMs)),
+      ({ card, isRunning }) => !this.#peers.has(card.id) && (isRunning || isRecent(card)),
     );
     return { peers: [...this.#peers.values()], outsiders, turns: this.#turns };
   }

@@ -1,4 +1,5 @@
 /* Do all hosts see each other's writes at once? */
+import { Step } from "./card.ts";
 import { namesOf, ok, problem, unknown, type Verdict, withoutOthers } from "./finding.ts";
 import type { MeetingOptions, Minutes } from "./meeting.ts";
 import type { Absence, Peer } from "./peer.ts";
@@ -8,8 +9,6 @@ const EXCHANGES_MIN = 10;
 
 const CACHE_REMEDY =
   "do not open the volume from several hosts: that would destroy it. Give all hosts the same disk without a cache in between, such as one NBD server for all, or cache=none in QEMU";
-
-const REPEAT = "start doctor on all hosts together, with the same --hosts";
 
 /** The peers on other hosts that stayed to the end. */
 export function otherHosts({ peers }: Minutes, { place }: Pick<MeetingOptions, "place">): readonly Peer[] {
@@ -21,7 +20,31 @@ export function sharingVerdicts(
   minutes: Minutes,
   options: MeetingOptions & { readonly isDirect: boolean },
 ): readonly Verdict[] {
-  if (options.hostsCount === 1) return [withoutOthers(1)];
+  const { place, hostsCount } = options;
+  const others = otherHosts(minutes, options);
+  const problems = hostsCount === 1 ? [] : problemsOf(minutes, options);
+  if (problems.length > 0) return problems;
+  const examined = new Set([place.host, ...others.map(({ card }) => card.host)]);
+  const extra = [...minutes.peers, ...minutes.outsiders].filter(({ card }) => !examined.has(card.host));
+  if (extra.length > 0)
+    return [
+      unknown(
+        `not examined with ${namesOf(extra)}, where doctor ran too: --hosts ${hostsCount} is too small`,
+        repeatText(minutes, options),
+      ),
+    ];
+  if (hostsCount === 1) return [withoutOthers(1)];
+  const brief = others.filter(({ exchangesCount }) => exchangesCount < EXCHANGES_MIN);
+  if (brief.length > 0)
+    return [unknown(`too few writes were exchanged with ${namesOf(brief)}`, "make the disk faster first")];
+  const surplus = examined.size > hostsCount ? `; that is ${examined.size} hosts, not ${hostsCount}` : "";
+  return [ok(`this host and ${namesOf(others)} see each other's writes at once${surplus}`)];
+}
+
+function problemsOf(
+  minutes: Minutes,
+  options: MeetingOptions & { readonly isDirect: boolean },
+): readonly Verdict[] {
   const others = otherHosts(minutes, options);
   const stale = minutes.peers.filter(({ isStale }) => isStale);
   // A doctor that was ended and started again is not missing.
@@ -40,40 +63,47 @@ export function sharingVerdicts(
     problems.push(
       problem(
         `the writes of ${namesOf(silent)} stopped appearing here`,
-        `if doctor was ended there, ${REPEAT}. Otherwise ${CACHE_REMEDY}`,
+        `if doctor was ended there, ${repeatText(minutes, options)}. Otherwise ${CACHE_REMEDY}`,
       ),
     );
   const seenCount = 1 + new Set([...others, ...blind, ...silent].map(({ card }) => card.host)).size;
   if (seenCount < options.hostsCount) problems.push(missingHosts(seenCount, minutes, options));
-  if (problems.length > 0) return problems;
-  const brief = others.filter(({ exchangesCount }) => exchangesCount < EXCHANGES_MIN);
-  if (brief.length > 0)
-    return [unknown(`too few writes were exchanged with ${namesOf(brief)}`, "make the disk faster first")];
-  return [ok(`this host and ${namesOf(others)} see each other's writes at once`)];
+  return problems;
 }
 
 /** Through the disk, a host behind a cache looks like one that never came. */
-function missingHosts(seenCount: number, { peers, outsiders }: Minutes, options: MeetingOptions): Verdict {
-  const { place, hostsCount, waitMs } = options;
-  const seen = `only ${seenCount} of ${hostsCount} hosts took part`;
+function missingHosts(seenCount: number, minutes: Minutes, options: MeetingOptions): Verdict {
+  const { peers, outsiders } = minutes;
+  const seen = `only ${seenCount} of ${options.hostsCount} hosts took part`;
+  const repeat = repeatText(minutes, options);
   const apart = [
     ...peers.filter(({ absence }) => absence === "apart"),
     ...outsiders.filter(({ isRunning }) => isRunning),
   ];
-  if (apart.length > 0) return problem(`${seen}: ${namesOf(apart)} went on without this one`, REPEAT);
-  if (peers.some(({ card }) => card.host === place.host))
+  if (apart.length > 0) return problem(`${seen}: ${namesOf(apart)} went on without this one`, repeat);
+  if (peers.some(({ card }) => card.host === options.place.host))
     return problem(
       `${seen}: another doctor ran under this kernel, which counts as the same host`,
       "run doctor on separate machines, or give --hosts 1",
     );
-  const frozen = outsiders.filter(({ card }) => card.host !== place.host);
-  const beside = seenCount === 1 ? "the others" : `hosts other than ${namesOf(peers)}`;
-  const trace =
-    frozen.length === 0
-      ? `no writes of ${beside} appeared here in ${waitMs / 1000} s`
-      : `one write of ${namesOf(frozen)} appeared here, and no later one`;
   return problem(
-    `${seen}: ${trace}. If doctor ran there too, the hosts have separate caches or different disks`,
-    `if it did not run there, ${REPEAT}. If it ran, ${CACHE_REMEDY}`,
+    `${seen}: ${traceOfMissing(minutes, options)}. If doctor ran there at the same time, the hosts have separate caches or different disks`,
+    `if it did not run there, ${repeat}. If it ran, ${CACHE_REMEDY}`,
   );
+}
+
+function traceOfMissing({ peers, outsiders }: Minutes, { place, waitMs }: MeetingOptions): string {
+  const seen = new Set([place.host, ...peers.map(({ card }) => card.host)]);
+  const missing = outsiders.filter(({ card }) => !seen.has(card.host));
+  const frozen = missing.filter(({ card }) => card.step !== Step.finished);
+  if (frozen.length > 0) return `one write of ${namesOf(frozen)} appeared here, and no later one`;
+  if (missing.length > 0) return `${namesOf(missing)} had finished earlier, and no later write appeared here`;
+  const beside = peers.length === 0 ? "the others" : `hosts other than ${namesOf(peers)}`;
+  return `no writes of ${beside} appeared here in ${waitMs / 1000} s`;
+}
+
+/** With the number of all hosts that have left a trace, if that is greater than the one given. */
+function repeatText({ peers, outsiders }: Minutes, { place, hostsCount }: MeetingOptions): string {
+  const known = new Set([place.host, ...[...peers, ...outsiders].map(({ card }) => card.host)]);
+  return `start doctor on all hosts together, each with --hosts ${Math.max(hostsCount, known.size)}`;
 }

@@ -145,7 +145,8 @@ test("the cards of an earlier run are not taken for a host", async () => {
   const world = new World();
   await world.examine({}, {});
 
-  expect(await world.examine({ hostsCount: 2 })).toEqual([
+  expect(await world.examine({ hostsCount: 2 }, { hostsCount: 2, startsMs: 120_000 })).toEqual([
+    like(/^problem sharing: only 1 of 2 hosts took part: b had finished earlier/, ...NOT_EXAMINED),
     like(/^problem sharing: only 1 of 2 hosts took part: no writes of the others/, ...NOT_EXAMINED),
   ]);
 });
@@ -195,11 +196,34 @@ test("a host that comes when the others have begun is told to repeat, not that i
     { hostsCount: 2, startsMs: 600 },
   );
 
-  expect(found).toEqual([
-    [],
-    [],
-    like(/a, b went on without this one; start doctor on all hosts/, ...NOT_EXAMINED),
-  ]);
+  expect(found[2]).toEqual(like(/a, b went on without this one; start .* --hosts 3$/, ...NOT_EXAMINED));
+});
+
+test("a host more than --hosts says is noticed by those that went on without it", async () => {
+  const [first, second] = await new World().examine(
+    ...[0, 0, 600].map((startsMs) => ({ hostsCount: 2, startsMs })),
+  );
+
+  const extra = like(/^unknown sharing: not examined with c, .* --hosts 2 is too small; .* --hosts 3$/);
+  expect([first, second]).toEqual([extra, extra]);
+});
+
+test("a host more than --hosts says, which comes after the others have finished, names them", async () => {
+  const found = await new World().examine(...[0, 0, 20_000].map((startsMs) => ({ hostsCount: 2, startsMs })));
+
+  expect(found[2]).toEqual(like(/a, b had finished earlier.* each with --hosts 3\. /, ...NOT_EXAMINED));
+});
+
+test.for([0, 20_000])("--hosts 1 does not overlook a host that began %d ms before", async (startsMs) => {
+  const [, second] = await new World().examine({ hostsCount: 1 }, { hostsCount: 1, startsMs });
+
+  expect(second).toEqual(like(/^unknown sharing: not examined with a, .* --hosts 2$/));
+});
+
+test("--hosts 1 takes a second doctor of the same host for no other host", async () => {
+  const one = { hostsCount: 1, place: { host: "a" } };
+
+  expect(await new World().examine(one, one)).toEqual([[], []]);
 });
 
 test("two doctors under one kernel prove nothing about two hosts", async () => {
