@@ -83,6 +83,8 @@ export interface FenceAnswer {
   readonly rid: bigint;
   /** True: this member can never write to the volume again. */
   readonly isConfirmed: boolean;
+  /** True if it left a living host alone on purpose. Any other refusal is a failure, and makes the volume's status unhealthy. */
+  readonly isSpared?: boolean;
   /** A human-readable explanation. */
   readonly detail: string;
 }

@@ -490,6 +490,8 @@ export interface StatusReply {
   readonly longWait?: LongWait | undefined;
   /** What a request of the server to the device takes, in milliseconds; absent unless the device is slow. */
   readonly slowDeviceMs?: number | undefined;
+  /** Why the fence's latest attempt on a dead member has failed; absent if it works, waits, or spares a living host. */
+  readonly fenceFailure?: string | undefined;
   /** When the last backup was completed, in milliseconds since 1970; absent if none is recorded. */
   readonly lastBackupMs?: number | undefined;
   /** Of the server's process, newest first; absent if there are none. */
@@ -569,6 +571,7 @@ export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   isFull: optional(bool),
   longWait: optional(LongWait),
   slowDeviceMs: optional(uint53),
+  fenceFailure: optional(string(255)),
   lastBackupMs: optional(uint53),
   recentErrors: optional(array(RecentError, RECENT_ERRORS_MAX)),
   commits: uint,

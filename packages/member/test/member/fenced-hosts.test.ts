@@ -1,6 +1,7 @@
 /*
  * B11: which hosts a fence agent is asked to cut off. No process is ever seen to end, as on a network device.
  */
+import type { Fence, FenceTarget } from "@holdfast/environment";
 import { processOf, TestAgent, TestProcesses } from "@holdfast/memory-ports";
 import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
@@ -96,14 +97,36 @@ test("the status says why a host is spared, and the agent is asked once no membe
   const server = await world.open({ ...on("a"), fenceAgent });
   const [living, dead] = [await world.open(on("b")), await world.open(on("b"))];
   await crash(world, dead, server);
-  const { quarantine } = await world.finish(server.member.status());
+  const { quarantine, fenceFailure } = await world.finish(server.member.status());
 
   await world.close(living);
   await world.until(() => fenceAgent.asked.length > 0);
 
   expect(quarantine).toMatchObject([{ problem: "not run, because a member lives on that host" }]);
+  expect(fenceFailure).toBeUndefined();
   expect(server.host.events.filter((event) => event === "fence.host-in-use")).toHaveLength(1);
   expect(fenceAgent.asked).toMatchObject([{ rid: dead.member.rid }]);
+});
+
+test.each([
+  ["spares a living host is no failure", { isSpared: true, detail: "it lives" }, undefined],
+  ["fails is named", { detail: "no route" }, "no route"],
+  ["fails with a long text does not break it", { detail: "🔥".repeat(200) }, `${"🔥".repeat(127)}\uFFFD`],
+])("in the status, an agent that %s", async (_, said, failure) => {
+  const world = await MemberWorld.format();
+  let askedCount = 0;
+  const fence = ({ rid }: FenceTarget): Fence => {
+    askedCount += 1;
+    return { answer: Promise.resolve({ rid, isConfirmed: false, ...said }), cancel: () => {} };
+  };
+  const server = await world.open({ ...on("a"), fenceAgent: { fence } });
+  await crash(world, await world.open(on("b")), server);
+  await world.until(() => askedCount > 2);
+
+  const { fenceFailure } = await world.finish(server.member.status());
+
+  expect(fenceFailure).toBe(failure);
+  expect(server.host.events.includes("fence.not-confirmed")).toBe(failure !== undefined);
 });
 
 test("an agent that cuts off single processes is asked about the server's own boot", async () => {

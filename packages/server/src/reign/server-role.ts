@@ -389,6 +389,8 @@ export class ServerRole {
       ...status,
       longWait,
       slowDeviceMs: this.#options.devicePace?.slowMs,
+      fenceFailure: status.quarantine.find(({ rid }) => this.#parts.membership.fencing.hasFailed(rid))
+        ?.problem,
       recentErrors: errors.length === 0 ? undefined : errors,
     });
   }

@@ -1,5 +1,6 @@
 /* Warnings for an operator. They contain no figure that keeps changing, since a screen reader speaks each change. */
 import { describeCycle, type LockList } from "@holdfast/lock-protocol/internal";
+import { pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
 import type { StatusReply } from "@holdfast/volume";
 import { fullnessWarnings } from "./fullness.ts";
 
@@ -44,6 +45,15 @@ export function problemsOf(status: StatusReply, url?: string): readonly string[]
   return [
     ...new Set(status.damage?.summaries),
     ...fullnessWarnings(status, url),
+    ...fenceWarnings(status, url),
     ...rules.filter(([applies]) => applies).map(([, text]) => text),
+  ];
+}
+
+function fenceWarnings({ fenceFailure }: StatusReply, url = "URL"): readonly string[] {
+  if (fenceFailure === undefined) return [];
+  const list = suggestedCommand(["holdfast", "fence", pathOperand(withoutSecrets(url))]);
+  return [
+    `The fence fails, so the space of dead members stays in quarantine (${fenceFailure}). Repair it on the server's host, which tries again by itself, or confirm the deaths by hand: see "${list}".`,
   ];
 }

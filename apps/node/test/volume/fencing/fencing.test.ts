@@ -146,6 +146,26 @@ test $(wc -l < ${calls}) -ge 2 || { echo "not yet"; exit 1; }
   expect((await statusOf(url)).quarantinedBlocks).toBe(0);
 });
 
+test("status does not say healthy while the fence keeps failing", async () => {
+  const url = await place.volume("failing.hf");
+  const [agent, repair] = [place.path("failing-agent"), place.path("repaired")];
+  await writeFile(agent, `#!/bin/sh\ntest -e ${repair} || { echo "wrong password"; exit 1; }\n`, {
+    mode: 0o755,
+  });
+  const server = await place.member(url, ["--fence", `exec:${agent}?grace=0`]);
+  await kill((await startRemote(url)).child);
+  await place.succeed(["get", url, "held"]);
+  await server.logged("fence.not-confirmed");
+
+  const text = await place.succeed(["status", url]);
+  await writeFile(repair, "");
+  await server.logged("quarantine.released");
+
+  expect(text).toMatch(/^health    not healthy$/m);
+  expect(text).toMatch(/^  The fence fails, .*code 1: wrong password\)\. Repair .*"holdfast fence \S+"\.$/m);
+  expect(await statusOf(url)).toMatchObject({ isHealthy: true });
+});
+
 test.each([
   ["is not there", "absent"],
   ["is a folder", "."],

@@ -134,6 +134,11 @@ export class FencingService {
     return this.#fencing.problemOf(rid);
   }
 
+  /** True if that reason is a failure of the agent. */
+  hasFailed(rid: bigint): boolean {
+    return this.#fencing.hasFailed(rid);
+  }
+
   /** A commit is recorded. */
   recorded(trees: VolumeTrees): void {
     this.#alarm.recorded(trees.state.quarantine, trees.dataBlocks);

@@ -98,7 +98,7 @@ export class Fencing {
   /** Searches without a result, by owner. */
   readonly #attempts: Map<bigint, number> = new Map();
   /** The agent's latest reason for not confirming, by owner. */
-  readonly #problems: Map<bigint, string> = new Map();
+  readonly #problems: Map<bigint, { readonly text: string; readonly isFailure: boolean }> = new Map();
   /** When the agent may first be asked, by owner. A former server that joins and is evicted gets another `sinceMs`. */
   readonly #graceEnds: Map<bigint, { readonly sinceMs: bigint; readonly endMs: number }> = new Map();
   readonly #retries: Deadlines;
@@ -177,7 +177,14 @@ export class Fencing {
 
   /** The agent's latest reason for not confirming an owner's death. Empty if it confirmed or was not asked. */
   problemOf(rid: bigint): string {
-    return this.#problems.get(rid) ?? "";
+    const text = this.#problems.get(rid)?.text ?? "";
+    // A status cannot hold half a character.
+    return text.slice(0, PROBLEM_LENGTH_MAX).replaceAll(/\p{Surrogate}/gu, "\uFFFD");
+  }
+
+  /** True if that reason is a failure of the agent, and not a living host that is spared. */
+  hasFailed(rid: bigint): boolean {
+    return this.#problems.get(rid)?.isFailure === true;
   }
 
   /** Called after each commit, with the number of nodes that trees have dropped outside this server's grants. */
@@ -227,7 +234,7 @@ export class Fencing {
     const found = await this.#options.committer.read(({ members }) =>
       lookAtHost(members, { rid, process: owner.process }, { ...this.#options, agent }),
     );
-    if (found.type === "inhabited") return this.#spareHost(rid, owner);
+    if (found.type === "inhabited") return this.#spareHost(rid, owner, INHABITED_PROBLEM);
     if (found.type === "undecided" || this.#agents.size === AGENTS_MAX || this.#isClosed) return "busy";
     const target = {
       rid,
@@ -236,10 +243,11 @@ export class Fencing {
       ...found.host,
       reason: FENCE_REASON,
     };
-    const { rid: named, isConfirmed, detail } = await this.#ask(agent, target);
+    const { rid: named, isConfirmed, isSpared, detail } = await this.#ask(agent, target);
     if (isConfirmed && named === rid) return "agent";
+    if (isSpared === true) return this.#spareHost(rid, owner, detail);
     const problem = isConfirmed ? `it answered for ${hexId(named)}` : detail;
-    this.#problems.set(rid, problem.slice(0, PROBLEM_LENGTH_MAX));
+    this.#problems.set(rid, { text: problem, isFailure: true });
     if (!this.#isClosed)
       this.#options.log.warn(
         { event: "fence.not-confirmed", rid, reason: problem },
@@ -263,13 +271,13 @@ export class Fencing {
     return Math.max(0, endMs - clock.now());
   }
 
-  #spareHost(rid: bigint, { process }: OwnerRecord): "none" {
-    if (this.problemOf(rid) !== INHABITED_PROBLEM)
+  #spareHost(rid: bigint, { process }: OwnerRecord, reason: string): "none" {
+    if (this.#problems.get(rid)?.text !== reason)
       this.#options.log.warn(
-        { event: "fence.host-in-use", rid, host: process.hostName },
-        "the fence agent is not run while a member lives on that host: the dead member's blocks stay in quarantine",
+        { event: "fence.host-in-use", rid, host: process.hostName, reason },
+        "the fence spares a host that is in use: the dead member's blocks stay in quarantine",
       );
-    this.#problems.set(rid, INHABITED_PROBLEM);
+    this.#problems.set(rid, { text: reason, isFailure: false });
     return "none";
   }
 

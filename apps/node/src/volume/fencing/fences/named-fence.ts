@@ -18,7 +18,14 @@ import {
 } from "@holdfast/environment/internal";
 import { FENCE_TAG_BYTES_MAX } from "@holdfast/volume/internal";
 import { FenceSetupError } from "../fence-setup-error.ts";
-import type { FencedDevice, FencedOpening, FenceFinding, FencePlace, OpenedFence } from "./fence-kind.ts";
+import {
+  type FencedDevice,
+  type FencedOpening,
+  type FenceFinding,
+  type FencePlace,
+  HostSpared,
+  type OpenedFence,
+} from "./fence-kind.ts";
 import { chooseFence, type ChosenFence } from "./fence-text.ts";
 
 /** A check of the tag that takes longer is begun again. It must not keep a process alive long after its volume is closed. */
@@ -93,7 +100,12 @@ function start(chosen: ChosenFence, fence: OpenedFence, target: FenceTarget): Fe
   };
   const answer = inTime(chosen, stopping.signal, cut).then(
     (detail) => ({ rid, isConfirmed: true, detail }),
-    (error: unknown) => ({ rid, isConfirmed: false, detail: reasonOf(error) }),
+    (error: unknown) => ({
+      rid,
+      isConfirmed: false,
+      isSpared: error instanceof HostSpared,
+      detail: reasonOf(error),
+    }),
   );
   return { answer, cancel: () => stopping.abort() };
 }

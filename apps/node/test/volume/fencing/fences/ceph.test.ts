@@ -78,6 +78,7 @@ test.each([
   const found = await ask(await enrolled(FENCE), target);
 
   expect(found).toMatchObject({ isConfirmed: false, detail: expect.stringContaining(reason) });
+  expect(found.isSpared).toBe(reason.includes("still lives"));
   expect(await calls()).not.toContain("blocklist");
 });
 
