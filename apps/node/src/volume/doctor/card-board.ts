@@ -1,8 +1,18 @@
 /*
  * All requests of a doctor to the device. It writes one block, which is always among those for cards.
+ *
+ * It overwrites only a block that belonged to the volume at the latest read. A super block does not prove that: one copy may outlast
+ * another use of the disk, and the disk may be given away while the doctor waits.
  */
-import { BLOCK_BYTES, type BlockDevice, blockOffset, type Random } from "@holdfast/environment";
-import { type Card, CARDS_BLOCK, CARDS_COUNT, readCard, sealCard, Step } from "./card.ts";
+import {
+  BLOCK_BYTES,
+  type BlockDevice,
+  blockOffset,
+  type Random,
+  withoutSecrets,
+} from "@holdfast/environment";
+import { VolumeError } from "@holdfast/volume";
+import { type Card, CARDS_BLOCK, CARDS_COUNT, isOfVolume, readCard, sealCard, Step } from "./card.ts";
 
 /** The blocks for cards, one of which is this doctor's. */
 export class CardBoard {
@@ -26,33 +36,39 @@ export class CardBoard {
 
   /** Takes a random block, if possible one that no running doctor had at the latest read. */
   move(): void {
-    const free = this.#cards.flatMap((card, index) =>
-      card === undefined || card.step === Step.finished ? [index] : [],
-    );
-    const draw = this.#random.u32();
-    this.#index = free[draw % free.length] ?? draw % CARDS_COUNT;
+    const usable = [...this.#cards.keys()].filter((index) => isOfVolume(this.#fsid, this.#block(index)));
+    const free = usable.filter((index) => (this.#cards[index]?.step ?? Step.finished) === Step.finished);
+    const among = free.length > 0 ? free : usable;
+    this.#index = among[this.#random.u32() % among.length] ?? this.#index;
   }
 
   /** The card in each block. */
   async read(): Promise<readonly (Card | undefined)[]> {
     await this.#device.read(blockOffset(CARDS_BLOCK), this.#bytes);
     this.#cards = Array.from({ length: CARDS_COUNT }, (_, index) =>
-      readCard(
-        { fsid: this.#fsid, address: CARDS_BLOCK + BigInt(index) },
-        this.#bytes.subarray(index * BLOCK_BYTES, (index + 1) * BLOCK_BYTES),
-      ),
+      readCard({ fsid: this.#fsid, address: CARDS_BLOCK + BigInt(index) }, this.#block(index)),
     );
     return this.#cards;
   }
 
   /** Reads a single block, so that the caller can time it. */
   readOne(): Promise<void> {
-    return this.#device.read(blockOffset(this.#address), this.#bytes.subarray(0, BLOCK_BYTES));
+    return this.#device.read(blockOffset(this.#address), this.#block(this.#index));
   }
 
+  /** @throws {@link VolumeError} if the latest read found other data in this doctor's block. */
   write(card: Card, options: { readonly isDurable: boolean }): Promise<void> {
+    if (!isOfVolume(this.#fsid, this.#block(this.#index))) {
+      const url = withoutSecrets(this.#device.url);
+      const message = `${url} has other data where the volume had its hints, so doctor does not write there: check whether the disk was formatted again, or has another use now`;
+      throw new VolumeError("ERR_HOLDFAST_NOT_A_VOLUME", message, url);
+    }
     const address = this.#address;
     return this.#device.write(blockOffset(address), sealCard({ fsid: this.#fsid, address }, card), options);
+  }
+
+  #block(index: number): Uint8Array {
+    return this.#bytes.subarray(index * BLOCK_BYTES, (index + 1) * BLOCK_BYTES);
   }
 
   get #address(): bigint {

@@ -106,12 +106,20 @@ export function sealCard(place: CardPlace, card: Card): Uint8Array {
   return sealBlock(identity, Card.encode(card));
 }
 
+/** True for any block that was written for this volume, also a torn one. */
+export function isOfVolume(fsid: bigint, block: Uint8Array): boolean {
+  return unlessDamaged(() => headerOf(block).fsid) === fsid;
+}
+
 /** The card in a block. Undefined for a hint, and for a block that a write under way has torn. */
 export function readCard(place: CardPlace, block: Uint8Array): Card | undefined {
   return unlessDamaged(() => {
     // Most blocks are no cards, and need no checksum.
-    if (BlockHeader.decode(block.subarray(0, BlockHeader.sizeBytes)).seq !== CARD_GENERATION)
-      return undefined;
+    if (headerOf(block).seq !== CARD_GENERATION) return undefined;
     return Card.decode(openBlock(block, { ...place, types: [BlockType.hint] }).payload);
   });
+}
+
+function headerOf(block: Uint8Array): BlockHeader {
+  return BlockHeader.decode(block.subarray(0, BlockHeader.sizeBytes));
 }

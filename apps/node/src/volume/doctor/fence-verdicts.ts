@@ -5,9 +5,6 @@ import { examineFence } from "../fencing/fences/named-fence.ts";
 import { fenceTextOf } from "../fencing/open-fence.ts";
 import { ok, problem, type Verdict } from "./finding.ts";
 
-const SEE_FENCES =
-  "choose a fence from docs/hosts/fencing.md, and give it to doctor and to every member with --fence";
-
 /** The verdicts of the fence's own examination, or on the lack of a fence. */
 export async function fenceVerdicts(
   device: OpenedBlockDevice,
@@ -18,15 +15,16 @@ export async function fenceVerdicts(
   if (text !== undefined) {
     const findings = await examineFence(text, { device, log: SILENT_LOGGER, signal });
     return findings.map((finding) =>
-      finding.level === "ok" ? ok(finding.text) : problem(finding.text, finding.remedy ?? SEE_FENCES),
+      finding.remedy === undefined ? ok(finding.text) : problem(finding.text, finding.remedy),
     );
   }
   if (device.isLocal && hostsCount === 1) return [ok("not needed for a local disk on one host")];
-  if (fence === "none") return [ok('none, as asked: confirm each death with "holdfast fence"')];
+  if ((fence ?? process.env["HOLDFAST_FENCE"]) === "none")
+    return [ok('none, as asked: confirm each death with "holdfast fence"')];
   return [
     problem(
       "there is none, so the space of a dead member stays unusable until a person confirms its end",
-      `${SEE_FENCES}; or accept this with --fence none`,
+      "choose a fence from docs/hosts/fencing.md, and give it to doctor and to every member with --fence; or accept this with --fence none",
     ),
   ];
 }

@@ -49,7 +49,7 @@ export function reportOfFailure(error: DeviceError, { name, address }: Place): D
   const remedy =
     error.category === "fenced"
       ? "a fence keeps this host from writing, and doctor does not register hosts. Start a member here with that fence, then run doctor again"
-      : "check this host's path to the disk, and the log of the kernel or the storage server";
+      : "check the free space under a file, this host's path to the disk, and the log of the kernel or the storage server";
   return {
     hosts: [{ name, address }],
     findings: [

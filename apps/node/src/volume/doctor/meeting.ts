@@ -103,7 +103,7 @@ export class Meeting {
     this.#beganMs = ports.clock.now();
   }
 
-  /** @throws {@link DeviceError} when a request fails. */
+  /** @throws {@link DeviceError} when a request fails, {@link VolumeError} when the disk has other data. */
   async hold(): Promise<Minutes> {
     await this.#gather();
     await this.#race();

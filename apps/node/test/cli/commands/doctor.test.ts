@@ -163,6 +163,25 @@ test("a disk without a volume is not written, and the error has the mkfs line", 
   expect(await digestOf(url)).toBe(digest);
 });
 
+test("a disk with other data is not written, although the last block of a former volume is still there", async () => {
+  const url = await place.volume("reused.hf", 16n << 20n);
+  await writeFile(url, Buffer.alloc(1 << 20, "data"), { flag: "r+" });
+  const digest = await digestOf(url);
+
+  const result = await place.run(["doctor", url, "--hosts", "1", "--json"]);
+
+  expect(errorOf(result)).toMatchObject({ code: "ERR_HOLDFAST_NOT_A_VOLUME" });
+  expect(await digestOf(url)).toBe(digest);
+});
+
+test("HOLDFAST_FENCE=none is no missing fence", async () => {
+  await place.volume("unfenced.hf", 16n << 20n);
+
+  const { stdout } = await place.shell('HOLDFAST_FENCE=none "$node" "$main" doctor unfenced.hf --wait 1');
+
+  expect(stdout).toMatch(/^ok {7}fence {4}none, as asked/m);
+});
+
 test("SIGINT ends the wait for other hosts", async () => {
   const doctor = place.spawn(["doctor", await place.volume("ended.hf", 16n << 20n), "--wait", "3600"]);
   await once(doctor.stderr ?? doctor, "data");

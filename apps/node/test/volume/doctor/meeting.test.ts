@@ -26,10 +26,21 @@ interface Host {
   readonly misses?: string;
 }
 
+const HINT = { rid: 1n, term: 1n, counter: 1, reachesServer: true, isServing: true, address: "" };
+
 class World {
   readonly clock: ManualClock = new ManualClock();
   readonly disk: MemoryDevice = new MemoryDevice(DISK_BYTES);
   readonly random: SeededRandom = new SeededRandom(1);
+
+  constructor() {
+    for (let index = 0; index < REGION.hintsCount; index += 1) this.writeHint(index);
+  }
+
+  writeHint(index: number): void {
+    const block = REGION.hintsBlock + BigInt(index);
+    this.disk.block(block).set(sealHint(REGION, block, HINT));
+  }
 
   /** The disk, or a view of it, where each request takes effect in the middle of its time. */
   slow(timeMs: (kind: "read" | "write") => number, inner: BlockDevice = this.disk): BlockDevice {
@@ -69,9 +80,9 @@ class World {
     const all = Promise.all(
       hosts.map((host, index) => this.#run(host, "abcdefgh".charAt(index), hosts.length)),
     );
-    const ended = all.finally(() => (state.isOver = true));
+    void Promise.allSettled([all]).then(() => (state.isOver = true));
     while (!state.isOver) await this.clock.advance(100);
-    return await ended;
+    return await all;
   }
 
   async #run(host: Host, name: string, count: number): Promise<readonly string[]> {
@@ -120,10 +131,8 @@ test("a healthy disk gives no finding, although hosts stall, start apart, and vo
     world.slow(() =>
       world.random.u32() % 20 === 0 ? world.random.u32() % 300 : 1 + (world.random.u32() % 8),
     );
-  const hint = { rid: 1n, term: 1n, counter: 1, reachesServer: true, isServing: true, address: "" };
   const vote = (): void => {
-    const block = REGION.hintsBlock + BigInt(world.random.u32() % REGION.hintsCount);
-    world.disk.block(block).set(sealHint(REGION, block, hint));
+    world.writeHint(world.random.u32() % REGION.hintsCount);
     world.clock.at(world.clock.now() + 5, vote);
   };
   vote();
@@ -131,6 +140,23 @@ test("a healthy disk gives no finding, although hosts stall, start apart, and vo
   const found = await world.examine(...[0, 700, 3000].map((startsMs) => ({ device: stalling(), startsMs })));
 
   expect(found).toEqual([[], [], []]);
+});
+
+test("a disk that gets other data while the doctor waits is not written again", async () => {
+  const world = new World();
+  world.clock.at(1000, () => world.disk.bytes.fill(0x5a));
+
+  await expect(world.examine({ hostsCount: 2 })).rejects.toThrow("has other data");
+
+  expect(new Set(world.disk.bytes)).toEqual(new Set([0x5a]));
+});
+
+test("damaged hints are left alone, and keep no doctors from meeting", async () => {
+  const world = new World();
+  const damaged = world.disk.bytes.subarray(80 * BLOCK_BYTES, 108 * BLOCK_BYTES).fill(0x5a);
+
+  expect(await world.examine({}, {})).toEqual([[], []]);
+  expect(new Set(damaged)).toEqual(new Set([0x5a]));
 });
 
 test("two doctors that draw the same block still meet", async () => {

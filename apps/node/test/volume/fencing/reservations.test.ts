@@ -55,7 +55,9 @@ class Boot {
   }
 
   async examine(): Promise<readonly string[]> {
-    return (await this.#fence.examine(signal)).map(({ level, text }) => `${level}: ${text}`);
+    return (await this.#fence.examine(signal)).map(
+      ({ remedy, text }) => `${remedy === undefined ? "ok" : "warning"}: ${text}`,
+    );
   }
 }
 

@@ -30,7 +30,7 @@ async function open({ argument, options }: FenceSetting): Promise<OpenedFence> {
     throw new FenceSetupError({ problem, remedy: "check the path and its permissions" }, { cause });
   });
   const agent = executableFenceAgent(path, NO_LIMIT_MS);
-  const finding: FenceFinding = { level: "ok", text: `${path} can be executed; what it cuts was not tried` };
+  const finding: FenceFinding = { text: `${path} can be executed; what it cuts was not tried` };
   return {
     scope,
     enrol: () => Promise.resolve(options.get("tag") ?? ""),

@@ -37,9 +37,8 @@ export interface FenceSetting {
 
 /** One result of an examination. */
 export interface FenceFinding {
-  readonly level: "ok" | "warning" | "failure";
   readonly text: string;
-  /** What to do about it; absent for "ok". */
+  /** What to do about it; absent if all is well. */
   readonly remedy?: string;
 }
 

@@ -64,7 +64,7 @@ export async function examineFence(text: string, place: FencePlace): Promise<rea
     return await inTime(chosen, place.signal, (signal) => fence.examine(signal));
   } catch (error) {
     if (!(error instanceof FenceSetupError)) throw error;
-    return [{ level: "failure", text: error.facts.problem, remedy: error.facts.remedy }];
+    return [{ text: error.facts.problem, remedy: error.facts.remedy }];
   }
 }
 

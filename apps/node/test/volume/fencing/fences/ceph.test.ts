@@ -118,11 +118,10 @@ test("an examination finds an exclusive lock and a bridge that Ceph does not lis
   const locked = await examineFence(FENCE, await bridgedPlace());
   await watchers(DEAD);
 
-  expect(locked).toMatchObject([
-    { level: "ok" },
-    { level: "warning", remedy: expect.stringContaining("--image-shared") },
+  expect(locked.map(({ remedy }) => remedy)).toEqual([undefined, expect.stringContaining("--image-shared")]);
+  expect(await examineFence(FENCE, await bridgedPlace())).toMatchObject([
+    { remedy: expect.stringContaining("restart the bridge") },
   ]);
-  expect(await examineFence(FENCE, await bridgedPlace())).toMatchObject([{ level: "failure" }]);
   expect(await calls()).not.toContain("blocklist");
 });
 

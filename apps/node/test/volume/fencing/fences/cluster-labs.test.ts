@@ -58,7 +58,7 @@ test("a power fence is refused for an NBD server that outlives the host", async 
   const device = Object.create(bridged.device, { url: { value: "nbd://192.0.2.1/volume" } });
 
   expect(await examineFence(await standIn(""), { ...bridged, device })).toMatchObject([
-    { level: "failure", text: expect.stringContaining("may still hold the writes") },
+    { remedy: expect.any(String), text: expect.stringContaining("may still hold the writes") },
   ]);
 });
 
@@ -120,5 +120,5 @@ test("an outage of the agent's service is a warning at the opening, and a failur
   await enrolled(text, { ...SILENT_LOGGER, warn: (facts) => void warnings.push(facts) });
 
   expect(warnings).toMatchObject([{ event: "fence.unverified", plug: "own" }]);
-  expect(await examineFence(text, await bridgedPlace())).toMatchObject([{ level: "failure" }]);
+  expect(await examineFence(text, await bridgedPlace())).toMatchObject([{ remedy: expect.any(String) }]);
 });

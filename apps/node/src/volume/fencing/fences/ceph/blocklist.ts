@@ -125,16 +125,14 @@ export class Blocklist implements OpenedFence {
     if (clients.length === 0) throw this.#notWatching();
     const { size } = await this.#image.blocklist(signal);
     const text = `this host writes to ${spec} as ${clients.join(" or ")}; the blocklist has ${size} entries, and the right to add one was not tried`;
-    const findings: FenceFinding[] = [{ level: "ok", text }];
+    const findings: FenceFinding[] = [{ text }];
     if (clients.length > 1)
       findings.push({
-        level: "warning",
         text: "several Ceph clients have the IP address of the bridge, and a member is fenced only when all of them have ended",
         remedy: ONE_BRIDGE,
       });
     if ((await this.#image.features(signal)).includes("exclusive-lock"))
       findings.push({
-        level: "warning",
         text: `${spec} has an exclusive lock, which changes hands with the writes of each host`,
         remedy: `create images with --image-shared, or run "rbd feature disable" for fast-diff, object-map and exclusive-lock`,
       });

@@ -111,11 +111,9 @@ class PowerFence implements OpenedFence {
     const { agent, plug } = this.#options;
     const reason = await this.#doubtAboutOwnPlug(signal, Infinity);
     if (reason === undefined)
-      return [
-        { level: "ok", text: `${agent.name} shows ${plug} as on; the right to power it off was not tried` },
-      ];
+      return [{ text: `${agent.name} shows ${plug} as on; the right to power it off was not tried` }];
     const text = `${agent.name} does not show ${plug} as on: ${reason}`;
-    return [{ level: "failure", text, remedy: "check the plug, the agent's options and its credentials" }];
+    return [{ text, remedy: "check the plug, the agent's options and its credentials" }];
   }
 
   /** Undefined if the agent shows this host as on. @throws {@link FenceSetupError} if the set-up is certainly wrong. */

@@ -88,19 +88,16 @@ export class ReservationFence implements OpenedFence {
     const own = keys.includes(this.#host.key) ? "is among them" : "registers when a member starts";
     const findings: FenceFinding[] = [
       {
-        level: "ok",
         text: `${path} has reservations; registered keys: ${new Set(keys).size}; this boot ${own}`,
       },
     ];
     if (reservation === "none" && keys.length > 0)
       findings.push({
-        level: "warning",
         text: `${path} has keys but is not reserved, so a fenced host can write`,
         remedy: "start a member with this fence",
       });
     if ((await this.#disk.isPersistent(signal)) === false)
       findings.push({
-        level: "warning",
         text: `${path} forgets its reservation when the storage restarts, and a fenced host can then write again`,
         remedy: "enable APTPL or PTPL in the storage, or power fenced hosts off before it restarts",
       });
