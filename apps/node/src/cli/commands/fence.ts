@@ -110,6 +110,10 @@ function list({ url, isJson }: FenceCommand, reach: ReachOptions): Promise<void>
       access.via === "volume at rest" ? await (await import("./fence-ends.ts")).unconfirmedOn(url) : [];
     const listed = new Set(status.quarantine.map(({ rid }) => rid));
     const absent = recorded.filter(({ rid, isVoting }) => !isVoting && !listed.has(rid));
+    // Nor does a server evict a member of which nothing is needed.
+    const away = status.members.filter(
+      ({ rid, isAway }) => isAway && status.server !== 0n && !listed.has(rid),
+    );
     await print(
       isJson,
       {
@@ -119,7 +123,12 @@ function list({ url, isJson }: FenceCommand, reach: ReachOptions): Promise<void>
         quarantine: quarantineDocument(status),
         ...(absent.length === 0 ? {} : { absent }),
       },
-      [...quarantineLines(status), ...(absent.length === 0 ? [] : ["also absent", ...absentLines(absent)])],
+      [
+        ...quarantineLines(status),
+        ...(absent.length === 0 ? [] : ["also absent", ...absentLines(absent)]),
+        ...(away.length === 0 ? [] : ["also away, paused or dead, and not evicted yet"]),
+        ...away.map(({ rid, name }) => `  ${hex(rid)}  ${name}`),
+      ],
     );
   };
   return withAccess(url, reach, show, "listing");

@@ -17,7 +17,7 @@ export function networkVerdicts(own: Place, others: readonly Peer[]): readonly V
     faults.push(
       unknown(
         `not examined: no port was opened on ${namesOf(mute)}`,
-        "give doctor the address that the members will have, such as --listen auto",
+        "unless its report there names a problem, give doctor the address that the members will have, such as --listen auto",
       ),
     );
   return faults.length > 0

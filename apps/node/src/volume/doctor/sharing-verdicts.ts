@@ -30,7 +30,7 @@ export function sharingVerdicts(
     return [
       unknown(
         `not examined with ${namesOf(extra)}, where doctor ran too: --hosts ${hostsCount} is too small`,
-        repeatText(minutes, options),
+        `if that was another examination, wait a minute; otherwise ${repeatText(minutes, options)}`,
       ),
     ];
   if (hostsCount === 1) return [withoutOthers(1)];

@@ -24,7 +24,10 @@ export function problemsOf(status: StatusReply, url?: string): readonly string[]
   const isQuarantineLarge =
     status.quarantinedBlocks > 0n && 9n * status.quarantinedBlocks >= freeBlocks - reservedBlocks;
   const rules: readonly (readonly [applies: boolean, text: string])[] = [
-    [isServed && missing > 0, `${missing === 1 ? "1 member is" : `${missing} members are`} not connected.`],
+    [
+      isServed && missing > 0,
+      `${missing === 1 ? "1 member is" : `${missing} members are`} not connected. Such a member is evicted when it is in the way; "holdfast fence" removes a dead one at once.`,
+    ],
     [
       isServed && voters < votes,
       "Too few voters are connected to elect the next server: start more members.",

@@ -5,7 +5,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmod, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { expect, inject, test } from "vitest";
+import { expect, inject, test, vi } from "vitest";
 import { digestOf, errorOf, useWorkplace } from "../../holdfast-process.ts";
 
 const place = useWorkplace();
@@ -92,6 +92,17 @@ test("what a dead member of another host held waits for an operator, who must pr
   expect(fenced).toMatch(/^fenced [0-9a-f]{16}: .* came back\n$/);
   expect([again.code, errorOf(again).code]).toEqual([3, "ERR_HOLDFAST_FENCE_UNKNOWN"]);
   expect((await statusOf(url)).quarantinedBlocks).toBe(0);
+});
+
+test("the list does not overlook a killed member of which nothing is needed", async () => {
+  const url = await place.volume("away.hf");
+  await place.member(url);
+  const { child, rid } = await startRemote(url);
+
+  await kill(child);
+
+  await vi.waitFor(async () => expect(await place.succeed(["fence", url])).toContain(rid));
+  expect(await statusOf(url)).toMatchObject({ quarantine: [] });
 });
 
 test("one command fences all members of a row, and none if an id is malformed", async () => {

@@ -36,7 +36,8 @@ export async function chooseFence(text: string): Promise<ChosenFence> {
   const kind = await KINDS.get(name)?.load();
   if (kind === undefined) {
     const forms = [...KINDS.values()].map(({ form }) => form).join(", ");
-    throw new FenceSetupError({ problem: `"${name}" is no fence`, remedy: `use ${forms} or none` });
+    const remedy = name.includes("/") ? `for an executable, write exec:${name}` : `use ${forms} or none`;
+    throw new FenceSetupError({ problem: `"${name}" is no fence`, remedy });
   }
   const options = optionsIn(query, [...kind.optionNames, "timeout", "grace"]);
   const timeoutMs = timeIn(options, "timeout", 0.001) ?? kind.timeoutMs;

@@ -11,6 +11,7 @@ const place = useWorkplace();
 test.each([
   ["cheph:rbd/volume", /"cheph" is no fence; use .*ceph:POOL\/IMAGE/],
   ["", /"" is no fence/],
+  ["/usr/sbin/agent", /write exec:\/usr\/sbin\/agent/],
   ["ceph", /write ceph:POOL\/IMAGE/],
   ["ceph:--help/x", /names no RBD image/],
   ["ceph:rbd/volume?user=a", /no option "user"; use conf, id/],
