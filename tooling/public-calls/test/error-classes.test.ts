@@ -25,6 +25,7 @@ const NOT_THROWN: Readonly<Record<string, string>> = {
   RelayedError: "it ends a merge, which no caller waits for",
   ReplacedError: "a client gets it as a MemberError",
   SocketDirectoryError: "only commands listen there",
+  SparedSignal: "it becomes the answer of a fence agent",
   StoppedSignal: "the voter catches it",
   TunnelError: "it becomes an OriginError",
   UsageError: "only commands parse what a user has typed",

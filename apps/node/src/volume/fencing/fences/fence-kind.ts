@@ -59,7 +59,7 @@ export interface FenceKind {
 }
 
 /** A cut is left undone on purpose, because the member's host lives. It never leaves the fence agent. */
-export class HostSpared extends Error {}
+export class SparedSignal extends Error {}
 
 /** A fence on one device. Each call ends soon after its signal has aborted. Tags are without the name of the kind here. */
 export interface OpenedFence {
@@ -68,7 +68,7 @@ export interface OpenedFence {
   enrol(signal: AbortSignal): Promise<string>;
   /** See {@link FenceAgent.checkTag}. A rejection counts as "unknown". */
   readonly checkTag?: (tag: string, signal: AbortSignal) => Promise<"holds" | "unknown" | Error>;
-  /** Cuts a member off. Resolves, with a line for people, only when the cut is proven. Rejects with {@link HostSpared} or a failure otherwise. */
+  /** Cuts a member off. Resolves, with a line for people, only when the cut is proven. Rejects with {@link SparedSignal} or a failure otherwise. */
   cut(tag: string, target: FenceTarget, signal: AbortSignal): Promise<string>;
   /** Changes nothing, and needs no enrolment. A {@link FenceSetupError} that it throws becomes a finding. */
   examine(signal: AbortSignal): Promise<readonly FenceFinding[]>;

@@ -23,7 +23,7 @@ import {
   type FencedOpening,
   type FenceFinding,
   type FencePlace,
-  HostSpared,
+  SparedSignal,
   type OpenedFence,
 } from "./fence-kind.ts";
 import { chooseFence, type ChosenFence } from "./fence-text.ts";
@@ -103,7 +103,7 @@ function start(chosen: ChosenFence, fence: OpenedFence, target: FenceTarget): Fe
     (error: unknown) => ({
       rid,
       isConfirmed: false,
-      isSpared: error instanceof HostSpared,
+      isSpared: error instanceof SparedSignal,
       detail: reasonOf(error),
     }),
   );

@@ -21,7 +21,7 @@ import {
 import { nodeClock } from "@holdfast/platform-node";
 import { FENCE_TAG_BYTES_MAX, SUPER_BLOCK } from "@holdfast/volume/internal";
 import { FenceSetupError } from "../../fence-setup-error.ts";
-import { type FenceFinding, type FenceKind, HostSpared, type OpenedFence } from "../fence-kind.ts";
+import { type FenceFinding, type FenceKind, SparedSignal, type OpenedFence } from "../fence-kind.ts";
 import { addressesOfBridge, clientsAt } from "./bridge-clients.ts";
 import { kernelClientOf } from "./kernel-client.ts";
 import { RbdImage } from "./rbd-image.ts";
@@ -106,7 +106,7 @@ export class Blocklist implements OpenedFence {
     const watchers = isTagInUse === true ? clients : await this.#image.watchers(signal);
     const living = clients.find((client) => watchers.includes(client));
     if (living !== undefined)
-      throw new HostSpared(
+      throw new SparedSignal(
         `its Ceph client ${living} still lives; the blocks come back after that bridge has ended, or the image is unmapped there`,
       );
     for (const client of clients) await this.#image.addToBlocklist(client, ENTRY_SECONDS, signal);
