@@ -3,7 +3,7 @@
 //
 //     node tooling/model/check-election.mjs [--short]
 //
-// `--short` leaves out the long searches of turns.pml, which only a change of that file can affect.
+// `--short` leaves out the long searches, which only a change of a model can affect.
 // Needs `spin` and a C compiler (Debian: apt-get install spin gcc). Without them it says so and succeeds, so that the checks
 // that need only Node.js are not held up. Exits 1 when the model fails, a mutant survives, or a search was not complete.
 import { spawnSync } from "node:child_process";
@@ -104,9 +104,11 @@ const TURNS_MUTANTS = [
   { name: "no splitter", defines: ["NO_SPLITTER"] },
   { name: "no check", defines: ["NO_CHECK"] },
 ];
-const turnsHolds = process.argv.includes("--short") ? TURNS_HOLDS.slice(0, 2) : TURNS_HOLDS;
+const isShort = process.argv.includes("--short");
+const holds = isShort ? HOLDS.slice(0, 1) : HOLDS;
+const turnsHolds = isShort ? TURNS_HOLDS.slice(0, 2) : TURNS_HOLDS;
 const RUNS = [
-  ...HOLDS.map((run) => ({ ...run, model: MODEL, wanted: "holds" })),
+  ...holds.map((run) => ({ ...run, model: MODEL, wanted: "holds" })),
   ...MUTANTS.map((run) => ({ ...run, model: MODEL, wanted: "caught" })),
   ...turnsHolds.map((run) => ({ ...run, name: `turns: ${run.name}`, model: TURNS, wanted: "holds" })),
   ...TURNS_MUTANTS.map((run) => ({ ...run, name: `turns: ${run.name}`, model: TURNS, wanted: "caught" })),
