@@ -10,7 +10,7 @@ import {
   exportsOf,
   isForeign,
   isPrivate,
-  publishedPackages,
+  publishedEntries,
   resolved,
 } from "./published.ts";
 
@@ -21,7 +21,7 @@ const NOT_OUR_DEPENDENCY = "// @boundaries-ignore A dependency of the recorded p
 
 /** Reads the packages of a build. */
 export function recordTypes(root: string): string {
-  const packages = publishedPackages(root);
+  const packages = publishedEntries(root);
   const manual = new Manual(root, packages);
   const program = ts.createProgram(
     packages.map(({ types }) => types),
@@ -89,6 +89,8 @@ class Bundle {
           undefined,
         );
       if (ts.isClassElement(node) && isPrivate(node)) return undefined;
+      const module = ts.isTypeQueryNode(node) ? this.#moduleOf(node) : undefined;
+      if (module !== undefined) return this.#valuesOf(module);
       if (ts.isIdentifier(node)) return isReference(node) ? this.#reference(node) : node;
       const visited = ts.visitEachChild(node, visit, undefined);
       return ts.isImportTypeNode(node) && ts.isImportTypeNode(visited)
@@ -96,6 +98,23 @@ class Bundle {
         : visited;
     };
     return ts.visitEachChild(declaration, visit, undefined);
+  }
+
+  #moduleOf({ exprName }: ts.TypeQueryNode): ts.Symbol | undefined {
+    const symbol = this.#checker.getSymbolAtLocation(exprName);
+    const target = symbol && resolved(this.#checker, symbol);
+    return target?.declarations?.some((one) => ts.isSourceFile(one) && !isForeign(one)) ? target : undefined;
+  }
+
+  /** `typeof errors`, after `import * as errors`, becomes `{ A: typeof A; … }`. */
+  #valuesOf(module: ts.Symbol): ts.TypeNode {
+    const values = this.#checker.getTypeOfSymbol(module).getProperties();
+    return factory.createTypeLiteralNode(
+      values.map((value) => {
+        const type = factory.createTypeQueryNode(factory.createIdentifier(this.nameOf(value)));
+        return factory.createPropertySignature(undefined, value.name, undefined, type);
+      }),
+    );
   }
 
   #isConstructed(node: ts.ConstructorDeclaration): boolean {

@@ -5,7 +5,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Published } from "./published.ts";
 
-/** All exports of these are for users. */
+/** All exports of these, and of the subpaths of the first, are for users. */
 const PRODUCTS = new Set(["holdfast", "@holdfast/level"]);
 
 /** The pages for users. Builds of releases before 0.3 have them all in "operations". */
@@ -33,7 +33,9 @@ export class Manual {
 
   /** True if the README of the package shows this export. */
   shows({ name }: Published, exported: string): boolean {
-    return PRODUCTS.has(name) || this.#byPackage.get(name)?.has(exported) === true;
+    return (
+      PRODUCTS.has(name) || name.startsWith("holdfast/") || this.#byPackage.get(name)?.has(exported) === true
+    );
   }
 
   /** True if users make instances of this class themselves. */

@@ -2,11 +2,11 @@
  * What programs can import: every exported name of the packages that are published, as their built type declarations have it.
  */
 import ts from "typescript-api";
-import { COMPILER_OPTIONS, exportsOf, isPrivate, publishedPackages, resolved } from "./published.ts";
+import { COMPILER_OPTIONS, exportsOf, isPrivate, publishedEntries, resolved } from "./published.ts";
 
 /** Reads the packages of a build. */
 export function recordExports(root: string): readonly string[] {
-  const packages = publishedPackages(root);
+  const packages = publishedEntries(root);
   const program = ts.createProgram(
     packages.map(({ types }) => types),
     COMPILER_OPTIONS,
@@ -65,10 +65,10 @@ function describeMembers(
 function isHidden(member: ts.Symbol): boolean {
   const declaration = member.valueDeclaration ?? member.declarations?.[0];
   if (declaration === undefined) return false;
-  // What every object or error of the language has is no promise of ours.
+  // What every object, error or emitter of the language and of Node.js has is no promise of ours.
   if (
     declaration.getSourceFile().hasNoDefaultLib ||
-    /[\\/]typescript[^\\/]*[\\/]lib[\\/]/.test(declaration.getSourceFile().fileName)
+    /[\\/](?:typescript[^\\/]*[\\/]lib|@types[\\/]node)[\\/]/.test(declaration.getSourceFile().fileName)
   )
     return true;
   return isPrivate(declaration);

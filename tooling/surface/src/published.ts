@@ -31,6 +31,22 @@ export function publishedPackages(root: string): readonly Published[] {
     .toSorted((left, right) => (left.name < right.name ? -1 : 1));
 }
 
+/** The same, and subpaths such as `holdfast/keyv`. The entries `/internal` promise nothing. */
+export function publishedEntries(root: string): readonly Published[] {
+  return publishedPackages(root).flatMap((main) => {
+    const { name, folder } = main;
+    const { exports = {} } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as {
+      readonly exports?: Readonly<Record<string, { readonly types?: string }>>;
+    };
+    const subpaths = Object.entries(exports).flatMap(([path, { types }]) =>
+      name !== "holdfast" || types === undefined || path === "." || path === "./internal"
+        ? []
+        : { name: name + path.slice(1), folder, types: join(folder, types) },
+    );
+    return [...subpaths, main];
+  });
+}
+
 /** What the module at `path` exports. */
 export function exportsOf(program: ts.Program, path: string): readonly ts.Symbol[] {
   const checker = program.getTypeChecker();

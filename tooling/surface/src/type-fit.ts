@@ -33,6 +33,8 @@ export class TypeFit {
     in: new Map(),
     out: new Map(),
   };
+  /** The places whose members are being compared. */
+  readonly #open: Place[] = [];
 
   /** @param handles - Names of interfaces that users get and hand back, but never implement. */
   constructor(checker: ts.TypeChecker, handles: ReadonlySet<string>) {
@@ -65,6 +67,9 @@ export class TypeFit {
       return this.#unless(positionOf(source) === positionOf(target), place);
     if (source.flags & target.flags & DEFERRED)
       return this.#unless(this.#text(source) === this.#text(target), place);
+    // The record has its own copy of each symbol.
+    if (source.flags & target.flags & ts.TypeFlags.UniqueESSymbol)
+      return this.#unless(nameOf(source) === nameOf(target), place);
     if (isObject(source) && isObject(target)) return this.#compareObjects(place);
     // A released call may have become generic.
     const bound = target.isTypeParameter() && target === place.now && place.flow === "in";
@@ -100,12 +105,28 @@ export class TypeFit {
       if (this.#checker.isArrayLikeType(target) || this.#argumentsOf(target).length === 0)
         return this.#unless(false, place);
     }
-    return [
+    if (this.#isWithinItself(place)) return this.#compareArguments(place);
+    this.#open.push(place);
+    const findings = [
       ...this.#compareMembers(place),
       ...this.#compareIndexes(place),
       ...this.#compareSignatures(place, ts.SignatureKind.Call),
       ...this.#compareSignatures(place, ts.SignatureKind.Construct),
     ];
+    this.#open.pop();
+    return findings;
+  }
+
+  /** A generic method such as `dataset<U>(): Items<U>` of `Items<T>` gives a new type each time, without end. */
+  #isWithinItself({ flow, released, now }: Place): boolean {
+    return (
+      isOurs(released) &&
+      this.#argumentsOf(released).length > 0 &&
+      this.#open.some(
+        (outer) =>
+          outer.flow === flow && outer.released.symbol === released.symbol && outer.now.symbol === now.symbol,
+      )
+    );
   }
 
   #isHandle(type: ts.Type): boolean {

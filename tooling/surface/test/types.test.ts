@@ -26,7 +26,11 @@ export declare class Store {
   as(format: "text"): Codec<string>;
   as<Value>(codec: Codec<Value>): Codec<Value>;
   owner(): ItemOwner;
+  part<Value>(): Part<Value>;
+  peek(): number | typeof UNKNOWN;
 }
+export interface Part<Value> { first(): Value; part<Other>(): Part<Other> }
+export declare const UNKNOWN: unique symbol;
 export declare class Client { constructor(address: string) }
 export declare function open(url: string, origin?: Origin): Promise<Store>;
 export declare function httpOrigin(): Origin;
@@ -130,6 +134,8 @@ const BREAKS: readonly (readonly [...Change, finding: string])[] = [
     "address: number",
     "Client(address): string has become number",
   ],
+  ["a type that makes more of its kind changes", "first(): Value", "first(): Value[]", "part().first()"],
+  ["a result is another symbol", "UNKNOWN", "ABSENT", "peek()"],
   ["a constant has another type", "VERSION = 2", 'VERSION = "2"', "VERSION: number has become string"],
   ["an export is gone", "export declare function httpOrigin(): Origin;", "", "httpOrigin is missing"],
 ];
