@@ -26,13 +26,15 @@ import {
 import { itemsAfter, ROUNDS } from "../fixtures/items.mjs";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
-const EARLIER = [
+const RELEASED = [
   { formatVersion: FIRST_FORMAT_VERSION, release: "0.1.0" },
   { formatVersion: SECOND_FORMAT_VERSION, release: "0.2.0-dev" },
+  { formatVersion: 3, release: "0.3.0-dev" },
 ].map((made) => {
   const packed = readFileSync(new URL(`../fixtures/format-${made.formatVersion}.br`, import.meta.url));
   return { ...made, image: new DeviceImage(brotliDecompressSync(packed)) };
 });
+const EARLIER = RELEASED.filter(({ formatVersion }) => formatVersion < FORMAT_VERSION);
 const ITEMS = itemsAfter(ROUNDS + 2);
 
 async function itemsOf(world: MemberWorld, { member }: TestMember, dataset?: string): Promise<unknown> {
@@ -45,10 +47,12 @@ async function itemsOf(world: MemberWorld, { member }: TestMember, dataset?: str
   return world.finish(read());
 }
 
-test.each(EARLIER)(
-  "a volume of release $release opens with every item, and is upgraded by the first member that serves it",
+test.each(RELEASED)(
+  "a volume of release $release opens with every item, and the first member that serves it upgrades an earlier format",
   { timeout: 600_000 },
   async ({ image, ...made }) => {
+    const isEarlier = made.formatVersion < FORMAT_VERSION;
+    const release = isEarlier ? RELEASE : made.release;
     const world = MemberWorld.of(image);
     const before = await readSuper(world.device, VOLUME_FORMAT_HASH);
 
@@ -62,13 +66,13 @@ test.each(EARLIER)(
       release: RELEASE,
       quarantinedBlocks: expect.toSatisfy((blocks: bigint) => blocks > 0n),
     });
-    expect(first.host.events).toContain("volume.upgraded");
+    expect(first.host.events.includes("volume.upgraded")).toBe(isEarlier);
     const { superBlock, damagedCopies } = await readSuper(world.device, VOLUME_FORMAT_HASH);
     expect(superBlock).toEqual({
       ...before.superBlock,
       formatVersion: FORMAT_VERSION,
       formatHash: VOLUME_FORMAT_HASH,
-      release: RELEASE,
+      release,
     });
     expect(damagedCopies).toEqual([]);
 

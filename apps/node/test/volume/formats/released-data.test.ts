@@ -38,7 +38,12 @@ const WALL_CLOCK = fileURLToPath(new URL("../../fixtures/wall-clock.cjs", import
 
 const workplace = useWorkplace();
 
-describe.each(["0.2.0-dev"])("what release %s wrote", async (release) => {
+const RELEASES = [
+  { release: "0.2.0-dev", upgradedFrom: "2", bookmarkPrefix: "holdfast:nightly:" },
+  { release: "0.3.0-dev", upgradedFrom: undefined, bookmarkPrefix: "holdfast:nightly.to-6c2d9543:" },
+];
+
+describe.each(RELEASES)("what release $release wrote", async ({ release, upgradedFrom, bookmarkPrefix }) => {
   const folder = new URL(`../../fixtures/${release}/`, import.meta.url);
   const facts: Facts = JSON.parse(await readFile(new URL("facts.json", folder), "utf8"));
 
@@ -225,10 +230,8 @@ describe.each(["0.2.0-dev"])("what release %s wrote", async (release) => {
       settings,
     );
 
-    expect({ code, stderr }).toEqual({
-      code: 0,
-      stderr: expect.stringContaining("data.hf was upgraded from format 2"),
-    });
+    expect({ code, stderr }).toMatchObject({ code: 0 });
+    expect(/data\.hf was upgraded from format (\d+)/.exec(stderr)?.[1]).toBe(upgradedFrom);
     expect(run).toMatch(/#main +replicated 1 snapshot/);
     expect(run).toMatch(/#links +replicated 1 snapshot, \d+ B/);
     await workplace.succeed([...status, "--max-age", "25h"], settings);
@@ -265,7 +268,7 @@ describe.each(["0.2.0-dev"])("what release %s wrote", async (release) => {
     expect(back).toMatchObject({ code: 0, stderr: expect.not.stringContaining("nightly") });
     await withVolume(source, async (volume) => {
       const main = await volume.dataset();
-      const own = (await main.bookmarks()).filter(({ name }) => name.startsWith("holdfast:nightly:"));
+      const own = (await main.bookmarks()).filter(({ name }) => name.startsWith(bookmarkPrefix));
       expect(own.map(({ guid }) => guid)).toEqual([(await main.snapshots()).at(-1)?.guid]);
     });
   });

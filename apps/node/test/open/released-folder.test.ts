@@ -1,0 +1,150 @@
+/*
+ * The records that a release kept in a folder mean the same today, and work goes on with them. `fixtures/make-folder.mjs` says what they are.
+ */
+import { mkdir, readFile, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { brotliDecompress } from "node:zlib";
+import { SILENT_LOGGER } from "@holdfast/environment";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { checkVolume, type Database } from "../../src/index.ts";
+import { HoldfastStore as LimitStore } from "../../src/open/adapters/express-rate-limit.ts";
+import { HoldfastStore as SessionStore } from "../../src/open/adapters/express-session.ts";
+import { createKeyv } from "../../src/open/adapters/keyv.ts";
+import { FAR_END_MS } from "../fixtures/contents.mjs";
+import { CENTURY_MS, FILLING, LIMIT_BYTES, LONG_KEY, sessionOf } from "../fixtures/folder-contents.mjs";
+import { all, newFolder, openHere } from "./stage.ts";
+
+const CLIENT = "192.0.2.1";
+
+/** The key, the value as JSON, and 128 bytes. */
+const ITEM_BYTES = "item/0".length + FILLING.length + 2 + 128;
+
+describe.each(["0.3.0-dev"])("in a folder of release %s", (release) => {
+  /** The volume must be sound after the work. */
+  async function withFolder(work: (db: Database) => Promise<void>): Promise<void> {
+    const folder = await newFolder();
+    const packed = await readFile(new URL(`../fixtures/${release}/folder.hf.br`, import.meta.url));
+    await mkdir(folder, { mode: 0o700 });
+    await writeFile(join(folder, "volume.hf"), await promisify(brotliDecompress)(packed), { mode: 0o600 });
+    // Nobody confirms the end of the killed process, which ran on another host. That would be a warning.
+    const db = await openHere(folder, { create: false, volume: { log: SILENT_LOGGER } });
+    expect(await all(db.scan())).toEqual([{ key: "user/ada", value: { born: 1815 } }]);
+    await work(db);
+    await db.close();
+    expect(await checkVolume(join(folder, "volume.hf"))).toMatchObject({ isSound: true, isComplete: true });
+  }
+
+  test("each job has its state, and a worker does those that are due, also that of a killed worker", () =>
+    withFolder(async (db) => {
+      const mail = await db.queue<{ to: string }>("mail");
+      expect(await mail.counts()).toEqual({ waiting: 2, delayed: 3, active: 1, failed: 1, done: 1 });
+      expect(await mail.failed()).toMatchObject([
+        { id: "failed", data: { to: "failed" }, attempts: 1, error: "no such mailbox" },
+      ]);
+      for (const id of ["done", "failed", "retried", "active", "first", "due", "far"])
+        expect(await mail.add({ to: "nobody" }, { id })).toEqual({ id, isNew: false });
+
+      expect(await mail.retry("failed")).toBe(true);
+      await mail.add({ to: "new" });
+      const started: string[] = [];
+      await new Promise((ended) => {
+        const worker = mail.work(({ data, attempt }) => {
+          if (started.push(`${data.to} ${attempt}`) === 7) ended(worker.close());
+        });
+      });
+
+      // The job of the killed worker returns whenever its lease has ended.
+      expect(started.filter((job) => job !== "active 2")).toEqual([
+        "first 1",
+        "second 1",
+        "retried 2",
+        "due 1",
+        "failed 1",
+        "new 1",
+      ]);
+      expect(await mail.counts()).toEqual({ waiting: 0, delayed: 1, active: 0, failed: 0, done: 8 });
+    }));
+
+  test("a full dataset refuses or drops its oldest items, as its stored limit says", () =>
+    withFolder(async (db) => {
+      const [uploads, recent] = [await db.dataset("uploads"), await db.dataset("recent")];
+      const full = { limitBytes: LIMIT_BYTES, usedBytes: 7 * ITEM_BYTES };
+      const itemsOf = (numbers: readonly number[]): unknown =>
+        numbers.map((number) => ({ key: `item/${number}`, value: FILLING }));
+      expect(await uploads.usage()).toEqual({ ...full, whenFull: "refuse" });
+      // It frees more than it needs: two items at a time.
+      const dropped = { limitBytes: LIMIT_BYTES, usedBytes: 6 * ITEM_BYTES };
+      expect(await recent.usage()).toEqual({ ...dropped, whenFull: "drop-oldest" });
+
+      await expect(uploads.put("item/7", FILLING)).rejects.toMatchObject({
+        code: "ERR_HOLDFAST_DATASET_FULL",
+      });
+      await uploads.delete("item/0");
+      await uploads.put("item/7", FILLING);
+      await recent.put("item/6", FILLING);
+      await recent.put("item/7", FILLING);
+
+      expect(await all(uploads.scan())).toEqual(itemsOf([1, 2, 3, 4, 5, 6, 7]));
+      expect(await all(recent.scan())).toEqual(itemsOf([0, 1, 2, 3, 6, 7]));
+      expect([await uploads.usage(), await recent.usage()]).toMatchObject([full, dropped]);
+    }));
+
+  test("users are still logged in, unless their cookie has ended", () =>
+    withFolder(async (db) => {
+      const [store, shop] = [new SessionStore(db), new SessionStore(db, { prefix: "shop" })];
+      expect(await store.get("ended")).toBeNull();
+      expect(await store.get(LONG_KEY)).toEqual(sessionOf("alan", FAR_END_MS));
+      expect(await store.all()).toEqual([
+        { id: "ada", ...sessionOf("ada", FAR_END_MS) },
+        { id: LONG_KEY, ...sessionOf("alan", FAR_END_MS) },
+      ]);
+
+      await store.touch(LONG_KEY, sessionOf("stale", FAR_END_MS + CENTURY_MS));
+      await store.destroy("ada");
+      await store.set("new", sessionOf("edsger", FAR_END_MS));
+
+      expect(await store.all()).toEqual([
+        { id: LONG_KEY, ...sessionOf("alan", FAR_END_MS + CENTURY_MS) },
+        { id: "new", ...sessionOf("edsger", FAR_END_MS) },
+      ]);
+      expect(await shop.get("ada")).toEqual(sessionOf("customer", FAR_END_MS));
+    }));
+
+  test("each rate limiter goes on with its own count, in the window that had begun", () =>
+    withFolder(async (db) => {
+      const hits = [];
+      for (const prefix of [undefined, undefined, "login", "ended"]) {
+        const store = new LimitStore(db, { prefix });
+        onTestFinished(() => store.close());
+        store.init({ windowMs: CENTURY_MS, limit: 100 });
+        hits.push(await store.increment(CLIENT));
+      }
+
+      expect(hits.map(({ totalHits }) => totalHits)).toEqual([4, 3, 5, 1]);
+      expect(hits.slice(0, 3).map(({ resetTime }) => resetTime.getUTCFullYear())).toEqual([2119, 2119, 2119]);
+    }));
+
+  test("a Keyv cache has its entries, its namespaces and its limit", () =>
+    withFolder(async (db) => {
+      const [cache, pages] = [createKeyv(db), createKeyv(db, { namespace: "pages" })];
+      expect(await cache.get(["answer", "bytes", LONG_KEY, "ended"])).toEqual([
+        { value: 42 },
+        Buffer.from([0, 255]),
+        "long",
+        undefined,
+      ]);
+      expect(await (await db.dataset("keyv")).usage()).toMatchObject({ limitBytes: 1 << 20 });
+
+      await cache.clear();
+      await cache.set("new", 1);
+
+      expect(await cache.get(["answer", "bytes", LONG_KEY, "new"])).toEqual([
+        undefined,
+        undefined,
+        undefined,
+        1,
+      ]);
+      expect(await pages.get("answer")).toBe("<p>42</p>");
+    }));
+});
