@@ -5,6 +5,9 @@ import type { Finding, Verdicts } from "./fuzz-run.ts";
 /** An input that takes longer than this hangs: the slowest parser needs milliseconds, a busy machine some more. */
 const HANG_MS = 20_000;
 
+/** How long a worker may take to load and make its targets, and to exit. It feeds no input meanwhile. */
+const START_OR_END_MS = 120_000;
+
 /** Growth of what a worker holds beyond which its code keeps its inputs. */
 const GROWTH_BYTES_MAX: number = 48 * 1024 * 1024;
 
@@ -110,15 +113,15 @@ async function runWorker(options: FuzzRunOptions, job: number, tally: FuzzTally)
   let [next, isDone] = [order.first, false];
   /** The second reading is the floor: by then everything is compiled and each cache is as full as it gets. */
   const readings: number[] = [];
-  const watchdog = new Watchdog(worker, hangMs, () =>
-    tally.found(`input ${next} or one of the next of worker ${job} hangs`),
-  );
+  const watchdog = new Watchdog(worker, (what) => tally.found(what));
+  watchdog.allow(START_OR_END_MS, `worker ${job} does not start`);
   worker.on("message", (message) => {
     // The other end of this channel is fuzz-worker.ts, which sends nothing else.
     const progress = message as Progress;
-    watchdog.fed();
     next = progress.next;
     ({ isDone } = progress);
+    if (isDone) watchdog.allow(START_OR_END_MS, `worker ${job} does not end`);
+    else watchdog.allow(hangMs, `input ${next} or one of the next of worker ${job} hangs`);
     tally.add(progress);
     if (progress.heapBytes === undefined) return;
     readings.push(progress.heapBytes);
@@ -131,7 +134,8 @@ async function runWorker(options: FuzzRunOptions, job: number, tally: FuzzTally)
   });
   worker.send(order);
   await new Promise<void>((resolve) => {
-    worker.once("exit", (code, signal) => {
+    // Its last report can arrive after `exit`.
+    worker.once("close", (code, signal) => {
       if (!isDone && !watchdog.hasBarked)
         tally.found(`worker ${job} died (${signal ?? code}) at input ${next} or one of the next`);
       resolve();
@@ -143,32 +147,26 @@ async function runWorker(options: FuzzRunOptions, job: number, tally: FuzzTally)
 /** Kills a worker that says nothing for too long. */
 class Watchdog {
   readonly #worker: ChildProcess;
-  readonly #hangMs: number;
-  readonly #onHang: () => void;
-  #timer: NodeJS.Timeout;
+  readonly #onSilence: (finding: string) => void;
+  #timer: NodeJS.Timeout | undefined;
   hasBarked = false;
 
-  constructor(worker: ChildProcess, hangMs: number, onHang: () => void) {
+  constructor(worker: ChildProcess, onSilence: (finding: string) => void) {
     this.#worker = worker;
-    this.#hangMs = hangMs;
-    this.#onHang = onHang;
-    this.#timer = this.#arm();
+    this.#onSilence = onSilence;
   }
 
-  fed(): void {
+  /** Replaces the limit, and what it means if the worker exceeds it. */
+  allow(silenceMs: number, finding: string): void {
     clearTimeout(this.#timer);
-    this.#timer = this.#arm();
+    this.#timer = setTimeout(() => {
+      this.hasBarked = true;
+      this.#onSilence(finding);
+      this.#worker.kill("SIGKILL");
+    }, silenceMs);
   }
 
   end(): void {
     clearTimeout(this.#timer);
-  }
-
-  #arm(): NodeJS.Timeout {
-    return setTimeout(() => {
-      this.hasBarked = true;
-      this.#onHang();
-      this.#worker.kill("SIGKILL");
-    }, this.#hangMs);
   }
 }

@@ -74,10 +74,22 @@ test("code that fails in other words than its own is found", async () => {
 });
 
 test.each([
-  ["hang", /hangs$/],
-  ["leak", /holds 4900 bytes more/],
-  ["die", /died \(3\)/],
-])("a worker whose code would %s is found", async (targetName, finding) => {
+  // Only the worker that hangs gets a short limit, which a busy machine would make the others exceed.
+  ["hang", /hangs$/, { hangMs: 100 }],
+  ["leak", /holds 4900 bytes more/, { growthBytesMax: 1000 }],
+  ["die", /died \(3\)/, {}],
+])("a worker whose code would %s is found", async (targetName, finding, limits) => {
+  expect(await findingsOfPlanted(targetName, limits)).toEqual([expect.stringMatching(finding)]);
+});
+
+test("a worker that starts and ends slowly is not taken for one that hangs", async () => {
+  expect(await findingsOfPlanted("dawdle", { hangMs: 1 })).toEqual([]);
+});
+
+async function findingsOfPlanted(
+  targetName: string,
+  limits: { readonly hangMs?: number; readonly growthBytesMax?: number },
+): Promise<readonly unknown[]> {
   const { findings } = await fuzz({
     seed: 1,
     firstInput: 0,
@@ -86,8 +98,7 @@ test.each([
     targetName,
     onProgress: () => {},
     workerPath: PLANTED,
-    hangMs: 500,
-    growthBytesMax: 1000,
+    ...limits,
   });
-  expect(findings).toEqual([expect.stringMatching(finding)]);
-});
+  return findings;
+}
