@@ -1,9 +1,8 @@
 // Runs the election's models under Spin: docs/protocols/election.pml, and turns.pml beside it, where the slots of terms are used again
 // and again. The protocol must hold, every mutant must be caught.
 //
-//     node tooling/model/check-election.mjs [--short]
+//     node tooling/model/check-election.mjs
 //
-// `--short` leaves out the long searches, which only a change of a model can affect.
 // Needs `spin` and a C compiler (Debian: apt-get install spin gcc). Without them it says so and succeeds, so that the checks
 // that need only Node.js are not held up. Exits 1 when the model fails, a mutant survives, or a search was not complete.
 import { spawnSync } from "node:child_process";
@@ -104,13 +103,10 @@ const TURNS_MUTANTS = [
   { name: "no splitter", defines: ["NO_SPLITTER"] },
   { name: "no check", defines: ["NO_CHECK"] },
 ];
-const isShort = process.argv.includes("--short");
-const holds = isShort ? HOLDS.slice(0, 1) : HOLDS;
-const turnsHolds = isShort ? TURNS_HOLDS.slice(0, 2) : TURNS_HOLDS;
 const RUNS = [
-  ...holds.map((run) => ({ ...run, model: MODEL, wanted: "holds" })),
+  ...HOLDS.map((run) => ({ ...run, model: MODEL, wanted: "holds" })),
   ...MUTANTS.map((run) => ({ ...run, model: MODEL, wanted: "caught" })),
-  ...turnsHolds.map((run) => ({ ...run, name: `turns: ${run.name}`, model: TURNS, wanted: "holds" })),
+  ...TURNS_HOLDS.map((run) => ({ ...run, name: `turns: ${run.name}`, model: TURNS, wanted: "holds" })),
   ...TURNS_MUTANTS.map((run) => ({ ...run, name: `turns: ${run.name}`, model: TURNS, wanted: "caught" })),
 ];
 
