@@ -5,10 +5,10 @@ import { readFileSync } from "node:fs";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
 /**
- * Files that run long, in the order of their starts. In a fresh clone Vitest knows no durations, and would start with the largest files.
+ * Files that take long in one of the two commands, in the order of their starts. In a fresh clone Vitest knows no durations, and would start with the largest files.
  * Files that mostly wait alternate with files that compute: five that wait at once leave a processor idle.
  */
-const LONG = [
+const SLOW = [
   "apps/node/test/open/server-thread",
   "apps/bench/test/suites",
   "apps/node/test/open/sizes",
@@ -87,6 +87,8 @@ function stageOf({ moduleId }: TestSpecification): number {
 }
 
 function placeOf({ moduleId }: TestSpecification): number {
-  const index = LONG.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`));
-  return index < 0 ? LONG.length : index;
+  const index = SLOW.findIndex((name) =>
+    moduleId.replace(".long.test.", ".test.").endsWith(`/${name}.test.ts`),
+  );
+  return index < 0 ? SLOW.length : index;
 }

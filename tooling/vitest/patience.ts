@@ -11,5 +11,6 @@ export const PATIENCE = {
   testTimeout: 300_000,
   hookTimeout: 300_000,
   expect: { poll: { timeout: WAIT_MS } },
+  tags: [{ name: "long", description: "Runs in `npm run test:long`, and not in `npm test`." }],
   setupFiles: [fileURLToPath(new URL("before-each-file.ts", import.meta.url))],
 };

@@ -1,5 +1,5 @@
 /*
- * All tests of `npm test` and `npm run check`.
+ * All tests of `npm test`, `npm run test:long` and `npm run check`. They choose by the tag `long`; a run without a filter has both kinds.
  *
  * Test files share processes, so that each package is loaded and optimised once. A test must restore what it changes in its process, and a module that
  * test files share must not set up anything when it loads (hooks, timeouts).

@@ -12,7 +12,7 @@ const suite: (common: {
 }) => void = require("abstract-level/test/index.js");
 const tape: { createHarness(): { createStream(): Readable } } = require("tape");
 
-test("the whole test suite of abstract-level passes", { timeout: 900_000 }, async () => {
+test("the whole test suite of abstract-level passes", { tags: "long", timeout: 900_000 }, async () => {
   const url = "memory:abstract-suite?size=128M";
   await makeVolume(url);
   await using volume = await openVolume(url);

@@ -25,31 +25,41 @@ function start(folder: string) {
   return { child, exited, ask };
 }
 
-test("processes create one database at once, and outlast a standstill, a kill and an end without close", async () => {
-  const folder = join(await newFolder(), "db");
-  const [first, second] = [start(folder), start(folder)];
-  await Promise.all([first.ask("put k1 a"), second.ask("put k2 b")]);
-  expect(await first.ask("snapshot")).toBe("a,b");
-  const volume = closing(await openVolume(join(folder, "volume.hf")));
-  const main = await volume.dataset();
+test(
+  "processes create one database at once, and outlast a standstill, a kill and an end without close",
+  { tags: "long" },
+  async () => {
+    const folder = join(await newFolder(), "db");
+    const [first, second] = [start(folder), start(folder)];
+    await Promise.all([first.ask("put k1 a"), second.ask("put k2 b")]);
+    expect(await first.ask("snapshot")).toBe("a,b");
+    const volume = closing(await openVolume(join(folder, "volume.hf")));
+    const main = await volume.dataset();
 
-  first.child.kill("SIGSTOP");
-  // A dataset is closed for writes only when its silent users are evicted.
-  await main.setProperties({ isReadOnly: true });
-  await main.setProperties({ isReadOnly: false });
-  const answer = first.ask("put k3 c");
-  first.child.kill("SIGCONT");
-  expect(await answer).toBe("a,b,c");
+    first.child.kill("SIGSTOP");
+    // A dataset is closed for writes only when its silent users are evicted.
+    await main.setProperties({ isReadOnly: true });
+    await main.setProperties({ isReadOnly: false });
+    const answer = first.ask("put k3 c");
+    first.child.kill("SIGCONT");
+    expect(await answer).toBe("a,b,c");
 
-  expect(await second.ask("snapshot")).toBe("a,b,c");
-  expect(await main.snapshots()).toHaveLength(1);
-  await second.ask("put k4 d");
-  second.child.kill("SIGKILL");
-  await expect.poll(() => main.snapshots()).toEqual([]);
+    expect(await second.ask("snapshot")).toBe("a,b,c");
+    expect(await main.snapshots()).toHaveLength(1);
+    await second.ask("put k4 d");
+    second.child.kill("SIGKILL");
+    await expect.poll(() => main.snapshots()).toEqual([]);
 
-  first.child.stdin.end();
-  expect(await first.exited).toEqual([0, null]);
-  expect((await volume.status()).members).toHaveLength(1);
-  expect(await closing(new HoldfastLevel(main)).values().all()).toEqual(["a", "b", "c", "d", "not awaited"]);
-  expect((await readdir(folder)).filter((name) => !name.endsWith(".sock"))).toEqual(["volume.hf"]);
-});
+    first.child.stdin.end();
+    expect(await first.exited).toEqual([0, null]);
+    expect((await volume.status()).members).toHaveLength(1);
+    expect(await closing(new HoldfastLevel(main)).values().all()).toEqual([
+      "a",
+      "b",
+      "c",
+      "d",
+      "not awaited",
+    ]);
+    expect((await readdir(folder)).filter((name) => !name.endsWith(".sock"))).toEqual(["volume.hf"]);
+  },
+);

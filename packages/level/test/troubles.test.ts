@@ -27,6 +27,7 @@ test("an iterator goes on in its moment after an eviction", async () => {
 
 test.skipIf(process.platform !== "linux")(
   "a write that the disk refuses has the error of the journal, and the database goes on",
+  { tags: "long" },
   async () => {
     const program = `
     import { execFileSync } from "node:child_process";

@@ -21,7 +21,7 @@ const without = await importMutants<{ playLaps: typeof playLaps }>(new URL("laps
 
 test(
   "slots are used lap after lap, and nothing that lands late, in part or never loses or forks anything",
-  { timeout: 300_000 + ELECTIONS * 20 },
+  { tags: "long", timeout: 300_000 + ELECTIONS * 20 },
   () => {
     const total: Record<string, number> = { elections: 0 };
 
@@ -40,7 +40,7 @@ test("T1: a late first record in one copy and a torn write in the other halt ele
   expect(playLaps({ seed: 45, elections: 100, slots: 8 }).halted).toBe(1);
 });
 
-test.each(RULES)("the search notices when a rule is left out: %s (%s)", (rule) => {
+test.each(RULES)("the search notices when a rule is left out: %s (%s)", { tags: "long" }, (rule) => {
   const mutant = without(rule);
   const pausesPreparersOften = rule === "preparer-is-awaited";
   const found: unknown[] = [];
@@ -57,7 +57,7 @@ test.each(RULES)("the search notices when a rule is left out: %s (%s)", (rule) =
 
 test(
   "T7: where no death is confirmed, terms move from extent to extent, and no commit is lost or forks",
-  { timeout: 300_000 + ELECTIONS * 20 },
+  { tags: "long", timeout: 300_000 + ELECTIONS * 20 },
   () => {
     const total = { elections: 0, electionsInExtents: 0, moves: 0, mostMoves: 0 };
 
@@ -76,7 +76,7 @@ test(
 test.each([
   ["check-enters-extent", /fork|was adopted/],
   ["extent-is-written", /no longer belong to this volume|damaged/],
-])("the search notices when a rule of moves is left out: %s", (rule, complaint) => {
+])("the search notices when a rule of moves is left out: %s", { tags: "long" }, (rule, complaint) => {
   const mutant = without(rule);
 
   expect(() => {

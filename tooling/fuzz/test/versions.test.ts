@@ -46,6 +46,7 @@ function rowCount({ view }: VersionedStore): number {
 
 test.each(SEEDS)(
   "V1, V2, V6: snapshots and changes equal a map with history, and groups hold nothing else (SEED=%i)",
+  { tags: "long" },
   async (seed) => {
     await expect(new ModelRun(seed).run()).resolves.toBeUndefined();
   },
@@ -92,7 +93,7 @@ test("V7: overlapping segments of a group are merged", async () => {
   for (const number of upTo(24)) expect(await store.items.get(store.view, keyOf(number), 1)).toHaveLength(10);
 });
 
-test("V8: one job sets aside for 256 snapshots, in three blocks each", async () => {
+test("V8: one job sets aside for 256 snapshots, in three blocks each", { tags: "long" }, async () => {
   const store = storeWith(upTo(256));
   await store.write(rows(upTo(256), 10), { cut: 0 });
   await store.flatten();
@@ -109,7 +110,7 @@ test("V8: one job sets aside for 256 snapshots, in three blocks each", async () 
   expect(store.view.groups.blocks).toBe(3 * 256);
 });
 
-test("V8: more old versions than a worker holds in memory are all set aside", async () => {
+test("V8: more old versions than a worker holds in memory are all set aside", { tags: "long" }, async () => {
   const store = storeWith([1]);
   await store.write(rows(upTo(18), MIB), { cut: 0 });
   await store.write(rows(upTo(18)), { cut: 1 });
@@ -120,22 +121,27 @@ test("V8: more old versions than a worker holds in memory are all set aside", as
     expect((await store.items.get(store.view, keyOf(number), 1))?.length).toBe(MIB);
 });
 
-test("V8: datasets with more snapshots than one job can name are merged by several jobs", async () => {
-  const store = new VersionedStore();
-  const datasets = upTo(300).map(BigInt);
-  for (const dataset of datasets) store.bases.set(dataset, { dataset, snapshots: upTo(256), all: upTo(256) });
-  for (const cut of [1, 256])
-    await store.write(
-      datasets.map((dataset) => ({ key: keyOf(1, dataset), value: new Uint8Array(cut) })),
-      { cut },
-    );
+test(
+  "V8: datasets with more snapshots than one job can name are merged by several jobs",
+  { tags: "long" },
+  async () => {
+    const store = new VersionedStore();
+    const datasets = upTo(300).map(BigInt);
+    for (const dataset of datasets)
+      store.bases.set(dataset, { dataset, snapshots: upTo(256), all: upTo(256) });
+    for (const cut of [1, 256])
+      await store.write(
+        datasets.map((dataset) => ({ key: keyOf(1, dataset), value: new Uint8Array(cut) })),
+        { cut },
+      );
 
-  await store.flatten();
+    await store.flatten();
 
-  expect(rowCount(store)).toBe(300);
-  for (const dataset of datasets)
-    expect(await store.items.get(store.view, keyOf(1, dataset), 2)).toHaveLength(1);
-});
+    expect(rowCount(store)).toBe(300);
+    for (const dataset of datasets)
+      expect(await store.items.get(store.view, keyOf(1, dataset), 2)).toHaveLength(1);
+  },
+);
 
 test("V9: keys that are put and deleted after a bookmark leave no row", async () => {
   const store = storeWith([], [1]);

@@ -277,22 +277,26 @@ const SEEDS_MAX = 8n;
 /** Time to recover after the faults. A volume that must halt is watched for all of it. */
 const LIVENESS_MS = 10_000;
 
-test.each(SCENARIOS)("$title", async ({ faults, happened, reigns, config, seed: firstSeed = 7n }) => {
-  const plan = { config: configOf(config), faults: faults.toSorted((a, b) => a.atMs - b.atMs) };
-  let counters = new Map<string, number>();
-  const missed = (): readonly string[] => happened.filter((name) => (counters.get(name) ?? 0) === 0);
+test.each(SCENARIOS)(
+  "$title",
+  { tags: "long" },
+  async ({ faults, happened, reigns, config, seed: firstSeed = 7n }) => {
+    const plan = { config: configOf(config), faults: faults.toSorted((a, b) => a.atMs - b.atMs) };
+    let counters = new Map<string, number>();
+    const missed = (): readonly string[] => happened.filter((name) => (counters.get(name) ?? 0) === 0);
 
-  for (let seed = firstSeed; seed < firstSeed + SEEDS_MAX && missed().length > 0; seed++) {
-    const result = await runPlan(
-      { ...plan, seed },
-      { cluster: new MemberCluster(), livenessMs: LIVENESS_MS },
-    );
-    expect(result.violations, `seed ${seed}`).toEqual([]);
-    counters = new Map(result.counters);
-  }
+    for (let seed = firstSeed; seed < firstSeed + SEEDS_MAX && missed().length > 0; seed++) {
+      const result = await runPlan(
+        { ...plan, seed },
+        { cluster: new MemberCluster(), livenessMs: LIVENESS_MS },
+      );
+      expect(result.violations, `seed ${seed}`).toEqual([]);
+      counters = new Map(result.counters);
+    }
 
-  expect(missed()).toEqual([]);
-  const [reignsMin, reignsMax] = reigns ?? [0, Infinity];
-  expect(counters.get("term won") ?? 0).toBeGreaterThanOrEqual(reignsMin);
-  expect(counters.get("term won") ?? 0).toBeLessThanOrEqual(reignsMax);
-});
+    expect(missed()).toEqual([]);
+    const [reignsMin, reignsMax] = reigns ?? [0, Infinity];
+    expect(counters.get("term won") ?? 0).toBeGreaterThanOrEqual(reignsMin);
+    expect(counters.get("term won") ?? 0).toBeLessThanOrEqual(reignsMax);
+  },
+);

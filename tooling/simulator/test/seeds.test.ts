@@ -32,17 +32,21 @@ test.each([
   ["a write that waits for its lock when the member leaves is refused, not lost", "126"],
   // Longer faults halt this volume, and the run then only watches it.
   ["a member that is evicted twice at once goes into quarantine once", "322", "--chaos", "6000"],
-])("%s (seed %s)", async (_title, seed, ...more) => {
+])("%s (seed %s)", { tags: "long" }, async (_title, seed, ...more) => {
   const { last } = await simulate("--seed", seed, ...ITEMS_ONLY, ...more);
 
   expect(last?.violations).toEqual([]);
 });
 
-test("a cluster in which members stand by serves again after its faults, and has lost nothing", async () => {
-  const { last } = await simulate("--seed", "1", "--members", "8", "--chaos", "2500", ...ITEMS_ONLY);
+test(
+  "a cluster in which members stand by serves again after its faults, and has lost nothing",
+  { tags: "long" },
+  async () => {
+    const { last } = await simulate("--seed", "1", "--members", "8", "--chaos", "2500", ...ITEMS_ONLY);
 
-  expect(last?.violations).toEqual([]);
-});
+    expect(last?.violations).toEqual([]);
+  },
+);
 
 test("a run tells a history that an outside checker can judge, and what it met", async () => {
   const { last, counters } = await simulate("--seed", "2", "--chaos", "4000", ...ITEMS_ONLY);
@@ -53,7 +57,7 @@ test("a run tells a history that an outside checker can judge, and what it met",
   expect(checkHistory(parseHistory(formatHistory(last.history)))).toEqual([]);
 });
 
-test("one seed gives one run, whoever runs it and in whatever company", async () => {
+test("one seed gives one run, whoever runs it and in whatever company", { tags: "long" }, async () => {
   const args = ["--seeds", "2", "--seed", "7", "--chaos", "2500"];
   const alone = await simulate(...args);
 

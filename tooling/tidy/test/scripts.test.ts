@@ -20,7 +20,7 @@ test("the root's scripts fit on a screen", () => {
 });
 
 test("each script that a page or a source names is there", () => {
-  expect(strangers(/npm run ([a-z][\w-]*)/g, scripts)).toEqual([]);
+  expect(strangers(/npm run ([a-z][\w-]*(?::[a-z]+)?)/g, scripts)).toEqual([]);
 });
 
 test("each long run that a page or a source names is there", () => {

@@ -32,17 +32,21 @@ test.each([
   });
 });
 
-test("the path of a folder's volume takes and gives long values, as the folder does", async () => {
-  const [source, target] = [await closedDatabase(), await closedDatabase()];
+test(
+  "the path of a folder's volume takes and gives long values, as the folder does",
+  { tags: "long" },
+  async () => {
+    const [source, target] = [await closedDatabase(), await closedDatabase()];
 
-  await place.succeed(["put", source.path, "film", "-"], { input: LONG });
-  await place.succeed(["export", source.path, place.path("long.jsonl")]);
-  await place.succeed(["import", target.path, place.path("long.jsonl")]);
+    await place.succeed(["put", source.path, "film", "-"], { input: LONG });
+    await place.succeed(["export", source.path, place.path("long.jsonl")]);
+    await place.succeed(["import", target.path, place.path("long.jsonl")]);
 
-  expect((await place.succeed(["get", target.path, "film"])) === LONG).toBe(true);
-  expect((await (await openHere(target.folder, { encoding: "text" })).get("film")) === LONG).toBe(true);
-  expect((await place.succeed(["scan", target.path])) === `film\t${LONG}\n`).toBe(true);
-});
+    expect((await place.succeed(["get", target.path, "film"])) === LONG).toBe(true);
+    expect((await (await openHere(target.folder, { encoding: "text" })).get("film")) === LONG).toBe(true);
+    expect((await place.succeed(["scan", target.path])) === `film\t${LONG}\n`).toBe(true);
+  },
+);
 
 test("commands do not grow a database beyond the maxSizeBytes that a program gave last", async () => {
   const { folder, path } = await closedDatabase({ maxSizeBytes: 16 * MIB });
@@ -73,19 +77,23 @@ test("a record of maxSizeBytes that holds no number stops a command's write, and
   await place.succeed(["put", folder, "ada", "1815"]);
 });
 
-test("a put goes through a running member if maxSizeBytes leaves no room for another one", async () => {
-  const { folder, path } = await closedDatabase({ maxSizeBytes: 16 * MIB });
-  await place.member(path);
-  await place.succeed(["incr", folder, "visits"]);
-  const fill = async (): Promise<never> => {
-    for (;;) {
-      const volume = await openVolume(path);
-      onTestFinished(() => volume.close());
-    }
-  };
-  await expect(fill()).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
+test(
+  "a put goes through a running member if maxSizeBytes leaves no room for another one",
+  { tags: "long" },
+  async () => {
+    const { folder, path } = await closedDatabase({ maxSizeBytes: 16 * MIB });
+    await place.member(path);
+    await place.succeed(["incr", folder, "visits"]);
+    const fill = async (): Promise<never> => {
+      for (;;) {
+        const volume = await openVolume(path);
+        onTestFinished(() => volume.close());
+      }
+    };
+    await expect(fill()).rejects.toMatchObject({ code: "ERR_HOLDFAST_NO_SPACE" });
 
-  await place.succeed(["put", folder, "ada", "1815"]);
+    await place.succeed(["put", folder, "ada", "1815"]);
 
-  expect(await place.succeed(["get", folder, "ada"])).toBe("1815");
-});
+    expect(await place.succeed(["get", folder, "ada"])).toBe("1815");
+  },
+);

@@ -2,10 +2,10 @@
 import { readFile, stat, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { makeVolume, openVolume } from "../../src/index.ts";
+import { HOLDFAST } from "../installed-module.ts";
 import { newFolder, Program } from "./stage.ts";
 
 const MIB = 1024 * 1024;
-const HOLDFAST = new URL("../../dist/index.js", import.meta.url).href;
 
 /** A process that has stopped itself in the middle of formatting. */
 async function stoppedMaker(path: string, sizeBytes: number): Promise<Program> {

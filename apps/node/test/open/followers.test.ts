@@ -68,14 +68,18 @@ test("a process reads each answered write of another, also while that one is sto
   expect(read).toBe(1019);
 });
 
-test("no file with values stays beside the volume, whenever its server is killed", async () => {
-  const { folder, writer, db, put } = await following();
-  await put(1000);
-  expect(await db.get("n")).toBe(1000);
+test(
+  "no file with values stays beside the volume, whenever its server is killed",
+  { tags: "long" },
+  async () => {
+    const { folder, writer, db, put } = await following();
+    await put(1000);
+    expect(await db.get("n")).toBe(1000);
 
-  writer.child.kill("SIGKILL");
-  await db.increment("n");
+    writer.child.kill("SIGKILL");
+    await db.increment("n");
 
-  expect(await db.get("n")).toBe(1001);
-  await expect.poll(() => feedFilesIn(folder), { timeout: 30_000 }).toEqual([]);
-});
+    expect(await db.get("n")).toBe(1001);
+    await expect.poll(() => feedFilesIn(folder), { timeout: 30_000 }).toEqual([]);
+  },
+);

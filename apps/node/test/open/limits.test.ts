@@ -97,7 +97,7 @@ describe("a dataset that refuses writes", () => {
     expect([await db.has("order"), await keysIn(items)]).toEqual([false, [keyAt(1), keyAt(3)]]);
   });
 
-  test("holds for three processes together, also for one that names no limit", async () => {
+  test("holds for three processes together, also for one that names no limit", { tags: "long" }, async () => {
     const folder = await newFolder();
     const items = await (
       await openHere(folder)
@@ -140,25 +140,29 @@ describe("a dataset that drops its oldest items", () => {
     expect(keys.length).toBeLessThanOrEqual(100);
   });
 
-  test("is not emptied by writers that lack room at once, and they free room for their next writes", async () => {
-    const folder = await newFolder();
-    const options = { encoding: "text", limitBytes: 48_000, whenFull: "drop-oldest" } as const;
-    const db = await openHere(folder);
-    const first = await db.dataset("limited", options);
-    const handles = [first, ...(await Promise.all([1, 2, 3].map(() => db.dataset("limited", options))))];
-    await putAll(first, keysFrom(0, 48));
-    const counts: number[] = [];
+  test(
+    "is not emptied by writers that lack room at once, and they free room for their next writes",
+    { tags: "long" },
+    async () => {
+      const folder = await newFolder();
+      const options = { encoding: "text", limitBytes: 48_000, whenFull: "drop-oldest" } as const;
+      const db = await openHere(folder);
+      const first = await db.dataset("limited", options);
+      const handles = [first, ...(await Promise.all([1, 2, 3].map(() => db.dataset("limited", options))))];
+      await putAll(first, keysFrom(0, 48));
+      const counts: number[] = [];
 
-    for (let next = 48; next < 248; next += handles.length) {
-      await Promise.all(handles.map((items, index) => items.put(keyAt(next + index), VALUE)));
-      counts.push(await first.count());
-    }
+      for (let next = 48; next < 248; next += handles.length) {
+        await Promise.all(handles.map((items, index) => items.put(keyAt(next + index), VALUE)));
+        counts.push(await first.count());
+      }
 
-    // Without spare room, each round would end with a dataset that is nearly full.
-    expect(Math.min(...counts)).toBeLessThanOrEqual(42);
-    expect(Math.min(...counts)).toBeGreaterThanOrEqual(32);
-    expect(await usedBytesOf(first)).toBeLessThanOrEqual(48_000);
-  });
+      // Without spare room, each round would end with a dataset that is nearly full.
+      expect(Math.min(...counts)).toBeLessThanOrEqual(42);
+      expect(Math.min(...counts)).toBeGreaterThanOrEqual(32);
+      expect(await usedBytesOf(first)).toBeLessThanOrEqual(48_000);
+    },
+  );
 
   test("drops no living item while expired ones hold room", async () => {
     const items = await limited(10_000, "drop-oldest");
@@ -180,7 +184,7 @@ describe("a dataset that drops its oldest items", () => {
     expect(await keysIn(items)).toEqual(["small"]);
   });
 
-  test("does not fill a volume, however much is written to it", async () => {
+  test("does not fill a volume, however much is written to it", { tags: "long" }, async () => {
     const db = await openHere(await newFolder(), { maxSizeBytes: 16 * 2 ** 20 });
     const cache = await db.dataset("cache", {
       encoding: "bytes",
@@ -202,7 +206,7 @@ describe("a dataset that drops its oldest items", () => {
     ]);
   });
 
-  test("takes hundreds of transactions at once", async () => {
+  test("takes hundreds of transactions at once", { tags: "long" }, async () => {
     const items = await limited(50_000, "drop-oldest");
 
     await Promise.all(
@@ -214,7 +218,7 @@ describe("a dataset that drops its oldest items", () => {
 });
 
 describe("the limit of a dataset", () => {
-  test("changes no result of any call", async () => {
+  test("changes no result of any call", { tags: "long" }, async () => {
     const db = await openHere(":memory:");
     const resultsOf = async (items: Items<string>): Promise<unknown> => [
       await Promise.allSettled([

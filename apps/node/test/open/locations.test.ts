@@ -29,7 +29,7 @@ test("what a creator left when it was killed blocks nobody, and is removed", asy
   expect((await readdir(folder)).filter((name) => name.includes("draft"))).toEqual([]);
 });
 
-test("a new database is small, and grows before a write is refused", async () => {
+test("a new database is small, and grows before a write is refused", { tags: "long" }, async () => {
   const folder = await newFolder();
   const db = await openHere<string>(folder);
   const sizeBytes = async (): Promise<number> => (await stat(join(folder, "volume.hf"))).size;

@@ -46,6 +46,7 @@ test("close waits for a put under way, and later calls are refused", async () =>
 
 test.each(["bytes", "stream"])(
   "the volume grows for an object of %s that is larger than itself",
+  { tags: "long" },
   async (kind) => {
     const files = await (await openHere(await newFolder())).objects("files");
     const chunks = Array.from({ length: 24 }, () => randomBytes(MIB));
@@ -107,7 +108,7 @@ test("a stream of text that meets an eviction within a character is written whol
   expect(textOf(await files.read("a"))).toBe("first😀second");
 });
 
-test("a long stream goes on after each eviction, and leaves no other space", async () => {
+test("a long stream goes on after each eviction, and leaves no other space", { tags: "long" }, async () => {
   const { db, server, evict } = await evictable();
   const files = await db.objects("files");
   const film = randomBytes(28 * MIB + 5);
@@ -133,7 +134,7 @@ test("a long stream goes on after each eviction, and leaves no other space", asy
   await expect.poll(async () => (await server.status()).objectBlocks).toBe(0n);
 });
 
-test("a backup that meets an eviction begins again, and is whole", async () => {
+test("a backup that meets an eviction begins again, and is whole", { tags: "long" }, async () => {
   const { db, folder, evict } = await evictable();
   const film = randomBytes(2 * MIB);
   await db.put("ada", 1815);

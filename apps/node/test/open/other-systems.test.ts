@@ -38,14 +38,18 @@ const AWAIT_BLOCKS = `
   await volume.close();`;
 
 describe.skipIf(!canHide).each(SYSTEMS)("on %s (needs user namespaces)", (_, env) => {
-  test("a process goes on when the server is killed, and the dead one's blocks return, in a folder with a long path", async () => {
-    const folder = join(await newFolder(), "long".repeat(30));
+  test(
+    "a process goes on when the server is killed, and the dead one's blocks return, in a folder with a long path",
+    { tags: "long" },
+    async () => {
+      const folder = join(await newFolder(), "long".repeat(30));
 
-    const survivor = await failOver(folder, { command: [...HIDING, ...NODE], env }, AWAIT_BLOCKS);
+      const survivor = await failOver(folder, { command: [...HIDING, ...NODE], env }, AWAIT_BLOCKS);
 
-    expect(await survivor.line()).toBe("returned");
-    expect(await survivor.exit()).toBe(0);
-  });
+      expect(await survivor.line()).toBe("returned");
+      expect(await survivor.exit()).toBe(0);
+    },
+  );
 });
 
 test("on macOS a durable write ends with fdatasync, and the device does not claim to be direct", async () => {

@@ -53,49 +53,53 @@ function upTo(count: number): number[] {
   return Array.from({ length: count }, (_, index) => index + 1);
 }
 
-test("counters are exact while processes are stopped or compute until they are evicted", async () => {
-  const folder = await newFolder();
-  const programs: Program[] = [];
-  // The first one serves.
-  for (const _ of upTo(2)) {
-    programs.push(new Program(folder, COUNTER));
-    expect(await programs.at(-1)?.line()).toBe("ready");
-  }
-  const db = await openHere<number>(folder, { volume: { timing: { courtesyMs: 0 } } });
-  const sums: number[] = [];
-  const countUntilEvicted = async ({ child }: Program): Promise<void> => {
-    await using volume = await openVolume(join(folder, "volume.hf"), { listen: false });
-    const isMember = async (): Promise<boolean> =>
-      (await volume.status()).members.some(({ name }) => name.endsWith(`/${child.pid}`));
-    while (await isMember()) sums.push(await db.increment("shared"));
-  };
+test(
+  "counters are exact while processes are stopped or compute until they are evicted",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const programs: Program[] = [];
+    // The first one serves.
+    for (const _ of upTo(2)) {
+      programs.push(new Program(folder, COUNTER));
+      expect(await programs.at(-1)?.line()).toBe("ready");
+    }
+    const db = await openHere<number>(folder, { volume: { timing: { courtesyMs: 0 } } });
+    const sums: number[] = [];
+    const countUntilEvicted = async ({ child }: Program): Promise<void> => {
+      await using volume = await openVolume(join(folder, "volume.hf"), { listen: false });
+      const isMember = async (): Promise<boolean> =>
+        (await volume.status()).members.some(({ name }) => name.endsWith(`/${child.pid}`));
+      while (await isMember()) sums.push(await db.increment("shared"));
+    };
 
-  for (const [round, program] of [...programs, ...programs.toReversed()].entries()) {
-    const end = `${folder}-computed-${round}`;
-    if (round % 2 === 0) program.child.kill("SIGSTOP");
-    else program.child.stdin?.write(`${end}\n`);
-    await countUntilEvicted(program);
-    await writeFile(end, "");
-    program.child.kill("SIGCONT");
-    expect(await program.line()).toBe("rejoined");
-  }
+    for (const [round, program] of [...programs, ...programs.toReversed()].entries()) {
+      const end = `${folder}-computed-${round}`;
+      if (round % 2 === 0) program.child.kill("SIGSTOP");
+      else program.child.stdin?.write(`${end}\n`);
+      await countUntilEvicted(program);
+      await writeFile(end, "");
+      program.child.kill("SIGCONT");
+      expect(await program.line()).toBe("rejoined");
+    }
 
-  for (const program of programs) {
-    program.child.stdin?.write("end\n");
-    let line = await program.line();
-    while (line === "rejoined") line = await program.line();
-    const told: Told = JSON.parse(line ?? "");
-    const mine = await db.dataset<number>(told.own);
-    sums.push(...told.shared);
-    expect([told.mine, told.moved]).toEqual([upTo(told.mine.length), upTo(told.moved.length)]);
-    expect(await mine.getMany(["count", "moved", "swapped"])).toEqual([
-      told.mine.length,
-      told.moved.length,
-      told.swapped,
-    ]);
-  }
-  expect(sums.toSorted((a, b) => a - b)).toEqual(upTo((await db.get("shared")) ?? 0));
-});
+    for (const program of programs) {
+      program.child.stdin?.write("end\n");
+      let line = await program.line();
+      while (line === "rejoined") line = await program.line();
+      const told: Told = JSON.parse(line ?? "");
+      const mine = await db.dataset<number>(told.own);
+      sums.push(...told.shared);
+      expect([told.mine, told.moved]).toEqual([upTo(told.mine.length), upTo(told.moved.length)]);
+      expect(await mine.getMany(["count", "moved", "swapped"])).toEqual([
+        told.mine.length,
+        told.moved.length,
+        told.swapped,
+      ]);
+    }
+    expect(sums.toSorted((a, b) => a - b)).toEqual(upTo((await db.get("shared")) ?? 0));
+  },
+);
 
 test("W16: writes that are not awaited keep their order through evictions", async () => {
   const { db, evict } = await evictable();
@@ -142,7 +146,7 @@ test.each([
   ["a dataset", {}],
   ["a snapshot", {}],
   ["a snapshot", { reverse: true, limit: 2500 }],
-])("W15: a scan of %s with %j goes on in its moment", async (source, options) => {
+])("W15: a scan of %s with %j goes on in its moment", { tags: "long" }, async (source, options) => {
   const { db, server, evict } = await evictable();
   const keys = upTo(3000).map((number) => `k${10_000 + number}`);
   await db.batch(keys.map((key) => ({ key, value: 1 })));

@@ -4,12 +4,14 @@ import { join } from "node:path";
 import { brotliDecompressSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { open, openVolume } from "../../src/index.ts";
-import { newFolder, openHere, Program } from "./stage.ts";
+import { type Launch, newFolder, openHere, Program } from "./stage.ts";
 
 const HOOK = new URL("next-release.mjs", import.meta.url).href;
 
-function launchOf(change: "format" | "messages"): { readonly command: readonly string[] } {
+function launchOf(change: "format" | "messages"): Launch {
   return {
+    // The hook changes single modules.
+    module: new URL("../../dist/index.js", import.meta.url).href,
     command: [
       process.execPath,
       "--no-warnings",
@@ -32,6 +34,7 @@ const COUNT = 'open(folder).then((db) => db.increment("count"))';
 
 test.each(["format", "messages"] as const)(
   "a release with other %s waits for all old processes, names them, and then goes on by itself",
+  { tags: "long" },
   async (change) => {
     const folder = await newFolder();
     const server = await openHere(folder, { volume: { name: "old server" } });
@@ -60,21 +63,25 @@ test.each(["format", "messages"] as const)(
   },
 );
 
-test("a wait with a time limit names the old process, and a copy of the volume does not wait", async () => {
-  const [folder, copy] = [await newFolder(), await newFolder()];
-  await (await openHere(folder, { volume: { name: "old" } })).put("count", 1);
-  await mkdir(copy);
-  await copyFile(join(folder, "volume.hf"), join(copy, "volume.hf"));
+test(
+  "a wait with a time limit names the old process, and a copy of the volume does not wait",
+  { tags: "long" },
+  async () => {
+    const [folder, copy] = [await newFolder(), await newFolder()];
+    await (await openHere(folder, { volume: { name: "old" } })).put("count", 1);
+    await mkdir(copy);
+    await copyFile(join(folder, "volume.hf"), join(copy, "volume.hf"));
 
-  const limited = next(
-    folder,
-    "open(folder, { volume: { openTimeoutMs: 1 } }).catch((error) => `${error.code} ${error.message}`)",
-  );
-  const copied = new Program(copy, `console.log(await ${COUNT});`, launchOf("format"));
+    const limited = next(
+      folder,
+      "open(folder, { volume: { openTimeoutMs: 1 } }).catch((error) => `${error.code} ${error.message}`)",
+    );
+    const copied = new Program(copy, `console.log(await ${COUNT});`, launchOf("format"));
 
-  expect(await limited.line()).toMatch(/^ERR_HOLDFAST_OPEN_TIMEOUT .*"old"/);
-  expect(await copied.line()).toBe("2");
-});
+    expect(await limited.line()).toMatch(/^ERR_HOLDFAST_OPEN_TIMEOUT .*"old"/);
+    expect(await copied.line()).toBe("2");
+  },
+);
 
 test.each([1, 2])("the killed members of a volume of format %i are not waited for", async (version) => {
   const folder = await newFolder();

@@ -88,7 +88,7 @@ test("calls go on while the process that serves computes, and it shows as one pr
   expect(events).not.toContain("election.started");
 });
 
-test("a folder that has no room for the thread's member grows", async () => {
+test("a folder that has no room for the thread's member grows", { tags: "long" }, async () => {
   const { folder, run } = await hostAlone();
   const path = `${folder}/volume.hf`;
   // Members of its own thread start no other thread. They fill the volume, and one makes room for the guest.
@@ -105,18 +105,22 @@ test("a folder that has no room for the thread's member grows", async () => {
   expect((await stat(path)).size).toBeGreaterThan(sizeBytes);
 });
 
-test("the thread ends when its process has long been alone, and that process serves again", async () => {
-  const { folder, run } = await hostAlone();
-  const db = await join(folder);
-  await run(SERVES);
+test(
+  "the thread ends when its process has long been alone, and that process serves again",
+  { tags: "long" },
+  async () => {
+    const { folder, run } = await hostAlone();
+    const db = await join(folder);
+    await run(SERVES);
 
-  await db.close();
+    await db.close();
 
-  const alone = `await heard("server.thread-ended"); await db.put("first", 2);`;
-  expect(await run(`${alone} return JSON.stringify((await db.status()).processes)`)).toBe(
-    JSON.stringify([{ name: "host", isServer: true, isConnected: true }]),
-  );
-});
+    const alone = `await heard("server.thread-ended"); await db.put("first", 2);`;
+    expect(await run(`${alone} return JSON.stringify((await db.status()).processes)`)).toBe(
+      JSON.stringify([{ name: "host", isServer: true, isConnected: true }]),
+    );
+  },
+);
 
 const ENDS = {
   kill: `process.kill(process.pid, "SIGKILL")`,
@@ -139,6 +143,7 @@ const CASES = Object.entries(PHASES).flatMap(([phase, event]) =>
 
 test.each(CASES)(
   "no write is lost if a thread's process ends by $end when $phase",
+  { tags: "long" },
   async ({ event, end, code }) => {
     const { folder, host, run } = await hostAlone();
     await run(`hooks.set("${event}", () => { hooks.clear(); ${code} })`);
@@ -159,21 +164,25 @@ test.each(CASES)(
   },
 );
 
-test("a process that was stopped with its thread is replaced, and goes on as an ordinary member", async () => {
-  const { folder, host, run } = await hostAlone();
-  const events: string[] = [];
-  const db = await join(folder, events);
-  await run(SERVES);
+test(
+  "a process that was stopped with its thread is replaced, and goes on as an ordinary member",
+  { tags: "long" },
+  async () => {
+    const { folder, host, run } = await hostAlone();
+    const events: string[] = [];
+    const db = await join(folder, events);
+    await run(SERVES);
 
-  host.child.kill("SIGSTOP");
-  await db.put("first", 2);
-  host.child.kill("SIGCONT");
+    host.child.kill("SIGSTOP");
+    await db.put("first", 2);
+    host.child.kill("SIGCONT");
 
-  expect(await run(`await heard("server.thread-ended"); return await db.get("first")`)).toBe("2");
-  expect(await processesOf(db)).toEqual(["guest serves", "host"]);
-  // This host sees the end of a thread too, so no operator is needed.
-  expect(events).not.toContain("quarantine.lasts");
-});
+    expect(await run(`await heard("server.thread-ended"); return await db.get("first")`)).toBe("2");
+    expect(await processesOf(db)).toEqual(["guest serves", "host"]);
+    // This host sees the end of a thread too, so no operator is needed.
+    expect(events).not.toContain("quarantine.lasts");
+  },
+);
 
 test.each([
   [

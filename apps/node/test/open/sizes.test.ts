@@ -6,15 +6,15 @@ import { Readable } from "node:stream";
 import { promisify } from "node:util";
 import { nodeClock } from "@holdfast/platform-node";
 import { replicate } from "@holdfast/replication";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, inject, onTestFinished, test } from "vitest";
 import { claimFile } from "../../src/volume/files/file-claim.ts";
 import { Growth } from "../../src/open/growth.ts";
 import { type Database, makeVolume, open, openVolume, restoreVolume } from "../../src/index.ts";
+import { HOLDFAST } from "../installed-module.ts";
 import { all, newFolder, openHere, Program } from "./stage.ts";
 
 const MIB = 1024 * 1024;
-const MAIN = new URL("../../dist/main.js", import.meta.url).pathname;
-const HOLDFAST = new URL("../../dist/index.js", import.meta.url).href;
+const MAIN = inject("command");
 const run = promisify(execFile);
 
 async function mibOf(folder: string): Promise<number> {
@@ -39,31 +39,39 @@ test("a database with a few hundred keys keeps its first size", async () => {
   expect(await mibOf(folder)).toBe(16);
 });
 
-test("members that come at once find room, and the volume grows only for what they need", async () => {
-  const folder = await newFolder();
-  await (await open(folder)).close();
-  const come = async (): Promise<unknown> => {
-    const volume = await new Growth().open(join(folder, "volume.hf"), {});
-    onTestFinished(() => volume.close());
-    return volume.rid;
-  };
+test(
+  "members that come at once find room, and the volume grows only for what they need",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    await (await open(folder)).close();
+    const come = async (): Promise<unknown> => {
+      const volume = await new Growth().open(join(folder, "volume.hf"), {});
+      onTestFinished(() => volume.close());
+      return volume.rid;
+    };
 
-  const rids = await Promise.all(Array.from({ length: 16 }, come));
+    const rids = await Promise.all(Array.from({ length: 16 }, come));
 
-  expect(new Set(rids).size).toBe(16);
-  expect(await mibOf(folder)).toBeLessThanOrEqual(128);
-});
+    expect(new Set(rids).size).toBe(16);
+    expect(await mibOf(folder)).toBeLessThanOrEqual(128);
+  },
+);
 
-test("a process that is paused while it grows the volume does not stop the others", async () => {
-  const folder = await newFolder();
-  const db = await openText(folder);
-  const claim = await claimFile(join(folder, "volume.hf"), { isAbsent: false });
-  onTestFinished(() => (claim === "taken" ? undefined : claim?.release()));
+test(
+  "a process that is paused while it grows the volume does not stop the others",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const db = await openText(folder);
+    const claim = await claimFile(join(folder, "volume.hf"), { isAbsent: false });
+    onTestFinished(() => (claim === "taken" ? undefined : claim?.release()));
 
-  await db.put("long", textOf(2 * MIB));
+    await db.put("long", textOf(2 * MIB));
 
-  expect(await mibOf(folder)).toBe(32);
-});
+    expect(await mibOf(folder)).toBe(32);
+  },
+);
 
 describe("maxSizeBytes", () => {
   test("is used up, then refuses writes by name, and deleting makes room", async () => {
@@ -93,7 +101,7 @@ describe("maxSizeBytes", () => {
     expect(await mibOf(folder)).toBe(16);
   });
 
-  test("refuses a process for which there is no room", async () => {
+  test("refuses a process for which there is no room", { tags: "long" }, async () => {
     const folder = await newFolder();
     await (await open(folder)).close();
     const growth = Object.assign(new Growth(), { maxSizeBytes: 16 * MIB });
@@ -110,6 +118,7 @@ describe("maxSizeBytes", () => {
 
 test.skipIf(process.getuid?.() !== 0)(
   "a full disk refuses writes with its cause, loses nothing, and writes go on when it has room",
+  { tags: "long" },
   async () => {
     const disk = await newFolder();
     await mkdir(disk);
@@ -171,7 +180,7 @@ test("a short file is called no volume, and stays as it is", async () => {
   expect(await readFile(path, "utf8")).toBe("notes");
 });
 
-test("a folder that began small grows to 100 GiB", async () => {
+test("a folder that began small grows to 100 GiB", { tags: "long" }, async () => {
   const folder = await newFolder();
   const path = join(folder, "volume.hf");
   const db = await openText(folder);
@@ -210,31 +219,37 @@ describe("a long value", () => {
     expect(await mibOf(folder)).toBe(16);
   });
 
-  test("of 16 MiB reaches the watches, scans and transactions of another process", async () => {
-    const folder = await newFolder();
-    const db = await openText(folder);
-    const value = textOf(16 * MIB);
-    const watcher = db.watch();
-    await watcher.ready;
+  test(
+    "of 16 MiB reaches the watches, scans and transactions of another process",
+    { tags: "long" },
+    async () => {
+      const folder = await newFolder();
+      const db = await openText(folder);
+      const value = textOf(16 * MIB);
+      const watcher = db.watch();
+      await watcher.ready;
 
-    const writer = new Program(
-      folder,
-      `const db = await open(folder, { encoding: "text" });
+      const writer = new Program(
+        folder,
+        `const db = await open(folder, { encoding: "text" });
       const value = Buffer.alloc(${16 * MIB}, ${JSON.stringify(value.slice(0, 251))}).toString();
       await db.transaction((transaction) => transaction.put("film", value, { expiresMs: 1e9 }));`,
-    );
+      );
 
-    expect(await writer.exit()).toBe(0);
-    for await (const event of watcher) {
-      expect(event.value === value).toBe(true);
-      break;
-    }
-    expect((await all(db.scan())).map((entry) => entry.value === value)).toEqual([true]);
-    expect(await db.transaction(async (transaction) => (await transaction.get("film")) === value)).toBe(true);
-    expect(await mibOf(folder)).toBeLessThanOrEqual(384);
-  });
+      expect(await writer.exit()).toBe(0);
+      for await (const event of watcher) {
+        expect(event.value === value).toBe(true);
+        break;
+      }
+      expect((await all(db.scan())).map((entry) => entry.value === value)).toEqual([true]);
+      expect(await db.transaction(async (transaction) => (await transaction.get("film")) === value)).toBe(
+        true,
+      );
+      expect(await mibOf(folder)).toBeLessThanOrEqual(384);
+    },
+  );
 
-  test("reaches commands, backups and replicas", async () => {
+  test("reaches commands, backups and replicas", { tags: "long" }, async () => {
     const folder = await newFolder();
     const path = join(folder, "volume.hf");
     const value = textOf(3 * MIB);
@@ -263,7 +278,7 @@ describe("a long value", () => {
     expect((await (await openText(restored)).get("film")) === value).toBe(true);
   });
 
-  test("of 16 MiB is not refused by the import of its export, or by put", async () => {
+  test("of 16 MiB is not refused by the import of its export, or by put", { tags: "long" }, async () => {
     const [folder, other] = [await newFolder(), await newFolder()];
     const values = { bytes: Buffer.alloc(16 * MIB, "ff00", "hex"), escaped: Buffer.alloc(2 * MIB) };
     for (const made of [folder, other]) await (await open(made)).close();
@@ -282,7 +297,7 @@ describe("a long value", () => {
     expect(isSame).toEqual([true, true]);
   });
 
-  test("of 16 MiB is restored from a backup, and replicated", async () => {
+  test("of 16 MiB is restored from a backup, and replicated", { tags: "long" }, async () => {
     const folder = await newFolder();
     const value = textOf(16 * MIB);
     const db = await openText(folder);
@@ -302,7 +317,7 @@ describe("a long value", () => {
     expect((await (await target.dataset()).as("text").get("film")) === value).toBe(true);
   });
 
-  test("is not refused among keys that two processes keep changing", async () => {
+  test("is not refused among keys that two processes keep changing", { tags: "long" }, async () => {
     const folder = await newFolder();
     const db = await openText(folder);
     const value = textOf(16 * MIB);
@@ -336,7 +351,7 @@ describe("a long value", () => {
     expect((await db.get("shared/film")) === value).toBe(true);
   });
 
-  test("may be written many times at once", async () => {
+  test("may be written many times at once", { tags: "long" }, async () => {
     const db = await openText(":memory:");
     const value = textOf(16 * MIB);
 
@@ -346,8 +361,11 @@ describe("a long value", () => {
   });
 });
 
-test('":memory:" listens on no socket, takes little memory, and gives it back although its handle is kept', async () => {
-  const program = `
+test(
+  '":memory:" listens on no socket, takes little memory, and gives it back although its handle is kept',
+  { tags: "long" },
+  async () => {
+    const program = `
     import net from "node:net";
     import { open } from ${JSON.stringify(HOLDFAST)};
     net.Server.prototype.listen = () => { throw new Error("listens"); };
@@ -367,9 +385,10 @@ test('":memory:" listens on no socket, takes little memory, and gives it back al
     await kept.close();
     console.log(JSON.stringify({ opened, closed: (await mib()) - before, kept: typeof kept }));`;
 
-  const { stdout } = await run(process.execPath, ["--expose-gc", "--input-type=module", "-e", program]);
+    const { stdout } = await run(process.execPath, ["--expose-gc", "--input-type=module", "-e", program]);
 
-  const { opened, closed } = JSON.parse(stdout) as Record<"opened" | "closed", number>;
-  expect(opened).toBeLessThan(40);
-  expect(closed).toBeLessThan(20);
-});
+    const { opened, closed } = JSON.parse(stdout) as Record<"opened" | "closed", number>;
+    expect(opened).toBeLessThan(40);
+    expect(closed).toBeLessThan(20);
+  },
+);

@@ -7,8 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { onTestFinished } from "vitest";
 import { type Database, open, type OpenOptions, openVolume, type Volume } from "../../src/index.ts";
-
-const HOLDFAST = new URL("../../dist/index.js", import.meta.url).href;
+import { HOLDFAST } from "../installed-module.ts";
 
 /** A folder that does not exist yet. */
 export async function newFolder(): Promise<string> {
@@ -53,6 +52,8 @@ export interface Launch {
   /** What runs the text that follows it. */
   readonly command?: readonly string[];
   readonly env?: Readonly<Record<string, string>> | undefined;
+  /** URL of the module, if not the bundle. */
+  readonly module?: string;
 }
 
 const NODE = [process.execPath, "--input-type=module", "-e"];
@@ -63,8 +64,12 @@ export class Program {
   readonly #lines: AsyncIterator<string>;
   readonly #exit: Promise<unknown[]>;
 
-  constructor(folder: string, text: string, { before = "", command = NODE, env }: Launch = {}) {
-    const source = `const HOLDFAST = ${JSON.stringify(HOLDFAST)}; const folder = ${JSON.stringify(folder)};
+  constructor(
+    folder: string,
+    text: string,
+    { before = "", command = NODE, env, module = HOLDFAST }: Launch = {},
+  ) {
+    const source = `const HOLDFAST = ${JSON.stringify(module)}; const folder = ${JSON.stringify(folder)};
       ${before}
       const { open } = await import(HOLDFAST);
       ${text}`;

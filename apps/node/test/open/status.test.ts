@@ -86,22 +86,26 @@ test("commands take the folder, and the status shows a backup also when nobody h
   expect(await (await openHere(restored)).get("ada")).toBe(1815);
 });
 
-test("a database that is restored to a new folder still grows, and a file in its place brings a warning", async () => {
-  const backup = place.path("tuesday.backup");
-  const [byCommand, byCall, file] = [await newFolder(), await newFolder(), await newFolder()];
-  await place.succeed(["backup", await closedDatabase(), backup]);
+test(
+  "a database that is restored to a new folder still grows, and a file in its place brings a warning",
+  { tags: "long" },
+  async () => {
+    const backup = place.path("tuesday.backup");
+    const [byCommand, byCall, file] = [await newFolder(), await newFolder(), await newFolder()];
+    await place.succeed(["backup", await closedDatabase(), backup]);
 
-  await place.succeed(["restore", backup, `${byCommand}/`]);
-  await restoreVolume(createReadStream(backup), `${byCall}/below/`);
-  const slip = await place.run(["restore", backup, file]);
+    await place.succeed(["restore", backup, `${byCommand}/`]);
+    await restoreVolume(createReadStream(backup), `${byCall}/below/`);
+    const slip = await place.run(["restore", backup, file]);
 
-  for (const folder of [byCommand, `${byCall}/below`]) {
-    const db = await openHere(folder);
-    await db.put("long", "x".repeat(8_000_000));
-    expect(await db.get("ada")).toBe(1815);
-  }
-  expect(slip.stderr).toContain('keeps its size; for a database that grows, end its name with "/"');
-});
+    for (const folder of [byCommand, `${byCall}/below`]) {
+      const db = await openHere(folder);
+      await db.put("long", "x".repeat(8_000_000));
+      expect(await db.get("ada")).toBe(1815);
+    }
+    expect(slip.stderr).toContain('keeps its size; for a database that grows, end its name with "/"');
+  },
+);
 
 test("a backup that is not read to its end is not the last backup", async () => {
   await using volume = await openVolume(join(await closedDatabase(), "volume.hf"));

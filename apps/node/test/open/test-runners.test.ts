@@ -1,8 +1,9 @@
 /* Programs under test runners, which fake timers and clocks, and run modules in a realm of their own. */
 import { expect, onTestFinished, test, vi } from "vitest";
+import { HOLDFAST } from "../installed-module.ts";
 import { newFolder, openHere, Program } from "./stage.ts";
 
-const LEVEL = new URL("../../../../packages/level/dist/index.js", import.meta.url).href;
+const LEVEL = new URL("level.js", HOLDFAST).href;
 
 /** Needs each kind of timer: two members, a lock that is waited for, an item that ends, and a process that stays alive meanwhile. */
 const WORK = `
@@ -58,7 +59,7 @@ test("a put resolves under the fake timers of Vitest, and moving them ends no it
   expect(await db.get("ada")).toBe(1815);
 });
 
-test("a folder is made although the errors of Node.js are of another realm", async () => {
+test("a folder is made although the errors of Node.js are of another realm", { tags: "long" }, async () => {
   const level = `
     const { HoldfastLevel } = await import(${JSON.stringify(LEVEL)});
     const level = new HoldfastLevel(folder + "-level");

@@ -75,7 +75,7 @@ test("a handle does not take a copy for its volume, and goes on when the file is
   expect(await db.get("a")).toBe(1);
 });
 
-test("a process that is paused again and again leaves no blocks behind", async () => {
+test("a process that is paused again and again leaves no blocks behind", { tags: "long" }, async () => {
   const { folder, server } = await evictable();
   const main = await server.dataset();
   const program = new Program(

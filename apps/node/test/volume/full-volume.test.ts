@@ -81,6 +81,7 @@ async function empty(dataset: Dataset, prefix: string, count: number): Promise<v
 
 test.each([16, 32, 64])(
   "a volume of %d MiB that refused a write takes as much again at once when everything is deleted",
+  { tags: "long" },
   async (mebibytes) => {
     const [dataset] = (await members(await inMemory(mebibytes), 1)) as [Dataset];
     const first = await fill(dataset, "a");
@@ -93,21 +94,25 @@ test.each([16, 32, 64])(
   },
 );
 
-test("a small volume that is filled and emptied without a pause takes no less each time", async () => {
-  const [dataset] = (await members(await inMemory(16), 1)) as [Dataset];
-  const counts: number[] = [];
+test(
+  "a small volume that is filled and emptied without a pause takes no less each time",
+  { tags: "long" },
+  async () => {
+    const [dataset] = (await members(await inMemory(16), 1)) as [Dataset];
+    const counts: number[] = [];
 
-  for (let round = 0; round < 16; round += 1) {
-    const count = await fill(dataset, "a");
-    // One by one, so that little is free in a row.
-    for (let index = 0; index < count; index += 1) await dataset.delete(`a${index}`);
-    counts.push(count);
-  }
+    for (let round = 0; round < 16; round += 1) {
+      const count = await fill(dataset, "a");
+      // One by one, so that little is free in a row.
+      for (let index = 0; index < count; index += 1) await dataset.delete(`a${index}`);
+      counts.push(count);
+    }
 
-  expect(Math.max(...counts.slice(-4))).toBeGreaterThan((counts[0] ?? 0) / 2);
-});
+    expect(Math.max(...counts.slice(-4))).toBeGreaterThan((counts[0] ?? 0) / 2);
+  },
+);
 
-test("the same items written again and again never fill a volume", async () => {
+test("the same items written again and again never fill a volume", { tags: "long" }, async () => {
   const [dataset] = (await members(await inMemory(32), 1)) as [Dataset];
   const changes = Array.from({ length: 32 }, (_, index) => ({ key: `k${index}`, value: VALUE }));
 
@@ -126,28 +131,32 @@ test("what one member deletes on a full volume another one can write at once", a
   expect(count).toBeGreaterThan(64);
 });
 
-test("a small volume that was full of small items is not full for ever once they are deleted", async () => {
-  const [dataset] = (await members(await inMemory(16), 1)) as [Dataset];
-  const part = (from: number, value?: string): { key: string; value?: string }[] =>
-    Array.from({ length: 2000 }, (_, index) => ({
-      key: `${from + index}`,
-      ...(value === undefined ? {} : { value }),
-    }));
-  const counts: number[] = [];
-  for (let round = 0; round < 3; round += 1) {
-    let count = 0;
-    for (let isFull = false; !isFull; count += isFull ? 0 : 2000)
-      isFull = await isRefused(dataset.batch(part(count, "x")));
-    for (let from = 0; from < count; from += 2000) await dataset.batch(part(from));
-    counts.push(count);
-    // Deletions free blocks behind their call, and on the smallest volume there is little room to do it in.
-    const deadline = Date.now() + 60_000;
-    while (Date.now() < deadline && (await isRefused(dataset.batch(part(0, "x")))))
-      await new Promise((resolve) => setTimeout(resolve, 100));
-  }
+test(
+  "a small volume that was full of small items is not full for ever once they are deleted",
+  { tags: "long" },
+  async () => {
+    const [dataset] = (await members(await inMemory(16), 1)) as [Dataset];
+    const part = (from: number, value?: string): { key: string; value?: string }[] =>
+      Array.from({ length: 2000 }, (_, index) => ({
+        key: `${from + index}`,
+        ...(value === undefined ? {} : { value }),
+      }));
+    const counts: number[] = [];
+    for (let round = 0; round < 3; round += 1) {
+      let count = 0;
+      for (let isFull = false; !isFull; count += isFull ? 0 : 2000)
+        isFull = await isRefused(dataset.batch(part(count, "x")));
+      for (let from = 0; from < count; from += 2000) await dataset.batch(part(from));
+      counts.push(count);
+      // Deletions free blocks behind their call, and on the smallest volume there is little room to do it in.
+      const deadline = Date.now() + 60_000;
+      while (Date.now() < deadline && (await isRefused(dataset.batch(part(0, "x")))))
+        await new Promise((resolve) => setTimeout(resolve, 100));
+    }
 
-  expect(Math.min(...counts)).toBeGreaterThan((counts[0] ?? 0) / 2);
-});
+    expect(Math.min(...counts)).toBeGreaterThan((counts[0] ?? 0) / 2);
+  },
+);
 
 test("who is refused although blocks are free is told what they are kept for, and what helps", async () => {
   const [dataset] = (await members(await inFile(16), 3)) as [Dataset];

@@ -130,5 +130,5 @@ until grep -q 'mail to ada' said; do kill -0 $!; sleep 0.05; done
 kill -INT $!; wait $!`,
     argsOf: { "cache.mjs": "| grep 42" },
   },
-  "zfs-and-btrfs.md": { test: "apps/node/test/cli/replicate/restoring.test.ts" },
+  "zfs-and-btrfs.md": { test: "apps/node/test/cli/replicate/restoring.long.test.ts" },
 };

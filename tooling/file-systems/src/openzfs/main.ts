@@ -27,7 +27,7 @@ const seed = values.seed === undefined ? [] : ["--seed", values.seed];
 const parts: ReadonlyMap<string, readonly string[]> = new Map([
   ["suite", [...vitest, "packages/dataset-endpoints/test/zfs"]],
   ["rounds", [process.execPath, "tooling/real-faults/dist/soak/rounds.js", "--count", values.count, ...seed]],
-  ["restore", [...vitest, "apps/node/test/cli/replicate/restoring.test.ts", "-t", "^ZFS"]],
+  ["restore", [...vitest, "apps/node/test/cli/replicate/restoring.long.test.ts", "-t", "^ZFS"]],
 ]);
 const chosen = positionals.length > 0 ? positionals : [...parts.keys()];
 const unknown = chosen.find((part) => !parts.has(part));

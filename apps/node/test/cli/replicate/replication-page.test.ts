@@ -15,7 +15,7 @@ import { JOB_FIELDS, readJob } from "../../../src/cli/replicate/jobs/job.ts";
 const COMMAND = inject("command");
 const read = (name: string): Promise<string> =>
   readFile(new URL(`../../../../../docs/copies/${name}`, import.meta.url), "utf8");
-/** restoring.test.ts types the rest. */
+/** restoring.long.test.ts types the rest. */
 const [fileSystems = ""] = (await read("zfs-and-btrfs.md")).split(/^## Restoring$/m);
 const page = (await read("replication.md")) + fileSystems;
 

@@ -70,23 +70,27 @@ describe("holdfast/express-rate-limit", () => {
     ]);
   });
 
-  test("three processes admit exactly the limit together, and a kill forgets no hit", async () => {
-    const folder = await newFolder();
-    const text = `const { HoldfastStore } = ${imported("holdfast/express-rate-limit")};
+  test(
+    "three processes admit exactly the limit together, and a kill forgets no hit",
+    { tags: "long" },
+    async () => {
+      const folder = await newFolder();
+      const text = `const { HoldfastStore } = ${imported("holdfast/express-rate-limit")};
       app.use(${imported("express-rate-limit")}.rateLimit({ windowMs: ${HOUR_MS}, limit: 50, store: new HoldfastStore(folder) }));
       app.get("/", (request, response) => response.send("ok"));`;
-    const start = (): ReturnType<typeof startWorker> => startWorker(folder, text);
-    const workers = await Promise.all([start(), start(), start()]);
+      const start = (): ReturnType<typeof startWorker> => startWorker(folder, text);
+      const workers = await Promise.all([start(), start(), start()]);
 
-    const answers = await Promise.all(
-      workers.flatMap(({ url }) => Array.from({ length: 40 }, () => fetch(url))),
-    );
-    workers[0].program.child.kill("SIGKILL");
+      const answers = await Promise.all(
+        workers.flatMap(({ url }) => Array.from({ length: 40 }, () => fetch(url))),
+      );
+      workers[0].program.child.kill("SIGKILL");
 
-    expect(answers.filter(({ status }) => status === 200)).toHaveLength(50);
-    expect(answers.filter(({ status }) => status === 429)).toHaveLength(70);
-    expect((await fetch(workers[1].url)).status).toBe(429);
-  });
+      expect(answers.filter(({ status }) => status === 200)).toHaveLength(50);
+      expect(answers.filter(({ status }) => status === 429)).toHaveLength(70);
+      expect((await fetch(workers[1].url)).status).toBe(429);
+    },
+  );
 
   test("concurrent hits each get a number of their own, in one window", async () => {
     const store = ready(new HoldfastStore(":memory:"));

@@ -118,33 +118,37 @@ describe("holdfast/keyv", () => {
     expect(await limitOf(db)).toBeUndefined();
   });
 
-  test("two processes share a full cache, and one goes on when the other is killed amid its writes", async () => {
-    const folder = await newFolder();
-    const other = new Program(
-      folder,
-      `const cache = ${imported("holdfast/keyv")}.createKeyv(folder, { limitBytes: 50000 });
+  test(
+    "two processes share a full cache, and one goes on when the other is killed amid its writes",
+    { tags: "long" },
+    async () => {
+      const folder = await newFolder();
+      const other = new Program(
+        folder,
+        `const cache = ${imported("holdfast/keyv")}.createKeyv(folder, { limitBytes: 50000 });
       cache.throwOnErrors = true;
       await cache.setMany(Array.from({ length: 400 }, (_, index) => ({ key: "other" + index, value: 1 })));
       console.log("full");
       for (let index = 400; ; index++) await cache.set("other" + index, 1);`,
-    );
-    expect(await other.line()).toBe("full");
-    const db = await openHere(folder);
-    const cache = createKeyv(db);
-    cache.throwOnErrors = true;
-    for (let index = 0; index < 12; index += 1) await cache.set(`own${index}`, 1);
+      );
+      expect(await other.line()).toBe("full");
+      const db = await openHere(folder);
+      const cache = createKeyv(db);
+      cache.throwOnErrors = true;
+      for (let index = 0; index < 12; index += 1) await cache.set(`own${index}`, 1);
 
-    other.child.kill("SIGKILL");
-    expect(await other.exit()).toBe("SIGKILL");
-    await cache.set("last", 1);
+      other.child.kill("SIGKILL");
+      expect(await other.exit()).toBe("SIGKILL");
+      await cache.set("last", 1);
 
-    const items = await db.dataset("keyv", { encoding: "text" });
-    const sizes = (await all(items.scan())).map(({ key, value }) => 128 + key.length + value.length);
-    const usedBytes = sizes.reduce((sum, size) => sum + size);
-    expect(await items.usage()).toMatchObject({ limitBytes: 50_000, usedBytes });
-    expect(usedBytes).toBeLessThanOrEqual(50_000);
-    expect(await cache.get(["other0", "last"])).toEqual([undefined, 1]);
-  });
+      const items = await db.dataset("keyv", { encoding: "text" });
+      const sizes = (await all(items.scan())).map(({ key, value }) => 128 + key.length + value.length);
+      const usedBytes = sizes.reduce((sum, size) => sum + size);
+      expect(await items.usage()).toMatchObject({ limitBytes: 50_000, usedBytes });
+      expect(usedBytes).toBeLessThanOrEqual(50_000);
+      expect(await cache.get(["other0", "last"])).toEqual([undefined, 1]);
+    },
+  );
 
   test("goes on after an eviction", async () => {
     const { db, evict } = await evictable();

@@ -5,11 +5,12 @@ import type { AddressInfo } from "node:net";
 import { pathToFileURL } from "node:url";
 import type { Express } from "express";
 import { onTestFinished } from "vitest";
+import { HOLDFAST } from "../../installed-module.ts";
 import { Program } from "../stage.ts";
 
 /** An expression for a program's text that imports a package, or a subpath of this one. */
 export function imported(name: string): string {
-  const path = createRequire(import.meta.url).resolve(name);
+  const path = createRequire(name.startsWith("holdfast/") ? HOLDFAST : import.meta.url).resolve(name);
   return `(await import(${JSON.stringify(pathToFileURL(path).href)}))`;
 }
 

@@ -6,6 +6,7 @@ import { deferred } from "@holdfast/environment";
 import { expect, onTestFinished, test } from "vitest";
 import type { Job } from "../../../src/index.ts";
 import { evictable, newFolder, Program } from "../stage.ts";
+import { HOLDFAST } from "../../installed-module.ts";
 import { drained, NO_JOBS, queueIn, until } from "./stage.ts";
 
 const CONTAINER = ["--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child"];
@@ -66,11 +67,12 @@ test("the job of a killed worker returns without its lease, and before those tha
 
 test.runIf(spawnSync("unshare", [...CONTAINER, "true"]).status === 0)(
   "the job of a killed container returns without its lease",
+  { tags: "long" },
   async () => {
     const folder = await newFolder();
     const { mail } = await queueIn(folder);
     await mail.add(0);
-    const holdfast = JSON.stringify(new URL("../../../dist/index.js", import.meta.url).href);
+    const holdfast = JSON.stringify(HOLDFAST);
     const source = `import { open } from ${holdfast};
       const db = await open(process.argv[1], { volume: { listen: false } });
       (await db.queue("mail")).work(() => new Promise(() => console.log("started")), { leaseMs: 1e9 });`;
@@ -85,28 +87,32 @@ test.runIf(spawnSync("unshare", [...CONTAINER, "true"]).status === 0)(
   },
 );
 
-test("a job that computes until its process is evicted runs once, and other jobs go on meanwhile", async () => {
-  const folder = await newFolder();
-  const busy = program(
-    folder,
-    `db.on("lost", () => console.log("evicted"));
+test(
+  "a job that computes until its process is evicted runs once, and other jobs go on meanwhile",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const busy = program(
+      folder,
+      `db.on("lost", () => console.log("evicted"));
     await mail.add(0, { id: "long" });
     mail.work((job) => { note("start " + job.id); ${COMPUTE} });`,
-  );
-  await until(() => ledger(folder, "start").length === 1);
-  const { mail } = await queueIn(folder);
-  const seen: string[] = [];
-  mail.work(({ id }) => seen.push(id));
+    );
+    await until(() => ledger(folder, "start").length === 1);
+    const { mail } = await queueIn(folder);
+    const seen: string[] = [];
+    mail.work(({ id }) => seen.push(id));
 
-  // The delay gives this worker several looks at the other one.
-  await mail.add(0, { id: "short", delayMs: 1500 });
-  await until(async () => (await mail.counts()).done === 1);
-  letGo(folder);
+    // The delay gives this worker several looks at the other one.
+    await mail.add(0, { id: "short", delayMs: 1500 });
+    await until(async () => (await mail.counts()).done === 1);
+    letGo(folder);
 
-  expect(await busy.line()).toBe("evicted");
-  expect(await drained(mail)).toEqual({ ...NO_JOBS, done: 2 });
-  expect([ledger(folder, "start"), seen]).toEqual([["long"], ["short"]]);
-});
+    expect(await busy.line()).toBe("evicted");
+    expect(await drained(mail)).toEqual({ ...NO_JOBS, done: 2 });
+    expect([ledger(folder, "start"), seen]).toEqual([["long"], ["short"]]);
+  },
+);
 
 test("an eviction does not abort a running job", async () => {
   const { db, evict } = await evictable();
@@ -129,39 +135,46 @@ test("an eviction does not abort a running job", async () => {
   ]);
 });
 
-test("a worker that is stopped for longer than its lease loses its job, and its late outcome is ignored", async () => {
-  const folder = await newFolder();
-  const { mail } = await queueIn(folder);
-  await mail.add(0);
-  const stopped = program(
-    folder,
-    `const worker = mail.work(async ({ signal }) => {
+test(
+  "a worker that is stopped for longer than its lease loses its job, and its late outcome is ignored",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const { mail } = await queueIn(folder);
+    await mail.add(0);
+    const stopped = program(
+      folder,
+      `const worker = mail.work(async ({ signal }) => {
       console.log("started");
       await new Promise((resolve) => signal.addEventListener("abort", resolve));
       void worker.close();
     }, { leaseMs: 1000 });`,
-  );
-  await stopped.line();
-  const [started, gate] = [deferred<Job>(), deferred<void>()];
-  onTestFinished(() => gate.resolve());
+    );
+    await stopped.line();
+    const [started, gate] = [deferred<Job>(), deferred<void>()];
+    onTestFinished(() => gate.resolve());
 
-  stopped.child.kill("SIGSTOP");
-  mail.work((job) => (started.resolve(job), gate.promise));
-  expect((await started.promise).attempt).toBe(2);
-  stopped.child.kill("SIGCONT");
+    stopped.child.kill("SIGSTOP");
+    mail.work((job) => (started.resolve(job), gate.promise));
+    expect((await started.promise).attempt).toBe(2);
+    stopped.child.kill("SIGCONT");
 
-  expect(await stopped.exit()).toBe(0);
-  expect(await mail.counts()).toEqual({ ...NO_JOBS, active: 1 });
-});
+    expect(await stopped.exit()).toBe(0);
+    expect(await mail.counts()).toEqual({ ...NO_JOBS, active: 1 });
+  },
+);
 
-test("a job that crashes its process fails after its attempts, and takes no job of any queue along", async () => {
-  const folder = await newFolder();
-  const { db, mail } = await queueIn(folder);
-  const other = await db.queue("other");
-  await mail.add(0, { id: "poison", attempts: 2 });
-  await mail.add(0, { id: "beside", attempts: 1 });
-  await other.add(0, { id: "elsewhere", attempts: 1 });
-  const text = `
+test(
+  "a job that crashes its process fails after its attempts, and takes no job of any queue along",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const { db, mail } = await queueIn(folder);
+    const other = await db.queue("other");
+    await mail.add(0, { id: "poison", attempts: 2 });
+    await mail.add(0, { id: "beside", attempts: 1 });
+    await other.add(0, { id: "elsewhere", attempts: 1 });
+    const text = `
     let startsCount = 0;
     const handler = async ({ id, attempt }) => {
       note("start " + id);
@@ -174,19 +187,20 @@ test("a job that crashes its process fails after its attempts, and takes no job 
     const other = await db.queue("other");
     for (const queue of [mail, other]) queue.work(handler, { concurrency: 4 });`;
 
-  await restarting(folder, text, async () => {
-    const [here, there] = [await mail.counts(), await other.counts()];
-    return here.done + here.failed + there.done + there.failed === 3;
-  });
+    await restarting(folder, text, async () => {
+      const [here, there] = [await mail.counts(), await other.counts()];
+      return here.done + here.failed + there.done + there.failed === 3;
+    });
 
-  expect(await mail.failed()).toMatchObject([
-    { id: "poison", attempts: 2, error: expect.stringMatching(/process .* has ended/) },
-  ]);
-  expect([(await mail.counts()).done, (await other.counts()).done]).toEqual([1, 1]);
-  expect(ledger(folder, "start").filter((id) => id === "poison")).toHaveLength(2);
-});
+    expect(await mail.failed()).toMatchObject([
+      { id: "poison", attempts: 2, error: expect.stringMatching(/process .* has ended/) },
+    ]);
+    expect([(await mail.counts()).done, (await other.counts()).done]).toEqual([1, 1]);
+    expect(ledger(folder, "start").filter((id) => id === "poison")).toHaveLength(2);
+  },
+);
 
-test("a worker keeps its process alive until it is closed", async () => {
+test("a worker keeps its process alive until it is closed", { tags: "long" }, async () => {
   const folder = await newFolder();
   const { mail } = await queueIn(folder);
   const worker = program(folder, `const worker = mail.work(() => void worker.close()); console.log("idle");`);
@@ -197,9 +211,12 @@ test("a worker keeps its process alive until it is closed", async () => {
   expect([await worker.exit(), await mail.counts()]).toEqual([0, { ...NO_JOBS, done: 1 }]);
 });
 
-test("each acknowledged job ends once while workers and the server are killed and paused", async () => {
-  const folder = await newFolder();
-  const text = `
+test(
+  "each acknowledged job ends once while workers and the server are killed and paused",
+  { tags: "long" },
+  async () => {
+    const folder = await newFolder();
+    const text = `
     const worker = mail.work(async ({ id, attempt }) => {
       note("start " + id + " " + attempt + " " + process.pid);
       await sleep(Math.random() * 30);
@@ -216,35 +233,36 @@ test("each acknowledged job ends once while workers and the server are killed an
       await sleep(20);
     }
     console.log("added all");`;
-  const progress = async (): Promise<void> => {
-    const before = ledger(folder, "end").length;
-    await until(() => ledger(folder, "end").length >= before + 10);
-  };
-  // The first one serves, and all of them are hit in turn.
-  const programs = [program(folder, text)];
-  await progress();
-  programs.push(program(folder, text), program(folder, text));
-  const killed = new Set<string>();
-
-  for (const signal of ["SIGKILL", "SIGSTOP", "SIGKILL", "SIGSTOP", "SIGSTOP", "SIGKILL"] as const) {
+    const progress = async (): Promise<void> => {
+      const before = ledger(folder, "end").length;
+      await until(() => ledger(folder, "end").length >= before + 10);
+    };
+    // The first one serves, and all of them are hit in turn.
+    const programs = [program(folder, text)];
     await progress();
-    const [victim] = programs.splice(0, 1) as [Program];
-    victim.child.kill(signal);
-    if (signal === "SIGKILL") killed.add(String(victim.child.pid));
-    await progress();
-    victim.child.kill("SIGCONT");
-    programs.push(signal === "SIGKILL" ? program(folder, text) : victim);
-  }
-  letGo(folder);
-  for (const running of programs) expect(await running.line()).toBe("added all");
+    programs.push(program(folder, text), program(folder, text));
+    const killed = new Set<string>();
 
-  const counts = await drained((await queueIn(folder)).mail);
-  const ended = new Set(ledger(folder, "end"));
-  expect(ledger(folder, "added").filter((id) => !ended.has(id))).toEqual([]);
-  expect(counts).toEqual({ ...NO_JOBS, done: ended.size });
-  // Only a killed process can have added a job without noting it, or be followed by another attempt.
-  expect(ended.size - ledger(folder, "added").length).toBeLessThanOrEqual(killed.size);
-  const starts = ledger(folder, "start").map((line) => line.split(" "));
-  const repeated = starts.filter(([id], index) => starts.findLastIndex(([other]) => other === id) > index);
-  expect(repeated.filter(([, , pid = ""]) => !killed.has(pid))).toEqual([]);
-});
+    for (const signal of ["SIGKILL", "SIGSTOP", "SIGKILL", "SIGSTOP", "SIGSTOP", "SIGKILL"] as const) {
+      await progress();
+      const [victim] = programs.splice(0, 1) as [Program];
+      victim.child.kill(signal);
+      if (signal === "SIGKILL") killed.add(String(victim.child.pid));
+      await progress();
+      victim.child.kill("SIGCONT");
+      programs.push(signal === "SIGKILL" ? program(folder, text) : victim);
+    }
+    letGo(folder);
+    for (const running of programs) expect(await running.line()).toBe("added all");
+
+    const counts = await drained((await queueIn(folder)).mail);
+    const ended = new Set(ledger(folder, "end"));
+    expect(ledger(folder, "added").filter((id) => !ended.has(id))).toEqual([]);
+    expect(counts).toEqual({ ...NO_JOBS, done: ended.size });
+    // Only a killed process can have added a job without noting it, or be followed by another attempt.
+    expect(ended.size - ledger(folder, "added").length).toBeLessThanOrEqual(killed.size);
+    const starts = ledger(folder, "start").map((line) => line.split(" "));
+    const repeated = starts.filter(([id], index) => starts.findLastIndex(([other]) => other === id) > index);
+    expect(repeated.filter(([, , pid = ""]) => !killed.has(pid))).toEqual([]);
+  },
+);

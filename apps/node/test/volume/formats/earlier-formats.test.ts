@@ -7,6 +7,7 @@ import { promisify } from "node:util";
 import { brotliDecompress } from "node:zlib";
 import { expect, test } from "vitest";
 import { digestOf, errorOf, useWorkplace } from "../../holdfast-process.ts";
+import { HOLDFAST } from "../../installed-module.ts";
 
 const FIXTURES = new URL("../../../../../packages/member/test/fixtures/", import.meta.url);
 
@@ -111,7 +112,7 @@ test("a program without a log gets a warning of its process, unless it opens for
   const path = await unpack(CLOSED);
   const stderrOf = async (options: object): Promise<string> => {
     const program = `
-      const { openVolume } = await import("${new URL("../../../dist/index.js", import.meta.url).href}");
+      const { openVolume } = await import("${HOLDFAST}");
       await (await openVolume(process.argv[1], ${JSON.stringify(options)})).close();`;
     return (await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program, path])).stderr;
   };

@@ -5,6 +5,7 @@ import { BLOCK_BYTES, MIB } from "@holdfast/environment/internal";
 import { expect, test } from "vitest";
 import { openVolume } from "../../../src/index.ts";
 import { digestOf, errorOf, useWorkplace } from "../../holdfast-process.ts";
+import { HOLDFAST } from "../../installed-module.ts";
 
 const place = useWorkplace();
 
@@ -18,7 +19,7 @@ async function damagedVolume(name: string, key: string, harm: "flipped" | "wiped
     await (await volume.dataset()).batch(KEYS.map((each) => ({ key: each, value: "old" })));
   }
   const script = `
-    import { openVolume } from ${JSON.stringify(new URL("../../../dist/index.js", import.meta.url).href)};
+    import { openVolume } from ${JSON.stringify(HOLDFAST)};
     const items = await (await openVolume(process.argv[1])).dataset();
     for (const key of ${JSON.stringify(KEYS)}) await items.put(key, "<new " + key + ">");
     process.kill(process.pid, "SIGKILL");`;
