@@ -21,7 +21,7 @@ import {
   ThreadedMerges,
 } from "../../../src/volume/threads/merges/threaded-merges.ts";
 
-const AT_ONCE: ThreadLimits = { jobBlocksMin: 0, startBlocks: 0, idleMs: 60_000 };
+const AT_ONCE: ThreadLimits = { jobBlocksMin: 0, startBlocks: 0, idleMs: 60_000, retryMs: Infinity };
 const ITEM_COUNT = 200;
 const VALUE_BYTES = 8000;
 
@@ -202,6 +202,22 @@ test.each<[string, StartWorker]>([
   for (let count = 0; count < 2; count += 1)
     expect((await merges.run(job, ports)).outputs).toMatchObject([{ itemCount: ITEM_COUNT }]);
 
+  expect(warnings).toEqual(["compaction.no-thread"]);
+});
+
+test("merges get their thread after a time without a free file descriptor", async () => {
+  let failuresLeft = 2;
+  const start: StartWorker = (memory) => {
+    if (failuresLeft === 0) return startWorker(memory);
+    failuresLeft -= 1;
+    throw new Error("EMFILE");
+  };
+  const { merges, workers, warnings } = watched(start, { ...AT_ONCE, retryMs: 0 });
+
+  for (let count = 0; count < 3; count += 1)
+    expect((await merges.run(job, ports)).outputs).toMatchObject([{ itemCount: ITEM_COUNT }]);
+
+  expect(workers).toHaveLength(1);
   expect(warnings).toEqual(["compaction.no-thread"]);
 });
 

@@ -9,7 +9,7 @@ import {
   runCompaction,
 } from "@holdfast/compaction/internal";
 import type { Logger } from "@holdfast/environment";
-import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
+import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { MergeRunner } from "@holdfast/member";
 import { MergeThread, type StartWorker } from "./merge-thread.ts";
 import { startWorker } from "./start-worker.ts";
@@ -22,12 +22,14 @@ export interface ThreadLimits {
   readonly startBlocks: number;
   /** It ends after this long without work, to free its memory. */
   readonly idleMs: number;
+  /** After giving up, no thread is tried for this long. The cause may pass, as a lack of file descriptors does. */
+  readonly retryMs: number;
 }
 
 /** Merging 256 KiB takes a millisecond or two, and 16 MiB about as long as a thread needs to start. */
-const DEFAULT_LIMITS: ThreadLimits = { jobBlocksMin: 64, startBlocks: 4096, idleMs: 30_000 };
+const DEFAULT_LIMITS: ThreadLimits = { jobBlocksMin: 64, startBlocks: 4096, idleMs: 30_000, retryMs: 60_000 };
 
-/** After this many threads in a row have died, the cause is assumed to be permanent. */
+/** After this many threads in a row have died, merges run in the event loop. */
 export const DEATHS_MAX = 3;
 
 /** The merges of one member on Node.js. */
@@ -40,6 +42,7 @@ export class ThreadedMerges implements MergeRunner {
   #blocksWithoutThread = 0;
   #runningCount = 0;
   #deathCount = 0;
+  #retryAtMs: number | undefined;
 
   constructor(log: Logger, start: StartWorker = startWorker, limits: ThreadLimits = DEFAULT_LIMITS) {
     this.#log = log;
@@ -79,8 +82,9 @@ export class ThreadedMerges implements MergeRunner {
 
   #threadFor({ isMove, upper, lower, newer }: CompactionJob): MergeThread | undefined {
     const blocks = blocksOf([...upper, ...lower, ...newer]);
-    if (isMove || blocks < this.#limits.jobBlocksMin || this.#deathCount >= DEATHS_MAX) return undefined;
+    if (isMove || blocks < this.#limits.jobBlocksMin) return undefined;
     if (this.#thread !== undefined) return this.#thread;
+    if (monotonicMs() < (this.#retryAtMs ?? 0)) return undefined;
     this.#blocksWithoutThread += blocks;
     if (this.#blocksWithoutThread < this.#limits.startBlocks) return undefined;
     this.#blocksWithoutThread = 0;
@@ -106,7 +110,9 @@ export class ThreadedMerges implements MergeRunner {
   }
 
   #giveUp(cause: unknown): void {
-    this.#deathCount = DEATHS_MAX;
+    const hasWarned = this.#retryAtMs !== undefined;
+    this.#retryAtMs = monotonicMs() + this.#limits.retryMs;
+    if (hasWarned) return;
     this.#log.warn(
       { event: "compaction.no-thread", err: cause },
       "no thread is available for merges; they run in the event loop",

@@ -44,7 +44,7 @@ export class ServerThread {
   #deputy: bigint | undefined;
   /** True once the present thread may serve. */
   #isHandedOver = false;
-  #isImpossible = false;
+  #hasWarnedOfNoThread = false;
   #startMs = START_MS;
   #timer: Timer | undefined;
 
@@ -90,7 +90,7 @@ export class ServerThread {
 
   #review(): void {
     const principal = this.#principal;
-    const isWanted = this.#standing === "needed" && this.#thread === undefined && !this.#isImpossible;
+    const isWanted = this.#standing === "needed" && this.#thread === undefined;
     if (isWanted && principal !== undefined) {
       this.#timer ??= setTimeout(() => void this.#run(principal), this.#startMs).unref();
       return;
@@ -136,7 +136,9 @@ export class ServerThread {
     }
     // Without an error it was closed.
     if (cause === undefined) return undefined;
-    this.#isImpossible = true;
+    // The cause may pass, as a lack of file descriptors does. So the next attempt follows, but in silence.
+    if (this.#hasWarnedOfNoThread) return undefined;
+    this.#hasWarnedOfNoThread = true;
     log.warn(
       { event: "server.no-thread", err: cause },
       "no thread is available; the server runs in the event loop",
