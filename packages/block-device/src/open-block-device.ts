@@ -30,6 +30,7 @@ import { isNbdUrl } from "./nbd/nbd-url.ts";
 import type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";
 import { checkOperatingSystem, writeFlags } from "./operating-system.ts";
 import { allowsCachedReads, diskFacts, isLocalFile, isReadOnlyDisk } from "./system-facts.ts";
+import { openNbdDevice } from "./nbd/open-nbd-device.ts";
 
 const SECTOR_BYTES_MIN = 512;
 const SECTOR_BYTES_MAX = 4096;
@@ -87,7 +88,7 @@ export async function openBlockDevice(
   if (url.startsWith("memory:")) return openMemoryDevice(url);
   if (isNbdUrl(url)) {
     const settings = { ...options.nbd, ...options };
-    return (await import("./nbd/open-nbd-device.ts")).openNbdDevice(url, settings);
+    return openNbdDevice(url, settings);
   }
   checkOperatingSystem(url);
   const path = devicePath(url);

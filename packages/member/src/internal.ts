@@ -3,10 +3,10 @@ export type { MergeRunner } from "./client/compaction-worker.ts";
 export { type SpaceOptions, spaceOptionsOf } from "./client/space-reader.ts";
 export * from "./backup/backup-types.ts";
 export { HintNote } from "@holdfast/quorum";
-export { loadBackup } from "./backup/load-backup.ts";
+export { readBackup } from "./backup/backup-reader.ts";
+export { restoreBackup } from "./backup/restore-backup.ts";
 export { VolumeEndpointError } from "./endpoint/endpoint-error.ts";
 export * from "./endpoint/endpoint-options.ts";
-export { loadEndpoint } from "./endpoint/load-endpoint.ts";
 export type { NamedLocks } from "./locks/named-locks.ts";
 export * from "./confirm-ends.ts";
 export * from "./lower-errors.ts";
@@ -224,7 +224,9 @@ export {
   INVENTORY_ROWS_MAX,
   type MemberActivity,
 } from "@holdfast/volume/internal";
-export { loadObjects, loadStoreParts } from "./objects/load-objects.ts";
+export { loadBackup, loadEndpoint, loadObjects, loadStoreParts } from "./loaders.ts";
+export { checkedStore } from "./objects/checked-store.ts";
+export { readByName, streamByName } from "./objects/whole-reads.ts";
 export type { CloneOptions, RestoreProgress, RollbackOptions } from "@holdfast/item-store/internal";
 export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
 export type { Receiving } from "./receiving/receiving.ts";

@@ -125,8 +125,7 @@ import { createNamedLocks } from "./locks/named-locks.ts";
 import { TENURE_MS } from "./locks/tenures.ts";
 import type { OpenMemberOptions } from "./member-options.ts";
 import { type Listening, openWitness } from "./member-socket.ts";
-import { loadObjects } from "./objects/load-objects.ts";
-import type { MemberObjects } from "./objects/member-objects.ts";
+import { MemberObjects } from "./objects/member-objects.ts";
 import { fetchReceipt } from "./receipts/fetch-receipt.ts";
 import type { Receipts } from "./receipts/receipts.ts";
 import { MemberRuns } from "./receiving/member-runs.ts";
@@ -475,9 +474,8 @@ export class MemberParts {
 
   /** The object stores, created at their first use. */
   async objects(): Promise<MemberObjects> {
-    const Objects = await loadObjects();
     if (this.#areObjectsClosed) throw new ClosedError();
-    this.#objects ??= new Objects({
+    this.#objects ??= new MemberObjects({
       ...this.#options,
       link: this.link,
       doubtful: this.#writes.doubtful,

@@ -37,11 +37,11 @@ import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast
 import { AwaitedServer } from "./awaited-server.ts";
 import type { BackupParts } from "./backup/backup-parts.ts";
 import type { BackupOptions } from "./backup/backup-types.ts";
-import { loadBackupWriter } from "./backup/load-writer.ts";
+import { writeBackup } from "./backup/write-backup.ts";
 import { EndedMembers } from "./draining/ended-members.ts";
 import type { EndpointOptions, VolumeEndpoint } from "./endpoint/endpoint-options.ts";
 import type { EndpointParts } from "./endpoint/endpoint-parts.ts";
-import { loadEndpoint } from "./endpoint/load-endpoint.ts";
+import { volumeEndpoint } from "./endpoint/volume-endpoint.ts";
 import {
   ClosedError,
   EvictedError,
@@ -301,12 +301,12 @@ export class Member {
     const putStore: EndpointParts["putStore"] = async (name, settings, signal) =>
       (await this.#parts.objects()).putStore(name, settings, { signal });
     const parts = { member: this, clock, sizeBytes: this.sizeBytes, stores, putStore };
-    return (await loadEndpoint()).volumeEndpoint(parts, options);
+    return volumeEndpoint(parts, options);
   }
 
   /** One moment of the whole volume as a stream of bytes, which `restoreVolume` reads. Writers go on. @throws {@link BackupError} */
   async *backup(options?: BackupOptions | AbortSignal): AsyncGenerator<Uint8Array, void, void> {
-    yield* (await loadBackupWriter()).writeBackup(await this.backupParts(), options);
+    yield* writeBackup(await this.backupParts(), options);
   }
 
   /** For the code that writes and restores backups. */

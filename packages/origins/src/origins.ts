@@ -18,6 +18,9 @@ import {
   PRIVATE_MARK,
 } from "@holdfast/environment/internal";
 import { lazyOrigin } from "./lazy-origin.ts";
+import { openHttpDriver } from "./http/http-driver.ts";
+import { DirectoryDriver } from "./directory/directory-driver.ts";
+import { openS3Driver } from "./s3/s3-driver.ts";
 
 /** Settings of {@link httpOrigin}. None of them is stored on the volume. */
 export interface HttpOriginOptions {
@@ -100,7 +103,6 @@ export function httpOrigin(url: string, given?: HttpOriginOptions): Origin {
     base.username + base.password + base.search === "" && Object.keys(settings.headers).length === 0;
   const address = base.origin + base.pathname + (isPlain && base.hash !== PRIVATE_MARK ? "" : PRIVATE_MARK);
   const { list: _none, ...origin } = lazyOrigin(address, async () => {
-    const { openHttpDriver } = await import("./http/http-driver.ts");
     return await openHttpDriver(base, settings);
   });
   return origin;
@@ -122,7 +124,6 @@ export function directoryOrigin(path: string, given?: DirectoryOriginOptions): O
   const root = resolve(path.startsWith("file://") ? fileURLToPath(path) : path.replace(/^file:/, ""));
   const address = pathToFileURL(root).href.replace(/\/?$/, "/");
   return lazyOrigin(address, async () => {
-    const { DirectoryDriver } = await import("./directory/directory-driver.ts");
     return new DirectoryDriver({ address, root, isPublicOnly });
   });
 }
@@ -149,7 +150,6 @@ export function s3Origin(url: string, given?: S3OriginOptions): Origin {
   const address = `s3://${bucket}/${prefix}${shown && `?${shown}`}`;
   const settings = { ...options, address, bucket, prefix, endpoint, region };
   return lazyOrigin(address, async () => {
-    const { openS3Driver } = await import("./s3/s3-driver.ts");
     return await openS3Driver(settings);
   });
 }

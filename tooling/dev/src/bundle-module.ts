@@ -1,7 +1,7 @@
 /*
  * Bundles what programs import. Node.js takes several times as long to load the compiler's files one by one.
  *
- * The code is not minified and keeps its names, so stack traces stay readable. Code that the sources load on demand stays in chunks of its own.
+ * The code is not minified and keeps its names, so stack traces stay readable. Code that entries and threads share is in chunks.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -3,6 +3,7 @@ export { documentedImports, internalPins, namedExports, ownerImports } from "./r
 export { byteCopies } from "./rules/byte-copies.ts";
 export { commandLine, errorCodes, logEvents } from "./rules/catalogues.ts";
 export { appRows, circles } from "./rules/import-order.ts";
+export { lateImports } from "./rules/late-imports.ts";
 export { logMessages } from "./rules/log-messages.ts";
 export { names } from "./rules/names.ts";
 export { oneHostWords } from "./rules/one-host.ts";

@@ -231,6 +231,19 @@ describe("byte copies", () => {
   });
 });
 
+describe("late imports", () => {
+  test("are found in the library, unless they load a module of Node.js", () => {
+    const text =
+      'await import("node:tls");\nawait import("./b.ts");\ndb.import(a);\ncreateRequire(url)("c");';
+    const paths = ["packages/x/src/a.ts", "packages/x/test/a.ts", "apps/node/src/cli/a.ts"];
+
+    expect(found(tidy.lateImports, Object.fromEntries(paths.map((path) => [path, text])))).toEqual([
+      "packages/x/src/a.ts:2: a running program may be unable to load a file: import it statically",
+      "packages/x/src/a.ts:4: a running program may be unable to load a file: import it statically",
+    ]);
+  });
+});
+
 describe("names", () => {
   test.each([
     "packages/x/src/utils/a.ts",

@@ -1,4 +1,5 @@
 import type { ConnectOptions, RemoteVolume } from "@holdfast/remote";
+import { connectFromNode } from "./client-ports.ts";
 
 /**
  * Connects to a volume through one of its members, for a program that cannot reach the disk. When that member fails, the client goes on
@@ -14,6 +15,5 @@ export async function connect(
   address: string | readonly string[],
   options: ConnectOptions,
 ): Promise<RemoteVolume> {
-  const { connectFromNode } = await import("./client-ports.ts");
   return await connectFromNode(address, options);
 }

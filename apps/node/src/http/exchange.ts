@@ -2,7 +2,7 @@
  * One request and its response. Every wait ends: when the client hangs up, when it stops reading, or when the store delivers nothing.
  */
 import { once } from "node:events";
-import { type IncomingMessage, type OutgoingHttpHeaders, ServerResponse } from "node:http";
+import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { CancelledError, onAbort } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
@@ -56,7 +56,9 @@ export class Exchange {
     };
     // Middleware that replaces `write` may keep chunks.
     const allocate = reusedMemory(
-      () => response.writableLength === 0 && response.write === ServerResponse.prototype.write,
+      () =>
+        response.writableLength === 0 &&
+        response.write === process.getBuiltinModule("node:http").ServerResponse.prototype.write,
     );
     this.options = { signal: this.signal, onWait };
     this.streamOptions = { ...this.options, allocate };

@@ -1,4 +1,4 @@
-/* The request handler for programs. The code that answers is loaded only when a handler is made. */
+/* The request handler for programs. */
 import type { RequestListener } from "node:http";
 import {
   type Check,
@@ -14,6 +14,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { ObjectHandlerOptions } from "./responder.ts";
 import type { StoreSource } from "./served-stores.ts";
+import { Responder } from "./responder.ts";
 
 const checkTime = numberIn(1, 0x7fff_ffff);
 
@@ -45,11 +46,9 @@ export function createObjectHandler(volume: StoreSource, given?: ObjectHandlerOp
     stores: structuredClone(options.stores),
     allowedHosts: structuredClone(options.allowedHosts),
   };
-  const loading = import("./responder.ts").then(({ Responder }) => new Responder(volume, own));
+  const responder = new Responder(volume, own);
   return (request, response) => {
-    loading
-      .then((responder) => responder.respond(request, response))
-      .catch((error: Error) => response.destroy(error));
+    responder.respond(request, response).catch((error: Error) => response.destroy(error));
   };
 }
 

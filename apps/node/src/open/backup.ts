@@ -20,6 +20,8 @@ import { countSnapshots } from "../volume/left-behind.ts";
 import type { Volume } from "../volume/volume.ts";
 import type { Scope } from "./scope.ts";
 import type { SharedVolume } from "./shared-volume.ts";
+import { checkBackupTarget } from "../volume/files/backup-target.ts";
+import { writeWholeFile } from "../volume/files/whole-file.ts";
 
 /** Options of `backup`. */
 export interface SaveOptions extends SignalOptions {
@@ -75,7 +77,6 @@ function pathOf(target: string | URL): string {
 }
 
 async function checkTarget(target: { path: string; url: string; isForced: boolean }): Promise<void> {
-  const { checkBackupTarget } = await import("../volume/files/backup-target.ts");
   const kind = await checkBackupTarget(target, "pass force: true").catch((error: unknown) => {
     throw error instanceof HoldfastError ? error : new FileError("write", target.path, error);
   });
@@ -102,7 +103,6 @@ async function saveUndisturbed(
 }
 
 async function save(volume: Volume, path: string, { force, ...options }: SaveOptions): Promise<SavedBackup> {
-  const { writeWholeFile } = await import("../volume/files/whole-file.ts");
   const seen: { info?: BackupInfo } = {};
   const leftSnapshotsCount = await countSnapshots(volume, options.signal);
   let sizeBytes = 0;

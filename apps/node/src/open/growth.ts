@@ -17,6 +17,8 @@ import { superOf } from "../volume/files/super-of.ts";
 import { FullError, SHORTAGES } from "./errors.ts";
 import { hasCode } from "../text/errors.ts";
 import { openInTurn } from "./opening-turn.ts";
+import { growDevice } from "../volume/growing/grow-device.ts";
+import { volumeSizeOf } from "../volume/growing/volume-size.ts";
 
 /** The size of a new volume, and the smallest growth. */
 export const FIRST_SIZE_BYTES: number = 16 * MIB;
@@ -227,10 +229,6 @@ export class Growth {
     { triedBytes, refusal }: { readonly triedBytes: number; readonly refusal: HoldfastError },
     signal: AbortSignal | undefined,
   ): Promise<bigint | undefined> {
-    const [{ growDevice }, { volumeSizeOf }] = await Promise.all([
-      import("../volume/growing/grow-device.ts"),
-      import("../volume/growing/volume-size.ts"),
-    ]);
     const { superBlock, device: identity } = await superOf(path);
     const fromBytes = Number(await volumeSizeOf(path, superBlock));
     if (fromBytes > triedBytes) return undefined;

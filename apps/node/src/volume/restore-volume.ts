@@ -11,7 +11,7 @@ import {
   SILENT_LOGGER,
   wrongType,
 } from "@holdfast/environment/internal";
-import { type BackupInfo, loadBackup } from "@holdfast/member/internal";
+import { type BackupInfo, readBackup, restoreBackup } from "@holdfast/member/internal";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import { makeOptionsOf, type MakeVolumeOptions, makeVolumeBy } from "./make-volume.ts";
@@ -38,7 +38,6 @@ export async function restoreVolume(
   checkText("url", url);
   const options = makeOptionsOf(given);
   const bytes = guarded(source);
-  const { readBackup, restoreBackup } = await loadBackup();
   return await readBackup(bytes, options.signal, async (backup) => {
     const { label = backup.info.label, votes = backup.info.votes } = options;
     const madeFolders = await missingFolders(url);
@@ -70,7 +69,7 @@ export async function verifyBackup(
   checkSource(source);
   const signal = signalOf(options);
   const bytes = guarded(source);
-  return await (await loadBackup()).readBackup(bytes, signal, (backup) => backup.read());
+  return await readBackup(bytes, signal, (backup) => backup.read());
 }
 
 function checkSource(source: unknown): void {

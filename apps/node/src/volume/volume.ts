@@ -49,9 +49,12 @@ import {
 } from "@holdfast/volume";
 import { checkOpenDevice } from "./checking/check-volume.ts";
 import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./growing/grow-options.ts";
-import type { Monitor } from "./monitoring/monitor.ts";
+import { Monitor } from "./monitoring/monitor.ts";
 import type { Overview } from "./monitoring/overview.ts";
 import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
+import { startClientService } from "./client-service.ts";
+import { repairVolume } from "./repairing/repair-volume.ts";
+import { growDevice } from "./growing/grow-device.ts";
 
 /** An open volume. */
 export class Volume implements AsyncDisposable {
@@ -59,7 +62,7 @@ export class Volume implements AsyncDisposable {
   readonly #device: OpenedBlockDevice;
   readonly #stopTelemetry: (() => void) | undefined;
   readonly #leave: (options: CloseOptions) => Promise<void>;
-  #monitor: Promise<Monitor> | undefined;
+  #monitor: Monitor | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(
@@ -221,7 +224,6 @@ export class Volume implements AsyncDisposable {
    * @throws {@link TransportError} when this process cannot listen there.
    */
   async serveClients(options: ServeClientsOptions): Promise<ClientService> {
-    const { startClientService } = await import("./client-service.ts");
     return await startClientService({ volume: this, member: this.#joined() }, options);
   }
 
@@ -249,10 +251,8 @@ export class Volume implements AsyncDisposable {
   /** The figures of the status page, for the whole cluster; waits until there is a server. See docs/programs/monitoring.md. */
   async overview(options?: Cancellation): Promise<Overview> {
     const signal = signalOf(options);
-    this.#monitor ??= import("./monitoring/monitor.ts").then(
-      ({ Monitor }) => new Monitor(this.#joined(), this.#device.url),
-    );
-    return await (await this.#monitor).overview(signal);
+    this.#monitor ??= new Monitor(this.#joined(), this.#device.url);
+    return await this.#monitor.overview(signal);
   }
 
   /** The status of the volume, from the server. */
@@ -286,7 +286,6 @@ export class Volume implements AsyncDisposable {
    */
   async repair(options?: RepairOptions | AbortSignal): Promise<RepairReport> {
     if (this.#closing !== undefined) throw new ClosedError();
-    const { repairVolume } = await import("./repairing/repair-volume.ts");
     return await repairVolume(
       { member: this.#joined(), check: (own) => checkOpenDevice(this.#device, own) },
       options,
@@ -303,7 +302,6 @@ export class Volume implements AsyncDisposable {
     if (this.#closing !== undefined) throw new ClosedError();
     const member = this.#joined();
     const own = optionsOf(options, GROW_OPTIONS);
-    const { growDevice } = await import("./growing/grow-device.ts");
     const { url, identity } = this.#device;
     return await growDevice(
       { url, identity, commit: (blockCount) => member.grow(blockCount, own.signal) },

@@ -1,4 +1,4 @@
-/* What `loadBackup` loads. */
+/* What `loadBackup` gives. */
 export { BackupBegin, BackupFrame, SavedDataset, SavedStore } from "./backup-format.ts";
 export { readBackup } from "./backup-reader.ts";
 export { writeRestingBackup } from "./resting-backup.ts";

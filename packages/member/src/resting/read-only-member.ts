@@ -10,14 +10,14 @@ import {
 import { LIST_LOCKS_OPTIONS } from "@holdfast/lock-client/internal";
 import { answerPartials } from "@holdfast/server/internal";
 import { ClosedError, type SuperBlock } from "@holdfast/volume";
-import { loadBackup } from "../backup/load-backup.ts";
+import { writeRestingBackup } from "../backup/resting-backup.ts";
 import type { EndpointMember } from "../endpoint/endpoint-member.ts";
 import type { EndpointParts } from "../endpoint/endpoint-parts.ts";
-import { loadEndpoint } from "../endpoint/load-endpoint.ts";
+import { volumeEndpoint } from "../endpoint/volume-endpoint.ts";
 import type { Member } from "../member.ts";
 import { listPartials } from "../receiving/receiving.ts";
 import { damageAtRest, type DamageCalls } from "./damage-at-rest.ts";
-import type { ObjectsAtRest } from "./objects-at-rest.ts";
+import { ObjectsAtRest } from "./objects-at-rest.ts";
 import { refuseWrite } from "./store-at-rest.ts";
 import { type RestingPorts, VolumeAtRest } from "./volume-at-rest.ts";
 import type { MemberCalls, Write } from "./member-calls.ts";
@@ -76,15 +76,15 @@ function withBackups(
         member: { ...reader, receiving },
         clock: ports.clock,
         sizeBytes: volume.sizeBytes,
-        stores: async (signal) => (await objects()).plainStores(signal),
+        stores: async (signal) => objects.plainStores(signal),
         putStore: refuseWrite,
       };
-      return (await loadEndpoint()).volumeEndpoint(parts, options);
+      return volumeEndpoint(parts, options);
     },
     async *backup(options) {
       const { sizeBytes, tokenEpoch } = volume;
-      const parts = { reader, objects: (await objects()).keep(), sizeBytes, tokenEpoch };
-      yield* (await loadBackup()).writeRestingBackup({ ...parts, wallMs: ports.clock.wallMs() }, options);
+      const parts = { reader, objects: objects.keep(), sizeBytes, tokenEpoch };
+      yield* writeRestingBackup({ ...parts, wallMs: ports.clock.wallMs() }, options);
     },
   };
 }
@@ -93,14 +93,10 @@ function readOnlyMember(
   volume: VolumeAtRest,
   superBlock: SuperBlock,
   ports: RestingPorts,
-): { readonly calls: MemberCalls; readonly objects: () => Promise<ObjectsAtRest> } {
+): { readonly calls: MemberCalls; readonly objects: ObjectsAtRest } {
   const ending = makeAborter();
   const identity = { rid: 0n, fsid: superBlock.fsid, label: superBlock.label };
-  let loading: Promise<ObjectsAtRest> | undefined;
-  const objects = (): Promise<ObjectsAtRest> =>
-    (loading ??= import("./objects-at-rest.ts").then(
-      (module) => new module.ObjectsAtRest(volume, ports, ending.signal),
-    ));
+  const objects = new ObjectsAtRest(volume, ports, ending.signal);
   const unlessAborted = (options: Cancellation | undefined): VolumeAtRest => {
     checkLive(signalOf(options), "the read");
     return volume;
@@ -125,8 +121,8 @@ function readOnlyMember(
     dataset: async (name, options) => unlessAborted(options).dataset(name),
     datasets: async (options) => unlessAborted(options).datasets(),
     datasetInfos: (options) => volume.datasetInfos(options),
-    objects: async (name, options) => (await objects()).open(name, options),
-    objectStores: async (options) => (await objects()).list(options),
+    objects: async (name, options) => objects.open(name, options),
+    objectStores: async (options) => objects.list(options),
     space: (options) => volume.space(options),
     status: async (options) => unlessAborted(options).status(),
     statfs: async (options) =>

@@ -3,7 +3,6 @@ import { KIB, sleep, UNKNOWN_PROCESS } from "@holdfast/environment/internal";
 import type { ObjectInfo } from "@holdfast/object-store";
 import { EvictedError } from "@holdfast/volume";
 import { UploadTrail } from "../../src/internal.ts";
-import { loadObjects } from "../../src/objects/load-objects.ts";
 import { Stage } from "./stage.ts";
 
 const objectLimits = { extentBytesMax: 64 * KIB, writeBytes: 64 * KIB };
@@ -46,7 +45,6 @@ export async function blocksOfLostWriter(isSeen: boolean, laterMs: number): Prom
 }
 
 async function openStage(subject: "serves" | "follows", hasExited = (): boolean => false): Promise<Stage> {
-  await loadObjects();
   const processes = { own: UNKNOWN_PROCESS, isGone: async () => false, hasExited: async () => hasExited() };
   return await Stage.open(subject, { objectLimits, processes });
 }

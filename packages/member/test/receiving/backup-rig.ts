@@ -1,10 +1,8 @@
 /* Restores backups to new devices of a simulated world whose time is moving. */
 import { type BlockDevice, MIB, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { MemoryDevice } from "@holdfast/memory-ports";
-import { loadBackup, loadEndpoint, loadObjects, type Member } from "../../src/internal.ts";
+import { type Member, readBackup, restoreBackup } from "../../src/internal.ts";
 import { cryptography, type MemberWorld } from "../world/member-world.ts";
-
-const [{ readBackup, restoreBackup }] = await Promise.all([loadBackup(), loadEndpoint(), loadObjects()]);
 
 export async function collect<T>(source: AsyncIterable<T>): Promise<T[]> {
   const all: T[] = [];

@@ -5,7 +5,7 @@
  * back: the other server would choose what they are used for.
  */
 import { createReadStream } from "node:fs";
-import http, { type IncomingHttpHeaders, type IncomingMessage } from "node:http";
+import type { Agent, IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { MIB, onAbort, OriginError, withoutKey, withoutSecrets } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout } from "@holdfast/environment/real-time";
@@ -56,11 +56,11 @@ export interface Connections {
 
 /** Prepares connections for the scheme of `base`. */
 export async function openConnections(base: URL, options: HttpOriginOptions): Promise<Connections> {
-  const scheme = base.protocol === "https:" ? await import("node:https") : http;
+  const scheme = base.protocol === "https:" ? await import("node:https") : await import("node:http");
   const trust = options.caFile === undefined ? {} : await trustIn(options.caFile);
   const { proxy, silenceMs = DEFAULT_SILENCE_MS, userAgent = "holdfast" } = options;
   const agent =
-    (options.agent as http.Agent | undefined) ??
+    (options.agent as Agent | undefined) ??
     (await proxyAgent(base.protocol, { proxy, silenceMs, pool: POOL, trust })) ??
     new scheme.Agent(POOL);
   let isClosed = false;

@@ -1,5 +1,5 @@
 /* An object store through a member. */
-import { loadStoreParts } from "@holdfast/member/internal";
+import { checkedStore, readByName, streamByName } from "@holdfast/member/internal";
 import type { ListObjectsOptions, ObjectStore } from "@holdfast/object-store";
 import { deleteObject, statObject, warmObject } from "../calls/object-calls.ts";
 import { askCanList, type Listed, listObjects, readCacheStatus, readUsage } from "../calls/store-calls.ts";
@@ -11,8 +11,7 @@ import { openRemoteObject } from "./remote-object.ts";
 import { upload } from "./upload.ts";
 
 /** The store of this name, which exists. */
-export async function remoteStore(connection: Connection, store: string): Promise<ObjectStore> {
-  const { checkedStore, readByName, streamByName } = await loadStoreParts();
+export function remoteStore(connection: Connection, store: string): ObjectStore {
   const { calls, objectReads } = connection;
   const objects: ObjectStore = {
     name: store,

@@ -237,7 +237,7 @@ export class RemoteVolume implements AsyncDisposable {
     const { calls, rights } = this.#connection;
     const { create = rights.allows(toWrite("store", name)), signal } = options;
     await calls.ask(openStore, { store: name, create }, { signal });
-    return await remoteStore(this.#connection, name);
+    return remoteStore(this.#connection, name);
   }
 
   async objectStores(options?: Cancellation): Promise<readonly ObjectStoreInfo[]> {

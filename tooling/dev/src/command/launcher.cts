@@ -31,11 +31,12 @@ function load(name: string): unknown {
   if (!name.startsWith("./")) return DEFERRED.has(name) ? onFirstUse(name) : require(name);
   const known = chunks.get(name);
   if (known !== undefined) return known.exports;
-  const chunk = { exports: {} };
-  chunks.set(name, chunk);
   const filename = CHUNKS + name.slice(1);
   const cachedData = hasBytecode ? fs.readFileSync(`${BYTECODE}/${name}.bin`) : undefined;
   const script = new vm.Script(fs.readFileSync(filename, "utf8"), { filename, cachedData });
+  // Only now, so that a chunk that could not be read is not remembered as an empty one.
+  const chunk = { exports: {} };
+  chunks.set(name, chunk);
   script.runInThisContext()(chunk.exports, load, chunk, launcher);
   return chunk.exports;
 }

@@ -5,7 +5,7 @@
  * look at the volume itself, and at the bytes of the answers.
  */
 import { InvariantError, SILENT_LOGGER, type Transport, utf8 } from "@holdfast/environment/internal";
-import { formatVolume, loadObjects, type Member, openMember } from "@holdfast/member/internal";
+import { formatVolume, type Member, openMember } from "@holdfast/member/internal";
 import { MemorySessionPorts, SparseDevice } from "@holdfast/memory-ports";
 import { type ClientSession, startClientSession } from "@holdfast/net-reliable";
 import {
@@ -68,8 +68,6 @@ export class ServedRig {
   }
 
   static async start(): Promise<ServedRig> {
-    // Loading takes real time, in which the clock here would run past every deadline.
-    await loadObjects();
     const ports = new MemorySessionPorts();
     return await finished(ports, ServedRig.#open(ports));
   }

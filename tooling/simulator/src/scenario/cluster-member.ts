@@ -16,7 +16,6 @@ import {
   formatVolume,
   layoutFor,
   NOBODY,
-  loadObjects,
   openMember,
   quorumRegionOf,
   readSuper,
@@ -65,9 +64,6 @@ import type {
 import { DatasetLoad } from "./dataset-load.ts";
 import { timingOf } from "./member-timing.ts";
 import { RecordWatch } from "./record-watch.ts";
-
-// Nothing may be loaded while virtual time runs.
-await loadObjects();
 
 /** Audits of one run beside the last: every so many commits. */
 const COMMITS_PER_AUDIT = 100;

@@ -1,4 +1,4 @@
-/* The status page, metrics and probes for programs. The code that answers is loaded only when a handler is made. */
+/* The status page, metrics and probes for programs. */
 import type { RequestListener } from "node:http";
 import {
   checkText,
@@ -9,6 +9,7 @@ import {
 } from "@holdfast/environment/internal";
 import { checkHostName, listOf } from "../object-handler.ts";
 import type { ShownVolume, StatusHandlerOptions } from "./status-site.ts";
+import { StatusSite } from "./status-site.ts";
 
 const OPTIONS: OptionChecks<StatusHandlerOptions> = {
   basePath: (name, value) => {
@@ -34,12 +35,9 @@ export function createStatusHandler(
   if (typeof volume !== "function") objectWith("overview", "statfs")("volume", volume);
   const options = optionsOf(given, OPTIONS);
   const own = { ...options, allowedHosts: structuredClone(options.allowedHosts) };
-  const loading = import("./status-site.ts").then(({ StatusSite }) => {
-    const site = new StatusSite(typeof volume === "function" ? volume : () => volume, own);
-    void site.beginCounting();
-    return site;
-  });
+  const site = new StatusSite(typeof volume === "function" ? volume : () => volume, own);
+  void site.beginCounting();
   return (request, response) => {
-    loading.then((site) => site.respond(request, response)).catch((error: Error) => response.destroy(error));
+    site.respond(request, response).catch((error: Error) => response.destroy(error));
   };
 }

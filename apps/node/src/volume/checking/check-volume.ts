@@ -1,8 +1,10 @@
-/* Checks a volume with the drivers of Node.js. The check itself is loaded on demand. */
+/* Checks a volume with the drivers of Node.js. */
 import { openBlockDevice } from "@holdfast/block-device";
 import type { CheckOptions, CheckReport } from "@holdfast/check";
 import type { BlockDevice } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
+import { checkDevice } from "@holdfast/check";
+import { FileShelf } from "./file-shelf.ts";
 
 /**
  * Verifies every reference, checksum and block of a volume, in use or not; see docs/programs/damage.md. It needs only the right to read,
@@ -24,10 +26,6 @@ export async function checkOpenDevice(
   device: BlockDevice,
   options?: CheckOptions | AbortSignal,
 ): Promise<CheckReport> {
-  const [{ checkDevice }, { FileShelf }] = await Promise.all([
-    import("@holdfast/check"),
-    import("./file-shelf.ts"),
-  ]);
   const shelf = new FileShelf();
   try {
     return await checkDevice({ device, clock: nodeClock, shelf }, options);

@@ -1,8 +1,9 @@
-/* Opens a device with the fence that its options or `HOLDFAST_FENCE` choose. The code of fences is loaded only if one is chosen. */
+/* Opens a device with the fence that its options or `HOLDFAST_FENCE` choose. */
 import type { OpenedBlockDevice } from "@holdfast/block-device";
 import type { FenceAgent, FenceScope } from "@holdfast/environment";
 import type { FencedDevice, FencedOpening } from "./fences/fence-kind.ts";
 import { openFenceAgent } from "./open-fence-agent.ts";
+import { enrolIn } from "./fences/named-fence.ts";
 
 /** The options that choose a fence. */
 export interface FenceChoice {
@@ -26,7 +27,7 @@ export async function openFenced(choice: FenceChoice, opening: FencedOpening): P
   const text = fenceAgent !== undefined || device.isReadOnly ? undefined : fenceTextOf(fence, device);
   if (text === undefined) return { device, fenceAgent };
   try {
-    return await (await import("./fences/named-fence.ts")).enrolIn(text, device, opening);
+    return await enrolIn(text, device, opening);
   } catch (error) {
     await device.close();
     throw error;

@@ -2,6 +2,7 @@
 import type { Logger } from "@holdfast/environment";
 import type { Member } from "@holdfast/member";
 import type { TelemetryApi } from "./telemetry.ts";
+import { startTelemetry } from "./telemetry.ts";
 
 /** Version 1 of the API keeps the registered providers under this key. */
 const REGISTRY = Symbol.for("opentelemetry.js.api.1");
@@ -20,6 +21,5 @@ export async function findTelemetry(log: Logger): Promise<((member: Member) => (
     log.warn({ event: "telemetry.unavailable", err: error }, "@opentelemetry/api cannot be loaded");
     return undefined;
   }
-  const { startTelemetry } = await import("./telemetry.ts");
   return (member) => startTelemetry(api, member);
 }

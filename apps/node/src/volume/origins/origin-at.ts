@@ -26,6 +26,7 @@ import {
 import { httpOrigin } from "./http-origin.ts";
 import { volumeOriginAt } from "./volume-address.ts";
 import type { OpenVolume } from "./volume-driver.ts";
+import { audienceOf } from "./volume-audience.ts";
 
 const HTTP = /^https?:/i;
 
@@ -87,7 +88,6 @@ async function unlistedOrigin(
     if (address.endsWith(PRIVATE_MARK)) throw denied(address, "it needs credentials or headers");
     return httpOrigin(address, { caFile: setting("HOLDFAST_ORIGIN_CA_FILE") });
   }
-  const { audienceOf } = await import("./volume-audience.ts");
   const audience = volumeUrl === undefined ? "anybody" : await audienceOf(volumeUrl);
   if (audience === "this-host" && address.startsWith("file://"))
     return directoryOrigin(address, { isPublicOnly: true });

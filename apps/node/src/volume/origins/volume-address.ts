@@ -4,6 +4,7 @@ import { devicePath } from "@holdfast/block-device/internal";
 import { hasSecrets, type Origin } from "@holdfast/environment/internal";
 import { lazyOrigin } from "@holdfast/origins";
 import type { OpenVolume } from "./volume-driver.ts";
+import { volumeDriver } from "./volume-driver.ts";
 
 /** The objects of a store on the volume at `source`, which is opened at the first request. */
 export function storeOrigin(source: string, store: string, open: OpenVolume): Origin {
@@ -14,9 +15,7 @@ export function storeOrigin(source: string, store: string, open: OpenVolume): Or
   // Other processes have other working directories.
   const url = path === undefined ? source : resolve(path);
   const address = `volume:${url}#${store.replace(/[%#]/g, encodeURIComponent)}`;
-  return lazyOrigin(address, async () =>
-    (await import("./volume-driver.ts")).volumeDriver({ address, url, store, open }),
-  );
+  return lazyOrigin(address, async () => volumeDriver({ address, url, store, open }));
 }
 
 /** The origin at `volume:URL#STORE`; undefined for any other address. */

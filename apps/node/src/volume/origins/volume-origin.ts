@@ -1,8 +1,9 @@
 import { checkText, objectWith, type Origin } from "@holdfast/environment/internal";
 import type { ObjectStore } from "@holdfast/object-store";
 import { lazyOrigin } from "@holdfast/origins";
-import { loadAndOpen } from "./load-and-open.ts";
+import { openVolume } from "../open-volume.ts";
 import { storeOrigin } from "./volume-address.ts";
+import { storeDriver } from "./store-driver.ts";
 
 /** The objects of a store on another volume. This process joins that volume at the first request, and leaves it on `close()`. */
 export function volumeOrigin(url: string, store: string): Origin;
@@ -11,11 +12,9 @@ export function volumeOrigin(store: ObjectStore): Origin;
 export function volumeOrigin(source: string | ObjectStore, store?: string): Origin {
   if (typeof source !== "string" && store === undefined) {
     objectWith("stat", "open", "listFolder")("store", source);
-    return lazyOrigin(undefined, async () =>
-      (await import("./store-driver.ts")).storeDriver(source, source.name),
-    );
+    return lazyOrigin(undefined, async () => storeDriver(source, source.name));
   }
   checkText("url", source);
   checkText("store", store);
-  return storeOrigin(source, store, loadAndOpen);
+  return storeOrigin(source, store, openVolume);
 }

@@ -1,22 +1,17 @@
 /* The text that names a fence: `NAME[:ARGUMENT][?OPTION=VALUE&…]`. It holds no secret, so it may stand in command lines and logs. */
 import { FenceSetupError } from "../fence-setup-error.ts";
 import type { FenceKind, FenceSetting } from "./fence-kind.ts";
+import { RESERVATIONS } from "./reservations/reservations.ts";
+import { BLOCKLIST } from "./ceph/blocklist.ts";
+import { POWER_FENCE } from "./cluster-labs/power-fence.ts";
+import { EXECUTABLE } from "./executable.ts";
 
 /** The fences that ship. */
-const KINDS: ReadonlyMap<string, { readonly form: string; load(): Promise<FenceKind> }> = new Map([
-  [
-    "reservations",
-    { form: "reservations", load: async () => (await import("./reservations/reservations.ts")).RESERVATIONS },
-  ],
-  ["ceph", { form: "ceph:POOL/IMAGE", load: async () => (await import("./ceph/blocklist.ts")).BLOCKLIST }],
-  [
-    "clusterlabs",
-    {
-      form: "clusterlabs:AGENT",
-      load: async () => (await import("./cluster-labs/power-fence.ts")).POWER_FENCE,
-    },
-  ],
-  ["exec", { form: "exec:PATH", load: async () => (await import("./executable.ts")).EXECUTABLE }],
+const KINDS: ReadonlyMap<string, { readonly form: string; readonly kind: FenceKind }> = new Map([
+  ["reservations", { form: "reservations", kind: RESERVATIONS }],
+  ["ceph", { form: "ceph:POOL/IMAGE", kind: BLOCKLIST }],
+  ["clusterlabs", { form: "clusterlabs:AGENT", kind: POWER_FENCE }],
+  ["exec", { form: "exec:PATH", kind: EXECUTABLE }],
 ]);
 
 /** A day: longer times were probably meant in milliseconds. */
@@ -30,10 +25,10 @@ export interface ChosenFence {
   readonly graceMs: number;
 }
 
-/** Reads the text, and loads the code of its fence. @throws {@link FenceSetupError} */
-export async function chooseFence(text: string): Promise<ChosenFence> {
+/** Reads the text. @throws {@link FenceSetupError} */
+export function chooseFence(text: string): ChosenFence {
   const [, name = "", argument = "", query = ""] = /^([^:?]*):?([^?]*)\??(.*)$/s.exec(text) ?? [];
-  const kind = await KINDS.get(name)?.load();
+  const kind = KINDS.get(name)?.kind;
   if (kind === undefined) {
     const forms = [...KINDS.values()].map(({ form }) => form).join(", ");
     const remedy = name.includes("/") ? `for an executable, write exec:${name}` : `use ${forms} or none`;

@@ -37,7 +37,7 @@ export async function enrolIn(
   device: OpenedBlockDevice,
   { open, ...ports }: FencedOpening,
 ): Promise<FencedDevice> {
-  const chosen = await chooseFence(text);
+  const chosen = chooseFence(text);
   const { kind, setting } = chosen;
   const fence = await kind.open(setting, { device, ...ports });
   if (kind.enrolsClosed === true) await device.close();
@@ -59,7 +59,7 @@ export async function enrolIn(
 /** Finds out whether a fence would work on this host. It changes nothing. A wrong set-up is a finding. @throws {@link CancelledError} */
 export async function examineFence(text: string, place: FencePlace): Promise<readonly FenceFinding[]> {
   try {
-    const chosen = await chooseFence(text);
+    const chosen = chooseFence(text);
     const fence = await chosen.kind.open(chosen.setting, place);
     return await inTime(chosen, place.signal, (signal) => fence.examine(signal));
   } catch (error) {

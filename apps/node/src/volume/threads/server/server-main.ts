@@ -1,8 +1,8 @@
 /*
  * The program of the server's thread: a member with a device and sockets of its own, which makes no calls and only serves.
  *
- * It decides by itself when to end, because the thread of the application may be computing. It must not import what starts it: bundlers
- * would follow that circle.
+ * It decides by itself when to end, because the thread of the application may be computing. It must not import statically what starts it:
+ * bundlers would follow that circle.
  */
 import { parentPort } from "node:worker_threads";
 import { openBlockDevice } from "@holdfast/block-device";
@@ -15,7 +15,6 @@ import { isOneHost } from "../../fencing/host-evidence.ts";
 import { openNodeMember } from "../../node-member.ts";
 import { openFenced } from "../../fencing/open-fence.ts";
 import { type DeputySettings, type FromDeputy, packError, type ToDeputy } from "./messages.ts";
-import { loadAndOpen } from "../../origins/load-and-open.ts";
 import { originOpeners } from "../../origins/origin-at.ts";
 
 /** Workers are restarted, and commands come and go. After this long without other members, the thread ends to free its memory. */
@@ -28,6 +27,8 @@ const ROLE_WAIT_MS = 5000;
 const OPEN_TIMEOUT_MS = 10_000;
 
 const log: Logger = { debug: () => {}, info: relay("info"), warn: relay("warn"), error: relay("error") };
+/** For origins on other volumes. It is loaded at once, while the files of this release are known to be there. */
+const opener = import("../../open-volume.ts");
 const over: Deferred<void> = deferred();
 let hasServed = false;
 let endTimer: Timer | undefined;
@@ -40,7 +41,7 @@ parentPort?.on("message", (message: ToDeputy) => {
 });
 // In a thread, this ends only the thread.
 void over.promise.then(() => running).then(() => setImmediate(() => process.exit(0)));
-send({ type: "loaded" });
+opener.then(() => send({ type: "loaded" })).catch(crash);
 
 async function run(rid: bigint, settings: DeputySettings): Promise<void> {
   const close = await open(rid, settings).catch((error: unknown) =>
@@ -65,7 +66,7 @@ async function open(rid: bigint, settings: DeputySettings): Promise<() => Promis
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
     const member = await openNodeMember({ url, device, superBlock, log }, settings.member, {
       rid,
-      origins: originOpeners(url, loadAndOpen),
+      origins: originOpeners(url, (await opener).openVolume),
       ...(fenceAgent !== undefined && { fenceAgent }),
       expectedFsid: fsid,
       openTimeoutMs: OPEN_TIMEOUT_MS,

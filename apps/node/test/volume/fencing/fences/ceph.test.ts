@@ -158,7 +158,7 @@ test("a host whose kernel client is on the blocklist is told at its next opening
     await writeFile(`${sysfs}/bus/rbd/devices/0/${name}`, `${text}\n`);
   const { device, signal } = await bridgedPlace();
   const mapped = Object.create(device, { url: { value: "/dev/rbd0" }, identity: { value: "disk:252:0" } });
-  const fence = new Blocklist(new RbdImage((await chooseFence(FENCE)).setting), mapped, sysfs);
+  const fence = new Blocklist(new RbdImage(chooseFence(FENCE).setting), mapped, sysfs);
 
   await expect(fence.enrol(signal)).rejects.toMatchObject({ code: "ERR_HOLDFAST_DEVICE_FENCED" });
 });
