@@ -26,4 +26,4 @@ export * from "./units.ts";
 export * from "./visible-text.ts";
 export * from "./semaphore.ts";
 export * from "./waiting.ts";
-export { type Aborter, makeAborter, utf8, type Utf8 } from "./web-globals.ts";
+export { type Aborter, makeAborter, utf8, type Utf8, warnProgrammer } from "./web-globals.ts";

@@ -190,5 +190,6 @@ export * from "./metering/tally.ts";
 export { type LostItems, lostItemsText } from "./damage/lost-items.ts";
 export { lostItemsOf } from "./damage/user-keys.ts";
 export { shownKey } from "./values/shown-key.ts";
+export { checkAwaited, warnOfLostFields } from "./values/slips.ts";
 export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/salvage-journal.ts";
 export type * from "./values/item-calls.ts";

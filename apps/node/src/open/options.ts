@@ -20,6 +20,7 @@ import {
 import type { Codec, Encoding } from "@holdfast/item-store";
 import type { OpenVolumeOptions } from "../volume/open-volume.ts";
 import { FIRST_SIZE_BYTES } from "./growth.ts";
+import { jsonTextOf } from "./json-text.ts";
 
 /** How values are stored. */
 export type ValueEncoding<T> = "json" | "text" | "bytes" | Codec<T>;
@@ -173,25 +174,6 @@ const JSON_VALUES: Codec<unknown> = {
   decode: (bytes): unknown => JSON.parse(decoder.decode(bytes)),
   isBorrowing: true,
 };
-
-/** @throws TypeError, which calls the value `name`, if JSON cannot hold it. */
-export function jsonTextOf(value: unknown, name: string): string {
-  // JSON would silently turn these into null or {}.
-  const isLost =
-    typeof value === "number" ? !Number.isFinite(value) : types.isMap(value) || types.isSet(value);
-  const text: string | undefined = isLost ? undefined : jsonOf(value, name);
-  if (text === undefined) throw wrongType(name, "a value that JSON can hold", value);
-  return text;
-}
-
-function jsonOf(value: unknown, name: string): string {
-  try {
-    return JSON.stringify(value);
-  } catch (cause) {
-    const reason = String(Reflect.get(Object(cause), "message")).split("\n")[0];
-    throw new TypeError(`${name} must be a value that JSON can hold: ${reason}`, { cause });
-  }
-}
 
 /** The store's form of an encoding. */
 export function encodingOf<T>(encoding: ValueEncoding<T> = "json"): Encoding<T> {

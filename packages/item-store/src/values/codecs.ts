@@ -11,6 +11,7 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import type { Bytes } from "../datasets/dataset.ts";
+import { warnOfLostFields } from "./slips.ts";
 
 /** Turns values into bytes and back. */
 export interface Codec<T> {
@@ -48,6 +49,7 @@ const JSON_TEXT: Codec<unknown> = {
   encode(value) {
     const text: string | undefined = JSON.stringify(value);
     if (text === undefined) throw wrongType("value", "a value that JSON can hold", value);
+    warnOfLostFields("value", value, text);
     return text;
   },
   decode: (bytes): unknown => JSON.parse(utf8.decode(bytes)),

@@ -24,6 +24,7 @@ import { itemsOf } from "../scans/scan-steps.ts";
 import { DecodedWatcher } from "../watch/decoded-watcher.ts";
 import type { Watcher, WatchEvent, WatchOptions } from "../watch/types.ts";
 import { type Codec, codecOf, DecodingError, type Encoding } from "./codecs.ts";
+import { checkAwaited } from "./slips.ts";
 import type { ItemCalls } from "./item-calls.ts";
 import type { ItemRangeOptions } from "./ranges.ts";
 import { shownKey } from "./shown-key.ts";
@@ -222,6 +223,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   }
 
   #encode(value: T): Bytes {
+    checkAwaited("value", value);
     const bytes: Bytes | undefined = this.#codec.encode(value);
     // A batch would take it for a deletion.
     if (bytes === undefined) throw wrongType("the result of encode", "a string or a Uint8Array", bytes);

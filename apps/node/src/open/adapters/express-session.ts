@@ -9,6 +9,7 @@ import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/in
 import { nodeClock } from "@holdfast/platform-node";
 import { type SessionData, Store } from "express-session";
 import type { Items } from "../items.ts";
+import { jsonTextOf } from "../json-text.ts";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";
 import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
@@ -84,7 +85,8 @@ export class HoldfastStore extends Store {
   /** Replaces the whole session. */
   set(id: string, session: SessionData, callback?: StoreCallback): Promise<void> {
     return answer(callback, async () => {
-      const [text, expiresAtMs] = [JSON.stringify({ id, session }), this.#endMsOf(session)];
+      const text = `{"id":${JSON.stringify(id)},"session":${jsonTextOf(session, "session")}}`;
+      const expiresAtMs = this.#endMsOf(session);
       await this.#items.use((items) => items.put(this.#keys.itemKeyOf(id), text, { expiresAtMs }));
     });
   }

@@ -5,6 +5,7 @@
  */
 import { EventEmitter } from "node:events";
 import { checkText, MIB, numberIn, type OptionChecks } from "@holdfast/environment/internal";
+import { checkAwaited } from "@holdfast/item-store/internal";
 import { Keyv } from "keyv";
 import type { Database } from "../database.ts";
 import type { Items } from "../items.ts";
@@ -108,6 +109,7 @@ export class KeyvHoldfast extends EventEmitter {
 
   /** `ttl` is in milliseconds; without it, or with 0, the entry has no end. */
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
+    checkAwaited("value", value);
     const keys = this.#keys;
     const itemKey = keys.itemKeyOf(key);
     const stored = keys.keyOf(itemKey) === undefined ? { key, value } : { value };
@@ -200,6 +202,13 @@ export function createKeyv(
     ...(namespace === undefined ? {} : { namespace }),
     ...(ttl === undefined ? {} : { ttl }),
   });
+  // The store gets only the text, in which a promise is {} already.
+  const { serialize } = keyv;
+  if (serialize !== undefined)
+    keyv.serialize = (entry) => {
+      checkAwaited("value", entry.value);
+      return serialize(entry);
+    };
   // Keyv 5 offers it only to the stores that it knows by name.
   keyv.iterator ??= keyv.generateIterator((name?: string) => store.iterator(name));
   return keyv;

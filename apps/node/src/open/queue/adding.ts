@@ -1,7 +1,7 @@
 /* How jobs enter a queue, within a transaction. */
 import { randomBytes } from "node:crypto";
 import { nodeClock } from "@holdfast/platform-node";
-import { jsonTextOf } from "../options.ts";
+import { jsonTextOf } from "../json-text.ts";
 import type { Transaction } from "../transaction-types.ts";
 import type { JobOptions, JobRules } from "./options.ts";
 import {
