@@ -13,7 +13,7 @@
  * The first transaction may have to wait for space. It does so without the turn, so that locks can be written back, and transactions under
  * other locks pass it (overtaking.ts). Those calls that cannot pass limit its wait (hold-up.ts).
  */
-import type { Clock, Mutex } from "@holdfast/environment";
+import { type Clock, type Mutex, sleep } from "@holdfast/environment/internal";
 import { hasLifetime } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
 import type { BlockWait } from "./block-wait.ts";
@@ -119,6 +119,8 @@ export class GroupCommit {
   /** True if the last group has passed it, and the next one may too. */
   #wasPassed = false;
   readonly #holdUp: HoldUp;
+  /** While it is set, no group begins. */
+  #hold: { readonly untilMs: number; readonly over: Promise<void> } | undefined;
   #isPumping = false;
   #failure: unknown;
   #closed: Error | undefined;
@@ -131,6 +133,24 @@ export class GroupCommit {
   /** Transactions submitted so far: a position in the order of effect. */
   get position(): number {
     return this.#position;
+  }
+
+  /** The time of the wall clock before which no queued transaction is written; `-Infinity` if there is none. */
+  get heldUntilMs(): number {
+    return this.#hold?.untilMs ?? -Infinity;
+  }
+
+  /** Z13: begins no group before this time of the wall clock. Setting that clock back does not prolong the wait. */
+  holdUntil(untilMs: number | undefined): void {
+    if (untilMs === undefined || untilMs <= this.heldUntilMs) return;
+    const { clock } = this.#options;
+    const waitMs = untilMs - clock.wallMs();
+    if (waitMs <= 0) return;
+    // The wall clock counts whole milliseconds.
+    const over = sleep(clock, waitMs + 1).then(() => {
+      if (this.#hold?.over === over) this.#hold = undefined;
+    });
+    this.#hold = { untilMs, over };
   }
 
   /**
@@ -222,6 +242,7 @@ export class GroupCommit {
     await Promise.resolve();
     try {
       while (this.#queue.length > 0 || this.#waiting !== undefined) {
+        if (this.#hold !== undefined) await this.#hold.over;
         const position = this.#position;
         await this.#options.turn.run(() => this.#commitGroup());
         if (this.#waiting !== undefined) await this.#pause(this.#waiting, position);
@@ -277,6 +298,7 @@ export class GroupCommit {
   async #commitGroup(): Promise<void> {
     const { journal, memtables } = this.#options;
     await this.#makeRoom();
+    if (this.#hold !== undefined) return;
     const group = this.#takeGroup();
     this.#wasPassed = this.#waiting !== undefined && group.length > 0;
     if (group.length === 0) return;

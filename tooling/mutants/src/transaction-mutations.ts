@@ -55,6 +55,23 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "commit-awaits-ends",
+    omission:
+      "a member commits a run that has looked ahead before the items that it took for ended have expired",
+    edits: [{ file: COMMIT, text: "commits.holdUntil(this.#alive?.fromMs);", replacement: "" }],
+  },
+  {
+    rule: "round-awaits-ends",
+    omission:
+      "the server commits a run that has looked ahead before the items that it took for ended have expired",
+    edits: [{ file: ROUNDS, text: "commits.holdUntil(entry.write.alive?.fromMs);", replacement: "" }],
+  },
+  {
+    rule: "held-commits-are-later",
+    omission: "a transaction renews an item behind a waiting one that took the item for ended",
+    edits: [{ file: DEADLINES, text: "Math.max(nowMs, commits.heldUntilMs)", replacement: "nowMs" }],
+  },
+  {
     rule: "gets-await-overdue",
     omission: "a get does not wait for a commit that stands before an end that has come",
     edits: [{ file: DEADLINES, text: "this.#byKey.size === 0", replacement: "true" }],

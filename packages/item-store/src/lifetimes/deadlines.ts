@@ -1,5 +1,5 @@
 /*
- * The commits under way whose transactions saw an item alive (Z9 and Z10 in docs/protocols/lifetimes.md).
+ * The commits under way whose transactions saw an item alive (Z9, Z10 and Z14 in docs/protocols/lifetimes.md).
  *
  * Such a transaction stands before the item's end in the serial order. So once the end may have come, no reader may find the keys that it
  * writes unwritten: reads of these keys wait for it. Other members wait anyway, for its locks.
@@ -36,10 +36,13 @@ interface Pending {
 export interface DeadlineSources {
   readonly clock: Pick<Clock, "wallMs">;
   readonly lifetimes: Pick<Lifetimes, "ends">;
-  readonly commits: Pick<GroupCommit, "position" | "settled">;
+  readonly commits: Pick<GroupCommit, "position" | "settled" | "heldUntilMs">;
   /** Told when the first commit under way is due, before it is judged and after it is applied. */
   onDue?(dueMs: number): void;
 }
+
+/** A run looks ahead by less at its commit, unless the clocks disagree. The journal must not wait for such a clock. */
+const AHEAD_MS_MAX = 2000;
 
 const NO_DEADLINES: DeadlineCheck = { holds: () => true, end: () => {} };
 
@@ -106,13 +109,19 @@ export class Deadlines {
   }
 
   #checkOf(leave: Cancel, ended: ReadonlySet<bigint>): DeadlineCheck {
-    const { clock, commits } = this.#sources;
+    const { commits } = this.#sources;
     return {
       holds: (alive) =>
-        alive === undefined ||
-        (clock.wallMs() < (alive.untilMs ?? Infinity) && !alive.owners.some((owner) => ended.has(owner))),
+        alive === undefined || (this.#isInTime(alive) && !alive.owners.some((owner) => ended.has(owner))),
       end: () => void commits.settled(commits.position).then(leave),
     };
+  }
+
+  /** Z14: a transaction that is submitted behind one that has looked ahead takes effect at that one's time. */
+  #isInTime({ fromMs = -Infinity, untilMs = Infinity }: SeenAlive): boolean {
+    const { clock, commits } = this.#sources;
+    const nowMs = clock.wallMs();
+    return Math.max(nowMs, commits.heldUntilMs) < untilMs && fromMs <= nowMs + AHEAD_MS_MAX;
   }
 
   #enter(bound: readonly Committing[]): Cancel {

@@ -1,24 +1,37 @@
-/* What a transaction relies on because it has seen items alive (Z9 in docs/protocols/lifetimes.md). */
-import type { Lifetime } from "@holdfast/segment";
+/* What a transaction relies on because it has seen items alive (Z9 and Z13 in docs/protocols/lifetimes.md). */
+import { hasLifetime, type Lifetime, readLifetime } from "@holdfast/segment/internal";
 
 /** The transaction may commit only before this time, and while all these owners live. */
 export interface SeenAlive {
   /** In milliseconds since 1970; undefined if none of the items expires. */
   readonly untilMs: number | undefined;
   readonly owners: readonly bigint[];
+  /** The run has looked ahead: it took the items that expire by this time for ended, so it must not take effect earlier. */
+  readonly fromMs?: number | undefined;
+}
+
+/** False if a stored value has expired for a run that looks ahead to `fromMs`. */
+export function outlasts(stored: Uint8Array, fromMs: number | undefined): boolean {
+  return fromMs === undefined || !hasLifetime(stored) || fromMs < readLifetime(stored).endMs;
 }
 
 /** Gathers the lifetimes of the items that one run has seen alive. */
 export class AliveTally {
+  readonly #fromMs: number | undefined;
   #untilMs = Infinity;
   #owners: Set<bigint> | undefined;
 
-  /** Undefined while none of the items can end. */
+  constructor(fromMs: number | undefined) {
+    this.#fromMs = fromMs;
+  }
+
+  /** Undefined while the run depends on no lifetime. */
   get seen(): SeenAlive | undefined {
-    if (this.#untilMs === Infinity && this.#owners === undefined) return undefined;
+    if (this.#untilMs === Infinity && (this.#owners ?? this.#fromMs) === undefined) return undefined;
     return {
       untilMs: this.#untilMs === Infinity ? undefined : this.#untilMs,
       owners: [...(this.#owners ?? [])],
+      fromMs: this.#fromMs,
     };
   }
 

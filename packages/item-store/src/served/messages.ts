@@ -151,7 +151,11 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   reads: items,
   ranges: optional(array(rangeRead, ITEMS_MAX)),
   alive: optional(
-    message<SeenAlive>("SeenAlive", { untilMs: optional(uint53), owners: array(owner, ITEMS_MAX) }),
+    message<SeenAlive>("SeenAlive", {
+      untilMs: optional(uint53),
+      owners: array(owner, ITEMS_MAX),
+      fromMs: optional(uint53),
+    }),
   ),
   writes: items,
   scan: optional(

@@ -157,6 +157,7 @@ export class Rounds {
         continue;
       }
       accepted.push(entry);
+      commits.holdUntil(entry.write.alive?.fromMs);
       for (const { name, value } of writes) values.set(name, value);
     }
     const submitted = accepted.length === 0 ? "done" : this.#submit(accepted.map(({ write }) => write));
@@ -173,10 +174,11 @@ export class Rounds {
   }
 
   async #validateRanges(entry: Entry): Promise<void> {
-    const { ranges } = entry.write;
+    const { ranges, alive } = entry.write;
     try {
       const taker = new MomentTaker(this.#sources, undefined);
-      if (await taker.read(ranges, (moment) => findChanged(moment, ranges))) entry.objection = "conflict";
+      if (await taker.read(ranges, (moment) => findChanged(moment, ranges, alive?.fromMs)))
+        entry.objection = "conflict";
     } catch (error) {
       entry.objection = "declined";
       entry.write.onError(error);

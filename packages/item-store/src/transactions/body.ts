@@ -8,7 +8,7 @@ import { ScanExpiredError } from "../errors.ts";
 import type { Following } from "../following/following.ts";
 import type { Operation } from "../group-commit.ts";
 import { hasEnded } from "../lifetimes/lifetimes.ts";
-import { AliveTally } from "../lifetimes/seen-alive.ts";
+import { AliveTally, outlasts } from "../lifetimes/seen-alive.ts";
 import type { CachedRange } from "../lock-ranges.ts";
 import type { PastRead } from "../one-moment.ts";
 import type { ScanItem } from "../page.ts";
@@ -34,6 +34,8 @@ export interface Given {
   /** True if all of it held together at one moment during this transaction. Otherwise it is a guess. */
   readonly isOfOneMoment: boolean;
   readonly lasting?: LastingMoment | undefined;
+  /** Z13: the items that expire by this time count as ended. */
+  readonly fromMs?: number | undefined;
 }
 
 /** One run. */
@@ -41,7 +43,7 @@ export class Body implements LivingTransaction, Watcher {
   overtakenAt: string | undefined;
   readonly reads: Map<string, PastRead> = new Map();
   readonly writes: WriteSet = new WriteSet();
-  readonly alive: AliveTally = new AliveTally();
+  readonly alive: AliveTally;
   /** The keys that its scans could have reached. */
   readonly scanned: KeyRange[] = [];
   /** The writes up to this position of the commit were submitted before the last read of a key began. */
@@ -65,6 +67,7 @@ export class Body implements LivingTransaction, Watcher {
   constructor(sources: TransactionSources, given: Given, signal: AbortSignal | undefined) {
     this.#sources = sources;
     this.#given = given;
+    this.alive = new AliveTally(given.fromMs);
     this.#signal = signal;
     this.isOfOneMoment = given.isOfOneMoment;
   }
@@ -104,10 +107,14 @@ export class Body implements LivingTransaction, Watcher {
   scanLiving(scan: TransactionScan): TransactionCursor<ScanItem> {
     this.#checkOpen();
     this.#checkRoom();
+    const { fromMs } = this.#given;
     const cursor = new RangeCursor({
       ...scan,
       writes: this.writes.within(scan.range).map((write) => this.#ownWrite(write)),
-      scan: (limit) => this.#committedPages({ ...scan, limit }),
+      scan: (limit) =>
+        fromMs === undefined
+          ? this.#committedPages({ ...scan, limit })
+          : pagesOutlasting(this.#committedPages({ ...scan, limit: Infinity }), fromMs),
       alive: this.alive,
       check: () => this.#checkOpen(),
       fail: (error) => this.#fail(error),
@@ -196,6 +203,7 @@ export class Body implements LivingTransaction, Watcher {
   #isAlive(stored: Uint8Array): Promise<boolean> {
     const header = keyName(stored.subarray(0, LIFETIME_BYTES));
     this.#judged ??= new Map();
+    if (!outlasts(stored, this.#given.fromMs)) return Promise.resolve(false);
     const verdict = this.#judged.get(header) ?? this.#judge(readLifetime(stored));
     this.#judged.set(header, verdict);
     return verdict;
@@ -246,4 +254,11 @@ export class Body implements LivingTransaction, Watcher {
     if (this.#isEnded) throw new TypeError("the transaction has ended");
     this.#sources.check();
   }
+}
+
+async function* pagesOutlasting(
+  pages: AsyncGenerator<readonly ScanItem[]>,
+  fromMs: number,
+): AsyncGenerator<readonly ScanItem[]> {
+  for await (const page of pages) yield page.filter(({ value }) => outlasts(value, fromMs));
 }

@@ -97,6 +97,7 @@ export class Commit {
     let committed: Promise<void>;
     try {
       const { usesReserve } = this.#body;
+      commits.holdUntil(this.#alive?.fromMs);
       committed = submit(commits, logs.withRows({ operations, seqs, itemsBytes, held, usesReserve }), signal);
       watches.touched(operations);
     } finally {
@@ -258,7 +259,9 @@ export class Commit {
     await commits.settled(commits.position);
     if (this.#isOvertaken) return false;
     const taker = new MomentTaker(this.#sources, this.#options.signal);
-    const changed = await taker.read(this.#ranges, (moment) => findChanged(moment, this.#ranges));
+    const changed = await taker.read(this.#ranges, (moment) =>
+      findChanged(moment, this.#ranges, this.#alive?.fromMs),
+    );
     if (changed !== undefined) this.#body.overtakenAt = rangeName(changed);
     return !this.#isOvertaken;
   }

@@ -5,6 +5,7 @@
  */
 import { equalBytes, hash128, HASH128_BYTES, type KeyRange } from "@holdfast/wire-format/internal";
 import type { Operation } from "../group-commit.ts";
+import { outlasts } from "../lifetimes/seen-alive.ts";
 import { isSameValue, type PastRead } from "../one-moment.ts";
 import type { ScanItem } from "../page.ts";
 import type { Moment } from "../scans/moment.ts";
@@ -42,17 +43,23 @@ export class ItemsHash {
   }
 }
 
-/** The first of `reads` whose range has other items at this moment; undefined if all hold. */
+/**
+ * The first of `reads` whose range has other items at this moment; undefined if all hold.
+ *
+ * @param fromMs - The time to which the run has looked ahead.
+ */
 export async function findChanged(
   moment: Moment,
   reads: readonly RangeRead[],
+  fromMs?: number,
 ): Promise<RangeRead | undefined> {
   for (const read of reads) {
     const { isReverse, itemCount, hash } = read;
     const [walk, now] = [new Walk(moment, read, { isReverse, isLiving: true }), new ItemsHash()];
     // One item more shows a change, however much the range has grown.
     while (!walk.isOver && now.itemCount <= itemCount)
-      for (const item of await walk.next(itemCount + 1 - now.itemCount)) now.add(item);
+      for (const item of await walk.next(itemCount + 1 - now.itemCount))
+        if (outlasts(item.value, fromMs)) now.add(item);
     if (now.itemCount !== itemCount || !equalBytes(now.hash, hash)) return read;
   }
   return undefined;

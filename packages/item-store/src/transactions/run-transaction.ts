@@ -6,7 +6,8 @@
  * A transaction that only reads ends at its second run with any number of writers, unless that run reads other keys.
  *
  * After a conflict in a served range, the server keeps the keys for the next run (served/kept-keys.ts). A transaction that keeps failing
- * goes there in any case, because only the server can hold other writers back.
+ * goes there in any case, because only the server can hold other writers back. One that keeps outlasting the items that it reads looks
+ * ahead (look-ahead.ts).
  */
 import { CancelledError, doublingPause, sleep, unlessAborted } from "@holdfast/environment/internal";
 import { ConflictError } from "../errors.ts";
@@ -15,6 +16,7 @@ import { Body } from "./body.ts";
 import { Commit, type Found, NOTHING_FOUND } from "./commit.ts";
 import { type LastingMoment, takeLastingMoment } from "./lasting-moment.ts";
 import { LockRangeSet } from "./lock-range-set.ts";
+import { LookAhead } from "./look-ahead.ts";
 import type { LivingTransaction, TransactionSources } from "./transaction.ts";
 
 /** Attempts before a transaction gives up. */
@@ -48,6 +50,7 @@ export async function runTransaction<T>(
   let found: Found = guess === undefined ? NOTHING_FOUND : { values: guess, isOfOneMoment: false };
   // They add up, so that a body whose keys depend on what it reads finds them all in the end.
   let momentLocks: LockRangeSet | undefined;
+  let lookAhead: LookAhead | undefined;
   let isSlow = false;
   let expiredCount = 0;
   const cancelled = (): Error =>
@@ -62,22 +65,30 @@ export async function runTransaction<T>(
         for (const range of found.locks) momentLocks.add(range);
         lasting = await takeLastingMoment(sources, momentLocks, signal);
       }
-      const body = new Body(sources, lasting === undefined ? found : { ...found, lasting }, signal);
+      const fromMs = lookAhead?.begin();
+      const given = (lasting ?? fromMs) === undefined ? found : { ...found, lasting, fromMs };
+      const body = new Body(sources, given, signal);
       try {
-        // Waits for locks and servers slow down early runs too.
-        const begunMs = attemptCount > PATIENT_ATTEMPTS ? ports.clock.now() : undefined;
+        const begunMs = ports.clock.now();
         const outcome = await unlessAborted(settle(run(body)), signal, cancelled);
         if (body.hasExpired && (expiredCount += 1) < EXPIRED_RUNS_MAX) continue;
-        // A body that outlasts every turn would hold others up in vain.
-        isSlow ||= begunMs !== undefined && ports.clock.now() - begunMs >= KEPT_MS_MAX;
+        const bodyMs = ports.clock.now() - begunMs;
+        // A body that outlasts every turn would hold others up in vain. Waits for locks and servers slow down early runs too.
+        isSlow ||= attemptCount > PATIENT_ATTEMPTS && bodyMs >= KEPT_MS_MAX;
         const failureCount = isSlow ? undefined : attemptCount - 1;
-        const commit: Commit = new Commit(sources, body, { failureCount, turn: found.turn, signal });
         const writes = outcome.isDone ? body.writes.all : [];
+        if (fromMs !== undefined && writes.length === 0) {
+          await lookAhead?.catchUp(fromMs, signal);
+          continue;
+        }
+        if (fromMs !== undefined) await lookAhead?.beforeCommit(fromMs, signal);
+        const commit: Commit = new Commit(sources, body, { failureCount, turn: found.turn, signal });
         if (await (writes.length > 0 ? commit.write(writes) : commit.confirm())) {
           if (outcome.isDone) return outcome.value;
           throw outcome.error;
         }
         ({ found } = commit);
+        if (writes.length > 0) (lookAhead ??= new LookAhead(ports.clock)).failed(body.alive.seen, bodyMs);
       } finally {
         body.end();
         lasting?.release();
