@@ -50,6 +50,7 @@ import {
   type TryLockOptions,
 } from "./named-lock-options.ts";
 import type { Round } from "./round.ts";
+import { timeLimit } from "./time-limit.ts";
 
 /** Each waiting call is an unanswered request. This leaves a third of a session's room to other requests. */
 const WAITING_MAX = 10_000;
@@ -63,7 +64,19 @@ const CLAIMS_MAX = 100_000;
 /** A call that does not wait for the lock waits this many leases for the server, whose recovery may take one. */
 const ANSWER_LEASES = 2;
 
+/** Times that a call asks again after its limit, because its own process stood still. */
+const LAST_TRIES_MAX = 3;
+
 const checkTerm = bigintIn(1n, U64_MAX);
+
+/** A call, which may make several claims. */
+interface Wish {
+  readonly claim: Omit<NameClaim, "id">;
+  readonly outcome: Deferred<Lock | undefined>;
+  readonly signal: AbortSignal | undefined;
+  readonly limitMs: number;
+  readonly triesCount: number;
+}
 
 interface Waiter {
   readonly claim: NameClaim;
@@ -130,7 +143,7 @@ export class NamedLockClient {
     checkLockName(name);
     const options = optionsOf(given, LOCK_OPTIONS);
     const lock = await this.#claim({ name, mayWait: options.timeoutMs !== 0 }, options);
-    if (lock === undefined) throw new LockTimeoutError(name, 0, "it is taken");
+    if (lock === undefined) throw new LockTimeoutError(name, options.timeoutMs ?? 0, "it is taken");
     return lock;
   }
 
@@ -201,33 +214,50 @@ export class NamedLockClient {
     { name, mayWait }: Pick<NameClaim, "name" | "mayWait">,
     options: LockOptions,
   ): Promise<Lock | undefined> {
-    const { clock } = this.#options;
     const { mode = "exclusive", signal, timeoutMs = 0 } = options;
     checkLive(signal, "the wait for a lock");
     if (this.#failure !== undefined) throw this.#failure;
     this.#checkRoom();
-    const id = this.#nextId();
-    const claim = { id, name, mode, mayWait, holding: this.#tokensOf(options.holding) };
-    const defaultMs = mayWait ? Infinity : ANSWER_LEASES * this.#lease.lengthMs;
+    const claim = { name, mode, mayWait, holding: this.#tokensOf(options.holding) };
+    const defaultMs = mayWait ? Infinity : this.#answerMs;
     const limitMs = timeoutMs > 0 ? timeoutMs : defaultMs;
     const outcome = deferred<Lock | undefined>();
+    this.#enter({ claim, outcome, signal, limitMs, triesCount: 0 }, limitMs);
+    return outcome.promise;
+  }
+
+  get #answerMs(): number {
+    return ANSWER_LEASES * this.#lease.lengthMs;
+  }
+
+  #enter(wish: Wish, waitMs: number): void {
+    const { outcome, signal } = wish;
+    const id = this.#nextId();
+    const claim = { ...wish.claim, id };
     const unwatch = onAbort(signal, () =>
-      this.#withdraw(
-        id,
-        new CancelledError(`the wait for the lock ${JSON.stringify(name)}`, { cause: signal?.reason }),
+      this.#withdraw(id)?.reject(
+        new CancelledError(`the wait for the lock ${JSON.stringify(claim.name)}`, { cause: signal?.reason }),
       ),
     );
     const cancelTimer =
-      limitMs === Infinity
+      waitMs === Infinity
         ? undefined
-        : clock.at(clock.now() + limitMs, () =>
-            this.#withdraw(id, new LockTimeoutError(name, limitMs, this.#obstacleOf(claim))),
-          );
+        : timeLimit(this.#options.clock, waitMs, (pausedMs) => this.#timeOut(wish, claim, pausedMs));
     this.#waiters.set(id, { claim, outcome, unwatch, cancelTimer });
     this.#lease.want();
     const { round } = this.#lease;
     if (round?.isReported === true) this.#send(round, claim);
-    return outcome.promise;
+  }
+
+  /** A pause of this process says nothing about the lock. So the call asks once more whether it is free, and allows the lost time for that. */
+  #timeOut(wish: Wish, claim: NameClaim, pausedMs: number): void {
+    const { limitMs, triesCount } = wish;
+    const obstacle = this.#obstacleOf(claim);
+    const outcome = this.#withdraw(claim.id);
+    if (pausedMs === 0 || triesCount === LAST_TRIES_MAX)
+      return outcome?.reject(new LockTimeoutError(claim.name, limitMs, obstacle));
+    const lastTry = { ...wish, claim: { ...claim, mayWait: false }, triesCount: triesCount + 1 };
+    this.#enter(lastTry, Math.min(limitMs + pausedMs, this.#answerMs));
   }
 
   #checkRoom(): void {
@@ -282,10 +312,11 @@ export class NamedLockClient {
   }
 
   /** The release also frees a grant that is on its way. */
-  #withdraw(id: number, error: Error): void {
-    this.#endWait(id)?.reject(error);
+  #withdraw(id: number): Waiter["outcome"] | undefined {
+    const outcome = this.#endWait(id);
     const { round } = this.#lease;
     if (round?.isReported === true) void round.release(id);
+    return outcome;
   }
 
   #endWait(id: number): Waiter["outcome"] | undefined {
