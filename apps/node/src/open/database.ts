@@ -1,6 +1,5 @@
 /* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
 import type { Volume } from "../volume/volume.ts";
-import { EventEmitter } from "node:events";
 import { checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment/internal";
 import { hasOnlyLedger, isLedgerName } from "./limits/ledger-name.ts";
 import { type DatabaseStatus, healthOf } from "../volume/monitoring/health.ts";
@@ -8,6 +7,7 @@ import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
 import { hasCode } from "../text/errors.ts";
+import { HandleEvents } from "./handle-events.ts";
 import { Items } from "./items.ts";
 import {
   type DatabaseLock,
@@ -31,18 +31,14 @@ export type DatabaseListener<Event extends keyof DatabaseEvents> = (...facts: Da
 export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   readonly #scope: Scope;
   readonly #locks: DatabaseLocks;
-  readonly #events: EventEmitter = new EventEmitter();
+  readonly #events: HandleEvents;
 
   /** @internal */
   constructor(parts: ItemsParts<T>) {
     super(MAIN, parts);
     this.#scope = parts.bytes.scope;
     this.#locks = new DatabaseLocks(this.#scope);
-    const { events } = this.#scope.shared;
-    const onLost = (error: Error): void => void this.#events.emit("lost", error);
-    const onRejoined = (): void => void this.#events.emit("rejoined");
-    events.on("lost", onLost).on("rejoined", onRejoined);
-    this.#scope.addHolding(() => void events.off("lost", onLost).off("rejoined", onRejoined));
+    this.#events = new HandleEvents(this.#scope);
   }
 
   /** Another dataset, which is made if it is missing. */
@@ -136,7 +132,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
 
   /** Waits until the caller leads: it holds the lock `name` until it releases it, loses it, or `signal` aborts. */
   leader(name: string, options?: LeadOptions): Promise<DatabaseLock>;
-  /** Runs `lead` as the leader, and campaigns again if the leadership is lost. Resolves when `lead` has ended as the leader, or `signal` aborts. */
+  /** Runs `lead` as the leader, and campaigns again if the leadership is lost. Resolves when `lead` has ended as the leader, or after `signal` has stopped it. */
   leader(name: string, lead: Lead, options?: LeadOptions): Promise<void>;
   leader(name: string, second?: Lead | LeadOptions, options?: LeadOptions): Promise<DatabaseLock | void> {
     return typeof second === "function"
@@ -146,25 +142,28 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
 
   /** Listens to "lost" or "rejoined". */
   on<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
-    this.#events.on(eventOf(event), listener);
+    this.#events.change((emitter) => emitter.on(eventOf(event), listener));
     return this;
   }
 
   /** Listens once. */
   once<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
-    this.#events.once(eventOf(event), listener);
+    this.#events.change((emitter) => emitter.once(eventOf(event), listener));
     return this;
   }
 
   /** Stops listening. */
   off<Event extends keyof DatabaseEvents>(event: Event, listener: DatabaseListener<Event>): this {
-    this.#events.off(event, listener);
+    this.#events.change((emitter) => emitter.off(event, listener));
     return this;
   }
 
-  /** Waits for the calls and jobs under way, and ends this handle's locks, watches and ephemeral items. A process may also just exit. */
+  /** Waits for the calls, jobs and leaders under way, and ends this handle's locks, watches and ephemeral items. A process may also just exit. */
   async close(options?: SignalOptions): Promise<void> {
-    await this.#scope.close({ signal: onlySignal(options) });
+    const signal = onlySignal(options);
+    const closed = this.#scope.close({ signal });
+    this.#locks.releaseCaller();
+    await closed;
   }
 
   /** For `await using`. */

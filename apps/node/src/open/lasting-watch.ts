@@ -20,12 +20,15 @@ export function lastingWatch(
   options: WatchOptions | AbortSignal | undefined,
 ): Watcher {
   const source = new Source(scope.shared, dataset);
-  const forget = scope.addHolding(() => watcher.close());
+  const forget = scope.addWatch(() => watcher.close());
+  let unwatch: Cancel | undefined;
   const end = (): void => {
     forget();
+    unwatch?.();
     source.stop();
   };
   const begin = async (wish: WatchWish): Promise<WatchSource> => {
+    unwatch = onAbort(wish.signal, end);
     const start = await scope.wait(wish.signal, (signal) => source.begin(wish, signal));
     return { start, next: () => source.next(), stop: end };
   };
@@ -41,14 +44,13 @@ class Source {
   readonly #ending: AbortController = new AbortController();
   #pages: AsyncGenerator<WatchPage, void, void> | undefined;
   #release: Cancel | undefined;
-  #unwatch: Cancel | undefined;
 
   constructor(shared: SharedVolume, dataset: Lasting<Dataset>) {
     this.#shared = shared;
     this.#dataset = dataset;
   }
 
-  async begin({ prefix, from, signal: lasting }: WatchWish, signal: AbortSignal): Promise<string> {
+  async begin({ prefix, from }: WatchWish, signal: AbortSignal): Promise<string> {
     const start = async (dataset: Dataset): Promise<string> => {
       const first = dataset.watch({ prefix, from, signal });
       return await first.ready.finally(() => first.close());
@@ -56,7 +58,6 @@ class Source {
     let position = await this.#dataset.repeat(this.#shared.growing(start, signal), signal);
     if (this.#ending.signal.aborted) return position;
     this.#release = this.#dataset.hold();
-    this.#unwatch = onAbort(lasting, () => this.stop());
     const ending = this.#ending.signal;
     this.#pages = this.#dataset.resume(async function* (dataset) {
       const watcher = dataset.watch({ prefix, from: position, signal: ending });
@@ -77,7 +78,6 @@ class Source {
 
   stop(): void {
     this.#ending.abort();
-    this.#unwatch?.();
     this.#release?.();
     this.#release = undefined;
   }

@@ -1,5 +1,6 @@
 /* The named locks of a database. A wait continues under the next membership. A held lock is lost, and its signal aborts. */
 import {
+  type Cancel,
   checkFunction,
   checkSignal,
   numberIn,
@@ -12,6 +13,7 @@ import {
 import type { Lock } from "@holdfast/lock-client";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Volume } from "../volume/volume.ts";
+import { Leadership } from "./leadership.ts";
 import type { Scope } from "./scope.ts";
 
 /** A lock that was granted. */
@@ -47,12 +49,18 @@ const LEAD_OPTIONS: OptionChecks<LeadOptions> = { signal: checkSignal, timeoutMs
 
 const LOCK_OPTIONS: OptionChecks<TakeLockOptions> = { ...LEAD_OPTIONS, mode: oneOf("exclusive", "shared") };
 
+/** A new member must get a lease before its first lock. That must not fail because the pause has left little of a call's time. */
+const REJOINED_WAIT_MS_MIN = 2000;
+
 /** A token has 104 bits. */
 const TOKEN_DIGITS = 32;
 
 /** The locks of one handle. They are released when it closes. */
 export class DatabaseLocks {
   readonly #scope: Scope;
+  readonly #leaderships: Set<Leadership> = new Set();
+  /** The locks that were not released, the oldest first, with the functions that remove them from the scope. */
+  readonly #held: Map<Lock, Cancel> = new Map();
 
   constructor(scope: Scope) {
     this.#scope = scope;
@@ -86,32 +94,39 @@ export class DatabaseLocks {
   async lead(name: string, lead: Lead, given: LeadOptions | undefined): Promise<void> {
     checkFunction("lead", lead);
     const options = strictOptionsOf(given, LEAD_OPTIONS);
-    const isEnded = (): boolean => options.signal?.aborted === true || this.#scope.isClosed;
+    const isEnded = (): boolean => options.signal?.aborted === true || this.#scope.isClosing;
     const release = this.#scope.shared.lasting.hold();
     try {
-      while (!isEnded()) if (await this.#leadOnce(name, lead, { options, isEnded })) return;
+      while (!isEnded()) {
+        const lock = await this.lock(name, options).catch((error: unknown) => {
+          if (!isEnded()) throw error;
+        });
+        if (lock === undefined || isEnded()) await lock?.release();
+        else if (await this.#leadOnce(new Leadership(lock), lead, options.signal)) return;
+      }
     } finally {
       release();
     }
   }
 
-  /** False if the leadership was lost. */
-  async #leadOnce(
-    name: string,
-    lead: Lead,
-    { options, isEnded }: { readonly options: LeadOptions; readonly isEnded: () => boolean },
-  ): Promise<boolean> {
-    let lock: DatabaseLock | undefined;
+  /** A leader's function that closes the handle would wait for itself. */
+  releaseCaller(): void {
+    for (const leadership of this.#leaderships) if (leadership.isCaller) void leadership.release();
+  }
+
+  /** False if the leadership has ended before the function. */
+  async #leadOnce(leadership: Leadership, lead: Lead, signal: AbortSignal | undefined): Promise<boolean> {
+    const forget = this.#scope.addLeader((impatience) =>
+      leadership.stop().finally(onAbort(impatience, () => void leadership.release())),
+    );
+    const unwatch = onAbort(signal, () => void leadership.stop());
+    this.#leaderships.add(leadership);
     try {
-      lock = await this.leader(name, options);
-      await lead(lock);
-      return lock.isHeld;
-    } catch (error) {
-      // Work that has passed the lock's signal on fails when the lock ends.
-      if (lock === undefined ? !isEnded() : lock.isHeld) throw error;
-      return false;
+      return await leadership.run(lead);
     } finally {
-      await lock?.release();
+      this.#leaderships.delete(leadership);
+      unwatch();
+      forget();
     }
   }
 
@@ -123,9 +138,10 @@ export class DatabaseLocks {
     let attemptsCount = 0;
     const timeoutMs = (): number | undefined => {
       attemptsCount += 1;
-      return untilMs === undefined || attemptsCount === 1
-        ? options.timeoutMs
-        : Math.max(0, Math.ceil(untilMs - nodeClock.now()));
+      if (untilMs === undefined || attemptsCount === 1) return options.timeoutMs;
+      const leftMs = Math.ceil(untilMs - nodeClock.now());
+      // With 0 the call still waits for the server's decision.
+      return leftMs <= 0 ? 0 : Math.max(leftMs, REJOINED_WAIT_MS_MIN);
     };
     return this.#scope.wait(options.signal, (signal) =>
       this.#scope.shared.lasting.repeat(
@@ -138,10 +154,15 @@ export class DatabaseLocks {
   #own(lock: Lock): DatabaseLock {
     const { lasting } = this.#scope.shared;
     const release = (): Promise<void> => {
-      forget();
+      this.#forget(lock);
       return lock.release().finally(lasting.hold());
     };
-    const forget = this.#scope.addHolding(release);
+    // Nobody has to release a lost lock. All locks are lost together, so the lost ones are the oldest.
+    for (const old of this.#held.keys()) {
+      if (old.isHeld) break;
+      this.#forget(old);
+    }
+    this.#held.set(lock, this.#scope.addHolding(release));
     const own = {
       name: lock.name,
       mode: lock.mode,
@@ -157,5 +178,10 @@ export class DatabaseLocks {
     };
     if (this.#scope.isClosed) void release();
     return own;
+  }
+
+  #forget(lock: Lock): void {
+    this.#held.get(lock)?.();
+    this.#held.delete(lock);
   }
 }

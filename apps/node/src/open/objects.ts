@@ -11,6 +11,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
 import { lastingStore, openStores } from "../volume/objects/lasting-store.ts";
+import { closeWithScope } from "./dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";
 import { checkedLater } from "./options.ts";
 import type { Scope } from "./scope.ts";
@@ -100,38 +101,61 @@ export async function openObjects(
   };
 }
 
-/** The same object, which closes with its handle. */
+/** The same object, which closes with its handle, or when the program has dropped it with its methods and streams. */
 function owned(scope: Scope, object: OpenObject): OpenObject {
+  const reads = new Set<Promise<unknown>>();
+  const end = closerOf(scope, object);
+  // All methods and all reads under way refer to `reads`, and the scope does not.
+  const forget = closeWithScope(scope, reads, end);
   const close = (): Promise<void> => {
     forget();
-    return object.close().finally(scope.shared.lasting.hold());
+    return end();
   };
-  const forget = scope.addHolding(close);
+  const reading = <T>(work: () => Promise<T>): Promise<T> => {
+    const read = scope.call(work);
+    reads.add(read);
+    return read.finally(() => reads.delete(read));
+  };
   return {
     ...object,
     read: (offset, into, options) =>
-      scope.call(() => object.read(offset, into, strictOptionsOf(options, FETCH))),
+      reading(() => object.read(offset, into, strictOptionsOf(options, FETCH))),
     stream: (options) =>
       steps(
         scope,
         keepOutcome(() => object.stream(strictOptionsOf(options, RANGE))),
+        reading,
       ),
     close,
     [Symbol.asyncDispose]: close,
   };
 }
 
+/** A function of its own, because closures of one function keep each other's variables alive. */
+function closerOf(scope: Scope, closable: { close(): Promise<unknown> }): () => Promise<void> {
+  return async () => void (await closable.close().finally(scope.shared.lasting.hold()));
+}
+
 /** Only a step under way counts as a call: a loop may be left without `return`. */
-async function* steps<T>(scope: Scope, begin: () => AsyncIterator<T>): AsyncGenerator<T, void, void> {
+async function* steps<T>(
+  scope: Scope,
+  begin: () => AsyncIterator<T>,
+  call: Scope["call"] = (work) => scope.call(work),
+): AsyncGenerator<T, void, void> {
   const { lasting } = scope.shared;
   const iterator = begin();
-  const next = (): Promise<IteratorResult<T>> => scope.call(() => iterator.next().finally(lasting.hold()));
-  const end = async (): Promise<void> => void (await iterator.return?.().finally(lasting.hold()));
-  const forget = scope.addHolding(end);
+  const next = (): Promise<IteratorResult<T>> => call(() => iterator.next().finally(lasting.hold()));
+  const end = closerOf(scope, closableOf(iterator));
+  // Only this generator refers to `next`.
+  const forget = closeWithScope(scope, next, end);
   try {
     for (let step = await next(); step.done !== true; step = await next()) yield step.value;
   } finally {
     forget();
     await end();
   }
+}
+
+function closableOf(iterator: AsyncIterator<unknown>): { close(): Promise<unknown> } {
+  return { close: async () => await iterator.return?.() };
 }

@@ -11,13 +11,19 @@ import type { SharedVolume } from "./shared-volume.ts";
 /** Closes a resource of a handle. */
 export type Closer = () => Promise<void> | void;
 
+/** Stops a leader. `impatience` aborts if the handle closes without waiting for it. */
+export type LeaderStopper = (impatience: AbortSignal) => Promise<void>;
+
 /** The lifecycle of one handle. */
 export class Scope implements Caller {
   readonly shared: SharedVolume;
   readonly #users: Set<Closer> = new Set();
+  readonly #leaders: Set<LeaderStopper> = new Set();
+  readonly #watches: Set<Closer> = new Set();
   readonly #holdings: Set<Closer> = new Set();
   readonly #waits: AbortController = new AbortController();
   #owner: { readonly value: ItemOwner; readonly membership: Membership } | undefined;
+  #isClosing = false;
   #isClosed = false;
   #callsCount = 0;
   #drained: Deferred<void> | undefined;
@@ -25,6 +31,11 @@ export class Scope implements Caller {
 
   constructor(shared: SharedVolume) {
     this.shared = shared;
+  }
+
+  /** True once `close` was called. */
+  get isClosing(): boolean {
+    return this.#isClosing;
   }
 
   /** True once the handle takes no calls. */
@@ -75,7 +86,19 @@ export class Scope implements Caller {
     return () => void this.#users.delete(close);
   }
 
-  /** Registers a lock or a watch. It is closed after the last call. */
+  /** Registers a leader's function. It is stopped together with the users, and its calls are taken until it has ended. */
+  addLeader(stop: LeaderStopper): Cancel {
+    this.#leaders.add(stop);
+    return () => void this.#leaders.delete(stop);
+  }
+
+  /** Registers a watch. It is closed like a holding, but before a leader is waited for: the leader may be in its loop. */
+  addWatch(close: Closer): Cancel {
+    this.#watches.add(close);
+    return () => void this.#watches.delete(close);
+  }
+
+  /** Registers a lock or an open object. It is closed after the last call. */
   addHolding(close: Closer): Cancel {
     this.#holdings.add(close);
     return () => void this.#holdings.delete(close);
@@ -95,8 +118,11 @@ export class Scope implements Caller {
 
   async #close(options: CloseOptions): Promise<void> {
     const release = this.shared.lasting.hold();
+    this.#isClosing = true;
     try {
-      await cancellable(this.#finish(), options.signal, "closing");
+      // An abort listener of a leader may call `close` again, which must find this call under way.
+      const finished = this.#leaders.size > 0 ? Promise.resolve().then(() => this.#finish()) : this.#finish();
+      await cancellable(finished, options.signal, "closing");
     } finally {
       this.#refuseCalls();
       await this.shared.release(options).finally(release);
@@ -109,14 +135,20 @@ export class Scope implements Caller {
   }
 
   async #finish(): Promise<void> {
-    if (this.#users.size > 0) await Promise.all(Array.from(this.#users, async (close) => await close()));
+    const leaders = Array.from(this.#leaders, (stop) => stop(this.#waits.signal));
+    if (this.#users.size > 0) await closeAll(this.#users);
+    if (leaders.length > 0) await Promise.all([closeAll(this.#watches), ...leaders]);
     this.#refuseCalls();
     if (this.#callsCount > 0) await (this.#drained = deferred()).promise;
-    await Promise.all(Array.from(this.#holdings, async (close) => await close()));
+    await closeAll([...this.#watches, ...this.#holdings]);
     const owner = this.#owner;
     if (owner === undefined || owner.membership.isOver) return;
     await owner.value.close().catch(async (error: unknown) => {
       if (!(await owner.membership.isLostWith(error))) throw error;
     });
   }
+}
+
+async function closeAll(closers: Iterable<Closer>): Promise<void> {
+  await Promise.all(Array.from(closers, async (close) => await close()));
 }

@@ -4,7 +4,7 @@
  * Watchers pull pages, so nothing queues for a slow one. Those at the head of a log share one waiting request. Those behind it take turns,
  * and find the pages that others have fetched.
  */
-import { Mutex } from "@holdfast/environment";
+import { CancelledError, type Deferred, deferred, Mutex, onAbort } from "@holdfast/environment/internal";
 import { LogPage } from "./log-page.ts";
 import { type LogProblem, WATCHED_DATASETS_MAX, type WatchPorts } from "./ports.ts";
 import type { LogPosition } from "./position.ts";
@@ -13,11 +13,14 @@ import type { LogPosition } from "./position.ts";
 const PAGES_MAX = 256;
 const PAGES_BYTES_MAX = 8 * 1024 * 1024;
 
+type Waiting = Set<Deferred<LogPage | LogProblem>>;
+
 /** What a member knows of one log. */
 interface Feed {
   readonly dataset: bigint;
   head: bigint;
-  waiting: Promise<LogPage | LogProblem> | undefined;
+  /** The watchers that wait for the request at the head. One that ends leaves it, as it could not leave a shared promise. */
+  waiting: Waiting | undefined;
   readonly turn: Mutex;
 }
 
@@ -45,21 +48,35 @@ export class LogReader {
   }
 
   /** The page with the change behind a position. After a long wait it may be empty. */
-  async next(dataset: bigint, after: LogPosition): Promise<LogPage | LogProblem> {
+  async next(dataset: bigint, after: LogPosition, signal?: AbortSignal): Promise<LogPage | LogProblem> {
     const feed = this.#feedAt(dataset, after);
     if (after.place < feed.head)
       return (
         this.#find(after) ?? (await feed.turn.run(async () => this.#find(after) ?? this.#load(feed, after)))
       );
-    if (feed.waiting === undefined) {
-      feed.waiting = this.#load(feed, after).finally(() => {
-        feed.waiting = undefined;
-      });
-      return await feed.waiting;
-    }
+    const answer = deferred<LogPage | LogProblem>();
+    const isFirst = feed.waiting === undefined;
+    const waiting = (feed.waiting ??= this.#wait(feed, after));
+    waiting.add(answer);
+    const unwatch = onAbort(signal, () => {
+      waiting.delete(answer);
+      answer.reject(new CancelledError("the watch"));
+    });
+    const page = await answer.promise.finally(unwatch);
+    if (isFirst) return page;
     // The shared request may be for an earlier place, and then its problem need not be this watcher's.
-    const page = await feed.waiting;
     return typeof page !== "string" && page.continues(after) ? page : new LogPage(after);
+  }
+
+  #wait(feed: Feed, after: LogPosition): Waiting {
+    const waiting: Waiting = new Set();
+    this.#load(feed, after)
+      .finally(() => (feed.waiting = undefined))
+      .then(
+        (page) => waiting.forEach((answer) => answer.resolve(page)),
+        (error: unknown) => waiting.forEach((answer) => answer.reject(error)),
+      );
+    return waiting;
   }
 
   async #load(feed: Feed, after: LogPosition): Promise<LogPage | LogProblem> {

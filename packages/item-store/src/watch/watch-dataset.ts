@@ -1,5 +1,5 @@
 /* One watch of a dataset: picks its changes from the pages that all watchers of the member share. */
-import { copyBytes } from "@holdfast/environment/internal";
+import { copyBytes, makeAborter } from "@holdfast/environment/internal";
 import { DatasetStateError } from "../datasets/dataset-errors.ts";
 import type { OpenedDataset } from "../datasets/directory.ts";
 import { DatasetDestroyedError } from "../datasets/life.ts";
@@ -24,16 +24,17 @@ export function watchDataset(
     const start = await reader.open(id, from === undefined ? undefined : parsePosition("from", from));
     if (typeof start === "string") throw errorOf(start, name);
     let after = start;
+    const ending = makeAborter();
     const next = async (): Promise<WatchPage> => {
       reader.check();
-      const page = await reader.next(id, after);
+      const page = await reader.next(id, after, ending.signal);
       if (typeof page === "string") throw errorOf(page, name);
       if (page.isBeforeGap && page.last === after.place) throw new WatchExpiredError(name, "too-large");
       const events = eventsOf(page, after, prefix);
       after = { log: after.log, place: page.last };
       return { events, position: page.end, passedBytes: page.sizeBytes };
     };
-    return { start: positionText(start), next };
+    return { start: positionText(start), next, stop: () => ending.abort() };
   });
 }
 

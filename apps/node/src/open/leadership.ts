@@ -1,0 +1,109 @@
+/*
+ * One run of a leader's function. To stop it, its signal aborts first, and the lock is released when the function has ended. So the next
+ * leader never works beside it. Only a function that waits for `close` itself, or overruns its time, loses the lock earlier.
+ */
+import { type Cancel, type Deferred, deferred, onAbort } from "@holdfast/environment/internal";
+import { LockReleasedError } from "@holdfast/lock-protocol";
+import { backgroundClock } from "@holdfast/platform-node/internal";
+import type { DatabaseLock, Lead } from "./locks.ts";
+
+/** The time in which a function must end after its signal. A container is killed 10 s after it was told to stop. */
+const WIND_DOWN_MS = 8000;
+
+/** Frames between a leader's function and its call of `close` that are searched. */
+const FRAMES_MAX = 200;
+
+let lastNumber = 0;
+
+/** One run. */
+export class Leadership {
+  readonly #lock: DatabaseLock;
+  readonly #stopping: AbortController = new AbortController();
+  readonly #over: Deferred<void> = deferred();
+  /** Names the frame below the function in stack traces. */
+  readonly #frame: string = `holdfast_leader_${(lastNumber += 1)}_`;
+  #cancelTimer: Cancel | undefined;
+
+  constructor(lock: DatabaseLock) {
+    this.#lock = lock;
+    onAbort(lock.signal, () => this.#stopping.abort(lock.signal.reason));
+  }
+
+  /** True until it is stopped, or the lock is released or lost. */
+  get isLeading(): boolean {
+    return this.#lock.isHeld && !this.#stopping.signal.aborted;
+  }
+
+  /** Runs the function, and then releases the lock. False if the leadership had ended before the function. */
+  async run(lead: Lead): Promise<boolean> {
+    const lock = this.#view();
+    const frames = { [this.#frame]: async (): Promise<void> => void (await lead(lock)) };
+    try {
+      await frames[this.#frame]?.();
+      return this.isLeading;
+    } catch (error) {
+      // Work that has passed the lock's signal on fails when the leadership ends.
+      if (this.isLeading) throw error;
+      return false;
+    } finally {
+      await this.release();
+    }
+  }
+
+  /** Aborts the function's signal, and resolves when the lock is released. */
+  stop(): Promise<void> {
+    const { name, token } = this.#lock;
+    this.#cancelTimer ??= backgroundClock.at(backgroundClock.now() + WIND_DOWN_MS, () => {
+      process.emitWarning(
+        `the leader of ${JSON.stringify(name)} still runs ${WIND_DOWN_MS / 1000} s after its signal aborted, and loses its lock: end the function when lock.signal aborts`,
+        { type: "HoldfastWarning", code: "leader.overdue" },
+      );
+      void this.release();
+    });
+    this.#stopping.abort(new LockReleasedError(name, BigInt(token)));
+    return this.#over.promise;
+  }
+
+  /** Releases the lock without waiting for the function. */
+  async release(): Promise<void> {
+    this.#cancelTimer?.();
+    this.#cancelTimer = () => {};
+    await this.#lock.release();
+    this.#over.resolve();
+  }
+
+  /**
+   * True if the function is the present caller, or awaits it. `AsyncLocalStorage` would tell that too, but slows every promise of the
+   * process for as long as it leads. Where a runtime omits awaiting frames, the function's time runs out instead.
+   */
+  get isCaller(): boolean {
+    const { stackTraceLimit } = Error;
+    Reflect.set(Error, "stackTraceLimit", FRAMES_MAX);
+    try {
+      return String(new Error("the caller of close").stack).includes(this.#frame);
+    } finally {
+      Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+    }
+  }
+
+  /** The lock as the function sees it: it ends when the function is told to stop. */
+  #view(): DatabaseLock {
+    const [lock, { signal }] = [this.#lock, this.#stopping];
+    const release = (): Promise<void> => lock.release();
+    return {
+      name: lock.name,
+      mode: lock.mode,
+      token: lock.token,
+      get signal() {
+        // This reads the clock, and so aborts the signal after a pause.
+        void lock.isHeld;
+        return signal;
+      },
+      get isHeld() {
+        return lock.isHeld && !signal.aborted;
+      },
+      release,
+      [Symbol.asyncDispose]: release,
+    };
+  }
+}
