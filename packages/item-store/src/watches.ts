@@ -46,10 +46,16 @@ export class Watches {
     this.#ranges.delete(watcher);
   }
 
-  /** Marks the watchers of these operations' keys as overtaken. */
-  touched(operations: readonly Operation[]): void {
+  /**
+   * Marks the watchers of these operations' keys as overtaken.
+   *
+   * @param showsInScans - False for an operation that changes no living item, and so overtakes no range.
+   */
+  touched(operations: readonly Operation[], showsInScans?: (operation: Operation) => boolean): void {
+    const shown =
+      this.#ranges.size > 0 && showsInScans !== undefined ? operations.filter(showsInScans) : operations;
     for (const [watcher, ranges] of this.#ranges) {
-      const range = watcher.overtakenAt === undefined ? findWritten(ranges, operations) : undefined;
+      const range = watcher.overtakenAt === undefined ? findWritten(ranges, shown) : undefined;
       if (range !== undefined) watcher.overtakenAt = rangeName(range);
     }
     if (this.#byKey.size === 0) return;

@@ -19,7 +19,7 @@ import type { LockMode } from "@holdfast/lock-protocol";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { Operation } from "../group-commit.ts";
 import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
-import type { SeenAlive } from "../lifetimes/seen-alive.ts";
+import { outlasts, type SeenAlive } from "../lifetimes/seen-alive.ts";
 import type { CachedRange } from "../lock-ranges.ts";
 import { isSameValue, type PastRead, readAtOneMoment } from "../one-moment.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
@@ -99,7 +99,7 @@ export class Commit {
       const { usesReserve } = this.#body;
       commits.holdUntil(this.#alive?.fromMs);
       committed = submit(commits, logs.withRows({ operations, seqs, itemsBytes, held, usesReserve }), signal);
-      watches.touched(operations);
+      watches.touched(operations, (operation) => !this.#deletesExpired(operation));
     } finally {
       check.end();
     }
@@ -128,6 +128,12 @@ export class Commit {
 
   get #isOvertaken(): boolean {
     return this.#body.overtakenAt !== undefined;
+  }
+
+  /** True for the reaper's deletions. A range that had such an item alive fails by its end (Z9), and any other is unchanged. */
+  #deletesExpired({ key, value }: Operation): boolean {
+    const stored = value === undefined ? this.#body.reads.get(keyName(key))?.value : undefined;
+    return stored !== undefined && !outlasts(stored, this.#sources.lifetimes.nowMs);
   }
 
   /** A shared operation has no turn, one rule for space, and cannot be taken back for one caller. */

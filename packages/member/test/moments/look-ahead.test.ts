@@ -1,7 +1,7 @@
 import { importMutants } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import * as plays from "./look-ahead-plays.ts";
-import { gatherIn, STATES } from "./ranges.ts";
+import { gatherIn, numbered, STATES } from "./ranges.ts";
 
 const { COUNTS, login, putSessions } = plays;
 
@@ -88,4 +88,25 @@ test("a run that has looked ahead and writes nothing reports no end before its t
   );
 
   expect(found).toBeGreaterThanOrEqual(living());
+});
+
+test("the deletion of an expired item does not make a transaction over its range run again", async () => {
+  const { crowd, one } = await gatherIn("cached");
+  const permanent = numbered("s1:", 2000).map((key) => ({ key, value: "" }));
+  await crowd.finish(one.items.batch([...permanent, { key: "s1:old", value: "", expiresMs: 10 }]));
+  await crowd.finish(crowd.sleep(20));
+  const deletions: Promise<void>[] = [];
+
+  await crowd.finish(
+    one.items.transaction(async (transaction) => {
+      transaction.put("s2:count", String(await transaction.count({ prefix: "s1:" })));
+      deletions.push(
+        one.items.transaction(async (reaping) => {
+          if ((await reaping.get("s1:old")) === undefined) reaping.delete("s1:old");
+        }),
+      );
+    }),
+  );
+
+  expect(await crowd.finish(Promise.all(deletions))).toHaveLength(1);
 });
