@@ -5,7 +5,7 @@
  * test files share must not set up anything when it loads (hooks, timeouts).
  */
 import { availableParallelism } from "node:os";
-import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
+import { configDefaults, defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { ClosingLine } from "./closing-line.ts";
 import { COMPILED, compiledSources } from "./compiled-sources.ts";
 import { FileOrder } from "./file-order.ts";
@@ -36,6 +36,9 @@ const SIMULATED = [
 
 /** These measure the heap, so nothing else may have run in their process. */
 const ISOLATED = ["packages/net-reliable/test/memory.test.ts"];
+
+/** Vitest would load these only to skip all their tests. */
+const NOT_LOADED = process.argv.includes("--tags-filter=!long") ? ["**/*.long.test.ts"] : [];
 
 /** The compiler's flags below are tuned for this version. Newer ones have another tier, and lack some of the flags. */
 const IS_NODE_20 = process.versions.node.startsWith("20.");
@@ -131,6 +134,7 @@ function project(test: TestProjectInlineConfiguration["test"]): TestProjectInlin
       // Node.js loads these itself. Transformed by Vitest, each use of an imported name would be the call of a getter.
       server: { deps: { external: [COMPILED] } },
       ...test,
+      exclude: [...(test?.exclude ?? []), ...configDefaults.exclude, ...NOT_LOADED],
     },
   };
 }

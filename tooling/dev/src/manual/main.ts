@@ -62,7 +62,7 @@ process.exitCode = count.failed === 0 ? 0 : 1;
 
 async function tryWaiting(): Promise<void> {
   for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) {
-    const test = name === EXAMPLES ? "tooling/examples/test/applications.test.ts" : SCENES[name]?.test;
+    const test = name === EXAMPLES ? "tooling/examples/test/applications.long.test.ts" : SCENES[name]?.test;
     const startedMs = performance.now();
     try {
       const outcome = await (test === undefined ? typePage(name) : runTest(test));
