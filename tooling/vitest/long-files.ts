@@ -6,5 +6,5 @@ import { TestRunner } from "vitest";
 /** Call it before the file is loaded: tests take the tags of their file when they are declared. */
 export function tagLongFile(): void {
   const { file } = TestRunner.getCurrentSuite();
-  if (file?.filepath.endsWith(".long.test.ts") === true) file.tags = ["long"];
+  if (file?.filepath.endsWith(".long.test.ts")) file.tags = ["long"];
 }
