@@ -66,18 +66,21 @@ test(
     }
     const db = await openHere<number>(folder, { volume: { timing: { courtesyMs: 0 } } });
     const sums: number[] = [];
-    const countUntilEvicted = async ({ child }: Program): Promise<void> => {
-      await using volume = await openVolume(join(folder, "volume.hf"), { listen: false });
-      const isMember = async (): Promise<boolean> =>
-        (await volume.status()).members.some(({ name }) => name.endsWith(`/${child.pid}`));
-      while (await isMember()) sums.push(await db.increment("shared"));
+    await using volume = await openVolume(join(folder, "volume.hf"), { listen: false });
+    // The thread of a server has the name of its process, and serves on while that computes.
+    const deputies = new Set<bigint | undefined>();
+    const isMember = async ({ child }: Program): Promise<boolean> => {
+      const { members } = await volume.status();
+      for (const { deputy } of members) deputies.add(deputy);
+      return members.some(({ rid, name }) => name.endsWith(`/${child.pid}`) && !deputies.has(rid));
     };
 
     for (const [round, program] of [...programs, ...programs.toReversed()].entries()) {
       const end = `${folder}-computed-${round}`;
+      await expect.poll(() => isMember(program)).toBe(true);
       if (round % 2 === 0) program.child.kill("SIGSTOP");
       else program.child.stdin?.write(`${end}\n`);
-      await countUntilEvicted(program);
+      while (await isMember(program)) sums.push(await db.increment("shared"));
       await writeFile(end, "");
       program.child.kill("SIGCONT");
       expect(await program.line()).toBe("rejoined");
