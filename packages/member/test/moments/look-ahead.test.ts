@@ -5,35 +5,37 @@ import { gatherIn, numbered, STATES } from "./ranges.ts";
 
 const { COUNTS, login, putSessions } = plays;
 
+type Plays = typeof plays;
+
 const RULES = [
   [
     "Z13: a member commits no transaction before the ends that it saw",
-    "endedEarly",
+    (each: Plays) => each.endedEarly,
     "cached",
     "commit-awaits-ends",
   ],
   [
     "Z13: the server commits no transaction before the ends that it saw",
-    "endedEarly",
+    (each: Plays) => each.endedEarly,
     "served",
     "round-awaits-ends",
   ],
   [
     "Z14: no item is renewed behind a transaction that saw it ended",
-    "renewedAfterEnd",
+    (each: Plays) => each.renewedAfterEnd,
     "cached",
     "held-commits-are-later",
   ],
 ] as const;
 
-const without = await importMutants<typeof plays>(
+const without = await importMutants<Plays>(
   new URL("look-ahead-plays.ts", import.meta.url),
   RULES.map((rule) => rule[3]),
 );
 
 test.each(RULES)("%s", async (_name, play, state, rule) => {
-  expect(await plays[play](state)).toBe(0);
-  expect(await without(rule)[play](state)).toBeGreaterThan(0);
+  expect(await play(plays)(state)).toBe(0);
+  expect(await play(without(rule))(state)).toBeGreaterThan(0);
 });
 
 test.each(STATES.flatMap((state) => Object.entries(COUNTS).map(([call, count]) => ({ state, call, count }))))(
