@@ -438,6 +438,9 @@ importers:
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../../tooling/memory-ports
+      '@holdfast/mutants':
+        specifier: workspace:*
+        version: link:../../tooling/mutants
       '@holdfast/test-origin':
         specifier: workspace:*
         version: link:../../tooling/test-origin
@@ -480,6 +483,9 @@ importers:
       express-session:
         specifier: 'catalog:'
         version: 1.19.0
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       keyv:
         specifier: 'catalog:'
         version: 5.6.0

@@ -7,6 +7,7 @@ export * from "./device-with.ts";
 export * from "./doubling-pause.ts";
 export * from "./fencing.ts";
 export * from "./file-modes.ts";
+export * from "./gatherer.ts";
 export * from "./hex-id.ts";
 export * from "./holdfast-error.ts";
 export * from "./invariant.ts";

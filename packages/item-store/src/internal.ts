@@ -47,14 +47,16 @@ export {
 } from "./lifetimes/lifetime-arguments.ts";
 export { storedValueOf, userValueOf } from "./lifetimes/stored-value.ts";
 export type * from "./lifetimes/types.ts";
-export { type Codec, DecodingError, type Encoding } from "./values/codecs.ts";
+export { type Codec, codecOf, DecodingError, type Encoding } from "./values/codecs.ts";
 export { CounterError } from "./values/counters.ts";
 export * from "./values/encoded-dataset.ts";
 export * from "./values/encoded-snapshot.ts";
 export {
   checkDeletedRange,
   checkItemRange,
+  countRange,
   deletedRangeOf,
+  deleteRange,
   itemRangeOf,
   type ItemRangeOptions,
 } from "./values/ranges.ts";
@@ -156,6 +158,7 @@ export type * from "./datasets/directory.ts";
 export * from "./datasets/item-catalog.ts";
 export type * from "./datasets/any-dataset.ts";
 export type { VolumeChange } from "./datasets/changes.ts";
+export * from "./datasets/identity.ts";
 export { DatasetDestroyedError } from "./datasets/life.ts";
 export { deleteRemains } from "./datasets/remains.ts";
 export { itemsOf, ownEntryOf, pagesOf, type ScanWays } from "./scans/scan-steps.ts";

@@ -175,12 +175,7 @@ export class ItemStore {
     this.#ports = ports;
     this.#meter = ports.meter ?? new CallMeter(ports.clock);
     this.directory = ports.directory;
-    this.gates = new DatasetGates({
-      locks: ports.locks,
-      settled: async () => {
-        await Promise.all([this.#commits.settled(this.#commits.position), this.#shipping.settled()]);
-      },
-    });
+    this.gates = new DatasetGates({ locks: ports.locks, settled: () => this.settled() });
     this.#turns = new Turns(ports.clock);
     this.#journal = new Journal({
       device,
@@ -456,7 +451,7 @@ export class ItemStore {
    *   wait, and try again; {@link JournalWriteError} `ERR_HOLDFAST_JOURNAL_WRITE`: outcome unknown, the store has ended.
    */
   async transact(given: readonly Operation[], signal?: AbortSignal): Promise<void> {
-    const operations = ownOperations(given, this.#itemsBytesMax, this.#valueBytesMax);
+    const operations = this.copyOf(given);
     checkLive(signal, "the commit");
     if (this.#isOver) await this.#refuse();
     if (operations.length === 0) return;
@@ -484,6 +479,16 @@ export class ItemStore {
           commit,
         ),
       );
+  }
+
+  /** A copy of operations, checked against this store's limits. @throws as {@link transact} does for their size. */
+  copyOf(operations: readonly Operation[]): readonly Operation[] {
+    return ownOperations(operations, this.#itemsBytesMax, this.#valueBytesMax);
+  }
+
+  /** Resolves when the writes that are under way have taken effect or never will, also those whose callers gave up. */
+  async settled(): Promise<void> {
+    await Promise.all([this.#commits.settled(this.#commits.position), this.#shipping.settled()]);
   }
 
   /**

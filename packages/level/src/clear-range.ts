@@ -1,5 +1,6 @@
+import type { Change } from "holdfast";
+import type { Calls } from "./calls.ts";
 import { Cursor, type CursorOptions } from "./cursor.ts";
-import type { Rounds } from "./rounds.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
 
 /** Deletions of one transaction: enough to hide the cost of its commit. */
@@ -19,19 +20,30 @@ export function checkClearOptions(options: object): void {
 }
 
 /** Deletes the keys that an iterator with these options would give, step by step. */
-export async function clearRange(
-  rounds: Rounds,
+export function clearRange(
+  calls: Calls,
   options: CursorOptions,
   snapshot: SharedSnapshot | undefined,
 ): Promise<void> {
-  const cursor = new Cursor(rounds, { ...options, mayResume: true }, snapshot);
+  const { range, limit } = options;
+  return calls.clear(range, (remove) => {
+    const cursor = new Cursor(calls, { ...options, mayResume: true }, snapshot ?? calls.views.open(range));
+    return removeAll(cursor, limit < 0 ? Infinity : limit, remove);
+  });
+}
+
+async function removeAll(
+  cursor: Cursor,
+  limit: number,
+  remove: (changes: readonly Change[]) => Promise<void>,
+): Promise<void> {
   try {
-    for (let left = options.limit < 0 ? Infinity : options.limit; left > 0;) {
+    for (let left = limit; left > 0;) {
       const deletions = (await cursor.take(Math.min(left, STEP_ENTRIES))).map(({ key }) => ({ key }));
       const final = deletions.at(-1);
       if (final === undefined) return;
       cursor.leaveBehind(final.key);
-      await rounds.write(deletions, { isAtomic: false });
+      await remove(deletions);
       left -= deletions.length;
     }
   } finally {

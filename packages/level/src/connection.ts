@@ -1,4 +1,5 @@
 import {
+  CallLine,
   type Change,
   type Dataset,
   type Entry,
@@ -20,6 +21,7 @@ const DEFAULT_SIZE_BYTES = 256 * 1024 * 1024;
 export interface Connection {
   /** For reads from the cache; undefined while the volume is not open. */
   readonly dataset: Dataset | undefined;
+  readonly line: CallLine;
   /** Runs work that may be repeated. */
   read<T>(work: (dataset: Dataset) => Promise<T>): Promise<T>;
   /** A scan of the live dataset. Its values are lent. */
@@ -32,6 +34,7 @@ export interface Connection {
 export function borrowed(dataset: Dataset): Connection {
   return {
     dataset,
+    line: CallLine.of(dataset),
     read: (work) => work(dataset),
     pages: (scan) => dataset.pages(scan),
     write: (changes) => dataset.batch(changes),
@@ -62,6 +65,9 @@ export async function lasting(location: string, options: HoldfastLevelOptions): 
   return {
     get dataset() {
       return handle.dataset;
+    },
+    get line() {
+      return handle.line;
     },
     read: (work) => handle.read(work),
     pages: (scan) => handle.pages(scan),

@@ -4,10 +4,10 @@
  * A scan of the live dataset that fails after its first page is not continued, because no other scan has its moment.
  */
 import type { Bytes, Entry } from "holdfast";
+import type { Calls } from "./calls.ts";
 import { hasCode, isFenced, throwIfAborted } from "./errors.ts";
 import type { Range } from "./range.ts";
-import type { Rounds } from "./rounds.ts";
-import type { SharedSnapshot } from "./shared-snapshot.ts";
+import { SharedSnapshot } from "./shared-snapshot.ts";
 import type { View } from "./views.ts";
 
 /** Entries that are read at the start and after a seek, where callers often want only a few. */
@@ -44,7 +44,7 @@ interface Scan {
 
 /** A position in a range. Its entries are lent: callers copy what they give away. */
 export class Cursor {
-  readonly #rounds: Rounds;
+  readonly #calls: Calls;
   readonly #range: Range;
   readonly #explicit: SharedSnapshot | undefined;
   readonly #view: View | undefined;
@@ -58,14 +58,14 @@ export class Cursor {
   #entries: Entry[] = [];
   #place = 0;
 
-  constructor(rounds: Rounds, options: CursorOptions, explicit: SharedSnapshot | undefined) {
-    this.#rounds = rounds;
+  constructor(calls: Calls, options: CursorOptions, source: SharedSnapshot | View) {
+    this.#calls = calls;
     this.#range = options.range;
     this.#unread = this.#range;
-    this.#explicit = explicit;
+    this.#explicit = source instanceof SharedSnapshot ? source : undefined;
     this.#signal = options.signal ?? undefined;
     this.#limit = options.limit < 0 ? Infinity : options.limit;
-    this.#view = explicit === undefined ? rounds.view(this.#range) : undefined;
+    this.#view = source instanceof SharedSnapshot ? undefined : source;
     this.#mayResume = options.mayResume === true;
     if (this.#view !== undefined) this.#view.begin = () => this.#beginEarly();
   }
@@ -99,7 +99,7 @@ export class Cursor {
   async close(): Promise<void> {
     this.#unread = undefined;
     if (this.#scan !== undefined) await this.#endScan();
-    if (this.#view !== undefined) await this.#rounds.views.close(this.#view);
+    if (this.#view !== undefined) await this.#calls.views.close(this.#view);
   }
 
   async #fill(count: number): Promise<void> {
@@ -133,7 +133,7 @@ export class Cursor {
     });
     let step: Step;
     try {
-      step = scan.first ?? (await this.#rounds.connection.read(() => (scan.step ??= scan.pages.next())));
+      step = scan.first ?? (await this.#calls.connection.read(() => (scan.step ??= scan.pages.next())));
     } catch (error) {
       if (this.#mayResume || !scan.isLive) this.#scan = undefined;
       if (this.#mayResume && (isFenced(error) || hasCode(error, "ERR_HOLDFAST_SCAN_EXPIRED"))) return [];
@@ -169,7 +169,7 @@ export class Cursor {
   #begin(range: Range, count: number): Promise<Scan> {
     const isFirst = this.#isFirstScan;
     this.#isFirstScan = false;
-    const { connection } = this.#rounds;
+    const { connection } = this.#calls;
     return connection.read(async () => {
       for (;;) {
         const snapshot = this.#snapshot;

@@ -40,3 +40,9 @@ export function isFenced(error: unknown): boolean {
 export function isFull(error: unknown): boolean {
   return hasCode(error, "ERR_HOLDFAST_NO_SPACE", "ERR_HOLDFAST_SPACE_FRAGMENTED");
 }
+
+/** True if a write does not fit one transaction, also on a volume that cannot grow for it. */
+export function isTooLarge(error: unknown): boolean {
+  const refusal = isFull(error) && types.isNativeError(error) ? error.cause : error;
+  return hasCode(refusal, "ERR_HOLDFAST_TRANSACTION_TOO_LARGE");
+}

@@ -3,6 +3,7 @@
  */
 import { AbstractLevel } from "abstract-level";
 import { type Bytes, type Change, ClosedError, Dataset, Volume } from "holdfast";
+import { Calls } from "./calls.ts";
 import { checkClearOptions, clearRange } from "./clear-range.ts";
 import { borrowed, type Connection, lasting } from "./connection.ts";
 import { Cursor, type CursorOptions } from "./cursor.ts";
@@ -20,18 +21,11 @@ import { openDataset } from "./open-dataset.ts";
 import type { HoldfastLevelOptions } from "./options.ts";
 import { Range, type RangeOptions } from "./range.ts";
 import { readKeys } from "./read-keys.ts";
-import { Rounds } from "./rounds.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
-import { WriteOrder } from "./write-order.ts";
 
 interface ReadOptions {
   readonly valueEncoding: Format;
   readonly snapshot?: unknown;
-}
-
-interface Opened {
-  readonly rounds: Rounds;
-  readonly order: WriteOrder;
 }
 
 type Operation =
@@ -60,7 +54,7 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   readonly location: string | Volume | Dataset;
   readonly #options: HoldfastLevelOptions;
   readonly #isAtomic: boolean;
-  #opened: Opened | undefined;
+  #opened: Calls | undefined;
 
   /** @param location - A folder, which is created; the path or URL of a volume; or an open volume or dataset, which stays the caller's to close. */
   constructor(location: string | Volume | Dataset, options?: HoldfastLevelOptions<K, V>) {
@@ -81,26 +75,20 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
   /** Copies all entries of another Level database, such as a LevelDB folder opened by classic-level. It runs no hooks and emits no events. */
   async import(source: ImportSource, options: ImportOptions = {}): Promise<ImportProgress> {
     await this.open();
-    return await importEntries(
-      source,
-      (changes) => this.#whileOpen.order.write(changes, { isAtomic: false }),
-      options,
-    );
+    return await importEntries(source, (changes) => this.#calls.write({ changes, isAtomic: false }), options);
   }
 
   /** @internal */
   async _open(options: HoldfastLevelOptions): Promise<void> {
-    const rounds = new Rounds(await connect(this.location, { ...options, ...this.#options }));
-    this.#opened = { rounds, order: new WriteOrder(rounds) };
+    this.#opened = new Calls(await connect(this.location, { ...options, ...this.#options }));
   }
 
   /** @internal */
   async _close(): Promise<void> {
-    const opened = this.#whileOpen;
+    const opened = this.#calls;
     this.#opened = undefined;
     try {
-      await opened.order.cleared();
-      await opened.rounds.close();
+      await opened.close();
     } catch (error) {
       // abstract-level counts it as open again.
       this.#opened = opened;
@@ -147,16 +135,17 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
       if (operation.type === "put") changes.push({ key, value: Buffer.from(operation.value) });
       else if (canExist(key)) changes.push({ key });
     }
-    return this.#whileOpen.order.write(changes, { isAtomic: this.#isAtomic });
+    return this.#calls.write({ changes, isAtomic: this.#isAtomic });
   }
 
   /** @internal */
   _clear(options: RangeOptions & Pick<CursorOptions, "limit"> & ReadOptions): Promise<void> {
     checkClearOptions(options);
-    const { rounds, order } = this.#whileOpen;
-    const extent = { range: Range.of(options), limit: options.limit };
-    const snapshot = this.#snapshotOf(options);
-    return order.clear(extent.range, () => clearRange(rounds, extent, snapshot));
+    return clearRange(
+      this.#calls,
+      { range: Range.of(options), limit: options.limit },
+      this.#snapshotOf(options),
+    );
   }
 
   /** @internal */
@@ -164,30 +153,27 @@ export class HoldfastLevel<K = string, V = string> extends AbstractLevel<Buffer 
     options: RangeOptions & Omit<CursorOptions, "range"> & EntryOptions & ReadOptions,
   ): LevelIterator {
     const { limit, signal } = options;
+    const [calls, range] = [this.#calls, Range.of(options)];
     const cursor = new Cursor(
-      this.#rounds,
-      { range: Range.of(options), limit, signal },
-      this.#snapshotOf(options),
+      calls,
+      { range, limit, signal },
+      this.#snapshotOf(options) ?? calls.view(range),
     );
     return new LevelIterator(this, options, cursor);
   }
 
   /** @internal */
   _snapshot(options: object): LevelSnapshot {
-    return new LevelSnapshot(options, { shared: this.#rounds.snapshot(), database: this });
+    return new LevelSnapshot(options, { shared: this.#calls.snapshot(), database: this });
   }
 
-  get #rounds(): Rounds {
-    return this.#whileOpen.rounds;
-  }
-
-  get #whileOpen(): Opened {
+  get #calls(): Calls {
     if (this.#opened === undefined) throw new ClosedError();
     return this.#opened;
   }
 
   #read(keys: readonly Bytes[], options: ReadOptions): ReturnType<typeof readKeys> {
-    return readKeys(this.#rounds, keys.map(storedKey), this.#snapshotOf(options));
+    return readKeys(this.#calls, keys.map(storedKey), this.#snapshotOf(options));
   }
 
   #snapshotOf({ snapshot }: ReadOptions): SharedSnapshot | undefined {

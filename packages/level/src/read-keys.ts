@@ -1,12 +1,12 @@
 /*
- * Reads stored keys at one moment: from the cache without a wait if all are there, otherwise before any later write of this database.
+ * Reads stored keys at one moment: from the cache without a wait if all are there and no write to them is under way, otherwise in their turn.
  */
 // No test runner fakes `scheduler.yield`.
 import { scheduler } from "node:timers/promises";
 import type { Bytes, Dataset } from "holdfast";
+import type { Calls } from "./calls.ts";
 import { hasCode, isFenced } from "./errors.ts";
 import { canExist } from "./formats.ts";
-import type { Rounds } from "./rounds.ts";
 import type { SharedSnapshot } from "./shared-snapshot.ts";
 
 /** Cached reads between two turns of the event loop. A loop of reads must let this process answer the others. */
@@ -21,15 +21,16 @@ let readCount = 0;
 
 /** The values of keys in their order. */
 export function readKeys(
-  rounds: Rounds,
+  calls: Calls,
   keys: readonly Bytes[],
   snapshot: SharedSnapshot | undefined,
 ): Values | Promise<Values> {
-  const { connection } = rounds;
-  if (!keys.every(canExist)) return withoutLongKeys(rounds, keys, snapshot);
+  const { connection } = calls;
+  if (!keys.every(canExist)) return withoutLongKeys(calls, keys, snapshot);
   if (snapshot !== undefined) return connection.read(async () => (await snapshot.items).getMany(keys));
-  const values = cached(connection.dataset, keys);
-  if (values === undefined) return rounds.during(connection.read((dataset) => fetched(dataset, keys)));
+  const values = calls.isReadable(keys) ? cached(connection.dataset, keys) : undefined;
+  if (values === undefined)
+    return calls.read(keys, () => connection.read((dataset) => fetched(dataset, keys)));
   readCount += keys.length;
   if (readCount < READS_PER_TURN) return values;
   return scheduler
@@ -39,11 +40,11 @@ export function readKeys(
 }
 
 async function withoutLongKeys(
-  rounds: Rounds,
+  calls: Calls,
   keys: readonly Bytes[],
   snapshot: SharedSnapshot | undefined,
 ): Promise<Values> {
-  const values = (await readKeys(rounds, keys.filter(canExist), snapshot)).values();
+  const values = (await readKeys(calls, keys.filter(canExist), snapshot)).values();
   return keys.map((key) => (canExist(key) ? values.next().value : undefined));
 }
 

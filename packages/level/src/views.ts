@@ -6,7 +6,7 @@
  * and counted after the scan's first page is read. So each such write that a scan shows has its image. When the images take too much memory,
  * the views move to a snapshot of the volume, and need no more of them.
  */
-import type { Change } from "holdfast";
+import type { Change, ReadTurn } from "holdfast";
 import { BeforeImages } from "./before-images.ts";
 import type { Connection } from "./connection.ts";
 import { canExist } from "./formats.ts";
@@ -28,6 +28,7 @@ export interface View {
   readonly images: BeforeImages;
   /** Resolves when the writes that it includes have ended. */
   readonly ready: Promise<void> | undefined;
+  isClosed: boolean;
   /** Resolves when its first scan has its moment, or has failed. */
   begin?: () => Promise<unknown>;
 }
@@ -46,13 +47,20 @@ export class Views {
     return [...this.#live];
   }
 
-  open(range: Range, ready: Promise<void> | undefined): View {
-    const view = { range, ready, snapshot: undefined, images: new BeforeImages() };
-    this.#live.add(view);
+  /** @param turn - The place of the view among the calls. Without one, no write to the range is under way. */
+  open(range: Range, turn?: ReadTurn): View {
+    const begin = (): void => {
+      if (!view.isClosed) this.#live.add(view);
+      turn?.end();
+    };
+    const ready = turn?.ready?.then(begin);
+    const view: View = { range, ready, snapshot: undefined, images: new BeforeImages(), isClosed: false };
+    if (ready === undefined) begin();
     return view;
   }
 
   async close(view: View): Promise<void> {
+    view.isClosed = true;
     this.#live.delete(view);
     await view.snapshot?.release();
   }

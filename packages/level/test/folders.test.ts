@@ -151,3 +151,17 @@ test("a folder that cannot be made is refused with the error of the file system"
     cause: { code: "ENOTDIR" },
   });
 });
+
+test("two databases of one folder keep one order, also while it grows", async () => {
+  const folder = await newFolder();
+  const [one, other] = [closing(new HoldfastLevel(folder)), closing(new HoldfastLevel(folder))];
+  await Promise.all([one.open(), other.open()]);
+
+  const [, , read] = await Promise.all([
+    one.put("draft", "d".repeat(3 * MIB)),
+    other.put("draft", "final"),
+    one.get("draft"),
+  ]);
+
+  expect([read, await other.get("draft")]).toEqual(["final", "final"]);
+});

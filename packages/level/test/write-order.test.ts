@@ -136,3 +136,16 @@ test("without either rule between writes and clears, the order is another", asyn
   for (const rule of rules)
     await expect(play(without(rule)), `without ${rule}`).rejects.toThrow("not the order");
 });
+
+test("reads, iterators and snapshots see the earlier writes that were not awaited, and no later one", async () => {
+  const db = await newLevel();
+
+  const before = [db.put("a", "1"), db.put("b", "1")];
+  const snapshot = db.snapshot();
+  const reads = Promise.all([db.get("a"), db.getMany(["a", "b"]), db.has("b"), db.values().all()]);
+  await Promise.all([...before, db.put("a", "2"), db.del("b")]);
+
+  expect(await reads).toEqual(["1", ["1", "1"], true, ["1", "1"]]);
+  expect(await db.values({ snapshot }).all()).toEqual(["1", "1"]);
+  await snapshot.close();
+});

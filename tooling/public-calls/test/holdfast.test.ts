@@ -38,6 +38,12 @@ const NOT_CALLED = {
   isHoldfastError: "it takes anything",
   Volume: "openVolume makes it",
   Dataset: "Volume.dataset makes it",
+  Lanes: "an adapter makes it with its own functions",
+  ...Object.fromEntries(
+    ["", ".of", ".extentOf", ".isReadable", ".turn", ".read", ".afterWrites", ".alone", ".write"].map(
+      (call) => [`CallLine${call}`, "an adapter has checked the keys of its user"],
+    ),
+  ),
 };
 
 const calls: Readonly<Record<string, PublicCall>> = {

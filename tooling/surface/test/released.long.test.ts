@@ -19,8 +19,9 @@ const releases = readdirSync(RELEASED).filter((file) => file.endsWith(".txt"));
 const declarations = readdirSync(RELEASED).filter((file) => file.endsWith(".d.ts"));
 let today: readonly string[] = [];
 
-/** The record of 0.2 has this static method, but that release exported its class only as a type. No program could call it. */
-const isReachable = (finding: string): boolean => !/^holdfast RemoteVolume\.connect\b/.test(finding);
+/** No program could call these: 0.2 exported `RemoteVolume` only as a type, and no release has exported the symbol `JOIN`. */
+const isReachable = (finding: string): boolean =>
+  !/^holdfast (RemoteVolume\.connect\b|\S+\.\[JOIN\]\(joining\)\.)/.test(finding);
 
 beforeAll(async () => {
   today = await recordSurface(ROOT, inject("command"));

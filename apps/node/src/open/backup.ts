@@ -64,10 +64,11 @@ export async function saveBackup(
   const path = pathOf(target);
   const options = strictOptionsOf(given, SAVE_OPTIONS);
   const { shared } = scope;
-  return await scope.call(async () => {
+  const checkAndSave = async (): Promise<SavedBackup> => {
     await checkTarget({ path, url: shared.found.url, isForced: options.force === true });
     return await saveUndisturbed(shared, path, options);
-  });
+  };
+  return await scope.call(() => shared.line.afterWrites(checkAndSave, options.signal));
 }
 
 function pathOf(target: string | URL): string {
@@ -91,10 +92,7 @@ async function saveUndisturbed(
 ): Promise<SavedBackup> {
   for (let disturbedCount = 0; ; disturbedCount += 1) {
     try {
-      return await shared.lasting.repeat(
-        (volume) => shared.withRoom(volume, 0, () => save(volume, path, options)),
-        options.signal,
-      );
+      return await shared.change(shared.lasting, (volume) => save(volume, path, options), options.signal);
     } catch (error) {
       if (disturbedCount === DISTURBANCES_MAX || !hasCode(error, "ERR_HOLDFAST_BACKUP_DISTURBED"))
         throw error;

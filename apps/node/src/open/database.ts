@@ -1,25 +1,22 @@
 /* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
 import type { Volume } from "../volume/volume.ts";
 import { checkText, type SignalOptions, strictOptionsOf } from "@holdfast/environment/internal";
+import { cancellable } from "@holdfast/object-store/internal";
 import { hasOnlyLedger, isLedgerName } from "./limits/ledger-name.ts";
 import { type DatabaseStatus, healthOf } from "../volume/monitoring/health.ts";
 import type { QueueOptions } from "./queue/options.ts";
 import { openQueue, type Queue } from "./queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "./backup.ts";
 import { hasCode } from "../text/errors.ts";
+import type { DatabaseLock, Lead } from "./database-lock.ts";
 import { HandleEvents } from "./handle-events.ts";
 import { Items } from "./items.ts";
-import {
-  type DatabaseLock,
-  DatabaseLocks,
-  type Lead,
-  type LeadOptions,
-  type TakeLockOptions,
-} from "./locks.ts";
+import { DatabaseLocks, type LeadOptions, type TakeLockOptions } from "./locks.ts";
 import { MEMORY } from "./location.ts";
 import { type Objects, type ObjectsOptions, openObjects } from "./objects.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
 import { ITEMS_OPTIONS, type ItemsOptions, onlySignal } from "./options.ts";
+import { CallLine } from "./order/call-line.ts";
 import type { Scope } from "./scope.ts";
 import type { DatabaseEvents } from "./shared-volume.ts";
 import type { ItemsParts } from "./transaction-types.ts";
@@ -36,7 +33,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   /** @internal */
   constructor(parts: ItemsParts<T>) {
     super(MAIN, parts);
-    this.#scope = parts.bytes.scope;
+    this.#scope = parts.scope;
     this.#locks = new DatabaseLocks(this.#scope);
     this.#events = new HandleEvents(this.#scope);
   }
@@ -70,6 +67,8 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   async destroyDataset(name: string, options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);
     const { shared } = this.#scope;
+    const { places } = shared.line;
+    const { stamp } = places;
     let id: bigint | undefined;
     const destroy = async (volume: Volume): Promise<void> => {
       const [found] = await volume.datasetInfos({ under: name, signal }).catch((error: unknown) => {
@@ -79,9 +78,13 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
       // The former membership may have done it, and a later dataset of that name must stay.
       if (id !== undefined && found?.id !== id) return;
       id = found?.id;
+      // Calls that were made before this one must not find their dataset gone.
+      const extent = id === undefined ? [] : new CallLine(shared.line, id).extentOf({});
+      const earlier = places.before(stamp, { extent, kind: undefined });
+      if (earlier !== undefined) await cancellable(earlier, signal, "destroying the dataset");
       await volume.destroyDataset(name, { recursive: await hasOnlyLedger(volume, name, signal), signal });
     };
-    await this.#scope.call(() => shared.lasting.repeat(shared.growing(destroy, signal), signal));
+    await this.#scope.call(() => shared.change(shared.lasting, destroy, signal));
   }
 
   /** A store of objects of any size, such as uploaded files. It is made if it is missing. */

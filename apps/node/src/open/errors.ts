@@ -36,15 +36,19 @@ export const SHORTAGES: readonly string[] = [
   "ERR_HOLDFAST_SPACE_QUARANTINED",
 ];
 
-/** A database has refused a write or a process, and cannot grow for it. The code is that of the refusal, which is the cause. */
+/**
+ * A database has refused a write or a process, and cannot grow for it. The refusal is the cause, and gives its code. But a write that is
+ * too long only for the present size lacks space too.
+ */
 export class FullError extends HoldfastError<string, Facts & { readonly sizeBytes: number }> {
   constructor(
     refusal: HoldfastError,
     { sizeBytes, obstacle }: { readonly sizeBytes: number; readonly obstacle: string },
   ) {
+    const isOfLength = refusal.category === "usage";
     super(
-      refusal.code,
-      refusal.category,
+      isOfLength ? "ERR_HOLDFAST_NO_SPACE" : refusal.code,
+      isOfLength ? "retry" : refusal.category,
       `the database has no room for this within its ${formatSize(sizeBytes)}, and cannot grow: ${obstacle}`,
       { ...refusal.facts, sizeBytes },
       { cause: refusal },

@@ -1,5 +1,5 @@
 /*
- * Grows the volume of a folder with its content and its members.
+ * The sizes of a folder's volume, which grows with its content and its members. remedies.ts makes a refused write again.
  *
  * Sizes come from one fixed series. A process that is refused asks for the next size above the current one. Processes that are refused
  * at the same time therefore ask for the same size, and the volume grows once.
@@ -38,7 +38,7 @@ const LOOK_EVERY_BYTES = MIB;
 /** After a growth has failed, only a refused write tries again within this time. */
 const FAILED_PAUSE_MS = 10_000;
 
-/** The most growths for one write or one opening. A refusal that persists after them has another cause. */
+/** The most growths for one opening. A refusal that persists after them has another cause. */
 const STEPS_MAX = 10;
 
 /** A value or a transaction may take an eighth of a volume's data blocks. One more share covers its other blocks. */
@@ -78,8 +78,6 @@ export class Growth {
   #hasWarned = false;
   /** The growth under way in this process. It never rejects. */
   #growing: Promise<unknown> | undefined;
-  /** The last write that may be refused for its length, or that waits for such a write. It never rejects. */
-  #ahead: Promise<unknown> | undefined;
 
   /** @param tell - Called once, when a growth in the background has failed. */
   constructor(tell: (message: string) => void = warnProcess) {
@@ -117,55 +115,25 @@ export class Growth {
     }
   }
 
-  /** Makes a write of about `sizeBytes`, and repeats it on a larger volume if it is refused for its size. @throws {@link FullError} */
-  around<R>(volume: Volume, sizeBytes: number, write: () => Promise<R>, signal?: AbortSignal): Promise<R> {
-    const ahead = this.#ahead;
-    const attempts = (): Promise<R> => this.#attempts(volume, { sizeBytes, signal }, write);
-    const written = ahead === undefined ? attempts() : cancellable(ahead, signal, "the write").then(attempts);
-    // A later write must not overtake one that waits for a higher limit.
-    if (sizeBytes * LONGEST_SHARE > volume.sizeBytes) {
-      const own = Promise.allSettled([ahead, written]).then(() => {
-        if (this.#ahead === own) this.#ahead = undefined;
-      });
-      this.#ahead = own;
-    }
-    return written;
+  /** The growth that may let a refused write succeed; undefined if no size would. The growth throws {@link FullError}. */
+  remedyFor(
+    error: unknown,
+    refused: { readonly fromBytes: number; readonly writeBytes: number },
+  ): ((volume: Volume, signal: AbortSignal | undefined) => Promise<void>) | undefined {
+    if (!isRefusal(error, ...SHORTAGES, ...LENGTHS_MAX.keys())) return undefined;
+    const leastBytes = sizeAfter(error, { ...refused, maxBytes: this.maxSizeBytes });
+    if (leastBytes === undefined) return undefined;
+    return async (volume, signal) => {
+      const growing = this.#inTurn(() => this.#grow(volume, { fromBytes: refused.fromBytes, leastBytes }));
+      const obstacle = await cancellable(growing, signal, "the write");
+      if (obstacle !== undefined) throw new FullError(error, { sizeBytes: volume.sizeBytes, obstacle });
+    };
   }
 
-  /** Like {@link around}, for changes other than writes of items. They keep no order. @throws {@link FullError} */
-  change<R>(volume: Volume, work: () => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
-    return this.#attempts(volume, { sizeBytes: 0, signal }, work);
-  }
-
-  async #attempts<R>(
-    volume: Volume,
-    { sizeBytes, signal }: { readonly sizeBytes: number; readonly signal: AbortSignal | undefined },
-    write: () => Promise<R>,
-  ): Promise<R> {
-    for (let stepCount = 0; ; stepCount += 1) {
-      const fromBytes = volume.sizeBytes;
-      try {
-        const result = await write();
-        if (sizeBytes > 0) this.#wrote(volume, sizeBytes);
-        return result;
-      } catch (error) {
-        if (stepCount === STEPS_MAX || !isRefusal(error, ...SHORTAGES, ...LENGTHS_MAX.keys())) throw error;
-        const leastBytes = sizeAfter(error, {
-          fromBytes,
-          writeBytes: sizeBytes,
-          maxBytes: this.maxSizeBytes,
-        });
-        if (leastBytes === undefined) throw error;
-        const growing = this.#inTurn(() => this.#grow(volume, { fromBytes, leastBytes }));
-        const obstacle = await cancellable(growing, signal, "the write");
-        if (obstacle !== undefined) throw new FullError(error, { sizeBytes: volume.sizeBytes, obstacle });
-      }
-    }
-  }
-
-  #wrote(volume: Volume, sizeBytes: number): void {
+  /** Notes a write of about `sizeBytes`. */
+  wrote(volume: Volume, sizeBytes: number): void {
     this.#unseenBytes += sizeBytes;
-    if (this.#unseenBytes >= LOOK_EVERY_BYTES) this.#lookSoon(volume);
+    if (sizeBytes > 0 && this.#unseenBytes >= LOOK_EVERY_BYTES) this.#lookSoon(volume);
   }
 
   /** Grows ahead of need, in the background. Flushes, sweeps and replays that found no room try again by themselves. */
@@ -300,6 +268,8 @@ function sizeAfter(
   // The limit of a transaction ends a few bytes before that of its entry.
   const isAtLimit = Number(refusal.facts["maxBytes"]) > lengthMax - 1024;
   if (lengthBytes > lengthMax || isAtLimit || writeBytes > JOURNAL_ENTRY_BYTES_MAX) return undefined;
+  // This volume takes that length already, so the limit is another one.
+  if (fromBytes > 2 * LONGEST_SHARE * lengthBytes) return undefined;
   return Math.max(fromBytes + FIRST_SIZE_BYTES, inSteps(lengthBytes * LONGEST_SHARE));
 }
 

@@ -9,10 +9,15 @@ import {
 import {
   type AllocateIdsOptions,
   checkIdCount,
-  EncodedDataset,
+  type Bytes,
+  type Codec,
+  codecOf,
   type EncodedEntry,
+  type EncodedReads,
+  encodeWith,
   IDS_OPTIONS,
   type ItemLifetime,
+  readingView,
   type SnapshotInfo,
   type Watcher,
   type WatchEvent,
@@ -20,7 +25,9 @@ import {
 import { changesOf, countOptionsOf, type ItemChange, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import { type CountOptions, type KeyRangeOptions, onlySignal, rangeOf, type SetOptions } from "./options.ts";
 import { scanOf } from "./scan-of.ts";
+import { settling } from "./settling.ts";
 import { destroySnapshot, PastItems, rollBack, takeSnapshot } from "./past.ts";
+import { Reads } from "./reads.ts";
 import { transact } from "./transaction.ts";
 import {
   type DatasetUsage,
@@ -30,6 +37,7 @@ import {
   type Joining,
   type Transaction,
 } from "./transaction-types.ts";
+import { type Updating, Writes } from "./writes.ts";
 
 /** Which changes to watch. */
 export interface KeyWatchOptions extends SignalOptions {
@@ -45,18 +53,22 @@ const WATCH_OPTIONS: OptionChecks<KeyWatchOptions> = {
   signal: checkSignal,
 };
 
-/** An ordered map from text keys, of 1 to 1,024 bytes, to values. A write resolves when it is durable. */
+/** An ordered map from text keys, of 1 to 1,024 bytes, to values. A write resolves when it is durable. Calls on one key take effect in their order. */
 export class Items<T = unknown> {
   /** The name of the dataset. */
   readonly name: string;
   readonly #parts: ItemsParts<T>;
-  readonly #view: EncodedDataset<T>;
+  readonly #view: EncodedReads<T>;
+  readonly #writes: Writes<T>;
+  readonly #codec: Codec<T>;
 
   /** @internal */
   constructor(name: string, parts: ItemsParts<T>) {
     this.name = name;
     this.#parts = parts;
-    this.#view = new EncodedDataset(parts.limit?.calls ?? parts.bytes, parts.encoding);
+    this.#codec = codecOf(parts.encoding);
+    this.#view = readingView(new Reads(parts), this.#codec);
+    this.#writes = new Writes(parts);
   }
 
   /** The value of a key; undefined if there is none. */
@@ -85,33 +97,46 @@ export class Items<T = unknown> {
   }
 
   /** Stores a value. */
-  async put(key: string, value: T, options?: SetOptions): Promise<void> {
-    await this.#view.put(keyOf(key), value, setOptionsOf(options));
+  put(key: string, value: T, options?: SetOptions): Promise<void> {
+    return settling(() =>
+      this.#writes.put(keyOf(key), encodeWith(this.#codec, value), setOptionsOf(options)),
+    );
   }
 
   /** Deletes a key. It need not exist. */
-  async delete(key: string, options?: SignalOptions): Promise<void> {
-    await this.#view.delete(keyOf(key), onlySignal(options));
+  delete(key: string, options?: SignalOptions): Promise<void> {
+    return settling(() => this.#writes.delete(keyOf(key), onlySignal(options)));
   }
 
   /** Makes all changes at once, or none. A change without the field `value` deletes its key. */
-  async batch(changes: readonly ItemChange<T>[], options?: SignalOptions): Promise<void> {
-    await this.#view.batch(changesOf(changes), onlySignal(options));
+  batch(changes: readonly ItemChange<T>[], options?: SignalOptions): Promise<void> {
+    return settling(() => {
+      const encoded = changesOf(changes).map((change) => ({ ...change, value: this.#given(change.value) }));
+      return this.#writes.batch(encoded, onlySignal(options));
+    });
   }
 
   /** Writes `value` if the key holds `expected`; false if it does not. Undefined stands for no item. It compares the stored bytes. */
-  async compareAndSet(
+  compareAndSet(
     key: string,
     expected: T | undefined,
     value: T | undefined,
     options?: SetOptions,
   ): Promise<boolean> {
-    return await this.#view.compareAndSet(keyOf(key), expected, value, setOptionsOf(options));
+    return settling(() => {
+      const values = { expected: this.#given(expected), encoded: this.#given(value) };
+      return this.#writes.compareAndSet(keyOf(key), values, setOptionsOf(options));
+    });
   }
 
   /** Adds a whole number, and resolves with the sum. An absent key counts as 0 and gets the lifetime of this call; an existing one keeps its own. */
-  async increment(key: string, by?: number, options?: CountOptions): Promise<number> {
-    return await this.#view.increment(keyOf(key), by, countOptionsOf(options));
+  increment(key: string, by?: number, options?: CountOptions): Promise<number> {
+    return settling(() => this.#writes.increment(keyOf(key), by, countOptionsOf(options)));
+  }
+
+  /** For adapters: reads and writes one key in one step, in the order of the calls. `update` may run several times. @internal */
+  update<R>(key: string, update: (item: Transaction<T>) => Promise<R>, updating: Updating = {}): Promise<R> {
+    return this.#writes.update(key, update, updating);
   }
 
   /** Takes `count` consecutive ids that this dataset never gives again, and resolves with the first. They rise, unless they are `pooled`. */
@@ -119,7 +144,10 @@ export class Items<T = unknown> {
     checkIdCount(count);
     const own = strictOptionsOf(options, IDS_OPTIONS);
     // A repetition under the next membership only leaves a gap.
-    return await this.#parts.bytes.change((dataset) => dataset.allocateIds(count, own), own.signal);
+    const { scope, dataset } = this.#parts;
+    return await scope.call(() =>
+      scope.shared.change(dataset, (items) => items.allocateIds(count, own), own.signal),
+    );
   }
 
   /** The items in key order, all as of the moment of the first step. A scan stops no writer. */
@@ -133,8 +161,8 @@ export class Items<T = unknown> {
   }
 
   /** Deletes the items that a scan finds, and resolves with their number. It is atomic only within a {@link transaction}. */
-  async deleteRange(options: KeyRangeOptions): Promise<number> {
-    return await this.#view.deleteRange(rangeOf(options));
+  deleteRange(options: KeyRangeOptions): Promise<number> {
+    return settling(() => this.#writes.deleteRange(rangeOf(options)));
   }
 
   /** Runs `run` so that all that it read and wrote happened at one moment. It may run several times, so it must have no other effects. */
@@ -142,7 +170,7 @@ export class Items<T = unknown> {
     run: (transaction: Transaction<T>) => R | Promise<R>,
     options?: SignalOptions,
   ): Promise<R> {
-    return await transact(this.#parts, run, { signal: onlySignal(options) });
+    return await transact(this.#parts, run, onlySignal(options));
   }
 
   /** Every put and deletion by any process, once each and in one order. The process stays alive until the watch ends. */
@@ -153,19 +181,23 @@ export class Items<T = unknown> {
   /** The limit of this dataset and how much of it is used; undefined if it has none. */
   async usage(options?: SignalOptions): Promise<DatasetUsage | undefined> {
     const signal = onlySignal(options);
-    this.#parts.bytes.scope.check();
-    return await this.#parts.limit?.usage(signal);
+    const { scope, line, limit } = this.#parts;
+    return await scope.call(async () => limit && (await line.afterWrites(() => limit.usage(signal), signal)));
   }
 
   /** Names the present state of this dataset. */
   async snapshot(name: string, options?: SignalOptions): Promise<SnapshotInfo> {
-    return await takeSnapshot(this.#parts.bytes, name, onlySignal(options));
+    return await takeSnapshot(this.#parts, name, onlySignal(options));
   }
 
   /** The snapshots, oldest first. */
   async snapshots(options?: SignalOptions): Promise<readonly SnapshotInfo[]> {
     const signal = onlySignal(options);
-    return await this.#parts.bytes.read((dataset) => dataset.snapshots({ signal }), signal);
+    return await this.#parts.dataset.repeat(
+      (dataset) => dataset.snapshots({ signal }),
+      signal,
+      this.#parts.scope,
+    );
   }
 
   /** A handle for reading a snapshot. */
@@ -173,21 +205,28 @@ export class Items<T = unknown> {
     return new PastItems(this.#parts, snapshot);
   }
 
-  /** Gives the dataset the content of a snapshot, all at once. Writes fail meanwhile. */
+  /** Gives the dataset the content of a snapshot, all at once. Writes of other processes fail meanwhile. */
   async rollback(snapshot: string, options?: SignalOptions): Promise<void> {
     const signal = onlySignal(options);
-    await rollBack(this.#parts.bytes, snapshot, signal);
-    await this.#parts.limit?.recount(signal);
+    const rollBackAndCount = async (): Promise<void> => {
+      await rollBack(this.#parts, snapshot, signal);
+      await this.#parts.limit?.recount(signal);
+    };
+    await this.#writes.alone({}, rollBackAndCount, signal);
   }
 
   /** Destroys a snapshot for good. */
   async destroySnapshot(name: string, options?: SignalOptions): Promise<void> {
-    await destroySnapshot(this.#parts.bytes, name, onlySignal(options));
+    await destroySnapshot(this.#parts, name, onlySignal(options));
   }
 
   /** @internal */
   [JOIN](joining: Joining): Transaction<T> {
     return joining.in(this.#parts, this);
+  }
+
+  #given(value: T | undefined): Bytes | undefined {
+    return value === undefined ? undefined : encodeWith(this.#codec, value);
   }
 }
 

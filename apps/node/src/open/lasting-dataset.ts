@@ -5,18 +5,27 @@ import {
   checkFunction,
   checkSignal,
   checkText,
+  Mutex,
   objectWith,
   type OptionChecks,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
-import type { Dataset, Entry, DatasetScanOptions as ScanOptions } from "@holdfast/item-store";
+import {
+  type Dataset,
+  type Entry,
+  identityOf,
+  pagesOf,
+  type DatasetScanOptions as ScanOptions,
+} from "@holdfast/item-store/internal";
 import type { Lasting } from "../volume/lasting/lasting.ts";
 import type { OpenVolumeOptions } from "../volume/open-volume.ts";
 import type { Volume } from "../volume/volume.ts";
 import { FIRST_SIZE_BYTES } from "./growth.ts";
-import { lastingPages } from "./lasting-scan.ts";
+import { lastingWays } from "./lasting-scan.ts";
 import { findVolume, type FoundVolume, MEMORY } from "./location.ts";
 import { checkedLater } from "./options.ts";
+import { CallLine } from "./order/call-line.ts";
+import { change } from "./remedies.ts";
 import { SharedVolume } from "./shared-volume.ts";
 
 /** How to open a {@link LastingDataset}. */
@@ -35,11 +44,13 @@ export interface LastingDatasetOptions {
 export interface LastingDataset {
   /** Undefined while this process is not a member. */
   readonly dataset: Dataset | undefined;
+  /** The order that all handles of this dataset share. The calls below take no place in it by themselves. */
+  readonly line: CallLine;
   /** Runs work that may be done twice. */
   read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R>;
   /** A scan that continues at the same point in time under the next membership. Its values are views of caches: do not write to them. */
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
-  /** Runs work that makes one write of about `sizeBytes`, in the order of the calls. The volume of a folder grows for it. */
+  /** Runs work that makes one write of about `sizeBytes`, after the earlier writes of this handle. The volume of a folder grows for it. */
   write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R>;
   /** It does not wait for calls under way. If it fails, the handle stays open. */
   close(): Promise<void>;
@@ -98,7 +109,9 @@ interface Share {
 
 class Handle implements LastingDataset {
   readonly #take: () => Share;
+  readonly #writing: Mutex = new Mutex();
   #share: Share;
+  #id: bigint | undefined;
   #closing: Promise<void> | undefined;
 
   constructor(take: () => Share) {
@@ -110,8 +123,12 @@ class Handle implements LastingDataset {
     return this.#share.dataset.now?.value;
   }
 
+  get line(): CallLine {
+    return new CallLine(this.#share.shared.line, this.#id);
+  }
+
   async open(signal: AbortSignal | undefined): Promise<void> {
-    await this.#share.dataset.repeat(() => Promise.resolve(), signal);
+    this.#id = await this.#share.dataset.repeat((dataset) => Promise.resolve(identityOf(dataset).id), signal);
   }
 
   read<R>(work: (dataset: Dataset) => Promise<R>): Promise<R> {
@@ -119,12 +136,14 @@ class Handle implements LastingDataset {
   }
 
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
-    return lastingPages(undefined, this.#share.dataset, options);
+    return pagesOf(lastingWays(undefined, this.#share.dataset, options));
   }
 
-  async write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R> {
+  write<R>(work: (dataset: Dataset) => Promise<R>, sizeBytes: number): Promise<R> {
     const { shared, dataset } = this.#share;
-    return await shared.write(dataset, work, { sizeBytes, signal: undefined, isInOrder: true });
+    const changing = { kind: "write", growth: shared.growth, sizeBytes, signal: undefined } as const;
+    // The keys of the work are unknown, so each write follows the one before.
+    return this.#writing.run(() => change(dataset, work, changing));
   }
 
   close(): Promise<void> {

@@ -6,9 +6,9 @@ import {
   isWaiting,
   itemsOf,
   ownEntryOf,
-  pagesOf,
   ResumableScan,
   type DatasetScanOptions as ScanOptions,
+  type ScanWays,
   type Snapshot,
 } from "@holdfast/item-store/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
@@ -17,14 +17,14 @@ import type { Scope } from "./scope.ts";
 
 type Pages = AsyncGenerator<readonly Entry[], void, void>;
 
-/** A scan of a dataset, page by page. The values are lent. */
-export function lastingPages(
+/** The two ways of a scan of a dataset. The values are lent. */
+export function lastingWays(
   scope: Scope | undefined,
   dataset: Lasting<Dataset>,
   options: ScanOptions,
-): Pages {
+): ScanWays {
   const scan = new ResumableScan(options, "lent");
-  return pagesOf({
+  return {
     tryAll() {
       scope?.check();
       const { now } = dataset;
@@ -36,7 +36,7 @@ export function lastingPages(
       return dataset.repeat(wait, options.signal, scope);
     },
     pages: () => dataset.resume((items) => scan.pages(items), options.signal, scope),
-  });
+  };
 }
 
 /** A scan of a snapshot, which must be the same one under each membership. */

@@ -55,7 +55,7 @@ class Source {
       const first = dataset.watch({ prefix, from, signal });
       return await first.ready.finally(() => first.close());
     };
-    let position = await this.#dataset.repeat(this.#shared.growing(start, signal), signal);
+    let position = await this.#shared.change(this.#dataset, start, signal);
     if (this.#ending.signal.aborted) return position;
     this.#release = this.#dataset.hold();
     const ending = this.#ending.signal;

@@ -2,10 +2,16 @@
  * One run of a leader's function. To stop it, its signal aborts first, and the lock is released when the function has ended. So the next
  * leader never works beside it. Only a function that waits for `close` itself, or overruns its time, loses the lock earlier.
  */
-import { type Cancel, type Deferred, deferred, onAbort } from "@holdfast/environment/internal";
+import {
+  type Cancel,
+  type Deferred,
+  deferred,
+  onAbort,
+  warnProgrammer,
+} from "@holdfast/environment/internal";
 import { LockReleasedError } from "@holdfast/lock-protocol";
 import { backgroundClock } from "@holdfast/platform-node/internal";
-import type { DatabaseLock, Lead } from "./locks.ts";
+import type { DatabaseLock, Lead } from "./database-lock.ts";
 
 /** The time in which a function must end after its signal. A container is killed 10 s after it was told to stop. */
 const WIND_DOWN_MS = 8000;
@@ -54,9 +60,9 @@ export class Leadership {
   stop(): Promise<void> {
     const { name, token } = this.#lock;
     this.#cancelTimer ??= backgroundClock.at(backgroundClock.now() + WIND_DOWN_MS, () => {
-      process.emitWarning(
+      warnProgrammer(
+        "leader.overdue",
         `the leader of ${JSON.stringify(name)} still runs ${WIND_DOWN_MS / 1000} s after its signal aborted, and loses its lock: end the function when lock.signal aborts`,
-        { type: "HoldfastWarning", code: "leader.overdue" },
       );
       void this.release();
     });

@@ -13,22 +13,9 @@ import {
 import type { Lock } from "@holdfast/lock-client";
 import { nodeClock } from "@holdfast/platform-node";
 import type { Volume } from "../volume/volume.ts";
+import type { DatabaseLock, Lead } from "./database-lock.ts";
 import { Leadership } from "./leadership.ts";
 import type { Scope } from "./scope.ts";
-
-/** A lock that was granted. */
-export interface DatabaseLock extends AsyncDisposable {
-  readonly name: string;
-  readonly mode: "exclusive" | "shared";
-  /** The fencing token: greater than that of every earlier grant. It exceeds a number, so it is 32 decimal digits, which compare as text. */
-  readonly token: string;
-  /** Aborts when the lock is released or lost. */
-  readonly signal: AbortSignal;
-  /** True until the lock is released or lost. It reads the clock, so it is right after a pause too. */
-  readonly isHeld: boolean;
-  /** Gives the lock up. It is idempotent and never rejects. */
-  release(): Promise<void>;
-}
 
 /** How to wait for the lead. */
 export interface LeadOptions extends SignalOptions {
@@ -41,9 +28,6 @@ export interface TakeLockOptions extends LeadOptions {
   /** "exclusive" by default. */
   readonly mode?: "exclusive" | "shared" | undefined;
 }
-
-/** The work of a leader. It should end when `lock.signal` aborts. */
-export type Lead = (lock: DatabaseLock) => unknown;
 
 const LEAD_OPTIONS: OptionChecks<LeadOptions> = { signal: checkSignal, timeoutMs: numberIn(0, Infinity) };
 

@@ -93,7 +93,7 @@ export class ObjectWrites {
 
   /** Grows the volume until `sizeBytes` are free, as far as it can grow. The write itself finds out if that is enough. */
   async #makeRoom(volume: Volume, sizeBytes: number, signal: AbortSignal | undefined): Promise<void> {
-    if (!this.#shared.grows) return;
+    if (this.#shared.growth === undefined) return;
     const neededBlocks = Math.ceil((sizeBytes * OVERHEAD) / BLOCK_BYTES);
     const probe = async (): Promise<void> => {
       checkLive(signal, "writing the object");

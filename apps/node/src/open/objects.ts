@@ -65,8 +65,11 @@ export async function openObjects(
   given: ObjectsOptions | undefined,
 ): Promise<Objects> {
   const stores = await scope.call(() =>
-    openStores(scope.shared.lasting, name, strictOptionsOf(given, STORE), (work) =>
-      scope.shared.growing(work),
+    openStores(
+      scope.shared.lasting,
+      name,
+      strictOptionsOf(given, STORE),
+      (work) => (volume, membership) => scope.shared.withRoom(volume, 0, () => work(volume, membership)),
     ),
   );
   const store = lastingStore(stores, name);

@@ -1,13 +1,14 @@
-/* Opens a dataset of a database under each membership, and makes it if it is missing. */
-import type { Dataset } from "@holdfast/item-store";
+/* Opens a dataset of a database, and makes it if it is missing. Under each later membership its handle keeps to that very dataset. */
+import { type Dataset, datasetBeside, type DatasetIdentity, identityOf } from "@holdfast/item-store/internal";
+import { cancellable } from "@holdfast/object-store/internal";
 import { isLedgerName } from "./limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "./limits/open-limit.ts";
 import type { Volume } from "../volume/volume.ts";
 import { hasCode } from "../text/errors.ts";
-import { LastingItems } from "./lasting-items.ts";
 import { encodingOf, type ItemsOptions } from "./options.ts";
+import { CallLine } from "./order/call-line.ts";
 import type { Scope } from "./scope.ts";
-import type { ItemsParts } from "./transaction-types.ts";
+import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
 
 /** The dataset that every volume has. */
 export const MAIN = "main";
@@ -21,26 +22,26 @@ export async function openItems<T>(
   if (isLedgerName(name)) throw new RangeError(`"${name}" is the ledger of a limit: open its parent`);
   const request = limitRequestOf(options);
   return await scope.call(async () => {
-    const bytes = await openBytes(scope, name, options);
-    const limit = await openLimit({ name, bytes, openBytes }, request, options.signal);
-    return { bytes, encoding: encodingOf(options.encoding), limit };
+    const parts = await openParts(scope, name, options);
+    const limit = await openLimit({ name, parts, openParts }, request, options.signal);
+    return { ...parts, encoding: encodingOf(options.encoding), limit };
   });
 }
 
-async function openBytes(
+async function openParts(
   scope: Scope,
   name: string,
-  options: Omit<ItemsOptions, "encoding">,
-): Promise<LastingItems> {
-  let { create = true } = options;
+  { create = true, signal }: Omit<ItemsOptions, "encoding">,
+): Promise<DatasetParts> {
   const { shared } = scope;
-  const dataset = shared.lasting.derive(
-    shared.growing((volume: Volume) => (create ? openOrCreate(volume, name) : volume.dataset(name))),
+  const find = async (volume: Volume): Promise<DatasetIdentity> =>
+    identityOf(await (create ? openOrCreate(volume, name) : volume.dataset(name)));
+  const identity = await scope.call(() =>
+    cancellable(shared.change(shared.lasting, find, signal), signal, "opening the dataset"),
   );
-  await scope.call(() => dataset.current(options.signal).finally(dataset.hold()));
-  // A later membership must not recreate a dataset that another process has destroyed.
-  create = false;
-  return new LastingItems(scope, dataset);
+  const dataset = shared.lasting.derive(async (volume) => datasetBeside(await volume.dataset(), identity));
+  await dataset.current(signal).finally(dataset.hold());
+  return { scope, dataset, identity, line: new CallLine(shared.line, identity.id) };
 }
 
 async function openOrCreate(volume: Volume, name: string): Promise<Dataset> {

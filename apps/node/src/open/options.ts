@@ -11,7 +11,6 @@ import {
   oneOf,
   type OptionChecks,
   outOfRange,
-  ownBytes,
   SIGNAL_OPTIONS,
   type SignalOptions,
   strictOptionsOf,
@@ -161,8 +160,7 @@ export function timeMsOf(time: number | Date | undefined): number | undefined {
 const BYTES: Codec<Uint8Array> = {
   encode(value) {
     if (!types.isUint8Array(value)) throw wrongType("value", "a Uint8Array", value);
-    // The write may have to wait for a membership, and the caller may change its array meanwhile.
-    return ownBytes("value", value);
+    return value;
   },
   decode: (bytes) => bytes,
 };

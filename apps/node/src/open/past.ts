@@ -1,6 +1,7 @@
 /* The snapshots of a database's dataset. A change that is repeated under the next membership may already have been made. */
 import { checkText, type SignalOptions } from "@holdfast/environment/internal";
 import {
+  type Dataset,
   type EncodedEntry,
   type EncodedSnapshot,
   type DatasetScanOptions as ScanOptions,
@@ -9,56 +10,54 @@ import {
   snapshotView,
 } from "@holdfast/item-store/internal";
 import { keyOf, keysOf } from "./arguments.ts";
-import type { LastingItems } from "./lasting-items.ts";
 import { lastingPastScan } from "./lasting-scan.ts";
 import { type KeyRangeOptions, onlySignal, rangeOf } from "./options.ts";
-import type { ItemsParts } from "./transaction-types.ts";
+import { change } from "./remedies.ts";
+import type { DatasetParts, ItemsParts } from "./transaction-types.ts";
 
-/** Takes a snapshot. */
+/** Takes a snapshot, which is a read of all keys. */
 export function takeSnapshot(
-  items: LastingItems,
+  { scope, dataset: lasting, line }: DatasetParts,
   name: string,
   signal: AbortSignal | undefined,
 ): Promise<SnapshotInfo> {
   let hasBegun = false;
-  return items.change(async (dataset) => {
+  const take = async (dataset: Dataset): Promise<SnapshotInfo> => {
     const find = async (): Promise<SnapshotInfo | undefined> =>
       (await dataset.snapshots({ signal })).find((snapshot) => snapshot.name === name);
     const found = await find();
     if (found !== undefined && hasBegun) return found;
     hasBegun = found === undefined;
     return await dataset.snapshot(name, { signal });
-  }, signal);
+  };
+  return scope.call(() => line.read({}, () => scope.shared.change(lasting, take, signal), { signal }));
 }
 
 /** Rolls a dataset back. That is a write, and happens once. */
 export function rollBack(
-  { scope, dataset }: LastingItems,
+  { scope, dataset }: DatasetParts,
   name: string,
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  return scope.call(() =>
-    dataset.write(
-      scope.shared.growing((items) => items.rollback(name, { signal }), signal),
-      signal,
-    ),
-  );
+  const { growth } = scope.shared;
+  return change(dataset, (items) => items.rollback(name, { signal }), { kind: "write", growth, signal });
 }
 
 /** Destroys a snapshot. */
 export function destroySnapshot(
-  items: LastingItems,
+  { scope, dataset: lasting }: DatasetParts,
   name: string,
   signal: AbortSignal | undefined,
 ): Promise<void> {
   let guid: string | undefined;
-  return items.change(async (dataset) => {
+  const destroy = async (dataset: Dataset): Promise<void> => {
     const found = (await dataset.snapshots({ signal })).find((snapshot) => snapshot.name === name);
     // A later snapshot of that name must stay.
     if (guid !== undefined && found?.guid !== guid) return;
     guid = found?.guid;
     await dataset.destroySnapshot(name, { signal });
-  }, signal);
+  };
+  return scope.call(() => scope.shared.change(lasting, destroy, signal));
 }
 
 /** The items of a snapshot. */
@@ -66,7 +65,7 @@ export class PastItems<T = unknown> {
   readonly #view: EncodedSnapshot<T>;
 
   /** @internal */
-  constructor({ bytes: { scope, dataset }, encoding }: ItemsParts<T>, name: string) {
+  constructor({ scope, dataset, encoding }: ItemsParts<T>, name: string) {
     checkText("snapshot", name);
     let guid: string | undefined;
     // The name may mean another snapshot under the next membership.

@@ -13,7 +13,9 @@ import { ExitWatch } from "./exit.ts";
 import { Growth } from "./growth.ts";
 import type { FoundVolume } from "./location.ts";
 import type { MemberOptions } from "./options.ts";
+import { CallLine } from "./order/call-line.ts";
 import { openBehindOtherRelease } from "./other-release.ts";
+import { change, withRoom } from "./remedies.ts";
 import { VolumeFile } from "./volume-file.ts";
 
 /** Events of a database's membership. */
@@ -30,15 +32,6 @@ export interface HandleOptions {
   readonly maxSizeBytes: number | undefined;
 }
 
-/** Describes a write for growth. */
-export interface Writing {
-  /** Its approximate size. */
-  readonly sizeBytes: number;
-  readonly signal: AbortSignal | undefined;
-  /** True if it runs no code of the user, and so can keep its place among the writes of its handle. */
-  readonly isInOrder?: boolean;
-}
-
 /** While the device fails, a call waits this long for it. */
 const PATIENCE_MS = 10_000;
 
@@ -51,6 +44,8 @@ export class SharedVolume {
   readonly events: EventEmitter<DatabaseEvents> = new EventEmitter<DatabaseEvents>().setMaxListeners(0);
   readonly member: MemberOptions;
   readonly receipts: Receipts = new Receipts();
+  /** The order of all calls of this thread on the location, also under another membership. */
+  readonly line: CallLine;
   readonly #exit: ExitWatch;
   readonly #file: VolumeFile;
   readonly #thread: ServerThread = new ServerThread();
@@ -62,6 +57,7 @@ export class SharedVolume {
   private constructor(found: FoundVolume, member: MemberOptions) {
     this.found = found;
     this.member = member;
+    this.line = SharedVolume.#at(found)[0]?.line ?? new CallLine();
     this.#file = new VolumeFile(found.url);
     const { receipts } = this;
     const succession: Succession = {
@@ -139,36 +135,19 @@ export class SharedVolume {
     return Number(totalBlocks) * blockBytes;
   }
 
-  /** One write of items. It happens once, and the volume grows for it. */
-  write<T, R>(
-    handle: Lasting<T>,
-    work: Work<T, Promise<R>>,
-    { sizeBytes, signal, isInOrder }: Writing,
-  ): Promise<R> {
-    const growth = this.#growth;
-    const growing: typeof work =
-      growth === undefined
-        ? work
-        : (value, membership) =>
-            growth.around(membership.volume, sizeBytes, () => work(value, membership), signal);
-    return isInOrder === true ? handle.writeInOrder(growing, signal) : handle.write(growing, signal);
+  /** Undefined unless the volume grows by itself. */
+  get growth(): Growth | undefined {
+    return this.#growth;
   }
 
-  /** The same work, which runs again on a larger volume if it finds no room. For changes other than writes of items. */
-  growing<T, R>(work: Work<T, Promise<R>>, signal?: AbortSignal): Work<T, Promise<R>> {
-    return (value, membership) =>
-      this.#growth?.change(membership.volume, () => work(value, membership), signal) ??
-      work(value, membership);
+  /** Makes a change that may be done twice, on a larger volume if it finds no room. */
+  change<T, R>(handle: Lasting<T>, work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
+    return change(handle, work, { kind: "repeatable", growth: this.#growth, signal });
   }
 
-  /** True if the volume grows by itself. */
-  get grows(): boolean {
-    return this.#growth !== undefined;
-  }
-
-  /** Runs work that needs about `sizeBytes`, and again on a larger volume if it is refused for its size. */
+  /** Runs work of one membership that needs about `sizeBytes`, and again on a larger volume if it finds no room. */
   withRoom<R>(volume: Volume, sizeBytes: number, work: () => Promise<R>): Promise<R> {
-    return this.#growth?.around(volume, sizeBytes, work) ?? work();
+    return withRoom(volume, work, { growth: this.#growth, sizeBytes, signal: undefined });
   }
 
   /** Counts one handle less. The last one ends the membership. */

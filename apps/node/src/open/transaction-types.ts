@@ -1,9 +1,17 @@
 /* The interfaces between a transaction and its participants: datasets, their limits, and queues. */
 import type { SignalOptions } from "@holdfast/environment";
-import type { ByteItems, EncodedEntry, Encoding, ItemLifetime } from "@holdfast/item-store";
-import type { LastingItems } from "./lasting-items.ts";
+import type {
+  Dataset,
+  DatasetIdentity,
+  EncodedEntry,
+  Encoding,
+  ItemLifetime,
+} from "@holdfast/item-store/internal";
+import type { Lasting } from "../volume/lasting/lasting.ts";
 import type { LaterWork } from "./later-work.ts";
 import type { CountOptions, KeyRangeOptions, SetOptions, WhenFull } from "./options.ts";
+import type { CallLine } from "./order/call-line.ts";
+import type { Scope } from "./scope.ts";
 
 /** The reads and writes of a transaction in one dataset. They take effect in their order, and each sees the writes before it. */
 export interface Transaction<T = unknown> {
@@ -23,9 +31,16 @@ export interface Transaction<T = unknown> {
   in<Calls>(other: Joinable<Calls>): Calls;
 }
 
-/** The parts of a dataset's handle that a transaction uses. */
-export interface ItemsParts<T> {
-  readonly bytes: LastingItems;
+/** How a handle reaches a dataset. */
+export interface DatasetParts {
+  readonly scope: Scope;
+  readonly dataset: Lasting<Dataset>;
+  readonly identity: DatasetIdentity;
+  readonly line: CallLine;
+}
+
+/** The parts of a dataset's handle. */
+export interface ItemsParts<T> extends DatasetParts {
   readonly encoding: Encoding<T>;
   readonly limit?: Limit | undefined;
 }
@@ -43,8 +58,6 @@ export interface DatasetUsage {
 
 /** The limit of a dataset, as a handle uses it. */
 export interface Limit {
-  /** The calls of the dataset, with writes that are counted. */
-  readonly calls: ByteItems;
   /** The same dataset with values as bytes, for reading. */
   readonly items: ItemsParts<Uint8Array>;
   /** Chooses the lane of a transaction: another one if it may have conflicted with a writer in the last one. */

@@ -1,40 +1,48 @@
-/*
- * Transactions of a database.
- *
- * `in` is synchronous, so it needs a dataset that is open under the present membership. If the dataset is not, the run is aborted, the
- * dataset is opened, and the body runs again.
- */
+/* Transactions of a database. */
 import { checkFunction, wrongType } from "@holdfast/environment/internal";
 import {
   ConflictError,
   type Dataset,
+  datasetBeside,
   EncodedDataset,
   type EncodedTransaction,
+  type LifetimeOptions,
   TRANSACTION_ATTEMPTS_MAX,
   type VolumeTransaction,
-} from "@holdfast/item-store";
-import type { Lasting } from "../volume/lasting/lasting.ts";
+} from "@holdfast/item-store/internal";
+import { hasCode } from "../text/errors.ts";
+import type { Tenure } from "../volume/lasting/lasting.ts";
 import type { Membership } from "../volume/lasting/membership.ts";
-import { Lanes, NoRoomSignal, Tally } from "./limits/tally.ts";
+import { Lanes, Tally } from "./limits/tally.ts";
 import { countOptionsOf, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
+import { SHORTAGES } from "./errors.ts";
 import { LaterWork } from "./later-work.ts";
-import { type LastingItems, owned } from "./lasting-items.ts";
 import { onlySignal, rangeOf } from "./options.ts";
-import { type ItemsParts, JOIN, type Joinable, type Transaction, type Within } from "./transaction-types.ts";
+import { change } from "./remedies.ts";
+import type { Scope } from "./scope.ts";
+import { TransactionOrder } from "./transaction-order.ts";
+import {
+  type DatasetParts,
+  type ItemsParts,
+  JOIN,
+  type Joinable,
+  type Transaction,
+  type Within,
+} from "./transaction-types.ts";
 
 /** How to run a transaction. */
 export interface Transacting {
   /** The approximate size of the writes. */
   readonly sizeBytes?: number;
   readonly signal: AbortSignal | undefined;
+  /** Absent for a transaction that is part of a call which has its place. */
+  readonly order?: TransactionOrder;
 }
 
 /** The assumed size of a transaction. The real size is known only afterwards. */
 const USUAL_BYTES = 4096;
 
 const OF_SAME_LOCATION = "a database or a dataset of the same location";
-
-class NotOpenSignal extends Error {}
 
 /** Among the calls that a body is given. */
 const USE_RESERVE: unique symbol = Symbol("use reserve");
@@ -48,68 +56,73 @@ export function useReserve(transaction: OwnTransaction<unknown>): void {
   transaction[USE_RESERVE]?.();
 }
 
-/** Runs a transaction that begins in `home`. @throws TypeError at once unless `body` is a function. */
-export function transact<T, R>(
-  home: ItemsParts<T>,
-  body: (transaction: Transaction<T>) => R | Promise<R>,
-  options: Transacting,
-): Promise<R> {
-  checkFunction("run", body);
-  return transactWithin(home, (within) => body(within(home)), options);
+/** The same options, with the handle as the owner of an ephemeral item. */
+export function owned<T extends LifetimeOptions>(scope: Scope, membership: Membership, options: T): T {
+  return options.ephemeral === true ? { ...options, ephemeral: scope.ownerIn(membership) } : options;
 }
 
-/** The same for a body that has the parts of its datasets. */
-export async function transactWithin<R>(
-  home: Pick<ItemsParts<unknown>, "bytes">,
-  body: (within: Within) => R | Promise<R>,
-  { sizeBytes = USUAL_BYTES, signal }: Transacting,
+/** Runs a user's transaction that begins in `home`. */
+export async function transact<T, R>(
+  home: ItemsParts<T>,
+  body: (transaction: Transaction<T>) => R | Promise<R>,
+  signal: AbortSignal | undefined,
 ): Promise<R> {
-  let lanes: Lanes | undefined;
-  let shortagesCount = 0;
-  const { scope, dataset } = home.bytes;
-  const missing = new Set<Lasting<Dataset>>();
-  const rids: bigint[] = [];
-  const attempt = (_dataset: Dataset, membership: Membership): Promise<R> => {
-    // A body that computes for long, while others need its locks, causes an eviction in each run.
-    const { rid } = membership.volume;
-    if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
-      return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
-    return membership.volume.transaction(async (inner) => {
-      const run = new Run({ inner, membership, home, missing });
-      const result = await run.later.behind(() => body(run.within));
-      if (run.tally !== undefined) {
-        // Deletions must not be refused for the counters that they change.
-        if (!run.hasPut) inner.useReserve?.();
-        await run.tally.count((lanes ??= new Lanes()));
-      }
-      // The body may have caught the signal, and gone on without some of its writes.
-      if (missing.size > 0) throw new NotOpenSignal();
-      return result;
-    }, signal);
-  };
+  checkFunction("run", body);
+  const { scope, line } = home;
+  const order = new TransactionOrder(line);
   scope.begin();
   try {
-    for (;;) {
-      try {
-        return await scope.shared.write(dataset, attempt, { sizeBytes, signal });
-      } catch (error) {
-        if (error instanceof NoRoomSignal) await error.makeRoom((shortagesCount += 1), signal);
-        else if (missing.size === 0) throw error;
-      }
-      for (const other of missing) await other.current(signal).finally(other.hold());
-      missing.clear();
-    }
+    const result = await transactWithin(home, (within) => body(within(home)), { signal, order });
+    order.trace.committed();
+    return result;
   } finally {
     scope.end();
   }
 }
 
+/** Runs a transaction whose body has the parts of its datasets. The caller counts it as a call of its handle. */
+export function transactWithin<R>(
+  home: DatasetParts,
+  body: (within: Within) => R | Promise<R>,
+  { sizeBytes = USUAL_BYTES, signal, order }: Transacting,
+): Promise<R> {
+  let lanes: Lanes | undefined;
+  let ofBody: unknown;
+  const rids: bigint[] = [];
+  const attempt = (value: Dataset, membership: Membership): Promise<R> => {
+    // A body that computes for long, while others need its locks, causes an eviction in each run.
+    const { rid } = membership.volume;
+    if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
+      return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
+    return membership.volume.transaction(async (inner) => {
+      const run = new Run({ inner, tenure: { value, membership }, home, order });
+      const runBody = (): Promise<R> => run.later.behind(() => body(run.within));
+      let result: R;
+      try {
+        result = await (order === undefined ? runBody() : order.trace.run(runBody));
+      } catch (error) {
+        throw (ofBody = error);
+      }
+      if (run.tally !== undefined) {
+        // Deletions must not be refused for the counters that they change.
+        if (!run.hasPut) inner.useReserve?.();
+        await run.tally.count((lanes ??= new Lanes()));
+      }
+      return result;
+    }, signal);
+  };
+  // Only a commit needs space. A body has that error from another call, or from another database.
+  const isForeign = (error: unknown): boolean => error === ofBody && hasCode(error, ...SHORTAGES);
+  const { growth } = home.scope.shared;
+  return change(home.dataset, attempt, { kind: "write", growth, sizeBytes, signal, isForeign });
+}
+
 interface RunOptions {
   readonly inner: VolumeTransaction;
-  readonly membership: Membership;
-  readonly home: Pick<ItemsParts<unknown>, "bytes">;
-  /** Gathers the datasets that are not open. */
-  readonly missing: Set<Lasting<Dataset>>;
+  /** The dataset `home` under the membership of this run. */
+  readonly tenure: Tenure<Dataset>;
+  readonly home: DatasetParts;
+  readonly order: TransactionOrder | undefined;
 }
 
 /** One run of a body. */
@@ -126,19 +139,20 @@ class Run {
     this.#options = options;
   }
 
-  in<T>({ bytes, encoding, limit }: ItemsParts<T>): Transaction<T> {
-    const { inner, membership, missing } = this.#options;
-    const { now } = bytes.dataset;
-    if (now?.membership !== membership) {
-      missing.add(bytes.dataset);
-      throw new NotOpenSignal("the transaction runs again when this dataset is open");
-    }
-    const calls = this.#callsOf(inner.in(new EncodedDataset(now.value, encoding)), bytes);
-    return limit === undefined ? calls : (this.tally ??= new Tally(this.within)).noting(calls, limit);
+  in<T>(parts: ItemsParts<T>): Transaction<T> {
+    const { inner, tenure, order } = this.#options;
+    const { dataset, identity, encoding, limit, line, scope } = parts;
+    const { now } = dataset;
+    const present = now?.membership === tenure.membership ? now.value : datasetBeside(tenure.value, identity);
+    const calls = this.#callsOf(inner.in(new EncodedDataset(present, encoding)), scope);
+    const counted =
+      limit === undefined ? calls : (this.tally ??= new Tally(this.within)).noting(calls, limit);
+    return order?.keep(counted, line, inner) ?? counted;
   }
 
-  #callsOf<T>(part: EncodedTransaction<T>, { scope }: LastingItems): OwnTransaction<T> {
-    const { inner, membership } = this.#options;
+  #callsOf<T>(part: EncodedTransaction<T>, scope: Scope): OwnTransaction<T> {
+    const { inner, tenure } = this.#options;
+    const { membership } = tenure;
     return {
       get(key, options) {
         try {
@@ -174,8 +188,8 @@ class Run {
   }
 
   #inChecked<T>(parts: ItemsParts<T>, handle: object): Transaction<T> {
-    const { scope } = parts.bytes;
-    if (scope.shared !== this.#options.home.bytes.scope.shared)
+    const { scope } = parts;
+    if (scope.shared !== this.#options.home.scope.shared)
       throw wrongType("dataset", OF_SAME_LOCATION, handle);
     scope.check();
     return this.in(parts);

@@ -1,7 +1,7 @@
 /*
  * The inside of a handle, for calls that are given several datasets.
  */
-import { wrongType } from "@holdfast/environment/internal";
+import { type Logger, wrongType } from "@holdfast/environment/internal";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { isWaiting, type ScanAttempt } from "../scans/short-scan.ts";
 import type { DatasetKeys } from "../user-key.ts";
@@ -15,6 +15,7 @@ export interface Binding {
   readonly id: bigint;
   readonly keys: DatasetKeys;
   readonly lifetimes: Lifetimes;
+  readonly log?: Logger;
   /** Undefined if the dataset cannot be destroyed. */
   readonly life: Life | undefined;
   /** Scans by a plan, which it asks for at the first step. */

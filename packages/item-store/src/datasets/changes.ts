@@ -42,7 +42,7 @@ export function writeDuring(
   { store, operations }: { readonly store: DatasetStore; readonly operations: readonly Operation[] },
   signal: AbortSignal | undefined,
 ): Promise<void> {
-  const own = ownOperations(operations);
+  const own = store.copyOf?.(operations) ?? ownOperations(operations);
   checkLive(signal, "the commit");
   return duringAll(lives, () => store.transact(own, signal), signal);
 }

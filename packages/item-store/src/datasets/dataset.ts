@@ -152,6 +152,8 @@ export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | 
       | "directory"
       | "logReader"
       | "obstacle"
+      | "settled"
+      | "copyOf"
     >
   > &
   Partial<Pick<ItemsAtRest, "fixedManifest">>;
@@ -213,6 +215,7 @@ export class Dataset implements ItemCalls<ByteTypes> {
       id,
       keys: this.#keys,
       life,
+      log,
       lifetimes: store.lifetimes ?? Lifetimes.NONE,
       pages: (plan) => this.#pages(plan),
     };

@@ -26,6 +26,8 @@ export interface VolumeTransaction {
    * not make the data larger by more than a few KiB, or they use up the blocks with which the volume is emptied.
    */
   useReserve?(): void;
+  /** Lets the further calls of this run, and its commit, wait for `earlier`. It is for layers that keep an order of their own. */
+  waitFor?(earlier: Promise<void>): void;
 }
 
 /** Runs `run` so that all that it read and wrote happened at one moment. */
@@ -90,5 +92,9 @@ function volumeTransactionOf(store: DatasetStore, run: Run, lives: Set<Life>): V
   function within<T>(items: AnyDataset | EncodedDataset<T>): TransactionPart | EncodedTransaction<T> {
     return items instanceof EncodedDataset ? partOfView(items, partIn) : partIn(items);
   }
-  return { in: within, useReserve: () => run.inner.useReserve?.() };
+  return {
+    in: within,
+    useReserve: () => run.inner.useReserve?.(),
+    waitFor: (earlier) => run.order.writeAfterReading(() => earlier),
+  };
 }

@@ -7,8 +7,7 @@
 import {
   CancelledError,
   type Check,
-  type Deferred,
-  deferred,
+  Gatherer,
   HoldfastError,
   integerIn,
   unlessAborted,
@@ -46,15 +45,11 @@ export interface Step {
   readonly signal: AbortSignal | undefined;
 }
 
-interface Waiting extends Step {
-  readonly result: Deferred<number>;
-}
-
 /** Above the longest safe integer with a sign and a line end. */
 const TEXT_BYTES_MAX = 32;
 
-/** The steps that wait at each counter with a transaction under way. */
-const QUEUES = new WeakMap<DatasetStore, Map<string, Waiting[]>>();
+/** The counters with a transaction under way. */
+const BUSY = new WeakMap<DatasetStore, Map<string, Gatherer<Step>>>();
 
 /** Checks what an increment adds. */
 export const checkStep: Check = integerIn(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
@@ -75,52 +70,47 @@ export function sumOf(key: Key, count: number | undefined, by: number): number |
 
 /** Adds to a counter, and resolves with its new number. */
 export function increment(binding: Binding, key: Key, step: Step): Promise<number> {
-  const queues = QUEUES.get(binding.store) ?? new Map<string, Waiting[]>();
-  QUEUES.set(binding.store, queues);
-  const [name, result] = [keyName(key), deferred<number>()];
-  const queue = queues.get(name) ?? [];
-  queue.push({ ...step, result });
-  const drain = async (): Promise<void> => {
-    queues.set(name, queue);
-    // Calls of the same turn join the first transaction.
-    await Promise.resolve();
-    for (let steps = queue.splice(0); steps.length > 0;)
-      steps = [...(await commit(binding, key, steps)), ...queue.splice(0)];
-    queues.delete(name);
-  };
-  if (!queues.has(name)) void drain();
-  return unlessAborted(result.promise, step.signal, () => cancelled(step, binding.store.obstacle?.()));
+  const busy = BUSY.get(binding.store) ?? new Map<string, Gatherer<Step>>();
+  BUSY.set(binding.store, busy);
+  const name = keyName(key);
+  const gatherer =
+    busy.get(name) ??
+    new Gatherer<Step>(
+      { commit: (steps) => commit(binding, key, steps), maySplit: () => false, bytesMax: Infinity },
+      () => busy.delete(name),
+    );
+  busy.set(name, gatherer);
+  const sum = new Promise<number>((resolve, reject) => {
+    const settle = (outcome: unknown): void =>
+      typeof outcome === "number" ? resolve(outcome) : reject(outcome);
+    gatherer.add({ step, sizeBytes: 0, signal: step.signal, resolve: settle, reject });
+  });
+  return unlessAborted(sum, step.signal, () => cancelled(step, binding.store.obstacle?.()));
 }
 
-/** Resolves with the steps that are left for the next transaction. */
-async function commit(binding: Binding, key: Key, steps: readonly Waiting[]): Promise<readonly Waiting[]> {
-  const { store, life } = binding;
-  const run = (): Promise<ReadonlyMap<Waiting, number | Error>> =>
+/** Resolves with the outcomes of the first steps. The others are left for the next transaction. */
+function commit(
+  { store, life }: Binding,
+  key: Key,
+  steps: readonly Step[],
+): Promise<readonly (number | Error)[]> {
+  const run = (): Promise<readonly (number | Error)[]> =>
     store.transaction((transaction) => apply(transaction, key, steps));
-  try {
-    const outcomes = await (life?.during(run, undefined) ?? run());
-    for (const [{ result }, outcome] of outcomes)
-      if (typeof outcome === "number") result.resolve(outcome);
-      else result.reject(outcome);
-    return steps.slice(outcomes.size);
-  } catch (error) {
-    for (const { result } of steps) result.reject(error);
-    return [];
-  }
+  return life?.during(run, undefined) ?? run();
 }
 
 async function apply(
   transaction: LivingTransaction,
   key: Key,
-  steps: readonly Waiting[],
-): Promise<ReadonlyMap<Waiting, number | Error>> {
+  steps: readonly Step[],
+): Promise<readonly (number | Error)[]> {
   const stored = await transaction.getLiving(key);
   const before = countOf(key, stored);
   let [count, lifetime] = [before, hasLifetime(stored) ? readLifetime(stored) : undefined];
-  const outcomes = new Map<Waiting, number | Error>();
+  const outcomes: (number | Error)[] = [];
   for (const step of steps) {
     const outcome = step.signal?.aborted === true ? cancelled(step) : sumOf(key, count, step.by);
-    outcomes.set(step, outcome);
+    outcomes.push(outcome);
     if (typeof outcome !== "number") continue;
     const isNew = count === undefined;
     if (isNew) ({ lifetime } = step);

@@ -58,6 +58,15 @@ export interface EncodedTransaction<T> {
   lifetime(key: string, options?: PartOptions): Promise<ItemLifetime | undefined>;
 }
 
+/** The bytes of a value. @throws TypeError if the codec gives none. */
+export function encodeWith<T>(codec: Codec<T>, value: T): Bytes {
+  checkAwaited("value", value);
+  const bytes: Bytes | undefined = codec.encode(value);
+  // A batch would take it for a deletion.
+  if (bytes === undefined) throw wrongType("the result of encode", "a string or a Uint8Array", bytes);
+  return bytes;
+}
+
 /** A view within a transaction. @param partOf - Gives the transaction's part for the items that the view wraps. */
 export function partOfView<T>(
   view: EncodedDataset<T>,
@@ -223,11 +232,7 @@ export class EncodedDataset<T> implements ItemCalls<EncodedTypes<T>> {
   }
 
   #encode(value: T): Bytes {
-    checkAwaited("value", value);
-    const bytes: Bytes | undefined = this.#codec.encode(value);
-    // A batch would take it for a deletion.
-    if (bytes === undefined) throw wrongType("the result of encode", "a string or a Uint8Array", bytes);
-    return bytes;
+    return encodeWith(this.#codec, value);
   }
 
   #allFound(keys: readonly string[], values: readonly (Uint8Array | undefined)[]): (T | undefined)[] {

@@ -12,6 +12,7 @@ import {
 } from "@holdfast/remote/internal";
 import { MemberCaller } from "../../access/member-caller.ts";
 import { Growth } from "../../open/growth.ts";
+import { withRoom } from "../../open/remedies.ts";
 import { capPathOf, readCap } from "../../open/size-cap.ts";
 import { FileError } from "../../text/errors.ts";
 import type { OpenVolumeOptions } from "../../volume/open-volume.ts";
@@ -56,10 +57,14 @@ class FolderCaller extends MemberCaller {
   ): Promise<Reply> {
     const run = (): Promise<Reply> => super.call(call, request, options);
     const batch = requestOf(writeItems, call, request);
-    if (batch !== undefined) return this.#growth.around(this.volume, sizeOf(batch.writes), run);
     const isSingle =
-      SINGLE_WRITES.has(call.command) || requestOf(createDataset, call, request)?.parents === false;
-    return isSingle ? this.#growth.change(this.volume, run, undefined) : run();
+      batch !== undefined ||
+      SINGLE_WRITES.has(call.command) ||
+      requestOf(createDataset, call, request)?.parents === false;
+    const sizeBytes = sizeOf(batch?.writes ?? []);
+    return isSingle
+      ? withRoom(this.volume, run, { growth: this.#growth, sizeBytes, signal: undefined })
+      : run();
   }
 }
 

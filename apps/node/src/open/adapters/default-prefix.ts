@@ -4,10 +4,8 @@
  * It is made of the limiter's settings, so other limiters may come and go with a deploy. Only equal limiters on one database are numbered,
  * in the order in which the program makes them.
  */
-import { resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import type { Cancel } from "@holdfast/environment";
-import { isLocation, type Source } from "./source.ts";
+import { mayBeSame, type Source } from "./source.ts";
 
 /** The properties that distinguish a limiter from others. */
 export interface Limiter {
@@ -37,18 +35,4 @@ export function takePrefix(limiter: Limiter): { readonly prefix: string; readonl
     prefix: number === 1 ? `${settings}:` : `${settings}#${number}:`,
     release: () => void taken.delete(own),
   };
-}
-
-/** A limiter is made before its database is open. Only two locations or two handles can be told apart by then. */
-function mayBeSame(one: Source, other: Source): boolean {
-  if (isLocation(one) && isLocation(other)) return pathOf(one) === pathOf(other);
-  const [oneUrl, otherUrl]: unknown[] = [one, other].map((source) =>
-    Reflect.get(Object(source), "volumeUrl"),
-  );
-  return oneUrl === undefined || otherUrl === undefined || oneUrl === otherUrl;
-}
-
-function pathOf(location: string | URL): string {
-  const text = String(location);
-  return resolve(text.startsWith("file:") ? fileURLToPath(text) : text);
 }

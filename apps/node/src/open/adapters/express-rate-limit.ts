@@ -1,12 +1,10 @@
 /*
  * A store for express-rate-limit: one counter for each client, which ends with its window.
  *
- * A transaction reads the count and the end together, so both are of one window. The hits that arrive for a key meanwhile share the next one.
+ * An update reads the count and the end together, so both are of one window. Hits that wait at one key share a commit.
  */
 import { type Cancel, checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import type { Items } from "../items.ts";
-import { Rounds, type Waiting } from "../rounds.ts";
 import type { Transaction } from "../transaction-types.ts";
 import { type Limiter, takePrefix } from "./default-prefix.ts";
 import { KeySpace } from "./key-space.ts";
@@ -51,7 +49,6 @@ export class HoldfastStore {
   /** Undefined if the prefix was given. */
   readonly #place: Omit<Limiter, "settings"> | undefined;
   readonly #items: OwnItems<number>;
-  readonly #rounds: Map<string, Rounds<Step, ClientHits>> = new Map();
   #windowMs: number | undefined;
   #releasePrefix: Cancel | undefined;
 
@@ -61,7 +58,7 @@ export class HoldfastStore {
     const { source, dataset = "express-rate-limit", prefix } = argumentsOf([first, second], OPTIONS);
     this.prefix = prefix ?? "";
     this.#place = prefix === undefined ? { source, dataset } : undefined;
-    this.#items = new OwnItems(source, (db) => db.dataset<number>(dataset));
+    this.#items = new OwnItems({ source, dataset, open: (db) => db.dataset<number>(dataset) });
   }
 
   /** The limiter calls it. */
@@ -79,7 +76,7 @@ export class HoldfastStore {
   /** Undefined if the client has no window. */
   async get(key: string): Promise<ClientHits | undefined> {
     const itemKey = this.#itemKeyOf(key);
-    return await this.#items.use((items) => items.transaction((transaction) => hitsOf(transaction, itemKey)));
+    return await this.#items.use((items) => items.update(itemKey, (item) => hitsOf(item, itemKey)));
   }
 
   /** Counts a hit. The first one begins the client's window. */
@@ -123,37 +120,19 @@ export class HoldfastStore {
   async #count(clientKey: string, step: Step): Promise<ClientHits> {
     const [key, windowMs] = [this.#itemKeyOf(clientKey), this.#windowMs];
     if (windowMs === undefined) throw new TypeError("the store has no windowMs: pass it to rateLimit first");
-    return await this.#items.use((items) => {
-      const rounds =
-        this.#rounds.get(key) ??
-        new Rounds<Step, ClientHits>(
-          (waiting) => countAll(items, waiting, { key, windowMs }),
-          () => this.#rounds.delete(key),
-        );
-      this.#rounds.set(key, rounds);
-      return rounds.add(step);
-    });
+    const count = async (item: Transaction<number>): Promise<ClientHits> => {
+      const before = await hitsOf(item, key);
+      const totalHits = Math.max(0, (before?.totalHits ?? 0) + step);
+      const endMs = before?.resetTime.getTime() ?? Math.ceil(nodeClock.wallMs() + windowMs);
+      if (totalHits !== (before?.totalHits ?? 0)) item.put(key, totalHits, { expiresAtMs: endMs });
+      return { totalHits, resetTime: new Date(endMs) };
+    };
+    return await this.#items.use((items) => items.update(key, count));
   }
 }
 
 /** @alias */
 export default HoldfastStore;
-
-async function countAll(
-  items: Items<number>,
-  waiting: readonly Waiting<Step, ClientHits>[],
-  { key, windowMs }: { readonly key: string; readonly windowMs: number },
-): Promise<void> {
-  const answers = await items.transaction(async (transaction) => {
-    const before = await hitsOf(transaction, key);
-    let totalHits = before?.totalHits ?? 0;
-    const totals = waiting.map(({ step }) => (totalHits = Math.max(0, totalHits + step)));
-    const endMs = before?.resetTime.getTime() ?? Math.ceil(nodeClock.wallMs() + windowMs);
-    if (totalHits !== (before?.totalHits ?? 0)) transaction.put(key, totalHits, { expiresAtMs: endMs });
-    return totals.map((total) => ({ totalHits: total, resetTime: new Date(endMs) }));
-  });
-  for (const [index, answer] of answers.entries()) waiting[index]?.result.resolve(answer);
-}
 
 async function hitsOf(transaction: Transaction<number>, key: string): Promise<ClientHits | undefined> {
   const totalHits = await transaction.get(key);

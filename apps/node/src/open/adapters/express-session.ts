@@ -1,8 +1,8 @@
 /*
  * A store for express-session: one item for each session, which ends with its cookie.
  *
- * `touch` never writes the data that it is given. That copy is as old as its request, and would undo the changes of other requests, or revive
- * a login that was destroyed.
+ * The copy of a session that a request holds is as old as that request. So `touch` never writes its data, which would undo the changes of
+ * other requests. And `set` writes a copy only while the session still exists, or it would revive a login that was destroyed.
  */
 import { callbackify } from "node:util";
 import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
@@ -10,6 +10,8 @@ import { nodeClock } from "@holdfast/platform-node";
 import { type SessionData, Store } from "express-session";
 import type { Items } from "../items.ts";
 import { jsonTextOf } from "../json-text.ts";
+import type { Transaction } from "../transaction-types.ts";
+import { holdingAnswers, RunningRequests, type SessionRequest } from "./held-answers.ts";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";
 import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
@@ -62,6 +64,9 @@ export class HoldfastStore extends Store {
   readonly #touchAfterMs: number | undefined;
   /** The settings that each request's cookie had when its session was read. */
   readonly #readSettings: WeakMap<object, string> = new WeakMap();
+  /** The id under which each copy of a session has been in this store. */
+  readonly #storedIds: WeakMap<object, string> = new WeakMap();
+  readonly #requests: RunningRequests = new RunningRequests();
 
   constructor(options: HoldfastStoreOptions);
   constructor(source: Source, options?: OtherOptions<HoldfastStoreOptions>);
@@ -71,23 +76,40 @@ export class HoldfastStore extends Store {
     this.#keys = new KeySpace(options.prefix ?? "sess");
     this.#ttlMs = options.ttlMs ?? DAY_MS;
     this.#touchAfterMs = options.touchAfterMs;
-    this.#items = new OwnItems(source, (db) => db.dataset(dataset, { encoding: "text" }));
+    this.#items = new OwnItems({ source, dataset, open: (db) => db.dataset(dataset, { encoding: "text" }) });
   }
 
   /** The session, or null. */
   get(id: string, callback?: StoreCallback<SessionData | null>): Promise<SessionData | null | undefined> {
     return answer(callback, async () => {
       const text = await this.#items.use((items) => items.get(this.#keys.itemKeyOf(id)));
-      return text === undefined ? null : recordOf(text).session;
+      if (text === undefined) return null;
+      const { session } = recordOf(text);
+      if (typeof session === "object" && session !== null) this.#storedIds.set(session, id);
+      return session;
     });
   }
 
-  /** Replaces the whole session. */
+  /** Replaces the whole session. One that was loaded, and has been destroyed or has ended since, is not stored again. */
   set(id: string, session: SessionData, callback?: StoreCallback): Promise<void> {
     return answer(callback, async () => {
       const text = `{"id":${JSON.stringify(id)},"session":${jsonTextOf(session, "session")}}`;
       const expiresAtMs = this.#endMsOf(session);
-      await this.#items.use((items) => items.put(this.#keys.itemKeyOf(id), text, { expiresAtMs }));
+      const key = this.#keys.itemKeyOf(id);
+      const replace = async (item: Transaction<string>): Promise<void> => {
+        if (await item.has(key)) item.put(key, text, { expiresAtMs });
+      };
+      const isCopy = this.#storedIds.get(session) === id;
+      const save = (items: Items<string>): Promise<void> =>
+        isCopy
+          ? items.update(key, replace, { sizeBytes: text.length })
+          : items.put(key, text, { expiresAtMs });
+      // Only the middleware's own sessions have a request. Other objects are data that a program may store again.
+      const request = Reflect.get(session, "req") as SessionRequest | undefined;
+      const isOfRequest = request?.session === session;
+      if (isOfRequest) this.#requests.add(id, request);
+      await holdingAnswers(isOfRequest ? [request] : [], () => this.#items.use(save));
+      if (isOfRequest) this.#storedIds.set(session, id);
     });
   }
 
@@ -98,7 +120,8 @@ export class HoldfastStore extends Store {
 
   /** Ends a session. It need not exist. */
   destroy(id: string, callback?: StoreCallback): Promise<void> {
-    return answer(callback, () => this.#items.use((items) => items.delete(this.#keys.itemKeyOf(id))));
+    const remove = (): Promise<void> => this.#items.use((items) => items.delete(this.#keys.itemKeyOf(id)));
+    return answer(callback, () => holdingAnswers(this.#requests.leaving(id), remove));
   }
 
   /** All sessions, each with its `id`. */
@@ -134,7 +157,13 @@ export class HoldfastStore extends Store {
 
   /** The middleware calls it with the result of `get`. */
   override createSession(...given: Parameters<Store["createSession"]>): ReturnType<Store["createSession"]> {
+    const [request, data] = given;
     const session = super.createSession(...given);
+    const id = this.#storedIds.get(data);
+    if (id !== undefined) {
+      this.#storedIds.set(session, id);
+      this.#requests.add(id, request);
+    }
     this.#readSettings.set(session, settingsOf(session));
     return session;
   }
@@ -143,7 +172,7 @@ export class HoldfastStore extends Store {
     const [key, endMs, settings] = [this.#keys.itemKeyOf(id), this.#endMsOf(session), settingsOf(session)];
     const lifeMs = endMs - nodeClock.wallMs();
     const marginMs = this.#touchAfterMs ?? Math.min(MARGIN_MS_MAX, lifeMs * MARGIN_SHARE);
-    await items.transaction(async (transaction) => {
+    await items.update(key, async (transaction) => {
       const text = await transaction.get(key);
       if (text === undefined) return;
       const stored = recordOf(text).session;

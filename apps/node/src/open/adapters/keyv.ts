@@ -10,7 +10,7 @@ import { Keyv } from "keyv";
 import type { Database } from "../database.ts";
 import type { Items } from "../items.ts";
 import { checkLimit, type ItemLifetimeOptions } from "../options.ts";
-import { Rounds, type Waiting } from "../rounds.ts";
+import type { Transaction } from "../transaction-types.ts";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";
 import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
@@ -58,8 +58,9 @@ const VOLUME_SHARE = 1 / 8;
 /** A longer life, such as `Infinity`, has no end. */
 const TTL_MS_MAX = 1000 * 365 * 86_400_000;
 
-/** Deletions that share a transaction. */
-const DELETIONS_MAX = 256;
+const SHARED_STORE =
+  "two Keyv with different namespaces share one store, which knows only the last namespace: clear() of either deletes the entries of both; " +
+  "give each Keyv a store of its own, as createKeyv does";
 
 /**
  * Keeps a cache for all processes.
@@ -70,17 +71,30 @@ const DELETIONS_MAX = 256;
 export class KeyvHoldfast extends EventEmitter {
   /** Keyv reads both fields. */
   readonly opts: { readonly dialect: string; readonly url: string } = { dialect: "holdfast", url: "" };
-  /** Keyv assigns it. */
-  namespace: string | undefined = undefined;
   readonly #items: OwnItems<Stored>;
-  #deletions: Rounds<string, boolean> | undefined;
+  #namespace: string | undefined;
+  #hasWarned = false;
 
   constructor(options: KeyvHoldfastOptions);
   constructor(source: Source, options?: OtherOptions<KeyvHoldfastOptions>);
   constructor(first: Source | KeyvHoldfastOptions, second?: OtherOptions<KeyvHoldfastOptions>) {
     super();
     const { source, dataset = "keyv", limitBytes } = argumentsOf([first, second], OPTIONS);
-    this.#items = new OwnItems(source, (db) => openCache(db, dataset, limitBytes));
+    this.#items = new OwnItems({ source, dataset, open: (db) => openCache(db, dataset, limitBytes) });
+  }
+
+  /** Keyv assigns it. */
+  get namespace(): string | undefined {
+    return this.#namespace;
+  }
+
+  set namespace(namespace: string | undefined) {
+    const isChanged = this.#namespace !== undefined && namespace !== this.#namespace;
+    this.#namespace = namespace;
+    // Each Keyv listens to its store before it assigns the namespace. One Keyv may change its own.
+    if (!isChanged || this.listenerCount("error") < 2 || this.#hasWarned) return;
+    this.#hasWarned = true;
+    process.emitWarning(SHARED_STORE, { type: "HoldfastWarning" });
   }
 
   /** Undefined for a miss. */
@@ -137,10 +151,7 @@ export class KeyvHoldfast extends EventEmitter {
   /** True if each key had an entry. */
   async deleteMany(keys: readonly string[]): Promise<boolean> {
     const itemKeys = this.#itemKeysOf(keys);
-    const existed = await this.#items.use((items) => {
-      const deletions = (this.#deletions ??= new Rounds((waiting) => deleteAll(items, waiting)));
-      return Promise.all(itemKeys.map((key) => deletions.add(key)));
-    });
+    const existed = await this.#items.use((items) => Promise.all(itemKeys.map((key) => take(items, key))));
     return existed.every(Boolean);
   }
 
@@ -155,9 +166,19 @@ export class KeyvHoldfast extends EventEmitter {
     namespace: string | undefined = this.namespace,
   ): AsyncGenerator<[string, Awaited<Value>], void> {
     const keys = new KeySpace(namespace ?? "");
-    for await (const { key, value } of await this.#items.use((items) => items.scan({ prefix: keys.prefix })))
-      // The caller declares the type of its entries.
-      yield [keys.keyOf(key) ?? value.key ?? key, value.value as Awaited<Value>];
+    const { entries, first } = await this.#items.use(async (items) => {
+      const scan = items.scan({ prefix: keys.prefix });
+      return { entries: scan, first: await scan.next() };
+    });
+    try {
+      for (let step = first; step.done !== true; step = await entries.next()) {
+        const { key, value } = step.value;
+        // The caller declares the type of its entries.
+        yield [keys.keyOf(key) ?? value.key ?? key, value.value as Awaited<Value>];
+      }
+    } finally {
+      await entries.return();
+    }
   }
 
   /** Waits for the calls under way, and closes the database if the store has opened it. A process may also just exit. */
@@ -228,19 +249,14 @@ async function openCache(db: Database, name: string, limitBytes: number | undefi
   );
 }
 
-/** Only a transaction tells whether a key had an entry. */
-async function deleteAll(items: Items<Stored>, waiting: readonly Waiting<string, boolean>[]): Promise<void> {
-  for (let start = 0; start < waiting.length; start += DELETIONS_MAX) {
-    const some = waiting.slice(start, start + DELETIONS_MAX);
-    const deleted = await items.transaction(async (transaction) => {
-      const existed = await Promise.all(some.map(({ step }) => transaction.has(step)));
-      const keys = new Set(some.filter((_, index) => existed[index]).map(({ step }) => step));
-      for (const key of keys) transaction.delete(key);
-      return keys;
-    });
-    // Of two calls for one key, the first has deleted it.
-    for (const { step, result } of some) result.resolve(deleted.delete(step));
-  }
+/** Deletes an entry. True if there was one. */
+function take(items: Items<Stored>, key: string): Promise<boolean> {
+  const deleteIfFound = async (item: Transaction<Stored>): Promise<boolean> => {
+    const isFound = await item.has(key);
+    if (isFound) item.delete(key);
+    return isFound;
+  };
+  return items.update(key, deleteIfFound, { isDeletion: true });
 }
 
 function lifeOf(ttl: number | undefined): ItemLifetimeOptions {

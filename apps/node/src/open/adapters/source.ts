@@ -1,4 +1,6 @@
 /* The location of an adapter's items: the first argument of its constructor. */
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import { checkText, type OptionChecks, strictOptionsOf, wrongType } from "@holdfast/environment/internal";
 import type { Database } from "../database.ts";
 
@@ -55,6 +57,20 @@ export function argumentsOf<Options extends SourceOptions>(
 /** A URL may be of another realm, as under Jest. */
 export function isLocation(value: unknown): value is string | URL {
   return typeof value === "string" ? value !== "" : typeof Reflect.get(Object(value), "href") === "string";
+}
+
+/** An adapter is made before its database is open. Only two locations or two handles can be told apart by then. */
+export function mayBeSame(one: Source, other: Source): boolean {
+  if (isLocation(one) && isLocation(other)) return pathOf(one) === pathOf(other);
+  const [oneUrl, otherUrl]: unknown[] = [one, other].map((source) =>
+    Reflect.get(Object(source), "volumeUrl"),
+  );
+  return oneUrl === undefined || otherUrl === undefined || oneUrl === otherUrl;
+}
+
+function pathOf(location: string | URL): string {
+  const text = String(location);
+  return resolve(text.startsWith("file:") ? fileURLToPath(text) : text);
 }
 
 /** Checks the methods, because the handle may come from another copy of this package. */

@@ -1,18 +1,14 @@
 /* The limit of one dataset, for one handle: it counts writes, and makes room or refuses them. */
 import { randomInt } from "node:crypto";
 import { Mutex } from "@holdfast/environment";
-import type { ByteItems } from "@holdfast/item-store";
 import { nodeClock } from "@holdfast/platform-node";
-import type { LastingItems } from "../lasting-items.ts";
 import type { WhenFull } from "../options.ts";
-import { transactWithin } from "../transaction.ts";
+import { NoRoomSignal } from "../remedies.ts";
 import type { DatasetUsage, ItemsParts, Limit, Within } from "../transaction-types.ts";
-import { countedCalls } from "./counted-writes.ts";
 import { DatasetFullError } from "./errors.ts";
 import type { Ledger, Need, Overdraft } from "./ledger.ts";
 import { freeBytesOf, LANES_COUNT, type Pool } from "./room.ts";
 import { Sweeper } from "./sweeper.ts";
-import { NoRoomSignal } from "./tally.ts";
 
 /** The limit that a program requests. */
 export interface LimitRequest {
@@ -43,10 +39,8 @@ const SHORTAGES_MAX = 100;
 
 /** Enforces the limit in a dataset's ledger. */
 export class DatasetLimit implements Limit {
-  readonly calls: ByteItems;
   readonly items: ItemsParts<Uint8Array>;
   readonly #name: string;
-  readonly #plain: LastingItems;
   readonly #ledger: Ledger;
   readonly #sweeper: Sweeper;
   /** Writers that lack room at once would all free the same items. */
@@ -55,20 +49,11 @@ export class DatasetLimit implements Limit {
   #crowdedUntilMs = -Infinity;
   #patrolAtMs = -Infinity;
 
-  constructor(name: string, plain: LastingItems, ledger: Ledger) {
-    const { rows, items } = ledger.parts;
-    const counted = { bytes: plain, encoding: items.encoding, limit: this };
+  constructor(name: string, ledger: Ledger) {
     this.#name = name;
-    this.#plain = plain;
     this.#ledger = ledger;
     this.#sweeper = new Sweeper(ledger);
-    this.items = items;
-    this.calls = countedCalls({
-      plain,
-      inner: items.bytes,
-      commit: (body, sizeBytes) =>
-        transactWithin(rows, (within) => body(within(counted)), { signal: undefined, sizeBytes }),
-    });
+    this.items = ledger.parts.items;
   }
 
   /** Stores the requested limit, if any, and counts the existing items. False if the dataset has no limit. */
@@ -114,19 +99,15 @@ export class DatasetLimit implements Limit {
     });
   }
 
-  recount(signal: AbortSignal | undefined): Promise<void> {
-    return this.#plain.scope.call(async () => {
-      await this.#recount(signal);
-      await this.#trim(signal);
-    });
+  async recount(signal: AbortSignal | undefined): Promise<void> {
+    await this.#recount(signal);
+    await this.#trim(signal);
   }
 
-  usage(signal: AbortSignal | undefined): Promise<DatasetUsage | undefined> {
-    return this.#plain.scope.call(async () => {
-      await this.#sweeping.run(() => this.#sweeper.reclaimEnded(Infinity, signal));
-      const { limitBytes, whenFull, takenBytes } = await this.#total(signal);
-      return limitBytes === undefined ? undefined : { limitBytes, whenFull, usedBytes: takenBytes };
-    });
+  async usage(signal: AbortSignal | undefined): Promise<DatasetUsage | undefined> {
+    await this.#sweeping.run(() => this.#sweeper.reclaimEnded(Infinity, signal));
+    const { limitBytes, whenFull, takenBytes } = await this.#total(signal);
+    return limitBytes === undefined ? undefined : { limitBytes, whenFull, usedBytes: takenBytes };
   }
 
   async #recount(signal: AbortSignal | undefined): Promise<void> {

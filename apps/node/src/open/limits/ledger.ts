@@ -1,7 +1,8 @@
 /*
  * The ledger of one limited dataset, for one handle. Each change of the ledger shares a transaction with the affected items.
  *
- * Its calls belong to a scope that never closes, because they are parts of calls that a closing handle waits for.
+ * Its calls are parts of calls that have their place in the line, and that a closing handle waits for. So they have a line of their own, and
+ * a scope that never closes.
  */
 import { nodeClock } from "@holdfast/platform-node";
 import { hasCode } from "../../text/errors.ts";

@@ -1,19 +1,19 @@
 /* Finds the limit of a dataset that is being opened, or gives it one. A dataset without a ledger has none, and costs nothing more. */
 import { type Codec, isDatasetName } from "@holdfast/item-store/internal";
 import { hasCode } from "../../text/errors.ts";
-import { LastingItems } from "../lasting-items.ts";
 import { encodingOf, type ItemsOptions } from "../options.ts";
+import { CallLine } from "../order/call-line.ts";
 import { Scope } from "../scope.ts";
 import { DatasetLimit, type LimitRequest } from "./dataset-limit.ts";
 import { ledgerNameOf } from "./ledger-name.ts";
 import { Ledger } from "./ledger.ts";
-import type { Limit } from "../transaction-types.ts";
+import type { DatasetParts, Limit } from "../transaction-types.ts";
 
 /** A dataset that is open, and how to open another one. */
 export interface LimitedDataset {
   readonly name: string;
-  readonly bytes: LastingItems;
-  readonly openBytes: (scope: Scope, name: string, options: ItemsOptions) => Promise<LastingItems>;
+  readonly parts: DatasetParts;
+  readonly openParts: (scope: Scope, name: string, options: ItemsOptions) => Promise<DatasetParts>;
 }
 
 /** Counted writes have copied their values. */
@@ -31,24 +31,24 @@ export function limitRequestOf({
 
 /** Undefined if the dataset has no limit. */
 export async function openLimit(
-  { name, bytes, openBytes }: LimitedDataset,
+  { name, parts, openParts }: LimitedDataset,
   request: LimitRequest | undefined,
   signal: AbortSignal | undefined,
 ): Promise<Limit | undefined> {
   const create = request !== undefined && request.limitBytes !== Infinity;
   if (!create && !isDatasetName(ledgerNameOf(name))) return undefined;
-  const inner = new Scope(bytes.scope.shared);
-  let rows: LastingItems;
+  const inner = new Scope(parts.scope.shared);
+  let rows: DatasetParts;
   try {
-    rows = await openBytes(inner, ledgerNameOf(name), { create, signal });
+    rows = await openParts(inner, ledgerNameOf(name), { create, signal });
   } catch (error) {
     if (!create && hasCode(error, "ERR_HOLDFAST_DATASET_UNKNOWN")) return undefined;
     throw error;
   }
   const ledger = new Ledger({
-    rows: { bytes: rows, encoding: encodingOf("json") },
-    items: { bytes: new LastingItems(inner, bytes.dataset), encoding: AS_STORED },
+    rows: { ...rows, line: new CallLine(), encoding: encodingOf("json") },
+    items: { ...parts, scope: inner, line: new CallLine(), encoding: AS_STORED },
   });
-  const limit = new DatasetLimit(name, bytes, ledger);
+  const limit = new DatasetLimit(name, ledger);
   return (await limit.begin(request, signal)) ? limit : undefined;
 }

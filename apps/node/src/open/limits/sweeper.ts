@@ -4,8 +4,9 @@
  * Pages are read outside of transactions, so they conflict with no writer. They are only hints: the ledger's transactions read each key
  * again.
  */
-import { EncodedDataset } from "@holdfast/item-store";
+import { type EncodedReads, readingView } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
+import { Reads } from "../reads.ts";
 import { agree, BY_AGE, BY_END, endRowAfter, entriesOf, type Measure, sizeBytesOf } from "./entries.ts";
 import type { IndexRow, Ledger, Need } from "./ledger.ts";
 
@@ -33,8 +34,8 @@ interface Place {
 /** The walks of one handle. */
 export class Sweeper {
   readonly #ledger: Ledger;
-  readonly #rows: EncodedDataset<unknown>;
-  readonly #items: EncodedDataset<Uint8Array>;
+  readonly #rows: EncodedReads<unknown>;
+  readonly #items: EncodedReads<Uint8Array>;
   readonly #patrol: Place = { itemKey: undefined, ageRow: undefined };
   #endRow: string | undefined;
   #oldestRow: string | undefined;
@@ -43,8 +44,8 @@ export class Sweeper {
   constructor(ledger: Ledger) {
     const { rows, items } = ledger.parts;
     this.#ledger = ledger;
-    this.#rows = new EncodedDataset(rows.bytes, rows.encoding);
-    this.#items = new EncodedDataset(items.bytes, items.encoding);
+    this.#rows = readingView(new Reads(rows), rows.encoding);
+    this.#items = readingView(new Reads(items), items.encoding);
   }
 
   /** Gives back the room of expired items until `wantedBytes` are free or none is left. Resolves with the bytes. */

@@ -1,23 +1,10 @@
 /*
  * The keys that a transaction writes in datasets with a limit. They are counted after the body, within the same transaction.
  *
- * If they do not fit, the run is given up with a {@link NoRoomSignal}. Room is made outside of the transaction, and the body runs again.
+ * If they do not fit, the run is given up with a `NoRoomSignal`. Room is made outside of the transaction, and the body runs again.
  */
 import type { KeyRangeOptions } from "../options.ts";
 import type { Limit, Transaction, Within } from "../transaction-types.ts";
-
-/** Makes room for a transaction that has lacked it `shortagesCount` times. Rejects if no room can be made. */
-export type MakeRoom = (shortagesCount: number, signal: AbortSignal | undefined) => Promise<void>;
-
-/** Ends a run whose writes do not fit. */
-export class NoRoomSignal extends Error {
-  readonly makeRoom: MakeRoom;
-
-  constructor(makeRoom: MakeRoom) {
-    super("the transaction runs again when its dataset has room");
-    this.makeRoom = makeRoom;
-  }
-}
 
 /** The lanes of one transaction, through all its runs. */
 export class Lanes {
@@ -77,7 +64,7 @@ export class Tally {
     };
   }
 
-  /** @throws {@link NoRoomSignal} */
+  /** @throws `NoRoomSignal` */
   async count(lanes: Lanes): Promise<void> {
     // The body gets the errors of these calls.
     if (this.#underWay.length > 0) await Promise.allSettled(this.#underWay);

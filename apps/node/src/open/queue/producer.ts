@@ -5,22 +5,17 @@
  * would get one step between two refusals, although only they make room. So after a refusal the producer backs off while they have
  * jobs.
  */
-import { type Deferred, deferred, KIB, sleep } from "@holdfast/environment/internal";
-import { cancellable } from "@holdfast/object-store/internal";
+import { checkLive, KIB, sleep } from "@holdfast/environment/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { SHORTAGES } from "../errors.ts";
 import { hasCode } from "../../text/errors.ts";
-import type { Items } from "../items.ts";
-import type { Scope } from "../scope.ts";
+import { Items } from "../items.ts";
+import { CallLine, Lanes } from "../order/call-line.ts";
+import { Scope } from "../scope.ts";
+import type { ItemsParts } from "../transaction-types.ts";
 import { type AddedJob, enqueue, type NewJob, storeData } from "./adding.ts";
 import { retryConflicts } from "./retry-conflicts.ts";
-import { dataKey, HEAD_KEY, headOf } from "./records.ts";
-
-interface Waiting {
-  readonly job: NewJob;
-  readonly signal: AbortSignal | undefined;
-  readonly result: Deferred<AddedJob>;
-}
+import { dataKey, HEAD_KEY, headOf, LATER_KEY, TAIL_KEY } from "./records.ts";
 
 /** A batch should stay below the 256 KiB that the server commits for another process. A larger job goes alone. */
 const BATCH_BYTES_MAX = 128 * KIB;
@@ -40,43 +35,47 @@ const LOOK_EVERY_MS = 100;
 
 /** The producer of one handle. */
 export class Producer {
-  readonly #scope: Scope;
+  readonly #parts: ItemsParts<string>;
+  /** For the commits. They are parts of calls that have their place, and that a closing handle waits for. */
   readonly #items: Items<string>;
-  readonly #waiting: Set<Waiting> = new Set();
-  #isWriting = false;
+  readonly #lanes: Lanes<NewJob> = new Lanes(
+    {
+      commit: (jobs, signal) => this.#commit(jobs, signal),
+      maySplit: () => false,
+      bytesMax: BATCH_BYTES_MAX,
+    },
+    "one",
+  );
   #awayUntilMs = -Infinity;
 
-  constructor(scope: Scope, items: Items<string>) {
-    this.#scope = scope;
-    this.#items = items;
+  constructor(parts: ItemsParts<string>) {
+    this.#parts = parts;
+    const inner = { ...parts, scope: new Scope(parts.scope.shared), line: new CallLine() };
+    this.#items = new Items(parts.identity.name, inner);
   }
 
   /** Resolves when the job is durable. */
   add(job: NewJob, signal: AbortSignal | undefined): Promise<AddedJob> {
-    this.#scope.check();
-    const result = deferred<AddedJob>();
-    this.#waiting.add({ job, signal, result });
-    if (!this.#isWriting) {
-      const written = this.#writeAll();
-      void written.finally(this.#scope.addUser(() => written));
-    }
-    return cancellable(result.promise, signal, "adding the job");
+    const { scope, line } = this.#parts;
+    const keys = [job.isDelayed ? LATER_KEY : TAIL_KEY, dataKey(job.ticket.id)];
+    const write = { step: job, sizeBytes: TICKET_BYTES + Buffer.byteLength(job.text), signal };
+    // The results are those of the commit.
+    return scope.call(() => line.write(keys, this.#lanes, write) as Promise<AddedJob>);
   }
 
-  async #writeAll(): Promise<void> {
-    this.#isWriting = true;
-    while (this.#waiting.size > 0) {
-      // The write meets the same error, and passes it on.
-      if (nodeClock.now() < this.#awayUntilMs) await Promise.allSettled([this.#stayAway()]);
-      const [batch, begunAtMs] = [this.#nextBatch(), nodeClock.now()];
-      await this.#write(batch).catch((error: unknown) => {
-        const nowMs = nodeClock.now();
-        if (hasCode(error, ...SHORTAGES))
-          this.#awayUntilMs = nowMs + Math.min(AWAY_MS_MAX, AWAY_FACTOR * (nowMs - begunAtMs));
-        for (const { result } of batch) result.reject(error);
-      });
+  async #commit(jobs: readonly NewJob[], signal: AbortSignal | undefined): Promise<readonly AddedJob[]> {
+    // The write meets the same error, and passes it on.
+    if (nodeClock.now() < this.#awayUntilMs) await Promise.allSettled([this.#stayAway()]);
+    checkLive(signal, "adding the job");
+    const begunAtMs = nodeClock.now();
+    try {
+      return await this.#write(jobs);
+    } catch (error) {
+      const nowMs = nodeClock.now();
+      if (hasCode(error, ...SHORTAGES))
+        this.#awayUntilMs = nowMs + Math.min(AWAY_MS_MAX, AWAY_FACTOR * (nowMs - begunAtMs));
+      throw error;
     }
-    this.#isWriting = false;
   }
 
   async #stayAway(): Promise<void> {
@@ -85,31 +84,17 @@ export class Producer {
     this.#awayUntilMs = -Infinity;
   }
 
-  #nextBatch(): readonly Waiting[] {
-    const batch: Waiting[] = [];
-    let sizeBytes = 0;
-    for (const waiting of this.#waiting) {
-      sizeBytes += TICKET_BYTES + Buffer.byteLength(waiting.job.text);
-      if (sizeBytes > BATCH_BYTES_MAX && batch.length > 0) break;
-      this.#waiting.delete(waiting);
-      if (waiting.signal?.aborted !== true) batch.push(waiting);
-    }
-    return batch;
-  }
-
-  async #write(batch: readonly Waiting[]): Promise<void> {
-    const done = await retryConflicts(this.#items, async (transaction) => {
+  #write(jobs: readonly NewJob[]): Promise<readonly AddedJob[]> {
+    return retryConflicts(this.#items, async (transaction) => {
       // One request for all ids; the transaction then knows them.
-      await transaction.getMany(batch.flatMap(({ job }) => (job.isNamed ? dataKey(job.ticket.id) : [])));
-      const stored: (Waiting & { readonly added: AddedJob })[] = [];
-      for (const waiting of batch)
-        stored.push({ ...waiting, added: await storeData(transaction, waiting.job) });
+      await transaction.getMany(jobs.flatMap((job) => (job.isNamed ? dataKey(job.ticket.id) : [])));
+      const added: AddedJob[] = [];
+      for (const job of jobs) added.push(await storeData(transaction, job));
       await enqueue(
         transaction,
-        stored.flatMap(({ job, added }) => (added.isNew ? job : [])),
+        jobs.filter((_job, index) => added[index]?.isNew),
       );
-      return stored;
+      return added;
     });
-    for (const { result, added } of done) result.resolve(added);
   }
 }

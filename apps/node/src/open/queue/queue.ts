@@ -6,9 +6,10 @@ import {
   strictOptionsOf,
 } from "@holdfast/environment/internal";
 import { Items } from "../items.ts";
-import { JOIN, type Joinable, type Joining } from "../transaction-types.ts";
+import { type ItemsParts, JOIN, type Joinable, type Joining } from "../transaction-types.ts";
 import { openItems } from "../open-dataset.ts";
 import { onlySignal } from "../options.ts";
+import { CallLine } from "../order/call-line.ts";
 import type { Scope } from "../scope.ts";
 import { type AddedJob, enqueue, newJob, storeData } from "./adding.ts";
 import type { JobHandler } from "./attempts.ts";
@@ -31,7 +32,7 @@ import {
 } from "./options.ts";
 import { Producer } from "./producer.ts";
 import { HEAD_KEY, headOf, LATER_KEY, laterOf, TAIL_KEY, tailOf } from "./records.ts";
-import { type QueueWorker, Worker, type WorkerParts } from "./worker.ts";
+import { type QueueWorker, Worker } from "./worker.ts";
 
 /** The jobs of a queue by their state, at one moment. */
 export interface JobCounts {
@@ -53,16 +54,18 @@ export interface QueueTransaction<Data = unknown> {
 /** A durable queue of jobs. Each job runs at least once, in one of the workers of any process. */
 export class Queue<Data = unknown> {
   readonly name: string;
-  readonly #parts: WorkerParts;
+  readonly #parts: ItemsParts<string>;
+  readonly #items: Items<string>;
   readonly #defaults: JobRules;
   readonly #producer: Producer;
 
   /** @internal */
-  constructor(parts: WorkerParts, defaults: JobRules) {
-    this.name = parts.name;
+  constructor(name: string, parts: ItemsParts<string>, defaults: JobRules) {
+    this.name = name;
     this.#parts = parts;
+    this.#items = new Items(parts.identity.name, parts);
     this.#defaults = defaults;
-    this.#producer = new Producer(parts.scope, parts.items);
+    this.#producer = new Producer(parts);
   }
 
   /** Adds a job, and resolves when it is durable. @throws TypeError for data that JSON cannot hold. */
@@ -76,14 +79,17 @@ export class Queue<Data = unknown> {
   work(handler: JobHandler<Data>, options?: WorkOptions): QueueWorker {
     checkFunction("handler", handler);
     const own = strictOptionsOf<WorkOptions>(options, WORK_OPTIONS);
-    this.#parts.scope.check();
-    return new Worker(this.#parts, handler, own);
+    const { scope, identity } = this.#parts;
+    scope.check();
+    // A worker waits for no call of the program: on a full database, these wait for the room that it makes.
+    const items = new Items(identity.name, { ...this.#parts, line: new CallLine() });
+    return new Worker({ name: this.name, scope, items }, handler, own);
   }
 
   /** Counts the jobs. Its cost does not depend on their number. */
   async counts(options?: SignalOptions): Promise<JobCounts> {
     const [headText, tail, later] = await retryConflicts(
-      this.#parts.items,
+      this.#items,
       (transaction) => transaction.getMany([HEAD_KEY, TAIL_KEY, LATER_KEY]),
       onlySignal(options),
     );
@@ -99,14 +105,14 @@ export class Queue<Data = unknown> {
 
   /** The failed jobs, in the order of their ids. */
   async failed(options?: FailedJobsOptions): Promise<FailedJob<Data>[]> {
-    return await listFailed(this.#parts.items, strictOptionsOf<FailedJobsOptions>(options, FAILED_OPTIONS));
+    return await listFailed(this.#items, strictOptionsOf<FailedJobsOptions>(options, FAILED_OPTIONS));
   }
 
   /** Lets a failed job wait again, with all its attempts; false if no such job has failed. */
   async retry(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
     return await retryConflicts(
-      this.#parts.items,
+      this.#items,
       (transaction) => retryFailed(transaction, id),
       onlySignal(options),
     );
@@ -116,7 +122,7 @@ export class Queue<Data = unknown> {
   async remove(id: string, options?: SignalOptions): Promise<boolean> {
     checkJobId("id", id);
     return await retryConflicts(
-      this.#parts.items,
+      this.#items,
       (transaction) => removeFailed(transaction, id),
       onlySignal(options),
     );
@@ -124,7 +130,7 @@ export class Queue<Data = unknown> {
 
   /** @internal */
   [JOIN](joining: Joining): QueueTransaction<Data> {
-    const part = this.#parts.items[JOIN](joining);
+    const part = this.#items[JOIN](joining);
     return {
       add: (data, options) => {
         const job = newJob(data, strictOptionsOf<JobOptions>(options, JOB_OPTIONS), this.#defaults);
@@ -155,7 +161,6 @@ export async function openQueue<Data>(
 ): Promise<Queue<Data>> {
   checkQueueName("name", name);
   const { signal, ...defaults } = strictOptionsOf<QueueOptions>(options, QUEUE_OPTIONS);
-  const dataset = `queues/${name}`;
-  const items = new Items(dataset, await openItems<string>(scope, dataset, { encoding: "text", signal }));
-  return new Queue({ name, scope, items }, defaults);
+  const parts = await openItems<string>(scope, `queues/${name}`, { encoding: "text", signal });
+  return new Queue(name, parts, defaults);
 }

@@ -45,7 +45,7 @@ export interface LastingOptions {
   readonly patienceMs?: number;
   /** The membership ends when no call has used it for `afterMs`. If closing fails, `onError` is called. */
   readonly idle?: { readonly afterMs: number; readonly onError: (error: unknown) => void };
-  /** The receipts that `open` passes to each member. They need `rejoining`. Without them, `write` is like `once`. */
+  /** The receipts that `open` passes to each member. They need `rejoining`. Without them, no write is made again. */
   readonly receipts?: Receipts;
   /** Called when the first call begins, and when the last one has ended. */
   readonly onBusy?: (isBusy: boolean) => void;

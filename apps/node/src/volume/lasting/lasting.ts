@@ -6,7 +6,6 @@
 import type { Cancel } from "@holdfast/environment";
 import { cancellable } from "@holdfast/object-store/internal";
 import type { Membership } from "./membership.ts";
-import { WriteLine } from "./write-line.ts";
 
 /** A handle and its membership. */
 export interface Tenure<T> {
@@ -26,8 +25,6 @@ export interface Caller {
 
 /** A handle that stays usable across memberships. */
 export abstract class Lasting<T> {
-  #line: WriteLine | undefined;
-
   /** The handle of the present membership, if it is open. */
   abstract get now(): Tenure<T> | undefined;
 
@@ -53,35 +50,23 @@ export abstract class Lasting<T> {
     }
   }
 
-  /**
-   * For work that makes one write of items: a put, a batch, an increment or a transaction. It is done again only if that write is known
-   * not to have taken effect (docs/protocols/recovery.md). So no step that can fail may follow the write.
-   */
-  write<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
-    return this.#retry(work, signal, { mayRetry: isUnwritten, caller: undefined });
-  }
-
-  /** Like {@link write}, and such writes of one handle begin in the order of their calls. `work` must not wait for a later one. */
-  async writeInOrder<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined): Promise<R> {
-    const line = (this.#line ??= new WriteLine());
-    const place = line.enter();
-    const inTurn: typeof work = (value, membership) =>
-      cancellable(
-        line.inTurn(place, membership, () => work(value, membership)),
-        // A write that has begun reports its own cancellation.
-        place.begin && signal,
-        "the wait for earlier writes",
-      );
-    try {
-      return await this.write(inTurn, signal);
-    } finally {
-      line.leave(place);
-    }
-  }
-
   /** For work that may be done twice. */
-  repeat<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined, caller?: Caller): Promise<R> {
-    return this.#retry(work, signal, { mayRetry: isLost, caller });
+  async repeat<R>(work: Work<T, Promise<R>>, signal: AbortSignal | undefined, caller?: Caller): Promise<R> {
+    caller?.begin();
+    const release = this.hold();
+    try {
+      for (;;) {
+        const { value, membership } = this.now ?? (await this.current(signal));
+        try {
+          return await work(value, membership);
+        } catch (error) {
+          if (!(await membership.isLostWith(error))) throw error;
+        }
+      }
+    } finally {
+      release();
+      caller?.end();
+    }
   }
 
   /** For iterators. `rest` returns the items that have not been yielded yet. Each step is a call of its own: a loop may be left without `return`. */
@@ -113,41 +98,6 @@ export abstract class Lasting<T> {
       if (!isDone) await leave();
     }
   }
-
-  async #retry<R>(
-    work: Work<T, Promise<R>>,
-    signal: AbortSignal | undefined,
-    { mayRetry, caller }: Retrying,
-  ): Promise<R> {
-    caller?.begin();
-    const release = this.hold();
-    try {
-      for (;;) {
-        const { value, membership } = this.now ?? (await this.current(signal));
-        try {
-          return await work(value, membership);
-        } catch (error) {
-          if (!(await mayRetry(membership, error))) throw error;
-        }
-      }
-    } finally {
-      release();
-      caller?.end();
-    }
-  }
-}
-
-interface Retrying {
-  readonly mayRetry: (membership: Membership, error: unknown) => Promise<boolean>;
-  readonly caller: Caller | undefined;
-}
-
-function isLost(membership: Membership, error: unknown): Promise<boolean> {
-  return membership.isLostWith(error);
-}
-
-function isUnwritten(membership: Membership, error: unknown): Promise<boolean> {
-  return membership.isUnwrittenWith(error);
 }
 
 class Derived<Parent, T> extends Lasting<T> {

@@ -1,6 +1,6 @@
 import express from "express";
 import { type Options, rateLimit } from "express-rate-limit";
-import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import DefaultStore, { HoldfastStore } from "../../../src/open/adapters/express-rate-limit.ts";
 import { all, evictable, newFolder, openHere } from "../stage.ts";
 import { closedLater, imported, serve, startWorker } from "./stage.ts";
@@ -166,12 +166,18 @@ describe("holdfast/express-rate-limit", () => {
   test("hits that arrive together share one transaction", async () => {
     const db = await openHere(":memory:");
     const items = await db.dataset("express-rate-limit");
-    const transactions = vi.spyOn(Object.getPrototypeOf(items) as typeof items, "transaction");
-    onTestFinished(() => transactions.mockRestore());
     const store = ready(new HoldfastStore(db));
+    await using watcher = items.watch();
+    await watcher.ready;
 
     await Promise.all(Array.from({ length: 100 }, () => store.increment("ada")));
 
-    expect(transactions).toHaveBeenCalledTimes(1);
+    await items.delete("end");
+    let writesCount = 0;
+    for await (const { key } of watcher) {
+      if (key === "end") break;
+      writesCount += 1;
+    }
+    expect(writesCount).toBe(1);
   });
 });

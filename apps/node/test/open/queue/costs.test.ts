@@ -27,7 +27,7 @@ test("concurrent calls of add share their commits", async () => {
 
   const keys = await writesOf(db, () => fill(mail, 200));
 
-  expect(keys.filter((key) => key === "q/state/tail")).toHaveLength(2);
+  expect(keys.filter((key) => key === "q/state/tail")).toHaveLength(1);
 });
 
 test.each([

@@ -1,0 +1,193 @@
+/* The way of a dataset's calls into the order of their location. places.ts has the rule. */
+import {
+  CancelledError,
+  type Cancel,
+  type Gathered,
+  Gatherer,
+  type Gathering,
+  onAbort,
+  unlessAborted,
+} from "@holdfast/environment/internal";
+import { type Bytes, type Dataset, identityOf, storeOf } from "@holdfast/item-store/internal";
+import { Bodies } from "./bodies.ts";
+import { type Extent, extentOf, type KeyBounds } from "./extents.ts";
+import { type Claim, Places, READING } from "./places.ts";
+
+/** The keys of a call: a list, or all within bounds. */
+export type CallKeys = readonly Bytes[] | KeyBounds;
+
+/** How a call may be given up. */
+export interface Cancelling {
+  readonly signal?: AbortSignal | undefined;
+  /** Tells why the call has waited, for the error of a cancelled one. */
+  readonly obstacle?: (() => string | undefined) | undefined;
+  /** Resolves when a write that was given up has taken effect or never will. It never rejects. */
+  readonly settled?: (() => Promise<unknown>) | undefined;
+}
+
+/** One write that may share a commit. */
+export interface LaneWrite<Step> extends Cancelling {
+  readonly step: Step;
+  readonly sizeBytes: number;
+}
+
+/** A read that tells by itself when it has its moment. */
+export interface ReadTurn {
+  /** Resolves when the earlier writes have ended; undefined if there were none. */
+  readonly ready: Promise<void> | undefined;
+  /** Lets later writes go on. Idempotent. */
+  readonly end: Cancel;
+}
+
+/** Writes that may share commits. */
+export class Lanes<Step> {
+  readonly #gathering: Gathering<Step>;
+  readonly #only: Gatherer<Step> | undefined;
+
+  /** @param width - "one": all writes share one commit at a time. "by-key": only those that meet at a key do, and others run beside them. */
+  constructor(gathering: Gathering<Step>, width: "one" | "by-key") {
+    this.#gathering = gathering;
+    this.#only = width === "one" ? new Gatherer(gathering) : undefined;
+  }
+
+  /** The lane for a write that follows none. @internal */
+  next(): Gatherer<Step> {
+    return this.#only ?? new Gatherer(this.#gathering);
+  }
+}
+
+/** Datasets of volumes that the program has opened itself have the order of their member. */
+const ofStores: WeakMap<object, CallLine> = new WeakMap();
+
+/** Keeps the calls on each key of a dataset in the order in which they are made. For adapters; programs get this order from `open`. */
+export class CallLine {
+  /** @internal */
+  readonly places: Places;
+  /** @internal */
+  readonly bodies: Bodies;
+  readonly #dataset: string;
+
+  /** @internal */
+  constructor(location?: CallLine, datasetId?: bigint) {
+    this.places = location?.places ?? new Places();
+    this.bodies = location?.bodies ?? new Bodies();
+    this.#dataset = datasetId === undefined ? "" : `${datasetId}:`;
+  }
+
+  /** The line that all handles of this dataset share, on a volume that the program has opened. */
+  static of(dataset: Dataset): CallLine {
+    const store = storeOf(dataset);
+    const location = ofStores.get(store) ?? new CallLine();
+    ofStores.set(store, location);
+    return new CallLine(location, identityOf(dataset).id);
+  }
+
+  /** @internal */
+  extentOf(keys: CallKeys): Extent {
+    return extentOf(this.#dataset, keys);
+  }
+
+  /** True if no earlier write stands in the way of a read. A read that completes at once then needs no place. */
+  isReadable(keys: CallKeys): boolean {
+    return !this.places.hasWrites || this.places.isReadable(this.extentOf(keys));
+  }
+
+  /** Takes the place of a read. The caller must end it. */
+  turn(keys: CallKeys): ReadTurn {
+    return this.#turn({ extent: this.extentOf(keys), kind: READING });
+  }
+
+  /** Runs a read after the earlier writes to its keys. Later writes to them wait for its end. */
+  read<R>(keys: CallKeys, work: () => Promise<R>, cancelling?: Cancelling): Promise<R> {
+    return run(this.turn(keys), work, cancelling, "the read");
+  }
+
+  /** Runs work after the earlier writes to all keys. It holds up no later call. @internal */
+  async afterWrites<R>(work: () => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
+    const earlier = this.places.before(this.places.stamp, { extent: this.extentOf({}), kind: READING });
+    if (earlier !== undefined) await unlessCancelled(earlier, { signal }, "the wait for earlier writes");
+    return await work();
+  }
+
+  /** Runs a write after all earlier calls on its keys, and before all later ones. */
+  alone<R>(keys: CallKeys, work: () => Promise<R>, cancelling?: Cancelling): Promise<R> {
+    return run(this.#turn({ extent: this.extentOf(keys), kind: undefined }), work, cancelling, "the write");
+  }
+
+  /** Like {@link alone}, but writes of the same `lanes` need not wait for each other. Resolves with the result that their commit gives. */
+  write<Step>(keys: readonly Bytes[], lanes: Lanes<Step>, write: LaneWrite<Step>): Promise<unknown> {
+    const { places } = this;
+    const { step, sizeBytes, signal } = write;
+    return new Promise((resolve, reject) => {
+      let lane: Gatherer<Step> | undefined;
+      const end = (): void => {
+        unwatch();
+        places.leave(place);
+      };
+      const gathered: Gathered<Step> = {
+        step,
+        sizeBytes,
+        signal,
+        resolve(result) {
+          resolve(result);
+          end();
+        },
+        reject(error) {
+          reject(error);
+          end();
+        },
+      };
+      const begin = (followed: object | undefined): object => {
+        // A write follows only those of its own kind.
+        lane = (followed as Gatherer<Step> | undefined) ?? lanes.next();
+        lane.add(gathered);
+        return lane;
+      };
+      const place = places.enter({ extent: this.extentOf(keys), kind: lanes, begin });
+      const unwatch = onAbort(signal, () => {
+        reject(cancelled("the write", write));
+        // A commit that has begun may still take effect, so it keeps its place.
+        if (lane?.withdraw(gathered) !== false) places.leave(place);
+      });
+    });
+  }
+
+  #turn(claim: Pick<Claim, "extent" | "kind">): ReadTurn {
+    const { places } = this;
+    let begin: (() => void) | undefined;
+    const place = places.enter({ extent: claim.extent, kind: claim.kind, begin: () => begin?.() });
+    const ready = place.state === "begun" ? undefined : new Promise<void>((resolve) => (begin = resolve));
+    return { ready, end: () => places.leave(place) };
+  }
+}
+
+/** The wait of a turn, which `signal` ends. */
+export function readyUnlessAborted({ ready }: ReadTurn, cancelling: Cancelling): Promise<void> | undefined {
+  return ready && unlessCancelled(ready, cancelling, "the read");
+}
+
+async function run<R>(
+  turn: ReadTurn,
+  work: () => Promise<R>,
+  cancelling: Cancelling | undefined,
+  what: string,
+): Promise<R> {
+  let hasBegun = false;
+  try {
+    if (turn.ready !== undefined) await unlessCancelled(turn.ready, cancelling ?? {}, what);
+    hasBegun = true;
+    return await work();
+  } finally {
+    const settled = hasBegun && cancelling?.signal?.aborted === true ? cancelling.settled?.() : undefined;
+    if (settled === undefined) turn.end();
+    else void settled.then(turn.end);
+  }
+}
+
+function unlessCancelled<R>(work: Promise<R>, cancelling: Cancelling, what: string): Promise<R> {
+  return unlessAborted(work, cancelling.signal, () => cancelled(what, cancelling));
+}
+
+function cancelled(what: string, { signal, obstacle }: Cancelling): Error {
+  return new CancelledError(what, { cause: signal?.reason, obstacle: obstacle?.() });
+}

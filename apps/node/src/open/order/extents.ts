@@ -1,0 +1,82 @@
+/*
+ * The keys that a call touches, as names that compare like their bytes.
+ *
+ * A name is the prefix of its dataset and one character for each byte of the key. So text and bytes give the same name, and `<` orders
+ * names as the store orders keys.
+ */
+import { Buffer } from "node:buffer";
+import type { Bytes } from "@holdfast/item-store";
+
+/** The names from `low` up to but without `high`. */
+export interface Span {
+  readonly low: string;
+  readonly high: string;
+}
+
+/** Distinct names, or a span of them. */
+export type Extent = readonly string[] | Span;
+
+/** The keys between two bounds, and with a prefix. All three are optional. */
+export interface KeyBounds {
+  /** First key, included. */
+  readonly from?: Bytes | undefined;
+  /** Last key, included. */
+  readonly to?: Bytes | undefined;
+  /** In place of `to`: the first key that is left out. */
+  readonly below?: Bytes | undefined;
+  readonly prefix?: Bytes | undefined;
+}
+
+/** Sorts after the character of every byte. */
+const BEYOND_BYTES = "\u0100";
+
+/** The name of a key in the dataset with this prefix. */
+export function nameOf(dataset: string, key: Bytes): string {
+  const isAscii = typeof key === "string" && Buffer.byteLength(key) === key.length;
+  return dataset + (isAscii ? key : Buffer.from(key).toString("latin1"));
+}
+
+/** The extent of keys, which may repeat, or of bounds. */
+export function extentOf(dataset: string, keys: readonly Bytes[] | KeyBounds): Extent {
+  if (!isList(keys)) return spanOf(dataset, keys);
+  const names = keys.map((key) => nameOf(dataset, key));
+  return names.length > 1 ? [...new Set(names)] : names;
+}
+
+/** True for a span. */
+export function isSpan(extent: Extent): extent is Span {
+  return !isList(extent);
+}
+
+/** True if a name is in both. */
+export function overlaps(one: Extent, other: Extent): boolean {
+  if (!isSpan(one)) {
+    if (isSpan(other)) return one.some((name) => name >= other.low && name < other.high);
+    const [few, many] = one.length < other.length ? [one, other] : [other, one];
+    if (few.length <= 1) return few.some((name) => many.includes(name));
+    const names = new Set(few);
+    return many.some((name) => names.has(name));
+  }
+  if (!isSpan(other)) return overlaps(other, one);
+  return greater(one.low, other.low) < lesser(one.high, other.high);
+}
+
+function spanOf(dataset: string, { from, to, below, prefix = "" }: KeyBounds): Span {
+  const start = nameOf(dataset, prefix);
+  let high = start + BEYOND_BYTES;
+  if (to !== undefined) high = lesser(high, `${nameOf(dataset, to)}\0`);
+  if (below !== undefined) high = lesser(high, nameOf(dataset, below));
+  return { low: from === undefined ? start : greater(start, nameOf(dataset, from)), high };
+}
+
+function isList<T>(value: readonly T[] | object): value is readonly T[] {
+  return Array.isArray(value);
+}
+
+function lesser(one: string, other: string): string {
+  return one < other ? one : other;
+}
+
+function greater(one: string, other: string): string {
+  return one > other ? one : other;
+}

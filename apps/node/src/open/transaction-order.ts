@@ -1,0 +1,60 @@
+/*
+ * Where a user's transaction stands among the calls of its thread.
+ *
+ * It has no place in the line, because its body is the user's code and may wait for any later call. Instead, each call of the body waits
+ * for the calls on the same keys that were made before the transaction.
+ */
+import type { VolumeTransaction } from "@holdfast/item-store";
+import { keyOf, keysOf } from "./arguments.ts";
+import { rangeOf } from "./options.ts";
+import { BodyTrace } from "./order/bodies.ts";
+import type { CallKeys, CallLine } from "./order/call-line.ts";
+import { READING } from "./order/places.ts";
+import { settling } from "./settling.ts";
+import type { Transaction } from "./transaction-types.ts";
+
+type Access = "read" | "write" | "both";
+
+/** The order of one transaction, from its call on. */
+export class TransactionOrder {
+  readonly trace: BodyTrace;
+  readonly #stamp: number;
+
+  constructor(line: CallLine) {
+    this.#stamp = line.places.stamp;
+    this.trace = new BodyTrace(line.bodies);
+  }
+
+  /** The same calls of a run, in the dataset of `line`. */
+  keep<T>(calls: Transaction<T>, line: CallLine, run: VolumeTransaction): Transaction<T> {
+    const { trace } = this;
+    // The ledger of a limit has a line of its own.
+    if (line.bodies !== trace.bodies) return calls;
+    const touch = (keys: CallKeys, access: Access): Transaction<T> => {
+      const extent = line.extentOf(keys);
+      if (access !== "write") trace.reads(extent);
+      if (access !== "read") trace.writes(extent);
+      const earlier = line.places.before(this.#stamp, {
+        extent,
+        kind: access === "read" ? READING : undefined,
+      });
+      if (earlier !== undefined) run.waitFor?.(earlier);
+      return calls;
+    };
+    return {
+      ...calls,
+      get: (key, options) => settling(() => touch([keyOf(key)], "read").get(key, options)),
+      getMany: (keys, options) => settling(() => touch(keysOf(keys), "read").getMany(keys, options)),
+      has: (key, options) => settling(() => touch([keyOf(key)], "read").has(key, options)),
+      lifetime: (key, options) => settling(() => touch([keyOf(key)], "read").lifetime(key, options)),
+      scan: (options) => touch(rangeOf(options), "read").scan(options),
+      count: (options) => settling(() => touch(rangeOf(options), "read").count(options)),
+      put: (key, value, options) =>
+        touch([keyOf(key)], options?.keepLifetime === true ? "both" : "write").put(key, value, options),
+      delete: (key, options) => touch([keyOf(key)], "write").delete(key, options),
+      increment: (key, by, options) =>
+        settling(() => touch([keyOf(key)], "both").increment(key, by, options)),
+      deleteRange: (options) => settling(() => touch(rangeOf(options), "both").deleteRange(options)),
+    };
+  }
+}

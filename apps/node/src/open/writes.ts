@@ -1,0 +1,382 @@
+/*
+ * The writes of one dataset. Each takes its place in the line, and keeps it until its outcome is final.
+ *
+ * Writes that wait at one key share a commit. Puts and deletions share a batch, in which a watch still sees each of them. Writes that read
+ * first share a transaction. In a dataset with a limit, each write is a transaction with the ledger, so all writes of a handle share one.
+ */
+import {
+  CancelledError,
+  type Gathering,
+  HoldfastError,
+  isRangeError,
+  isTypeError,
+  KIB,
+  MIB,
+  ownBytes,
+  utf8,
+} from "@holdfast/environment/internal";
+import {
+  type Bytes,
+  type Change,
+  type Codec,
+  CommitQueueFullError,
+  type Dataset,
+  deleteRange,
+  deletedRangeOf,
+  type ItemRangeOptions,
+  obstacleOf,
+  pagesOf,
+  type PutOptions,
+  writesSettled,
+} from "@holdfast/item-store/internal";
+import { equalBytes } from "@holdfast/wire-format/internal";
+import { hasCode } from "../text/errors.ts";
+import type { Work } from "../volume/lasting/lasting.ts";
+import type { Membership } from "../volume/lasting/membership.ts";
+import { SHORTAGES } from "./errors.ts";
+import { lastingWays } from "./lasting-scan.ts";
+import type { SetOptions } from "./options.ts";
+import { type CallKeys, Lanes, type LaneWrite } from "./order/call-line.ts";
+import { change } from "./remedies.ts";
+import { owned, transactWithin } from "./transaction.ts";
+import type { DatasetParts, ItemsParts, Transaction, Within } from "./transaction-types.ts";
+
+/** A change with a text key. */
+export interface TextChange extends Change {
+  readonly key: string;
+}
+
+/** One write in a lane. */
+interface Step {
+  readonly parts: DatasetParts;
+  readonly sizeBytes: number;
+  /** True if a full volume takes it. */
+  readonly isDeletion: boolean;
+  /** Makes it within a transaction. */
+  readonly apply: (within: Within) => unknown;
+}
+
+/** A write that reads nothing. */
+interface BlindStep extends Step {
+  readonly changes: readonly Change[];
+  /** Makes it by its own call, so that an error names the arguments of that. */
+  readonly alone: Work<Dataset, Promise<void>>;
+}
+
+/** The approximate size of an item without its value; and the same with its rows in a ledger. */
+const ITEM_BYTES = 64;
+const COUNTED_ITEM_BYTES = 512;
+
+/** Writes share a commit up to this size. The server executes none that is much larger for its members. */
+const SHARED_BYTES_MAX = 128 * KIB;
+
+/** The most bytes that may wait in the line, as many as may wait for the journal. */
+const WAITING_BYTES_MAX = 1024 * MIB;
+
+/** The values are encoded and copied already. */
+const AS_ENCODED: Codec<Bytes> = { encode: (value) => value, decode: (bytes) => bytes };
+
+const BATCHES: Gathering<BlindStep> = gatheringOf(commitBatch);
+const TRANSACTIONS: Gathering<Step> = gatheringOf(commitTransaction);
+
+/** What the handles of one membership share. */
+class SharedLanes {
+  readonly batches: Lanes<BlindStep> = new Lanes(BATCHES, "by-key");
+  readonly transactions: Lanes<Step> = new Lanes(TRANSACTIONS, "by-key");
+  waitingBytes = 0;
+}
+
+const lanesOfVolumes: WeakMap<object, SharedLanes> = new WeakMap();
+
+/** Expects checked arguments. A call may throw where its promise would reject. */
+export class Writes<T> {
+  readonly #parts: ItemsParts<T>;
+  readonly #encoded: ItemsParts<Bytes>;
+  readonly #shared: SharedLanes;
+  /** The one lane of a dataset with a limit. */
+  readonly #counted: Lanes<Step> | undefined;
+  readonly #itemBytes: number;
+  readonly #obstacle: () => string | undefined;
+
+  constructor(parts: ItemsParts<T>) {
+    const { scope, dataset, limit } = parts;
+    this.#parts = parts;
+    this.#encoded = { ...parts, encoding: AS_ENCODED };
+    this.#shared = lanesOfVolumes.get(scope.shared) ?? new SharedLanes();
+    lanesOfVolumes.set(scope.shared, this.#shared);
+    this.#counted = limit && new Lanes(TRANSACTIONS, "one");
+    this.#itemBytes = limit === undefined ? ITEM_BYTES : COUNTED_ITEM_BYTES;
+    this.#obstacle = () => dataset.now && obstacleOf(dataset.now.value);
+  }
+
+  put(key: string, encoded: Bytes, options: PutOptions = {}): Promise<void> {
+    const { signal, ...life } = options;
+    const value = ownValueOf(encoded);
+    if (life.keepLifetime === true)
+      return this.#conditional(key, { value, signal }, (items) => items.put(key, value, lifeOf(life)));
+    const { scope } = this.#parts;
+    const { keepLifetime: _kept, ...lifetime } = life;
+    return this.#blind([{ ...lifetime, key, value }], signal, (dataset, membership) =>
+      dataset.put(key, value, owned(scope, membership, options)),
+    );
+  }
+
+  delete(key: string, signal: AbortSignal | undefined): Promise<void> {
+    return this.#blind([{ key }], signal, (dataset) => dataset.delete(key, signal));
+  }
+
+  batch(given: readonly TextChange[], signal: AbortSignal | undefined): Promise<void> {
+    const changes = given.map((change) =>
+      change.value === undefined ? change : { ...change, value: ownValueOf(change.value) },
+    );
+    const { scope } = this.#parts;
+    return this.#blind(changes, signal, (dataset, membership) =>
+      dataset.batch(allOwned(scope, membership, changes), signal),
+    );
+  }
+
+  compareAndSet(
+    key: string,
+    { expected, encoded }: Readonly<Record<"expected" | "encoded", Bytes | undefined>>,
+    { signal, ...life }: PutOptions = {},
+  ): Promise<boolean> {
+    const wanted = expected === undefined ? undefined : ownBytes("expected", expected);
+    const value = encoded === undefined ? undefined : ownValueOf(encoded);
+    return this.#conditional(key, { value, signal }, async (items) => {
+      const found = await items.get(key);
+      const isExpected =
+        found === undefined || wanted === undefined ? found === wanted : equalBytes(bytesOf(found), wanted);
+      if (isExpected && value !== undefined) items.put(key, value, lifeOf(life));
+      else if (isExpected && found !== undefined) items.delete(key);
+      return isExpected;
+    });
+  }
+
+  increment(key: string, by: number | undefined, { signal, ...life }: PutOptions = {}): Promise<number> {
+    return this.update(key, (items) => items.increment(key, by, lifeOf(life)), { signal });
+  }
+
+  /** Reads and writes one key in one step. `update` may run several times, and touches no other key. */
+  update<R>(
+    key: string,
+    update: (items: Transaction<T>) => R | Promise<R>,
+    { sizeBytes = 0, isDeletion = false, signal }: Updating,
+  ): Promise<R> {
+    const step = this.#stepOf(this.#itemBytes + sizeBytes, isDeletion, (within) =>
+      update(within(this.#parts)),
+    );
+    return this.#enter([key], this.#counted ?? this.#shared.transactions, step, signal);
+  }
+
+  /** It is many writes, and each has a known outcome. So it goes on under the next membership with its exact count. */
+  deleteRange(given: ItemRangeOptions): Promise<number> {
+    const options = deletedRangeOf(given);
+    const { dataset } = this.#parts;
+    const pages: Dataset["pages"] = (scan) =>
+      // `deleteRange` passes its own options on.
+      pagesOf(lastingWays(undefined, dataset, scan as ItemRangeOptions));
+    const batch = (changes: readonly Change[]): Promise<void> => this.#deletePage(changes, options.signal);
+    return this.alone(options, () => deleteRange({ pages, batch }, options), options.signal);
+  }
+
+  /** Runs a write that shares its keys with no other call. */
+  alone<R>(keys: CallKeys, work: () => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
+    const { scope, line } = this.#parts;
+    const cancelling = { signal, obstacle: this.#obstacle, settled: () => this.#settled() };
+    return this.#refusal(keys) ?? scope.call(() => line.alone(keys, work, cancelling));
+  }
+
+  /** In a lane, a step that does nothing ends after all earlier ones. */
+  #settled(): Promise<unknown> {
+    if (this.#counted === undefined) return settled(this.#parts);
+    const step = this.#stepOf(0, true, () => undefined);
+    return Promise.allSettled([this.#parts.line.write([], this.#counted, { step, sizeBytes: 0 })]);
+  }
+
+  #blind(
+    changes: readonly TextChange[],
+    signal: AbortSignal | undefined,
+    alone: BlindStep["alone"],
+  ): Promise<void> {
+    const keys = changes.map(({ key }) => key);
+    const step = this.#blindStepOf(changes, alone);
+    return this.#counted === undefined
+      ? this.#enter(keys, this.#shared.batches, step, signal)
+      : this.#enter(keys, this.#counted, step, signal);
+  }
+
+  /** A transaction shows only its last write of a key to a watch. So these have one each, unless their dataset has a limit. */
+  #conditional<R>(
+    key: string,
+    { value, signal }: { readonly value: Bytes | undefined; readonly signal: AbortSignal | undefined },
+    write: (items: Transaction<Bytes>) => R | Promise<R>,
+  ): Promise<R> {
+    const sizeBytes = this.#itemBytes + (value?.length ?? 0);
+    const step = this.#stepOf(sizeBytes, value === undefined, (within) => write(within(this.#encoded)));
+    if (this.#counted !== undefined) return this.#enter([key], this.#counted, step, signal);
+    // The result of a step is that of its `apply`.
+    return this.alone([key], async () => (await commitTransaction([step], signal))[0] as R, signal);
+  }
+
+  /** Its range is taken already. */
+  async #deletePage(page: readonly Change[], signal: AbortSignal | undefined): Promise<void> {
+    if (this.#counted === undefined) {
+      const step = { parts: this.#parts, sizeBytes: page.length * ITEM_BYTES };
+      return await commitWrite(step, (dataset) => dataset.batch(page, signal), signal);
+    }
+    const changes = page.map(({ key }) => ({ key: utf8.decode(bytesOf(key)) }));
+    const step = this.#blindStepOf(changes, () => Promise.resolve());
+    await this.#parts.line.write([], this.#counted, { step, sizeBytes: step.sizeBytes, signal });
+  }
+
+  #blindStepOf(changes: readonly TextChange[], alone: BlindStep["alone"]): BlindStep {
+    let [sizeBytes, isDeletion] = [0, true];
+    for (const { value } of changes) {
+      sizeBytes += this.#itemBytes + (value?.length ?? 0);
+      isDeletion &&= value === undefined;
+    }
+    const apply = (within: Within): void => {
+      const items = within(this.#encoded);
+      for (const { key, value, ...life } of changes)
+        if (value === undefined) items.delete(key);
+        else items.put(key, value, lifeOf(life));
+    };
+    return { parts: this.#parts, sizeBytes, isDeletion, apply, changes, alone };
+  }
+
+  #stepOf(sizeBytes: number, isDeletion: boolean, apply: Step["apply"]): Step {
+    return { parts: this.#parts, sizeBytes, isDeletion, apply };
+  }
+
+  #enter<S extends Step, R>(
+    keys: readonly string[],
+    lanes: Lanes<S>,
+    step: S,
+    signal: AbortSignal | undefined,
+  ): Promise<R> {
+    const write = { step, sizeBytes: step.sizeBytes, signal, obstacle: this.#obstacle };
+    return this.#refusal(keys) ?? this.#wait(keys, lanes, write);
+  }
+
+  async #wait<S, R>(keys: readonly string[], lanes: Lanes<S>, write: LaneWrite<S>): Promise<R> {
+    const { scope, line } = this.#parts;
+    const shared = this.#shared;
+    if (shared.waitingBytes > 0 && shared.waitingBytes + write.sizeBytes > WAITING_BYTES_MAX)
+      throw new CommitQueueFullError(shared.waitingBytes, WAITING_BYTES_MAX);
+    scope.begin();
+    shared.waitingBytes += write.sizeBytes;
+    try {
+      // The result of a step is that of its `apply`.
+      return (await line.write(keys, lanes, write)) as R;
+    } finally {
+      shared.waitingBytes -= write.sizeBytes;
+      scope.end();
+    }
+  }
+
+  /** Refuses a write through the wrong handle. Its transaction fails with the same error, so the body need not await the write. */
+  #refusal(keys: CallKeys): Promise<never> | undefined {
+    const { line } = this.#parts;
+    const error = line.bodies.areRunning ? line.bodies.called(line.extentOf(keys)) : undefined;
+    if (error === undefined) return undefined;
+    const refused = Promise.reject(error);
+    void Promise.allSettled([refused]);
+    return refused;
+  }
+}
+
+/** Describes an update. */
+export interface Updating {
+  /** About how long a value it writes. */
+  readonly sizeBytes?: number;
+  /** True if it only deletes. */
+  readonly isDeletion?: boolean;
+  readonly signal?: AbortSignal | undefined;
+}
+
+function commitBatch(steps: readonly BlindStep[], signal: AbortSignal | undefined): Promise<void> {
+  const [first] = steps;
+  if (first === undefined) return Promise.resolve();
+  if (steps.length === 1) return commitWrite(first, first.alone, signal);
+  const together: BlindStep["alone"] = (dataset, membership) =>
+    dataset.batch(
+      steps.flatMap(({ parts, changes }) => allOwned(parts.scope, membership, changes)),
+      signal,
+    );
+  return commitWrite({ parts: first.parts, sizeBytes: sizeOf(steps) }, together, signal);
+}
+
+async function commitTransaction(
+  steps: readonly Step[],
+  signal: AbortSignal | undefined,
+): Promise<readonly unknown[]> {
+  const [first] = steps;
+  if (first === undefined) return [];
+  const body = async (within: Within): Promise<unknown[]> => {
+    const results: unknown[] = [];
+    for (const { apply } of steps) results.push(await apply(within));
+    return results;
+  };
+  return await transactWithin(first.parts, body, { sizeBytes: sizeOf(steps), signal });
+}
+
+function commitWrite(
+  { parts, sizeBytes }: Pick<Step, "parts" | "sizeBytes">,
+  work: BlindStep["alone"],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { growth } = parts.scope.shared;
+  return change(parts.dataset, work, { kind: "write", growth, sizeBytes, signal });
+}
+
+/** The store may still make a write that was cancelled, so its lane goes on only when the outcome is final. */
+function gatheringOf<S extends Step>(commit: Gathering<S>["commit"]): Gathering<S> {
+  const commitOrSettle: typeof commit = (steps, signal) =>
+    commit(steps, signal).catch(async (error: unknown) => {
+      if (error instanceof CancelledError && steps[0] !== undefined) await settled(steps[0].parts);
+      throw error;
+    });
+  return {
+    commit: (steps, signal) => (signal === undefined ? commit : commitOrSettle)(steps, signal),
+    maySplit,
+    bytesMax: SHARED_BYTES_MAX,
+  };
+}
+
+/** The next membership begins after the writes of a former one. */
+async function settled({ dataset: { now } }: DatasetParts): Promise<void> {
+  if (now !== undefined) await writesSettled(now.value);
+}
+
+function maySplit(error: unknown, steps: readonly Step[]): boolean {
+  if (!(error instanceof HoldfastError)) return isTypeError(error) || isRangeError(error);
+  // Each refusal for space takes long, and only a deletion would fare better alone.
+  if (hasCode(error, ...SHORTAGES)) return new Set(steps.map(({ isDeletion }) => isDeletion)).size > 1;
+  return !(error instanceof CancelledError) && ["usage", "conflict"].includes(error.category);
+}
+
+function allOwned(
+  scope: DatasetParts["scope"],
+  membership: Membership,
+  changes: readonly Change[],
+): readonly Change[] {
+  return changes.map((change) => owned(scope, membership, change));
+}
+
+function sizeOf(steps: readonly Step[]): number {
+  return steps.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+}
+
+function lifeOf(options: PutOptions): SetOptions {
+  // A handle has checked that `ephemeral` is true or false.
+  return options as SetOptions;
+}
+
+function bytesOf(value: Bytes): Uint8Array {
+  return typeof value === "string" ? ownBytes("value", value) : value;
+}
+
+/** The write begins later, and a codec may use its array again. */
+function ownValueOf(value: Bytes): Bytes {
+  return typeof value === "string" ? value : ownBytes("value", value);
+}

@@ -1,0 +1,45 @@
+/* What a layer that outlasts a member needs to know of a handle. */
+import { invariant } from "@holdfast/environment";
+import { type Binding, findBinding } from "./binding.ts";
+import { Dataset } from "./dataset.ts";
+import { MAIN_DATASET } from "./dataset-names.ts";
+import { lifeOf } from "./life.ts";
+
+/** A dataset of a volume. Its number is never given to another one. */
+export interface DatasetIdentity {
+  readonly id: bigint;
+  /** The name under which it was opened. */
+  readonly name: string;
+}
+
+/** The dataset that a handle stands for. */
+export function identityOf(dataset: Dataset): DatasetIdentity {
+  return { id: bindingOf(dataset).id, name: dataset.name };
+}
+
+/** The same for all handles of one member. */
+export function storeOf(dataset: Dataset): object {
+  return bindingOf(dataset).store;
+}
+
+/** A handle of the member that `other` belongs to. It asks nobody: its first call finds out whether the dataset still exists. */
+export function datasetBeside(other: Dataset, { id, name }: DatasetIdentity): Dataset {
+  const { store, log } = bindingOf(other);
+  return new Dataset(store, name, id, log, id === MAIN_DATASET ? undefined : lifeOf(store, name, id));
+}
+
+/** Resolves when the writes that the member has under way have taken effect or never will, also those whose callers gave up. */
+export async function writesSettled(dataset: Dataset): Promise<void> {
+  await bindingOf(dataset).store.settled?.();
+}
+
+/** What is known to keep locks from being granted. */
+export function obstacleOf(dataset: Dataset): string | undefined {
+  return bindingOf(dataset).store.obstacle?.();
+}
+
+function bindingOf(dataset: Dataset): Binding {
+  const binding = findBinding(dataset);
+  invariant(binding !== undefined, "a dataset has a binding");
+  return binding;
+}

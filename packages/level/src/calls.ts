@@ -1,0 +1,158 @@
+/*
+ * Gives the calls of one database their places in the line of its dataset.
+ *
+ * Level promises that a read, an iterator or a snapshot sees the writes that were called before it, and none that is called later. The line
+ * does that for reads and snapshots. An iterator lasts, so it takes a place only to open its view, which later writes keep unchanged.
+ *
+ * Writes share one commit at a time, so no write of this database is under way while the views keep their images.
+ */
+// No test runner fakes `scheduler.yield`.
+import { scheduler } from "node:timers/promises";
+import { type Bytes, type CallLine, type Change, Lanes } from "holdfast";
+import type { Connection } from "./connection.ts";
+import { hasCode, isFull, isTooLarge } from "./errors.ts";
+import { sizeOf } from "./formats.ts";
+import type { Range } from "./range.ts";
+import { SharedSnapshot } from "./shared-snapshot.ts";
+import { type View, Views } from "./views.ts";
+
+/** Calls share a transaction up to about this size, which the smallest volume takes. */
+const ROUND_BYTES_MAX = 512 * 1024;
+
+/** The changes of one call. */
+export interface Write {
+  readonly changes: readonly Change[];
+  /** False if it may be written in parts. */
+  readonly isAtomic: boolean;
+}
+
+/** The calls of one open database. */
+export class Calls {
+  readonly connection: Connection;
+  readonly views: Views;
+  readonly #line: CallLine;
+  readonly #lanes: Lanes<Write> = new Lanes(
+    {
+      commit: (writes) => this.#commit(writes),
+      maySplit: mayConcernOnlySome,
+      pause: () => scheduler.yield(),
+      bytesMax: ROUND_BYTES_MAX,
+    },
+    "one",
+  );
+  #runningCount = 0;
+  #onIdle: (() => void) | undefined;
+  /** A snapshot that has not been taken yet. Later calls share it while no write stands between them. */
+  #wanted: SharedSnapshot | undefined;
+
+  constructor(connection: Connection) {
+    this.connection = connection;
+    this.views = new Views(connection);
+    this.#line = connection.line;
+  }
+
+  isReadable(keys: readonly Bytes[]): boolean {
+    return this.#line.isReadable(keys);
+  }
+
+  read<T>(keys: readonly Bytes[], work: () => Promise<T>): Promise<T> {
+    return this.#counted(this.#line.read(keys, work));
+  }
+
+  write(write: Write): Promise<void> {
+    return this.#write(
+      write.changes.map(({ key }) => key),
+      write,
+    );
+  }
+
+  /** Runs work that deletes keys of the range through the function that it is given. */
+  clear(
+    range: Range,
+    run: (remove: (changes: readonly Change[]) => Promise<void>) => Promise<void>,
+  ): Promise<void> {
+    const remove = (changes: readonly Change[]): Promise<void> =>
+      this.#write([], { changes, isAtomic: false });
+    return this.#counted(this.#line.alone(boundsOf(range), () => run(remove)));
+  }
+
+  view(range: Range): View {
+    return this.views.open(range, this.#line.turn(boundsOf(range)));
+  }
+
+  /** The caller releases it. */
+  snapshot(): SharedSnapshot {
+    if (this.#wanted !== undefined && this.#line.isReadable({})) return this.#wanted.retain();
+    const snapshot = (this.#wanted = new SharedSnapshot(this.connection)).retain();
+    const take = async (): Promise<void> => {
+      // Snapshots that are called for in one turn share it.
+      await Promise.resolve();
+      if (this.#wanted === snapshot) this.#wanted = undefined;
+      await snapshot.take();
+    };
+    void this.#counted(this.#line.read({}, take));
+    return snapshot;
+  }
+
+  /** Waits for the calls under way, then ends the connection. */
+  async close(): Promise<void> {
+    if (this.#runningCount > 0) await new Promise<void>((resolve) => (this.#onIdle = resolve));
+    await this.connection.close();
+  }
+
+  async #write(keys: readonly Bytes[], write: Write): Promise<void> {
+    await this.#counted(
+      this.#line.write(keys, this.#lanes, { step: write, sizeBytes: sizeOf(write.changes) }),
+    );
+  }
+
+  async #counted<T>(call: Promise<T>): Promise<T> {
+    this.#runningCount += 1;
+    try {
+      return await call;
+    } finally {
+      this.#runningCount -= 1;
+      if (this.#runningCount === 0) this.#onIdle?.();
+    }
+  }
+
+  async #commit(writes: readonly Write[]): Promise<void> {
+    const [changes, views] = [changesOf(writes), this.views.live];
+    if (views.length > 0) await this.views.hide(changes, views);
+    const isAtomic = writes.length > 1 || writes[0]?.isAtomic === true;
+    await (isAtomic ? this.connection.write(changes) : this.#inParts(changes));
+  }
+
+  async #inParts(changes: readonly Change[]): Promise<void> {
+    try {
+      await this.connection.write(changes);
+    } catch (error) {
+      if (changes.length === 1 || !isTooLarge(error)) throw error;
+      const half = changes.length >>> 1;
+      await this.#inParts(changes.slice(0, half));
+      await this.#inParts(changes.slice(half));
+    }
+  }
+}
+
+function boundsOf({ low, high }: Range): { readonly from: Bytes; readonly below: Bytes } {
+  return { from: low, below: high };
+}
+
+/** True only for errors after which nothing was written. */
+function mayConcernOnlySome(error: unknown, writes: readonly Write[]): boolean {
+  if (isTooLarge(error)) return true;
+  // A full volume still takes deletions.
+  if (isFull(error)) return writes.some(isDeletion) && !writes.every(isDeletion);
+  return hasCode(error, "ERR_HOLDFAST_KEY_TOO_LONG", "ERR_HOLDFAST_VALUE_TOO_LONG");
+}
+
+function isDeletion({ changes }: Write): boolean {
+  return changes.every(({ value }) => value === undefined);
+}
+
+function changesOf(writes: readonly Write[]): readonly Change[] {
+  const all: Change[] = [];
+  for (const { changes } of writes) for (const change of changes) all.push(change);
+  return all;
+}
