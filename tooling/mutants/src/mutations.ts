@@ -14,6 +14,7 @@ import { DRAIN_MUTATIONS } from "./drain-mutations.ts";
 import { LIVENESS_MUTATIONS } from "./liveness-mutations.ts";
 import type { Mutation } from "./mutation.ts";
 import { OBJECT_MUTATIONS } from "./object-mutations.ts";
+import { ORDER_MUTATIONS } from "./order-mutations.ts";
 import { OUTCOME_MUTATIONS } from "./outcome-mutations.ts";
 import { PRUNING_MUTATIONS } from "./pruning-mutations.ts";
 import { REMOTE_MUTATIONS } from "./remote-mutations.ts";
@@ -33,6 +34,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...NAMED_LOCK_MUTATIONS,
   ...SNAPSHOT_MUTATIONS,
   ...DRAIN_MUTATIONS,
+  ...ORDER_MUTATIONS,
   ...OUTCOME_MUTATIONS,
   ...PRUNING_MUTATIONS,
   {

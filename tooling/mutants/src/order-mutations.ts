@@ -1,0 +1,103 @@
+import type { Mutation } from "./mutation.ts";
+
+const READS = "apps/node/src/open/reads.ts";
+const WRITES = "apps/node/src/open/writes.ts";
+
+/** Mutations of the order of calls under `open` (W16). The tests in apps/node/test/open/order catch them. */
+export const ORDER_MUTATIONS: readonly Mutation[] = [
+  {
+    rule: "order-write-write",
+    omission: "a write does not wait for the earlier writes to its keys",
+    edits: [
+      { file: WRITES, text: "line.write(keys, lanes, write)", replacement: "line.write([], lanes, write)" },
+    ],
+  },
+  {
+    rule: "order-write-read",
+    omission: "a get does not wait for the earlier writes to its key",
+    edits: [{ file: READS, text: "!line.isReadable([key])", replacement: "false" }],
+  },
+  {
+    rule: "order-read-write",
+    omission: "a read takes its place behind the later writes of its turn",
+    edits: [
+      {
+        file: READS,
+        text: "scope.call(() => line.read(keys,",
+        replacement: "scope.call(async () => (await Promise.resolve(line)).read(keys,",
+      },
+    ],
+  },
+  {
+    rule: "order-delete-range",
+    omission: "the deletion of a range keeps no order with the calls on its keys",
+    edits: [{ file: WRITES, text: "this.alone(options, ", replacement: "this.alone([], " }],
+  },
+  {
+    rule: "order-scan",
+    omission: "a scan or count does not wait for the earlier writes to its range",
+    edits: [{ file: READS, text: "turn ??= line.turn(options)", replacement: "turn ??= line.turn([])" }],
+  },
+  {
+    rule: "order-short-scan",
+    omission: "a scan that ends in one pass counts although an earlier write lies among its keys",
+    edits: [{ file: READS, text: "attempt === undefined || !line.places.hasWrites", replacement: "true" }],
+  },
+  {
+    rule: "order-transaction",
+    omission: "a transaction does not wait for the earlier calls on its keys",
+    edits: [
+      {
+        file: "apps/node/src/open/transaction-order.ts",
+        text: "earlier !== undefined",
+        replacement: "false",
+      },
+    ],
+  },
+  {
+    rule: "order-snapshot",
+    omission: "a snapshot does not wait for earlier writes",
+    edits: [{ file: "apps/node/src/open/past.ts", text: "line.read({}, ", replacement: "line.read([], " }],
+  },
+  {
+    rule: "order-backup",
+    omission: "a backup does not wait for earlier writes",
+    edits: [
+      {
+        file: "apps/node/src/open/backup.ts",
+        text: "shared.line.afterWrites(checkAndSave, options.signal)",
+        replacement: "checkAndSave()",
+      },
+    ],
+  },
+  {
+    rule: "order-transaction-holds-nothing",
+    omission: "plain calls wait for an earlier transaction, whose body may wait for them",
+    edits: [
+      {
+        file: "apps/node/src/open/items.ts",
+        text: "await transact(this.#parts, run, onlySignal(options))",
+        replacement: "await this.#writes.alone({}, () => transact(this.#parts, run, undefined), undefined)",
+      },
+    ],
+  },
+  {
+    rule: "order-other-keys",
+    omission: "a read waits for the writes to other keys",
+    edits: [
+      { file: READS, text: "!line.isReadable([key])", replacement: "!line.isReadable({})" },
+      { file: READS, text: "line.read(keys,", replacement: "line.read({}," },
+    ],
+  },
+  {
+    rule: "order-cancelled-leaves",
+    omission: "a write that is cancelled while it waits keeps its place",
+    edits: [
+      {
+        file: "apps/node/src/open/order/call-line.ts",
+        text: "lane?.withdraw(gathered) !== false",
+        replacement: "false",
+      },
+    ],
+  },
+];
