@@ -27,7 +27,7 @@ export interface World {
   readonly handles: readonly [Handles, Handles];
   readonly other: Volume;
   evict(): Promise<void>;
-  /** Both members write keys beside those of the programs in turn, until their ranges are served. */
+  /** Both members write a key in turn, until the range of the programs is served. The key lies before all that the programs read. */
   contend(): Promise<void>;
   end(): Promise<void>;
 }
@@ -66,8 +66,8 @@ export async function newWorld(holdfast: Subject, maxSizeBytes: number = Infinit
       for (const name of ["main", "named"] as const) {
         const theirs = await other.dataset(name);
         for (let turn = 0; turn < 4; turn += 1) {
-          await theirs.put("k~", "theirs");
-          await handles[0].items[name].delete("k~");
+          await theirs.put("k0", "theirs");
+          await handles[0].items[name].delete("k0");
         }
       }
     },
