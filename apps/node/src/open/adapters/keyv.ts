@@ -205,7 +205,39 @@ export class KeyvHoldfast extends EventEmitter {
 export default KeyvHoldfast;
 
 /**
- * A Keyv on a new store. Unlike `new Keyv(store)` of version 5, it has `iterator`.
+ * Keyv passes `set` to its store one microtask later than other calls, because it awaits the serialization. So a later `delete` would overtake
+ * it. This store delays the other calls equally.
+ */
+class OrderedStore extends KeyvHoldfast {
+  constructor(source: Source, options: OtherOptions<KeyvHoldfastOptions>) {
+    super(source, options);
+    // Keyv passes `setMany` on later still. For a store without it, Keyv calls its own `set`.
+    Object.assign(this, { setMany: undefined });
+  }
+
+  override getMany<Value>(keys: readonly string[]): Promise<(Value | undefined)[]> {
+    return Promise.resolve().then(() => super.getMany<Value>(keys));
+  }
+
+  override has(key: string): Promise<boolean> {
+    return Promise.resolve().then(() => super.has(key));
+  }
+
+  override deleteMany(keys: readonly string[]): Promise<boolean> {
+    return Promise.resolve().then(() => super.deleteMany(keys));
+  }
+
+  override clear(): Promise<void> {
+    return Promise.resolve().then(() => super.clear());
+  }
+
+  override close(): Promise<void> {
+    return Promise.resolve().then(() => super.close());
+  }
+}
+
+/**
+ * A Keyv on a new store. Unlike `new Keyv(store)` of version 5, it has `iterator`, and no call overtakes a `set` that was not awaited.
  *
  * @example
  * const cache = createCache({ stores: [createKeyv("./data")] });
@@ -217,7 +249,7 @@ export function createKeyv(
   second?: OtherOptions<CreateKeyvOptions>,
 ): Keyv {
   const { source, dataset, limitBytes, namespace, ttl } = argumentsOf([first, second], CREATE_OPTIONS);
-  const store = new KeyvHoldfast(source, { dataset, limitBytes });
+  const store = new OrderedStore(source, { dataset, limitBytes });
   const keyv = new Keyv({
     store,
     ...(namespace === undefined ? {} : { namespace }),

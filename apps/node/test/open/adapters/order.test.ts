@@ -92,3 +92,27 @@ test("two Keyv with different namespaces on one store are warned of, once", asyn
   expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining("share one store"), expect.anything());
   await Promise.all([own.has("page"), ...caches.map((cache) => cache.has("page"))]);
 });
+
+test("no call of createKeyv overtakes a set that was not awaited", async () => {
+  const folder = await newFolder();
+  const cache = createKeyv(folder);
+
+  const calls = [
+    cache.set("cleared", 1),
+    cache.clear(),
+    cache.set("read", 1),
+    cache.get("read"),
+    cache.has("read"),
+    cache.set("deleted", 1),
+    cache.delete("deleted"),
+    cache.setMany([{ key: "many", value: 1 }]),
+    cache.set("many", 2),
+    cache.delete("last"),
+    cache.set("last", 3),
+    cache.disconnect(),
+  ];
+
+  expect((await Promise.all(calls)).slice(3, 5)).toEqual([1, true]);
+  const next = createKeyv(await openHere(folder));
+  expect(await next.getMany(["cleared", "deleted", "many", "last"])).toEqual([undefined, undefined, 2, 3]);
+});
