@@ -196,7 +196,7 @@ describe.each(RELEASES)("what release $release wrote", async ({ release, upgrade
 
   test("a backup is verified and restored, and the new volume takes writes", async () => {
     const backup = await unpack("monday.backup", "monday.backup");
-    const path = workplace.path("restored.hf");
+    const path = workplace.path(`restored-${release}.hf`);
 
     expect(await verifyBackup(createReadStream(backup))).toMatchObject({
       label: "fixture",
