@@ -31,18 +31,23 @@ export interface CallingThread {
 /** The policy of one device. */
 export class BlockingCalls {
   readonly #thread: CallingThread;
+  readonly #isAllowed: () => boolean;
   /** A device counts as slow until it is measured. */
   #slowCount = SLOW_WRITES_MAX;
   #pausedUntilMs = Number.NEGATIVE_INFINITY;
   #turnEndMs: number | undefined;
 
-  constructor(thread: CallingThread) {
+  /** @param isAllowed - Asked before each request. */
+  constructor(thread: CallingThread, isAllowed: () => boolean = () => true) {
     this.#thread = thread;
+    this.#isAllowed = isAllowed;
   }
 
-  /** True while the device counts as quick. */
+  /** True while the device counts as quick, and the thread may be blocked. */
   get isQuick(): boolean {
-    return this.#slowCount < SLOW_WRITES_MAX && this.#thread.nowMs() >= this.#pausedUntilMs;
+    return (
+      this.#slowCount < SLOW_WRITES_MAX && this.#thread.nowMs() >= this.#pausedUntilMs && this.#isAllowed()
+    );
   }
 
   /** True if a request may block now. */

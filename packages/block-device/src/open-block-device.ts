@@ -56,7 +56,7 @@ const OPEN_OPTIONS: OptionChecks<OpenOptions> = {
   isExclusive: checkBoolean,
   usesPageCache: checkBoolean,
   oneHost: checkBoolean,
-  mayBlock: checkBoolean,
+  mayBlock: (name, value) => (typeof value === "function" ? undefined : checkBoolean(name, value)),
   nbd: objectWith(),
   log: objectWith("debug", "info", "warn", "error"),
   signal: checkSignal,
@@ -154,10 +154,12 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
     const isCached = options.usesPageCache === true && facts.isFile() && (await allowsCachedReads(path));
     const cachedDescriptor = isCached ? await openDescriptor(path, constants.O_RDONLY) : undefined;
     const measure = async (): Promise<bigint> => name?.measure() ?? (await diskFacts(facts.rdev)).sizeBytes;
-    const mayBlock = options.mayBlock === true && found.isLocal && !descriptors.needsSync;
-    const blocking = mayBlock
-      ? new BlockingCalls({ nowMs: monotonicMs, afterTurn: setImmediate })
-      : undefined;
+    const { mayBlock = false } = options;
+    const isAllowed = typeof mayBlock === "function" ? mayBlock : undefined;
+    const blocking =
+      mayBlock !== false && found.isLocal && !descriptors.needsSync
+        ? new BlockingCalls({ nowMs: monotonicMs, afterTurn: setImmediate }, isAllowed)
+        : undefined;
     return new FileDevice(
       { url, identity, name, ...found, ...descriptors, cachedDescriptor, sizeBytes, measure, blocking },
       sharedPool(),

@@ -20,9 +20,9 @@ export interface OpenOptions {
   readonly oneHost?: boolean;
   /**
    * True: while a local file or disk is quick, short reads and the writes that ask for `visible` block the calling thread. For a thread
-   * without other work. Default false.
+   * without other work. A function is asked before each such request. Default false.
    */
-  readonly mayBlock?: boolean;
+  readonly mayBlock?: boolean | (() => boolean);
   /** Time limits of an NBD device; other devices have none. */
   readonly nbd?: NbdLimits;
   /** Told when an NBD device loses its server or finds it again, and when a file was renamed; silent by default. */

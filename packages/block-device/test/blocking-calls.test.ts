@@ -59,6 +59,17 @@ test("a long chain of requests lets the event loop turn", () => {
   expect([...verdicts, calls.mayBlock()]).toEqual([true, false, true]);
 });
 
+test("a quick device blocks only while its owner allows it", () => {
+  let isAllowed = false;
+  const calls = new BlockingCalls({ nowMs: () => 0, afterTurn: () => {} }, () => isAllowed);
+  calls.wrote(1);
+  const before = [calls.isQuick, calls.mayBlock()];
+
+  isAllowed = true;
+
+  expect([...before, calls.isQuick, calls.mayBlock()]).toEqual([false, false, true, true]);
+});
+
 /** A file of 1 MiB that counts as quick, whatever this machine does. */
 async function quickFile(): Promise<{ readonly path: string; readonly device: FileDevice }> {
   const folder = await mkdtemp(join(tmpdir(), "holdfast-"));
