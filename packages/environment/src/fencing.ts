@@ -42,6 +42,14 @@ export function isTraceable(process: ProcessIdentity): boolean {
   return process.bootId !== "" || isBootless(process);
 }
 
+/** What the kernel says of a living process at one moment. */
+export interface ProcessActivity {
+  /** "runnable": a thread of it runs, or waits for a processor. "stopped": a signal or a tracer holds it. */
+  readonly state: "runnable" | "waiting" | "stopped";
+  /** The processor time that it has used, in milliseconds. */
+  readonly ranMs: number;
+}
+
 /** Looks at the processes of this host. */
 export interface Processes {
   /** This process. */
@@ -57,6 +65,8 @@ export interface Processes {
   readonly hasExited?: ((process: ProcessIdentity, rid?: bigint) => Promise<boolean>) | undefined;
   /** True if a process that is gone has left a guard, which is still ending the work that ran under its named locks. */
   readonly hasGuard?: ((process: ProcessIdentity) => Promise<boolean>) | undefined;
+  /** Undefined if the process has ended, or this kernel does not show it. It only lengthens waits, so it may err. */
+  readonly activityOf?: ((process: ProcessIdentity) => ProcessActivity | undefined) | undefined;
 }
 
 /** The member that an agent must fence. */

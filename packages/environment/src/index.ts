@@ -32,6 +32,7 @@ export type {
   FenceScope,
   FenceTarget,
   Processes,
+  ProcessActivity,
   ProcessIdentity,
 } from "./fencing.ts";
 export {

@@ -12,6 +12,7 @@
 import { readFile, readdir } from "node:fs/promises";
 import { isError, type ProcessIdentity, type Processes } from "@holdfast/environment";
 import { systemCode } from "./failures.ts";
+import { activityOf } from "./process-activity.ts";
 import { hasGuard } from "./process-guards.ts";
 import {
   namespaceOf,
@@ -23,15 +24,25 @@ import {
 } from "./process-identity.ts";
 
 /** The processes of this host; on other systems than Linux and macOS nothing is known of any. */
-export const nodeProcesses: Processes = { own: ownIdentity(), isGone, hasGuard };
+export const nodeProcesses: Processes = {
+  own: ownIdentity(),
+  isGone,
+  hasGuard,
+  activityOf: (process) => (isShown(process) ? activityOf(process, nodeProcesses.own) : undefined),
+};
 
 /** The bit of SIGKILL, signal 9, in the masks of `/proc/PID/status`. */
 const SIGKILL_BIT = 1n << 8n;
 
-async function isGone(process: ProcessIdentity): Promise<boolean> {
+/** True if the numbers of this identity mean the same here. */
+function isShown(process: ProcessIdentity): boolean {
   const { own } = nodeProcesses;
   const isOurs = process.bootId === own.bootId && namespaceOf(process) === namespaceOf(own);
-  if (!isOurs || own.bootId === "" || process.pid <= 0) return false;
+  return isOurs && own.bootId !== "" && process.pid > 0;
+}
+
+async function isGone(process: ProcessIdentity): Promise<boolean> {
+  if (!isShown(process)) return false;
   if (!isThere(process.pid)) return true;
   const thread = threadOf(process);
   try {

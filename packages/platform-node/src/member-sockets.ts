@@ -102,6 +102,7 @@ export class NodeMemberSockets implements MemberSockets {
     this.processes = {
       own: nodeProcesses.own,
       hasGuard: nodeProcesses.hasGuard,
+      activityOf: nodeProcesses.activityOf,
       isGone: async (process, rid) =>
         (await nodeProcesses.isGone(process)) || (rid !== undefined && (await this.#isDead(process, rid))),
     };

@@ -41,12 +41,16 @@ const START_TIME_BITS = 40n;
  * @throws RangeError when it is none.
  */
 export function parseProcessStat(line: string): ProcessStat {
-  // The second field is a name in parentheses, which may hold blanks and parentheses; fields are counted from 1.
-  const fields = line.slice(line.lastIndexOf(")") + 2).split(" ");
+  const fields = statFields(line);
   const [state, startTime] = [fields[0], fields[19]];
   if (state === undefined || startTime === undefined || !/^\d+$/.test(startTime))
     throw new RangeError("this is no line of /proc/PID/stat");
   return { state, startTime: BigInt(startTime) };
+}
+
+/** The fields of such a line from the third on. The second is a name in parentheses, which may hold blanks and parentheses. */
+export function statFields(line: string): readonly string[] {
+  return line.slice(line.lastIndexOf(")") + 2).split(" ");
 }
 
 /** This process, or this thread if it is a worker. */

@@ -10,8 +10,10 @@ import { nodeProcesses, parseProcessStat, type ProcessStat } from "../src/intern
 const { own } = nodeProcesses;
 
 /** A process that runs until it is killed, and what its host knows of it. */
-async function start(): Promise<{ readonly identity: ProcessIdentity; readonly kill: () => Promise<void> }> {
-  const child = spawn("sleep", ["60"], { stdio: "ignore" });
+async function start(
+  [program = "sleep", ...words] = ["sleep", "60"],
+): Promise<{ readonly identity: ProcessIdentity; readonly kill: () => Promise<void> }> {
+  const child = spawn(program, words, { stdio: "ignore" });
   await once(child, "spawn");
   const pid = child.pid ?? 0;
   const { startTime } = parseProcessStat(readFileSync(`/proc/${pid}/stat`, "utf8"));
@@ -181,4 +183,40 @@ test("a thread that was killed and hangs in the kernel has its signal pending", 
   expect(hasKillPending(status)).toBe(false);
   expect(hasKillPending(killed)).toBe(true);
   expect(() => hasKillPending("Name:\tnode\n")).toThrow(RangeError);
+});
+
+describe("the activity of a process", () => {
+  const stateOf = (identity: ProcessIdentity): string | undefined =>
+    nodeProcesses.activityOf?.(identity)?.state;
+
+  test("tells a sleeping process from a stopped one, and nothing of one that has ended", async () => {
+    const { identity, kill } = await start();
+
+    await expect.poll(() => stateOf(identity)).toBe("waiting");
+    process.kill(identity.pid, "SIGSTOP");
+    await expect.poll(() => stateOf(identity)).toBe("stopped");
+    await kill();
+
+    expect(stateOf(identity)).toBeUndefined();
+  });
+
+  test("shows that a process computes, and how much processor time it has had", async () => {
+    const { identity, kill } = await start(["sh", "-c", "while :; do :; done"]);
+
+    try {
+      await expect.poll(() => nodeProcesses.activityOf?.(identity)?.ranMs).toBeGreaterThan(0);
+      expect(stateOf(identity)).toBe("runnable");
+    } finally {
+      await kill();
+    }
+  });
+
+  test("is unknown for the asking thread, another boot and an earlier process with that id", async () => {
+    const { identity, kill } = await start();
+
+    const states = [own, { ...identity, bootId: "other" }, { ...identity, startTime: 1n }].map(stateOf);
+    await kill();
+
+    expect(states).toEqual([undefined, undefined, undefined]);
+  });
 });

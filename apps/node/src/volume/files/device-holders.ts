@@ -27,6 +27,7 @@ export function processesBeside(
   return {
     own: processes.own,
     hasGuard: processes.hasGuard,
+    activityOf: processes.activityOf,
     hasExited: (process, rid) => processes.isGone(process, rid),
     isGone: async (process, rid) => {
       if (await processes.isGone(process, rid)) return true;

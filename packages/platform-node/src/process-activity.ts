@@ -1,0 +1,50 @@
+/*
+ * Whether a silent process of this kernel is stopped, sleeps, or lacks a processor, by its files in /proc (proc_pid_stat(5)).
+ *
+ * The files are read on the calling thread. They come from the kernel's memory, and the answer is needed when threads are scarce.
+ */
+import { readdirSync, readFileSync } from "node:fs";
+import type { ProcessActivity, ProcessIdentity } from "@holdfast/environment";
+import { systemCode } from "./failures.ts";
+import { parseProcessStat, statFields, threadOf } from "./process-identity.ts";
+
+/** /proc counts processor time in hundredths of a second. */
+const TICK_MS = 10;
+
+/** The places of `utime` and `stime` among the {@link statFields}. */
+const [USER_TICKS, KERNEL_TICKS] = [11, 12];
+
+/** Undefined if the process has ended or is hidden, and for the calling thread: what runs there is no later than the caller. */
+export function activityOf(process: ProcessIdentity, own: ProcessIdentity): ProcessActivity | undefined {
+  const { thread, startTime } = threadOf(process) ?? { thread: process.pid, startTime: process.startTime };
+  const caller = threadOf(own)?.thread ?? own.pid;
+  if (thread === caller) return undefined;
+  const folder = `/proc/${process.pid}`;
+  try {
+    const found = parseProcessStat(readFileSync(`${folder}/task/${thread}/stat`, "latin1"));
+    if (found.startTime !== startTime || found.state === "Z" || found.state === "X") return undefined;
+    const fields = statFields(readFileSync(`${folder}/stat`, "latin1"));
+    const ranMs = TICK_MS * (Number(fields[USER_TICKS]) + Number(fields[KERNEL_TICKS]));
+    if (found.state === "T" || found.state === "t") return { state: "stopped", ranMs };
+    // An event loop also sleeps while a thread of the pool waits for a processor.
+    const isRunnable =
+      found.state === "R" ||
+      readdirSync(`${folder}/task`).some(
+        (other) => Number(other) !== caller && isThreadRunnable(`${folder}/task/${other}`),
+      );
+    return { state: isRunnable ? "runnable" : "waiting", ranMs };
+  } catch (error) {
+    // It has ended, the system has no /proc or hides the process, or this process has no free descriptor.
+    if (systemCode(error) === undefined) throw error;
+    return undefined;
+  }
+}
+
+function isThreadRunnable(folder: string): boolean {
+  try {
+    return statFields(readFileSync(`${folder}/stat`, "latin1"))[0] === "R";
+  } catch (error) {
+    if (systemCode(error) === "ENOENT" || systemCode(error) === "ESRCH") return false;
+    throw error;
+  }
+}
