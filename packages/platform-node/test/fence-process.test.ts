@@ -11,7 +11,8 @@ const { own } = nodeProcesses;
 
 /** A process that runs until it is killed, and what its host knows of it. */
 async function start(
-  [program = "sleep", ...words] = ["sleep", "60"],
+  program = "sleep",
+  words = ["60"],
 ): Promise<{ readonly identity: ProcessIdentity; readonly kill: () => Promise<void> }> {
   const child = spawn(program, words, { stdio: "ignore" });
   await once(child, "spawn");
@@ -201,7 +202,7 @@ describe("the activity of a process", () => {
   });
 
   test("shows that a process computes, and how much processor time it has had", async () => {
-    const { identity, kill } = await start(["sh", "-c", "while :; do :; done"]);
+    const { identity, kill } = await start("sh", ["-c", "while :; do :; done"]);
 
     try {
       await expect.poll(() => nodeProcesses.activityOf?.(identity)?.ranMs).toBeGreaterThan(0);
