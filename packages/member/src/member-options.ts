@@ -65,6 +65,8 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly deputy?: bigint | undefined;
   /** Called when a reign begins or ends while the membership lasts, and when the server's company may have changed. */
   readonly onStanding?: ((standing: Standing) => void) | undefined;
+  /** Told, while this member serves, whether named locks have leases. Their renewals must not wait behind a blocking request to the device. */
+  readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
   /** Refuses a volume with another fsid. */
   readonly expectedFsid?: bigint;
   /** A name for display, such as host and process; at most 128 bytes of UTF-8. */

@@ -34,7 +34,9 @@ import type { Respond } from "@holdfast/net-reliable";
 import { ObjectCommand, PinReport } from "@holdfast/object-store/internal";
 import {
   type CommitRecord,
+  Patience,
   type Peer,
+  type Suspect,
   CorruptionError,
   type QuorumRegion,
   RECORD_ADDRESS_BYTES_MAX,
@@ -65,6 +67,7 @@ import { Monitoring } from "./client/monitoring.ts";
 import { ServerDirectory } from "./client/server-directory.ts";
 import { ServerLink } from "./client/server-link.ts";
 import { SparedBlocks } from "./client/spared-blocks.ts";
+import { StallWatch } from "./client/stall-watch.ts";
 import { TermStatusReader } from "./client/term-status-reader.ts";
 import { UnsharedDevice } from "./client/unshared-device.ts";
 import { watchLink } from "./client/watch-link.ts";
@@ -109,6 +112,7 @@ import {
   newerFormatError,
   readNewestHints,
   readSuper,
+  RollCallReply,
   DamageCommand,
   JournalRequest,
   VolumeState,
@@ -149,6 +153,9 @@ const IDLE_LOCKS_MAX = 32_768;
 
 /** The device is watched for the time in which a live server writes this many hints. */
 const HINTS_WATCHED = 3;
+
+/** The exchanges of a greeting: the challenge, the beacon, the look for it, and the welcome. */
+const GREETING_EXCHANGES = 4;
 
 /** The warning for a copy that is opened while its original is in use. */
 const COPY_MESSAGE = "this is a copy of a volume that is in use; it goes on as a volume of its own";
@@ -241,6 +248,8 @@ export class MemberParts {
   readonly #errors: ErrorMemory;
   readonly #longWaits: LongWaitNotices;
   readonly #unshared: UnsharedDevice;
+  readonly #patience: Patience;
+  readonly #stalls: StallWatch;
   readonly #standby: Standby;
   readonly #manifest: ManifestFollower;
   readonly #spared: SparedBlocks;
@@ -249,7 +258,7 @@ export class MemberParts {
   /** The newest server, by its term. */
   readonly #servers: Map<bigint, MemberProcess> = new Map();
   /** The last server found. */
-  #serverAt: { readonly address: string; readonly rid: bigint } | undefined;
+  #serverAt: (Suspect & { readonly address: string; readonly term: bigint }) | undefined;
   readonly #serverWatch: ProcessWatch;
   readonly #writes: WriteWatch;
   readonly #draining: Draining;
@@ -284,7 +293,14 @@ export class MemberParts {
     const layout = layoutFor(blockOffset(superBlock.blockCount), termsMax);
     this.#region = quorumRegionOf(superBlock, layout);
     const { hintsBlock, hintsCount } = this.#region;
-    const watched = withLossWatch(given.device, (error) => this.link.fail(error));
+    const { heartbeatMs } = timing.quorum;
+    this.#patience = new Patience({ clock: given.clock, heartbeatMs, processes: given.processes });
+    this.#stalls = new StallWatch(given.device, {
+      clock: this.#patience.clock,
+      link: () => this.link,
+      limitMs: () => this.reign?.stallMs ?? timing.quorum.deviceStallMs + this.#patience.slackMs,
+    });
+    const watched = withLossWatch(this.#stalls.device, (error) => this.link.fail(error));
     const guarded = withWriteGuard(watched, () => ({
       ...given,
       superBlock,
@@ -302,7 +318,7 @@ export class MemberParts {
     });
     const gate = new WriteGate(this.#writes.device);
     this.#errors = new ErrorMemory(given.log, given.clock);
-    const options = { ...given, device: gate.device, log: this.#errors.log };
+    const options = { ...given, device: gate.device, clock: this.#patience.clock, log: this.#errors.log };
     const { device, clock, log, processes } = options;
     this.#options = options;
     this.#device = watched;
@@ -327,8 +343,8 @@ export class MemberParts {
       device,
       clock,
       region: this.#region,
-      heartbeatMs: timing.quorum.heartbeatMs,
-      slackMs: () => this.reign?.slackMs ?? 0,
+      heartbeatMs,
+      slackMs: () => this.#patience.slackMs,
       postponeCampaign: (term) => this.reign?.heard(term),
       leave: (error) => this.link.close(error),
     });
@@ -685,7 +701,9 @@ export class MemberParts {
         findServer: (term) => this.#findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region: this.#region, rid: this.rid }, term),
         findBeacon: (id) => findBeacon(this.#region, device, id),
-        greetingSlackMs: () => this.reign?.slackMs ?? 0,
+        isServerExcused: (overdueMs, isGreeting) =>
+          this.#serverAt !== undefined &&
+          this.#patience.extensionMs(this.#serverAt, overdueMs, isGreeting ? GREETING_EXCHANGES : 1) > 0,
         onOtherDevice: (address) => this.#foundOtherDevice(address),
         isServerHere: () => this.#isServerHere(),
         onShortage: this.#options.grower?.onShortage,
@@ -708,7 +726,10 @@ export class MemberParts {
           this.#draining.meet(ask);
         },
         onCountedIn: (term) => void this.reign?.releaseBelow(term, () => this.#draining.releaseReigns(term)),
-        onHeard: (term) => this.reign?.heard(term),
+        onHeard: (term) => {
+          this.#patience.heard(this.#serverAt?.rid ?? 0n);
+          this.reign?.heard(term);
+        },
         onDisconnected: () => this.#standby.disconnected(),
         onLost: (error) => this.#lost(error),
       },
@@ -787,7 +808,7 @@ export class MemberParts {
     this.#recordedServer.found(record);
     if (this.#recordedServer.isElsewhere) return undefined;
     this.#watchServer(record.term, { rid: record.writer, process: server });
-    this.#serverAt = { address: record.address, rid: record.writer };
+    this.#serverAt = { address: record.address, rid: record.writer, term: record.term, process: server };
     return record.address;
   }
 
@@ -822,7 +843,7 @@ export class MemberParts {
   async #isServerHere(): Promise<boolean> {
     const { device, clock } = this.#options;
     const { writer, address } = this.#recordedServer.record;
-    const watchMs = HINTS_WATCHED * this.timing.quorum.heartbeatMs + (this.reign?.slackMs ?? 0);
+    const watchMs = HINTS_WATCHED * this.timing.quorum.heartbeatMs + this.#patience.slackMs;
     if (!this.#mayBeCopy) this.#unshared.refused(this.#recordedServer.record);
     const voters = await livingVoters(this.#region, { device, clock }, watchMs);
     const isHere = voters.some(({ rid }) => rid === writer);
@@ -863,6 +884,7 @@ export class MemberParts {
     this.ending.abort(error);
     this.#unshared.reset();
     this.#standby.close();
+    this.#stalls.close();
     this.sweeper.stop();
     this.#locks.loseAll(error);
     this.namedLocks.fail(error);
@@ -927,9 +949,15 @@ export class MemberParts {
     const host = bootId === "" ? hostName : bootId;
     listener.answerWith(() => (this.reign?.isProbing === true ? probeAnswerOf(rid) : undefined));
     listener.watchArrivals(() => this.reign?.wake());
+    const knock = async (other: bigint): Promise<boolean> =>
+      knockAt(this.#options.transport, await sockets?.addressOf(other));
     return Reign.start({
       mayRest: this.#options.rests === true ? () => this.#mayRest() : undefined,
-      knock: async (server) => knockAt(this.#options.transport, await sockets?.addressOf(server.rid)),
+      knock: (server) => knock(server.rid),
+      isServerHeldUp: (term) =>
+        this.#serverAt !== undefined &&
+        this.#serverAt.term >= term &&
+        this.#patience.isHeldUp(this.#serverAt),
       hasDeputy: () => this.link.lease.deputy !== undefined,
       network: {
         host,
@@ -956,6 +984,9 @@ export class MemberParts {
         operationHost: this.#operations,
         onShortage: this.#options.grower?.onShortage,
         onCompany: onStanding && ((hasCompany) => onStanding(hasCompany ? "needed" : "alone")),
+        onLeases: this.#options.onLeases,
+        patience: this.#patience,
+        knock,
         recentErrors: () => this.#errors.recent,
         name,
         process: ownProcess(processes, device),
@@ -1041,6 +1072,7 @@ export class MemberParts {
     else if (command === Command.serverLeaves) this.#serverLeaves(body, respond);
     else if (command === Command.awaited) this.#awaited(body, respond);
     else if (command === Command.standBy || command === Command.callUp) this.#takeOrder(command, respond);
+    else if (command === Command.rollCall) void this.#answerRollCall(respond);
     else if (command === ObjectCommand.reportPins) void this.#reportPins(respond);
     else if (isCutCommand(command))
       answerCut({ link: this.link, store: this.#store }, { command, body }, respond);
@@ -1055,6 +1087,11 @@ export class MemberParts {
   #takeOrder(command: number, respond: Respond): void {
     this.#standby.order(command === Command.standBy);
     respond(0, EMPTY_BODY);
+  }
+
+  async #answerRollCall(respond: Respond): Promise<void> {
+    const isDeviceWorking = await this.#stalls.isAnswered(() => this.#termStatus.read(this.link.term));
+    respond(0, RollCallReply.encode({ wonTerm: this.#wonTerm, isDeviceWorking }));
   }
 
   async #reportPins(respond: Respond): Promise<void> {

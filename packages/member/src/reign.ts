@@ -39,7 +39,7 @@ const HEAD_START_HEARTBEATS = 2;
 /** The settings and callbacks of a {@link Reign}. */
 export interface ReignOptions extends Pick<
   VoterOptions,
-  "network" | "holdMs" | "mayRest" | "knock" | "hasDeputy"
+  "network" | "holdMs" | "mayRest" | "knock" | "hasDeputy" | "isServerHeldUp"
 > {
   readonly server: Omit<ServerRoleOptions, "onEnded" | "formerQuiet" | "isBehindOutage" | "devicePace">;
   readonly region: QuorumRegion;
@@ -115,9 +115,9 @@ export class Reign {
     return this.#role?.term === term ? this.#role.settledSeq : undefined;
   }
 
-  /** See {@link Voter.slackMs}. */
-  get slackMs(): number {
-    return this.#voter.slackMs;
+  /** See {@link Voter.stallMs}. */
+  get stallMs(): number {
+    return this.#voter.stallMs;
   }
 
   /**
@@ -246,6 +246,9 @@ export class Reign {
         mayRest,
         knock,
         hasDeputy,
+        patience: server.patience,
+        isServerHeldUp: this.#options.isServerHeldUp,
+        onStalling: () => this.#role?.stalling() ?? 0,
         standbys: () => this.#role?.standbys ?? [],
         timing: timing.quorum,
         onElected: (leadership) => {

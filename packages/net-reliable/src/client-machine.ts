@@ -199,9 +199,9 @@ export class ClientMachine {
   }
 
   /** Returns the action that the open connection needs. Call it every `heartbeatMs`. */
-  tick(now: number): LivenessVerdict {
+  tick(now: number, isExcused?: (overdueMs: number) => boolean): LivenessVerdict {
     if (this.#link?.step !== "open") return "quiet";
-    return this.#link.liveness.tick(now, this.#config.timing, this.#session.idleness);
+    return this.#link.liveness.tick(now, this.#config.timing, this.#session.idleness, isExcused);
   }
 
   /** The frame to send when {@link tick} wants a heartbeat. The client is as idle as the server. */

@@ -52,6 +52,7 @@ export { ServerConnection } from "./server-connection.ts";
 export {
   type EndReason,
   type PeerGreeting,
+  type PeerPatience,
   ServerMachine,
   type ServerMachineCounts,
 } from "./server-machine.ts";

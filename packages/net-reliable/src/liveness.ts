@@ -18,8 +18,8 @@ export const IDLE_MS_MAX = 60_000;
 /**
  * Decides when to send a heartbeat and when the peer is dead. Call `tick` every `heartbeatMs`.
  *
- * A late tick shows that this process was paused, not that the peer was silent: the peer's bytes may be waiting unread. So a late tick
- * extends the peer's deadline by two heartbeats.
+ * A late tick shows that this process stood still, not that the peer was silent: the peer's bytes may be waiting unread. So a late tick counts
+ * as one heartbeat, and the first one of a silence leaves the peer two more.
  */
 export class Liveness {
   readonly #timing: SessionTiming;
@@ -27,6 +27,8 @@ export class Liveness {
   #sentAt: number;
   #tickedAt: number;
   #wasPeerIdle = false;
+  #wasLate = false;
+  #overdueAt: number | undefined;
 
   constructor(timing: SessionTiming, now: number) {
     this.#timing = timing;
@@ -35,9 +37,16 @@ export class Liveness {
     this.#tickedAt = now;
   }
 
+  /** True from the peer's time-out until it is heard again. */
+  get isOverdue(): boolean {
+    return this.#overdueAt !== undefined;
+  }
+
   /** Bytes came from the peer. */
   heard(now: number): void {
     this.#heardAt = now;
+    this.#wasLate = false;
+    this.#overdueAt = undefined;
   }
 
   /** Bytes went to the peer. */
@@ -45,17 +54,34 @@ export class Liveness {
     this.#sentAt = now;
   }
 
-  /** Returns the action that is due. A `beat` counts as sent. */
-  tick(now: number, pace: SessionPace = this.#timing, idle: Idleness = NOT_IDLE): LivenessVerdict {
+  /**
+   * Returns the action that is due. A `beat` counts as sent.
+   *
+   * @param isExcused - Asked after the time-out, with the milliseconds since then.
+   */
+  tick(
+    now: number,
+    pace: SessionPace = this.#timing,
+    idle: Idleness = NOT_IDLE,
+    isExcused?: (overdueMs: number) => boolean,
+  ): LivenessVerdict {
     const { heartbeatMs, peerTimeoutMs } = pace;
     const limitMs = peerTimeoutMs + idle.peerMs;
     // The peer was silent by agreement until a moment ago.
     if (this.#wasPeerIdle && idle.peerMs === 0) this.#heardAt = now;
     this.#wasPeerIdle = idle.peerMs > 0;
-    if (now - this.#tickedAt > peerTimeoutMs / 2)
-      this.#heardAt = Math.max(this.#heardAt, now - limitMs + 2 * heartbeatMs);
+    if (now - this.#tickedAt > peerTimeoutMs / 2) {
+      const spareAt = this.#wasLate
+        ? this.#heardAt + (now - this.#tickedAt - heartbeatMs)
+        : now - limitMs + 2 * heartbeatMs;
+      this.#heardAt = Math.max(this.#heardAt, spareAt);
+      this.#wasLate = true;
+    }
     this.#tickedAt = now;
-    if (now - this.#heardAt >= limitMs) return "dead";
+    if (now - this.#heardAt >= limitMs) {
+      this.#overdueAt ??= now;
+      if (isExcused?.(now - this.#overdueAt) !== true) return "dead";
+    }
     // A tick may come a fraction early; half a heartbeat of tolerance keeps the rhythm.
     if (now - this.#sentAt < idle.ownMs + heartbeatMs / 2) return "quiet";
     this.#sentAt = now;

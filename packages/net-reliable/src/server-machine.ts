@@ -36,7 +36,7 @@ import {
   SESSIONS_MAX,
   type SessionLimits,
 } from "./limits.ts";
-import { Liveness } from "./liveness.ts";
+import { Liveness, type LivenessVerdict } from "./liveness.ts";
 import {
   type MemberGreetingResult,
   type GreetingResult,
@@ -60,11 +60,23 @@ export interface ServerMachineConfig extends RetiredOptions {
   readonly paceOf?: (rid: bigint) => SessionPace | undefined;
   /** Extra milliseconds beyond `greetingTimeoutMs` for a greeting whose beacon is on a slow device. Called each time. */
   readonly greetingSlackMs?: () => number;
+  readonly patience?: PeerPatience | undefined;
   readonly cryptography: Cryptography;
   readonly sessionsMax?: number;
   readonly greetingConnectionsMax?: number;
   readonly greetingPerAddressMax?: number;
   readonly limits?: Partial<SessionLimits>;
+}
+
+/**
+ * Judges members that are silent beyond `peerTimeoutMs`. One that is not excused counts as disconnected. Its connection stays for
+ * `forgetMs` all the same, so that it needs no greeting if it was only busy.
+ */
+export interface PeerPatience {
+  /** Called at each heartbeat, with the milliseconds since the first call for this silence. */
+  isExcused(rid: bigint, overdueMs: number): boolean;
+  /** A member that was overdue has sent something. */
+  heard(rid: bigint): void;
 }
 
 /** The fields of an authenticated greeting that the layer above needs. */
@@ -134,6 +146,8 @@ interface Peer {
   readonly session: Session;
   attempt: number;
   connection: ServerConnection | undefined;
+  /** True while it counts as disconnected although it has a connection. */
+  isSilent: boolean;
   awaySince: number;
   isExpired: boolean;
 }
@@ -230,9 +244,18 @@ export class ServerMachine {
     const peer = this.#peers.get(connection.rid);
     if (peer === undefined || peer.connection !== connection) return;
     peer.connection = undefined;
-    peer.awaySince = now;
-    peer.isExpired = false;
-    this.#events.down(peer.rid);
+    if (!peer.isSilent) this.#down(peer, now);
+    peer.isSilent = false;
+  }
+
+  /** Call it before an overdue connection receives bytes. */
+  heardAgain(connection: ServerConnection): void {
+    const peer = this.#peers.get(connection.rid);
+    if (peer?.connection !== connection) return;
+    this.#config.patience?.heard(peer.rid);
+    if (!peer.isSilent) return;
+    peer.isSilent = false;
+    this.#events.up(peer.rid);
   }
 
   /** The time from one {@link tick} to the next: the shortest heartbeat of this server and its members, if any needs one. */
@@ -260,13 +283,11 @@ export class ServerMachine {
         if (peer.isExpired || now - peer.awaySince < forgetMs) continue;
         peer.isExpired = true;
         this.#events.expired(peer.rid);
-      } else if (!this.#exempt.has(connection)) {
-        const verdict = connection.liveness.tick(now, this.#paceWith(peer.rid), peer.session.idleness);
-        if (verdict === "beat") beating.push(connection);
-        if (verdict !== "dead") continue;
-        this.#events.end(connection, "silent");
-        this.ended(connection, now);
-      }
+      } else if (peer.isSilent) {
+        // It gets no heartbeats, so a member whose bytes are lost on the way dials again.
+        if (now - peer.awaySince >= forgetMs) this.#cutSilent(connection, now);
+      } else if (!this.#exempt.has(connection) && this.#tickPeer(peer, connection, now) === "beat")
+        beating.push(connection);
     }
     return beating;
   }
@@ -283,7 +304,8 @@ export class ServerMachine {
 
   /** True if the member has a connection. */
   isConnected(rid: bigint): boolean {
-    return this.#peers.get(rid)?.connection !== undefined;
+    const peer = this.#peers.get(rid);
+    return peer?.connection !== undefined && !peer.isSilent;
   }
 
   /** Drops the member's session after a farewell; answers already given still go out. Calls to it are aborted. */
@@ -307,15 +329,39 @@ export class ServerMachine {
     for (const connection of this.#greeting.keys()) this.#end(connection, "forgotten");
   }
 
+  #tickPeer(peer: Peer, connection: ServerConnection, now: number): LivenessVerdict {
+    const { patience } = this.#config;
+    const isExcused = (overdueMs: number): boolean => patience?.isExcused(peer.rid, overdueMs) === true;
+    const verdict = connection.liveness.tick(now, this.#paceWith(peer.rid), peer.session.idleness, isExcused);
+    if (verdict !== "dead") return verdict;
+    if (patience === undefined) this.#cutSilent(connection, now);
+    else {
+      peer.isSilent = true;
+      this.#down(peer, now);
+    }
+    return verdict;
+  }
+
+  #cutSilent(connection: ServerConnection, now: number): void {
+    this.#events.end(connection, "silent");
+    this.ended(connection, now);
+  }
+
+  #down(peer: Peer, now: number): void {
+    peer.awaySince = now;
+    peer.isExpired = false;
+    this.#events.down(peer.rid);
+  }
+
   #drop(rid: bigint, reason: EndReason): void {
     const peer = this.#peers.get(rid);
     if (peer === undefined) return;
     this.#peers.delete(rid);
     this.#droppedAnswersCount += peer.session.droppedAnswersCount;
     this.#malformedRequestsCount += peer.session.malformedCount;
-    if (peer.connection !== undefined) this.#end(peer.connection, reason);
+    if (peer.connection !== undefined) this.#end(peer.connection, peer.isSilent ? "silent" : reason);
     peer.session.close();
-    if (peer.connection !== undefined) this.#events.down(rid);
+    if (peer.connection !== undefined && !peer.isSilent) this.#events.down(rid);
   }
 
   /** Closes the oldest greeting connection among those that share the exceeded limit with the newest one. */
@@ -433,12 +479,12 @@ export class ServerMachine {
     invariant(peer !== undefined, "an accepted member has a session");
     const older = peer.connection;
     peer.connection = connection;
-    if (older === undefined) {
-      this.#events.up(rid);
-    } else {
-      older.detach();
-      this.#events.end(older, "replaced");
-    }
+    const wasDown = older === undefined || peer.isSilent;
+    peer.isSilent = false;
+    older?.detach();
+    if (older !== undefined) this.#events.end(older, "replaced");
+    this.#config.patience?.heard(rid);
+    if (wasDown) this.#events.up(rid);
   }
 
   /** Returns 0 if the client has the volume's key and our formats, otherwise a refusal code. The cheapest checks come first. */
@@ -484,7 +530,15 @@ export class ServerMachine {
       false,
       this.#config.limits,
     );
-    const peer: Peer = { rid, session, attempt: 0, connection: undefined, awaySince: 0, isExpired: false };
+    const peer: Peer = {
+      rid,
+      session,
+      attempt: 0,
+      connection: undefined,
+      isSilent: false,
+      awaySince: 0,
+      isExpired: false,
+    };
     this.#peers.set(rid, peer);
     return peer;
   }

@@ -14,8 +14,8 @@
  *
  * A voter that stands by neither writes nor reads hints. The server's hints name it, so it still counts for the server's side.
  *
- * Every wait grows with the number of voters (crowd.ts) and with the device's latency (latency.ts). The latency is measured by this voter
- * and reported in the server's hints.
+ * Every wait grows with the number of voters (crowd.ts) and with the latency (latency.ts), which this voter measures and the server's hints
+ * report. A server that the kernel shows to be held up is not silent (driver/patience.ts).
  *
  * Voters do not wait for a server that has certainly ended, because it resigned or its process is gone. The voter with the smallest rid
  * runs first and the others a heartbeat later, so most such elections have one candidate. The votes are still required. A server that hands
@@ -49,6 +49,10 @@ export interface CampaignConfig {
   readonly holdMs?: (() => number) | undefined;
   /** True while no hints are needed of a voter that reaches a server; {@link Campaign.deadline} depends on it. */
   readonly isResting?: () => boolean;
+  /** What false alarms add to the wait for a silent server, in milliseconds. */
+  readonly alarmMs?: () => number;
+  /** True while the server of that term, or a later one, is known to live and has had no time to answer. */
+  readonly isServerHeldUp?: ((term: bigint) => boolean) | undefined;
   /** See `HintNote.hasDeputy`; asked at each decision. */
   readonly hasDeputy?: (() => boolean) | undefined;
 }
@@ -273,6 +277,12 @@ export class Campaign {
 
   #tick(now: number, random: number): readonly CampaignEffect[] {
     const effects: CampaignEffect[] = [];
+    const isSuspecting = this.#role === "voter" && !this.#isOver() && now >= this.#readDue();
+    // Before any reading of the hints, which would take processor time from that server.
+    if (isSuspecting && this.#config.isServerHeldUp?.(this.#servedTerm) === true) {
+      if (this.#saidReaching) this.#heardAt = now;
+      this.#restartSilence(now);
+    }
     if (now >= this.#hintDue || this.#reaches(now) !== this.#saidReaching) effects.push(this.#writeHint(now));
     if (this.#role === "voter" && !this.#isReading && now >= this.#readDue()) {
       // Add jitter for voters that time out together, so that most elections have one candidate.
@@ -548,7 +558,7 @@ export class Campaign {
     return Math.max(
       this.#notBefore ?? Number.POSITIVE_INFINITY,
       this.#flapHold.until,
-      this.#silentSince + electionTimeoutMs,
+      this.#silentSince + electionTimeoutMs + (this.#config.alarmMs?.() ?? 0),
       // Every living voter has written a hint between the first reading and this one.
       firstReadAt + 1.5 * heartbeatMs + slackMs + (hasElder ? this.#headStartMs() : 0),
     );

@@ -17,6 +17,7 @@ export * from "./driver/election-device.ts";
 export * from "./driver/lead.ts";
 export { startLeadership } from "./driver/leadership.ts";
 export { areTermsUsedUp, findCurrentRecord, readNewestRecord } from "./driver/newest-record.ts";
+export * from "./driver/patience.ts";
 export type { Peer, Probe } from "./driver/probes.ts";
 export * from "./driver/renew-quorum.ts";
 export * from "./driver/resting-record.ts";

@@ -23,6 +23,7 @@ import { SnapshotService } from "./snapshots/snapshot-service.ts";
 import { GrowthService } from "./space/growth-service.ts";
 import { SpaceService } from "./space/space-service.ts";
 import { SparingService } from "./space/sparing-service.ts";
+import { HungDeviceService } from "./stalls/hung-device-service.ts";
 import { WatchService } from "./watches/watch-service.ts";
 
 /** Add a new service here. Hooks are called in this order. */
@@ -52,6 +53,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   ClaimService,
   CompanyService,
   StandbyService,
+  HungDeviceService,
 ];
 
 /** Creates the services of one reign. */

@@ -26,6 +26,7 @@ import type { Datasets } from "./datasets/datasets.ts";
 import type { LockServerDriver } from "./locks/lock-server-driver.ts";
 import type { Compactor } from "./manifest/compactor.ts";
 import type { Roster } from "./membership/roster.ts";
+import type { RollCall } from "./stalls/roll-call.ts";
 import type { Objects } from "./objects/objects.ts";
 import type { OperationHost } from "./operations/operation-host.ts";
 import { RefusedError } from "./refusals.ts";
@@ -46,6 +47,7 @@ export interface ServiceContext {
   readonly objects: Objects;
   readonly datasets: Datasets;
   readonly roster: Roster;
+  readonly rollCall: RollCall;
   /** Calls a hook of all services. Not for constructors: the other services may not exist yet. */
   readonly hooks: () => ServiceHooks;
   /** The table of locks on ranges of keys. */
@@ -55,6 +57,10 @@ export interface ServiceContext {
   readonly operationHost?: OperationHost | undefined;
   /** Told whether members of other threads or processes are present, at the opening and after each change. */
   readonly onCompany?: ((hasCompany: boolean) => void) | undefined;
+  /** Told whether any lease of named locks is recorded, after each change. */
+  readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
+  /** Connects to a member's socket. True if its process has the connection. */
+  readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
   readonly sessions: ServerSessions;
   /** The server's process, and its view of the others on its host. */
   readonly process: ProcessRecord;
@@ -87,6 +93,8 @@ export interface ServiceHooks {
   datasetDestroyed(dataset: bigint): Promise<void>;
   /** The removal of a receipt is committed. */
   receiptDropped?(): void;
+  /** True while something waits for this member. A service that has this hook also calls `roster.want` when such a wait begins. */
+  isWanted(rid: bigint): boolean;
 }
 
 /** One service of a server. */
@@ -113,8 +121,6 @@ export interface Service extends Partial<ServiceHooks> {
   memberRemoved?(rid: bigint, how: Removal): void;
   /** Another number of votes is committed. */
   votesChanged?(): void;
-  /** True while something waits for this member. A service that has this hook also calls `roster.want` when such a wait begins. */
-  isWanted?(rid: bigint): boolean;
   /** Resolves when upkeep has ended that a leaving server lets finish; undefined if there is none. */
   tidied?(): Promise<unknown> | undefined;
   /** The reign is over. */

@@ -62,6 +62,7 @@ import { GrowReply, Growth } from "./growth-messages.ts";
 import { TicketMark } from "./renewal-ticket.ts";
 import { SNAPSHOT_MESSAGE_FORMATS } from "./snapshot-messages.ts";
 import { SPARED_BLOCKS_FORMATS } from "./spared-blocks-messages.ts";
+import { STALL_MESSAGE_FORMATS } from "./stall-messages.ts";
 import { SuperBlock } from "./super-block.ts";
 import { VolumeState } from "./volume-state.ts";
 import { SpacePart, SpaceRequest, VolumeSpace } from "./volume-space.ts";
@@ -152,6 +153,7 @@ export const MESSAGE_FORMATS: readonly Format[] = [
   StatusReply,
   ...MONITORING_MESSAGE_FORMATS,
   ...DAMAGE_MESSAGE_FORMATS,
+  ...STALL_MESSAGE_FORMATS,
   SpaceRequest,
   SpacePart,
   VolumeSpace,

@@ -47,6 +47,7 @@ export * from "./served-status.ts";
 export * from "./session-identity.ts";
 export * from "./sizes.ts";
 export * from "./spares.ts";
+export * from "./stall-messages.ts";
 export * from "./super-block.ts";
 export * from "./timing.ts";
 export * from "./token-epochs.ts";

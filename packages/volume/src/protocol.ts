@@ -68,6 +68,8 @@ export const Command = {
   awaited: 175,
   standBy: 176,
   callUp: 177,
+  rollCall: 178,
+  deviceStalls: 179,
   readReceipt: 210,
   dropReceipt: 211,
   follow: 240,
@@ -490,6 +492,8 @@ export interface StatusReply {
   readonly longWait?: LongWait | undefined;
   /** What a request of the server to the device takes, in milliseconds; absent unless the device is slow. */
   readonly slowDeviceMs?: number | undefined;
+  /** The members whose device does not answer, while that of the server does; absent if there are none. */
+  readonly hungMembers?: readonly bigint[] | undefined;
   /** Why the fence's latest attempt on a dead member has failed; absent if it works, waits, or spares a living host. */
   readonly fenceFailure?: string | undefined;
   /** When the last backup was completed, in milliseconds since 1970; absent if none is recorded. */
@@ -571,6 +575,7 @@ export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   isFull: optional(bool),
   longWait: optional(LongWait),
   slowDeviceMs: optional(uint53),
+  hungMembers: optional(array(uint64, MEMBERS_MAX)),
   fenceFailure: optional(string(255)),
   lastBackupMs: optional(uint53),
   recentErrors: optional(array(RecentError, RECENT_ERRORS_MAX)),

@@ -168,10 +168,12 @@ export class LockLease {
     if (!this.check()) return false;
     const { clock } = this.#options;
     this.#lapseMs = askedMs + TRUSTED_PART * this.lengthMs;
-    this.#cancelRenewal = clock.at(clock.now() + this.lengthMs / RENEWALS_PER_LEASE, () =>
-      this.#renew(round),
-    );
-    return this.#watch();
+    if (!this.#watch()) return false;
+    // After a slow answer the next renewal leaves at once. A timer would cost a busy process another turn.
+    const pauseMs = askedMs + this.lengthMs / RENEWALS_PER_LEASE - this.#time();
+    if (pauseMs > 0) this.#cancelRenewal = clock.at(clock.now() + pauseMs, () => this.#renew(round));
+    else void Promise.resolve().then(() => this.#round === round && this.#renew(round));
+    return true;
   }
 
   /** Checks the lease now and at its end. */

@@ -43,6 +43,8 @@ export interface NamedLockServerOptions {
   readonly store?: LeaseStore;
   /** Resolves if no later server existed when it was called. Required if two servers can run at the same time. */
   readonly check?: () => Promise<void>;
+  /** Takes the place of `check` for renewals. Resolves if every later server will wait for a lease of this length that was asked for before. */
+  readonly confirmLease?: (leaseMs: number) => Promise<void>;
   /**
    * Resolves with tokens above all that any server has reserved, once no later server can reserve them; with undefined if it cannot now.
    * Without it a token is term × 2^40 + counter.
@@ -61,6 +63,7 @@ const OPTIONS: OptionChecks<NamedLockServerOptions> = {
   leaseMaxMs: integerIn(1, LOCK_LEASE_MAX_MS),
   store: objectWith("list", "put", "remove"),
   check: checkFunction,
+  confirmLease: checkFunction,
   reserveTokens: checkFunction,
   claimsMax: integerIn(1, Infinity),
   onFatal: checkFunction,

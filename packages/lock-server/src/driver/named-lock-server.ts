@@ -42,6 +42,8 @@ interface ServedClaim extends Claim {
 
 /** A client with a lease. */
 interface Lessee extends RecordedLease {
+  /** A recorded lease may be longer than the one that the client asks for. */
+  leaseMs: number;
   readonly claims: Map<number, ServedClaim>;
   /** When its lease is over, unless a later server has renewed it. */
   untilMs: number;
@@ -244,7 +246,10 @@ export class NamedLockServer {
     }
     if (!report.isLast) return respond(0, EMPTY);
     this.#awaited.delete(lessee);
-    lessee.untilMs = this.#endOf(lessee.leaseMs);
+    lessee.leaseMs = leaseMs;
+    lessee.untilMs = this.#endOf(leaseMs);
+    lessee.cancelTimer();
+    this.#expireLater(lessee);
     this.#openIfRecovered();
     // Together with the lease, so that a store needs one write for both.
     this.#reserveIfNeeded();
@@ -282,7 +287,9 @@ export class NamedLockServer {
       );
       respond(0, WaitCycle.encode(cycle ?? { steps: [] }));
     };
-    this.#afterCheck(confirm);
+    const { confirmLease } = this.#options;
+    if (confirmLease === undefined) this.#afterCheck(confirm);
+    else this.#after(confirmLease(lessee.leaseMs), confirm);
   }
 
   /** K6: a lease expires only after a check. A successor may have renewed it, while this server's other clients still take grants. */
@@ -290,7 +297,7 @@ export class NamedLockServer {
     const { clock, log } = this.#options;
     const { rid, member, untilMs, claims } = lessee;
     const expire = (): void => {
-      if (this.#lessees.get(rid) !== lessee) return;
+      if (this.#lessees.get(rid) !== lessee || lessee.cancelTimer !== cancel) return;
       if (lessee.untilMs > untilMs) return this.#expireLater(lessee);
       log?.warn(
         { event: "lock.lease-expired", rid, name: member, claims: claims.size },
@@ -298,10 +305,11 @@ export class NamedLockServer {
       );
       this.remove(rid);
     };
-    lessee.cancelTimer = clock.at(untilMs, () => {
+    const cancel = clock.at(untilMs, () => {
       if (lessee.untilMs > untilMs) this.#expireLater(lessee);
       else this.#afterCheck(expire);
     });
+    lessee.cancelTimer = cancel;
   }
 
   #endOf(leaseMs: number): number {

@@ -61,8 +61,8 @@ export interface ServerLinkOptions {
   readonly isForgotten: (term: bigint) => Promise<boolean>;
   /** The secret of a beacon on this member's device; see `ClientSessionOptions.findBeacon`. */
   readonly findBeacon: (id: bigint) => Promise<Uint8Array | undefined>;
-  /** See `ClientSessionOptions.greetingSlackMs`. */
-  readonly greetingSlackMs?: () => number;
+  /** See `ClientSessionOptions.isServerExcused`. */
+  readonly isServerExcused?: (overdueMs: number, isGreeting: boolean) => boolean;
   /** Called when the server at this address serves the volume on another device. */
   readonly onOtherDevice: (address: string) => void;
   /** True if the last server found shows activity on this member's device. May throw {@link DeviceError}. */
@@ -149,7 +149,7 @@ export class ServerLink {
         timing: options.timing.session,
         findServer: () => options.findServer(this.#term),
         findBeacon: options.findBeacon,
-        greetingSlackMs: () => options.greetingSlackMs?.() ?? 0,
+        isServerExcused: (overdueMs, isGreeting) => options.isServerExcused?.(overdueMs, isGreeting) === true,
         onOtherDevice: options.onOtherDevice,
         handle: options.handle,
         onServer: (contact) => this.#register(contact),

@@ -253,20 +253,23 @@ export class ClientDriver implements ClientSession {
     );
   }
 
-  /** @param waitedMs - How long this greeting has waited already. */
-  #awaitGreeting(address: string, waitedMs = 0): void {
+  /** @param overdueAt - When this greeting first timed out. */
+  #awaitGreeting(address: string, overdueAt?: number): void {
     const { clock } = this.#ports;
     this.#cancelTimer = clock.at(clock.now() + this.#timing.greetingTimeoutMs, () => {
+      const sinceMs = overdueAt ?? clock.now();
+      const overdueMs = clock.now() - sinceMs;
       // Only a server that has answered can be waiting for the device.
-      if (this.#pace.isServerThere && waitedMs < (this.#options.greetingSlackMs?.() ?? 0))
-        return this.#awaitGreeting(address, waitedMs + this.#timing.greetingTimeoutMs);
+      const isSlow = this.#pace.isServerThere && overdueMs < (this.#options.greetingSlackMs?.() ?? 0);
+      if (isSlow || this.#options.isServerExcused?.(overdueMs, this.#pace.isServerThere) === true)
+        return this.#awaitGreeting(address, sinceMs);
       this.#counts.greetingTimedOutCount += 1;
       this.#dials.failed(
         { event: "session.greeting-timed-out", address },
         "server did not complete the greeting in time",
       );
       if (this.#stream !== undefined && this.#pace.timedOut() === "wait")
-        return this.#awaitGreeting(address, waitedMs);
+        return this.#awaitGreeting(address, sinceMs);
       this.#attempt += 1;
       this.#giveUpDialling();
       if (this.#stream === undefined) this.#startLater();
@@ -443,10 +446,13 @@ export class ClientDriver implements ClientSession {
     this.#cancelTimer = clock.at(clock.now() + this.#timing.heartbeatMs, () => this.#tick());
   }
 
+  readonly #isExcused = (overdueMs: number): boolean =>
+    this.#options.isServerExcused?.(overdueMs, false) === true;
+
   #tick(): void {
     const stream = this.#stream;
     if (stream === undefined) return;
-    const verdict = this.#machine.tick(this.#ports.clock.now());
+    const verdict = this.#machine.tick(this.#ports.clock.now(), this.#isExcused);
     if (verdict === "dead") {
       this.#counts.cutSilentCount += 1;
       this.#hangUp(stream);

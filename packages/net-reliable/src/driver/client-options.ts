@@ -60,6 +60,13 @@ export interface ClientSessionOptions {
   readonly timing?: SessionTiming;
   /** Extra milliseconds beyond `greetingTimeoutMs` for a greeting whose beacon is on a slow device. Called each time. */
   greetingSlackMs?(): number;
+  /**
+   * Called repeatedly once the server is overdue on an open connection or in a greeting. While it returns true, the connection is kept.
+   *
+   * @param overdueMs - The time since the first call for this silence.
+   * @param isGreeting - True if the server has begun the greeting, whose rest takes several exchanges.
+   */
+  isServerExcused?(overdueMs: number, isGreeting: boolean): boolean;
   /** `DEFAULT_SESSION_LIMITS` where not given. */
   readonly limits?: Partial<SessionLimits>;
   /** Handles the server's requests; `rid` is the member's own. Without it they fail with `CALL_UNKNOWN`. */

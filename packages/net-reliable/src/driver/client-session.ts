@@ -23,6 +23,7 @@ const OPTIONS: OptionChecks<ClientSessionOptions> = {
   isVoter: checkBoolean,
   timing: objectWith(),
   greetingSlackMs: checkFunction,
+  isServerExcused: checkFunction,
   limits: objectWith(),
   handle: checkFunction,
   handleStream: checkFunction,

@@ -4,7 +4,7 @@ import type { CutReason } from "../errors.ts";
 import type { IdentityOptions } from "../greeting.ts";
 import type { SessionLimits } from "../limits.ts";
 import type { Done } from "../pending-requests.ts";
-import type { EndReason, PeerGreeting, ServerMachineCounts } from "../server-machine.ts";
+import type { EndReason, PeerGreeting, PeerPatience, ServerMachineCounts } from "../server-machine.ts";
 import type { StreamLimits } from "../streams/stream-limits.ts";
 import type { SessionPace, SessionTiming } from "../timing.ts";
 import type { RequestHandler } from "./client-options.ts";
@@ -35,6 +35,8 @@ export interface ServerSessionsOptions extends RetiredOptions {
   idleMsOf?(rid: bigint): number;
   /** Extra milliseconds beyond `greetingTimeoutMs` for a greeting whose beacon is on a slow device. Called each time. */
   greetingSlackMs?(): number;
+  /** Given: the server is patient with members that fall silent. */
+  readonly patience?: PeerPatience;
   /** `DEFAULT_SESSION_LIMITS` where not given. */
   readonly limits?: Partial<SessionLimits>;
   /**
@@ -72,6 +74,8 @@ export interface ServerSessionsStats extends ServerMachineCounts {
   /** Connections ended by this side, by reason. */
   readonly ended: Readonly<Record<EndReason, number>>;
   readonly streams: StreamStats;
+  /** The time of the clock at which the latest connection that has sent nothing was accepted; absent if there was none. */
+  readonly lastKnockMs?: number;
 }
 
 /** The sessions of one server. */

@@ -48,6 +48,7 @@ const OPTIONS: OptionChecks<ServerSessionsOptions> = {
   paceOf: checkFunction,
   idleMsOf: checkFunction,
   greetingSlackMs: checkFunction,
+  patience: objectWith("isExcused", "heard"),
   limits: objectWith(),
   brokenRules: checkNoBrokenRules,
   leaveBeacon: checkFunction,
@@ -89,6 +90,7 @@ interface Wire {
   readonly write: (bytes: Uint8Array) => boolean;
   isBlocked: boolean;
   isDirty: boolean;
+  hasSpoken: boolean;
   /** The handlers of the byte stream, if the connection was handed over to one. */
   inside: ByteStreamHandlers | undefined;
 }
@@ -108,6 +110,8 @@ class ServerDriver implements ServerSessions {
   #isClosed = false;
   #listener: Listener | undefined;
   #tickMs = 0;
+  /** When the latest connection was accepted that has ended without a byte. */
+  #endedKnockMs = Number.NEGATIVE_INFINITY;
   #cancelTick: Cancel = () => {};
   readonly #refused: Record<string, number> = {};
   readonly #cut: CutCounts = cutCounts();
@@ -143,6 +147,7 @@ class ServerDriver implements ServerSessions {
         timing,
         paceOf: (rid) => options.paceOf?.(rid),
         greetingSlackMs: () => options.greetingSlackMs?.() ?? 0,
+        patience: options.patience,
         cryptography: ports.cryptography,
         ...(limits === undefined ? {} : { limits }),
       },
@@ -231,7 +236,11 @@ class ServerDriver implements ServerSessions {
   }
 
   stats(): ServerSessionsStats {
+    let lastKnockMs = this.#endedKnockMs;
+    for (const { hasSpoken, connection } of this.#wires.values())
+      if (!hasSpoken) lastKnockMs = Math.max(lastKnockMs, connection.acceptedAt);
     return {
+      ...(Number.isFinite(lastKnockMs) && { lastKnockMs }),
       sessionsCount: this.#machine.sessionsCount,
       greetingCount: this.#machine.greetingCount,
       refusedCount: sumOf(this.#refused),
@@ -275,6 +284,7 @@ class ServerDriver implements ServerSessions {
       stream,
       isBlocked: false,
       isDirty: false,
+      hasSpoken: false,
       inside: undefined,
       write(bytes) {
         if (!stream.write(bytes)) wire.isBlocked = true;
@@ -326,6 +336,8 @@ class ServerDriver implements ServerSessions {
     const now = this.#ports.clock.now();
     // The output for these bytes is flushed at the end of this call, without a microtask.
     this.#isFlushDue = true;
+    wire.hasSpoken = true;
+    if (connection.liveness.isOverdue) this.#machine.heardAgain(connection);
     try {
       connection.receive(bytes, now);
     } catch (error) {
@@ -361,6 +373,7 @@ class ServerDriver implements ServerSessions {
   }
 
   #lost(wire: Wire): void {
+    if (!wire.hasSpoken) this.#endedKnockMs = Math.max(this.#endedKnockMs, wire.connection.acceptedAt);
     this.#wires.delete(wire.connection);
     this.#machine.ended(wire.connection, this.#ports.clock.now());
   }

@@ -21,6 +21,9 @@ const STALL_REQUESTS = 8;
 /** A single slow request raises the stall limit to at most this multiple of `deviceStallMs`. */
 const PEAK_STALLS_MAX = 8;
 
+/** A request may wait for a processor so many times: in a thread of the pool, after the device's answer, and in the event loop. */
+const TURNS_PER_REQUEST = 4;
+
 /** A device must stay slow, or fast again, for this many milliseconds before the change is logged. */
 const LASTING_MS = 3000;
 
@@ -58,6 +61,7 @@ export class LatencyMeter {
   readonly device: BlockDevice;
   readonly #ports: QuorumPorts;
   readonly #timing: QuorumTiming;
+  readonly #lateMs: () => number;
   readonly #warning: RepeatedWarning;
   readonly #reads: Samples = new Samples();
   readonly #hints: Samples = new Samples();
@@ -68,8 +72,10 @@ export class LatencyMeter {
   #state = { isSlow: false, since: Number.NEGATIVE_INFINITY };
   #hasWarned = false;
 
-  constructor(ports: QuorumPorts, timing: QuorumTiming) {
+  /** @param lateMs - How long this thread waits for its turns. No request is seen to end sooner. */
+  constructor(ports: QuorumPorts, timing: QuorumTiming, lateMs: () => number) {
     const { device, clock } = ports;
+    this.#lateMs = lateMs;
     this.#ports = ports;
     this.#timing = timing;
     this.#warning = new RepeatedWarning(ports);
@@ -90,7 +96,7 @@ export class LatencyMeter {
   /** The usual latency. */
   get usual(): Latency {
     const now = this.#ports.clock.now();
-    const plainMs = Math.max(this.#reads.medianMs(now), this.#hints.medianMs(now));
+    const plainMs = Math.max(this.#reads.medianMs(now), this.#hints.medianMs(now), this.#lateMs());
     return { plainMs, durableMs: this.#commits.medianMs(now) };
   }
 
@@ -140,7 +146,8 @@ export class LatencyMeter {
   review(now: number): void {
     const { device, log } = this.#ports;
     const latencyMs = Math.round(slowestMs(this.usual));
-    const isSlow = latencyMs >= 2 * this.#timing.heartbeatMs;
+    // A late thread sees each request late, which is not the fault of the device.
+    const isSlow = latencyMs >= 2 * this.#timing.heartbeatMs + TURNS_PER_REQUEST * this.#lateMs();
     if (isSlow !== this.#state.isSlow) this.#state = { isSlow, since: now };
     if (now - this.#state.since < LASTING_MS || !(isSlow || this.#hasWarned)) return;
     this.#hasWarned = isSlow;

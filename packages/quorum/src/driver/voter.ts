@@ -33,6 +33,7 @@ import { ReadMemory } from "./read-memory.ts";
 import { type TermUsage, termUsage } from "../term-usage.ts";
 import { type Leadership, startLeadership } from "./leadership.ts";
 import { LatencyMeter } from "./latency-meter.ts";
+import { Patience } from "./patience.ts";
 import { type Probe, Probes } from "./probes.ts";
 import { surveyTerms } from "./newest-record.ts";
 import { unlessStalled } from "./stall.ts";
@@ -69,6 +70,12 @@ export interface VoterOptions extends RetiredOptions {
   readonly hasDeputy?: (() => boolean) | undefined;
   /** The connected voters that stand by. Called for each hint of a server. Default: none. */
   readonly standbys?: (() => readonly bigint[]) | undefined;
+  /** The member's patience, whose clock must be that of the ports. Default: one for this voter alone. */
+  readonly patience?: Patience | undefined;
+  /** True while the server of that term, or a later one, is known to live and has had no time to answer. Default false. */
+  readonly isServerHeldUp?: ((term: bigint) => boolean) | undefined;
+  /** Called repeatedly while a commit or a check is late. Returns a longer limit for it, in milliseconds. Default: none. */
+  readonly onStalling?: (() => number) | undefined;
   /** This member has won a term and is the server until it calls {@link Voter.serving} with false. */
   readonly onElected: (leadership: Leadership) => void;
   /**
@@ -88,7 +95,7 @@ const TERM_MAX: bigint = 1n << 62n;
 export interface Voter {
   /** True while this voter is to answer the probes of others. */
   readonly isProbing: boolean;
-  /** The time that a slow device or a crowd of voters adds to one exchange through it, in milliseconds; usually 0. */
+  /** The time that a slow device, late turns or a crowd of voters add to one exchange through the device, in milliseconds; usually 0. */
   readonly slackMs: number;
   /** `deviceStallMs`, or more on a slow device. */
   readonly stallMs: number;
@@ -147,6 +154,7 @@ class VoterDriver implements Voter {
   readonly #readFailures: RepeatedWarning;
   readonly #writeFailures: RepeatedWarning;
   readonly #waits: WaitWarnings;
+  readonly #patience: Patience;
   readonly #meter: LatencyMeter;
   readonly #probes: Probes | undefined;
   readonly #rest: Rest;
@@ -165,8 +173,10 @@ class VoterDriver implements Voter {
     checkRetiredOptions(options);
     const { rid, votes, timing, region, hearsByHints = false, network, holdMs, hasDeputy } = options;
     this.#options = options;
-    this.#meter = new LatencyMeter(ports, timing);
-    this.#ports = { clock: ports.clock, random: ports.random, log: ports.log, device: this.#meter.device };
+    const { patience = new Patience({ clock: ports.clock, heartbeatMs: timing.heartbeatMs }) } = options;
+    this.#patience = patience;
+    this.#meter = new LatencyMeter(ports, timing, () => patience.lateMs);
+    this.#ports = { clock: patience.clock, random: ports.random, log: ports.log, device: this.#meter.device };
     this.#readFailures = new RepeatedWarning(ports);
     this.#writeFailures = new RepeatedWarning(ports);
     this.#waits = new WaitWarnings(options, ports);
@@ -193,9 +203,15 @@ class VoterDriver implements Voter {
         hasDeputy,
         latency: () => this.#meter.current,
         isResting: () => this.#rest.isResting,
+        alarmMs: () => patience.alarmMs,
+        isServerHeldUp: options.isServerHeldUp,
       },
       ports.clock.now(),
     );
+    patience.pace = () => ({
+      latencyMs: this.#meter.usual.plainMs,
+      crowdMs: this.#campaign.crowdMs(ports.clock.now()),
+    });
     this.#news = new HintChanges(region, this.#meter.device);
     this.#arm();
     this.#lookLater();
@@ -207,8 +223,7 @@ class VoterDriver implements Voter {
   }
 
   get slackMs(): number {
-    const crowdMs = this.#campaign.crowdMs(this.#ports.clock.now());
-    return slackMsOf(this.#meter.usual.plainMs, this.#options.timing) + crowdMs;
+    return this.#patience.slackMs;
   }
 
   get stallMs(): number {
@@ -494,7 +509,7 @@ class VoterDriver implements Voter {
     this.#warnOfUsage(term, termUsage(region, term, adopted.terms));
     this.#endAttempt("elected", term);
     const { deviceStallMs } = timing;
-    const longerStallMs = (): number => this.stallMs;
+    const longerStallMs = (): number => Math.max(this.stallMs, this.#options.onStalling?.() ?? 0);
     onElected(startLeadership({ region, rid, term, adopted, deviceStallMs, longerStallMs }, this.#ports));
   }
 

@@ -9,6 +9,7 @@
  */
 import type { Cancel, Clock } from "@holdfast/environment";
 import { type MemberTiming, recoveryMaxMsOf } from "@holdfast/volume/internal";
+import { Deadlines, type Extension } from "./deadlines.ts";
 
 /** Share of `recoveryMs` that remains at least after a report. Prompt reports thus do not prolong the wait for a dead member. */
 const EXTENSION_SHARE = 0.5;
@@ -22,6 +23,8 @@ export interface GracePeriodOptions {
   readonly timing: Pick<MemberTiming, "recoveryMs" | "recoveryMaxMs">;
   /** A member's own `recoveryMs`, which holds beyond the server's limit too. */
   readonly recoveryMsOf?: (rid: bigint) => number;
+  /** How much longer to wait for a member at the end. */
+  readonly extensionMs?: Extension;
   /** Called for each member that is still missing at the end. */
   readonly onMissed: (rid: bigint) => void;
 }
@@ -30,6 +33,8 @@ export interface GracePeriodOptions {
 export class GracePeriod {
   readonly #options: GracePeriodOptions;
   readonly #extensionMs: number;
+  /** The missing members whose time is over, and for which patience may still wait. */
+  readonly #overdue: Deadlines;
   #missing: Set<bigint> = new Set();
   #beganMs = 0;
   #heardMs = 0;
@@ -39,6 +44,11 @@ export class GracePeriod {
   constructor(options: GracePeriodOptions) {
     this.#options = options;
     this.#extensionMs = options.timing.recoveryMs * EXTENSION_SHARE;
+    const miss = (rid: bigint): void => {
+      this.#missing.delete(rid);
+      options.onMissed(rid);
+    };
+    this.#overdue = new Deadlines(options.clock, miss, options.extensionMs);
   }
 
   /** The members whose report is not complete. */
@@ -69,12 +79,14 @@ export class GracePeriod {
   /** Stops waiting for a member. */
   remove(rid: bigint): void {
     this.#missing.delete(rid);
+    this.#overdue.disarm(rid);
     if (this.#missing.size === 0) this.#cancelTimer();
   }
 
   /** Stops waiting for all members. */
   close(): void {
     this.#missing.clear();
+    this.#overdue.close();
     this.#cancelTimer();
   }
 
@@ -88,18 +100,16 @@ export class GracePeriod {
   }
 
   #lookAt(dueMs: number): void {
-    const { clock, onMissed } = this.#options;
+    const { clock } = this.#options;
     this.#cancelTimer = clock.at(dueMs, () => {
       const now = clock.now();
       // A late timer shows that this process stood still. Reports may be waiting unread.
       if (now - dueMs > this.#extensionMs / 2) this.#heardMs = now;
       // In steps, because the end comes nearer when fewer members are missing.
       if (this.#endMs > dueMs) return this.#lookAt(Math.min(this.#endMs, now + this.#extensionMs));
-      const missed = [...this.#missing].filter((rid) => this.#ownEndMs(rid) <= dueMs);
-      for (const rid of missed) this.#missing.delete(rid);
-      if (this.#missing.size > 0)
-        this.#lookAt(Math.min(...Array.from(this.#missing, (rid) => this.#ownEndMs(rid))));
-      for (const rid of missed) onMissed(rid);
+      for (const rid of this.#missing) if (this.#ownEndMs(rid) <= dueMs) this.#overdue.arm(rid, 0);
+      const later = [...this.#missing].filter((rid) => !this.#overdue.isArmed(rid));
+      if (later.length > 0) this.#lookAt(Math.min(...later.map((rid) => this.#ownEndMs(rid))));
     });
   }
 }

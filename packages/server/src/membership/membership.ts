@@ -240,6 +240,7 @@ export class Membership implements Service {
       this.roster.bar(rid);
       this.#evicting.add(rid);
     }
+    for (const [rid, record] of members) this.roster.learnRecord(rid, record);
     this.#courtesy.open(away);
     // Members under eviction are awaited too: their locks are released only when the eviction is complete.
     services.opened([...members.keys()]);
@@ -294,8 +295,14 @@ export class Membership implements Service {
   /** Admits a new member. */
   async join(rid: bigint, body: Uint8Array): Promise<Uint8Array> {
     this.#assertNotBarred(rid);
-    const { times } = JoinRequest.decode(body);
-    const reply = await this.#admit(rid, copyBytes(body));
+    const { times, ...record } = JoinRequest.decode(body);
+    const isKnown = this.roster.isPresent(rid) || this.roster.isAwaited(rid);
+    this.roster.learnRecord(rid, record);
+    const reply = await this.#admit(rid, copyBytes(body)).catch((error: unknown) => {
+      // A join that is refused has recorded nothing. Any other error ends the reign.
+      if (!isKnown && refusalFor(error) !== Refusal.internal) this.roster.forgetRecord(rid);
+      throw error;
+    });
     this.#assertNotBarred(rid);
     if (times !== undefined) this.roster.learnTimes(rid, times);
     // A joining member holds no locks, even if a former server recorded it, so it has nothing to report.
@@ -340,6 +347,7 @@ export class Membership implements Service {
     const gone = this.#farewells.farewell(rid, request);
     this.#leave(rid, "left");
     await gone;
+    this.roster.forgetRecord(rid);
     return EMPTY_BODY;
   }
 
@@ -516,7 +524,8 @@ export class Membership implements Service {
       (other) =>
         (other === rid || other === principal) &&
         !this.roster.isConnected(other) &&
-        this.#neighbours?.has(other) !== true,
+        this.#neighbours?.has(other) !== true &&
+        !this.roster.isHeldUp(other),
     );
   }
 
@@ -538,6 +547,7 @@ export class Membership implements Service {
   /** Step 4: releases the member's locks, then its blocks. It is separate because a replay that lacks space ends in a later retry. */
   #evicted(rid: bigint): void {
     this.#evicting.delete(rid);
+    this.roster.forgetRecord(rid);
     this.#leave(rid, this.fencing.evidenceOf(rid).kind === "none" ? "evicted" : "dead");
     this.#farewells.review();
     this.fencing.evicted(rid);

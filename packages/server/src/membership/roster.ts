@@ -13,9 +13,9 @@
  *   - It asks to join again: it never learned that it had joined, so it has written nothing and holds nothing.
  *   - It was barred but not marked: it has lost no lock or block, and remains a member.
  */
-import type { Clock, Logger } from "@holdfast/environment";
-import { skippedHeartbeats } from "@holdfast/quorum/internal";
-import type { MemberTimes, MemberTiming } from "@holdfast/volume";
+import type { Clock, Logger, ProcessIdentity } from "@holdfast/environment";
+import { type Patience, skippedHeartbeats, type Suspect } from "@holdfast/quorum/internal";
+import type { MemberRecord, MemberTimes, MemberTiming } from "@holdfast/volume/internal";
 import { Deadlines } from "./deadlines.ts";
 import { GracePeriod } from "./grace-period.ts";
 
@@ -28,8 +28,8 @@ export interface RosterOptions {
   /** The server's own member. It is never awaited, since it ends with the server. */
   readonly own: bigint;
   readonly timing: Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "recoveryMaxMs">;
-  /** The time that a slow device adds to one exchange through it, in milliseconds. It only lengthens waits. */
-  readonly slackMs?: () => number;
+  /** It only lengthens waits. */
+  readonly patience?: Patience | undefined;
   readonly log: Logger;
 }
 
@@ -47,6 +47,8 @@ export interface RosterListener {
 
 /** The members of one server. */
 export class Roster {
+  /** Every member that a later server may find recorded as a voter: from before its join until its removal is committed. */
+  readonly voters: Set<bigint> = new Set();
   readonly #options: RosterOptions;
   readonly #present: Set<bigint> = new Set();
   readonly #connected: Set<bigint> = new Set();
@@ -55,6 +57,9 @@ export class Roster {
   /** The members that have agreed on their present connection to stand by, and whether they are voters. */
   readonly #standbys: Map<bigint, boolean> = new Map();
   readonly #times: Map<bigint, MemberTimes> = new Map();
+  readonly #processes: Map<bigint, ProcessIdentity> = new Map();
+  /** Until when the device of a member counts as hung. */
+  readonly #hungUntilMs: Map<bigint, number> = new Map();
   readonly #deadlines: Deadlines;
   readonly #grace: GracePeriod;
   #listener: RosterListener = {};
@@ -65,14 +70,18 @@ export class Roster {
   constructor(options: RosterOptions) {
     this.#options = options;
     const onSilent = (rid: bigint): void => this.#listener.onSilent?.(rid);
-    this.#deadlines = new Deadlines(options.clock, onSilent);
+    // A member that was condemned waits only for the end of its lease.
+    const extensionMs = (rid: bigint, overdueMs: number): number =>
+      this.isBarred(rid)
+        ? 0
+        : (options.patience?.extensionMs(this.#suspect(rid), overdueMs, RETURN_SLACKS) ?? 0);
+    this.#deadlines = new Deadlines(options.clock, onSilent, extensionMs);
     this.#grace = new GracePeriod({
       ...options,
       // A standby notices the silence of its server only when a heartbeat is due.
       recoveryMsOf: (rid) =>
-        (this.timesOf(rid)?.recoveryMs ?? 0) +
-        this.#returnSlackMs() +
-        this.#idleMsAmong(this.#expectedCount, rid),
+        (this.timesOf(rid)?.recoveryMs ?? 0) + this.#idleMsAmong(this.#expectedCount, rid),
+      extensionMs,
       onMissed: onSilent,
     });
   }
@@ -139,6 +148,39 @@ export class Roster {
     this.#times.set(rid, times);
   }
 
+  /** Takes the record of a member that is recorded, or is about to be. */
+  learnRecord(rid: bigint, { isVoter, process }: Pick<MemberRecord, "isVoter" | "process">): void {
+    this.#processes.set(rid, process);
+    if (isVoter) this.voters.add(rid);
+  }
+
+  /** The volume does not record this member. */
+  forgetRecord(rid: bigint): void {
+    this.#processes.delete(rid);
+    this.voters.delete(rid);
+  }
+
+  /** True if a connected member that has been overdue for so long should not count as silent yet. */
+  isExcused(rid: bigint, overdueMs: number): boolean {
+    return (this.#options.patience?.extensionMs(this.#suspect(rid), overdueMs) ?? 0) > 0;
+  }
+
+  /** See {@link Patience.isHeldUp}. */
+  isHeldUp(rid: bigint): boolean {
+    return this.#options.patience?.isHeldUp(this.#suspect(rid)) === true;
+  }
+
+  /** Notes that the device does not answer this member. */
+  noteHung(rid: bigint, untilMs: number): void {
+    this.#hungUntilMs.set(rid, untilMs);
+  }
+
+  /** The members whose device does not answer. */
+  get hung(): readonly bigint[] {
+    const now = this.#options.clock.now();
+    return [...this.#hungUntilMs].flatMap(([rid, untilMs]) => (now < untilMs ? [rid] : []));
+  }
+
   /** The times of a member, if it has stated them. */
   timesOf(rid: bigint): MemberTimes | undefined {
     return this.#times.get(rid);
@@ -173,6 +215,7 @@ export class Roster {
   /** Notes progress of a member's report, which prolongs the grace period. */
   reporting(rid: bigint): void {
     this.#grace.heard(rid);
+    this.#options.patience?.heard(rid);
   }
 
   /** Says that a request waits for the end of the grace period. Members without a lease are then no longer waited for. */
@@ -233,6 +276,7 @@ export class Roster {
     this.#present.delete(rid);
     this.#standbys.delete(rid);
     this.#times.delete(rid);
+    this.#hungUntilMs.delete(rid);
     this.#away.delete(rid);
     this.#deadlines.disarm(rid);
     this.#grace.remove(rid);
@@ -293,18 +337,15 @@ export class Roster {
   }
 
   #timeoutMsOf(rid: bigint): number {
-    return (
-      Math.max(this.#options.timing.memberTimeoutMs, this.timesOf(rid)?.memberTimeoutMs ?? 0) +
-      this.#returnSlackMs()
-    );
+    return Math.max(this.#options.timing.memberTimeoutMs, this.timesOf(rid)?.memberTimeoutMs ?? 0);
   }
 
   #idleMsAmong(membersCount: number, rid: bigint): number {
     return skippedHeartbeats(membersCount) * (this.timesOf(rid)?.heartbeatMs ?? 0);
   }
 
-  #returnSlackMs(): number {
-    return RETURN_SLACKS * (this.#options.slackMs?.() ?? 0);
+  #suspect(rid: bigint): Suspect {
+    return { rid, process: this.#processes.get(rid) };
   }
 
   #await(rid: bigint, ms: number): void {

@@ -20,6 +20,7 @@ import {
   tokensOfEpoch,
 } from "@holdfast/volume/internal";
 import { ProcessWatch } from "../membership/fencing/process-watch.ts";
+import { lengthenLeases } from "./newcomer.ts";
 import type { DirectHandler, Handler, Removal, Service, ServiceContext } from "../service.ts";
 
 /** The named locks of one reign. */
@@ -52,19 +53,21 @@ export class NamedLockService implements Service {
     });
   }
 
-  opened(): void {
-    const { leadership, clock, log, onFatal } = this.#context;
+  opened(members: readonly bigint[]): void {
+    const { leadership, rollCall, roster, clock, log, onFatal } = this.#context;
+    const isNewcomer = members.length > 0 && (!members.includes(roster.own) || roster.isBarred(roster.own));
     this.#server = new NamedLockServer({
       term: leadership.term,
       clock,
       log,
       leaseMaxMs: LOCK_LEASE_MAX_MS,
       store: {
-        list: () => this.#list(),
+        list: () => this.#list(isNewcomer),
         put: (lease) => this.#put(lease),
         remove: (rid) => this.#remove(rid),
       },
       check: () => leadership.check(),
+      confirmLease: (leaseMs) => rollCall.confirm(leaseMs),
       reserveTokens: () => this.#reserveTokens(),
       onFatal,
     });
@@ -103,14 +106,20 @@ export class NamedLockService implements Service {
     }
   }
 
-  async #list(): Promise<readonly RecordedLease[]> {
-    const { committer, onFatal } = this.#context;
+  async #list(isNewcomer: boolean): Promise<readonly RecordedLease[]> {
+    const { committer, onLeases, onFatal } = this.#context;
+    const leastMs = isNewcomer ? await lengthenLeases(this.#context) : 0;
     const leases = await committer.read((trees) => trees.members.leases());
     for (const [rid, { process }] of leases) {
       this.#lessees.set(rid, process);
       if (process.pid !== NO_PROCESS.pid) this.#watch.watch(rid).catch(onFatal);
     }
-    return Array.from(leases, ([rid, { name, leaseMs }]) => ({ rid, member: name, leaseMs }));
+    onLeases?.(leases.size > 0);
+    return Array.from(leases, ([rid, { name, leaseMs }]) => ({
+      rid,
+      member: name,
+      leaseMs: Math.max(leaseMs, leastMs),
+    }));
   }
 
   async #put({ rid, member: client, leaseMs, isRelayed = false }: RecordedLease): Promise<boolean> {
@@ -121,6 +130,7 @@ export class NamedLockService implements Service {
         if (member === undefined) return false;
         const { name, process } = member;
         this.#lessees.set(rid, process);
+        this.#context.onLeases?.(true);
         if ((await members.lease(rid))?.leaseMs !== leaseMs)
           await members.putLease(rid, { leaseMs, name, process });
         return true;
@@ -135,6 +145,7 @@ export class NamedLockService implements Service {
     try {
       await this.#context.committer.mutate(({ members }) => {
         this.#lessees.delete(rid);
+        this.#context.onLeases?.(this.#lessees.size > 0);
         return members.removeLease(rid);
       });
     } catch (error) {

@@ -21,6 +21,7 @@ import { RequestRouter } from "./request-router.ts";
 import { Operations } from "../commits/operations.ts";
 import type { ServiceContext, Services } from "../service.ts";
 import { createServices } from "../service-list.ts";
+import { RollCall } from "../stalls/roll-call.ts";
 import type { ServerRoleOptions } from "./server-role.ts";
 import { TermSupply } from "./term-supply.ts";
 import { VolumeTrees } from "../commits/volume-trees.ts";
@@ -42,6 +43,7 @@ export interface ServerPartsOptions extends Omit<ServerRoleOptions, "onEnded"> {
 export class ServerParts {
   readonly geometry: VolumeGeometry;
   readonly roster: Roster;
+  readonly rollCall: RollCall;
   readonly committer: Committer;
   readonly compactor: Compactor;
   readonly objects: Objects;
@@ -62,13 +64,8 @@ export class ServerParts {
     const { sessions, layout, clock, timing, leadership, log, onFatal } = options;
     this.#options = options;
     this.geometry = new VolumeGeometry(layout);
-    this.roster = new Roster({
-      clock,
-      own: options.rid,
-      timing,
-      log,
-      slackMs: () => options.devicePace?.slackMs ?? 0,
-    });
+    this.roster = new Roster({ clock, own: options.rid, timing, log, patience: options.patience });
+    this.rollCall = new RollCall({ clock, roster: this.roster, sessions, leadership });
     this.#call = (member, ...request) => {
       // A member that is away would never answer.
       this.roster.want(member);
@@ -80,6 +77,7 @@ export class ServerParts {
       timing,
       watch,
       devicePace: options.devicePace,
+      onStalling: () => this.rollCall.stalling(),
       leadership,
       address: sessions.address,
       // The address is published only with the opening record.
@@ -108,12 +106,15 @@ export class ServerParts {
       operations: new Operations({ committer: this.committer, leadership, log }),
       compactor: this.compactor,
       roster: this.roster,
+      rollCall: this.rollCall,
       locks: this.locks,
       hooks: () => this.services,
       datasets: new Datasets(this.locks),
       timing,
       operationHost: options.operationHost,
       onCompany: options.onCompany,
+      onLeases: options.onLeases,
+      knock: options.knock,
       sessions,
       clock,
       random: options.random,

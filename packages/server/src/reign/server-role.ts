@@ -19,7 +19,14 @@ import {
   type Processes,
 } from "@holdfast/environment/internal";
 import { REFUSAL, type ServerSessions, type SessionPorts, startServerSessions } from "@holdfast/net-reliable";
-import { type DeviceBeacon, DeposedError, isLastTerm, type Leadership } from "@holdfast/quorum/internal";
+import {
+  type DeviceBeacon,
+  DeposedError,
+  isLastTerm,
+  type Leadership,
+  LONG_TURN_MS,
+  type Patience,
+} from "@holdfast/quorum/internal";
 import {
   Command,
   FORMAT_VERSION,
@@ -74,6 +81,12 @@ export interface ServerRoleOptions extends Required<SessionPorts> {
   readonly isBehindOutage: boolean;
   /** How much a slow device lengthens the waits of this server; not at all unless given. */
   readonly devicePace?: DevicePace | undefined;
+  /** How much longer this server waits for silent members; not at all unless given. */
+  readonly patience?: Patience | undefined;
+  /** Told whether any lease of named locks is recorded, after each change. */
+  readonly onLeases?: ((hasLeases: boolean) => void) | undefined;
+  /** Connects to a member's socket. True if its process has the connection. */
+  readonly knock?: ((rid: bigint) => Promise<boolean>) | undefined;
   /** The latest warnings and errors of this process, for the status. */
   readonly recentErrors?: () => readonly RecentError[];
   /** Called when the replay of a journal has to wait for space. */
@@ -102,6 +115,9 @@ export class ServerStoppedError extends HoldfastError<
 
 /** A hand-over uses a spare, and must leave one for a fail-over. */
 const HAND_OVER_SPARES_MIN = 2;
+
+/** A greeting takes a member so many turns of its event loop, each of which may be long. The places for greetings are limited anyway. */
+const GREETING_TURNS = 8;
 
 /** A running server. */
 export class ServerRole {
@@ -161,7 +177,11 @@ export class ServerRole {
         listenAddress,
         term: leadership.term,
         timing: timing.session,
-        greetingSlackMs: () => options.devicePace?.slackMs ?? 0,
+        greetingSlackMs: () => GREETING_TURNS * LONG_TURN_MS + (options.patience?.slackMs ?? 0),
+        patience: {
+          isExcused: (rid, overdueMs) => role !== undefined && role.#parts.roster.isExcused(rid, overdueMs),
+          heard: (rid) => options.patience?.heard(rid),
+        },
         paceOf: (rid) => (role === undefined ? undefined : role.#parts.roster.timesOf(rid)),
         idleMsOf: (rid) => (role === undefined ? 0 : role.#idleMsOf(rid)),
         // The key and this address do not prove a shared device: every copy of the device has them too.
@@ -208,6 +228,11 @@ export class ServerRole {
   /** The connected voters that stand by. */
   get standbys(): readonly bigint[] {
     return this.#parts.roster.standbyVoters();
+  }
+
+  /** See {@link RollCall.stalling}. */
+  stalling(): number {
+    return this.#parts.rollCall.stalling();
   }
 
   /** True once the reign is over. */
@@ -384,10 +409,12 @@ export class ServerRole {
     });
     const longWait = await this.#parts.membership.longWaits.current();
     await this.#leadership.check();
+    const { hung } = this.#parts.roster;
     const errors = this.#options.recentErrors?.() ?? [];
     return StatusReply.encode({
       ...status,
       longWait,
+      hungMembers: hung.length === 0 ? undefined : hung,
       slowDeviceMs: this.#options.devicePace?.slowMs,
       fenceFailure: status.quarantine.find(({ rid }) => this.#parts.membership.fencing.hasFailed(rid))
         ?.problem,

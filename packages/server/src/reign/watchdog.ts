@@ -25,6 +25,8 @@ export interface WatchdogOptions {
   /** Watches the server's writes other than records. */
   readonly watch: DeviceWatch;
   readonly devicePace?: DevicePace | undefined;
+  /** Called while a write is late. Returns a longer limit for it, in milliseconds. */
+  readonly onStalling: () => number;
   readonly leadership: Pick<Leadership, "term" | "check">;
   /** Where members, this server's own one too, dial it. */
   readonly address: string;
@@ -72,8 +74,9 @@ export class Watchdog {
     const { timing, watch, leadership, address, isOwnMissing, onEnd } = this.#options;
     watch.tick();
     const { stallMs = timing.quorum.deviceStallMs, slackMs = 0 } = this.#options.devicePace ?? {};
-    if (watch.waitingTicks * timing.watchMs >= stallMs)
-      return onEnd(new DeviceStalledError(leadership.term, Math.round(stallMs)));
+    const limitMs = Math.max(stallMs, watch.waitingTicks > 1 ? this.#options.onStalling() : 0);
+    if (watch.waitingTicks * timing.watchMs >= limitMs)
+      return onEnd(new DeviceStalledError(leadership.term, Math.round(limitMs)));
     this.#missingTicks = isOwnMissing() ? this.#missingTicks + 1 : 0;
     // The member reads the device to find the address, so a stalled device must be reported first.
     const patienceMs = Math.round(timing.memberTimeoutMs + stallMs + RETURN_SLACKS * slackMs);

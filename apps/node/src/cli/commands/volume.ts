@@ -14,6 +14,7 @@ import { copyOnWriteOf } from "../../volume/files/copy-on-write.ts";
 import { givenLabel } from "../../volume/files/volume-in-folder.ts";
 import { makeVolumeBy } from "../../volume/make-volume.ts";
 import { fullnessWarnings } from "../../volume/monitoring/fullness.ts";
+import { hungWarnings } from "../../volume/monitoring/warnings.ts";
 import { healthOf } from "../../volume/monitoring/health.ts";
 import { defaultName } from "../../volume/node-member.ts";
 import { noticeLog } from "../../volume/notices.ts";
@@ -142,6 +143,7 @@ function warningsOf(status: StatusReply, url: string): readonly string[] {
     ...fullnessWarnings(status, url),
     ...(longWait === undefined ? [] : [longWaitText(longWait, url)]),
     ...(slowDeviceMs === undefined ? [] : [slow]),
+    ...hungWarnings(status),
   ];
 }
 

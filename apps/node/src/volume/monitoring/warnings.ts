@@ -49,8 +49,19 @@ export function problemsOf(status: StatusReply, url?: string): readonly string[]
     ...new Set(status.damage?.summaries),
     ...fullnessWarnings(status, url),
     ...fenceWarnings(status, url),
+    ...hungWarnings(status),
     ...rules.filter(([applies]) => applies).map(([, text]) => text),
   ];
+}
+
+/** A warning for each member whose device does not answer. */
+export function hungWarnings({ hungMembers = [], members }: StatusReply): readonly string[] {
+  return members
+    .filter(({ rid }) => hungMembers.includes(rid))
+    .map(
+      ({ name }) =>
+        `The device does not answer the member ${name}, which is evicted when it is in the way: check the path from its host to the disk.`,
+    );
 }
 
 function fenceWarnings({ fenceFailure }: StatusReply, url = "URL"): readonly string[] {

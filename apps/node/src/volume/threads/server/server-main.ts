@@ -56,7 +56,9 @@ async function run(rid: bigint, settings: DeputySettings): Promise<void> {
 /** Resolves with the function that leaves. */
 async function open(rid: bigint, settings: DeputySettings): Promise<() => Promise<void>> {
   const { url, identity, fsid, usesPageCache, grower } = settings;
-  const options = { log, usesPageCache, mayBlock: true, oneHost: isOneHost(settings.member) };
+  let hasLeases = false;
+  // A request that blocks on a stalled disk would cost all holders their named locks.
+  const options = { log, usesPageCache, mayBlock: () => !hasLeases, oneHost: isOneHost(settings.member) };
   const { device, fenceAgent } = await openFenced(settings, {
     open: async () => await expectDevice(await openBlockDevice(url, options), { url, identity }),
     log,
@@ -71,6 +73,7 @@ async function open(rid: bigint, settings: DeputySettings): Promise<() => Promis
       expectedFsid: fsid,
       openTimeoutMs: OPEN_TIMEOUT_MS,
       onStanding,
+      onLeases: (has) => (hasLeases = has),
       grower: grower && {
         mayGainSpares: () => grower.mayGainSpares,
         onShortage: () => send({ type: "shortage" }),

@@ -1,0 +1,182 @@
+/*
+ * The one estimate of how much longer than its time-outs a member waits for others (docs/protocols/patience.md).
+ *
+ * Its inputs are the latency of the device, the number of voters, the lateness of this thread's own timers, recent false alarms, and what
+ * the kernel says of a silent process. It only lengthens waits, so no safety rule depends on it.
+ */
+import type { Clock, ProcessActivity, ProcessIdentity, Processes } from "@holdfast/environment";
+import { Lateness } from "../lateness.ts";
+import { slackMsOf } from "../latency.ts";
+
+/** A process of this host that computes or sleeps may take this much of its own time beyond a time-out: one long turn of its event loop. */
+export const LONG_TURN_MS = 1200;
+
+/** A process that waits for a processor is given up after this long in all, in milliseconds. */
+const STARVED_MS_MAX = 60_000;
+
+/** So many late turns of this thread put off a verdict. By then they have raised the estimate. */
+const LATE_TURNS = 3;
+
+/** The first false alarm adds so many heartbeats to each wait. Each further one doubles that. */
+const ALARM_HEARTBEATS = 2;
+
+/** The most that false alarms add. A peer that returns later than this was away, and waiting would not have helped. */
+const ALARM_HEARTBEATS_MAX = 32;
+
+/** What false alarms have added halves in this time, in milliseconds. */
+const ALARM_HALF_LIFE_MS = 10_000;
+
+/** The ports and times of a {@link Patience}. */
+export interface PatienceOptions {
+  readonly clock: Clock;
+  readonly heartbeatMs: number;
+  /** Without it the kernel is not asked. */
+  readonly processes?: Pick<Processes, "activityOf"> | undefined;
+}
+
+/** What a voter has measured. */
+export interface VoterPace {
+  /** The usual time of a request to the device, in milliseconds. */
+  readonly latencyMs: number;
+  /** What a crowd of voters adds to an exchange through the device, in milliseconds. */
+  readonly crowdMs: number;
+}
+
+/** A member that is silent. */
+export interface Suspect {
+  readonly rid: bigint;
+  readonly process: ProcessIdentity | undefined;
+}
+
+/** One silence of a suspect, from the first question about it. */
+interface Silence {
+  readonly sinceMs: number;
+  askedMs: number;
+  activity: ProcessActivity | undefined;
+  /** The time in which it could have answered. */
+  chargedMs: number;
+  /** The questions that came just after a late turn of this thread. */
+  lateCount: number;
+  /** When a wait for it was last given up. */
+  givenUpMs?: number;
+}
+
+/** The patience of one member. */
+export class Patience {
+  /** The clock for all timers of the member. It measures how late they are. */
+  readonly clock: Clock;
+  /** The measurements of the member's voter, if it has one. */
+  pace: () => VoterPace = () => ({ latencyMs: 0, crowdMs: 0 });
+  readonly #options: PatienceOptions;
+  readonly #lateness: Lateness = new Lateness();
+  readonly #silences: Map<bigint, Silence> = new Map();
+  #alarm = { addedMs: 0, atMs: 0 };
+  #wasLateAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: PatienceOptions) {
+    const { clock, heartbeatMs } = options;
+    this.#options = options;
+    this.clock = {
+      now: () => clock.now(),
+      elapsed: () => clock.elapsed?.() ?? clock.now(),
+      wallMs: () => clock.wallMs(),
+      yield: () => clock.yield(),
+      at: (deadlineMs, action) => {
+        const dueMs = Math.max(deadlineMs, clock.now());
+        return clock.at(deadlineMs, () => {
+          const now = clock.now();
+          this.#lateness.add(dueMs, now);
+          if (now - dueMs > heartbeatMs) this.#wasLateAtMs = now;
+          action();
+        });
+      },
+    };
+  }
+
+  /** How long this thread often waits for its next turn, in milliseconds. */
+  get lateMs(): number {
+    return this.#lateness.usualMs(this.clock.now());
+  }
+
+  /** How much longer than usual an exchange with another member takes, in milliseconds; usually 0. */
+  get slackMs(): number {
+    const { latencyMs, crowdMs } = this.pace();
+    return slackMsOf(Math.max(latencyMs, this.lateMs), this.#options) + crowdMs;
+  }
+
+  /** What recent false alarms add to each wait, in milliseconds. */
+  get alarmMs(): number {
+    const { addedMs, atMs } = this.#alarm;
+    return Math.floor(addedMs / 2 ** ((this.clock.now() - atMs) / ALARM_HALF_LIFE_MS));
+  }
+
+  /**
+   * Judges a suspect whose time-out passed `overdueMs` ago.
+   *
+   * @param exchangesCount - The exchanges that it needs to be heard again.
+   * @returns The milliseconds after which to ask again, or 0 if the wait is over.
+   */
+  extensionMs(suspect: Suspect, overdueMs: number, exchangesCount = 1): number {
+    const { heartbeatMs } = this.#options;
+    const silence = this.#look(suspect);
+    if (silence.activity?.state === "stopped") return 0;
+    // This thread has just stood still, so the suspect's answer may be waiting unread.
+    const isUnread = silence.lateCount < LATE_TURNS && this.clock.now() - this.#wasLateAtMs < heartbeatMs;
+    if (isUnread) silence.lateCount += 1;
+    if (isUnread || isHeldUp(silence)) return heartbeatMs;
+    const leftMs = Math.ceil(exchangesCount * this.slackMs + this.alarmMs - overdueMs);
+    if (leftMs > 0) return Math.min(leftMs, heartbeatMs);
+    silence.givenUpMs = silence.askedMs;
+    return 0;
+  }
+
+  /** True if the kernel shows that the suspect lives, and it has not had the time to answer. Ask at least every few heartbeats. */
+  isHeldUp(suspect: Suspect): boolean {
+    return isHeldUp(this.#look(suspect));
+  }
+
+  /** A member was heard. If it was given up a moment ago, that was a false alarm. */
+  heard(rid: bigint): void {
+    if (this.#silences.size === 0) return;
+    const givenUpMs = this.#silences.get(rid)?.givenUpMs;
+    this.#silences.delete(rid);
+    if (givenUpMs === undefined) return;
+    const { heartbeatMs } = this.#options;
+    const [now, mostMs] = [this.clock.now(), ALARM_HEARTBEATS_MAX * heartbeatMs];
+    if (now - givenUpMs > mostMs) return;
+    const addedMs = Math.min(Math.max(2 * this.alarmMs, ALARM_HEARTBEATS * heartbeatMs), mostMs);
+    this.#alarm = { addedMs, atMs: now };
+  }
+
+  #look({ rid, process }: Suspect): Silence {
+    const { processes, heartbeatMs } = this.#options;
+    const now = this.clock.now();
+    const silence = this.#silences.get(rid);
+    if (silence !== undefined && now - silence.askedMs < heartbeatMs / 2) return silence;
+    const activity = process && processes?.activityOf?.(process);
+    if (silence === undefined) return this.#begin(rid, activity, now);
+    // Only the time counts in which this thread watched, and of a runnable process only the time in which it ran.
+    const watchedMs = Math.min(now - silence.askedMs, 4 * heartbeatMs);
+    const ranMs = (activity?.ranMs ?? 0) - (silence.activity?.ranMs ?? 0);
+    silence.chargedMs += activity?.state === "runnable" ? Math.min(ranMs, watchedMs) : watchedMs;
+    silence.askedMs = now;
+    silence.activity = activity;
+    return silence;
+  }
+
+  #begin(rid: bigint, activity: ProcessActivity | undefined, now: number): Silence {
+    // Members that never return leave their entries behind.
+    for (const [other, { askedMs }] of this.#silences) {
+      if (now - askedMs < STARVED_MS_MAX) break;
+      this.#silences.delete(other);
+    }
+    const silence = { sinceMs: now, askedMs: now, activity, chargedMs: 0, lateCount: 0 };
+    this.#silences.set(rid, silence);
+    return silence;
+  }
+}
+
+function isHeldUp({ activity, chargedMs, sinceMs, askedMs }: Silence): boolean {
+  const isLiving = activity !== undefined && activity.state !== "stopped";
+  return isLiving && chargedMs < LONG_TURN_MS && askedMs - sinceMs < STARVED_MS_MAX;
+}

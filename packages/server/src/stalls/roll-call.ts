@@ -1,0 +1,143 @@
+/*
+ * What a server learns from its members while its own device does not answer (docs/protocols/patience.md).
+ *
+ * If the device stands still for all, no successor would do better, so the server stays. It passes no check then, and the answers of all
+ * voters confirm the leases of named locks instead (K12).
+ */
+import { type Clock, type Deferred, deferred } from "@holdfast/environment";
+import type { ServerSessions } from "@holdfast/net-reliable";
+import type { Leadership } from "@holdfast/quorum";
+import { Command, EMPTY_BODY, RollCallReply } from "@holdfast/volume/internal";
+import type { Roster } from "../membership/roster.ts";
+
+/** A server outlasts a stall for so long, in milliseconds. No lease that it confirms ends later than this after its last check. */
+export const COMMON_STALL_MS = 30_000;
+
+/** The shortest time between two roll calls, in milliseconds. */
+const ROLL_CALLS_APART_MS = 400;
+
+/** A stall is over if no request has waited for so long, in milliseconds. */
+const STALL_OVER_MS = 1500;
+
+/** So many answers in a row show a working device. After a common stall, one member may be answered just before the server. */
+const WORKING_ANSWERS = 2;
+
+/** Options of {@link RollCall}. */
+export interface RollCallOptions {
+  readonly clock: Clock;
+  readonly roster: Roster;
+  readonly sessions: Pick<ServerSessions, "call" | "stats">;
+  readonly leadership: Pick<Leadership, "term" | "check">;
+}
+
+/** What one member has answered during a stall. */
+interface Answers {
+  isAsked: boolean;
+  /** The latest roll call to which it has answered that it has won no later term. */
+  vouchedCall: number;
+  workingCount: number;
+}
+
+/** A moment on both clocks. */
+interface Moment {
+  readonly nowMs: number;
+  readonly elapsedMs: number;
+}
+
+/** The renewal of a lease, waiting for a check or a roll call. */
+interface Renewal {
+  /** The roll calls that had begun when it arrived. */
+  readonly callsCount: number;
+  /** When that lease would end, on the clock that includes suspensions. */
+  readonly endMs: number;
+  readonly confirmed: Deferred<void>;
+}
+
+/** The roll calls of one server. */
+export class RollCall {
+  readonly #options: RollCallOptions;
+  readonly #renewals: Set<Renewal> = new Set();
+  #answers: Map<bigint, Answers> = new Map();
+  #callsCount = 0;
+  #calledMs = Number.NEGATIVE_INFINITY;
+  /** A moment before the beginning of a check that has passed. */
+  #checked: Moment | undefined;
+
+  constructor(options: RollCallOptions) {
+    this.#options = options;
+  }
+
+  /** Call it repeatedly while a request to the device is late. Returns how long the server should wait in all; 0 for the usual time. */
+  stalling(): number {
+    const { clock, roster } = this.#options;
+    const sinceMs = clock.now() - this.#calledMs;
+    if (sinceMs > STALL_OVER_MS) this.#answers = new Map();
+    if (sinceMs >= ROLL_CALLS_APART_MS) this.#call();
+    // A silent voter may be about to serve.
+    const isCommon =
+      this.#others(roster.voters).every((rid) => roster.isConnected(rid)) &&
+      [...this.#answers.values()].every(({ workingCount }) => workingCount < WORKING_ANSWERS);
+    return isCommon ? COMMON_STALL_MS : 0;
+  }
+
+  /** Resolves if every later server will wait for a lease of this length that was asked for before now. */
+  confirm(leaseMs: number): Promise<void> {
+    const { clock, leadership } = this.#options;
+    const moment = { nowMs: clock.now(), elapsedMs: clock.elapsed?.() ?? clock.now() };
+    const confirmed = deferred<void>();
+    const renewal = { callsCount: this.#callsCount, endMs: moment.elapsedMs + leaseMs, confirmed };
+    this.#renewals.add(renewal);
+    leadership.check().then(
+      () => {
+        this.#checked = moment;
+        this.#renewals.delete(renewal);
+        confirmed.resolve();
+      },
+      (error: unknown) => confirmed.reject(error),
+    );
+    return confirmed.promise;
+  }
+
+  #call(): void {
+    const { clock, roster, sessions, leadership } = this.#options;
+    this.#calledMs = clock.now();
+    this.#callsCount += 1;
+    const call = this.#callsCount;
+    for (const rid of this.#others(roster.connectedMembers())) {
+      const answers = this.#answers.get(rid) ?? { isAsked: false, vouchedCall: 0, workingCount: 0 };
+      this.#answers.set(rid, answers);
+      if (answers.isAsked) continue;
+      answers.isAsked = true;
+      sessions.call(rid, Command.rollCall, EMPTY_BODY, (refusal, body) => {
+        answers.isAsked = false;
+        if (refusal !== 0) return;
+        const { wonTerm, isDeviceWorking } = RollCallReply.decode(body);
+        answers.workingCount = isDeviceWorking ? answers.workingCount + 1 : 0;
+        if (wonTerm <= leadership.term) answers.vouchedCall = call;
+        this.#confirmRenewals();
+      });
+    }
+    this.#confirmRenewals();
+  }
+
+  #confirmRenewals(): void {
+    const { roster, sessions } = this.#options;
+    const checked = this.#checked;
+    // A successor knocks only at recorded voters, so a server that is none confirms nothing.
+    if (this.#renewals.size === 0 || checked === undefined || !roster.isPresent(roster.own)) return;
+    const vouchedCall = this.#others(roster.voters).reduce(
+      (least, rid) => Math.min(least, this.#answers.get(rid)?.vouchedCall ?? 0),
+      this.#callsCount,
+    );
+    for (const renewal of this.#renewals) {
+      if (renewal.callsCount >= vouchedCall || renewal.endMs > checked.elapsedMs + COMMON_STALL_MS) continue;
+      if ((sessions.stats().lastKnockMs ?? Number.NEGATIVE_INFINITY) >= checked.nowMs) return;
+      this.#renewals.delete(renewal);
+      renewal.confirmed.resolve();
+    }
+  }
+
+  #others(members: Iterable<bigint>): readonly bigint[] {
+    return [...members].filter((rid) => rid !== this.#options.roster.own);
+  }
+}

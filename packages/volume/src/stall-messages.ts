@@ -1,0 +1,40 @@
+/* The messages about a device that does not answer (docs/protocols/patience.md). */
+import {
+  bool,
+  type Format,
+  message,
+  type MessageCodec,
+  uint53,
+  uint64,
+} from "@holdfast/wire-format/internal";
+
+/** A member's device makes no progress. */
+export interface StallNotice {
+  /** Counts the member's stalls. Notices with the same number concern one stall. */
+  readonly stall: number;
+  /** After this long a request counts as hung for that member, in milliseconds. It is longer on a slow device. */
+  readonly limitMs: number;
+}
+
+/** Codec of {@link StallNotice}. */
+export const StallNotice: MessageCodec<StallNotice> = message("StallNotice", {
+  stall: uint53,
+  limitMs: uint53,
+});
+
+/** A member's answer to a roll call. */
+export interface RollCallReply {
+  /** The latest term that it has won; 0 if none. */
+  readonly wonTerm: bigint;
+  /** True if it could read what the server's check reads. */
+  readonly isDeviceWorking: boolean;
+}
+
+/** Codec of {@link RollCallReply}. */
+export const RollCallReply: MessageCodec<RollCallReply> = message("RollCallReply", {
+  wonTerm: uint64,
+  isDeviceWorking: bool,
+});
+
+/** The formats above. */
+export const STALL_MESSAGE_FORMATS: readonly Format[] = [StallNotice, RollCallReply];
