@@ -238,9 +238,6 @@ importers:
       '@holdfast/dataset-endpoints':
         specifier: workspace:*
         version: link:../../packages/dataset-endpoints
-      '@holdfast/dev':
-        specifier: workspace:*
-        version: link:../../tooling/dev
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../../packages/environment
@@ -302,9 +299,6 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
-      better-sqlite3:
-        specifier: 'catalog:'
-        version: 12.11.1
       bullmq:
         specifier: 'catalog:'
         version: 6.9.0(ioredis@6.2.0)(pg@8.23.1)
@@ -1758,6 +1752,9 @@ importers:
       '@holdfast/demo':
         specifier: workspace:*
         version: link:../demo
+      '@holdfast/dev':
+        specifier: workspace:*
+        version: link:../dev
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../../packages/environment
@@ -1779,6 +1776,9 @@ importers:
       '@holdfast/test-origin':
         specifier: workspace:*
         version: link:../test-origin
+      better-sqlite3:
+        specifier: 'catalog:'
+        version: 12.11.1
       holdfast:
         specifier: workspace:*
         version: link:../../apps/node

@@ -1,6 +1,6 @@
 packages: [packages/*, apps/*, tooling/*, examples]
 engineStrict: true
-# The bench compiles better-sqlite3 when it needs it. The script of protobufjs checks a version only.
+# Measurements compile better-sqlite3 when they need it. The script of protobufjs checks a version only.
 ignoredBuiltDependencies: [better-sqlite3, protobufjs]
 # The tools of tooling/dev, for scripts and editors. The root does not name them: npm would install them for whoever installs Holdfast from a git URL.
 publicHoistPattern:

@@ -5,10 +5,9 @@ import { readdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
+import { builtSqlite, installPackage } from "@holdfast/real-faults";
 import { type Child, startChild } from "../child.ts";
 import { type Measure, measureRow, type Row } from "../contest.ts";
-import { installPackage } from "../installed.ts";
-import { builtSqlite } from "../peers/sqlite.ts";
 import { withDirectory } from "../scratch.ts";
 
 /** Work of the suite. */

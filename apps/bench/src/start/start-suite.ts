@@ -5,9 +5,9 @@ import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
+import { installPackage } from "@holdfast/real-faults";
 import { makeVolume } from "holdfast";
 import { type Measure, measureRow, type Row } from "../contest.ts";
-import { installPackage } from "../installed.ts";
 import { withDirectory } from "../scratch.ts";
 
 /** Work of the start suite. */

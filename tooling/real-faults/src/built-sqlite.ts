@@ -1,4 +1,4 @@
-/* SQLite through better-sqlite3. Its native part is compiled at the first use, since only the bench needs it. */
+/* SQLite through better-sqlite3. Its native part is compiled at the first use, since only measurements need it. */
 import { execFileSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { createRequire } from "node:module";

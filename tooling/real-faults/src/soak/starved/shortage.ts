@@ -1,0 +1,57 @@
+/* The two ways in which processor time gets short: busy loops, and the quota of a control group. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+/** A control group with a quota. */
+export interface Quota {
+  add(pid: number): void;
+  /** Its processes must have ended. */
+  remove(): void;
+}
+
+const GROUPS = "/sys/fs/cgroup";
+const PERIOD_MICROSECONDS = 100_000;
+
+/** Starts busy loops, and returns what ends them. They also end with this process. */
+export function startLoops(count: number): () => Promise<unknown> {
+  const loops = Array.from({ length: count }, () =>
+    spawn("sh", ["-c", `while kill -0 ${process.pid}; do :; done`], { stdio: "ignore" }),
+  );
+  const ended = Promise.all(loops.map((loop) => once(loop, "exit")));
+  return () => {
+    for (const loop of loops) loop.kill("SIGKILL");
+    return ended;
+  };
+}
+
+/**
+ * Makes a control group of version 1 or 2, whose processes together get `share` of one processor.
+ *
+ * @throws The error of the file system, if this process may not, or the controller `cpu` is off.
+ */
+export function makeQuota(name: string, share: number): Quota {
+  const isVersion1 = existsSync(join(GROUPS, "cpu/cpu.cfs_quota_us"));
+  const folder = join(isVersion1 ? ownGroupOfVersion1() : GROUPS, name);
+  const write = (file: string, text: string): void => writeFileSync(join(folder, file), text, { flag: "r+" });
+  const quota = Math.round(share * PERIOD_MICROSECONDS);
+  mkdirSync(folder);
+  try {
+    if (isVersion1) {
+      write("cpu.cfs_period_us", String(PERIOD_MICROSECONDS));
+      write("cpu.cfs_quota_us", String(quota));
+    } else write("cpu.max", `${quota} ${PERIOD_MICROSECONDS}`);
+  } catch (error) {
+    rmdirSync(folder);
+    throw error;
+  }
+  return { add: (pid) => write("cgroup.procs", String(pid)), remove: () => rmdirSync(folder) };
+}
+
+/** A container may see its own group as the root. */
+function ownGroupOfVersion1(): string {
+  const [, path = ""] =
+    /^\d+:(?:\w+,)*cpu(?:,\w+)*:(.*)$/m.exec(readFileSync("/proc/self/cgroup", "utf8")) ?? [];
+  return existsSync(join(GROUPS, "cpu", path)) ? join(GROUPS, "cpu", path) : join(GROUPS, "cpu");
+}
