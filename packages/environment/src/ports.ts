@@ -209,6 +209,8 @@ export interface MemberSockets {
   listen(rid: bigint, accept: (stream: ByteStream) => void): Promise<MemberSocket | undefined>;
   /** Address of a member's socket, if it has one here. */
   addressOf(rid: bigint): Promise<string | undefined>;
+  /** True if the member's socket takes a connection, so its process lives. */
+  answers?(rid: bigint): Promise<boolean>;
   /** Removes the sockets of killed members, except those still needed as evidence. */
   tidy(isNeeded: (rid: bigint) => boolean): Promise<void>;
 }

@@ -1,5 +1,5 @@
 /*
- * Derives from the log what an opening is waiting for, so that a timeout or a cancellation can give the reason.
+ * Derives from the log what an opening is waiting for, so that a warning, a timeout or a cancellation can give the reason.
  */
 import { isError, type Logger } from "@holdfast/environment";
 
@@ -8,6 +8,14 @@ export interface OwnVote {
   readonly isVoter: boolean;
   /** Voters that must agree before one serves. */
   readonly votes: number;
+}
+
+/** What an opening waits for. */
+export interface Awaited {
+  /** Completes a sentence that begins with "it waits for". */
+  readonly text: string;
+  /** True if an obstacle is known. Otherwise the opening may only be slow. */
+  readonly isBlocked: boolean;
 }
 
 type Facts = Readonly<Record<string, unknown>>;
@@ -23,7 +31,7 @@ const WAIT_EVENTS: ReadonlySet<unknown> = new Set([
 export class AwaitedServer implements Logger {
   readonly #log: Logger;
   #server = "a server, none being known";
-  #hasGreeted = false;
+  #latestEvent: unknown;
   #election: string | undefined;
 
   constructor(log: Logger) {
@@ -53,33 +61,42 @@ export class AwaitedServer implements Logger {
 
   /** Completes a sentence that begins with "it waited for". */
   describe({ isVoter, votes }: OwnVote): string {
-    if (this.#hasGreeted) return this.#server;
+    if (this.#latestEvent === "session.greeted") return this.#server;
     const others = isVoter
       ? (this.#election ?? `${votes} voters must agree before another one serves`)
       : "this process does not vote, so another one has to serve";
     return `${this.#server}; ${others}`;
   }
 
+  /** A voter whose server is gone is elected by itself, unless something keeps it from that. */
+  isBlocked({ isVoter }: OwnVote): boolean {
+    const event = this.#latestEvent;
+    if (event === "session.greeted") return false;
+    if (event === "session.refused" || event === "session.find-failed") return true;
+    return isVoter ? this.#election !== undefined : event !== "session.greeting-timed-out";
+  }
+
   #observe({ event, address, term, err, refusal, missing, votes }: Facts): void {
     switch (event) {
       case "session.dial-failed":
         return this.#setServer(
+          event,
           `the server at ${String(address)}, which cannot be reached (${messageOf(err)})`,
         );
       case "session.greeting-timed-out":
-        return this.#setServer(`the server at ${String(address)}, which answers and does not greet`);
+        return this.#setServer(event, `the server at ${String(address)}, which answers and does not greet`);
       case "session.find-failed":
-        return this.#setServer(`the device to tell where the server is (${messageOf(err)})`);
+        return this.#setServer(event, `the device to tell where the server is (${messageOf(err)})`);
       case "session.refused":
         return this.#setServer(
+          event,
           `a server that lets this process in: the last one refused it (${String(refusal)})`,
         );
       case "session.greeted":
-        this.#setServer(
+        return this.#setServer(
+          event,
           `the server of term ${String(term)}, which knows this process and has not made it a member yet: its device is slow, or full`,
         );
-        this.#hasGreeted = true;
-        return;
       case "election.short-of-votes":
         this.#election = `${String(votes)} voters must agree before another one serves, and only ${String(missing)} of them is there, this process included`;
         return;
@@ -88,9 +105,9 @@ export class AwaitedServer implements Logger {
     }
   }
 
-  #setServer(server: string): void {
+  #setServer(event: string, server: string): void {
     this.#server = server;
-    this.#hasGreeted = false;
+    this.#latestEvent = event;
   }
 }
 

@@ -240,3 +240,4 @@ export type { DamageCalls } from "./resting/damage-at-rest.ts";
 export { damageOfEvicted, type JournalLoss, journalLosses } from "./resting/damaged-journals.ts";
 export { PRESENT } from "./resting/past-at-rest.ts";
 export { openSalvaged } from "./resting/read-only-member.ts";
+export type { Awaited } from "./awaited-server.ts";

@@ -17,6 +17,8 @@ import type { MergeRunner } from "./client/compaction-worker.ts";
 import type { Receipts } from "./receipts/receipts.ts";
 import type { ReceiveLimits } from "./receiving/types.ts";
 import type { CompactorLimits } from "@holdfast/server";
+import type { Awaited } from "./awaited-server.ts";
+import type { GrowthRoom } from "./with-growth.ts";
 
 /** The part of a program that grows its volume. */
 export interface Grower {
@@ -85,6 +87,10 @@ export interface OpenMemberOptions extends Required<SessionPorts>, RetiredOption
   readonly growsToBlocks?: bigint | undefined;
   /** Given if this process grows the volume when it lacks blocks or spares. */
   readonly grower?: Grower | undefined;
+  /** Given if the volume grows by itself, in this process or in others. A status counts the room. */
+  readonly growthRoom?: GrowthRoom | undefined;
+  /** Called with a function that tells what the opening waits for. */
+  readonly onAwaiting?: ((awaited: () => Awaited) => void) | undefined;
   /** Fences members before joining, for the same reason; see `confirmEnds`. */
   readonly fencesFirst?: FirstFences | undefined;
   /** Accepts the loss of these journals before joining, since a server that replays one without that ends. */

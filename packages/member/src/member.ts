@@ -35,6 +35,7 @@ import {
 } from "@holdfast/item-store/internal";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import { AwaitedServer } from "./awaited-server.ts";
+import { type GrowthRoom, withGrowth } from "./with-growth.ts";
 import type { BackupParts } from "./backup/backup-parts.ts";
 import type { BackupOptions } from "./backup/backup-types.ts";
 import { writeBackup } from "./backup/write-backup.ts";
@@ -126,9 +127,11 @@ export class Member {
   readonly #parts: MemberParts;
   readonly #catalog: Catalog;
   readonly #space: SpaceReader;
+  readonly #growthRoom: GrowthRoom | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(parts: MemberParts, store: ItemStore) {
+  private constructor(parts: MemberParts, store: ItemStore, growthRoom: GrowthRoom | undefined) {
+    this.#growthRoom = growthRoom;
     this.#parts = parts;
     this.#space = new SpaceReader({
       request: (command, body, signal) =>
@@ -171,6 +174,7 @@ export class Member {
       const awaited = new AwaitedServer(options.log);
       const parts = await openParts({ ...options, endedMembers, log: awaited }, timing);
       const describe = (): string => awaited.describe(parts.ownVote);
+      options.onAwaiting?.(() => ({ text: describe(), isBlocked: awaited.isBlocked(parts.ownVote) }));
       const limit = makeAborter();
       const cancelLimit =
         openTimeoutMs === Infinity
@@ -182,7 +186,7 @@ export class Member {
       });
       try {
         const reply = await unlessAborted(parts.link.joined, limit.signal, () => limit.signal.reason);
-        return new Member(parts, parts.makeStore(reply));
+        return new Member(parts, parts.makeStore(reply), options.growthRoom);
       } catch (error) {
         await parts.abandon();
         if (!(error instanceof EvictedError) || opening === OPENINGS_MAX || options.rid !== undefined)
@@ -354,7 +358,8 @@ export class Member {
   async status(options?: Cancellation): Promise<StatusReply> {
     const signal = signalOf(options);
     const status = StatusReply.decode(await this.#parts.link.request(Command.status, EMPTY_BODY, signal));
-    return await withDatasetNames(status, this.#parts.directory, this.#parts.clock);
+    const named = await withDatasetNames(status, this.#parts.directory, this.#parts.clock);
+    return await withGrowth(named, this.#growthRoom);
   }
 
   /**

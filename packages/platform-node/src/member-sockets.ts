@@ -16,7 +16,7 @@
  */
 import { createHash } from "node:crypto";
 import type { BigIntStats } from "node:fs";
-import { chmod, lstat, open, opendir, readdir, realpath, unlink } from "node:fs/promises";
+import { lstat, open, opendir, readdir, realpath } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import {
   type ByteStream,
@@ -33,14 +33,13 @@ import {
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { systemCode } from "./failures.ts";
 import { isThere, nodeProcesses } from "./fence-process.ts";
+import { isRemoved, LastingSocket } from "./lasting-socket.ts";
 import { isAnswered } from "./listening.ts";
 import { foldersOfOpenFiles } from "./open-files.ts";
 import { namespaceOf } from "./process-identity.ts";
+import { nodeRandom } from "./random.ts";
 import { NodeSharedFiles, SHARED_FILE_SUFFIX } from "./shared-files.ts";
 import type { NodeTransport } from "./transport.ts";
-
-/** Whoever can enter the folder may connect, as to an address of loopback: a session opens with a proof of the volume's key. */
-const SOCKET_MODE = 0o666;
 
 /** A socket that is younger may belong to a process that has bound it and does not listen yet. */
 const LEFT_OVER_AGE_MS = 1000;
@@ -82,7 +81,8 @@ export class NodeMemberSockets implements MemberSockets {
   readonly #suffix: string;
   readonly #transport: NodeTransport;
   readonly #log: Logger;
-  #isBeside = false;
+  /** Undefined if the sockets have a folder of their own. */
+  #volumePath: string | undefined;
 
   private constructor(folder: string, file: Omit<VolumeFile, "path">, { transport, log }: SocketPorts) {
     const { identity, formerIdentity = identity, isOnLocalDisk, provesEnds = true } = file;
@@ -117,7 +117,7 @@ export class NodeMemberSockets implements MemberSockets {
     const path = await realpath(file.path);
     if (!(await lstat(path)).isFile()) return undefined;
     const sockets = new NodeMemberSockets(dirname(path), file, { transport, log });
-    sockets.#isBeside = true;
+    sockets.#volumePath = path;
     return sockets;
   }
 
@@ -128,7 +128,7 @@ export class NodeMemberSockets implements MemberSockets {
 
   /** True if every process that sees the volume's folder can connect to these sockets, so that {@link wakeMembers} reaches them. */
   get areBesideVolume(): boolean {
-    return this.#isBeside && this.#provesEnds;
+    return this.#volumePath !== undefined && this.#provesEnds;
   }
 
   /** True if the member's socket takes a connection, so its process lives. */
@@ -140,14 +140,16 @@ export class NodeMemberSockets implements MemberSockets {
   async listen(rid: bigint, accept: (stream: ByteStream) => void): Promise<MemberSocket | undefined> {
     const path = this.#pathOf(rid);
     try {
-      const listener = await this.#transport.listen(`unix:${path}`, accept);
-      await chmod(path, SOCKET_MODE);
-      // The member need not wait: a socket that a loss of power takes away only proves nothing.
-      if (this.#isOnLocalDisk) void this.#syncFolder();
-      return {
-        close: async () => ((await this.#isRemoved(path)) ? listener.close() : listener.unref()),
-        leaveBehind: () => listener.unref(),
-      };
+      return await LastingSocket.open({
+        path,
+        draftPath: this.#pathOf(nodeRandom.u64()),
+        neededPath: this.#volumePath ?? this.#folder,
+        accept,
+        // The member need not wait: a socket that a loss of power takes away only proves nothing.
+        onMade: () => void (this.#isOnLocalDisk && this.#syncFolder()),
+        transport: this.#transport,
+        log: this.#log,
+      });
     } catch (error) {
       const facts = { event: "member.socket-unavailable", path, err: error };
       this.#log.info(facts, "no socket beside the volume: only this member's address reaches it");
@@ -167,7 +169,7 @@ export class NodeMemberSockets implements MemberSockets {
         if (rid !== undefined && !isNeeded(rid)) await this.#removeIfLeftOver(join(this.#folder, name));
         // A server that was killed had no time to hide it. A living one makes another for the next reader.
         if (name.startsWith(this.#prefix) && name.endsWith(SHARED_FILE_SUFFIX))
-          await this.#isRemoved(join(this.#folder, name));
+          await isRemoved(join(this.#folder, name), this.#log);
       }
     } catch (error) {
       const facts = { event: "member.socket-stays", folder: this.#folder, err: error };
@@ -188,7 +190,7 @@ export class NodeMemberSockets implements MemberSockets {
   async #removeIfLeftOver(path: string): Promise<void> {
     const socket = await socketAt(path);
     const isOld = socket !== undefined && wallClockMs() - Number(socket.mtimeMs) > LEFT_OVER_AGE_MS;
-    if (isOld && !(await isAnswered(path))) await this.#isRemoved(path);
+    if (isOld && !(await isAnswered(path))) await isRemoved(path, this.#log);
   }
 
   async #isDead(process: ProcessIdentity, rid: bigint): Promise<boolean> {
@@ -210,18 +212,6 @@ export class NodeMemberSockets implements MemberSockets {
       return this.#isOnLocalDisk && (process.platform === "linux" || !isThere(other.pid));
     // What /proc shows is for /proc to tell.
     return other.bootId === own.bootId ? namespaceOf(other) !== namespaceOf(own) : this.#isOnLocalDisk;
-  }
-
-  /** A socket whose file stays must stay too: closed, it would say that its process is dead. */
-  async #isRemoved(path: string): Promise<boolean> {
-    try {
-      await unlink(path);
-      return true;
-    } catch (error) {
-      if (systemCode(error) === "ENOENT") return true;
-      this.#log.info({ event: "member.socket-stays", path, err: error }, "a socket cannot be removed");
-      return false;
-    }
   }
 
   #pathOf(rid: bigint, prefix: string = this.#prefix): string {

@@ -4,6 +4,7 @@ import { link, mkdir, mkdtemp, readdir, rename, rm, symlink, utimes, writeFile }
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { Worker } from "node:worker_threads";
 import { SILENT_LOGGER, type ProcessIdentity } from "@holdfast/environment";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { createNodeTransport, NodeMemberSockets, nodeProcesses, type VolumeFile } from "../src/index.ts";
@@ -110,6 +111,39 @@ describe("a member's socket", () => {
 
     expect(await sockets.listen(RID, () => {})).toBeUndefined();
     await mkdir(folder);
+  });
+});
+
+describe("a socket that a cleaner has removed", () => {
+  async function clean(): Promise<void> {
+    const names = await socketFiles();
+    for (const name of names) await rm(join(folder, name));
+    await expect.poll(socketFiles).toEqual(names);
+  }
+
+  test("is made again each time, never proves a death, and is gone when the member has left", async () => {
+    const sockets = await socketsOf();
+    const socket = await sockets.listen(RID, (stream) => stream.destroy());
+    const container = { ...nodeProcesses.own, namespace: nodeProcesses.own.namespace + 1n, pid: 1 };
+
+    await clean();
+    await clean();
+
+    expect(await sockets.answers(RID)).toBe(true);
+    expect(await sockets.processes.isGone(container, RID)).toBe(false);
+    await socket?.close();
+    expect(await socketFiles()).toEqual([]);
+  });
+
+  test("is not left behind by a thread that is terminated: its last writes may still be under way", async () => {
+    const workerData = join(folder, "volume.hf");
+    const worker = new Worker(new URL("member-socket-thread.mjs", import.meta.url), { workerData });
+    await once(worker, "message");
+    await clean();
+
+    await worker.terminate();
+
+    expect(await socketFiles()).toEqual([]);
   });
 });
 

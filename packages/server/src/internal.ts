@@ -47,3 +47,4 @@ export * from "./status.ts";
 export { describeLoss } from "./damage/describe-loss.ts";
 export { KnownBases } from "./manifest/known-bases.ts";
 export { streamPair } from "./stream-pair.ts";
+export { ownerProcesses, withLivingOwners } from "./membership/fencing/quarantine-status.ts";

@@ -5,10 +5,21 @@ import { isQuarantineAlarming } from "@holdfast/alloc-extent/internal";
 import type { ManifestView } from "@holdfast/compaction";
 import { type QuorumRegion, type TermLimits, termUsage } from "@holdfast/quorum";
 import { CHUNK_BLOCKS } from "@holdfast/segment/internal";
-import { StatusReply, type VolumeLayout, sizesFor, type VolumeState } from "@holdfast/volume/internal";
+import {
+  type MemberProcess,
+  type MemberStatus,
+  StatusReply,
+  type VolumeLayout,
+  sizesFor,
+  type VolumeState,
+} from "@holdfast/volume/internal";
 import type { Committer } from "./commits/committer.ts";
 import type { Compactor } from "./manifest/compactor.ts";
-import { quarantineStatus } from "./membership/fencing/quarantine-status.ts";
+import {
+  ownerProcesses,
+  quarantineStatus,
+  withLivingOwners,
+} from "./membership/fencing/quarantine-status.ts";
 import type { Roster } from "./membership/roster.ts";
 import { spaceUse } from "./space/space-use.ts";
 import type { VolumeTrees } from "./commits/volume-trees.ts";
@@ -31,6 +42,8 @@ export interface StatusSources {
   readonly served?: StatusReply["served"];
   /** The fence agent's reason for not confirming an owner's death. */
   readonly problemOf: (rid: bigint) => string;
+  /** True if the process of a member or an owner lives on this host. */
+  readonly livesHere?: (member: MemberProcess) => Promise<boolean>;
 }
 
 /** The status now; members and levels may be ahead of the last commit by what is being committed. A principal stands for its deputy. */
@@ -42,25 +55,32 @@ export async function statusOf(sources: StatusSources): Promise<StatusReply> {
   const deputies = new Set(Array.from(members.keys(), (rid) => roster.timesOf(rid)?.deputy));
   const listed = [...members].filter(([rid]) => !deputies.has(rid));
   const place = { term, terms, layout, region, problemOf };
+  const { livesHere = async () => false } = sources;
+  const [stored, processes] = await committer.read(async (trees) => {
+    const view = await compactor.viewOf(trees);
+    return [
+      await volumeStatusOf({ trees, view }, committer.committed, place),
+      await ownerProcesses(trees),
+    ] as const;
+  });
+  const owners = await withLivingOwners(stored, processes, livesHere);
+  const rows: MemberStatus[] = [];
+  for (const [rid, { number, isVoter, isEvicted, address, name, process }] of listed) {
+    const [isConnected, isAway, deputy] = [
+      roster.isConnected(rid),
+      roster.isAway(rid),
+      roster.timesOf(rid)?.deputy,
+    ];
+    const row = { rid, number, isVoter, isConnected, isAway, isEvicted, address, name, deputy };
+    rows.push(!isConnected && (await livesHere({ rid, process })) ? { ...row, livesHere: true } : row);
+  }
   return {
-    ...(await committer.read(async (trees) =>
-      volumeStatusOf({ trees, view: await compactor.viewOf(trees) }, committer.committed, place),
-    )),
+    ...owners,
     server: listed.find(([rid]) => roster.timesOf(rid)?.deputy === server)?.[0] ?? server,
     ...(damage && { damage }),
     commits: committer.commits,
     served: sources.served ?? [],
-    members: listed.map(([rid, { number, isVoter, isEvicted, address, name }]) => ({
-      rid,
-      number,
-      isVoter,
-      isConnected: roster.isConnected(rid),
-      isAway: roster.isAway(rid),
-      isEvicted,
-      address,
-      name,
-      deputy: roster.timesOf(rid)?.deputy,
-    })),
+    members: rows,
   };
 }
 

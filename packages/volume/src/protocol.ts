@@ -417,6 +417,8 @@ export interface QuarantineStatus {
   readonly evidence: string;
   /** The fence agent's latest message; empty if it was not asked. */
   readonly problem: string;
+  /** True if its process lives on the server's host. The blocks then need no operator. */
+  readonly livesHere?: boolean | undefined;
 }
 
 /** Codec of an owner's status. */
@@ -431,6 +433,7 @@ export const QuarantineStatus: MessageCodec<QuarantineStatus> = message("Quarant
   sinceMs: uint64,
   evidence: string(16),
   problem: string(255),
+  livesHere: optional(bool),
 });
 
 /** Owners that one status tells of, those with the most blocks first. */
@@ -450,6 +453,8 @@ export interface MemberStatus {
   readonly name: string;
   /** The member in the server's thread of its process, which is not listed by itself. */
   readonly deputy?: bigint | undefined;
+  /** True if it is not connected, and its process lives on the server's host: it is paused or slow. */
+  readonly livesHere?: boolean | undefined;
 }
 
 /** Codec of a member's status. */
@@ -463,6 +468,7 @@ export const MemberStatus: MessageCodec<MemberStatus> = message("MemberStatus", 
   address: string(255),
   name: string(NAME_BYTES_MAX),
   deputy: optional(uint64),
+  livesHere: optional(bool),
 });
 
 /** A silent member with long times, for whose lease other members wait. */
@@ -474,6 +480,8 @@ export interface LongWait {
   readonly remainingMs: number;
   /** Further such members. */
   readonly othersCount: number;
+  /** True if the process of one of them lives on the server's host. */
+  readonly livesHere?: boolean | undefined;
 }
 
 /** Codec of {@link LongWait}. */
@@ -482,12 +490,15 @@ export const LongWait: MessageCodec<LongWait> = message("LongWait", {
   name: string(NAME_BYTES_MAX),
   remainingMs: uint53,
   othersCount: uint,
+  livesHere: optional(bool),
 });
 
 /** The volume as the server sees it. */
 export interface StatusReply {
-  /** True if no more blocks are granted for new data. A member may still have a few of its own. */
+  /** True if no more blocks are granted for new data, and the volume cannot grow by itself. A member may still have a few of its own. */
   readonly isFull?: boolean | undefined;
+  /** How much the volume of a folder can still grow by itself; absent if it cannot. */
+  readonly growthBytes?: number | undefined;
   /** Absent unless locks wait for a silent member with long times. */
   readonly longWait?: LongWait | undefined;
   /** What a request of the server to the device takes, in milliseconds; absent unless the device is slow. */
@@ -526,7 +537,7 @@ export interface StatusReply {
   /** The server's trees, and what is set aside for them. */
   readonly metadataBlocks: bigint;
   readonly quarantinedBlocks: bigint;
-  /** True if the quarantine is large enough to need an operator's attention. */
+  /** True if the quarantine is large enough to need an operator's attention. Blocks of owners that live on the server's host do not count. */
   readonly isQuarantineAlarming: boolean;
   /** The owners of quarantined blocks. */
   readonly quarantine: readonly QuarantineStatus[];
@@ -573,6 +584,7 @@ export const StatusReply: MessageCodec<StatusReply> = message("StatusReply", {
   levels: array(uint, 16),
   damage: optional(DamageStatus),
   isFull: optional(bool),
+  growthBytes: optional(uint53),
   longWait: optional(LongWait),
   slowDeviceMs: optional(uint53),
   hungMembers: optional(array(uint64, MEMBERS_MAX)),

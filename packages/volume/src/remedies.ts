@@ -1,6 +1,6 @@
 /* The commands that errors suggest to an operator. Each is complete, and works in the state that its error reports. */
 import { hexId, pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
-import type { LongWait } from "./protocol.ts";
+import type { LongWait, StatusReply } from "./protocol.ts";
 
 /** Stands for the volume in a message whose writer does not know it. */
 const SOME_URL = "URL";
@@ -9,6 +9,15 @@ const SOME_URL = "URL";
 export function fenceRemedy(url: string = SOME_URL): string {
   const command = suggestedCommand(["holdfast", "fence", pathOperand(url), "--absent", "--yes"]);
   return `make sure that every member that does not answer has ended or is cut off from the device, then run "${command}"`;
+}
+
+/** The quarantined blocks that may need an operator: all but those of processes that live on the server's host. */
+export function unconfirmedBlocks(status: Pick<StatusReply, "quarantine" | "quarantinedBlocks">): number {
+  const living = status.quarantine.filter(({ livesHere }) => livesHere === true);
+  return Math.max(
+    0,
+    living.reduce((rest, { blocks }) => rest - blocks, Number(status.quarantinedBlocks)),
+  );
 }
 
 /** Says whom the server waits for and how long, and how to end the wait. */
@@ -27,9 +36,13 @@ export function longWaitText(wait: LongWait, url: string = SOME_URL): string {
     "--ended",
     "--yes",
   ]);
+  const end =
+    wait.livesHere === true
+      ? `${othersCount === 0 ? "its process" : "one of their processes"} lives on the server's host and is paused or slow, so let it go on`
+      : `if ${condition} ended, run "${command}"`;
   return (
     `the server waits up to ${Math.ceil(remainingMs / 1000)} s more for the silent ${whom}, whose lease may still run, ` +
-    `and a new server begins that wait again; if ${condition} ended, run "${command}"`
+    `and a new server begins that wait again; ${end}`
   );
 }
 

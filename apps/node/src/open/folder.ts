@@ -13,7 +13,7 @@ import { formatSize } from "../text/size.ts";
 import { makeVolumeBy } from "../volume/make-volume.ts";
 import { FOLDER_LABEL, VOLUME_NAME } from "../volume/files/volume-in-folder.ts";
 import { LocationError } from "./errors.ts";
-import { FIRST_SIZE_BYTES } from "./growth.ts";
+import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { statOf, makeFolder, syncFolder } from "../volume/files/folders.ts";
 
 const DRAFT_PREFIX = ".holdfast-draft-";

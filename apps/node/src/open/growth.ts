@@ -18,10 +18,8 @@ import { FullError, SHORTAGES } from "./errors.ts";
 import { hasCode } from "../text/errors.ts";
 import { openInTurn } from "./opening-turn.ts";
 import { growDevice } from "../volume/growing/grow-device.ts";
+import { FIRST_SIZE_BYTES, growthRoomOf } from "../volume/growing/growth-room.ts";
 import { volumeSizeOf } from "../volume/growing/volume-size.ts";
-
-/** The size of a new volume, and the smallest growth. */
-export const FIRST_SIZE_BYTES: number = 16 * MIB;
 
 /** The greatest step of the series: a refused write may have to wait for its zeros. */
 const STEP_BYTES_MAX = 1024 * MIB;
@@ -76,6 +74,10 @@ export class Growth {
   #unseenBytes = Infinity;
   #lookNotBeforeMs = -Infinity;
   #hasWarned = false;
+  /** The room by the greatest size and the file system. */
+  #room: () => Promise<number> = async () => 0;
+  /** True if the last growth was refused in spite of that room, for example by a quota. */
+  #isHindered = false;
   /** The growth under way in this process. It never rejects. */
   #growing: Promise<unknown> | undefined;
 
@@ -96,11 +98,13 @@ export class Growth {
       onShortage: () => volume && this.#lookSoon(volume),
       mayGainSpares: () => this.maxSizeBytes >= ALL_SPARES_BYTES,
     };
+    this.#room = () => growthRoomOf(path, this.maxSizeBytes);
+    const growthRoom = async (): Promise<number> => (this.#isHindered ? 0 : await this.#room());
     for (let stepCount = 0; ; stepCount += 1) {
       // Opening the volume reports any problem with the path.
       const before = await stat(path).catch(() => undefined);
       try {
-        const place = { ...succession, isPrivate: false, growsToBlocks: blockCount, grower };
+        const place = { ...succession, isPrivate: false, growsToBlocks: blockCount, grower, growthRoom };
         volume = await openResting(path, options, place);
         return volume;
       } catch (error) {
@@ -221,7 +225,7 @@ export class Growth {
 
   /** Tries a size of the series, and the least size if the disk has no room for that. Resolves with the obstacle if neither works. */
   async #trySizes(
-    { leastBytes, extraSteps = 0 }: Need,
+    { fromBytes, leastBytes, extraSteps = 0 }: Need,
     grow: (sizeBytes: number) => Promise<unknown>,
   ): Promise<string | undefined> {
     const { maxSizeBytes } = this;
@@ -235,12 +239,14 @@ export class Growth {
     for (const sizeBytes of new Set([usualBytes, leastBytes])) {
       try {
         await grow(sizeBytes);
+        this.#isHindered = false;
         return undefined;
       } catch (error) {
         if (!(error instanceof GrowRefusedError)) throw error;
         obstacle = error.reason;
       }
     }
+    this.#isHindered = leastBytes - fromBytes <= (await this.#room());
     return obstacle;
   }
 }

@@ -20,7 +20,7 @@ import {
 import type { Lasting } from "../volume/lasting/lasting.ts";
 import type { OpenVolumeOptions } from "../volume/open-volume.ts";
 import type { Volume } from "../volume/volume.ts";
-import { FIRST_SIZE_BYTES } from "./growth.ts";
+import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { lastingWays } from "./lasting-scan.ts";
 import { findVolume, type FoundVolume, MEMORY } from "./location.ts";
 import { checkedLater } from "./options.ts";

@@ -1,13 +1,13 @@
 /* The entry point for most programs: a database that creates itself, grows and rejoins automatically. */
 import { strictOptionsOf } from "@holdfast/environment";
 import { Database } from "./database.ts";
-import { FIRST_SIZE_BYTES } from "./growth.ts";
+import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { findVolume } from "./location.ts";
 import { MAIN, openItems } from "./open-dataset.ts";
 import { OPEN_OPTIONS, type OpenOptions } from "./options.ts";
 import { Scope } from "./scope.ts";
 import { SharedVolume } from "./shared-volume.ts";
-import { capPathOf, recordCap } from "./size-cap.ts";
+import { capPathOf, recordCap } from "../volume/growing/size-cap.ts";
 
 /**
  * Opens a database, and makes it if it is missing. Any number of processes may do so at once.

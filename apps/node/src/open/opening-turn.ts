@@ -11,6 +11,7 @@ import { dirname, join } from "node:path";
 import { type Cancel, checkLive, sleep } from "@holdfast/environment/internal";
 import { backgroundClock, nodeClock, nodeRandom } from "@holdfast/platform-node/internal";
 import type { OpenVolumeOptions } from "../volume/open-volume.ts";
+import { watchOpening } from "../volume/opening-watch.ts";
 import { hasCode } from "../text/errors.ts";
 
 /** A turn is a symbolic link to "PID-TIME", which one system call creates atomically. */
@@ -39,40 +40,48 @@ export async function openInTurn<T>(
   open: (options: OpenVolumeOptions) => Promise<T>,
 ): Promise<T> {
   if (options.readOnly === true || options.isReadOnly === true) return await open(options);
-  const { signal, openTimeoutMs = Infinity } = options;
-  const turns = Array.from({ length: Math.min(TURNS_MAX, availableParallelism()) }, (_, index) =>
-    join(dirname(volumePath), `${TURN_PREFIX}${index}`),
-  );
-  const clock = options.keepsAlive === false ? backgroundClock : nodeClock;
-  const beganMs = nodeClock.now();
-  let waitedMs = 0;
-  const openNow = (): Promise<T> =>
-    open(
+  const { openTimeoutMs = Infinity } = options;
+  const text = "its turn: other processes are opening it, and say what they wait for";
+  const unwatch = watchOpening(volumePath, options.log, () => ({ text, isBlocked: false }));
+  const { held, waitedMs } = await awaitTurn(volumePath, options).finally(unwatch);
+  const stop = held && keepTouching(held.turn);
+  try {
+    return await open(
       openTimeoutMs === Infinity
         ? options
         : { ...options, openTimeoutMs: Math.max(0, openTimeoutMs - waitedMs) },
     );
+  } finally {
+    stop?.();
+    // A turn that cannot be removed ends by its age.
+    if (held !== undefined) await Promise.allSettled([remove(held.turn, held.mark)]);
+  }
+}
+
+/** `held` is absent if the process goes on without a turn. */
+async function awaitTurn(
+  volumePath: string,
+  { signal, openTimeoutMs = Infinity, keepsAlive }: OpenVolumeOptions,
+): Promise<{ readonly held?: { readonly turn: string; readonly mark: string }; readonly waitedMs: number }> {
+  const turns = Array.from({ length: Math.min(TURNS_MAX, availableParallelism()) }, (_, index) =>
+    join(dirname(volumePath), `${TURN_PREFIX}${index}`),
+  );
+  const clock = keepsAlive === false ? backgroundClock : nodeClock;
+  const beganMs = nodeClock.now();
+  let waitedMs = 0;
   for (; waitedMs < openTimeoutMs / 2; waitedMs = Math.floor(nodeClock.now() - beganMs)) {
     checkLive(signal, "opening the volume");
     for (const turn of turns) {
       const mark = `${process.pid}-${Math.floor(nodeClock.wallMs())}`;
       // Turns are skipped if no link can be created, for example on a full disk.
       const isTaken = await take(turn, mark).catch(() => undefined);
-      if (isTaken === undefined) return await openNow();
-      if (!isTaken) continue;
-      const stop = keepTouching(turn);
-      try {
-        return await openNow();
-      } finally {
-        stop();
-        // A turn that cannot be removed ends by its age.
-        await Promise.allSettled([remove(turn, mark)]);
-      }
+      if (isTaken === undefined) return { waitedMs };
+      if (isTaken) return { held: { turn, mark }, waitedMs };
     }
     const pauseMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, waitedMs / 4));
     await sleep(clock, pauseMs * (1 + nodeRandom.u32() / 2 ** 32), signal);
   }
-  return await openNow();
+  return { waitedMs };
 }
 
 /** False if another process has the turn. */

@@ -18,7 +18,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { Codec, Encoding } from "@holdfast/item-store";
 import type { OpenVolumeOptions } from "../volume/open-volume.ts";
-import { FIRST_SIZE_BYTES } from "./growth.ts";
+import { FIRST_SIZE_BYTES } from "../volume/growing/growth-room.ts";
 import { jsonTextOf } from "./json-text.ts";
 
 /** How values are stored. */

@@ -50,9 +50,12 @@ function mountNoticeOf(url: string, facts: object): string | undefined {
 }
 
 function awaitedText(url: string, facts: object): string {
-  const { rid, member, remainingMs, othersCount } = facts as Readonly<Record<string, unknown>>;
+  const { rid, member, remainingMs, othersCount, livesHere } = facts as Readonly<Record<string, unknown>>;
   const numbers = { remainingMs: Number(remainingMs), othersCount: Number(othersCount) };
-  return longWaitText({ rid: BigInt(String(rid)), name: String(member), ...numbers }, url);
+  return longWaitText(
+    { rid: BigInt(String(rid)), name: String(member), ...numbers, livesHere: livesHere === true },
+    url,
+  );
 }
 
 function mibOf(blocks: unknown): string {

@@ -30,6 +30,7 @@ import {
 import { CACHE_BYTES_MIN } from "@holdfast/item-store";
 import { checkLockLease } from "@holdfast/lock-client/internal";
 import {
+  type Awaited,
   Member,
   type OpenMemberOptions,
   openNewestCommit,
@@ -50,14 +51,16 @@ import { expectDevice } from "./files/expect-device.ts";
 import { type HostOptions, isOneHost } from "./fencing/host-evidence.ts";
 import { openFenced } from "./fencing/open-fence.ts";
 import { openWithTerms } from "./fencing/opening-renewal.ts";
+import { recordedGrowthRoom } from "./growing/growth-room.ts";
 import { checkListenAddress, DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import { findTelemetry } from "./monitoring/find-telemetry.ts";
 import { findKnownDamage, openNodeMember } from "./node-member.ts";
 import { noticeLog } from "./notices.ts";
+import { watchOpening } from "./opening-watch.ts";
+import { restingPorts } from "./resting-ports.ts";
 import { deputySettingsOf } from "./threads/server/deputy-settings.ts";
 import { type Principal, ServerThread } from "./threads/server/server-thread.ts";
 import { withWaitNotices } from "./wait-notice.ts";
-import { watchPorts } from "./watch-ports.ts";
 import { Volume } from "./volume.ts";
 import { originOpeners } from "./origins/origin-at.ts";
 
@@ -77,7 +80,7 @@ export interface OpenVolumeOptions extends HostOptions {
   readonly readOnly?: boolean;
   /** Another spelling of `readOnly`. */
   readonly isReadOnly?: boolean;
-  /** A pino logger, or anything shaped like one; silent by default, except that an upgrade of the format and a lasting quarantine become warnings of the process. */
+  /** A pino logger, or anything shaped like one; silent by default, except that an upgrade of the format, a lasting quarantine and an opening that waits become warnings of the process. */
   readonly log?: Logger;
   /** Refuse any other volume than the one with this identity. */
   readonly fsid?: bigint;
@@ -225,17 +228,18 @@ export async function openResting(
   url: string,
   given: OpenVolumeOptions,
   place: Succession &
-    Pick<OpenMemberOptions, "grower"> & {
+    Pick<OpenMemberOptions, "grower" | "growthRoom"> & {
       readonly isPrivate: boolean;
       readonly growsToBlocks?: bigint | undefined;
     },
 ): Promise<Volume> {
-  const { isPrivate, receipts, threadKeeper, growsToBlocks, grower } = place;
+  const { isPrivate, receipts, threadKeeper, growsToBlocks, grower, growthRoom } = place;
   const options = optionsOf<OpenVolumeOptions>(given, OPEN_OPTIONS);
   return await join(url, {
     ...options,
     rest: { isPrivate },
     grower,
+    growthRoom,
     receipts,
     threadKeeper,
     ...(growsToBlocks !== undefined && { growsToBlocks }),
@@ -275,7 +279,7 @@ interface JoinOptions
   extends
     OpenVolumeOptions,
     Succession,
-    Pick<OpenMemberOptions, "fencesFirst" | "givesUpJournals" | "grower"> {
+    Pick<OpenMemberOptions, "fencesFirst" | "givesUpJournals" | "grower" | "growthRoom"> {
   readonly onMember?: (member: Member) => void;
   readonly growsToBlocks?: bigint;
   readonly isBesideMembers?: boolean;
@@ -283,10 +287,29 @@ interface JoinOptions
 }
 
 async function join(url: string, options: JoinOptions): Promise<Volume> {
+  let awaited = awaiting("its device");
+  const unwatch = options.isReadOnly === true ? undefined : watchOpening(url, options.log, () => awaited());
+  try {
+    return await joinWithTerms(url, options, (next) => (awaited = next));
+  } finally {
+    unwatch?.();
+  }
+}
+
+function awaiting(text: string): () => Awaited {
+  return () => ({ text, isBlocked: false });
+}
+
+async function joinWithTerms(
+  url: string,
+  options: JoinOptions,
+  onAwaiting: OpeningLimit["onAwaiting"],
+): Promise<Volume> {
   const { listen, log = SILENT_LOGGER, signal, openTimeoutMs = Infinity } = options;
   const limit = {
     untilMs: nodePorts.clock.now() + openTimeoutMs,
     signal: signalWithin(openTimeoutMs, signal),
+    onAwaiting,
   };
   const open = (): Promise<Volume> => openOnce(url, options, limit);
   // A process that never serves needs no terms.
@@ -296,19 +319,22 @@ async function join(url: string, options: JoinOptions): Promise<Volume> {
     signal?.aborted === true
       ? new CancelledError(`opening the volume, which waited for ${awaited},`, { cause: signal.reason })
       : new OpenTimeoutError(openTimeoutMs, awaited, cause === undefined ? {} : { cause });
-  return await openWithTerms({ url, open, log, signal: limit.signal, givenUp });
+  const onWaiting = (text: string): void => onAwaiting(awaiting(text));
+  return await openWithTerms({ url, open, log, signal: limit.signal, givenUp, onWaiting });
 }
 
 function warnProcess(message: string, code: string): void {
   process.emitWarning(visible(message), { type: "HoldfastWarning", code });
 }
 
-/** The time limit of an opening. */
+/** The time limit of an opening, and its watch. */
 interface OpeningLimit {
   /** By the clock of this process; `Infinity`: never. */
   readonly untilMs: number;
   /** Aborts then, or when the caller gives up. */
   readonly signal: AbortSignal;
+  /** Takes what the opening waits for from now on. */
+  readonly onAwaiting: (awaited: () => Awaited) => void;
 }
 
 /** Gives up the search at the limit. The opening then fails with its own error. */
@@ -336,6 +362,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
     });
     return await expectDevice(opened, { url, identity: options.device });
   };
+  limit.onAwaiting(awaiting(options.fence === undefined ? "its device" : "its device, or its fence"));
   const { device, fenceAgent } = await openFenced(options, { open, log, signal: limit.signal });
   try {
     if (!device.isLocal) await warnOfMount(url, log);
@@ -343,7 +370,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
     const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
     if (options.isReadOnly === true) {
       const read = options.isBesideMembers === true ? openNewestCommit : openReadOnly;
-      return new Volume(await read(superBlock, watchPorts(device)), device);
+      return new Volume(await read(superBlock, restingPorts(device, superBlock)), device);
     }
     const { growsToBlocks, fencesFirst, givesUpJournals } = options;
     const opened = { url, device, superBlock, log };
@@ -353,6 +380,7 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
     if (knownDamage !== undefined && growsToBlocks === undefined && fencesFirst === undefined)
       throw knownDamage;
     const isDialled = listen !== false && options.rest?.isPrivate !== true;
+    limit.onAwaiting(awaiting("its device, or the search for an address to listen at"));
     const own = isDialled
       ? { ...options, listen: await resolveListenAddress(listen, opened, limit.signal) }
       : options;
@@ -364,6 +392,8 @@ async function openOnce(url: string, options: JoinOptions, limit: OpeningLimit):
       origins: originOpeners(url, openVolume),
       receipts: options.receipts,
       grower: options.grower,
+      growthRoom: options.growthRoom ?? recordedGrowthRoom(url, superBlock),
+      onAwaiting: limit.onAwaiting,
       ...(fenceAgent === undefined ? {} : { fenceAgent }),
       growsToBlocks,
       fencesFirst,

@@ -35,6 +35,7 @@ import {
 } from "@holdfast/quorum/internal";
 import { CHUNK_BLOCKS } from "@holdfast/segment/internal";
 import {
+  type MemberProcess,
   type StatusReply,
   DatasetTree,
   ClosedError,
@@ -57,7 +58,13 @@ import {
   type VolumeSpace,
   VolumeState,
 } from "@holdfast/volume/internal";
-import { accountFor, volumeStatusOf, VolumeTrees } from "@holdfast/server/internal";
+import {
+  accountFor,
+  ownerProcesses,
+  volumeStatusOf,
+  VolumeTrees,
+  withLivingOwners,
+} from "@holdfast/server/internal";
 import { type SpaceOptions, spaceOptionsOf } from "../client/space-reader.ts";
 import { directoryAtRest } from "./directory-at-rest.ts";
 import { replayInMemory, type StoredItems } from "./memory-replay.ts";
@@ -65,6 +72,7 @@ import { pastAtRest, withPresent } from "./past-at-rest.ts";
 import { StoreAtRest } from "./store-at-rest.ts";
 
 export { ReadOnlyError } from "./store-at-rest.ts";
+import { type GrowthRoom, withGrowth } from "../with-growth.ts";
 
 /** A process has opened the volume that was at rest. Repeat the read through a server. */
 export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<string, never>> {
@@ -82,6 +90,9 @@ export class NoRestError extends HoldfastError<"ERR_HOLDFAST_NO_REST", Record<st
 export interface RestingPorts extends Pick<WatchPorts, "wakeVoters"> {
   readonly device: BlockDevice;
   readonly clock: Clock;
+  readonly growthRoom?: GrowthRoom | undefined;
+  /** True if the process of a former member lives on this host. */
+  readonly livesHere?: (member: MemberProcess) => Promise<boolean>;
 }
 
 /**
@@ -242,8 +253,11 @@ export class VolumeAtRest {
       joinBlocks,
     };
     const view = await this.#read(() => trees.manifest.view());
-    return {
-      ...(await this.#read(() => volumeStatusOf({ trees, view }, this.#state, place))),
+    const stored = await this.#read(() => volumeStatusOf({ trees, view }, this.#state, place));
+    const processes = await this.#read(() => ownerProcesses(trees));
+    const { livesHere = async () => false } = this.#ports;
+    const status = {
+      ...(await withLivingOwners(stored, processes, livesHere)),
       server: 0n,
       commits: 0,
       served: [],
@@ -258,6 +272,7 @@ export class VolumeAtRest {
         name,
       })),
     };
+    return await withGrowth(status, this.#ports.growthRoom);
   }
 
   /** What each dataset, snapshot and object store holds; the parts add up to the volume. */

@@ -69,6 +69,8 @@ export interface VolumeTreesOptions {
     | "restingHalfBlocks"
     | "segmentBlocks"
   >;
+  /** True if fencing would release nothing, since the owners of the quarantine live on this host. */
+  readonly isQuarantineOfLiving?: () => boolean;
 }
 
 /** The state to restore when a change fails. */
@@ -366,11 +368,13 @@ export class VolumeTrees {
   /** The error for a lack of blocks. Its code says whether fencing would help. */
   noSpace(blocks: number, what: string): NoSpaceError {
     const isMuch = isQuarantineAlarming(this.#state.quarantine, this.#data.lengthBlocks);
-    return new NoSpaceError(
-      blocks,
-      what,
-      isMuch ? "ERR_HOLDFAST_SPACE_QUARANTINED" : "ERR_HOLDFAST_NO_SPACE",
-    );
+    return new NoSpaceError(blocks, what, isMuch ? this.#quarantineCode : "ERR_HOLDFAST_NO_SPACE");
+  }
+
+  get #quarantineCode(): NoSpaceError["code"] {
+    return this.#options.isQuarantineOfLiving?.() === true
+      ? "ERR_HOLDFAST_NO_SPACE"
+      : "ERR_HOLDFAST_SPACE_QUARANTINED";
   }
 
   /** True if more blocks are free, in pieces of any length, than new data must leave. */
@@ -433,13 +437,13 @@ export class VolumeTrees {
    * Replacing a node frees no block while its server is not confirmed dead. So changes of a large tree stop before the room for a new
    * member is gone: that member may have come to confirm the death.
    *
-   * @throws {@link NoSpaceError} `ERR_HOLDFAST_SPACE_QUARANTINED`
+   * @throws {@link NoSpaceError}
    */
   async checkRoomForCopies(): Promise<void> {
     const { quarantine, retained } = this.#state;
     const nodeCount = Math.min(quarantine.blocks, this.#reachedElsewhereCount - retained.blocks);
     if (nodeCount > this.#options.sizes.grantBlocks && (await this.roomFor("merge")) === 0)
-      throw new NoSpaceError(this.#dirtyNodes, "metadata", "ERR_HOLDFAST_SPACE_QUARANTINED");
+      throw new NoSpaceError(this.#dirtyNodes, "metadata", this.#quarantineCode);
   }
 
   /** True if a retained extent was still a grant when {@link reachedElsewhere} looked, which therefore lacks its nodes. */

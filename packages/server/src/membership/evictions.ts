@@ -67,6 +67,8 @@ export interface EvictionsOptions {
   readonly onDone: (rid: bigint) => void;
   /** Called when an eviction has to wait for space, or for the server's own member. */
   readonly onStalled?: (rid: bigint) => void;
+  /** True if fencing would release nothing, since the owners of the quarantine live on this host. */
+  readonly isQuarantineOfLiving?: () => boolean;
   /** Called each time that a replay finds no space. */
   readonly onShortage?: (() => void) | undefined;
   /** Called for each dataset after a damaged journal was given up. */
@@ -337,6 +339,8 @@ export class Evictions {
     const [longest] = this.#waiting;
     if (longest !== rid) return;
     const { blocks: quarantinedBlocks } = committer.committed.quarantine;
+    const release =
+      this.#options.isQuarantineOfLiving?.() === true ? "let paused processes go on" : "holdfast fence";
     log.error(
       {
         event: "member.eviction-waits",
@@ -344,7 +348,7 @@ export class Evictions {
         waitingCount: this.#waiting.size,
         waiting: [...this.#waiting].slice(0, WAITING_LOGGED_MAX),
         quarantinedBlocks,
-        remedy: quarantinedBlocks > 0 ? "holdfast fence" : "delete items",
+        remedy: quarantinedBlocks > 0 ? release : "delete items",
         err: error,
       },
       "no space for what dead members left: their locks wait, and after a change of the server all new ones",

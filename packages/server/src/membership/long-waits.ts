@@ -20,6 +20,8 @@ export interface LongWaitsOptions {
   /** True while something waits for this member. */
   readonly isWanted: (rid: bigint) => boolean;
   readonly nameOf: (rid: bigint) => Promise<string>;
+  /** True if the member's process lives on this host. */
+  readonly livesHere: (rid: bigint) => Promise<boolean>;
   /** Sends the notice to a member. */
   readonly tell: (rid: bigint, wait: LongWait) => Promise<void>;
   readonly onFatal: (error: unknown) => void;
@@ -51,7 +53,7 @@ export class LongWaits {
 
   /** The long wait that holds others up now, if any. */
   async current(): Promise<LongWait | undefined> {
-    const { clock, roster, isWanted, nameOf } = this.#options;
+    const { clock, roster, isWanted, nameOf, livesHere } = this.#options;
     const nowMs = clock.now();
     const long = [...roster.awaited()].filter(
       ([rid, dueMs]) => this.#long.has(rid) || dueMs - nowMs >= LONG_MS,
@@ -64,7 +66,10 @@ export class LongWaits {
     if (longest === undefined) return undefined;
     const [rid, dueMs] = longest;
     const remainingMs = Math.max(0, Math.ceil(dueMs - nowMs));
-    return { rid, name: await nameOf(rid), remainingMs, othersCount: others.length };
+    const wait = { rid, name: await nameOf(rid), remainingMs, othersCount: others.length };
+    for (const [awaited] of [longest, ...others])
+      if (await livesHere(awaited)) return { ...wait, livesHere: true };
+    return wait;
   }
 
   /** The reign is over. */

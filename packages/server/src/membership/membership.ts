@@ -27,6 +27,7 @@ import { Courtesy } from "./courtesy.ts";
 import { Evictions, type EvictionsOptions } from "./evictions.ts";
 import { Farewells } from "./farewells.ts";
 import { FencingService, type FencingServiceOptions } from "./fencing/fencing-service.ts";
+import { livesHere } from "./fencing/lives-here.ts";
 import { ProcessWatch } from "./fencing/process-watch.ts";
 import { FormerServer } from "./former-server.ts";
 import { refusalFor, RefusedError } from "../refusals.ts";
@@ -116,6 +117,10 @@ export class Membership implements Service {
       ...options,
       isWanted: (rid) => options.services.isWanted(rid),
       nameOf: (rid) => committer.read(async (trees) => (await trees.members.get(rid))?.name ?? ""),
+      livesHere: async (rid) => {
+        const member = await committer.read((trees) => trees.members.get(rid));
+        return member !== undefined && (await livesHere(options, { rid, process: member.process }));
+      },
       tell: (rid, wait) =>
         new Promise((resolve) => {
           options.sessions.call(rid, Command.awaited, LongWait.encode(wait), () => resolve());
@@ -155,6 +160,7 @@ export class Membership implements Service {
       ownMember: this.#ownMember.promise,
       onDone: (rid) => this.#evicted(rid),
       onStalled: (rid) => this.fencing.stalled(rid),
+      isQuarantineOfLiving: () => this.fencing.isQuarantineOfLiving,
       onReplaced: (dataset) => options.services.datasetReplaced(dataset),
     });
     this.#processWatch = new ProcessWatch({

@@ -148,7 +148,8 @@ export class ServerParts {
     const { fsid } = superBlock;
     const data = { start: layout.dataBlock, lengthBlocks: Number(layout.dataCount) };
     const { sizes } = this.geometry;
-    const trees = new VolumeTrees({ device, fsid, rid, term, data, sizes }, opening);
+    const isQuarantineOfLiving = (): boolean => this.membership.fencing.isQuarantineOfLiving;
+    const trees = new VolumeTrees({ device, fsid, rid, term, data, sizes, isQuarantineOfLiving }, opening);
     trees.manifest.onLifetimes = () => this.#options.operationHost?.onLifetimes?.(term);
     const onRecorded = (written: VolumeTrees): void => this.membership.fencing.recorded(written);
     const { address } = sessions;

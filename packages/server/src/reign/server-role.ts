@@ -50,6 +50,7 @@ import { AddressWatch } from "./address-watch.ts";
 import { loanFor, repay, type Rescue } from "./borrowing.ts";
 import { factsOfServer } from "./former-servers.ts";
 import { ServerParts, type ServerPartsOptions } from "./server-parts.ts";
+import { livesHere } from "../membership/fencing/lives-here.ts";
 import { statusOf } from "../status.ts";
 import { upgradeVolume } from "./upgrade.ts";
 import type { DevicePace } from "./watchdog.ts";
@@ -406,6 +407,7 @@ export class ServerRole {
       roster: this.#parts.roster,
       served: this.#options.operationHost?.server?.servedRanges() ?? [],
       problemOf: (member) => this.#parts.membership.fencing.problemOf(member),
+      livesHere: (member) => livesHere(this.#options, member),
     });
     const longWait = await this.#parts.membership.longWaits.current();
     await this.#leadership.check();

@@ -1,7 +1,13 @@
 /* `holdfast df`: shows how the space of a volume is used. */
 import { BLOCK_BYTES } from "@holdfast/environment";
 import { describeDatasets, measureSpace } from "@holdfast/remote/internal";
-import { blockCountOf, type DatasetSpace, type VolumeSpace } from "@holdfast/volume/internal";
+import {
+  blockCountOf,
+  type DatasetSpace,
+  type StatusReply,
+  unconfirmedBlocks,
+  type VolumeSpace,
+} from "@holdfast/volume/internal";
 import { formatSize } from "../../text/size.ts";
 import { tableLines } from "../../text/text-table.ts";
 import { superOf } from "../../volume/files/super-of.ts";
@@ -28,12 +34,16 @@ export function runDf(
     );
     const blockCount = blockCountOf(superBlock, BigInt(whole.totalBytes / BLOCK_BYTES));
     const space = { sizeBytes: Number(blockCount) * BLOCK_BYTES, ...whole, datasets };
-    await print(isJson, { url, ...space, isFull: status.isFull, via: access.via }, [
-      ...holderLines(space),
-      "",
-      ...totalLines(space),
-      ...fullnessWarnings(status, url).flatMap((warning) => ["", warning]),
-    ]);
+    await print(
+      isJson,
+      { url, ...space, isFull: status.isFull, growthBytes: status.growthBytes, via: access.via },
+      [
+        ...holderLines(space),
+        "",
+        ...totalLines(space, status),
+        ...fullnessWarnings(status, url).flatMap((warning) => ["", warning]),
+      ],
+    );
   });
 }
 
@@ -68,7 +78,10 @@ function rowsOf(dataset: DatasetSpace): readonly (readonly string[])[] {
   ];
 }
 
-function totalLines(space: VolumeSpace & { readonly sizeBytes: number }): readonly string[] {
+function totalLines(
+  space: VolumeSpace & { readonly sizeBytes: number },
+  status: StatusReply,
+): readonly string[] {
   const row = (name: string, bytes: number, note = ""): readonly string[] => [
     name,
     formatSize(bytes),
@@ -88,7 +101,11 @@ function totalLines(space: VolumeSpace & { readonly sizeBytes: number }): readon
       space.sizeBytes - space.totalBytes,
       "fixed area for the volume's settings and crash recovery",
     ],
-    ["quarantine", space.quarantinedBytes, 'see "holdfast fence"'],
+    [
+      "quarantine",
+      space.quarantinedBytes,
+      unconfirmedBlocks(status) > 0 ? 'see "holdfast fence"' : "of processes that are paused or slow",
+    ],
   ];
   return tableLines([
     row("datasets", space.datasetBytes),

@@ -220,12 +220,10 @@ function ownerLine(owner: ProcessRow<QuarantineStatus>): string {
   return `  ${idsOf(rids)}  ${sizeOf(BigInt(blocks))}  ${name || namelessText(owner)}${since}, ${stateOf(owner)}`;
 }
 
-function stateOf({ isMember, evidence, problem }: QuarantineStatus): string {
-  const state = isMember
-    ? "still a member"
-    : evidence === "none"
-      ? "not confirmed dead"
-      : `confirmed by ${evidence}`;
+function stateOf({ isMember, evidence, problem, livesHere }: QuarantineStatus): string {
+  const unconfirmed =
+    livesHere === true ? "not confirmed dead: it lives on the server's host" : "not confirmed dead";
+  const state = isMember ? "still a member" : evidence === "none" ? unconfirmed : `confirmed by ${evidence}`;
   return problem === "" ? state : `${state}; the fence agent: ${problem}`;
 }
 

@@ -173,7 +173,11 @@ function termsText({
   return `${termsUsed} of ${termsMax} used (${Math.floor((100 * termsUsed) / termsMax)} %)${advice}`;
 }
 
-function stateOf({ isEvicted, isAway, isConnected }: MemberStatus): string {
+function stateOf(member: MemberStatus): string {
+  return `${membershipOf(member)}${member.livesHere === true ? "; its process is paused or slow" : ""}`;
+}
+
+function membershipOf({ isEvicted, isAway, isConnected }: MemberStatus): string {
   if (isEvicted) return ", evicted: its locks wait until its journal is replayed";
   if (isAway) return ", away: evicted as soon as something that it holds is needed";
   return isConnected ? "" : ", not connected";
@@ -181,7 +185,9 @@ function stateOf({ isEvicted, isAway, isConnected }: MemberStatus): string {
 
 /** The number of voters that must agree, and whether enough are connected. */
 function votesText({ votes, members, server }: Pick<StatusReply, "votes" | "members" | "server">): string {
-  const voters = members.filter(({ isVoter, isConnected }) => isVoter && isConnected).length;
+  const voters = members.filter(
+    ({ isVoter, isConnected, livesHere }) => isVoter && (isConnected || livesHere === true),
+  ).length;
   if (voters >= votes || server === 0n) return String(votes);
   return `${votes}, and ${voters === 1 ? "1 voter is" : `${voters} voters are`} connected: if this server stops, no other can be elected; start more members`;
 }

@@ -13,7 +13,7 @@ import {
 import { MemberCaller } from "../../access/member-caller.ts";
 import { Growth } from "../../open/growth.ts";
 import { withRoom } from "../../open/remedies.ts";
-import { capPathOf, readCap } from "../../open/size-cap.ts";
+import { capPathOf, readCap } from "../../volume/growing/size-cap.ts";
 import { FileError } from "../../text/errors.ts";
 import type { OpenVolumeOptions } from "../../volume/open-volume.ts";
 import type { Volume } from "../../volume/volume.ts";

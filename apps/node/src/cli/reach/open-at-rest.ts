@@ -5,7 +5,7 @@ import type { VolumeCaller } from "../../access/access.ts";
 import type { MemberCaller } from "../../access/member-caller.ts";
 import { RestingCaller } from "../../access/resting-caller.ts";
 import type { LocalSuper } from "../../volume/files/super-of.ts";
-import { watchPorts } from "../../volume/watch-ports.ts";
+import { restingPorts } from "../../volume/resting-ports.ts";
 
 /** Opens the volume for reading if no process has it open. */
 export async function openAtRest(
@@ -16,7 +16,7 @@ export async function openAtRest(
   const device = await openBlockDevice(url, { isReadOnly: true });
   let volume: VolumeAtRest | undefined;
   try {
-    if (device.identity === identity) volume = await find(superBlock, watchPorts(device), tell);
+    if (device.identity === identity) volume = await find(superBlock, restingPorts(device, superBlock), tell);
   } finally {
     if (volume === undefined) await device.close();
   }

@@ -13,7 +13,9 @@ const FIGURES: readonly Panel[] = [
   [
     "Left for new data",
     "bytes",
-    { left: `${level("volume_free_bytes")} - ${level("volume_reserved_bytes")}` },
+    {
+      left: `${level("volume_free_bytes")} - ${level("volume_reserved_bytes")} + ${level("volume_growth_bytes")}`,
+    },
   ],
   ["Longest wait for a lock", "s", { wait: level("lock_longest_wait_seconds") }],
 ];

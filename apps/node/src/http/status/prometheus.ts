@@ -89,6 +89,11 @@ function ofSpace({ space, levels, holdings }: Overview): readonly Metric[] {
     ["volume_free_bytes", "Free space.", space.freeBytes],
     ["volume_reserved_bytes", "Free space that is kept for deletions and compaction.", space.reservedBytes],
     [
+      "volume_growth_bytes",
+      "How much the volume of a folder can still grow by itself.",
+      space.growthBytes ?? 0,
+    ],
+    [
       "volume_used_bytes",
       "Space by use.",
       Object.entries(space.usedBytes).map(([use, bytes]) => [{ use }, bytes]),

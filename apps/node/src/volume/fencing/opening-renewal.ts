@@ -26,6 +26,8 @@ export interface OpeningOptions<T> {
   readonly log: Logger;
   /** Cancels the opening. */
   readonly signal: AbortSignal;
+  /** Takes what the opening waits for. */
+  readonly onWaiting?: (awaited: string) => void;
   /** Makes the error for a cancelled opening, from its last wait and from the refusal of the renewal, if any. */
   readonly givenUp: (awaited: string, refusal: RenewRefusedError | undefined) => Error;
 }
@@ -67,14 +69,17 @@ function isRenewedElsewhere(error: unknown): boolean {
  */
 async function renewInTurn(
   trouble: TermsExhaustedError | VolumeError | NoSpareError,
-  { url, log, signal, givenUp }: Omit<OpeningOptions<never>, "open">,
+  { url, log, signal, givenUp, onWaiting }: Omit<OpeningOptions<never>, "open">,
 ): Promise<void> {
   const { clock, random } = nodePorts;
   const untilMs = clock.now() + RIVALS_MS;
   const told = new Set<boolean>();
   let refusal: RenewRefusedError | undefined;
+  const awaited = (): string =>
+    `its terms, which are used up, to start afresh${refusal === undefined ? "" : `: ${refusal.message}`}`;
   try {
     for (;;) {
+      onWaiting?.(awaited());
       const latest = await renew(url, log, signal);
       if (latest === undefined) return;
       refusal = latest;
@@ -88,8 +93,7 @@ async function renewInTurn(
     }
   } catch (error) {
     if (!(error instanceof CancelledError)) throw error;
-    const why = refusal === undefined ? "" : `: ${refusal.message}`;
-    throw givenUp(`its terms, which are used up, to start afresh${why}`, refusal);
+    throw givenUp(awaited(), refusal);
   }
 }
 

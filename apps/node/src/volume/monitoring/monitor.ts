@@ -199,6 +199,7 @@ function spaceOf(status: StatusReply): SpaceOverview {
     totalBytes: bytesOf(status.totalBlocks),
     freeBytes: bytesOf(status.freeBlocks),
     reservedBytes: bytesOf(status.reservedBlocks),
+    ...(status.growthBytes !== undefined && { growthBytes: status.growthBytes }),
     usedBytes: {
       items: bytesOf(status.itemBlocks - status.snapshotBlocks - status.stagedBlocks),
       snapshots: bytesOf(status.snapshotBlocks),

@@ -125,6 +125,8 @@ export interface SpaceOverview {
   readonly freeBytes: number;
   /** The part of `freeBytes` that is kept for deletions and compaction. */
   readonly reservedBytes: number;
+  /** How much the volume of a folder can still grow by itself; absent if it cannot. */
+  readonly growthBytes?: number;
   readonly usedBytes: Readonly<
     Record<
       "items" | "snapshots" | "staged" | "objects" | "journals" | "granted" | "metadata" | "quarantine",

@@ -1,7 +1,7 @@
 /* Warnings for an operator. They contain no figure that keeps changing, since a screen reader speaks each change. */
 import { describeCycle, type LockList } from "@holdfast/lock-protocol/internal";
-import { pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
-import type { StatusReply } from "@holdfast/volume";
+import { BLOCK_BYTES, pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
+import { type StatusReply, unconfirmedBlocks } from "@holdfast/volume/internal";
 import { fullnessWarnings } from "./fullness.ts";
 
 /** The warnings of one overview. */
@@ -15,14 +15,29 @@ export function warningsOf(status: StatusReply, { cycles, recoveryMs }: LockList
   ];
 }
 
-/** The warnings that a status alone shows. Members and terms cause none while no process has the volume open. */
+/**
+ * The warnings that a status alone shows. Members and terms cause none while no process has the volume open. A process that is paused or
+ * slow on the server's host needs no person, and neither does a volume that can grow by itself.
+ */
 export function problemsOf(status: StatusReply, url?: string): readonly string[] {
   const isServed = status.server !== 0n;
-  const { members, votes, freeBlocks, reservedBlocks, totalBlocks, termsUsed, termsMax } = status;
-  const missing = members.filter(({ isConnected }) => !isConnected).length;
-  const voters = members.filter(({ isVoter, isConnected }) => isVoter && isConnected).length;
-  const isQuarantineLarge =
-    status.quarantinedBlocks > 0n && 9n * status.quarantinedBlocks >= freeBlocks - reservedBlocks;
+  const {
+    members,
+    votes,
+    freeBlocks,
+    reservedBlocks,
+    totalBlocks,
+    termsUsed,
+    termsMax,
+    growthBytes = 0,
+    longWait,
+  } = status;
+  const present = members.filter(({ isConnected, livesHere }) => isConnected || livesHere === true);
+  const missing = members.length - present.length;
+  const voters = present.filter(({ isVoter }) => isVoter).length;
+  const unconfirmed = unconfirmedBlocks(status);
+  const roomBlocks = Number(freeBlocks - reservedBlocks) + growthBytes / BLOCK_BYTES;
+  const isQuarantineLarge = unconfirmed > 0 && 9 * unconfirmed >= roomBlocks;
   const rules: readonly (readonly [applies: boolean, text: string])[] = [
     [
       isServed && missing > 0,
@@ -33,8 +48,8 @@ export function problemsOf(status: StatusReply, url?: string): readonly string[]
       "Too few voters are connected to elect the next server: start more members.",
     ],
     [
-      // The volume of a folder keeps a quarter free by growing, and most of that may be reserved while it is small.
-      10n * (freeBlocks - reservedBlocks) < totalBlocks && 4n * freeBlocks < totalBlocks,
+      // Most of the free space may be reserved while a volume is small.
+      growthBytes === 0 && 10n * (freeBlocks - reservedBlocks) < totalBlocks && 4n * freeBlocks < totalBlocks,
       "Less than a tenth of the volume is left for new data.",
     ],
     [status.isQuarantineAlarming || isQuarantineLarge, 'Much space is in quarantine: see "holdfast fence".'],
@@ -42,7 +57,10 @@ export function problemsOf(status: StatusReply, url?: string): readonly string[]
       isServed && 100 * termsUsed >= 95 * termsMax,
       "The terms are nearly used up: fence the servers that died.",
     ],
-    [status.longWait !== undefined, 'Locks wait for the lease of a silent member: see "holdfast status".'],
+    [
+      longWait !== undefined && longWait.livesHere !== true,
+      'Locks wait for the lease of a silent member: see "holdfast status".',
+    ],
     [status.slowDeviceMs !== undefined, "The device is slow: calls take longer, and so does a fail-over."],
   ];
   return [
@@ -64,10 +82,12 @@ export function hungWarnings({ hungMembers = [], members }: StatusReply): readon
     );
 }
 
-function fenceWarnings({ fenceFailure }: StatusReply, url = "URL"): readonly string[] {
+function fenceWarnings(status: StatusReply, url = "URL"): readonly string[] {
+  const { fenceFailure } = status;
   if (fenceFailure === undefined) return [];
   const list = suggestedCommand(["holdfast", "fence", pathOperand(withoutSecrets(url))]);
+  const byHand = unconfirmedBlocks(status) === 0 ? "" : `, or confirm the deaths by hand: see "${list}"`;
   return [
-    `The fence fails, so the space of dead members stays in quarantine (${fenceFailure}). Repair it on the server's host, which tries again by itself, or confirm the deaths by hand: see "${list}".`,
+    `The fence fails, so the space of dead members stays in quarantine (${fenceFailure}). Repair it on the server's host, which tries again by itself${byHand}.`,
   ];
 }

@@ -1,4 +1,5 @@
 /* The fencing service: collects evidence that members are dead, from their processes and from operators, and has their blocks released. */
+import { NO_QUARANTINE } from "@holdfast/alloc-extent/internal";
 import {
   type Clock,
   type Deferred,
@@ -48,6 +49,8 @@ export class FencingService {
   readonly #operator: OperatorFencing;
   readonly #selfRelease: SelfRelease;
   readonly #alarm: QuarantineAlarm;
+  /** The figures of the last commit. */
+  #space = { quarantine: NO_QUARANTINE, dataBlocks: 0, spareBlocks: 0 };
   /** Members whose process is gone, until their eviction is done. */
   readonly #gone: Map<bigint, Evidence> = new Map();
   /** Resolves when the grants of former servers are in quarantine. Until then, some of these servers have no record. */
@@ -55,7 +58,7 @@ export class FencingService {
 
   constructor(options: FencingServiceOptions) {
     const { own, committer, roster, isStalled, removeEnded, log } = options;
-    this.#fencing = new Fencing({ ...options, onUnconfirmed: () => this.#alarm.unconfirmed() });
+    this.#fencing = new Fencing({ ...options, onUnconfirmed: () => this.#reviewAlarm() });
     this.#operator = new OperatorFencing({
       own,
       committer,
@@ -81,6 +84,11 @@ export class FencingService {
   /** True while blocks of former members may be released without an operator. */
   get isLooking(): boolean {
     return this.#fencing.isLooking;
+  }
+
+  /** True if fencing would release nothing, since the owners of the quarantine live on this host. */
+  get isQuarantineOfLiving(): boolean {
+    return this.#fencing.hasOnlyLiving;
   }
 
   /** The sweep of retained nodes that is under way. */
@@ -141,8 +149,9 @@ export class FencingService {
 
   /** A commit is recorded. */
   recorded(trees: VolumeTrees): void {
-    this.#alarm.recorded(trees.state.quarantine, trees.dataBlocks);
-    this.#alarm.weigh(trees.state.quarantine, trees.spareBlocks);
+    const { state, dataBlocks, spareBlocks } = trees;
+    this.#space = { quarantine: state.quarantine, dataBlocks, spareBlocks };
+    this.#reviewAlarm();
     this.#fencing.recorded(trees.droppedElsewhere);
   }
 
@@ -157,5 +166,15 @@ export class FencingService {
     this.#opened.reject(error);
     this.#operator.close(error);
     this.#selfRelease.close(error);
+  }
+
+  /** Blocks that return without an operator raise no alarm. */
+  #reviewAlarm(): void {
+    const { quarantine, dataBlocks, spareBlocks } = this.#space;
+    const { hasUnconfirmed } = this.#fencing;
+    const totals = hasUnconfirmed ? quarantine : NO_QUARANTINE;
+    this.#alarm.recorded(totals, dataBlocks);
+    this.#alarm.weigh(totals, spareBlocks);
+    if (hasUnconfirmed) this.#alarm.unconfirmed();
   }
 }

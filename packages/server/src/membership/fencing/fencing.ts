@@ -31,12 +31,12 @@ import {
   type EvidenceKind,
   type OwnerRecord,
   wallTime,
-  willSeeEnd,
 } from "@holdfast/volume/internal";
 import type { Committer } from "../../commits/committer.ts";
 import { Deadlines } from "../deadlines.ts";
 import { hasGrowingTree, NOBODY, type VolumeTrees } from "../../commits/volume-trees.ts";
 import { type HostMatesOptions, lookAtHost } from "./host-mates.ts";
+import { livesHere } from "./lives-here.ts";
 import { packNodes } from "./node-packing.ts";
 import { type ReleaseStep, releaseSome } from "./release.ts";
 
@@ -56,7 +56,7 @@ export interface FencingOptions {
   readonly roster?: NonNullable<HostMatesOptions["roster"]>;
   /** Called after each attempt to release an owner's blocks, or nodes of the objects tree. */
   readonly onLooked: () => void;
-  /** Called when no evidence was found of an owner whose end this host will not see. */
+  /** Called when no evidence was found of an owner, unless its process lives on this host. */
   readonly onUnconfirmed?: () => void;
   /** Called when background work fails. */
   readonly onFatal: (error: unknown) => void;
@@ -101,6 +101,9 @@ export class Fencing {
   readonly #problems: Map<bigint, { readonly text: string; readonly isFailure: boolean }> = new Map();
   /** When the agent may first be asked, by owner. A former server that joins and is evicted gets another `sinceMs`. */
   readonly #graceEnds: Map<bigint, { readonly sinceMs: bigint; readonly endMs: number }> = new Map();
+  /** The owners without evidence at their last search: those whose process lives on this host, and the others. */
+  readonly #living: Set<bigint> = new Set();
+  readonly #unconfirmed: Set<bigint> = new Set();
   readonly #retries: Deadlines;
   readonly #releasing: Mutex = new Mutex();
   /** Agents at work. */
@@ -120,6 +123,16 @@ export class Fencing {
   /** True while a search for evidence, or the release after it, is running. */
   get isLooking(): boolean {
     return this.#searching.size > 0 || this.#noticeCount > 0;
+  }
+
+  /** True if the end of some owner is not confirmed, and its process is not known to live. */
+  get hasUnconfirmed(): boolean {
+    return this.#unconfirmed.size > 0;
+  }
+
+  /** True if there are owners without evidence, and all their processes live on this host. */
+  get hasOnlyLiving(): boolean {
+    return this.#living.size > 0 && !this.hasUnconfirmed;
   }
 
   /** The sweep of retained nodes that is under way. */
@@ -207,13 +220,14 @@ export class Fencing {
         (await trees.members.get(rid)) === undefined ? trees.members.owner(rid) : undefined,
       );
       // For a member under eviction, the search starts when the eviction is complete.
-      if (owner === undefined || this.#isClosed) return;
+      if (owner === undefined || this.#isClosed) return this.#forget(rid);
       if (owner.evidence.kind !== "none") return await this.#release(rid);
       // A server outlives the farewell of its own member. An agent would switch off this very process.
       if (rid === this.#options.own) return;
       const kind = await this.#find(rid, owner);
+      const lives = kind === "none" && (await livesHere(this.#options, { rid, process: owner.process }));
       if (this.#isClosed) return;
-      if (kind === "none") this.#searchLater(rid, owner);
+      if (kind === "none") this.#searchLater(rid, owner, lives);
       else if (kind === "early")
         this.#retries.arm(rid, Math.min(this.#graceLeftMs(rid, owner), PROCESS_RETRY_MAX_MS));
       else if (kind === "busy") this.#retries.arm(rid, RETRY_MS);
@@ -291,10 +305,12 @@ export class Fencing {
     }
   }
 
-  #searchLater(rid: bigint, owner: OwnerRecord): void {
+  #searchLater(rid: bigint, owner: OwnerRecord, lives: boolean): void {
     const { agent, process, processes } = this.#options;
-    const canLook = processes !== undefined && canJudge(process, owner.process);
-    if (processes === undefined || !willSeeEnd(process, owner.process)) this.#options.onUnconfirmed?.();
+    const canLook = lives || (processes !== undefined && canJudge(process, owner.process));
+    (lives ? this.#unconfirmed : this.#living).delete(rid);
+    (lives ? this.#living : this.#unconfirmed).add(rid);
+    if (!lives) this.#options.onUnconfirmed?.();
     // Then only an operator can tell.
     if (agent === undefined && !canLook) return;
     const attempts = this.#attempts.get(rid) ?? 0;
@@ -313,9 +329,15 @@ export class Fencing {
       if (next === undefined && !(await trees.isQuarantined(rid))) await trees.members.removeOwner(rid);
       return next;
     });
+    this.#forget(rid);
     this.#attempts.delete(rid);
     this.#problems.delete(rid);
     this.#graceEnds.delete(rid);
+  }
+
+  #forget(rid: bigint): void {
+    this.#living.delete(rid);
+    this.#unconfirmed.delete(rid);
   }
 
   async #releaseDrained(drained: DrainNotice): Promise<void> {

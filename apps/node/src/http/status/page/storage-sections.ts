@@ -22,7 +22,7 @@ const SCALE_MIN = { segments: 8, lagMs: 60_000 };
 
 /** The volume by use. */
 export function spaceSection({
-  space: { usedBytes, totalBytes, freeBytes, reservedBytes },
+  space: { usedBytes, totalBytes, freeBytes, reservedBytes, growthBytes },
 }: Overview): Markup {
   const parts = [
     ...USES.map(([use, title, style]) => ({ title, style, bytes: usedBytes[use] })).filter(
@@ -30,7 +30,7 @@ export function spaceSection({
     ),
     { title: "Free", style: "track", bytes: freeBytes },
   ];
-  return markup`<p class="note">${formatSize(reservedBytes)} of the free space are kept for deletions and compaction.</p>
+  return markup`<p class="note">${formatSize(reservedBytes)} of the free space are kept for deletions and compaction.${growthBytes !== undefined && ` The database grows by itself, by up to ${formatSize(growthBytes)}.`}</p>
     <div class="thick">${bar(...parts.map(({ style, bytes }) => [style, bytes / totalBytes] as const))}</div>
     <ul class="legend">${parts.map(
       ({ title, style, bytes }) =>

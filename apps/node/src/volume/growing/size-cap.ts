@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { readFile, rename, rm, writeFile } from "node:fs/promises";
 import { isError, visible } from "@holdfast/environment";
-import { hasCode } from "../text/errors.ts";
+import { hasCode } from "../../text/errors.ts";
 
 /** The file of the record. @param volumePath - Without symbolic links. */
 export function capPathOf(volumePath: string): string {

@@ -1,0 +1,34 @@
+/* How much the volume of a folder can still grow by itself. Its status counts that as room. */
+import { realpath, stat, statfs } from "node:fs/promises";
+import { devicePath } from "@holdfast/block-device/internal";
+import { MIB } from "@holdfast/environment/internal";
+import { FOLDER_LABEL } from "../files/volume-in-folder.ts";
+import { capPathOf, readCap } from "./size-cap.ts";
+
+/** The size of a new volume, and the smallest growth. */
+export const FIRST_SIZE_BYTES: number = 16 * MIB;
+
+/**
+ * The bytes that both the greatest size and the file system allow. 0 if that is less than one growth.
+ *
+ * @param maxSizeBytes - By default the one that commands obey.
+ */
+export async function growthRoomOf(url: string, maxSizeBytes?: number): Promise<number> {
+  const measure = async (): Promise<number> => {
+    const path = await realpath(devicePath(url) ?? url);
+    const [{ size }, { bavail, bsize }] = await Promise.all([stat(path), statfs(path)]);
+    const capBytes = maxSizeBytes ?? (await readCap(capPathOf(path)));
+    return Math.floor(Math.min(capBytes - size, bavail * bsize, Number.MAX_SAFE_INTEGER));
+  };
+  // What keeps this from looking also keeps the volume from growing, and the growth reports it.
+  const [room] = await Promise.allSettled([measure()]);
+  return room.status === "fulfilled" && room.value >= FIRST_SIZE_BYTES ? room.value : 0;
+}
+
+/** The port for a process that has no greatest size of its own. Undefined unless the volume is that of a folder. */
+export function recordedGrowthRoom(
+  url: string,
+  { label }: { readonly label: string },
+): (() => Promise<number>) | undefined {
+  return label === FOLDER_LABEL && devicePath(url) !== undefined ? () => growthRoomOf(url) : undefined;
+}

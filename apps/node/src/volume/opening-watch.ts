@@ -1,0 +1,43 @@
+/* An opening may wait for ever, so it says what it waits for: in the log, or without one as a warning of the process. */
+import { availableParallelism, loadavg } from "node:os";
+import { type Cancel, type Logger, visible, withoutSecrets } from "@holdfast/environment/internal";
+import type { Awaited } from "@holdfast/member/internal";
+import { backgroundClock } from "@holdfast/platform-node/internal";
+import { locationOf } from "./files/volume-in-folder.ts";
+
+/** The wait is counted in looks, so that a process that stood still does not complain when it goes on. */
+const LOOK_EVERY_MS = 1000;
+
+/** A known obstacle is told after so many looks. */
+const BLOCKED_LOOKS = 3;
+
+/** Any other wait is told after so many, multiplied by the load of each processor: an opening is slow then, as everything is. */
+const SLOW_LOOKS = 5;
+const SLOW_LOOKS_MAX = 60;
+
+/** Tells a long wait once, and once more if an obstacle shows later. */
+export function watchOpening(url: string, log: Logger | undefined, awaited: () => Awaited): Cancel {
+  let lookCount = 0;
+  let hasTold = false;
+  const arm = (): Cancel => backgroundClock.at(backgroundClock.now() + LOOK_EVERY_MS, look);
+  let cancel = arm();
+  return () => cancel();
+
+  function look(): void {
+    lookCount += 1;
+    const { text, isBlocked } = awaited();
+    const isDue = isBlocked ? lookCount >= BLOCKED_LOOKS : !hasTold && lookCount >= slowLooks();
+    if (!isDue || !isBlocked) cancel = arm();
+    if (!isDue) return;
+    hasTold = true;
+    const event = "opening.waits";
+    if (log !== undefined) return log.warn({ event, awaited: text }, "the opening of the volume waits");
+    const message = `opening ${withoutSecrets(locationOf(url))} waits for ${text}`;
+    process.emitWarning(visible(message), { type: "HoldfastWarning", code: event });
+  }
+}
+
+function slowLooks(): number {
+  const [load = 0] = loadavg();
+  return Math.min(SLOW_LOOKS_MAX, SLOW_LOOKS * Math.max(1, load / availableParallelism()));
+}

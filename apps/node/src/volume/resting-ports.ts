@@ -1,0 +1,25 @@
+/* The ports for reading a volume without joining it. */
+import type { OpenedBlockDevice } from "@holdfast/block-device";
+import { SILENT_LOGGER } from "@holdfast/environment";
+import type { RestingPorts } from "@holdfast/member/internal";
+import { createNodeTransport, nodeProcesses } from "@holdfast/platform-node";
+import type { SuperBlock } from "@holdfast/volume/internal";
+import { hostEvidence } from "./fencing/host-evidence.ts";
+import { recordedGrowthRoom } from "./growing/growth-room.ts";
+import { watchPorts } from "./watch-ports.ts";
+
+/** They also tell a status what only this host knows. */
+export function restingPorts(device: OpenedBlockDevice, superBlock: SuperBlock): RestingPorts {
+  return {
+    ...watchPorts(device),
+    growthRoom: recordedGrowthRoom(device.url, superBlock),
+    livesHere: async ({ rid, process }) => {
+      if (nodeProcesses.activityOf?.(process) !== undefined) return true;
+      const { sockets } = await hostEvidence(device, {
+        transport: createNodeTransport(),
+        log: SILENT_LOGGER,
+      });
+      return (await sockets?.answers(rid)) === true;
+    },
+  };
+}

@@ -1,0 +1,26 @@
+/*
+ * Whether a silent member's process lives on the server's host. It is then paused or slow, and no operator is asked to confirm its end.
+ *
+ * The answer only chooses what people are told. It is no evidence, so it may err.
+ */
+import type { MemberSockets, Processes } from "@holdfast/environment";
+import { type MemberProcess, type ProcessRecord, willSeeEnd } from "@holdfast/volume/internal";
+
+/** What a server knows of its host. */
+export interface HostView {
+  /** The server's process. */
+  readonly process: ProcessRecord;
+  readonly processes?: Processes | undefined;
+  readonly sockets?: MemberSockets | undefined;
+}
+
+/** Also true for a moment after an end that this host sees by itself. */
+export async function livesHere(host: HostView, { rid, process }: MemberProcess): Promise<boolean> {
+  const { process: own, processes, sockets } = host;
+  if (processes === undefined) return false;
+  return (
+    willSeeEnd(own, process) ||
+    processes.activityOf?.(process) !== undefined ||
+    (await sockets?.answers?.(rid)) === true
+  );
+}
