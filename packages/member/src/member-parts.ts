@@ -298,6 +298,7 @@ export class MemberParts {
     this.#stalls = new StallWatch(given.device, {
       clock: this.#patience.clock,
       link: () => this.link,
+      rests: given.rests ?? false,
       limitMs: () => this.reign?.stallMs ?? timing.quorum.deviceStallMs + this.#patience.slackMs,
     });
     const watched = withLossWatch(this.#stalls.device, (error) => this.link.fail(error));

@@ -21,6 +21,8 @@ const PROBE_MS = 200;
 export interface StallWatchOptions {
   readonly clock: Clock;
   readonly link: () => Pick<ServerLink, "call" | "isCountedIn">;
+  /** True for a member that rests. Its few reads then start no timer; its device is that of all members. */
+  readonly rests: boolean;
   /** See {@link StallNotice.limitMs}. */
   readonly limitMs: () => number;
 }
@@ -93,7 +95,8 @@ export class StallWatch {
   #follow(request: Promise<void>): Promise<void> {
     this.#requests.pendingCount += 1;
     request.then(this.#requests.end, this.#requests.end);
-    if (this.#cancelTimer === undefined) this.#arm();
+    const isWatched = !this.#options.rests || this.#writes.pendingCount > 0;
+    if (isWatched && this.#cancelTimer === undefined) this.#arm();
     return request;
   }
 

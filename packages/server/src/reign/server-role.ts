@@ -438,7 +438,8 @@ export class ServerRole {
     this.#parts.watchdog.stop();
     this.#addressWatch.stop();
     this.#parts.terms.stop();
-    if (error instanceof DeposedError) this.#signedOut = this.#signOut();
+    // After an outage the write could be refused (B9), and a write that has failed keeps its process from being confirmed as ended.
+    if (error instanceof DeposedError && !this.#parts.rollCall.isInOutage) this.#signedOut = this.#signOut();
     this.#parts.router.close();
     this.#parts.membership.close(error);
     this.#parts.committer.stop(error);

@@ -19,6 +19,9 @@ const ROLL_CALLS_APART_MS = 400;
 /** A stall is over if no request has waited for so long, in milliseconds. */
 const STALL_OVER_MS = 1500;
 
+/** A stall with so many roll calls is an outage. */
+const OUTAGE_CALLS = 3;
+
 /** So many answers in a row show a working device. After a common stall, one member may be answered just before the server. */
 const WORKING_ANSWERS = 2;
 
@@ -59,6 +62,8 @@ export class RollCall {
   readonly #renewals: Set<Renewal> = new Set();
   #answers: Map<bigint, Answers> = new Map();
   #callsCount = 0;
+  /** The roll calls before the latest stall. */
+  #earlierCallsCount = 0;
   #calledMs = Number.NEGATIVE_INFINITY;
   /** A moment before the beginning of a check that has passed. */
   #checked: Moment | undefined;
@@ -67,11 +72,17 @@ export class RollCall {
     this.#options = options;
   }
 
+  /** True during a stall of more than a second, and just after it. A pause of the process is none. */
+  get isInOutage(): boolean {
+    const isRecent = this.#options.clock.now() - this.#calledMs <= STALL_OVER_MS;
+    return isRecent && this.#callsCount - this.#earlierCallsCount >= OUTAGE_CALLS;
+  }
+
   /** Call it repeatedly while a request to the device is late. Returns how long the server should wait in all; 0 for the usual time. */
   stalling(): number {
     const { clock, roster } = this.#options;
     const sinceMs = clock.now() - this.#calledMs;
-    if (sinceMs > STALL_OVER_MS) this.#answers = new Map();
+    if (sinceMs > STALL_OVER_MS) [this.#answers, this.#earlierCallsCount] = [new Map(), this.#callsCount];
     if (sinceMs >= ROLL_CALLS_APART_MS) this.#call();
     // A silent voter may be about to serve.
     const isCommon =
