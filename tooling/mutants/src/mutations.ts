@@ -16,6 +16,7 @@ import type { Mutation } from "./mutation.ts";
 import { OBJECT_MUTATIONS } from "./object-mutations.ts";
 import { ORDER_MUTATIONS } from "./order-mutations.ts";
 import { OUTCOME_MUTATIONS } from "./outcome-mutations.ts";
+import { PATIENCE_MUTATIONS } from "./patience-mutations.ts";
 import { PRUNING_MUTATIONS } from "./pruning-mutations.ts";
 import { REMOTE_MUTATIONS } from "./remote-mutations.ts";
 import { SCAN_MUTATIONS } from "./scan-mutations.ts";
@@ -428,6 +429,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...DATASET_MUTATIONS,
   ...FENCE_MUTATIONS,
   ...LIVENESS_MUTATIONS,
+  ...PATIENCE_MUTATIONS,
   ...OBJECT_MUTATIONS,
   ...CACHE_MUTATIONS,
 ];

@@ -32,6 +32,7 @@ export * from "./world/medium.ts";
 export * from "./world/network.ts";
 export * from "./world/ports.ts";
 export * from "./world/process.ts";
+export * from "./world/processor.ts";
 export * from "./world/random-stream.ts";
 export * from "./world/trace.ts";
 export * from "./world/transport.ts";

@@ -24,6 +24,7 @@ const RENEW = "holdfast renew sim-disk:shared --fenced 00000000000000ff 00000000
 const without = await importMutants<Simulator>(new URL("../src/index.ts", import.meta.url), [
   "living-server-stays",
   "fence-before-join",
+  "roll-call-confirms",
 ]);
 
 class DownError extends HoldfastError<"ERR_TOY_DOWN", Record<string, never>> {
@@ -134,6 +135,28 @@ describe("three hosts whose deaths nobody confirms", () => {
   });
 });
 
+describe("three members that are only slow", () => {
+  test.each<[FaultKind, "one host" | "three hosts"]>([
+    ["starvation", "one host"],
+    ["starvation", "three hosts"],
+    ["disk-standstill", "three hosts"],
+    ["hung-path", "three hosts"],
+    ["hung-side", "three hosts"],
+  ])("pass a %s on %s", async (kind, place) => {
+    const { violations, counters } = await runReal(intact, slowPlan(kind, place === "one host"));
+
+    expect(violations).toEqual([]);
+    expect(counters).toContainEqual([`fault ${kind}`, 1]);
+    expect(Object.fromEntries(counters)["named lock released"]).toBeGreaterThan(0);
+  });
+
+  test("are found to lose named locks if no roll call confirms their leases", async () => {
+    const { violations } = await runReal(without("roll-call-confirms"), slowPlan("disk-standstill", false));
+
+    expect(violations[0]?.type).toBe("false-alarm");
+  });
+});
+
 test("few seeds have long faults, on a small volume, and none whose load is prescribed", () => {
   const wishes = { membersMin: 2, membersMax: 5 };
   const seeds = Array.from({ length: 400 }, (_, seed) => BigInt(seed));
@@ -226,6 +249,12 @@ function planOf(kind: FaultKind, lastsMs: number): RunPlan {
     },
     faults: [{ id: kind, kind, atMs, lastsMs, choice: 0 }],
   };
+}
+
+/** It outlasts the time in which the judge lets waits adapt, or calls wait. */
+function slowPlan(kind: FaultKind, isOneHost: boolean): RunPlan {
+  const plan = planRun(1n, { membersMin: 3, membersMax: 3, faults: [kind], chaosMs: 15_000 });
+  return { ...plan, config: { ...plan.config, isOneHost } };
 }
 
 /** The choice 0 is the shape in which no host reaches another. */

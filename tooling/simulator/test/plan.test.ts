@@ -7,6 +7,7 @@ import {
   FAULT_KINDS,
   formatPlan,
   isDamage,
+  isSlowness,
   parsePlan,
   PlanFormatError,
   planRun,
@@ -79,12 +80,14 @@ describe("the plan of a run", () => {
     expect([...scopes].sort()).toEqual(["anything", "mirrored"]);
   });
 
-  test("never draws a fault whose outcome no judge knows", () => {
+  test("never draws a fault whose outcome no judge knows, or that needs a run of its own", () => {
     const drawn = new Set<string>();
     for (let seed = 0n; seed < 300n; seed++)
       for (const { kind } of planRun(seed, WISHES).faults) drawn.add(kind);
 
-    expect([...drawn].sort()).toEqual(FAULT_KINDS.filter((kind) => kind !== "roll-back-device").sort());
+    expect([...drawn].sort()).toEqual(
+      FAULT_KINDS.filter((kind) => kind !== "roll-back-device" && !isSlowness(kind)).sort(),
+    );
   });
 
   test("has a pause longer than every time-out in few seeds, which ends within the chaos, and nobody who would end it sooner", () => {

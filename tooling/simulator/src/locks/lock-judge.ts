@@ -1,7 +1,7 @@
 /*
  * Judges named locks: the signal of a holder has aborted before a conflicting grant, and tokens rise.
  *
- * A paused holder cannot abort its signal. It must know of the loss at its first look afterwards. A process whose clock has stood still
+ * A paused or starved holder cannot abort its signal. It must know of the loss at its first look afterwards. A process whose clock has stood still
  * is promised nothing, so it is not judged.
  */
 import type { NamedLocks } from "@holdfast/member";
@@ -37,7 +37,7 @@ export class LockJudge {
       if (hold.signal.aborted || hold.process.isDead || hold.process.hiddenMs > 0) this.#holds.delete(other);
       else if (other.name === name && (mode === "exclusive" || other.mode === "exclusive")) {
         hold.isOvertaken = true;
-        if (hold.process.state === "running")
+        if (hold.process.state === "running" && !hold.process.isRunnable)
           this.#complain(
             `${process.name} got the lock ${name} before the signal of ${hold.process.name} aborted`,
           );

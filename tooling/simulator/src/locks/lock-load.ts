@@ -5,6 +5,7 @@
 import { type Clock, HoldfastError, sleep } from "@holdfast/environment";
 import type { NamedLocks } from "@holdfast/member";
 import type { ClusterWorld } from "../scenario/cluster.ts";
+import { isVisitor } from "../scenario/fleet.ts";
 import type { SimulatedProcess } from "../world/process.ts";
 import type { RandomStream } from "../world/random-stream.ts";
 import { type Lock, LockJudge } from "./lock-judge.ts";
@@ -29,6 +30,10 @@ const LONG_HOLD_MS = 4000;
 const LONG_HOLD_PROBABILITY = 0.06;
 const LOOK_MS = 100;
 
+/** In a calm run each member keeps one of these, or waits for it. */
+const KEPT_NAMES = ["kept-a", "kept-b"];
+const KEPT_LOOK_MS = 500;
+
 /** The load of one run. */
 export class LockLoad {
   readonly #world: ClusterWorld;
@@ -43,18 +48,21 @@ export class LockLoad {
 
   /** The lease for the member of a process. */
   leaseOf(process: SimulatedProcess): number | undefined {
-    return process.random.fork("lock-lease").pick(LEASES_MS);
+    return this.#world.config.isCalm ? undefined : process.random.fork("lock-lease").pick(LEASES_MS);
   }
 
   /** Starts the tasks of a member. Call it within its process. */
   start(locker: Locker): void {
-    const { chaosMs, lockerCount } = this.#world.config;
+    const { chaosMs, lockerCount, isCalm } = this.#world.config;
     const { world, random } = locker.process;
     this.#endMs = Math.min(this.#endMs, world.nowMs + chaosMs);
     this.#running.add(locker);
     const tasks = Array.from({ length: lockerCount }, (_, index) =>
-      this.#task(locker, random.fork(`locker-${index}`)),
+      this.#task(locker, random.fork(`locker-${index}`), (own) => this.#use(locker, own, [])),
     );
+    // The close of a visitor would count as the loss of the lock that it keeps.
+    if (isCalm && !isVisitor(locker.process))
+      tasks.push(this.#task(locker, random.fork("keeper"), (own) => this.#keep(locker, own)));
     void Promise.all(tasks).then(() => this.#running.delete(locker));
   }
 
@@ -65,12 +73,16 @@ export class LockLoad {
       .map(({ process }) => `${process.name} waits for a named lock`);
   }
 
-  async #task(locker: Locker, random: RandomStream): Promise<void> {
+  async #task(
+    locker: Locker,
+    random: RandomStream,
+    use: (random: RandomStream) => Promise<void>,
+  ): Promise<void> {
     const { counters, complain } = this.#world;
     while (locker.process.world.nowMs < this.#endMs) {
       await sleep(locker.clock, random.range(0, THINK_MAX_MS));
       try {
-        await this.#use(locker, random, []);
+        await use(random);
       } catch (error) {
         if (!(error instanceof HoldfastError)) throw error;
         // Other errors are deadlines, deadlocks, or the end of the membership, which the fleet judges.
@@ -79,6 +91,18 @@ export class LockLoad {
         counters.add(`named lock ${error.code}`);
       }
     }
+  }
+
+  async #keep({ process, clock, locks }: Locker, random: RandomStream): Promise<void> {
+    const lock = await locks.lock(random.pick(KEPT_NAMES) ?? "");
+    this.#judge.granted(process, lock);
+    while (this.#judge.look(lock) && process.world.nowMs < this.#endMs) await sleep(clock, KEPT_LOOK_MS);
+    await this.#release(lock);
+  }
+
+  async #release(lock: Lock): Promise<void> {
+    this.#world.counters.add(this.#judge.look(lock) ? "named lock released" : "named lock lost");
+    await lock.release();
   }
 
   async #use(locker: Locker, random: RandomStream, holding: readonly Lock[]): Promise<void> {
@@ -98,8 +122,7 @@ export class LockLoad {
       while (this.#judge.look(lock) && process.world.nowMs < untilMs)
         await sleep(clock, Math.min(holdMs, LOOK_MS));
     } finally {
-      this.#world.counters.add(this.#judge.look(lock) ? "named lock released" : "named lock lost");
-      await lock.release();
+      await this.#release(lock);
     }
   }
 }

@@ -32,6 +32,17 @@ export interface Strike {
 /** Longest absence of a member that was killed or has left. */
 const DOWN_MAX_MS = 2500;
 
+/** The mean cost of a step, from a warm process on a quick processor to a cold one. */
+const STEP_MIN_MS = 0.03;
+const STEP_MAX_MS = 0.25;
+
+/** From the quota of a control group to a crowd of rivals. */
+const PIECE_MIN_MS = 5;
+const PIECE_MAX_MS = 30;
+
+/** Other machines cannot tell such a step from a pause, so only members that share a kernel have them. */
+const LONG_STEP_MS = 40;
+
 /** The battlefield of one run. */
 export class Field {
   readonly world: SimulatedWorld;
@@ -109,6 +120,21 @@ export class Field {
   pause({ process }: Host, lastsMs: number, isHidden: boolean = false): void {
     process?.pause(isHidden);
     this.later(lastsMs, () => process?.resume());
+  }
+
+  /** The machines of some hosts have a share of a processor while a fault lasts. */
+  starve(hosts: readonly Host[], share: number, { fault, random }: Strike): void {
+    const stepMs = random.range(STEP_MIN_MS, STEP_MAX_MS);
+    const pieceMs = random.range(PIECE_MIN_MS, PIECE_MAX_MS);
+    const isOneHost = new Set(this.fleet.hosts.map(({ machine }) => machine)).size === 1;
+    const longStepMs = isOneHost ? LONG_STEP_MS : pieceMs;
+    const facts = `${(100 * share).toFixed(1)} % of a processor, in pieces of ${pieceMs.toFixed(0)} ms`;
+    for (const machine of new Set(hosts.map((host) => host.machine))) {
+      const processor = this.world.processorOf(machine);
+      this.world.note(machine, `has ${facts}; a step costs ${stepMs.toFixed(2)} ms`);
+      processor.starve({ share, stepMs, longStepMs, pieceMs });
+      this.later(fault.lastsMs, () => processor.starve(undefined));
+    }
   }
 
   /** A host and all others do not reach each other for some time. */

@@ -11,6 +11,7 @@ import { type FaultHandler, Field, type FieldOptions } from "./field.ts";
 import { LONG_HANDLERS } from "./long-faults.ts";
 import { NETWORK_HANDLERS } from "./network-faults.ts";
 import { PROCESS_HANDLERS } from "./process-faults.ts";
+import { SLOWNESS_HANDLERS } from "./slowness-faults.ts";
 
 const HANDLERS: Readonly<Record<FaultKind, FaultHandler>> = {
   ...PROCESS_HANDLERS,
@@ -18,6 +19,7 @@ const HANDLERS: Readonly<Record<FaultKind, FaultHandler>> = {
   ...DEVICE_HANDLERS,
   ...AIMED_HANDLERS,
   ...LONG_HANDLERS,
+  ...SLOWNESS_HANDLERS,
   ...DAMAGE_HANDLERS,
   ...HALTING_HANDLERS,
   "roll-back-device": (field, { fault }) => {
@@ -55,11 +57,12 @@ export class Nemesis {
    * process is started afresh, as an operator would: one whose record could not be written never serves again.
    */
   heal(): void {
-    const { fleet, network, disk, atlas } = this.#field;
+    const { world, fleet, network, disk, atlas } = this.#field;
     this.#field.end();
     this.#duels.watch("after the last fault");
     network.heal();
     disk.heal();
+    for (const { machine } of fleet.everybody) world.processorOf(machine).starve(undefined);
     const isAfresh = this.#field.hasDeviceFailed || atlas.hasLied;
     for (const host of fleet.hosts) {
       if (isAfresh) fleet.kill(host);

@@ -12,6 +12,9 @@ const WALL_JUMP_MAX_MS = 10 * YEAR_MS;
 const STROBE_MIN_MS = 100;
 const STROBE_MAX_MS = 1000;
 
+const SHARE_MIN = 0.02;
+const SHARE_MAX = 0.25;
+
 /** Handlers of faults of processes. */
 export const PROCESS_HANDLERS: Readonly<Record<ProcessFault, FaultHandler>> = {
   crash: (field, { victim, fault }) => field.crash(victim, fault),
@@ -19,6 +22,11 @@ export const PROCESS_HANDLERS: Readonly<Record<ProcessFault, FaultHandler>> = {
   pause: (field, { victim, fault }) => field.pause(victim, fault.lastsMs),
   "pause-server": async (field, { victim, fault }) => field.pause(await field.server(victim), fault.lastsMs),
   "hidden-pause": (field, { victim, fault }) => field.pause(victim, fault.lastsMs, true),
+  starve: (field, strike) => {
+    const { random, victim } = strike;
+    const share = Math.exp(random.range(Math.log(SHARE_MIN), Math.log(SHARE_MAX)));
+    field.starve(random.chance(0.5) ? field.fleet.everybody : [victim], share, strike);
+  },
   leave: async (field, { victim, fault }) => {
     await field.fleet.leave(victim);
     field.comeBack(victim, fault.lastsMs);

@@ -15,6 +15,8 @@ const PROCESS_FAULTS = [
   "pause-server",
   /** A random member is stopped together with its clock, as by a hypervisor: it cannot know. */
   "hidden-pause",
+  /** The machine of a random member, or every machine, has a small share of a processor. */
+  "starve",
   /** A random member leaves as it should, and comes back. */
   "leave",
   /** The server hands its role to a voter that it names, often as its deputy. That voter may be slow, stopped or killed meanwhile. */
@@ -107,6 +109,18 @@ const LONG_FAULTS = [
   "server-crash-loop",
 ] as const;
 
+/** Long faults under which nothing dies. A run has them only by a wish, and little else; see slowness-plan.ts. */
+const SLOWNESS_FAULTS = [
+  /** Every machine has a twentieth of a processor. */
+  "starvation",
+  /** The disk answers nobody for up to 20 s. */
+  "disk-standstill",
+  /** The disk does not answer one host, whose network works. */
+  "hung-path",
+  /** The disk does not answer the server's side. The other side may be cut off from it, and may consist of new processes. */
+  "hung-side",
+] as const;
+
 /** Damage that a lying device does; see atlas/ for what it may strike. */
 const DAMAGE_FAULTS = [
   /** Bits of a block flip, or it becomes garbage or zeros. */
@@ -148,6 +162,9 @@ export type AimedFault = (typeof AIMED_FAULTS)[number];
 /** Kinds of faults that outlast every time-out. */
 export type LongFault = (typeof LONG_FAULTS)[number];
 
+/** Kinds of long faults under which nothing dies. */
+export type SlownessFault = (typeof SLOWNESS_FAULTS)[number];
+
 /** A kind that damages what the device holds or shows. */
 export type DamageKind = (typeof DAMAGE_FAULTS)[number];
 
@@ -161,6 +178,7 @@ export type FaultKind =
   | DeviceFault
   | AimedFault
   | LongFault
+  | SlownessFault
   | DamageKind
   | HaltingFault
   | (typeof SPECIAL_FAULTS)[number];
@@ -172,6 +190,7 @@ export const FAULT_KINDS: readonly FaultKind[] = [
   ...DEVICE_FAULTS,
   ...AIMED_FAULTS,
   ...LONG_FAULTS,
+  ...SLOWNESS_FAULTS,
   ...DAMAGE_FAULTS,
   ...HALTING_FAULTS,
   ...SPECIAL_FAULTS,
@@ -180,6 +199,11 @@ export const FAULT_KINDS: readonly FaultKind[] = [
 /** True for kinds that outlast every time-out. */
 export function isLong(kind: FaultKind): kind is LongFault {
   return LONG_FAULTS.some((one) => one === kind);
+}
+
+/** True for long kinds under which nothing dies. */
+export function isSlowness(kind: FaultKind): kind is SlownessFault {
+  return SLOWNESS_FAULTS.some((one) => one === kind);
 }
 
 /** True for kinds of damage. */

@@ -92,6 +92,10 @@ export interface RunConfig {
   readonly hostCount: number;
   /** The first so many hosts listen and vote. */
   readonly voterCount: number;
+  /** True: all members run on one machine. They share its processor, and can ask its kernel about each other. */
+  readonly isOneHost: boolean;
+  /** True: the load kills and pauses nobody, and members keep named locks with the default lease for the whole run. */
+  readonly isCalm: boolean;
   /** Clients that increment one counter and write neighbouring keys; 0: there are none. */
   readonly contenderCount: number;
   readonly volume: VolumeConfig;
@@ -167,6 +171,8 @@ export function drawConfig(random: RandomStream, wishes: ConfigWishes): RunConfi
   return {
     hostCount,
     voterCount,
+    isOneHost: false,
+    isCalm: false,
     contenderCount: contenders.chance(CONTENDED) ? contenders.between(3, 6) : 0,
     volume,
     load: drawLoad(random.fork("load")),

@@ -6,10 +6,11 @@
  */
 import { RandomStream } from "../world/random-stream.ts";
 import { drawFaults, type Fault } from "./draw-faults.ts";
-import { type FaultKind, isLong } from "./fault-kinds.ts";
+import { type FaultKind, isLong, isSlowness } from "./fault-kinds.ts";
 import { aroundLongFaults } from "./long-faults-plan.ts";
 import { drawObjects, type ObjectLoadKind } from "./objects-config.ts";
 import { type ConfigWishes, drawConfig, USUAL_MIB, type RunConfig } from "./run-config.ts";
+import { aroundSlowness } from "./slowness-plan.ts";
 import { aroundSnapshots } from "./snapshots-plan.ts";
 import { drawSnapshots, type SnapshotLoadKind } from "./snapshots-config.ts";
 import { drawTransactions, movesWallClock, type TransactionLoadKind } from "./transactions-config.ts";
@@ -63,13 +64,21 @@ const CLIENTS_BESIDE_TRANSACTIONS = 2;
 export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const random = new RandomStream(seed, "plan");
   const drawn = drawConfig(random.fork("config"), wishes);
-  if (drawn.remoteCount > 0) return { seed, ...aroundRemoteClients(drawn, random, wishes) };
+  const { faults = [], chaosMs } = wishes;
+  if (faults.some(isSlowness))
+    return { seed, ...aroundSlowness(drawn, random.fork("slow"), { faults, chaosMs }) };
+  const plan = { seed, ...aroundLoads(drawn, random, wishes) };
+  const isOneHost = plan.faults.some(({ kind }) => kind === "starve") && random.fork("one-host").chance(0.5);
+  return { ...plan, config: { ...plan.config, isOneHost } };
+}
+
+function aroundLoads(drawn: RunConfig, random: RandomStream, wishes: PlanWishes): Omit<RunPlan, "seed"> {
+  if (drawn.remoteCount > 0) return aroundRemoteClients(drawn, random, wishes);
   if (hasLongFaults(random.fork("is-long"), wishes))
-    return { seed, ...aroundLongFaults(drawn, random.fork("long"), wishes) };
-  if (wishes.isForWatchers === true) return { seed, ...aroundWatchers(drawn, random, wishes) };
-  if (wishes.snapshots === "mainly") return { seed, ...aroundSnapshots(drawn, random, wishes) };
-  if ((wishes.transactions ?? "none") !== "none")
-    return { seed, ...aroundTransactions(drawn, random, wishes) };
+    return aroundLongFaults(drawn, random.fork("long"), wishes);
+  if (wishes.isForWatchers === true) return aroundWatchers(drawn, random, wishes);
+  if (wishes.snapshots === "mainly") return aroundSnapshots(drawn, random, wishes);
+  if ((wishes.transactions ?? "none") !== "none") return aroundTransactions(drawn, random, wishes);
   const objects = drawObjects(random.fork("objects"), wishes.objects);
   const isForObjects = (wishes.objects ?? "none") !== "none";
   const hasFewItems = isForObjects || wishes.snapshots === "copies";
@@ -88,10 +97,9 @@ export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   if (isShaped || !outlasting.chance(1 / OUTLASTING_ONE_IN)) {
     const own = random.fork("transactions");
     const isPossible = wishes.transactions === undefined && !hasFewItems && config.contenderCount === 0;
-    if (!isPossible || !own.chance(TRANSACTIONS_SHARE)) return { seed, config, faults };
+    if (!isPossible || !own.chance(TRANSACTIONS_SHARE)) return { config, faults };
     const load = { ...config.load, clientCount: CLIENTS_BESIDE_TRANSACTIONS };
     return {
-      seed,
       config: { ...config, load, transactions: drawTransactions(own, faults, undefined) },
       faults,
     };
@@ -99,7 +107,6 @@ export function planRun(seed: bigint, wishes: PlanWishes): RunPlan {
   const long = drawLongPause(outlasting, chaosMs);
   const untilMs = long.atMs + long.lastsMs + BEHIND_LONG_PAUSE_MS;
   return {
-    seed,
     config: {
       ...config,
       chaosMs: untilMs,

@@ -272,7 +272,7 @@ export class MemberCluster implements Cluster {
       lockLeaseMs: this.#lockLoad?.leaseOf(process),
       ...(this.#world && objectOptionsOf(this.#world.config, timingOf(this.#world.config, process))),
       receiveLimits: RECEIVE_LIMITS,
-      sharedFiles: this.#kernels?.filesOf(process.host),
+      sharedFiles: this.#kernels?.filesOf(process.machine),
       storeLimits: {
         feedBytes: this.#kernels?.feedBytes,
         memtableBytesMax: volume?.memtableBytes,

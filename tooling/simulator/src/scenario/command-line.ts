@@ -72,7 +72,8 @@ export const USAGE: string = `simulate [options]
   --members A..B    members of a cluster, drawn by the seed (2..5)
   --break RULE      break a safety rule on purpose; several separated by commas; "list" names them
   --faults KINDS    use these kinds of fault instead of what the seed draws, e.g. crash-server,pause;
-                    a long one, such as long-partition, gives runs on a small volume with little else
+                    a long one, such as long-partition, gives runs on a small volume with little else;
+                    starvation, disk-standstill, hung-path and hung-side give runs in which nothing dies
   --objects LOAD    none, or mainly objects: store, cache, both (drawn by the seed; none with --break)
   --snapshots LOAD  none, cuts, copies, both, or mainly: both and little else (drawn by the seed; none with --break)
   --transactions LOAD  none, or little else: mainly, cached, served, split, scans (drawn by the seed; none with --break)

@@ -31,6 +31,7 @@ export function isExcused({ type }: Violation, atlas: FaultAtlas): boolean {
     case "inspection":
       return atlas.isRolledBack;
     case "session":
+    case "false-alarm":
     case "history-undecided":
     case "failure":
     case "damaged-value":

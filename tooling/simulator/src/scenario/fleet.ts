@@ -34,6 +34,8 @@ export interface FleetOptions {
   readonly voterCount: number;
   /** Hosts beside them, whose members come for one operation at a time. */
   readonly visitorCount: number;
+  /** True: all hosts are one machine, with one kernel and one processor. */
+  readonly isOneHost: boolean;
   readonly atlas: FaultAtlas;
   readonly counters: Counters;
   readonly onViolation: (violation: Violation) => void;
@@ -45,6 +47,7 @@ export interface FleetOptions {
 /** One host. */
 export interface Host {
   readonly name: string;
+  readonly machine: string;
   readonly isVoter: boolean;
   /** The incarnation that runs there, if any. */
   process: SimulatedProcess | undefined;
@@ -56,6 +59,9 @@ export interface Host {
 
 /** Errors that no world can cause: whoever logs one and goes on has a bug. */
 const BUGS = [InvariantError, TypeError, ReferenceError] as const;
+
+/** The names of the visitors' hosts begin with it. */
+const VISITOR = "visitor";
 
 const RESTART_MIN_MS = 20;
 const RESTART_MAX_MS = 500;
@@ -70,7 +76,8 @@ export class Fleet {
   readonly visitors: readonly Host[];
   readonly #options: FleetOptions;
   readonly #random: RandomStream;
-  #calls = new Map<SimulatedProcess, Set<() => void>>();
+  /** For each process, what ends its open calls, and when they began. */
+  #calls = new Map<SimulatedProcess, Map<() => void, number>>();
   readonly #leaving: Set<SimulatedProcess> = new Set();
   readonly #lingering: WeakSet<SimulatedProcess> = new WeakSet();
   readonly #listeners: Set<(line: LogLine) => void> = new Set();
@@ -81,8 +88,9 @@ export class Fleet {
     this.#options = options;
     this.#random = options.world.random("fleet");
     const { hostCount, voterCount, visitorCount } = options;
-    this.hosts = makeHosts("member", hostCount, voterCount);
-    this.visitors = makeHosts("visitor", visitorCount, 0);
+    const place = (host: Host): Host => (options.isOneHost ? { ...host, machine: "machine" } : host);
+    this.hosts = makeHosts("member", hostCount, voterCount).map(place);
+    this.visitors = makeHosts(VISITOR, visitorCount, 0).map(place);
   }
 
   /** All hosts, visitors included. */
@@ -103,12 +111,19 @@ export class Fleet {
       .join(", ");
   }
 
+  /** For how long the oldest open call at a host has waited, in milliseconds. */
+  longestCallMs({ process }: Host): number {
+    const { nowMs } = this.#options.world;
+    const [sinceMs = nowMs] = (process && this.#calls.get(process)?.values()) ?? [];
+    return nowMs - sinceMs;
+  }
+
   /** Starts a process on a host and opens a member in it. */
   start(host: Host): void {
     if (host.process !== undefined || this.#held !== undefined) return;
     const { world, cluster, counters } = this.#options;
-    const process = world.startProcess(host.name);
-    const calls = new Set<() => void>();
+    const process = world.startProcess(host.name, host.machine);
+    const calls = new Map<() => void, number>();
     this.#calls.set(process, calls);
     host.process = process;
     counters.add("process started");
@@ -121,7 +136,7 @@ export class Fleet {
         host.process = undefined;
         host.member = undefined;
       }
-      for (const end of calls) end();
+      for (const end of calls.keys()) end();
     });
     const ports = portsOf(process, this.#options, (line) => this.#heard(line));
     const listenAddress = host.isVoter ? `sim://${host.name}:0` : undefined;
@@ -201,7 +216,7 @@ export class Fleet {
         return;
       }
       const died = (): void => resolve({ type: "died" });
-      calls.add(died);
+      calls.set(died, this.#options.world.nowMs);
       process.post("message", () => {
         void Promise.resolve()
           .then(() => action(member))
@@ -279,9 +294,15 @@ export class Fleet {
   }
 }
 
+/** True for a process that opens the volume for one operation. */
+export function isVisitor({ host }: SimulatedProcess): boolean {
+  return host.startsWith(VISITOR);
+}
+
 function makeHosts(prefix: string, count: number, voterCount: number): Host[] {
   return Array.from({ length: count }, (_, index) => ({
     name: `${prefix}-${index + 1}`,
+    machine: `${prefix}-${index + 1}`,
     isVoter: index < voterCount,
     process: undefined,
     member: undefined,

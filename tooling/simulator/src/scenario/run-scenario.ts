@@ -14,6 +14,7 @@ import type { History } from "../judge/history.ts";
 import { checkHistory } from "../judge/linearizability.ts";
 import { DuelJudge } from "../liveness/duel-judge.ts";
 import { Operator } from "../liveness/operator.ts";
+import { PatienceJudge } from "../liveness/patience-judge.ts";
 import type { FieldOptions } from "../nemesis/field.ts";
 import { Nemesis } from "../nemesis/nemesis.ts";
 import { ObjectLoad } from "../objects/object-load.ts";
@@ -118,6 +119,7 @@ class Scenario {
   readonly #nemesis: Nemesis;
   readonly #operator: Operator;
   readonly #duels: DuelJudge;
+  readonly #patience: PatienceJudge;
   readonly #recorder: Recorder;
   readonly #sessions: SessionLoad;
   readonly #objects: ObjectLoad;
@@ -172,7 +174,7 @@ class Scenario {
     });
     const base = { world, network, disk, counters, atlas };
     const { visitorCount } = load;
-    const crew = { hostCount, voterCount, visitorCount };
+    const crew = { hostCount, voterCount, visitorCount, isOneHost: config.isOneHost };
     const hear = (line: LogLine): void => {
       this.#transactions.calls.ranges.heard(line.facts);
       onLog?.(line);
@@ -181,6 +183,7 @@ class Scenario {
     const fleet = new Fleet({ ...base, ...crew, cluster, onLog: hear, onError, onViolation });
     this.#operator = new Operator({ ...base, fleet, cluster, onLog, onViolation });
     this.#duels = new DuelJudge(fleet, onViolation);
+    this.#patience = new PatienceJudge({ ...base, fleet, onViolation });
     this.#recorder = new Recorder(world, `seed ${seed}, ${hostCount} members`);
     const hasStandstills = config.hasMixedTimes && load.clientCount > 0;
     const keys = new KeySpace(load, hasStandstills ? [STANDSTILL_KEY, FOLLOWED_KEY] : []);
@@ -193,6 +196,7 @@ class Scenario {
       load,
       contenderCount: config.contenderCount,
       hasStandstills,
+      isCalm: config.isCalm,
       onViolation,
     });
     this.#nemesis = new Nemesis({ ...base, fleet }, this.#duels);
@@ -277,6 +281,7 @@ class Scenario {
       return;
     }
     this.#nemesis.start(this.#plan.faults);
+    this.#patience.start(this.#plan);
     this.#workload.start();
     this.#sessions.start();
     this.#objects.start();
@@ -290,6 +295,7 @@ class Scenario {
     const { hosts } = this.#fleet;
     this.#world.note("", "healed");
     this.#workload.stop();
+    this.#patience.stop();
     this.#nemesis.heal();
     this.#sessions.stop();
     this.#objects.stop();

@@ -26,6 +26,8 @@ export type ViolationType =
   | "servers"
   /** Servers replaced each other again and again in a world that did not change. */
   | "duel"
+  /** A process that was only late lost its role, its membership or a named lock. */
+  | "false-alarm"
   /** Two runs of one seed differ: something reached the world that no port handed in. */
   | "not-deterministic"
   /** The cluster's own inspection found something, e.g. a fork of the committed records. */

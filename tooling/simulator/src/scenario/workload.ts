@@ -19,6 +19,8 @@ export interface WorkloadOptions extends ClientCallsOptions {
   readonly contenderCount: number;
   /** True: one more client lets members stand still (standstill.ts). */
   readonly hasStandstills: boolean;
+  /** True: visitors neither give up, stand still nor die. */
+  readonly isCalm: boolean;
 }
 
 const NOBODY_UP_MS = 50;
@@ -146,20 +148,21 @@ export class Workload {
   }
 
   async #visit(host: Host, client: number, random: RandomStream): Promise<void> {
-    const { world, fleet } = this.#options;
+    const { world, fleet, isCalm } = this.#options;
     for (let isLast = false; !isLast;) {
       await world.sleep(random.range(0, VISIT_PAUSE_MAX_MS));
       // Under faults few servers outlast an absence, so one more follows them.
       isLast = this.#isStopping;
       fleet.start(host);
       const deadlineMs = world.nowMs + VISIT_PATIENCE_MS;
-      while (host.member === undefined && world.nowMs < deadlineMs) await world.sleep(VISIT_POLL_MS);
-      if (host.member !== undefined && (isLast || random.chance(ABSENCE_PROBABILITY))) {
+      const isPatient = (): boolean => (isCalm ? host.process !== undefined : world.nowMs < deadlineMs);
+      while (host.member === undefined && isPatient()) await world.sleep(VISIT_POLL_MS);
+      if (host.member !== undefined && !isCalm && (isLast || random.chance(ABSENCE_PROBABILITY))) {
         const newWrite = (key: string): KeyWrite => this.#newWrite(key, random, 0);
         await playAbsence(host, client, { world, fleet, calls: this.#calls, random, newWrite });
       }
       if (host.member !== undefined) await this.#operate(client, host, random);
-      if (host.member === undefined || random.chance(RUDE_PROBABILITY)) fleet.kill(host);
+      if (host.member === undefined || (!isCalm && random.chance(RUDE_PROBABILITY))) fleet.kill(host);
       else await fleet.leave(host);
     }
   }

@@ -71,6 +71,7 @@ export class SimulatedDisk {
   readonly #traps: WriteTraps = new WriteTraps();
   readonly #pathErrors = new Map<SimulatedProcess, DiskErrors>();
   readonly #pathStalls = new Map<SimulatedProcess, number>();
+  readonly #hostStalls = new Map<string, number>();
   readonly #extraMs = new Map<string, number>();
   readonly #readFilters = new Set<ReadFilter>();
   #errors: DiskErrors = NO_ERRORS;
@@ -121,6 +122,18 @@ export class SimulatedDisk {
     this.world.note(process?.name ?? "", `the disk stalls until ${untilMs.toFixed(0)} ms`);
   }
 
+  /** The same for all processes of a host, also for those that start meanwhile. */
+  hang(host: string, untilMs: number): void {
+    this.#hostStalls.set(host, untilMs);
+    this.#lastStallMs = Math.max(this.#lastStallMs, untilMs);
+    this.world.note(host, `the disk hangs until ${untilMs.toFixed(0)} ms`);
+  }
+
+  /** True if the disk hangs for a host, or has done so since it was last healed. */
+  hasHung(host: string): boolean {
+    return this.#hostStalls.has(host);
+  }
+
   /** Each request of a host takes so much longer from now on; 0 takes that away. */
   slow(host: string, extraMs: number): void {
     this.#extraMs.set(host, extraMs);
@@ -160,6 +173,7 @@ export class SimulatedDisk {
   heal(): void {
     this.#stallUntilMs = 0;
     this.#pathStalls.clear();
+    this.#hostStalls.clear();
     this.#extraMs.clear();
     this.#pathErrors.clear();
     this.#readFilters.clear();
@@ -237,7 +251,11 @@ export class SimulatedDisk {
   latencyMs(lengthBytes: number, process: SimulatedProcess): number {
     const slow = this.#random.chance(SLOW_PROBABILITY) ? SLOW_FACTOR : 1;
     const base = this.#random.range(this.#latencyMinMs, this.#latencyMaxMs) * slow;
-    const stallUntilMs = Math.max(this.#stallUntilMs, this.#pathStalls.get(process) ?? 0);
+    const stallUntilMs = Math.max(
+      this.#stallUntilMs,
+      this.#pathStalls.get(process) ?? 0,
+      this.#hostStalls.get(process.host) ?? 0,
+    );
     const extraMs = this.#extraMs.get(process.host) ?? 0;
     return Math.max(0, stallUntilMs - this.world.nowMs) + base + extraMs + lengthBytes / BYTES_PER_MS;
   }

@@ -9,6 +9,7 @@ import type {
   FenceAgent,
   FenceAnswer,
   FenceTarget,
+  ProcessActivity,
   ProcessIdentity,
   Processes,
 } from "@holdfast/environment";
@@ -31,10 +32,23 @@ export class SimulatedProcesses implements Processes {
     this.own = identityOf(process);
   }
 
-  isGone({ hostName, pid }: ProcessIdentity): Promise<boolean> {
+  isGone(identity: ProcessIdentity): Promise<boolean> {
+    const other = this.#neighbour(identity);
+    return Promise.resolve(other !== undefined && this.#disk.isGone(other));
+  }
+
+  /** As on Linux, a process learns nothing about itself. */
+  readonly activityOf = (identity: ProcessIdentity): ProcessActivity | undefined => {
+    const other = this.#neighbour(identity);
+    if (other === undefined || other.isDead || other === this.#process) return undefined;
+    const { ranMs } = other;
+    if (other.state === "paused") return { state: "stopped", ranMs };
+    return { state: other.isRunnable ? "runnable" : "waiting", ranMs };
+  };
+
+  #neighbour({ hostName, pid }: ProcessIdentity): SimulatedProcess | undefined {
     const other = this.#process.world.processes[pid - 1];
-    const isHere = hostName === this.#process.host && other?.host === hostName;
-    return Promise.resolve(isHere && other !== undefined && this.#disk.isGone(other));
+    return hostName === this.#process.machine && other?.machine === hostName ? other : undefined;
   }
 }
 
@@ -84,13 +98,13 @@ function find(
 ): SimulatedProcess | undefined {
   const named = processes.find((process) => process.rid === rid);
   const joined = processes[pid - 1];
-  return named ?? (joined?.rid === undefined && joined?.host === hostName ? joined : undefined);
+  return named ?? (joined?.rid === undefined && joined?.machine === hostName ? joined : undefined);
 }
 
 function identityOf(process: SimulatedProcess): ProcessIdentity {
   return {
-    hostName: process.host,
-    bootId: `boot-of-${process.host}`,
+    hostName: process.machine,
+    bootId: `boot-of-${process.machine}`,
     namespace: 1n,
     pid: process.number,
     startTime: BigInt(process.number),

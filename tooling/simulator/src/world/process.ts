@@ -3,9 +3,10 @@
  *
  * Everything that reaches code of a process comes through events that name it. A killed process gets no more of them,
  * so its timers, streams and promises die with it: what it awaited never settles. A paused process gets them when it
- * resumes, messages before timers, as a stopped Node.js process really does.
+ * resumes, messages before timers, as a stopped Node.js process really does. On a starved machine they wait for its processor.
  */
 import type { EventKind, SimulatedEvent } from "./event-queue.ts";
+import type { SimulatedProcessor } from "./processor.ts";
 import type { RandomStream } from "./random-stream.ts";
 import type { SimulatedWorld } from "./world.ts";
 
@@ -32,6 +33,9 @@ export class SimulatedProcess {
   readonly name: string;
   /** Where it runs; the network knows hosts. A restarted process has the same host. */
   readonly host: string;
+  /** The kernel that runs it. Several hosts of the network may be one machine. */
+  readonly machine: string;
+  readonly processor: SimulatedProcessor;
   /** Number of this incarnation in its world, from 1. */
   readonly number: number;
   /** Chance for this incarnation alone. */
@@ -40,6 +44,8 @@ export class SimulatedProcess {
   readonly tie: number;
   /** Who it says it is on the volume; set by whoever knows, read by device judges. */
   rid: bigint | undefined;
+  /** The processor time that its steps have cost, milliseconds. */
+  ranMs = 0;
   /** So far its wall clock was made to jump, milliseconds. */
   wallJumpMs = 0;
   /** So long its monotonic clock was stopped together with it, milliseconds: nothing in it can tell. */
@@ -53,9 +59,14 @@ export class SimulatedProcess {
   readonly #resumeListeners: (() => void)[] = [];
 
   /** Made by {@link SimulatedWorld.startProcess}. */
-  constructor(world: SimulatedWorld, options: { readonly host: string; readonly number: number }) {
+  constructor(
+    world: SimulatedWorld,
+    options: { readonly host: string; readonly machine: string; readonly number: number },
+  ) {
     this.world = world;
     this.host = options.host;
+    this.machine = options.machine;
+    this.processor = world.processorOf(options.machine);
     this.number = options.number;
     this.name = `${options.host}#${options.number}`;
     this.random = world.random(`process/${this.name}`);
@@ -70,23 +81,24 @@ export class SimulatedProcess {
     return this.#state === "dead";
   }
 
+  /** True while it has work that waits for the processor, or uses it. */
+  get isRunnable(): boolean {
+    return this.processor.hasWork(this);
+  }
+
   /** Runs `action` in this process, as an event of its own, as soon as the process runs. */
   post(kind: EventKind, action: () => void): void {
     if (this.isDead) return;
     this.world.schedule({ timeMs: this.world.nowMs, tie: this.random.u32(), kind, process: this, action });
   }
 
-  /** Runs `action` now if the process runs, when it resumes if it is paused, never if it is dead. */
+  /** Runs `action` as soon as the process has the processor, which a paused one gets when it resumes; never if it is dead. */
   deliver(kind: EventKind, action: () => void): void {
-    switch (this.#state) {
-      case "running":
-        this.world.runIn(this, action);
-        return;
-      case "paused":
-        this.#parked.push(this.world.plan({ timeMs: this.world.nowMs, tie: 0, kind, process: this, action }));
-        return;
-      case "dead":
-    }
+    if (this.isDead) return;
+    if (this.#state === "running" && !this.processor.isShortFor(this)) return this.world.runIn(this, action);
+    const event = this.world.plan({ timeMs: this.world.nowMs, tie: 0, kind, process: this, action });
+    if (this.#state === "paused") this.#parked.push(event);
+    else this.processor.enqueue(this, event);
   }
 
   /**
@@ -97,6 +109,7 @@ export class SimulatedProcess {
   pause(isHidden: boolean = false): void {
     if (this.#state !== "running") return;
     this.#state = "paused";
+    this.#parked.push(...this.processor.withdraw(this));
     if (isHidden) this.#hiddenSinceMs = this.world.nowMs;
     this.#tell("paused", {});
   }
@@ -124,6 +137,7 @@ export class SimulatedProcess {
   kill(options: KillOptions = {}): void {
     if (this.isDead) return;
     this.#state = "dead";
+    this.processor.withdraw(this);
     this.#parked = [];
     this.#tell("dead", options);
   }

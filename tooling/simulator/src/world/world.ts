@@ -8,6 +8,7 @@ import { invariant } from "@holdfast/environment";
 import { findTickRunner, inMacrotask, nextMacrotask } from "./drain.ts";
 import { EventQueue, type SimulatedEvent } from "./event-queue.ts";
 import { SimulatedProcess } from "./process.ts";
+import { SimulatedProcessor } from "./processor.ts";
 import { RandomStream } from "./random-stream.ts";
 import { Trace } from "./trace.ts";
 import { armTripwire } from "./tripwire.ts";
@@ -65,6 +66,7 @@ export class SimulatedWorld {
   /** Every process that was ever started, by its number. */
   readonly processes: SimulatedProcess[] = [];
   readonly #queue = new EventQueue();
+  readonly #processors = new Map<string, SimulatedProcessor>();
   readonly #root: RandomStream;
   readonly #ties: RandomStream;
   readonly #isTripwireArmed: boolean;
@@ -103,12 +105,19 @@ export class SimulatedWorld {
     return this.#ties.u32();
   }
 
-  /** Starts a process on a host. */
-  startProcess(host: string): SimulatedProcess {
-    const process = new SimulatedProcess(this, { host, number: this.processes.length + 1 });
+  /** Starts a process on a host, which is a machine of its own unless one is named. */
+  startProcess(host: string, machine: string = host): SimulatedProcess {
+    const process = new SimulatedProcess(this, { host, machine, number: this.processes.length + 1 });
     this.processes.push(process);
     this.note(process.name, "starts");
     return process;
+  }
+
+  /** The processor that the processes of a machine share. */
+  processorOf(machine: string): SimulatedProcessor {
+    const processor = this.#processors.get(machine) ?? new SimulatedProcessor(this, machine);
+    this.#processors.set(machine, processor);
+    return processor;
   }
 
   /** Arms an event; not before now. */
@@ -172,6 +181,15 @@ export class SimulatedWorld {
       this.fail(error);
     }
     if (before !== undefined) this.#current = before;
+  }
+
+  /** Lets an event happen now, unless it was taken back. For processors only. */
+  perform(event: SimulatedEvent): void {
+    const { process, action } = event;
+    if (action === undefined) return;
+    this.trace.event(this.#nowMs, event.number);
+    event.action = undefined;
+    this.runIn(process, action);
   }
 
   /** Records what nobody handled; the process it happened to ends, as a real one would. */
@@ -260,13 +278,9 @@ export class SimulatedWorld {
     this.#eventCount += 1;
     this.#current = process;
     if (action === undefined || process?.isDead === true) return;
-    if (process?.state === "paused") {
-      process.park(event);
-      return;
-    }
-    this.trace.event(event.timeMs, event.number);
-    event.action = undefined;
-    this.runIn(process, action);
+    if (process?.state === "paused") process.park(event);
+    else if (process?.processor.isShortFor(process) === true) process.processor.enqueue(process, event);
+    else this.perform(event);
   }
 
   /** While the world runs, a rejection without a handler belongs to the process whose event caused it. */
