@@ -2,6 +2,7 @@
  * The hosts of a run with their workers. The fleet does what a watchdog would: it boots hosts that are off, and restarts those whose
  * worker has given up. On a site without a fence it also plays the operator, and confirms the end of members whose host has lost power.
  */
+import { until } from "@holdfast/real-faults";
 import type { Lab } from "./lab.ts";
 import type { Host, Site } from "./site.ts";
 import type { Message } from "./worker-protocol.ts";
@@ -22,6 +23,8 @@ export class Fleet {
   readonly errors: Record<string, number> = {};
   /** Hosts that were restarted because they could not open the volume again. */
   restartCount = 0;
+  /** The longest time that {@link goOnWithout} has waited. */
+  longestHangMs = 0;
   readonly #lab: Lab;
   readonly #site: Site;
   readonly #notesPath: string;
@@ -73,9 +76,29 @@ export class Fleet {
         return hosts.every((host) => this.#workers.get(host)?.isAtWork);
       });
     } catch (cause) {
-      const owed = [...this.#workers].map(([{ name }, worker]) => `${name} owes [${worker.owed.join()}]`);
-      throw new Error(`${String(cause)}; ${owed.join(", ")}`, { cause });
+      throw this.#debtsBehind(cause);
     }
+  }
+
+  /** Resolves when all other hosts have made all kinds of calls while one hangs. @throws Error if they have not within `patienceMs`. */
+  async goOnWithout(hung: Host, patienceMs: number): Promise<void> {
+    const others = [...this.#workers].filter(([host]) => host !== hung).map(([, worker]) => worker);
+    const beganMs = performance.now();
+    const areAtWork = (): boolean => {
+      this.#lab.signal.throwIfAborted();
+      return others.every((worker) => worker.isAtWork);
+    };
+    // The first answers may be for calls that were done before the hang.
+    for (let count = 0; count < 2; count += 1) {
+      for (const worker of others) worker.forgetWork();
+      const leftMs = Math.round(beganMs + patienceMs - performance.now());
+      await until(`the others go on while the disk of ${hung.name} hangs`, areAtWork, leftMs).catch(
+        (cause: unknown) => {
+          throw this.#debtsBehind(cause);
+        },
+      );
+    }
+    this.longestHangMs = Math.max(this.longestHangMs, Math.round(performance.now() - beganMs));
   }
 
   /** Confirms the end of members whose host has lost power. Call it after {@link recover}: their last writes have landed by then. */
@@ -102,6 +125,11 @@ export class Fleet {
     await this.#lab.until("all hosts close the volume", () =>
       workers.every((worker) => worker.hasClosed || worker.hasEnded),
     );
+  }
+
+  #debtsBehind(cause: unknown): Error {
+    const owed = [...this.#workers].map(([{ name }, worker]) => `${name} owes [${worker.owed.join()}]`);
+    return new Error(`${String(cause)}; ${owed.join(", ")}`, { cause });
   }
 
   async #keepRunning(host: Host): Promise<void> {

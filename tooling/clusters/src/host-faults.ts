@@ -7,8 +7,11 @@ import type { Fault, Host, Site } from "./site.ts";
 
 type Pick = Parameters<Fault["begin"]>[0];
 
+/** Before the site's factor. It is below the 30 s of an NBD request, after which the hang would be an error, and end by itself. */
+const HUNG_WAIT_MAX_MS = 25_000;
+
 /** Each kind once. A cut hits the server's host in half of the cases. */
-export function hostFaults({ hosts }: Site, fleet: Fleet, hub: Hub): readonly Fault[] {
+export function hostFaults({ hosts, timingFactor }: Site, fleet: Fleet, hub: Hub): readonly Fault[] {
   const other = (pick: Pick): Host => {
     const others = hosts.filter((host) => host !== fleet.server);
     const host = others[pick(hosts.length - 1)];
@@ -38,6 +41,16 @@ export function hostFaults({ hosts }: Site, fleet: Fleet, hub: Hub): readonly Fa
       return hub.cut(choose(outward, pick));
     },
   });
+  const hang = (kind: string, choose: (pick: Pick) => Host): Fault => ({
+    kind,
+    isAlone: true,
+    async begin(pick) {
+      const victim = choose(pick);
+      const heal = await hub.cut(both([{ from: victim.address, to: hub.storage.address }], pick));
+      await fleet.goOnWithout(victim, timingFactor * HUNG_WAIT_MAX_MS);
+      return heal;
+    },
+  });
   return [
     power("the server's host loses power", (pick) => fleet.losePower(server(pick))),
     power("another host loses power", (pick) => fleet.losePower(other(pick))),
@@ -48,6 +61,8 @@ export function hostFaults({ hosts }: Site, fleet: Fleet, hub: Hub): readonly Fa
     cut("a host is cut from the members, one way", members, either),
     cut("a host is cut from the storage", storage, both),
     cut("a host is cut from the storage, one way", storage, either),
+    hang("the disk hangs for the server's host", server),
+    hang("the disk hangs for another host", other),
     cut("a host is cut from everything", (victim) => [...members(victim), ...storage()], both),
   ];
 }

@@ -31,6 +31,7 @@ try {
   const report = await runCluster(plan, {
     durationMs: 60_000 * minutes,
     seed,
+    only: values.only,
     isPlanted: values.plant,
     signal,
     onProgress: (text) => console.error(text),
@@ -50,6 +51,7 @@ function parse() {
       options: {
         minutes: { type: "string", default: "10" },
         seed: { type: "string", default: String(randomInt(SEED_MAX)) },
+        only: { type: "string", default: "" },
         plant: { type: "boolean", default: false },
         json: { type: "boolean", default: false },
       },

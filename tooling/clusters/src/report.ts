@@ -16,6 +16,8 @@ export interface Report {
   readonly longestPauseMs: number;
   /** The longest time from the end of a fault until all hosts were at work. It includes boots. */
   readonly longestRecoveryMs: number;
+  /** The longest time from the hang of one host's disk until the others were at work; 0 without such a fault. */
+  readonly longestHangMs: number;
   /** Errors that ended a member or an attempt to open, by code. */
   readonly errors: Readonly<Record<string, number>>;
   /** Hosts that were restarted because they could not open the volume again. */
@@ -47,6 +49,7 @@ export function textOf(report: Report): string {
     `hosts restarted because they could not reopen: ${report.restarts}`,
     `longest pause of all writes: ${report.longestPauseMs} ms`,
     `longest recovery of all hosts after a fault: ${report.longestRecoveryMs} ms`,
+    `longest wait of the others for a host whose disk hung: ${report.longestHangMs} ms`,
     `quarantine at the end: ${report.quarantinedBytes ?? "unknown"} bytes`,
     `holdfast check: ${report.check}`,
     `violations: ${violations.length}`,

@@ -32,6 +32,8 @@ export interface RunOptions {
   /** No round begins after this time. */
   readonly durationMs: number;
   readonly seed: number;
+  /** Each round begins with a fault whose kind contains this text. */
+  readonly only: string;
   /** At the end, the storage loses acknowledged writes. The run must then have violations. */
   readonly isPlanted: boolean;
   readonly signal: AbortSignal;
@@ -72,6 +74,7 @@ class Run {
       seed: options.seed,
       ofHosts: hostFaults(site, this.#fleet, hub),
       ofStorage: site.faults,
+      only: options.only,
       shortestMs: site.timingFactor * TIMES.shortestMs,
       longestMs: Math.max(site.timingFactor * TIMES.longestMs, longestMs),
     });
@@ -100,6 +103,7 @@ class Run {
       faults: this.#faults,
       longestPauseMs: verdict?.longestPauseMs ?? 0,
       longestRecoveryMs: this.#figures.longestRecoveryMs,
+      longestHangMs: this.#fleet.longestHangMs,
       errors: this.#fleet.errors,
       restarts: this.#fleet.restartCount,
       quarantinedBytes: this.#quarantinedBytes,

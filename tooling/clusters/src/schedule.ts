@@ -21,6 +21,8 @@ export interface ScheduleOptions {
   readonly seed: number;
   readonly ofHosts: readonly Fault[];
   readonly ofStorage: readonly Fault[];
+  /** Each round begins with a fault whose kind contains this text. */
+  readonly only: string;
   readonly shortestMs: number;
   readonly longestMs: number;
 }
@@ -29,9 +31,15 @@ export interface ScheduleOptions {
 export class Schedule {
   readonly #options: ScheduleOptions;
   readonly #random: SeededRandom;
+  readonly #cards: readonly Fault[];
   #deck: Fault[] = [];
 
+  /** @throws RangeError if `only` leaves no fault. */
   constructor(options: ScheduleOptions) {
+    const all = [...options.ofHosts, ...options.ofStorage];
+    this.#cards = all.filter(({ kind }) => kind.includes(options.only));
+    if (this.#cards.length === 0)
+      throw new RangeError(`--only names none of these faults: ${all.map(({ kind }) => kind).join("; ")}`);
     this.#options = options;
     this.#random = new SeededRandom(options.seed);
   }
@@ -42,11 +50,12 @@ export class Schedule {
   }
 
   next(): Round {
-    const { ofHosts, ofStorage, shortestMs, longestMs } = this.#options;
-    if (this.#deck.length === 0) this.#deck = [...ofHosts, ...ofStorage];
+    const { ofHosts, shortestMs, longestMs } = this.#options;
+    if (this.#deck.length === 0) this.#deck = [...this.#cards];
     const faults = this.#deck.splice(this.pick(this.#deck.length), 1);
-    const others = ofHosts.filter((fault) => !faults.includes(fault));
-    if (this.pick(DOUBLE_ONE_IN) === 0) faults.push(...others.splice(this.pick(others.length), 1));
+    const others = ofHosts.filter((fault) => !faults.includes(fault) && fault.isAlone !== true);
+    if (this.pick(DOUBLE_ONE_IN) === 0 && faults[0]?.isAlone !== true)
+      faults.push(...others.splice(this.pick(others.length), 1));
     // Even on a logarithmic scale, on which the members' time limits lie too.
     const share = this.pick(LENGTH_STEPS + 1) / LENGTH_STEPS;
     return { faults, lengthMs: Math.round(shortestMs * (longestMs / shortestMs) ** share) };

@@ -35,6 +35,8 @@ export interface Host {
 export interface Fault {
   /** Its name in the report, such as "storage stalls". */
   readonly kind: string;
+  /** True if its round has no second fault. */
+  readonly isAlone?: boolean;
   /** Begins it, and returns the function that ends it. `pick(n)` draws 0 … n − 1 from the run's seed. */
   begin(pick: (count: number) => number): Promise<() => Promise<void>>;
 }
