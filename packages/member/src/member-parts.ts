@@ -112,6 +112,7 @@ import {
   newerFormatError,
   readNewestHints,
   readSuper,
+  PaceOrder,
   RollCallReply,
   DamageCommand,
   JournalRequest,
@@ -955,10 +956,7 @@ export class MemberParts {
     return Reign.start({
       mayRest: this.#options.rests === true ? () => this.#mayRest() : undefined,
       knock: (server) => knock(server.rid),
-      isServerHeldUp: (term) =>
-        this.#serverAt !== undefined &&
-        this.#serverAt.term >= term &&
-        this.#patience.isHeldUp(this.#serverAt),
+      isServerHeldUp: (term) => this.#isServerHeldUp(term),
       hasDeputy: () => this.link.lease.deputy !== undefined,
       network: {
         host,
@@ -1073,6 +1071,7 @@ export class MemberParts {
     else if (command === Command.serverLeaves) this.#serverLeaves(body, respond);
     else if (command === Command.awaited) this.#awaited(body, respond);
     else if (command === Command.standBy || command === Command.callUp) this.#takeOrder(command, respond);
+    else if (command === Command.pace) this.#takePace(body, respond);
     else if (command === Command.rollCall) void this.#answerRollCall(respond);
     else if (command === ObjectCommand.reportPins) void this.#reportPins(respond);
     else if (isCutCommand(command))
@@ -1088,6 +1087,18 @@ export class MemberParts {
   #takeOrder(command: number, respond: Respond): void {
     this.#standby.order(command === Command.standBy);
     respond(0, EMPTY_BODY);
+  }
+
+  #takePace(body: Uint8Array, respond: Respond): void {
+    this.link.idleMs = PaceOrder.decode(body).idleMs;
+    respond(0, EMPTY_BODY);
+  }
+
+  /** While heartbeats are rare, the session judges the server's silence. */
+  #isServerHeldUp(term: bigint): boolean {
+    const server = this.#serverAt;
+    if (server === undefined || server.term < term) return false;
+    return (this.link.idleMs > 0 && this.link.isConnected) || this.#patience.isHeldUp(server);
   }
 
   async #answerRollCall(respond: Respond): Promise<void> {

@@ -25,7 +25,7 @@ import {
   isWelcomeProven,
 } from "./greeting.ts";
 import { firstPartBytes } from "./early-flush.ts";
-import { Liveness, type LivenessVerdict } from "./liveness.ts";
+import { type Idleness, Liveness, type LivenessVerdict, longerIdleness } from "./liveness.ts";
 import type { SessionLimits } from "./limits.ts";
 import type { Done } from "./pending-requests.ts";
 import type { SessionEvents } from "./session-events.ts";
@@ -199,9 +199,14 @@ export class ClientMachine {
   }
 
   /** Returns the action that the open connection needs. Call it every `heartbeatMs`. */
-  tick(now: number, isExcused?: (overdueMs: number) => boolean): LivenessVerdict {
+  tick(now: number, isExcused?: (overdueMs: number) => boolean, idleness?: Idleness): LivenessVerdict {
     if (this.#link?.step !== "open") return "quiet";
-    return this.#link.liveness.tick(now, this.#config.timing, this.#session.idleness, isExcused);
+    return this.#link.liveness.tick(
+      now,
+      this.#config.timing,
+      longerIdleness(this.#session.idleness, idleness),
+      isExcused,
+    );
   }
 
   /** The frame to send when {@link tick} wants a heartbeat. The client is as idle as the server. */

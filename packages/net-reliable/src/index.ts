@@ -46,7 +46,7 @@ export {
   SMALL_ANSWER_BYTES,
   WAITING_REQUESTS_MAX,
 } from "./limits.ts";
-export { Liveness, type LivenessVerdict } from "./liveness.ts";
+export { type Idleness, Liveness, type LivenessVerdict } from "./liveness.ts";
 export type { Done } from "./pending-requests.ts";
 export { ServerConnection } from "./server-connection.ts";
 export {

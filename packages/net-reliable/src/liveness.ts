@@ -12,6 +12,12 @@ export interface Idleness {
 /** Both sides keep the usual pace. */
 export const NOT_IDLE: Idleness = { ownMs: 0, peerMs: 0 };
 
+/** The longer delays of two agreements. */
+export function longerIdleness(first: Idleness, second: Idleness = NOT_IDLE): Idleness {
+  if (second === NOT_IDLE) return first;
+  return { ownMs: Math.max(first.ownMs, second.ownMs), peerMs: Math.max(first.peerMs, second.peerMs) };
+}
+
 /** The longest delay that a heartbeat can announce, in milliseconds. It bounds how long a dead peer keeps its connection. */
 export const IDLE_MS_MAX = 60_000;
 

@@ -36,7 +36,7 @@ import {
   SESSIONS_MAX,
   type SessionLimits,
 } from "./limits.ts";
-import { Liveness, type LivenessVerdict } from "./liveness.ts";
+import { type Idleness, Liveness, type LivenessVerdict, longerIdleness } from "./liveness.ts";
 import {
   type MemberGreetingResult,
   type GreetingResult,
@@ -77,6 +77,8 @@ export interface PeerPatience {
   isExcused(rid: bigint, overdueMs: number): boolean;
   /** A member that was overdue has sent something. */
   heard(rid: bigint): void;
+  /** Delays between heartbeats that the layer above has agreed with a member. Unlike those of `idleMsOf`, they outlast requests. */
+  idlenessOf?(rid: bigint): Idleness;
 }
 
 /** The fields of an authenticated greeting that the layer above needs. */
@@ -332,7 +334,8 @@ export class ServerMachine {
   #tickPeer(peer: Peer, connection: ServerConnection, now: number): LivenessVerdict {
     const { patience } = this.#config;
     const isExcused = (overdueMs: number): boolean => patience?.isExcused(peer.rid, overdueMs) === true;
-    const verdict = connection.liveness.tick(now, this.#paceWith(peer.rid), peer.session.idleness, isExcused);
+    const idleness = longerIdleness(peer.session.idleness, patience?.idlenessOf?.(peer.rid));
+    const verdict = connection.liveness.tick(now, this.#paceWith(peer.rid), idleness, isExcused);
     if (verdict !== "dead") return verdict;
     if (patience === undefined) this.#cutSilent(connection, now);
     else {

@@ -8,6 +8,7 @@ import { DatasetService } from "./datasets/dataset-service.ts";
 import { ManifestService } from "./manifest/manifest-service.ts";
 import { CompanyService } from "./membership/company-service.ts";
 import { ItemOwnerService } from "./membership/item-owner-service.ts";
+import { PaceService } from "./membership/pace-service.ts";
 import { ReceiptService } from "./membership/receipt-service.ts";
 import { StandbyService } from "./membership/standby-service.ts";
 import { ActivityService } from "./monitoring/activity-service.ts";
@@ -53,6 +54,7 @@ const SERVICES: readonly (new (context: ServiceContext) => Service)[] = [
   ClaimService,
   CompanyService,
   StandbyService,
+  PaceService,
   HungDeviceService,
 ];
 

@@ -10,7 +10,7 @@ import {
   type Random,
 } from "@holdfast/environment";
 import type { ServerSessions } from "@holdfast/net-reliable";
-import type { Leadership } from "@holdfast/quorum";
+import type { Leadership, Patience } from "@holdfast/quorum/internal";
 import {
   type MemberTiming,
   type ProcessRecord,
@@ -48,6 +48,7 @@ export interface ServiceContext {
   readonly datasets: Datasets;
   readonly roster: Roster;
   readonly rollCall: RollCall;
+  readonly patience?: Patience | undefined;
   /** Calls a hook of all services. Not for constructors: the other services may not exist yet. */
   readonly hooks: () => ServiceHooks;
   /** The table of locks on ranges of keys. */

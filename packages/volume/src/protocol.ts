@@ -70,6 +70,7 @@ export const Command = {
   callUp: 177,
   rollCall: 178,
   deviceStalls: 179,
+  pace: 180,
   readReceipt: 210,
   dropReceipt: 211,
   follow: 240,

@@ -1,4 +1,4 @@
-/* The messages about a device that does not answer (docs/protocols/patience.md). */
+/* The messages about slow processes and devices (docs/protocols/patience.md). */
 import {
   bool,
   type Format,
@@ -36,5 +36,14 @@ export const RollCallReply: MessageCodec<RollCallReply> = message("RollCallReply
   isDeviceWorking: bool,
 });
 
+/** A server tells a member the pace of their heartbeats. */
+export interface PaceOrder {
+  /** Extra milliseconds between two heartbeats of either side; 0 for the usual pace. */
+  readonly idleMs: number;
+}
+
+/** Codec of {@link PaceOrder}. */
+export const PaceOrder: MessageCodec<PaceOrder> = message("PaceOrder", { idleMs: uint53 });
+
 /** The formats above. */
-export const STALL_MESSAGE_FORMATS: readonly Format[] = [StallNotice, RollCallReply];
+export const STALL_MESSAGE_FORMATS: readonly Format[] = [StallNotice, RollCallReply, PaceOrder];

@@ -108,6 +108,8 @@ const REMOVAL_POLL_MS = 500;
 export class ServerLink {
   /** How long cached locks may be trusted. */
   readonly lease: Lease;
+  /** The extra time between heartbeats that the present server has ordered (Y14), in milliseconds. */
+  idleMs = 0;
   readonly #options: ServerLinkOptions;
   readonly #clock: Clock;
   readonly #locks: () => LockClientDriver;
@@ -150,6 +152,7 @@ export class ServerLink {
         findServer: () => options.findServer(this.#term),
         findBeacon: options.findBeacon,
         isServerExcused: (overdueMs, isGreeting) => options.isServerExcused?.(overdueMs, isGreeting) === true,
+        idleMs: () => this.idleMs,
         onOtherDevice: options.onOtherDevice,
         handle: options.handle,
         onServer: (contact) => this.#register(contact),
@@ -342,7 +345,8 @@ export class ServerLink {
     }
   }
 
-  async #register({ term, call }: ServerContact): Promise<void> {
+  async #register({ term, isNew, call }: ServerContact): Promise<void> {
+    if (isNew) this.idleMs = 0;
     if (this.#isLeaving) return;
     const ask = (command: number, body: Uint8Array): Promise<Uint8Array> =>
       this.#asked(command, promised(call, command, body));

@@ -168,3 +168,35 @@ describe("Y11: where the kernel cannot be asked", () => {
     expect(await tookMs(get(other, "b"))).toBeLessThan(2700);
   });
 });
+
+test("Y14: heartbeats yield while the server is late, without a false alarm, and return afterwards", async () => {
+  const world = await MemberWorld.format();
+  const loop = new EventLoop();
+  let sentCount = 0;
+  const dial = async (address: string) => {
+    const stream = await world.network.dial(address);
+    const write = stream.write.bind(stream);
+    return Object.assign(stream, { write: (bytes: Uint8Array) => ((sentCount += 1), write(bytes)) });
+  };
+  const network = { dial, listen: world.network.listen.bind(world.network) };
+  const all = [await world.open({ loop, rests: true }), await world.open({ network, rests: true })];
+  const sentIn = async (seconds: number, { isLate }: { readonly isLate: boolean }): Promise<number> => {
+    sentCount = 0;
+    for (let slice = 0; slice < 8 * seconds; slice += 1) {
+      if (isLate) loop.block();
+      await world.clock.advance(125);
+      await loop.unblock();
+    }
+    return sentCount;
+  };
+
+  await sentIn(10, { isLate: true });
+  const whileLate = await sentIn(5, { isLate: true });
+  await sentIn(10, { isLate: false });
+  const afterwards = await sentIn(5, { isLate: false });
+
+  expect(whileLate).toBeLessThan(20);
+  expect(afterwards).toBeGreaterThan(40);
+  const events = ["session.peer-down", "session.disconnected", "election.won"];
+  expect(events.map((event) => linesOf(all, event).length)).toEqual([0, 0, 1]);
+});

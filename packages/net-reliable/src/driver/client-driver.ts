@@ -452,7 +452,11 @@ export class ClientDriver implements ClientSession {
   #tick(): void {
     const stream = this.#stream;
     if (stream === undefined) return;
-    const verdict = this.#machine.tick(this.#ports.clock.now(), this.#isExcused);
+    const idleMs = this.#options.idleMs?.() ?? 0;
+    const verdict = this.#machine.tick(this.#ports.clock.now(), this.#isExcused, {
+      ownMs: idleMs,
+      peerMs: idleMs,
+    });
     if (verdict === "dead") {
       this.#counts.cutSilentCount += 1;
       this.#hangUp(stream);

@@ -67,6 +67,8 @@ export interface ClientSessionOptions {
    * @param isGreeting - True if the server has begun the greeting, whose rest takes several exchanges.
    */
   isServerExcused?(overdueMs: number, isGreeting: boolean): boolean;
+  /** Extra milliseconds between the heartbeats of both sides, which the layer above has agreed with the server. Called at each heartbeat. */
+  idleMs?(): number;
   /** `DEFAULT_SESSION_LIMITS` where not given. */
   readonly limits?: Partial<SessionLimits>;
   /** Handles the server's requests; `rid` is the member's own. Without it they fail with `CALL_UNKNOWN`. */

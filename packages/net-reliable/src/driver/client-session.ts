@@ -24,6 +24,7 @@ const OPTIONS: OptionChecks<ClientSessionOptions> = {
   timing: objectWith(),
   greetingSlackMs: checkFunction,
   isServerExcused: checkFunction,
+  idleMs: checkFunction,
   limits: objectWith(),
   handle: checkFunction,
   handleStream: checkFunction,

@@ -14,6 +14,7 @@
  *   - It was barred but not marked: it has lost no lock or block, and remains a member.
  */
 import type { Clock, Logger, ProcessIdentity } from "@holdfast/environment";
+import { type Idleness, NOT_IDLE } from "@holdfast/net-reliable/internal";
 import { type Patience, skippedHeartbeats, type Suspect } from "@holdfast/quorum/internal";
 import type { MemberRecord, MemberTimes, MemberTiming } from "@holdfast/volume/internal";
 import { Deadlines } from "./deadlines.ts";
@@ -57,6 +58,7 @@ export class Roster {
   /** The members that have agreed on their present connection to stand by, and whether they are voters. */
   readonly #standbys: Map<bigint, boolean> = new Map();
   readonly #times: Map<bigint, MemberTimes> = new Map();
+  readonly #idleness: Map<bigint, Idleness> = new Map();
   readonly #processes: Map<bigint, ProcessIdentity> = new Map();
   /** Until when the device of a member counts as hung. */
   readonly #hungUntilMs: Map<bigint, number> = new Map();
@@ -141,6 +143,16 @@ export class Roster {
   /** The extra time between the heartbeats of a member's idle connection, in milliseconds. */
   idleMsOf(rid: bigint): number {
     return this.#standbys.has(rid) ? this.#idleMsAmong(this.#present.size, rid) : 0;
+  }
+
+  /** The delays between heartbeats that a member was told to keep while this server is starved. */
+  idlenessOf(rid: bigint): Idleness {
+    return this.#idleness.get(rid) ?? NOT_IDLE;
+  }
+
+  /** Sets them. */
+  setIdleness(rid: bigint, idleness: Idleness): void {
+    this.#idleness.set(rid, idleness);
   }
 
   /** Takes the times of a member, before any wait for it begins. */
@@ -277,6 +289,7 @@ export class Roster {
     this.#standbys.delete(rid);
     this.#times.delete(rid);
     this.#hungUntilMs.delete(rid);
+    this.#idleness.delete(rid);
     this.#away.delete(rid);
     this.#deadlines.disarm(rid);
     this.#grace.remove(rid);

@@ -107,6 +107,7 @@ export class ServerParts {
       compactor: this.compactor,
       roster: this.roster,
       rollCall: this.rollCall,
+      patience: options.patience,
       locks: this.locks,
       hooks: () => this.services,
       datasets: new Datasets(this.locks),

@@ -18,7 +18,13 @@ import {
   type MemberSockets,
   type Processes,
 } from "@holdfast/environment/internal";
-import { REFUSAL, type ServerSessions, type SessionPorts, startServerSessions } from "@holdfast/net-reliable";
+import {
+  NOT_IDLE,
+  REFUSAL,
+  type ServerSessions,
+  type SessionPorts,
+  startServerSessions,
+} from "@holdfast/net-reliable/internal";
 import {
   type DeviceBeacon,
   DeposedError,
@@ -182,6 +188,7 @@ export class ServerRole {
         patience: {
           isExcused: (rid, overdueMs) => role !== undefined && role.#parts.roster.isExcused(rid, overdueMs),
           heard: (rid) => options.patience?.heard(rid),
+          idlenessOf: (rid) => (role === undefined ? NOT_IDLE : role.#parts.roster.idlenessOf(rid)),
         },
         paceOf: (rid) => (role === undefined ? undefined : role.#parts.roster.timesOf(rid)),
         idleMsOf: (rid) => (role === undefined ? 0 : role.#idleMsOf(rid)),

@@ -159,6 +159,8 @@ export class ServerThread {
     });
     if (!hasJoined) return false;
     log.info({ event: "server.thread-started", rid }, "the server's thread has joined");
+    // A small volume is crowded now. It grows before calls have to wait for that.
+    principal.onShortage?.();
     while (isWanted()) {
       this.#isHandedOver = true;
       if (await member.handOver(rid)) return true;
