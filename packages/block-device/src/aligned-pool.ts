@@ -75,6 +75,16 @@ export class AlignedPool {
     return this.#classOf(sizeBytes).tryTake();
   }
 
+  /** True if at least half of the slots of this size are free. */
+  hasPlenty(sizeBytes: number): boolean {
+    return this.#classOf(sizeBytes).hasPlenty;
+  }
+
+  /** The first bytes of a slot. */
+  bytesOf({ start }: Slot, lengthBytes: number): Uint8Array {
+    return new Uint8Array(this.memory.buffer, start, lengthBytes);
+  }
+
   /** Takes a slot back. */
   give(slot: Slot): void {
     this.#classOf(slot.sizeBytes).give(slot);
@@ -89,12 +99,18 @@ export class AlignedPool {
 
 class FreeSlots {
   readonly sizeBytes: number;
+  readonly #count: number;
   readonly #free: Slot[];
   readonly #waiting: Deferred<Slot>[] = [];
 
   constructor(sizeBytes: number, free: Slot[]) {
     this.sizeBytes = sizeBytes;
+    this.#count = free.length;
     this.#free = free;
+  }
+
+  get hasPlenty(): boolean {
+    return 2 * this.#free.length >= this.#count;
   }
 
   take(): Slot | Promise<Slot> {

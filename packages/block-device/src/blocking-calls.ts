@@ -1,10 +1,13 @@
 /*
  * Decides whether short requests to a local device are made on the calling thread.
  *
- * The way to a thread of the pool and back costs as much as a request to a quick device, and far more while all processors are busy. But the
- * calling thread also has heartbeats to send and leases to renew. So it blocks only while its journal's writes are quick, and only for a
- * part of each turn of its event loop.
+ * The way to another thread and back costs a turn of the event loop. That is too much in two cases. On a thread without other work, it costs
+ * as much as a request to a quick device. And while the application computes in long slices, each request in a row waits for one of them. But
+ * the calling thread also has heartbeats to send and leases to renew. So it blocks only while the device is quick, and only for a part of each
+ * turn.
  */
+import { performance } from "node:perf_hooks";
+import { monotonicMs } from "@holdfast/environment/real-time";
 
 /** A write that takes longer is slow: the hand-offs matter little beside it. */
 const QUICK_MS = 2;
@@ -15,59 +18,148 @@ const SLOW_WRITES_MAX = 16;
 /** A request that takes so long is a stall: half of the lease of a server's member. */
 const STALL_MS = 50;
 
-/** No request blocks for so long after a stall. */
+/** A stall is remembered for so long. */
 const PAUSE_MS = 2000;
 
-/** From its first blocking request, a turn of the event loop may begin others for so long. */
+/** From its first request, a turn of a thread without other work may begin blocking ones for so long. */
 const TURN_MS = 4;
+
+/** A turn in which the thread is busy for so long is slow. */
+const SLOW_TURN_MS = 30;
+
+/** The same as {@link TURN_MS} for slow turns, as a share of them. Below one, so that blocking does not keep the turns slow by itself. */
+const SLOW_TURN_SHARE = 1 / 4;
+
+const SLOW_TURN_BLOCKING_MS_MAX = 250;
+
+/** A request to a quick device ends within so many turns on another thread. A slow turn is remembered for as many. */
+const REQUEST_TURNS = 3;
 
 /** The time and the event loop of the calling thread. */
 export interface CallingThread {
   readonly nowMs: () => number;
-  /** Calls back when the loop has looked for events. */
-  readonly afterTurn: (action: () => void) => void;
+  /** How long the loop has waited for events so far. */
+  readonly idleMs: () => number;
+  /** The number of the present turn. */
+  readonly turn: () => number;
 }
 
-/** The policy of one device. */
+/** This thread; undefined if the runtime does not count its turns. */
+export function callingThread(): CallingThread | undefined {
+  const { nodeTiming } = performance;
+  if ("bun" in process.versions || "deno" in process.versions || !("uvMetricsInfo" in nodeTiming))
+    return undefined;
+  return {
+    nowMs: monotonicMs,
+    idleMs: () => nodeTiming.idleTime,
+    turn: () => nodeTiming.uvMetricsInfo.loopCount,
+  };
+}
+
+/** The policy of one device. It looks at the event loop only when a request begins or ends. */
 export class BlockingCalls {
   readonly #thread: CallingThread;
-  readonly #isAllowed: () => boolean;
+  readonly #isDedicated: () => boolean;
   /** A device counts as slow until it is measured. */
   #slowCount = SLOW_WRITES_MAX;
-  #pausedUntilMs = Number.NEGATIVE_INFINITY;
-  #turnEndMs: number | undefined;
+  #stall = { ms: 0, untilMs: Number.NEGATIVE_INFINITY };
+  /** The first look in the latest turn that had one. */
+  #seen: { readonly turn: number; readonly nowMs: number; readonly idleMs: number };
+  #slowTurn = { ms: 0, untilTurn: Number.NEGATIVE_INFINITY };
+  #lookedMs = 0;
+  #budgetSinceMs = 0;
+  /** Slices of the application that have run between requests of this turn. */
+  #sliceCount = 0;
+  /** True if the application seems to turn the loop only by waiting for requests. */
+  #needsOurTurns = false;
+  /** Requests on other threads. */
+  #awayCount = 0;
+  /** When one of them ended last, or the first began. */
+  #progressTurn = 0;
 
-  /** @param isAllowed - Asked before each request. */
-  constructor(thread: CallingThread, isAllowed: () => boolean = () => true) {
+  /** @param isDedicated - True while the thread has no other work. Asked before each request. */
+  constructor(thread: CallingThread, isDedicated: () => boolean) {
     this.#thread = thread;
-    this.#isAllowed = isAllowed;
+    this.#isDedicated = isDedicated;
+    this.#seen = { turn: thread.turn(), nowMs: thread.nowMs(), idleMs: thread.idleMs() };
   }
 
-  /** True while the device counts as quick, and the thread may be blocked. */
+  /** True while the requests of a round block, however quick the turns are. */
   get isQuick(): boolean {
-    return (
-      this.#slowCount < SLOW_WRITES_MAX && this.#thread.nowMs() >= this.#pausedUntilMs && this.#isAllowed()
-    );
+    return this.#slowCount < SLOW_WRITES_MAX && this.#stallMs() === 0 && this.#isDedicated();
   }
 
-  /** True if a request may block now. */
-  mayBlock(): boolean {
-    if (!this.isQuick) return false;
+  /** True if a request may block now. Those of a round are the shortest reads and writes of a journal. */
+  mayBlock(kind: "round" | "other"): boolean {
+    this.#look();
     const nowMs = this.#thread.nowMs();
-    if (this.#turnEndMs !== undefined) return nowMs < this.#turnEndMs;
-    this.#turnEndMs = nowMs + TURN_MS;
-    this.#thread.afterTurn(() => (this.#turnEndMs = undefined));
-    return true;
+    if (kind === "round" && nowMs - this.#seen.nowMs < TURN_MS && this.isQuick) return true;
+    const [spentMs, budgetMs] = [nowMs - this.#budgetSinceMs, this.#budgetMs()];
+    const isStalled = this.#awayCount > 0 && this.#seen.turn - this.#progressTurn > REQUEST_TURNS;
+    return spentMs < budgetMs && this.#stallMs() < budgetMs && !isStalled;
+  }
+
+  /** A request goes to another thread. */
+  left(): void {
+    this.#look();
+    if (this.#awayCount === 0) this.#progressTurn = this.#seen.turn;
+    this.#awayCount += 1;
+  }
+
+  /** A request is back from another thread. */
+  returned(): void {
+    this.#look();
+    this.#progressTurn = this.#seen.turn;
+    this.#awayCount -= 1;
   }
 
   /** A write of the journal has taken so long, on whichever thread. */
   wrote(tookMs: number): void {
     this.#slowCount = tookMs > QUICK_MS ? this.#slowCount + 1 : 0;
-    this.blocked(tookMs);
+    // Slow turns are not the fault of the device.
+    this.#look();
+    this.blocked(tookMs - REQUEST_TURNS * this.#slowTurnMs());
   }
 
   /** A request has blocked for so long, or would have. */
   blocked(tookMs: number): void {
-    if (tookMs >= STALL_MS) this.#pausedUntilMs = this.#thread.nowMs() + PAUSE_MS;
+    this.#lookedMs = this.#thread.nowMs();
+    if (tookMs >= STALL_MS) this.#stall = { ms: tookMs, untilMs: this.#thread.nowMs() + PAUSE_MS };
+  }
+
+  #stallMs(): number {
+    return this.#thread.nowMs() < this.#stall.untilMs ? this.#stall.ms : 0;
+  }
+
+  /** 0 unless the turns are slow. */
+  #slowTurnMs(): number {
+    return this.#seen.turn < this.#slowTurn.untilTurn ? this.#slowTurn.ms : 0;
+  }
+
+  #budgetMs(): number {
+    return Math.min(this.#slowTurnMs() * SLOW_TURN_SHARE, SLOW_TURN_BLOCKING_MS_MAX);
+  }
+
+  #look(): void {
+    const [turn, nowMs] = [this.#thread.turn(), this.#thread.nowMs()];
+    if (turn !== this.#seen.turn) this.#beginTurn(turn, nowMs);
+    else if (this.#slowTurnMs() > 0 && nowMs - this.#lookedMs >= this.#budgetMs()) {
+      // Calls that were made before a slice reach the device after it, so it renews the budget. But blocking must not string slices together.
+      this.#sliceCount += 1;
+      this.#needsOurTurns ||= this.#sliceCount > 1;
+      if (!this.#needsOurTurns) this.#budgetSinceMs = nowMs;
+    }
+    this.#lookedMs = nowMs;
+  }
+
+  #beginTurn(turn: number, nowMs: number): void {
+    const before = this.#seen;
+    const idleMs = this.#thread.idleMs();
+    const ms = (nowMs - before.nowMs - (idleMs - before.idleMs)) / (turn - before.turn);
+    if (ms >= SLOW_TURN_MS) this.#slowTurn = { ms, untilTurn: turn + REQUEST_TURNS };
+    this.#seen = { turn, nowMs, idleMs };
+    this.#budgetSinceMs = nowMs;
+    this.#sliceCount = 0;
+    this.#needsOurTurns &&= this.#slowTurnMs() > 0;
   }
 }

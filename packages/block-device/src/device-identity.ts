@@ -5,17 +5,11 @@
  * Two identities that differ may still stand for the same data (two paths to one LUN, two servers of one image), so this can
  * only tell who certainly shares a device. It holds until the host restarts and is never stored.
  */
-import { fstat, type BigIntStats } from "node:fs";
-import { readFile, stat } from "node:fs/promises";
-import { promisify } from "node:util";
+import type { BigIntStats } from "node:fs";
 import { systemCode } from "./device-request.ts";
+import { readTextFile, statDescriptor, statPath } from "./file-calls.ts";
 import type { NbdAddress } from "./nbd/nbd-url.ts";
 import { majorMinor } from "./system-facts.ts";
-
-const statDescriptor = promisify(
-  (descriptor: number, done: (error: Error | null, facts: BigIntStats) => void) =>
-    fstat(descriptor, { bigint: true }, done),
-);
 
 /** Identity of the file or the block device behind a descriptor. */
 export async function identityOfDescriptor(descriptor: number): Promise<string> {
@@ -38,12 +32,12 @@ function identityOfFile({ dev, ino }: Pick<BigIntStats, "dev" | "ino">): string 
 async function identityOfLoop(rdev: bigint): Promise<string | undefined> {
   const directory = `/sys/dev/block/${majorMinor(rdev)}`;
   try {
-    const path = (await readFile(`${directory}/loop/backing_file`, "utf8")).replace(/\n$/, "");
-    const offset = await readFile(`${directory}/loop/offset`, "utf8");
+    const path = (await readTextFile(`${directory}/loop/backing_file`)).replace(/\n$/, "");
+    const offset = await readTextFile(`${directory}/loop/offset`);
     if (Number(offset) !== 0) return undefined;
-    const facts = await stat(path, { bigint: true });
+    const facts = await statPath(path);
     // The path may be that of another mount namespace, where another file has it.
-    const sectors = await readFile(`${directory}/size`, "utf8");
+    const sectors = await readTextFile(`${directory}/size`);
     return facts.isFile() && facts.size / 512n === BigInt(sectors.trim()) ? identityOfFile(facts) : undefined;
   } catch (error) {
     if (["ENOENT", "ENOTDIR", "ENXIO", "EACCES"].includes(systemCode(error) ?? "")) return undefined;

@@ -6,13 +6,14 @@
  * a slot of the pool go in pieces, all at once; the promise settles after the last of them, so that no memory is
  * touched afterwards. A third descriptor, for reading only, may go through the page cache.
  *
- * Requests go to Node's pool of threads, unless blocking-calls.ts lets a short one block.
+ * Requests go to another thread (thread-pool.ts), unless blocking-calls.ts lets a short one block.
  */
+import { fdatasyncSync } from "node:fs";
 import { type PageCache, type WriteOptions, checkBytes } from "@holdfast/environment/internal";
 import { invariant } from "@holdfast/environment/internal";
 import { monotonicMs } from "@holdfast/environment/real-time";
 import { isPageAligned } from "@holdfast/wire-format/internal";
-import type { AlignedPool } from "./aligned-pool.ts";
+import type { AlignedPool, Slot } from "./aligned-pool.ts";
 import type { BlockingCalls } from "./blocking-calls.ts";
 import {
   checkRequest,
@@ -23,13 +24,15 @@ import {
   reasonOf,
   requestError,
 } from "./device-request.ts";
-import { closeDescriptor, readWhole, syncDescriptor, transferNow, writeWhole } from "./file-handle.ts";
+import { closeDescriptor, readSome, readSomeInPool, syncDescriptor, writeSome } from "./file-calls.ts";
+import { type Transfer, transferNow, transferWhole } from "./file-handle.ts";
 import { FilePageCache } from "./file-page-cache.ts";
 import type { NamedFile } from "./named-file.ts";
 import type { OpenedBlockDevice } from "./opened-block-device.ts";
+import { threadPool } from "./thread-pool.ts";
 
-/** The longest request that may block: a longer one is worth a thread. */
-const BLOCKING_BYTES_MAX = 65_536;
+/** The longest request of a round that may block: a longer one is worth a thread, unless turns are slow. */
+const ROUND_BYTES_MAX = 65_536;
 
 type Verb = "read" | "write";
 
@@ -123,7 +126,8 @@ export class FileDevice implements OpenedBlockDevice {
     checkBytes("into", into);
     if (endsBeyond(this, offsetBytes, into.length)) await this.remeasure();
     checkRequest(this, this.#closing !== undefined, "read", offsetBytes, into.length);
-    if (this.#tryNow({ verb: "read", offsetBytes, bytes: into, descriptor })) return;
+    const kind = into.length <= ROUND_BYTES_MAX ? "round" : "other";
+    if (this.#tryNow({ verb: "read", offsetBytes, bytes: into, descriptor }, kind)) return;
     await this.#track(this.#inPieces(offsetBytes, into, "read", descriptor));
   }
 
@@ -139,39 +143,41 @@ export class FileDevice implements OpenedBlockDevice {
     }
     const { isDurable, visible } = options;
     // Only the writer of a journal waits for `visible`. A blocking write has nothing to overlap, so it is one durable call.
-    const blocking =
-      isDurable && visible !== undefined && bytes.length <= BLOCKING_BYTES_MAX ? this.#blocking : undefined;
-    const beganMs = blocking === undefined ? 0 : monotonicMs();
-    if (blocking === undefined || !this.#tryNow({ verb: "write", offsetBytes, bytes, descriptor }))
+    const isOfJournal = isDurable && visible !== undefined && bytes.length <= ROUND_BYTES_MAX;
+    const beganMs = monotonicMs();
+    if (!this.#tryNow({ verb: "write", offsetBytes, bytes, descriptor }, isOfJournal ? "round" : "other"))
       await this.#track(this.#writeInPool({ offsetBytes, bytes, descriptor }, options));
-    blocking?.wrote(monotonicMs() - beganMs);
+    else if (isOfJournal && this.#tellsVisible && !this.isBlocking) visible();
+    if (isOfJournal) this.#blocking?.wrote(monotonicMs() - beganMs);
+  }
+
+  /** A disk may be reached over a network, and lose its cache unnoticed between a write and a flush. */
+  get #tellsVisible(): boolean {
+    return this.isLocal && this.isDirect && this.#name !== undefined;
   }
 
   #writeInPool(
     { offsetBytes, bytes, descriptor }: Omit<Request, "verb">,
     { isDurable, visible }: WriteOptions,
   ): Promise<void> {
-    // A disk may be reached over a network, and lose its cache unnoticed between a write and a flush.
-    const isLocalFile = this.isLocal && this.isDirect && this.#name !== undefined;
-    if (isDurable && visible !== undefined && isLocalFile)
+    if (isDurable && visible !== undefined && this.#tellsVisible)
       return this.#writeThenSync(offsetBytes, bytes, { descriptor, visible });
     if (isDurable && this.#needsSync) return this.#writeThenSync(offsetBytes, bytes, { descriptor });
     return this.#inPieces(offsetBytes, bytes, "write", descriptor);
   }
 
   /** Makes a request on the calling thread. False if it may not block, and was not made. */
-  #tryNow({ verb, offsetBytes, bytes, descriptor }: Request): boolean {
+  #tryNow({ verb, offsetBytes, bytes, descriptor }: Request, kind: "round" | "other"): boolean {
     const [blocking, lengthBytes] = [this.#blocking, bytes.length];
-    if (lengthBytes > BLOCKING_BYTES_MAX || blocking?.mayBlock() !== true) return false;
+    if (lengthBytes > this.#pool.slotBytesMax || blocking?.mayBlock(kind) !== true) return false;
     const slot = this.#pool.tryTake(lengthBytes);
     if (slot === undefined) return false;
-    const { memory } = this.#pool;
-    const { start } = slot;
+    const memory = this.#pool.bytesOf(slot, lengthBytes);
     const beganMs = monotonicMs();
     try {
-      if (verb === "write") memory.set(bytes, start);
-      transferNow({ descriptor, memory, start, lengthBytes, position: Number(offsetBytes) }, verb);
-      if (verb === "read") memory.copy(bytes, 0, start, start + lengthBytes);
+      if (verb === "write") memory.set(bytes);
+      transferNow({ verb, descriptor, bytes: memory, position: Number(offsetBytes) });
+      if (verb === "read") bytes.set(memory);
       return true;
     } catch (cause) {
       throw this.#transferError({ verb, offsetBytes, lengthBytes }, cause);
@@ -238,7 +244,10 @@ export class FileDevice implements OpenedBlockDevice {
 
   async #sync(): Promise<void> {
     try {
-      await syncDescriptor(this.#descriptor);
+      if (this.#blocking?.mayBlock("other") !== true) return await syncDescriptor(this.#descriptor);
+      const beganMs = monotonicMs();
+      fdatasyncSync(this.#descriptor);
+      this.#blocking.blocked(monotonicMs() - beganMs);
     } catch (cause) {
       const request = { verb: "flush", offsetBytes: 0n, lengthBytes: 0 };
       throw requestError("ERR_HOLDFAST_DEVICE_FLUSH", this.url, request, reasonOf(cause), cause);
@@ -247,7 +256,7 @@ export class FileDevice implements OpenedBlockDevice {
 
   /** A descriptor is closed only when nothing uses it: its number may be another file's the next moment. */
   async #close(): Promise<void> {
-    await Promise.allSettled(this.#inFlight);
+    while (this.#inFlight.size > 0) await Promise.allSettled(this.#inFlight);
     await closeDescriptor(this.#descriptor);
     if (this.#cachedDescriptor !== undefined) await closeDescriptor(this.#cachedDescriptor);
     if (this.#durableDescriptor !== undefined) await closeDescriptor(this.#durableDescriptor);
@@ -255,10 +264,12 @@ export class FileDevice implements OpenedBlockDevice {
 
   async #track(request: Promise<void>): Promise<void> {
     this.#inFlight.add(request);
+    this.#blocking?.left();
     try {
       await request;
     } finally {
       this.#inFlight.delete(request);
+      this.#blocking?.returned();
     }
   }
 
@@ -266,11 +277,11 @@ export class FileDevice implements OpenedBlockDevice {
     const position = Number(offsetBytes);
     invariant(Number.isSafeInteger(position), "a device has less than 2^53 bytes");
     const pieceBytes = this.#pool.slotBytesMax;
-    if (bytes.length <= pieceBytes) return this.#piece(position, bytes, verb, descriptor);
+    if (bytes.length <= pieceBytes) return this.#piece({ verb, descriptor, bytes, position });
     const pieces: Promise<void>[] = [];
     for (let start = 0; start < bytes.length; start += pieceBytes) {
       const piece = bytes.subarray(start, start + pieceBytes);
-      pieces.push(this.#piece(position + start, piece, verb, descriptor));
+      pieces.push(this.#piece({ verb, descriptor, bytes: piece, position: position + start }));
     }
     let worst: Error | undefined;
     for (const result of await Promise.allSettled(pieces))
@@ -278,24 +289,60 @@ export class FileDevice implements OpenedBlockDevice {
     if (worst !== undefined) throw worst;
   }
 
-  async #piece(position: number, bytes: Uint8Array, verb: Verb, descriptor: number): Promise<void> {
+  async #piece(transfer: Transfer): Promise<void> {
+    const { verb, bytes, position } = transfer;
     if (bytes.length === 0) return;
-    const taken = isPageAligned(bytes) ? undefined : this.#pool.take(bytes.length);
-    const slot = taken instanceof Promise ? await taken : taken;
-    const memory = slot === undefined ? bytes : this.#pool.memory;
-    const transfer = { descriptor, memory, start: slot?.start ?? 0, lengthBytes: bytes.length, position };
     try {
-      if (verb === "write") {
-        if (slot !== undefined) memory.set(bytes, slot.start);
-        await writeWhole(transfer);
-      } else {
-        await readWhole(transfer);
-        if (slot !== undefined) this.#pool.memory.copy(bytes, 0, slot.start, slot.start + bytes.length);
-      }
+      // Reads that are stuck in the pool keep their slots, so they must leave some.
+      const mayRepeat =
+        verb === "read" &&
+        !isPageAligned(bytes) &&
+        !threadPool().isInDoubt &&
+        this.#pool.hasPlenty(bytes.length);
+      const slot = mayRepeat ? this.#pool.tryTake(bytes.length) : undefined;
+      await (slot === undefined ? this.#transferOnce(transfer) : this.#readOrRepeat(transfer, slot));
     } catch (cause) {
       throw this.#transferError({ verb, offsetBytes: BigInt(position), lengthBytes: bytes.length }, cause);
-    } finally {
-      if (slot !== undefined) this.#pool.give(slot);
     }
+  }
+
+  async #transferOnce(transfer: Transfer): Promise<void> {
+    const { verb, bytes } = transfer;
+    const some = verb === "read" ? readSome : writeSome;
+    if (isPageAligned(bytes)) return transferWhole(transfer, some);
+    const taken = this.#pool.take(bytes.length);
+    const slot = taken instanceof Promise ? await taken : taken;
+    const memory = this.#pool.bytesOf(slot, bytes.length);
+    try {
+      if (verb === "write") memory.set(bytes);
+      await transferWhole({ ...transfer, bytes: memory }, some);
+      if (verb === "read") bytes.set(memory);
+    } finally {
+      this.#pool.give(slot);
+    }
+  }
+
+  /** A read that is given up touches only its slot, and keeps that and the descriptor until it has ended. */
+  #readOrRepeat(transfer: Transfer, slot: Slot): Promise<void> {
+    const memory = this.#pool.bytesOf(slot, transfer.bytes.length);
+    let isWanted = true;
+    const read = async (): Promise<void> => {
+      try {
+        await transferWhole({ ...transfer, bytes: memory }, readSomeInPool);
+        if (isWanted) transfer.bytes.set(memory);
+      } finally {
+        this.#pool.give(slot);
+      }
+    };
+    const first = read();
+    return threadPool().attempt(
+      () => first,
+      () => {
+        isWanted = false;
+        const ended: Promise<unknown> = Promise.allSettled([first]).then(() => this.#inFlight.delete(ended));
+        this.#inFlight.add(ended);
+        return this.#transferOnce(transfer);
+      },
+    );
   }
 }

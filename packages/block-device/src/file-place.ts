@@ -1,8 +1,8 @@
 /*
  * Where a file lies, as far as its growth and the sockets beside it depend on that.
  */
-import { realpath, stat, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
+import { realPath, statFileSystem, statPath } from "./file-calls.ts";
 import { fileSystemKind } from "./file-systems.ts";
 import { mountOf } from "./mounts.ts";
 
@@ -26,10 +26,10 @@ export async function keepsSockets(folder: string): Promise<boolean> {
  * Undefined for anything but a file on a file system of one kernel, and for a file that is mounted without its folder.
  */
 export async function lastingIdentity(path: string): Promise<string | undefined> {
-  const real = await realpath(path);
-  const [file, folder] = [await stat(real, { bigint: true }), await stat(dirname(real), { bigint: true })];
+  const real = await realPath(path);
+  const [file, folder] = [await statPath(real), await statPath(dirname(real))];
   if (!file.isFile() || (await fileSystemKind(real)) !== "exclusive") return undefined;
   // Files of an overlay may show the number of their layer.
   if (file.dev !== folder.dev && ((await mountOf(real))?.point ?? real) === real) return undefined;
-  return `inode:${(await statfs(real)).type >>> 0}:${file.ino}`;
+  return `inode:${(await statFileSystem(real)).type >>> 0}:${file.ino}`;
 }

@@ -5,7 +5,7 @@
  * which waits for the answer to a flush. Clients of NFS and SMB let it go while the request is on its way. A FUSE program may answer before
  * it has written to a server, so only those count that keep their data on the host.
  */
-import { statfs } from "node:fs/promises";
+import { statFileSystem } from "./file-calls.ts";
 import { type Mount, mountOf } from "./mounts.ts";
 
 /**
@@ -16,7 +16,7 @@ import { type Mount, mountOf } from "./mounts.ts";
  */
 export type FileSystemKind = "exclusive" | "local" | "network" | "unknown";
 
-/** Magic numbers, by statfs(2), of ext, XFS, Btrfs, F2FS, ZFS, tmpfs and overlay. They spare a look at the mounts. */
+/** Magic numbers, by statFileSystem(2), of ext, XFS, Btrfs, F2FS, ZFS, tmpfs and overlay. They spare a look at the mounts. */
 const EXCLUSIVE_MAGICS: ReadonlySet<number> = new Set([
   0xef53, 0x58465342, 0x9123683e, 0xf2f52010, 0x2fc12fc1, 0x01021994, 0x794c7630,
 ]);
@@ -64,7 +64,7 @@ export async function fileSystemKind(path: string): Promise<FileSystemKind> {
 
 /** True if `path` is on NFS. */
 export async function isOnNfs(path: string): Promise<boolean> {
-  return (await statfs(path)).type === NFS_MAGIC;
+  return (await statFileSystem(path)).type === NFS_MAGIC;
 }
 
 /** The kind of a file system, by its line in the list of mounts. */
@@ -75,7 +75,7 @@ export function kindOfMount({ type, options }: Pick<Mount, "type" | "options">):
 }
 
 async function kindByMagic(path: string): Promise<FileSystemKind> {
-  const magic = (await statfs(path)).type >>> 0;
+  const magic = (await statFileSystem(path)).type >>> 0;
   if (EXCLUSIVE_MAGICS.has(magic)) return "exclusive";
   return NETWORK_MAGICS.has(magic) ? "network" : "unknown";
 }

@@ -1,6 +1,17 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export { type CreateOptions, createVolumeFile } from "./create-volume-file.ts";
 export { devicePath } from "./device-path.ts";
+export {
+  closeDescriptor,
+  openDescriptor,
+  realPath,
+  statDescriptor,
+  statFileSystem,
+  statLink,
+  statPath,
+  syncDescriptor,
+  writeSome,
+} from "./file-calls.ts";
 export { detectForeignSignature, type ForeignSignature } from "./foreign-signature.ts";
 export { MEMORY_DEVICE_BYTES_MAX, removeMemoryDevice } from "./memory-device.ts";
 export { type MountHazard, mountHazards } from "./mount-hazards.ts";
@@ -20,5 +31,7 @@ export { type Answered, ReplyParser } from "./nbd/reply-parser.ts";
 export { openBlockDevice } from "./open-block-device.ts";
 export { checkOperatingSystem } from "./operating-system.ts";
 export { isOnNetwork, keepsSockets, lastingIdentity } from "./file-place.ts";
+export { checkRoomForThread } from "./room-for-thread.ts";
+export { isThreadPoolFull } from "./thread-pool.ts";
 export { isOnLocalDisk, usableMemoryBytes } from "./system-facts.ts";
 export type { OpenedBlockDevice, OpenOptions } from "./opened-block-device.ts";

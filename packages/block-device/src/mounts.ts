@@ -2,8 +2,8 @@
  * The mount that holds a file, as the system lists it.
  */
 import { execFile } from "node:child_process";
-import { readFile, realpath } from "node:fs/promises";
 import { promisify } from "node:util";
+import { readTextFile, realPath } from "./file-calls.ts";
 
 /** One mounted file system. */
 export interface Mount {
@@ -19,7 +19,7 @@ export interface Mount {
 /** The mount of `path`; undefined if the system does not tell. */
 export async function mountOf(path: string): Promise<Mount | undefined> {
   try {
-    return mountAt(await realpath(path), await listMounts());
+    return mountAt(await realPath(path), await listMounts());
   } catch {
     // Nothing is concluded from a file system that is not known.
     return undefined;
@@ -60,7 +60,7 @@ export function parseMountTable(text: string): readonly Mount[] {
 async function listMounts(): Promise<readonly Mount[]> {
   if (process.platform === "darwin")
     return parseMountTable((await promisify(execFile)("/sbin/mount")).stdout);
-  return parseMountInfo(await readFile("/proc/self/mountinfo", "utf8"));
+  return parseMountInfo(await readTextFile("/proc/self/mountinfo"));
 }
 
 /** Linux writes blanks, tabs, line ends and backslashes in octal. */

@@ -11,12 +11,12 @@
  * A client of NFS answers from its caches, so the folder is asked anew each time. And there a renamed file counts as deleted: a host that
  * deletes a file which it has open only renames it, to `.nfs…`, and removes that when it closes the file.
  */
-import { type BigIntStats, fstat, readlinkSync, stat, statSync } from "node:fs";
-import { open, realpath } from "node:fs/promises";
+import { type BigIntStats, readlinkSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { DeviceError, type Logger } from "@holdfast/environment";
 import { monotonicMs } from "@holdfast/environment/real-time";
 import { isStale, measureError, systemCode } from "./device-request.ts";
+import { closeDescriptor, openDescriptor, realPath, statDescriptor, statPath } from "./file-calls.ts";
 
 /**
  * How long an open file's own path is enough. It does not tell that something was mounted over the file, which hides what is
@@ -59,8 +59,8 @@ export class NamedFile {
 
   /** Takes note of an open file. */
   static async of(options: NamedFileOptions): Promise<NamedFile> {
-    const nfsFolder = options.isOnNfs ? dirname(await realpath(options.path)) : undefined;
-    return new NamedFile(options, await factsOf(options.descriptor), nfsFolder);
+    const nfsFolder = options.isOnNfs ? dirname(await realPath(options.path)) : undefined;
+    return new NamedFile(options, await statDescriptor(options.descriptor), nfsFolder);
   }
 
   /** @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_REPLACED` when the file was deleted or cut off, or another one has its name. */
@@ -92,7 +92,7 @@ export class NamedFile {
   async measure(): Promise<bigint> {
     const { isLocal, descriptor } = this.#options;
     if (!isLocal) await refreshFacts(descriptor);
-    const { size } = await factsOf(descriptor);
+    const { size } = await statDescriptor(descriptor);
     if (size > this.#sizeBytes) this.#sizeBytes = size;
     return this.#sizeBytes;
   }
@@ -100,7 +100,7 @@ export class NamedFile {
   /** Undefined if another host has deleted the file: NFS then forgets it although it is open. */
   async #factsUnlessStale(): Promise<BigIntStats | undefined> {
     try {
-      return await factsOf(this.#options.descriptor);
+      return await statDescriptor(this.#options.descriptor);
     } catch (cause) {
       if (isStale(cause)) return undefined;
       throw measureError(this.#options.url, cause);
@@ -153,7 +153,8 @@ function ownPathOf(descriptor: number): string | undefined {
 
 /** A client of NFS keeps the size of a file for up to a minute, but asks its server whenever the file is opened. */
 async function refreshFacts(descriptor: number): Promise<void> {
-  if (ownPathOf(descriptor) !== undefined) await (await open(`/proc/self/fd/${descriptor}`, "r")).close();
+  if (ownPathOf(descriptor) !== undefined)
+    await closeDescriptor(await openDescriptor(`/proc/self/fd/${descriptor}`, "r"));
 }
 
 /**
@@ -161,23 +162,16 @@ async function refreshFacts(descriptor: number): Promise<void> {
  * changed. If that fails, the look at the file tells what can be told.
  */
 async function refreshNames(folder: string): Promise<void> {
-  const opened = await open(folder, "r").catch(() => undefined);
-  await opened?.close();
+  const opened = await openDescriptor(folder, "r").catch(() => undefined);
+  if (opened !== undefined) await closeDescriptor(opened);
 }
 
 /** False also if the path cannot be seen. */
 function isMissing(path: string): Promise<boolean> {
-  return new Promise((resolvePromise) => {
-    stat(path, (error) => resolvePromise(systemCode(error) === "ENOENT"));
-  });
-}
-
-function factsOf(descriptor: number): Promise<BigIntStats> {
-  return new Promise((resolvePromise, reject) => {
-    fstat(descriptor, { bigint: true }, (error, facts) =>
-      error === null ? resolvePromise(facts) : reject(error),
-    );
-  });
+  return statPath(path).then(
+    () => false,
+    (error: unknown) => systemCode(error) === "ENOENT",
+  );
 }
 
 /** The same as {@link factsAt} in a few microseconds; a thread of the pool takes ten times as long to be told. */
@@ -192,7 +186,5 @@ function factsNow(path: string): BigIntStats | undefined {
 
 /** What stands at a path; undefined if that is nothing, or cannot be seen by this process any more: then the link count tells. */
 function factsAt(path: string): Promise<BigIntStats | undefined> {
-  return new Promise((resolvePromise) => {
-    stat(path, { bigint: true }, (error, facts) => resolvePromise(error === null ? facts : undefined));
-  });
+  return statPath(path).catch(() => undefined);
 }

@@ -2,7 +2,7 @@
  * Opens a device by its URL and finds out what it can do.
  */
 import { constants } from "node:fs";
-import { access as checkAccess, stat } from "node:fs/promises";
+import { access as checkAccess } from "node:fs/promises";
 import {
   checkBoolean,
   checkSignal,
@@ -15,14 +15,13 @@ import {
   suggestedCommand,
   withoutSecrets,
 } from "@holdfast/environment/internal";
-import { monotonicMs, setImmediate } from "@holdfast/environment/real-time";
 import { AlignedPool } from "./aligned-pool.ts";
-import { BlockingCalls } from "./blocking-calls.ts";
+import { BlockingCalls, callingThread } from "./blocking-calls.ts";
 import { identityOfDescriptor } from "./device-identity.ts";
 import { devicePath } from "./device-path.ts";
 import { openError, reasonOf, refusesDirect, systemCode } from "./device-request.ts";
+import { closeDescriptor, openDescriptor, readSome, statPath } from "./file-calls.ts";
 import { FileDevice } from "./file-device.ts";
-import { closeDescriptor, openDescriptor, readWhole } from "./file-handle.ts";
 import { fileSystemKind, isOnNfs } from "./file-systems.ts";
 import { openMemoryDevice } from "./memory-device.ts";
 import { NamedFile } from "./named-file.ts";
@@ -118,7 +117,7 @@ function isReadable(path: string): Promise<boolean> {
 }
 
 async function openPath(url: string, path: string, options: OpenOptions): Promise<FileDevice> {
-  const facts = await stat(path, { bigint: true });
+  const facts = await statPath(path);
   if (!facts.isFile() && !facts.isBlockDevice())
     throw openError(url, "it is neither a file nor a block device");
   if (process.platform !== "linux") await checkOneHost(url, path, { isFile: facts.isFile(), ...options });
@@ -155,11 +154,9 @@ async function openPath(url: string, path: string, options: OpenOptions): Promis
     const cachedDescriptor = isCached ? await openDescriptor(path, constants.O_RDONLY) : undefined;
     const measure = async (): Promise<bigint> => name?.measure() ?? (await diskFacts(facts.rdev)).sizeBytes;
     const { mayBlock = false } = options;
-    const isAllowed = typeof mayBlock === "function" ? mayBlock : undefined;
-    const blocking =
-      mayBlock !== false && found.isLocal && !descriptors.needsSync
-        ? new BlockingCalls({ nowMs: monotonicMs, afterTurn: setImmediate }, isAllowed)
-        : undefined;
+    const isDedicated = typeof mayBlock === "function" ? mayBlock : () => mayBlock;
+    const thread = found.isLocal && !descriptors.needsSync ? callingThread() : undefined;
+    const blocking = thread && new BlockingCalls(thread, isDedicated);
     return new FileDevice(
       { url, identity, name, ...found, ...descriptors, cachedDescriptor, sizeBytes, measure, blocking },
       sharedPool(),
@@ -229,11 +226,9 @@ async function openDirect(
 /** The smallest request that the file's file system takes: tried, because no system call that Node.js has tells it. */
 async function sectorOfFile({ descriptor, isDirect }: Descriptors): Promise<number> {
   if (!isDirect) return SECTOR_BYTES_MIN;
-  const { memory } = sharedPool();
   const slot = await sharedPool().take(SECTOR_BYTES_MIN);
-  const place = { start: slot.start, lengthBytes: SECTOR_BYTES_MIN, position: SECTOR_BYTES_MIN };
   try {
-    await readWhole({ descriptor, memory, ...place });
+    await readSome(descriptor, sharedPool().bytesOf(slot, SECTOR_BYTES_MIN), SECTOR_BYTES_MIN);
     return SECTOR_BYTES_MIN;
   } catch (error) {
     if (systemCode(error) === "EINVAL") return SECTOR_BYTES_MAX;

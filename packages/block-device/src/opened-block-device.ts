@@ -20,7 +20,8 @@ export interface OpenOptions {
   readonly oneHost?: boolean;
   /**
    * True: while a local file or disk is quick, short reads and the writes that ask for `visible` block the calling thread. For a thread
-   * without other work. A function is asked before each such request. Default false.
+   * without other work. A function is asked before each such request. Default false: short requests block only while the turns of the event
+   * loop are slow.
    */
   readonly mayBlock?: boolean | (() => boolean);
   /** Time limits of an NBD device; other devices have none. */

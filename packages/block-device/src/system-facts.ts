@@ -1,10 +1,10 @@
 /*
  * What Linux tells about a file or a block device: its size, its sector, and whether a network stands in between.
  */
-import { readFile, readdir, realpath, stat, statfs } from "node:fs/promises";
 import { totalmem } from "node:os";
 import { dirname } from "node:path";
 import { systemCode } from "./device-request.ts";
+import { readFolder, readTextFile, realPath, statFileSystem, statPath } from "./file-calls.ts";
 import { fileSystemKind } from "./file-systems.ts";
 
 /** Size and sector of a block device. */
@@ -25,7 +25,7 @@ const MIXING_FILE_SYSTEMS: ReadonlySet<number> = new Set([0xef53, 0x58465342, 0x
 
 /** True if reads of `path` through the page cache do not disturb direct writes to it. */
 export async function allowsCachedReads(path: string): Promise<boolean> {
-  const { type } = await statfs(path);
+  const { type } = await statFileSystem(path);
   return MIXING_FILE_SYSTEMS.has(type >>> 0);
 }
 
@@ -89,14 +89,14 @@ export function majorMinor(device: bigint): string {
 
 /** Undefined if the file system that holds `path` names no disk. */
 async function isDiskLocal(path: string): Promise<boolean | undefined> {
-  const { dev } = await stat(path, { bigint: true });
+  const { dev } = await statPath(path);
   const directory = `/sys/dev/block/${majorMinor(dev)}`;
   return (await readText(`${directory}/size`)) === undefined ? undefined : await isLocalDisk(directory, 0);
 }
 
 async function isLocalDisk(directory: string, depth: number): Promise<boolean> {
   if (depth > STACK_DEPTH_MAX) return false;
-  const path = await realpath(directory);
+  const path = await realPath(directory);
   const name = path.slice(path.lastIndexOf("/") + 1);
   // Network block device, RADOS, DRBD; `session` is in the path of every iSCSI disk.
   if (/^(nbd|rbd|drbd)\d/.test(name) || path.includes("/session")) return false;
@@ -135,7 +135,7 @@ async function firstNumber(paths: readonly string[]): Promise<number> {
 }
 
 async function readNumber(path: string): Promise<number> {
-  return toNumber(path, await readFile(path, "utf8"));
+  return toNumber(path, await readTextFile(path));
 }
 
 function toNumber(path: string, text: string): number {
@@ -147,7 +147,7 @@ function toNumber(path: string, text: string): number {
 /** Content of a file of /sys, trimmed, or undefined when there is no such file: not every device has each. */
 async function readText(path: string): Promise<string | undefined> {
   try {
-    return (await readFile(path, "utf8")).trim();
+    return (await readTextFile(path)).trim();
   } catch (error) {
     if (isAbsent(error)) return undefined;
     throw error;
@@ -156,7 +156,7 @@ async function readText(path: string): Promise<string | undefined> {
 
 async function list(path: string): Promise<readonly string[]> {
   try {
-    return await readdir(path);
+    return await readFolder(path);
   } catch (error) {
     if (isAbsent(error)) return [];
     throw error;

@@ -8,8 +8,10 @@
  * A worker thread that was terminated is gone while its process lives: Node.js ends such a thread only when the requests that it
  * made are done. Killed with its process it ends at once, and a thread that writes for it may hang; that one keeps its SIGKILL pending
  * until it has left the kernel.
+ *
+ * The files come from the kernel's memory. They are read on the calling thread, because the thread pool may be full.
  */
-import { readFile, readdir } from "node:fs/promises";
+import { readdirSync, readFileSync } from "node:fs";
 import { isError, type ProcessIdentity, type Processes } from "@holdfast/environment";
 import { systemCode } from "./failures.ts";
 import { activityOf } from "./process-activity.ts";
@@ -46,44 +48,43 @@ async function isGone(process: ProcessIdentity): Promise<boolean> {
   if (!isThere(process.pid)) return true;
   const thread = threadOf(process);
   try {
-    return await (thread === undefined ? isProcessGone(process) : isThreadGone(process.pid, thread));
+    return thread === undefined ? isProcessGone(process) : isThreadGone(process.pid, thread);
   } catch {
     // It went while it was looked at, or it may not be looked at.
     return !isThere(process.pid);
   }
 }
 
-async function isProcessGone({ pid, startTime }: ProcessIdentity): Promise<boolean> {
-  const stat = await statOf(`/proc/${pid}`);
+function isProcessGone({ pid, startTime }: ProcessIdentity): boolean {
+  const stat = statOf(`/proc/${pid}`);
   if (stat.startTime !== startTime) return true;
   if (stat.state !== "Z" && stat.state !== "X") return false;
-  const threads = await readdir(`/proc/${pid}/task`);
+  const threads = readdirSync(`/proc/${pid}/task`);
   return threads.length === 1;
 }
 
-async function isThreadGone(pid: number, { thread, startTime }: ThreadIdentity): Promise<boolean> {
+function isThreadGone(pid: number, { thread, startTime }: ThreadIdentity): boolean {
   const tasks = `/proc/${pid}/task`;
-  const before = await readdir(tasks);
-  const found = await unlessEnded(statOf(`${tasks}/${thread}`));
+  const before = readdirSync(tasks);
+  const found = unlessEnded(() => statOf(`${tasks}/${thread}`));
   // A later thread may have its number.
   if (found?.startTime === startTime) return false;
   // A list breaks off where a thread ends while it is read: two that are equal are whole.
-  const threads = await readdir(tasks);
+  const threads = readdirSync(tasks);
   if (threads.join() !== before.join()) return false;
   // Looked at only now: what was killed together with the thread was so before the thread was gone.
-  const states = await Promise.all(threads.map((other) => isBeingKilled(`${tasks}/${other}`)));
-  return !states.includes(true);
+  return !threads.some((other) => isBeingKilled(`${tasks}/${other}`));
 }
 
 /** A thread that has ended meanwhile writes nothing any more. */
-async function isBeingKilled(directory: string): Promise<boolean> {
-  const status = await unlessEnded(readFile(`${directory}/status`, "utf8"));
+function isBeingKilled(directory: string): boolean {
+  const status = unlessEnded(() => readFileSync(`${directory}/status`, "utf8"));
   return status !== undefined && hasKillPending(status);
 }
 
-async function unlessEnded<T>(reading: Promise<T>): Promise<T | undefined> {
+function unlessEnded<T>(read: () => T): T | undefined {
   try {
-    return await reading;
+    return read();
   } catch (error) {
     if (systemCode(error) === "ENOENT" || systemCode(error) === "ESRCH") return undefined;
     throw error;
@@ -101,8 +102,8 @@ export function hasKillPending(status: string): boolean {
   return (BigInt(`0x${pending}`) & SIGKILL_BIT) !== 0n;
 }
 
-async function statOf(directory: string): Promise<ProcessStat> {
-  return parseProcessStat(await readFile(`${directory}/stat`, "utf8"));
+function statOf(directory: string): ProcessStat {
+  return parseProcessStat(readFileSync(`${directory}/stat`, "utf8"));
 }
 
 /** Signal 0 tells whether a process exists, also one that /proc hides; it does nothing to it. */

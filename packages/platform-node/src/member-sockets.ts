@@ -15,7 +15,7 @@
  * the process id must be free too.
  */
 import { createHash } from "node:crypto";
-import type { BigIntStats } from "node:fs";
+import { type BigIntStats, lstatSync } from "node:fs";
 import { lstat, open, opendir, readdir, realpath } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import {
@@ -58,6 +58,8 @@ export interface VolumeFile {
   readonly kernel?: string;
   /** False if a socket in its folder may refuse connections while it is open. Default true. */
   readonly provesEnds?: boolean;
+  /** lstat(2) on another thread, for a folder that may wait for a network. By default the calling thread looks, as it does to connect. */
+  readonly statLink?: ((path: string) => Promise<BigIntStats>) | undefined;
 }
 
 /** What {@link NodeMemberSockets} works with. */
@@ -75,6 +77,7 @@ export class NodeMemberSockets implements MemberSockets {
   readonly #folder: string;
   readonly #isOnLocalDisk: boolean;
   readonly #provesEnds: boolean;
+  readonly #statLink: VolumeFile["statLink"];
   readonly #prefix: string;
   /** Also those of earlier releases. */
   readonly #prefixes: readonly string[];
@@ -89,6 +92,7 @@ export class NodeMemberSockets implements MemberSockets {
     this.#folder = folder;
     this.#isOnLocalDisk = isOnLocalDisk;
     this.#provesEnds = provesEnds;
+    this.#statLink = file.statLink;
     this.#prefix = prefixOf(identity);
     this.#prefixes = [...new Set([this.#prefix, prefixOf(formerIdentity)])];
     this.#suffix = file.kernel === undefined ? "" : `-${digestOf(file.kernel).slice(0, 8)}`;
@@ -134,7 +138,7 @@ export class NodeMemberSockets implements MemberSockets {
   /** True if the member's socket takes a connection, so its process lives. */
   async answers(rid: bigint): Promise<boolean> {
     const path = this.#pathOf(rid);
-    return (await socketAt(path)) !== undefined && (await isAnswered(path));
+    return (await socketAt(path, this.#statLink)) !== undefined && (await isAnswered(path));
   }
 
   async listen(rid: bigint, accept: (stream: ByteStream) => void): Promise<MemberSocket | undefined> {
@@ -159,7 +163,7 @@ export class NodeMemberSockets implements MemberSockets {
 
   async addressOf(rid: bigint): Promise<string | undefined> {
     const path = this.#pathOf(rid);
-    return (await socketAt(path)) === undefined ? undefined : `unix:${path}`;
+    return (await socketAt(path, this.#statLink)) === undefined ? undefined : `unix:${path}`;
   }
 
   async tidy(isNeeded: (rid: bigint) => boolean): Promise<void> {
@@ -188,7 +192,7 @@ export class NodeMemberSockets implements MemberSockets {
   }
 
   async #removeIfLeftOver(path: string): Promise<void> {
-    const socket = await socketAt(path);
+    const socket = await socketAt(path, this.#statLink);
     const isOld = socket !== undefined && wallClockMs() - Number(socket.mtimeMs) > LEFT_OVER_AGE_MS;
     if (isOld && !(await isAnswered(path))) await isRemoved(path, this.#log);
   }
@@ -197,9 +201,9 @@ export class NodeMemberSockets implements MemberSockets {
     if (!this.#provesEnds || !this.#isSocketProof(process)) return false;
     for (const prefix of this.#prefixes) {
       const path = this.#pathOf(rid, prefix);
-      const socket = await socketAt(path);
+      const socket = await socketAt(path, this.#statLink);
       if (socket !== undefined)
-        return !(await isAnswered(path)) && (await socketAt(path))?.ino === socket.ino;
+        return !(await isAnswered(path)) && (await socketAt(path, this.#statLink))?.ino === socket.ino;
     }
     return false;
   }
@@ -249,12 +253,16 @@ export async function wakeMembers(
   for (const name of names) if (name.startsWith(prefix)) await isAnswered(join(folder, name));
 
   for (const [rid, process] of members) {
-    if ((await socketAt(join(folder, nameOf(rid)))) !== undefined) continue;
+    if ((await socketAt(join(folder, nameOf(rid)), statInPool)) !== undefined) continue;
     for (const other of await foldersOfOpenFiles(process)) {
       const path = join(other, nameOf(rid));
-      if ((await socketAt(path)) !== undefined) await isAnswered(path);
+      if ((await socketAt(path, statInPool)) !== undefined) await isAnswered(path);
     }
   }
+}
+
+function statInPool(path: string): Promise<BigIntStats> {
+  return lstat(path, { bigint: true });
 }
 
 function prefixOf(identity: string): string {
@@ -266,9 +274,9 @@ function digestOf(text: string): string {
 }
 
 /** Undefined when there is no socket, or none that this user may see. */
-async function socketAt(path: string): Promise<BigIntStats | undefined> {
+async function socketAt(path: string, statLink: VolumeFile["statLink"]): Promise<BigIntStats | undefined> {
   try {
-    const facts = await lstat(path, { bigint: true });
+    const facts = statLink === undefined ? lstatSync(path, { bigint: true }) : await statLink(path);
     return facts.isSocket() ? facts : undefined;
   } catch {
     return undefined;

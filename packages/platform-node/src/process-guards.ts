@@ -7,6 +7,7 @@ import { readFile } from "node:fs/promises";
 import type { ProcessIdentity } from "@holdfast/environment";
 import { nextTurn } from "@holdfast/environment/real-time";
 import { systemCode } from "./failures.ts";
+import { statFields } from "./process-identity.ts";
 
 /** A guard's word is this, the number of its process, a dot, and the start time of that process. */
 export const GUARD_WORD_PREFIX = "holdfast-guard-of-";
@@ -38,9 +39,13 @@ export async function hasGuard(process: ProcessIdentity): Promise<boolean> {
 
 async function isGuard(pid: string, word: string): Promise<boolean> {
   try {
-    // The name comes first: reading the command line of a process that hangs in the kernel may hang too.
     if (readFileSync(`/proc/${pid}/comm`, "latin1") !== "sh\n") return false;
-    return (await readFile(`/proc/${pid}/cmdline`, "latin1")).split("\0").includes(word);
+    // Reading the command line of a process that hangs in the kernel may hang too. Only that read needs the thread pool, which may be full.
+    const mayHang = statFields(readFileSync(`/proc/${pid}/stat`, "latin1"))[0] === "D";
+    const path = `/proc/${pid}/cmdline`;
+    return (mayHang ? await readFile(path, "latin1") : readFileSync(path, "latin1"))
+      .split("\0")
+      .includes(word);
   } catch (error) {
     if (UNSEEN.has(systemCode(error))) return false;
     throw error;

@@ -1,11 +1,20 @@
 /*
  * Paths of Unix sockets. Linux has room for 107 bytes, macOS for 103. A socket in a folder with a longer path is reached through a
  * descriptor of that folder, or, without /proc, through a symbolic link to it.
+ *
+ * The calls here need no thread pool. `connect` and `bind` look up the same folder on the calling thread anyway.
  */
-import { close, constants, existsSync, open, rmdirSync, unlinkSync } from "node:fs";
-import { mkdtemp, symlink } from "node:fs/promises";
+import {
+  closeSync,
+  constants,
+  existsSync,
+  mkdtempSync,
+  openSync,
+  rmdirSync,
+  symlinkSync,
+  unlinkSync,
+} from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import { promisify } from "node:util";
 import { isError } from "@holdfast/environment";
 
 /** `sun_path` without the zero behind it. Node.js would cut a longer path short. */
@@ -34,29 +43,28 @@ export function isSocketPath(path: string): boolean {
 export async function shortSocketPath(path: string): Promise<SocketPath> {
   if (Buffer.byteLength(path) <= PATH_BYTES_MAX) return { path, release: () => {} };
   const hasDescriptors = process.platform === "linux" && existsSync("/proc/self/fd");
-  return await (hasDescriptors ? throughDescriptor(path) : throughLink(path));
+  return hasDescriptors ? throughDescriptor(path) : throughLink(path);
 }
 
-async function throughDescriptor(path: string): Promise<SocketPath> {
-  const folder = await promisify(open)(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
+function throughDescriptor(path: string): SocketPath {
+  const folder = openSync(dirname(path), constants.O_RDONLY | constants.O_DIRECTORY);
   return {
     path: `/proc/self/fd/${folder}/${basename(path)}`,
     // Nothing can be wrong with a descriptor that was only opened.
-    release: () => close(folder),
+    release: () => closeSync(folder),
   };
 }
 
 /** The link stands in a new folder that only this user can enter, so that nobody can turn it elsewhere. */
-async function throughLink(path: string): Promise<SocketPath> {
-  const folder = await mkdtemp(LINK_FOLDER_PREFIX);
+function throughLink(path: string): SocketPath {
+  const folder = mkdtempSync(LINK_FOLDER_PREFIX);
   const link = `${folder}/to`;
-  // Synchronous, since the process may be about to exit.
   const release = (): void => {
     removeIfThere(() => unlinkSync(link));
     removeIfThere(() => rmdirSync(folder));
   };
   try {
-    await symlink(resolve(dirname(path)), link);
+    symlinkSync(resolve(dirname(path)), link);
   } catch (error) {
     release();
     throw error;

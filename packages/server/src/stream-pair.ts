@@ -2,7 +2,8 @@
  * A connection within one process.
  *
  * A write copies its bytes, so the two ends share no memory. The bytes arrive in a later turn of the event loop, as a socket's do: no
- * handler runs inside a call of the other end, and a busy pair cannot starve timers or other connections.
+ * handler runs inside a call of the other end, and a busy pair cannot starve timers or other connections. After a slow turn, a few deliveries
+ * wait only for the running code. Otherwise a request and its answer would each wait for a slice of a process that computes.
  */
 import {
   type ByteStream,
@@ -16,12 +17,18 @@ import {
 /** A writer is told to stop when more than this is undelivered; sockets have the same limit. */
 const QUEUE_HIGH_BYTES = MIB;
 
+/** A turn that takes so long, in milliseconds, is slow. */
+const SLOW_TURN_MS = 100;
+
+/** The deliveries in each direction that need no turn after a slow one. */
+const HURRIED_MAX = 4;
+
 /** What both ends say of themselves. */
 export type PairOptions = Pick<ByteStream, "needsNoHeartbeat">;
 
 /** Returns the two ends of a new connection. */
 export function streamPair(
-  clock: Pick<Clock, "yield">,
+  clock: Pick<Clock, "now" | "yield">,
   options: PairOptions = {},
 ): readonly [ByteStream, ByteStream] {
   const near = new PairedStream(clock, options);
@@ -32,7 +39,7 @@ class PairedStream implements ByteStream {
   readonly peer = "this process";
   readonly needsNoHeartbeat: boolean;
   readonly other: PairedStream;
-  readonly #clock: Pick<Clock, "yield">;
+  readonly #clock: Pick<Clock, "now" | "yield">;
   readonly #inbox: Uint8Array[] = [];
   #inboxBytes = 0;
   #handlers: ByteStreamHandlers | undefined;
@@ -40,8 +47,9 @@ class PairedStream implements ByteStream {
   #state: "open" | "ending" | "closing" | "closed" = "open";
   #isFull = false;
   #isScheduled = false;
+  #hurriedLeft = 0;
 
-  constructor(clock: Pick<Clock, "yield">, options: PairOptions, other?: PairedStream) {
+  constructor(clock: Pick<Clock, "now" | "yield">, options: PairOptions, other?: PairedStream) {
     this.needsNoHeartbeat = options.needsNoHeartbeat ?? false;
     this.#clock = clock;
     this.other = other ?? new PairedStream(clock, options, this);
@@ -89,7 +97,16 @@ class PairedStream implements ByteStream {
     if (this.#isScheduled || handlers === undefined) return;
     this.#isScheduled = true;
     // An error of a handler is a defect. It stays unhandled, as in a socket's callback.
-    void this.#clock.yield().then(() => this.#deliver(handlers));
+    if (this.#hurriedLeft > 0) {
+      this.#hurriedLeft -= 1;
+      return void Promise.resolve().then(() => this.#deliver(handlers));
+    }
+    const beganMs = this.#clock.now();
+    void this.#clock.yield().then(() => {
+      if (this.#clock.now() - beganMs >= SLOW_TURN_MS)
+        this.#hurriedLeft = this.other.#hurriedLeft = HURRIED_MAX;
+      this.#deliver(handlers);
+    });
   }
 
   #deliver(handlers: ByteStreamHandlers): void {

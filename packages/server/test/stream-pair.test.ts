@@ -75,3 +75,18 @@ test("a side that destroys the stream in its handler receives nothing more", asy
 
   expect(events).toEqual([1, "closed"]);
 });
+
+test("after a slow turn an answer needs no turn, but an endless exchange does", async () => {
+  let nowMs = 0;
+  const turns: (() => void)[] = [];
+  const [near, far] = streamPair({ now: () => nowMs, yield: () => new Promise((end) => turns.push(end)) });
+  const answers = record(near, () => near.write(Uint8Array.of(1)));
+  record(far, () => far.write(Uint8Array.of(2)));
+  near.write(Uint8Array.of(1));
+
+  nowMs = 1000;
+  for (const end of turns.splice(0)) end();
+  await settle();
+
+  expect([answers, turns.length]).toEqual([[2, 2, 2, 2], 1]);
+});

@@ -11,6 +11,7 @@ import {
   keepsSockets,
   lastingIdentity,
   type OpenedBlockDevice,
+  statLink,
 } from "@holdfast/block-device/internal";
 import { type Logger, type ProcessIdentity, type Processes, withoutSecrets } from "@holdfast/environment";
 import { NodeMemberSockets, nodeProcesses, type NodeTransport } from "@holdfast/platform-node";
@@ -81,7 +82,7 @@ function isOfEarlierBoot(other: ProcessIdentity, own: ProcessIdentity): boolean 
 }
 
 async function socketsOf(
-  { url, identity: ofDevice }: Parameters<typeof hostEvidence>[0],
+  { url, identity: ofDevice, isLocal }: Parameters<typeof hostEvidence>[0],
   { socketFolder, transport, log, purpose }: Parameters<typeof hostEvidence>[1],
 ): Promise<NodeMemberSockets | undefined> {
   const path = devicePath(url);
@@ -110,6 +111,7 @@ async function socketsOf(
     identity: (lasting ?? ofDevice) + suffix,
     formerIdentity: identity,
     ...(isShared && { kernel: nodeProcesses.own.bootId }),
+    statLink: isLocal ? undefined : statLink,
     isOnLocalDisk: await isOnLocalDisk(path),
     provesEnds: await keepsSockets(dirname(await realpath(path))),
   };

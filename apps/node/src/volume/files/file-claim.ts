@@ -8,18 +8,28 @@
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { type FileHandle, open, realpath, stat, unlink } from "node:fs/promises";
+import { unlink } from "node:fs/promises";
+import {
+  closeDescriptor,
+  openDescriptor,
+  realPath,
+  statDescriptor,
+  statPath,
+} from "@holdfast/block-device/internal";
 import { OWNER_MODE } from "@holdfast/environment/internal";
 
 /** Exit code of `flock` when another process has the lock. */
 const IS_LOCKED = 1;
+
+/** Calls on it fail with EBADF. The number of a closed descriptor may be another file's. */
+const NO_DESCRIPTOR = 2 ** 31 - 1;
 
 /** A file that this process may make a volume on. */
 export interface FileClaim {
   /** False where files cannot be locked: other processes may have a claim too. */
   readonly isLocked: boolean;
   /** The descriptor that has the lock. */
-  readonly file: FileHandle;
+  readonly file: number;
   /** Removes the file if this claim created it. Never removes a link to it, or a file that has replaced it. */
   remove(): Promise<void>;
   /** Releases the lock. */
@@ -41,37 +51,40 @@ export async function claimFile(
     const outcome = await lock(file);
     if (outcome !== "taken" && (await isAt(path, file))) {
       // Since the first check, another process may have created the file and a volume on it.
-      const isMade = isAbsent && (await file.stat()).size === 0;
-      const ownPath = await realpath(path);
+      const isMade = isAbsent && (await statDescriptor(file)).size === 0n;
+      const ownPath = await realPath(path);
+      let released: Promise<void> | undefined;
       return {
         isLocked: outcome === "locked",
-        file,
+        get file() {
+          return released === undefined ? file : NO_DESCRIPTOR;
+        },
         remove: async () => {
           if (isMade && (await isAt(ownPath, file))) await unlink(ownPath);
         },
-        release: () => file.close(),
+        release: () => (released ??= closeDescriptor(file)),
       };
     }
   } catch (error) {
-    await file.close();
+    await closeDescriptor(file);
     throw error;
   }
-  await file.close();
+  await closeDescriptor(file);
   return "taken";
 }
 
-async function openFile(path: string, flags: "a" | "r+", mode: number): Promise<FileHandle | undefined> {
+async function openFile(path: string, flags: "a" | "r+", mode: number): Promise<number | undefined> {
   try {
-    return await open(path, flags, mode);
+    return await openDescriptor(path, flags, mode);
   } catch {
     // The next opening reports the error, with advice.
     return undefined;
   }
 }
 
-async function lock(file: FileHandle): Promise<"locked" | "taken" | "impossible"> {
+async function lock(file: number): Promise<"locked" | "taken" | "impossible"> {
   try {
-    const locking = spawn("flock", ["-x", "-n", "3"], { stdio: ["ignore", "ignore", "ignore", file.fd] });
+    const locking = spawn("flock", ["-x", "-n", "3"], { stdio: ["ignore", "ignore", "ignore", file] });
     await once(locking, "exit");
     if (locking.exitCode === IS_LOCKED) return "taken";
     return locking.exitCode === 0 ? "locked" : "impossible";
@@ -82,9 +95,9 @@ async function lock(file: FileHandle): Promise<"locked" | "taken" | "impossible"
 }
 
 /** False for a file that was removed, or replaced, since it was opened. */
-async function isAt(path: string, file: FileHandle): Promise<boolean> {
+async function isAt(path: string, file: number): Promise<boolean> {
   try {
-    const [found, own] = await Promise.all([stat(path, { bigint: true }), file.stat({ bigint: true })]);
+    const [found, own] = await Promise.all([statPath(path), statDescriptor(file)]);
     return found.ino === own.ino && found.dev === own.dev;
   } catch {
     return false;

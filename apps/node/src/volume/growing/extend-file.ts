@@ -5,7 +5,14 @@
  * system needs a lock for that: see network-lock.ts.
  */
 import { constants } from "node:fs";
-import { type FileHandle, open, statfs } from "node:fs/promises";
+import {
+  closeDescriptor,
+  openDescriptor,
+  statDescriptor,
+  statFileSystem,
+  syncDescriptor,
+  writeSome,
+} from "@holdfast/block-device/internal";
 import { checkLive, isError, MIB } from "@holdfast/environment/internal";
 import { GrowRefusedError } from "@holdfast/volume";
 import { formatSize } from "../../text/size.ts";
@@ -18,7 +25,7 @@ const PIECE_BYTES = 4 * MIB;
 export interface ShortFile {
   readonly path: string;
   /** The descriptor that has its lock, if the zeros must go through that one. */
-  readonly locked: FileHandle | undefined;
+  readonly locked: number | undefined;
 }
 
 /** Appends zeros until the file has `sizeBytes`. @throws {@link GrowRefusedError}, {@link CancelledError}; what was appended stays. */
@@ -36,11 +43,12 @@ async function appendZeros(
   sizeBytes: number,
   { signal, onProgress }: GrowOptions,
 ): Promise<void> {
-  const file = locked ?? (await open(path, constants.O_WRONLY | constants.O_APPEND));
+  const file = locked ?? (await openDescriptor(path, constants.O_WRONLY | constants.O_APPEND));
   try {
-    const missing = async (): Promise<number> => Math.max(0, sizeBytes - (await file.stat()).size);
+    const missing = async (): Promise<number> =>
+      Math.max(0, sizeBytes - Number((await statDescriptor(file)).size));
     const totalBytes = await missing();
-    const { bavail, bsize } = await statfs(path);
+    const { bavail, bsize } = await statFileSystem(path);
     if (totalBytes > bavail * bsize)
       throw new GrowRefusedError(
         `${path} needs ${formatSize(totalBytes)} more, and its file system has ${formatSize(bavail * bsize)} free; ask for less, or make room`,
@@ -48,14 +56,18 @@ async function appendZeros(
     const zeros = new Uint8Array(PIECE_BYTES);
     for (let leftBytes = totalBytes; leftBytes > 0;) {
       checkLive(signal, "growing the volume");
-      await file.write(zeros, 0, Math.min(PIECE_BYTES, leftBytes), locked && sizeBytes - leftBytes);
-      await file.datasync();
+      await writeSome(
+        file,
+        zeros.subarray(0, leftBytes),
+        locked === undefined ? undefined : sizeBytes - leftBytes,
+      );
+      await syncDescriptor(file);
       leftBytes = await missing();
       onProgress?.({ doneBytes: totalBytes - leftBytes, totalBytes });
     }
     // A length that `truncate` has set must be durable before a commit relies on it.
-    await file.sync();
+    await syncDescriptor(file, "fsync");
   } finally {
-    if (locked === undefined) await file.close();
+    if (locked === undefined) await closeDescriptor(file);
   }
 }

@@ -1,10 +1,10 @@
 /* The steps of a growth on this host: checks the request, extends a file, and has the server commit the new size. */
-import { type FileHandle, stat } from "node:fs/promises";
 import {
   devicePath,
   isOnNetwork,
   openBlockDevice,
   type OpenedBlockDevice,
+  statPath,
 } from "@holdfast/block-device/internal";
 import { BLOCK_BYTES, blockOffset, checkLive, optionsOf, sleep } from "@holdfast/environment/internal";
 import {
@@ -53,7 +53,7 @@ export async function growDevice(target: GrowTarget, given: GrowOptions): Promis
   try {
     if (device.identity !== identity) throw new GrowRefusedError(`${url} now refers to another file or disk`);
     const path = devicePath(url);
-    const file = path !== undefined && (await stat(path)).isFile() ? path : undefined;
+    const file = path !== undefined && (await statPath(path)).isFile() ? path : undefined;
     const isShared = file !== undefined && (await isOnNetwork(file));
     const lock = isShared ? await lockOverNetwork(file, nodeClock, options.signal) : undefined;
     const claim = file === undefined ? undefined : (lock ?? (await claimInTurn(file, options, target)));
@@ -73,7 +73,7 @@ async function claimInTurn(
   { sizeBytes, signal }: GrowOptions,
   { isOneOfMany = false }: GrowTarget,
 ): Promise<FileClaim | undefined> {
-  let seenBytes = (await stat(file)).size;
+  let seenBytes = Number((await statPath(file)).size);
   let [changedMs, claimMs] = [nodeClock.now(), -Infinity];
   // A file of just the wanted size needs no zeros.
   const wantedBytes = isOneOfMany && sizeBytes !== undefined ? wholeBlocks(sizeBytes) : undefined;
@@ -85,7 +85,7 @@ async function claimInTurn(
       claimMs = nodeClock.now() + CLAIM_AGAIN_MS;
     }
     await sleep(nodeClock, LOOK_AGAIN_MS, signal);
-    const { size } = await stat(file);
+    const size = Number((await statPath(file)).size);
     if (size !== seenBytes)
       [seenBytes, changedMs, claimMs] = [size, nodeClock.now(), nodeClock.now() + CLAIM_AGAIN_MS];
   }
@@ -97,7 +97,7 @@ interface ClaimedTarget extends GrowTarget {
   /** Its path, if the device is a file. */
   readonly file: string | undefined;
   /** The descriptor that has its lock, if it is on a network file system. */
-  readonly locked: FileHandle | undefined;
+  readonly locked: number | undefined;
 }
 
 async function growClaimed(target: ClaimedTarget, options: GrowOptions): Promise<GrowReport> {

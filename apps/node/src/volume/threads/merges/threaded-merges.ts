@@ -1,6 +1,7 @@
 /*
  * Decides where the merges of one member run: in a thread, or in the event loop if they are small or no thread is available.
  */
+import { isThreadPoolFull } from "@holdfast/block-device/internal";
 import {
   blocksOf,
   type CompactionJob,
@@ -84,7 +85,7 @@ export class ThreadedMerges implements MergeRunner {
     const blocks = blocksOf([...upper, ...lower, ...newer]);
     if (isMove || blocks < this.#limits.jobBlocksMin) return undefined;
     if (this.#thread !== undefined) return this.#thread;
-    if (monotonicMs() < (this.#retryAtMs ?? 0)) return undefined;
+    if (monotonicMs() < (this.#retryAtMs ?? 0) || isThreadPoolFull()) return undefined;
     this.#blocksWithoutThread += blocks;
     if (this.#blocksWithoutThread < this.#limits.startBlocks) return undefined;
     this.#blocksWithoutThread = 0;

@@ -1,5 +1,5 @@
 import { Worker } from "node:worker_threads";
-import { checkRoomForThread } from "../room-for-thread.ts";
+import { checkRoomForThread } from "@holdfast/block-device/internal";
 
 /** Starts the program of the server's thread. @throws Error where this process may not, or should not, have another thread. */
 export function startServerWorker(): Worker {

@@ -1,0 +1,127 @@
+/*
+ * A thread that makes calls of `node:fs`, one at a time, while the thread pool of Node.js is full.
+ *
+ * Its program is a text, because loading a file needs the pool. Node.js ends a thread only after the threads that it has started, and those
+ * only between system calls. So whatever proves the end of a member's process or thread proves the end of these writes too.
+ */
+import { Worker } from "node:worker_threads";
+import { type Deferred, deferred } from "@holdfast/environment";
+import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
+import { checkRoomForThread } from "./room-for-thread.ts";
+
+/** After this long without work, the thread ends to free its memory. */
+const IDLE_MS = 10_000;
+
+/** A resizable buffer starts on a page, as O_DIRECT needs. A message would drop the `code` and `errno` of an error. */
+const PROGRAM = `
+const fs = process.getBuiltinModule("node:fs");
+const { parentPort } = process.getBuiltinModule("node:worker_threads");
+let memory = new Uint8Array(0);
+function aligned(length) {
+  if (memory.length < length) memory = new Uint8Array(new ArrayBuffer(length, { maxByteLength: length }), 0, length);
+  return memory;
+}
+const calls = {
+  read: (descriptor, length, position) => aligned(length).slice(0, fs.readSync(descriptor, memory, 0, length, position)),
+  write: (descriptor, bytes, position) => {
+    aligned(bytes.length).set(bytes);
+    return fs.writeSync(descriptor, memory, 0, bytes.length, position);
+  },
+  realpath: fs.realpathSync.native,
+};
+parentPort.on("message", ([name, words]) => {
+  try {
+    parentPort.postMessage({ value: (calls[name] ?? fs[name + "Sync"])(...words) });
+  } catch (error) {
+    parentPort.postMessage({ failure: { ...error, message: error.message } });
+  }
+});
+parentPort.postMessage({});
+`;
+
+interface Answer {
+  readonly value?: unknown;
+  readonly failure?: { readonly message: string };
+}
+
+/** The thread. It starts on demand, and keeps its process alive only during a call. */
+export class SpareThread {
+  /** Those that it has opened. Node.js wants them closed by the same thread, and may close them when that ends. */
+  readonly descriptors: Set<number> = new Set();
+  readonly #changed: () => void;
+  #state: "absent" | "starting" | "free" | "busy" | "impossible" = "absent";
+  #worker: Worker | undefined;
+  #answer: Deferred<unknown> | undefined;
+  #idleTimer: Timer | undefined;
+
+  /** @param changed - Called when the thread has become free, or could not start. */
+  constructor(changed: () => void) {
+    this.#changed = changed;
+    // Only Node.js is known to end threads in that order. Under `--permission`, a thread would escape the permissions.
+    if ("bun" in process.versions || "deno" in process.versions || "permission" in process)
+      this.#state = "impossible";
+  }
+
+  get isFree(): boolean {
+    return this.#state === "free";
+  }
+
+  /** False where no thread can be had. After a failed start, which may have a passing cause, that lasts for some seconds. */
+  get isPossible(): boolean {
+    return this.#state !== "impossible";
+  }
+
+  /** Starts the thread, unless it runs. */
+  start(): void {
+    if (this.#state !== "absent") return;
+    this.#state = "starting";
+    try {
+      checkRoomForThread();
+      // Options for the user's program, such as --import, do not fit this one.
+      this.#worker = new Worker(PROGRAM, { eval: true, name: "holdfast files", execArgv: [], env: {} })
+        .on("message", (answer: Answer) => this.#answered(answer))
+        .on("error", (error) => this.#failed(error));
+      this.#worker.unref();
+    } catch (error) {
+      this.#failed(error);
+    }
+  }
+
+  /** Makes the call `fs[name + "Sync"]`, or one of the program's own. The thread must be free. */
+  call<T>(name: string, ...words: readonly unknown[]): Promise<T> {
+    this.#worker?.postMessage([name, words]);
+    this.#worker?.ref();
+    clearTimeout(this.#idleTimer);
+    this.#state = "busy";
+    this.#answer = deferred();
+    // The caller knows the result of the call that it has named.
+    return this.#answer.promise as Promise<T>;
+  }
+
+  #answered({ value, failure }: Answer): void {
+    if (failure === undefined) this.#answer?.resolve(value);
+    else this.#answer?.reject(Object.assign(new Error(failure.message), failure));
+    this.#answer = undefined;
+    this.#worker?.unref();
+    this.#rest("free");
+  }
+
+  #failed(error: unknown): void {
+    // The fate of its call and of its descriptors is unknown, so its owner must not go on.
+    if (this.#state !== "starting") throw error;
+    this.#rest("impossible");
+  }
+
+  #rest(state: "free" | "impossible"): void {
+    this.#state = state;
+    this.#idleTimer = setTimeout(() => this.#end(), IDLE_MS).unref();
+    this.#changed();
+  }
+
+  #end(): void {
+    if (this.descriptors.size > 0) return;
+    void this.#worker?.terminate();
+    this.#worker = undefined;
+    this.#state = "absent";
+  }
+}
