@@ -4,6 +4,7 @@ export { devicePath } from "./device-path.ts";
 export {
   closeDescriptor,
   openDescriptor,
+  readTextFile,
   realPath,
   statDescriptor,
   statFileSystem,

@@ -8,7 +8,8 @@
  *     first listener therefore stays open without its file: it removes the member's name before a replacement closes.
  *   - A replacement stays open until the next one has its place, so that the two never have the same inode.
  */
-import { chmod, lstat, rename, unlink } from "node:fs/promises";
+import { chmodSync } from "node:fs";
+import { lstat, rename, unlink } from "node:fs/promises";
 import type { ByteStream, Logger, MemberSocket } from "@holdfast/environment";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { systemCode } from "./failures.ts";
@@ -53,7 +54,7 @@ export class LastingSocket implements MemberSocket {
   /** Listens. No other process may know the member yet. @throws the error of the transport, or of the file system. */
   static async open(options: LastingSocketOptions): Promise<LastingSocket> {
     const first = await options.transport.listen(`unix:${options.path}`, options.accept);
-    await chmod(options.path, SOCKET_MODE);
+    chmodSync(options.path, SOCKET_MODE);
     options.onMade();
     return new LastingSocket(options, first);
   }
@@ -97,7 +98,7 @@ export class LastingSocket implements MemberSocket {
     const listener = await transport.listen(`unix:${draftPath}`, accept);
     listener.unref();
     try {
-      await chmod(draftPath, SOCKET_MODE);
+      chmodSync(draftPath, SOCKET_MODE);
       await rename(draftPath, path);
     } catch (error) {
       await listener.close();

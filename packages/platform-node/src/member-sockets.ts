@@ -15,7 +15,7 @@
  * the process id must be free too.
  */
 import { createHash } from "node:crypto";
-import { type BigIntStats, lstatSync } from "node:fs";
+import { type BigIntStats, lstatSync, realpathSync } from "node:fs";
 import { lstat, open, opendir, readdir, realpath } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import {
@@ -118,8 +118,9 @@ export class NodeMemberSockets implements MemberSockets {
     transport: NodeTransport,
     log: Logger,
   ): Promise<NodeMemberSockets | undefined> {
-    const path = await realpath(file.path);
-    if (!(await lstat(path)).isFile()) return undefined;
+    // Without the thread pool, which may be full. The socket is bound in this folder on the calling thread too.
+    const path = realpathSync.native(file.path);
+    if (!lstatSync(path).isFile()) return undefined;
     const sockets = new NodeMemberSockets(dirname(path), file, { transport, log });
     sockets.#volumePath = path;
     return sockets;

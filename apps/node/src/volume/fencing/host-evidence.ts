@@ -2,7 +2,6 @@
  * Evidence on this host that other members have ended: its processes, sockets beside the volume, and the user's declarations
  * (docs/hosts/fencing.md).
  */
-import { realpath, stat } from "node:fs/promises";
 import { dirname } from "node:path";
 import {
   devicePath,
@@ -11,7 +10,9 @@ import {
   keepsSockets,
   lastingIdentity,
   type OpenedBlockDevice,
+  realPath,
   statLink,
+  statPath,
 } from "@holdfast/block-device/internal";
 import { type Logger, type ProcessIdentity, type Processes, withoutSecrets } from "@holdfast/environment";
 import { NodeMemberSockets, nodeProcesses, type NodeTransport } from "@holdfast/platform-node";
@@ -91,7 +92,7 @@ async function socketsOf(
   const identity = ofDevice + suffix;
   const folder = socketFolder ?? process.env["HOLDFAST_SOCKET_FOLDER"] ?? "";
   if (folder !== "") {
-    const facts = await stat(folder, { bigint: true }).catch((cause: unknown) => {
+    const facts = await statPath(folder).catch((cause: unknown) => {
       throw new RangeError(`the folder for sockets cannot be used: ${folder}`, { cause });
     });
     if (!facts.isDirectory() || !(await keepsSockets(folder)))
@@ -99,13 +100,11 @@ async function socketsOf(
     // A copy of the folder must give no evidence about the original's members. After a reboot, this disk may be the copy of a running
     // host's.
     const place = { identity: `${identity} ${facts.dev}:${facts.ino}`, isOnLocalDisk: false };
-    return NodeMemberSockets.inFolder(await realpath(folder), place, { transport, log });
+    return NodeMemberSockets.inFolder(await realPath(folder), place, { transport, log });
   }
   const isShared = await isOnNetwork(path);
   // Each host has its own number for the file system, but all see the same inode.
-  const lasting = isShared
-    ? `shared:${(await stat(path, { bigint: true })).ino}`
-    : await lastingIdentity(path);
+  const lasting = isShared ? `shared:${(await statPath(path)).ino}` : await lastingIdentity(path);
   const file = {
     path,
     identity: (lasting ?? ofDevice) + suffix,
@@ -113,7 +112,7 @@ async function socketsOf(
     ...(isShared && { kernel: nodeProcesses.own.bootId }),
     statLink: isLocal ? undefined : statLink,
     isOnLocalDisk: await isOnLocalDisk(path),
-    provesEnds: await keepsSockets(dirname(await realpath(path))),
+    provesEnds: await keepsSockets(dirname(await realPath(path))),
   };
   return NodeMemberSockets.beside(file, transport, log);
 }

@@ -1,6 +1,5 @@
 /* How much the volume of a folder can still grow by itself. Its status counts that as room. */
-import { realpath, stat, statfs } from "node:fs/promises";
-import { devicePath } from "@holdfast/block-device/internal";
+import { devicePath, realPath, statFileSystem, statPath } from "@holdfast/block-device/internal";
 import { MIB } from "@holdfast/environment/internal";
 import { FOLDER_LABEL } from "../files/volume-in-folder.ts";
 import { capPathOf, readCap } from "./size-cap.ts";
@@ -15,10 +14,10 @@ export const FIRST_SIZE_BYTES: number = 16 * MIB;
  */
 export async function growthRoomOf(url: string, maxSizeBytes?: number): Promise<number> {
   const measure = async (): Promise<number> => {
-    const path = await realpath(devicePath(url) ?? url);
-    const [{ size }, { bavail, bsize }] = await Promise.all([stat(path), statfs(path)]);
+    const path = await realPath(devicePath(url) ?? url);
+    const [{ size }, { bavail, bsize }] = await Promise.all([statPath(path), statFileSystem(path)]);
     const capBytes = maxSizeBytes ?? (await readCap(capPathOf(path)));
-    return Math.floor(Math.min(capBytes - size, bavail * bsize, Number.MAX_SAFE_INTEGER));
+    return Math.floor(Math.min(capBytes - Number(size), bavail * bsize, Number.MAX_SAFE_INTEGER));
   };
   // What keeps this from looking also keeps the volume from growing, and the growth reports it.
   const [room] = await Promise.allSettled([measure()]);

@@ -1,6 +1,7 @@
 /* The `maxSizeBytes` that a program has last given, recorded beside the volume for the commands. Programs obey only their own option. */
 import { randomUUID } from "node:crypto";
-import { readFile, rename, rm, writeFile } from "node:fs/promises";
+import { rename, rm, writeFile } from "node:fs/promises";
+import { readTextFile } from "@holdfast/block-device/internal";
 import { isError, visible } from "@holdfast/environment";
 import { hasCode } from "../../text/errors.ts";
 
@@ -41,7 +42,7 @@ async function replace(path: string, text: string): Promise<void> {
 
 async function textOf(path: string): Promise<string | undefined> {
   try {
-    return await readFile(path, "utf8");
+    return await readTextFile(path);
   } catch (error) {
     if (hasCode(error, "ENOENT")) return undefined;
     throw error;
