@@ -180,7 +180,8 @@ export class Worker<Data> implements QueueWorker {
       this.#seenTail = tailOf(tailText);
       this.#leaseMonitor.see(first);
       this.#woken.resolve();
-      await this.#presence.tidy(first);
+      // New jobs must not wait for it: it needs the thread pool, which may be full. It logs its own failures.
+      void this.#presence.tidy(first);
       for await (const changes of watcher.pages()) {
         const change = changes.findLast(({ key }) => key === HEAD_KEY);
         const head = change && headOf(change.value);
