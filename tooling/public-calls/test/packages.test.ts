@@ -213,7 +213,7 @@ describe("quorum", async () => {
     quorum,
     calls,
     `
-    Beacons areTermsUsedUp isStillResting readRestingRecord Campaign Check Commit Election FlapHold RecordSearch Sightings SlotReading
+    Beacons areTermsUsedUp isStillResting readRestingRecord Campaign Check Commit Election FlapHold Patience RecordSearch Sightings SlotReading
     TermRecordReading TermSearch beaconBlocks checkQuorumTiming checkRecordFits countIds
     driveToOutcome electionRegion findBeacon firstRecordHalf firstRecords firstTerm
     formatHintsAndSlots formatQuorum formatRecordsBehind halfOf lastTerm

@@ -30,10 +30,10 @@ export function watchOpening(url: string, log: Logger | undefined, awaited: () =
     if (!isDue || !isBlocked) cancel = arm();
     if (!isDue) return;
     hasTold = true;
-    const event = "opening.waits";
-    if (log !== undefined) return log.warn({ event, awaited: text }, "the opening of the volume waits");
+    const facts = { event: "opening.waits", awaited: text };
+    if (log !== undefined) return log.warn(facts, "the opening of the volume waits");
     const message = `opening ${withoutSecrets(locationOf(url))} waits for ${text}`;
-    process.emitWarning(visible(message), { type: "HoldfastWarning", code: event });
+    process.emitWarning(visible(message), { type: "HoldfastWarning", code: facts.event });
   }
 }
 
