@@ -57,7 +57,7 @@ async function run(): Promise<void> {
     const memory = isMeasured ? ((await ask(server, { type: "measure" })) as Memory) : undefined;
     const residentBytes = memory?.residentBytes ?? Number(await ask(server, { type: "resident" }));
     if (memory !== undefined) reports.push(memory);
-    const live = memory && `, ${mibOf(memory.liveBytes)} live in ${memory.threadCount} threads`;
+    const live = memory && `, ${mibOf(memory.liveBytes)} live`;
     process.stdout.write(`${joinCount} joins: ${mibOf(residentBytes)} resident${live ?? ""}\n`);
   }
   const counted = await ask(server, { type: "count" });

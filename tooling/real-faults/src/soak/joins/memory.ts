@@ -5,7 +5,7 @@ import { Session } from "node:inspector/promises";
 export interface Memory {
   /** Before the collection. */
   readonly residentBytes: number;
-  /** What the heaps of all threads reach, with their buffers. */
+  /** What the heaps of the main thread and of the largest other one reach, with their buffers. Smaller threads come and go. */
   readonly liveBytes: number;
   readonly threadCount: number;
 }
@@ -22,9 +22,12 @@ export async function measureMemory(): Promise<Memory> {
   // The first collection lets finalizers run, and buffers are freed after it.
   for (let round = 0; round < 2; round += 1) await collectGarbage();
   const report = process.report.getReport() as Report;
-  const heaps = [report, ...report.workers].map(({ javascriptHeap }) => javascriptHeap);
-  const liveBytes = heaps.reduce((sum, heap) => sum + heap.usedMemory + heap.externalMemory, 0);
-  return { residentBytes, liveBytes, threadCount: heaps.length };
+  const liveBytes = liveBytesOf(report) + Math.max(0, ...report.workers.map(liveBytesOf));
+  return { residentBytes, liveBytes, threadCount: 1 + report.workers.length };
+}
+
+function liveBytesOf({ javascriptHeap }: Report): number {
+  return javascriptHeap.usedMemory + javascriptHeap.externalMemory;
 }
 
 async function collectGarbage(): Promise<void> {
