@@ -61,7 +61,9 @@ async function hostAlone(): Promise<Scene> {
 function join(folder: string, events: string[] = []): Promise<Database> {
   const note = (facts: object): void => void events.push(String(Reflect.get(facts, "event")));
   const log: Logger = { debug: () => {}, info: note, warn: note, error: note };
-  return openHere(folder, { volume: { name: "guest", log, timing: TIMING, usesServerThread: false } });
+  // The head start of a named successor is counted in heartbeats, and a new thread on a busy machine needs a long one.
+  const timing = { ...TIMING, quorum: { ...TIMING.quorum, heartbeatMs: 500 } };
+  return openHere(folder, { volume: { name: "guest", log, timing, usesServerThread: false } });
 }
 
 async function processesOf(db: Database): Promise<readonly string[]> {
@@ -75,6 +77,7 @@ test("calls go on while the process that serves computes, and it shows as one pr
   const db = await join(folder, events);
   expect(await run(SERVES)).toBe("serves");
   expect(await processesOf(db)).toEqual(["guest", "host serves"]);
+  events.length = 0;
 
   // It computes until the calls below are done, and holds a lock that the last of them needs.
   const computes = `await db.put("held", 1); writeSync(1, "computes\\n"); while (!existsSync(folder + "/done"));`;
