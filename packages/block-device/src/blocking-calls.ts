@@ -5,9 +5,10 @@
  * as much as a request to a quick device. And while the application computes in long slices, each request in a row waits for one of them. But
  * the calling thread also has heartbeats to send and leases to renew. So it blocks only while the device is quick, and only for a part of each
  * turn.
+ *
+ * Waits for a processor make turns slow, but are not the device's time. A starved thread gains most by blocking.
  */
-import { performance } from "node:perf_hooks";
-import { monotonicMs } from "@holdfast/environment/real-time";
+import type { CallingThread } from "./calling-thread.ts";
 
 /** A write that takes longer is slow: the hand-offs matter little beside it. */
 const QUICK_MS = 2;
@@ -35,27 +36,6 @@ const SLOW_TURN_BLOCKING_MS_MAX = 250;
 /** A request to a quick device ends within so many turns on another thread. A slow turn is remembered for as many. */
 const REQUEST_TURNS = 3;
 
-/** The time and the event loop of the calling thread. */
-export interface CallingThread {
-  readonly nowMs: () => number;
-  /** How long the loop has waited for events so far. */
-  readonly idleMs: () => number;
-  /** The number of the present turn. */
-  readonly turn: () => number;
-}
-
-/** This thread; undefined if the runtime does not count its turns. */
-export function callingThread(): CallingThread | undefined {
-  const { nodeTiming } = performance;
-  if ("bun" in process.versions || "deno" in process.versions || !("uvMetricsInfo" in nodeTiming))
-    return undefined;
-  return {
-    nowMs: monotonicMs,
-    idleMs: () => nodeTiming.idleTime,
-    turn: () => nodeTiming.uvMetricsInfo.loopCount,
-  };
-}
-
 /** The policy of one device. It looks at the event loop only when a request begins or ends. */
 export class BlockingCalls {
   readonly #thread: CallingThread;
@@ -64,8 +44,12 @@ export class BlockingCalls {
   #slowCount = SLOW_WRITES_MAX;
   #stall = { ms: 0, untilMs: Number.NEGATIVE_INFINITY };
   /** The first look in the latest turn that had one. */
-  #seen: { readonly turn: number; readonly nowMs: number; readonly idleMs: number };
+  #seen: { readonly turn: number; readonly nowMs: number; readonly wallMs: number; readonly idleMs: number };
   #slowTurn = { ms: 0, untilTurn: Number.NEGATIVE_INFINITY };
+  /** The last reading of the time, the kernel's count of waits for a processor, and those that {@link nowMs} leaves out. */
+  #wallMs: number;
+  #queuedMs: number;
+  #skippedMs = 0;
   #lookedMs = 0;
   #budgetSinceMs = 0;
   /** Slices of the application that have run between requests of this turn. */
@@ -81,7 +65,22 @@ export class BlockingCalls {
   constructor(thread: CallingThread, isDedicated: () => boolean) {
     this.#thread = thread;
     this.#isDedicated = isDedicated;
-    this.#seen = { turn: thread.turn(), nowMs: thread.nowMs(), idleMs: thread.idleMs() };
+    this.#wallMs = thread.nowMs();
+    this.#queuedMs = thread.queuedMs?.() ?? 0;
+    this.#seen = { turn: thread.turn(), nowMs: this.#wallMs, wallMs: this.#wallMs, idleMs: thread.idleMs() };
+  }
+
+  /** The time in which requests are measured. It stands still while the thread waits for a processor. */
+  nowMs(): number {
+    const wallMs = this.#thread.nowMs();
+    const passedMs = wallMs - this.#wallMs;
+    this.#wallMs = wallMs;
+    if (passedMs > QUICK_MS) {
+      const queuedMs = this.#thread.queuedMs?.() ?? 0;
+      this.#skippedMs += Math.min(queuedMs - this.#queuedMs, passedMs);
+      this.#queuedMs = queuedMs;
+    }
+    return wallMs - this.#skippedMs;
   }
 
   /** True while the requests of a round block, however quick the turns are. */
@@ -91,8 +90,7 @@ export class BlockingCalls {
 
   /** True if a request may block now. Those of a round are the shortest reads and writes of a journal. */
   mayBlock(kind: "round" | "other"): boolean {
-    this.#look();
-    const nowMs = this.#thread.nowMs();
+    const nowMs = this.#look();
     if (kind === "round" && nowMs - this.#seen.nowMs < TURN_MS && this.isQuick) return true;
     const [spentMs, budgetMs] = [nowMs - this.#budgetSinceMs, this.#budgetMs()];
     const isStalled = this.#awayCount > 0 && this.#seen.turn - this.#progressTurn > REQUEST_TURNS;
@@ -123,8 +121,13 @@ export class BlockingCalls {
 
   /** A request has blocked for so long, or would have. */
   blocked(tookMs: number): void {
-    this.#lookedMs = this.#thread.nowMs();
-    if (tookMs >= STALL_MS) this.#stall = { ms: tookMs, untilMs: this.#thread.nowMs() + PAUSE_MS };
+    this.#lookedMs = this.nowMs();
+    if (tookMs >= STALL_MS) this.#stall = { ms: tookMs, untilMs: this.#wallMs + PAUSE_MS };
+  }
+
+  /** Releases the thread. */
+  close(): void {
+    this.#thread.close?.();
   }
 
   #stallMs(): number {
@@ -140,8 +143,9 @@ export class BlockingCalls {
     return Math.min(this.#slowTurnMs() * SLOW_TURN_SHARE, SLOW_TURN_BLOCKING_MS_MAX);
   }
 
-  #look(): void {
-    const [turn, nowMs] = [this.#thread.turn(), this.#thread.nowMs()];
+  /** Returns the time. */
+  #look(): number {
+    const [turn, nowMs] = [this.#thread.turn(), this.nowMs()];
     if (turn !== this.#seen.turn) this.#beginTurn(turn, nowMs);
     else if (this.#slowTurnMs() > 0 && nowMs - this.#lookedMs >= this.#budgetMs()) {
       // Calls that were made before a slice reach the device after it, so it renews the budget. But blocking must not string slices together.
@@ -150,14 +154,15 @@ export class BlockingCalls {
       if (!this.#needsOurTurns) this.#budgetSinceMs = nowMs;
     }
     this.#lookedMs = nowMs;
+    return nowMs;
   }
 
   #beginTurn(turn: number, nowMs: number): void {
     const before = this.#seen;
     const idleMs = this.#thread.idleMs();
-    const ms = (nowMs - before.nowMs - (idleMs - before.idleMs)) / (turn - before.turn);
+    const ms = (this.#wallMs - before.wallMs - (idleMs - before.idleMs)) / (turn - before.turn);
     if (ms >= SLOW_TURN_MS) this.#slowTurn = { ms, untilTurn: turn + REQUEST_TURNS };
-    this.#seen = { turn, nowMs, idleMs };
+    this.#seen = { turn, nowMs, wallMs: this.#wallMs, idleMs };
     this.#budgetSinceMs = nowMs;
     this.#sliceCount = 0;
     this.#needsOurTurns &&= this.#slowTurnMs() > 0;

@@ -11,7 +11,6 @@
 import { fdatasyncSync } from "node:fs";
 import { type PageCache, type WriteOptions, checkBytes } from "@holdfast/environment/internal";
 import { invariant } from "@holdfast/environment/internal";
-import { monotonicMs } from "@holdfast/environment/real-time";
 import { isPageAligned } from "@holdfast/wire-format/internal";
 import type { AlignedPool, Slot } from "./aligned-pool.ts";
 import type { BlockingCalls } from "./blocking-calls.ts";
@@ -144,11 +143,12 @@ export class FileDevice implements OpenedBlockDevice {
     const { isDurable, visible } = options;
     // Only the writer of a journal waits for `visible`. A blocking write has nothing to overlap, so it is one durable call.
     const isOfJournal = isDurable && visible !== undefined && bytes.length <= ROUND_BYTES_MAX;
-    const beganMs = monotonicMs();
+    const journal = isOfJournal ? this.#blocking : undefined;
+    const beganMs = journal?.nowMs() ?? 0;
     if (!this.#tryNow({ verb: "write", offsetBytes, bytes, descriptor }, isOfJournal ? "round" : "other"))
       await this.#track(this.#writeInPool({ offsetBytes, bytes, descriptor }, options));
     else if (isOfJournal && this.#tellsVisible && !this.isBlocking) visible();
-    if (isOfJournal) this.#blocking?.wrote(monotonicMs() - beganMs);
+    journal?.wrote(journal.nowMs() - beganMs);
   }
 
   /** A disk may be reached over a network, and lose its cache unnoticed between a write and a flush. */
@@ -173,7 +173,7 @@ export class FileDevice implements OpenedBlockDevice {
     const slot = this.#pool.tryTake(lengthBytes);
     if (slot === undefined) return false;
     const memory = this.#pool.bytesOf(slot, lengthBytes);
-    const beganMs = monotonicMs();
+    const beganMs = blocking.nowMs();
     try {
       if (verb === "write") memory.set(bytes);
       transferNow({ verb, descriptor, bytes: memory, position: Number(offsetBytes) });
@@ -183,7 +183,7 @@ export class FileDevice implements OpenedBlockDevice {
       throw this.#transferError({ verb, offsetBytes, lengthBytes }, cause);
     } finally {
       this.#pool.give(slot);
-      blocking.blocked(monotonicMs() - beganMs);
+      blocking.blocked(blocking.nowMs() - beganMs);
     }
   }
 
@@ -245,9 +245,9 @@ export class FileDevice implements OpenedBlockDevice {
   async #sync(): Promise<void> {
     try {
       if (this.#blocking?.mayBlock("other") !== true) return await syncDescriptor(this.#descriptor);
-      const beganMs = monotonicMs();
+      const beganMs = this.#blocking.nowMs();
       fdatasyncSync(this.#descriptor);
-      this.#blocking.blocked(monotonicMs() - beganMs);
+      this.#blocking.blocked(this.#blocking.nowMs() - beganMs);
     } catch (cause) {
       const request = { verb: "flush", offsetBytes: 0n, lengthBytes: 0 };
       throw requestError("ERR_HOLDFAST_DEVICE_FLUSH", this.url, request, reasonOf(cause), cause);
@@ -257,6 +257,7 @@ export class FileDevice implements OpenedBlockDevice {
   /** A descriptor is closed only when nothing uses it: its number may be another file's the next moment. */
   async #close(): Promise<void> {
     while (this.#inFlight.size > 0) await Promise.allSettled(this.#inFlight);
+    this.#blocking?.close();
     await closeDescriptor(this.#descriptor);
     if (this.#cachedDescriptor !== undefined) await closeDescriptor(this.#cachedDescriptor);
     if (this.#durableDescriptor !== undefined) await closeDescriptor(this.#durableDescriptor);

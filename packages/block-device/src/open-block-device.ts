@@ -16,7 +16,8 @@ import {
   withoutSecrets,
 } from "@holdfast/environment/internal";
 import { AlignedPool } from "./aligned-pool.ts";
-import { BlockingCalls, callingThread } from "./blocking-calls.ts";
+import { BlockingCalls } from "./blocking-calls.ts";
+import { callingThread } from "./calling-thread.ts";
 import { identityOfDescriptor } from "./device-identity.ts";
 import { devicePath } from "./device-path.ts";
 import { openError, reasonOf, refusesDirect, systemCode } from "./device-request.ts";

@@ -5,7 +5,8 @@ import { setImmediate } from "node:timers/promises";
 import { pattern, sameBytes } from "@holdfast/conformance";
 import { expect, onTestFinished, test } from "vitest";
 import { AlignedPool } from "../src/aligned-pool.ts";
-import { BlockingCalls, callingThread } from "../src/blocking-calls.ts";
+import { BlockingCalls } from "../src/blocking-calls.ts";
+import { callingThread } from "../src/calling-thread.ts";
 import { FileDevice } from "../src/file-device.ts";
 import { openDescriptor } from "../src/file-calls.ts";
 import { createVolumeFile } from "../src/index.ts";
@@ -16,6 +17,7 @@ function policy(isDedicated = () => true) {
     ms: 0,
     idleMs: 0,
     turn: 0,
+    queuedMs: 0,
     endTurn(busyMs = 0, idleMs = 0) {
       thread.ms += busyMs + idleMs;
       thread.idleMs += idleMs;
@@ -23,7 +25,12 @@ function policy(isDedicated = () => true) {
     },
   };
   const calls = new BlockingCalls(
-    { nowMs: () => thread.ms, idleMs: () => thread.idleMs, turn: () => thread.turn },
+    {
+      nowMs: () => thread.ms,
+      idleMs: () => thread.idleMs,
+      turn: () => thread.turn,
+      queuedMs: () => thread.queuedMs,
+    },
     isDedicated,
   );
   return { thread, calls };
@@ -56,6 +63,19 @@ test.each(["blocked", "wrote"] as const)(
     expect([early, calls.isQuick]).toEqual([false, true]);
   },
 );
+
+test("a starved thread does not take its waits for a processor for a slow device", () => {
+  const { thread, calls } = policy();
+  const write = (ms: number, queuedMs: number): boolean => {
+    const beganMs = calls.nowMs();
+    thread.ms += ms;
+    thread.queuedMs += queuedMs;
+    calls.wrote(calls.nowMs() - beganMs);
+    return calls.isQuick;
+  };
+
+  expect([write(100, 99), calls.mayBlock("round"), write(100, 10)]).toEqual([true, true, false]);
+});
 
 test("a long chain of requests lets the event loop turn", () => {
   const { thread, calls } = policy();
