@@ -48,7 +48,7 @@ export {
 export { storedValueOf, userValueOf } from "./lifetimes/stored-value.ts";
 export type * from "./lifetimes/types.ts";
 export { type Codec, codecOf, DecodingError, type Encoding } from "./values/codecs.ts";
-export { CounterError } from "./values/counters.ts";
+export { checkStep, CounterError, incrementTogether } from "./values/counters.ts";
 export * from "./values/encoded-dataset.ts";
 export * from "./values/encoded-snapshot.ts";
 export {

@@ -481,6 +481,17 @@ export class ItemStore {
       );
   }
 
+  /** True if the server executes the writes of this key; for {@link Dataset}. */
+  isServed(key: Key): boolean {
+    return !this.#isOver && this.#router.shipsWrites(this.#ranges.of(key));
+  }
+
+  /** Has the server add to a counter; for {@link Dataset}. Resolves with the living item before, or undefined if nothing was written. */
+  shipIncrement(increment: Operation, signal: AbortSignal | undefined): Promise<Operation | undefined> {
+    const shipped = this.#router.increment(increment, this.#ranges.of(increment.key), signal);
+    return this.#meter.time("transaction", this.#meter.begin(), shipped);
+  }
+
   /** A copy of operations, checked against this store's limits. @throws as {@link transact} does for their size. */
   copyOf(operations: readonly Operation[]): readonly Operation[] {
     return ownOperations(operations, this.#itemsBytesMax, this.#valueBytesMax);

@@ -52,6 +52,8 @@ export interface StoreServer {
   ): Promise<StoreLockHold | undefined>;
   /** Sends an operation, and repeats it at later servers until one answers. */
   operate(request: OperateRequest): Promise<OperateReply>;
+  /** The factor by which turns and other times of policy are longer, because the server is starved. Default 1. */
+  readonly slowdown?: number;
   /** True if this member is the server and serves the range. */
   isServedHere(range: LockRange): boolean;
   /** Called once, with the means to execute operations of other members in this store. */

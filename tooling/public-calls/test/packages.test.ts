@@ -75,6 +75,7 @@ describe("block-device", async () => {
     `
     InFlight Negotiation ReplyParser devicePath isOnLocalDisk keepsSockets lastingIdentity mountOf
     isOnNetwork mountHazards parseNbdUrl warnOfMount
+    checkRoomForThread closeDescriptor isThreadPoolFull openDescriptor readTextFile realPath statDescriptor statFileSystem statLink statPath syncDescriptor writeSome
   `,
   );
 });
@@ -192,6 +193,7 @@ describe("net-reliable", () => {
     challengeFrame checkSessionTiming commonPace completeIdentity cutCounts cutReason decodeGreetingPart
     greetingFrame isFinalRefusal isGreetingProven isPeersFault isWelcomeProven outOfRange
     overLimit refusalName unexpectedCommand welcomeFrame
+    longerIdleness
   `,
   );
 });
@@ -433,6 +435,7 @@ describe("item-store", async () => {
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments PastItems unknownBase
     begun checkIdCount checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
     checkAwaited codecOf countRange datasetBeside deleteRange encodeWith identityOf obstacleOf readingView storeOf warnOfLostFields writesSettled
+    checkStep incrementTogether
   `,
   );
 });

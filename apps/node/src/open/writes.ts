@@ -1,8 +1,9 @@
 /*
  * The writes of one dataset. Each takes its place in the line, and keeps it until its outcome is final.
  *
- * Writes that wait at one key share a commit. Puts and deletions share a batch, in which a watch still sees each of them. Writes that read
- * first share a transaction. In a dataset with a limit, each write is a transaction with the ledger, so all writes of a handle share one.
+ * Writes that wait at one key share a commit. Puts and deletions share a batch, in which a watch still sees each of them. Increments share
+ * an operation, and other writes that read first a transaction. In a dataset with a limit, each write is a transaction with the ledger, so
+ * all writes of a handle share one.
  */
 import {
   CancelledError,
@@ -18,11 +19,13 @@ import {
 import {
   type Bytes,
   type Change,
+  checkStep,
   type Codec,
   CommitQueueFullError,
   type Dataset,
   deleteRange,
   deletedRangeOf,
+  incrementTogether,
   type ItemRangeOptions,
   obstacleOf,
   pagesOf,
@@ -63,6 +66,13 @@ interface BlindStep extends Step {
   readonly alone: Work<Dataset, Promise<void>>;
 }
 
+/** An increment. */
+interface CountingStep extends Pick<Step, "parts" | "sizeBytes" | "isDeletion"> {
+  readonly key: string;
+  readonly by: number;
+  readonly life: PutOptions;
+}
+
 /** The approximate size of an item without its value; and the same with its rows in a ledger. */
 const ITEM_BYTES = 64;
 const COUNTED_ITEM_BYTES = 512;
@@ -77,11 +87,13 @@ const WAITING_BYTES_MAX = 1024 * MIB;
 const AS_ENCODED: Codec<Bytes> = { encode: (value) => value, decode: (bytes) => bytes };
 
 const BATCHES: Gathering<BlindStep> = gatheringOf(commitBatch);
+const INCREMENTS: Gathering<CountingStep> = gatheringOf(commitIncrements);
 const TRANSACTIONS: Gathering<Step> = gatheringOf(commitTransaction);
 
 /** What the handles of one membership share. */
 class SharedLanes {
   readonly batches: Lanes<BlindStep> = new Lanes(BATCHES, "by-key");
+  readonly increments: Lanes<CountingStep> = new Lanes(INCREMENTS, "by-key");
   readonly transactions: Lanes<Step> = new Lanes(TRANSACTIONS, "by-key");
   waitingBytes = 0;
 }
@@ -152,8 +164,12 @@ export class Writes<T> {
     });
   }
 
-  increment(key: string, by: number | undefined, { signal, ...life }: PutOptions = {}): Promise<number> {
-    return this.update(key, (items) => items.increment(key, by, lifeOf(life)), { signal });
+  increment(key: string, by: number = 1, { signal, ...life }: PutOptions = {}): Promise<number> {
+    if (this.#counted !== undefined)
+      return this.update(key, (items) => items.increment(key, by, lifeOf(life)), { signal });
+    checkStep("by", by);
+    const step = { parts: this.#parts, sizeBytes: ITEM_BYTES, isDeletion: false, key, by, life };
+    return this.#enter([key], this.#shared.increments, step, signal);
   }
 
   /** Reads and writes one key in one step. `update` may run several times, and touches no other key. */
@@ -248,7 +264,7 @@ export class Writes<T> {
     return { parts: this.#parts, sizeBytes, isDeletion, apply };
   }
 
-  #enter<S extends Step, R>(
+  #enter<S extends Pick<Step, "sizeBytes">, R>(
     keys: readonly string[],
     lanes: Lanes<S>,
     step: S,
@@ -320,17 +336,40 @@ async function commitTransaction(
   return await transactWithin(first.parts, body, { sizeBytes: sizeOf(steps), signal });
 }
 
-function commitWrite(
-  { parts, sizeBytes }: Pick<Step, "parts" | "sizeBytes">,
-  work: BlindStep["alone"],
+/** The steps of a lane have one key. */
+async function commitIncrements(
+  steps: readonly CountingStep[],
   signal: AbortSignal | undefined,
-): Promise<void> {
+): Promise<readonly unknown[]> {
+  const [first] = steps;
+  if (first === undefined) return [];
+  const outcomes = await commitWrite(
+    first,
+    (dataset, membership) => {
+      const increments = steps.map(({ parts, by, life }) => ({
+        by,
+        options: owned(parts.scope, membership, life),
+      }));
+      return incrementTogether(dataset, first.key, increments, signal);
+    },
+    signal,
+  );
+  return outcomes.map((outcome) => (typeof outcome === "number" ? outcome : Promise.reject(outcome)));
+}
+
+function commitWrite<R>(
+  { parts, sizeBytes }: Pick<Step, "parts" | "sizeBytes">,
+  work: Work<Dataset, Promise<R>>,
+  signal: AbortSignal | undefined,
+): Promise<R> {
   const { growth } = parts.scope.shared;
   return change(parts.dataset, work, { kind: "write", growth, sizeBytes, signal });
 }
 
 /** The store may still make a write that was cancelled, so its lane goes on only when the outcome is final. */
-function gatheringOf<S extends Step>(commit: Gathering<S>["commit"]): Gathering<S> {
+function gatheringOf<S extends Pick<Step, "parts" | "isDeletion">>(
+  commit: Gathering<S>["commit"],
+): Gathering<S> {
   const commitOrSettle: typeof commit = (steps, signal) =>
     commit(steps, signal).catch(async (error: unknown) => {
       if (error instanceof CancelledError && steps[0] !== undefined) await settled(steps[0].parts);
@@ -348,7 +387,7 @@ async function settled({ dataset: { now } }: DatasetParts): Promise<void> {
   if (now !== undefined) await writesSettled(now.value);
 }
 
-function maySplit(error: unknown, steps: readonly Step[]): boolean {
+function maySplit(error: unknown, steps: readonly Pick<Step, "isDeletion">[]): boolean {
   if (!(error instanceof HoldfastError)) return isTypeError(error) || isRangeError(error);
   // Each refusal for space takes long, and only a deletion would fare better alone.
   if (hasCode(error, ...SHORTAGES)) return new Set(steps.map(({ isDeletion }) => isDeletion)).size > 1;

@@ -22,6 +22,26 @@ test("stores JSON under text keys", async () => {
   expect([await db.deleteRange({ prefix: "user/" }), await db.count()]).toEqual([1, 1]);
 });
 
+test.each([-1, 0, 0.5, Number.NaN])(
+  "an increment refuses the lifetime %d, and those beside it count",
+  async (expiresMs) => {
+    const db = await openHere(":memory:");
+
+    const outcomes = await Promise.allSettled([db.increment("n", 1, { expiresMs }), db.increment("n", 2)]);
+
+    expect(outcomes).toEqual([
+      {
+        status: "rejected",
+        reason: expect.objectContaining({
+          name: "RangeError",
+          message: expect.stringContaining("expiresMs"),
+        }),
+      },
+      { status: "fulfilled", value: 2 },
+    ]);
+  },
+);
+
 test("two databases in memory have nothing in common", async () => {
   const [one, other] = [await openHere(":memory:"), await openHere(":memory:")];
 

@@ -142,6 +142,8 @@ export type DatasetStore = Pick<ItemStore, "get" | "view" | "tryGet" | "scan" | 
     Pick<
       ItemStore,
       | "viewSoon"
+      | "isServed"
+      | "shipIncrement"
       | "scanLiving"
       | "tryScanLiving"
       | "spare"

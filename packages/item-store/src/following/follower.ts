@@ -117,7 +117,7 @@ export class Follower {
     const lacking = this.#lacking(served);
     if (lacking.length === 0) return;
     const nowMs = this.#sources.ports.clock.now();
-    if (nowMs - this.#shipped.sinceMs > WINDOW_MS)
+    if (nowMs - this.#shipped.sinceMs > WINDOW_MS * this.#slowdown)
       this.#shipped = { sinceMs: nowMs, count: 0, ranges: new Set() };
     const shipped = this.#shipped;
     shipped.count += 1;
@@ -147,6 +147,10 @@ export class Follower {
   close(): void {
     this.#isClosed = true;
     this.stop();
+  }
+
+  get #slowdown(): number {
+    return this.#sources.ports.server?.slowdown ?? 1;
   }
 
   #lacking(served: readonly Key[]): readonly CachedRange[] {
@@ -214,7 +218,7 @@ export class Follower {
     const { clock } = this.#sources.ports;
     const { position, overlay } = following;
     this.#tick = { position, itemCount: overlay.itemCount, readCount: 0, read: new Map() };
-    this.#cancelTick = clock.at(clock.now() + TICK_MS, () => {
+    this.#cancelTick = clock.at(clock.now() + TICK_MS * this.#slowdown, () => {
       const tick = this.#tick;
       following.readFile();
       const paidItems = ITEMS_PER_READ_MAX * tick.readCount;

@@ -6,11 +6,13 @@
  * is validated too.
  */
 import { HoldfastError } from "@holdfast/environment";
+import { copyBytes } from "@holdfast/environment/internal";
 import type { LockMode } from "@holdfast/lock-protocol";
+import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Publisher } from "../following/publisher.ts";
 import type { Operation } from "../group-commit.ts";
-import type { SeenAlive } from "../lifetimes/seen-alive.ts";
+import { AliveTally, type SeenAlive } from "../lifetimes/seen-alive.ts";
 import { type CachedRange, LOCK_PREFIX_BYTES } from "../lock-ranges.ts";
 import { isSameValue, readAtOneMoment } from "../one-moment.ts";
 import type { ScanItem } from "../page.ts";
@@ -19,6 +21,7 @@ import { MomentTaker } from "../scans/moment-taker.ts";
 import { firstPage, type ScanSources } from "../scans/scan.ts";
 import { holdAt, type RangeRead, spansOf } from "../transactions/range-reads.ts";
 import { acquireAll, checkedSizeBytes, type HeldLocks, releaseAll, want } from "../submit.ts";
+import { incremented } from "../values/counters.ts";
 import { keyName, rangeNames } from "../watches.ts";
 import { KeptKeys } from "./kept-keys.ts";
 import {
@@ -122,7 +125,7 @@ export class Executor implements OperationExecutor {
     this.logRows = new LogRows(sources);
     this.#pace = new RoundPace(sources.ports.clock, sources.ports.device);
     this.#rounds = new Rounds(sources, this.#pace);
-    this.#kept = new KeptKeys(sources.ports.clock);
+    this.#kept = new KeptKeys(sources.ports.clock, () => sources.ports.server?.slowdown ?? 1);
   }
 
   get isOpen(): boolean {
@@ -130,7 +133,17 @@ export class Executor implements OperationExecutor {
   }
 
   async execute(
-    { reads, ranges = [], alive, writes, usesReserve = false, scan, failureCount, turn }: Shipment,
+    {
+      reads,
+      ranges = [],
+      alive,
+      writes,
+      usesReserve = false,
+      isIncrement,
+      scan,
+      failureCount,
+      turn,
+    }: Shipment,
     caller: OperationCaller,
     slot?: Pick<OperateRequest, "slot" | "sequence">,
   ): Promise<ShipmentResult> {
@@ -149,6 +162,7 @@ export class Executor implements OperationExecutor {
       failureCount,
     };
     const names = this.#namesOf(work, work.writes.slice(0, writes.length));
+    if (isIncrement === true) return await this.#increment(work, names, slot);
     const place = this.#kept.resume(turn, caller.rid);
     if (writes.length > 0) return await this.#write(work, names, place);
     return await (ranges.length > 0 ? this.#confirmRanges(work, place) : this.#read(work, names, place));
@@ -221,10 +235,57 @@ export class Executor implements OperationExecutor {
     return await this.#giveTurn(work, queues.enter(names, work.caller.rid));
   }
 
-  #isExpected({ name, key, value }: NamedItem): boolean {
+  /** D26: a transaction that runs here, on the value that the admitted writes leave. */
+  async #increment(
+    work: Work,
+    names: readonly string[],
+    slot: Pick<OperateRequest, "slot" | "sequence"> | undefined,
+  ): Promise<ShipmentResult> {
+    const {
+      caller,
+      writes: [write],
+    } = work;
+    if (write?.value === undefined) return DECLINED;
+    const { queues } = this.#kept;
+    const place = queues.enter(names, caller.rid);
+    let [verdict, before]: [Promise<Verdict>?, Uint8Array?] = [];
+    try {
+      if (place.blockedCount > 0) await place.ready?.promise;
+      const expected = this.#expected(write);
+      const read =
+        expected === UNKNOWN
+          ? (await attempt(this.#atOneMoment([write], caller), caller))?.[0]
+          : { value: expected && copyBytes(expected) };
+      if (read === undefined) return DECLINED;
+      const alive = new AliveTally(undefined);
+      const lifetime = hasLifetime(read.value) ? readLifetime(read.value) : undefined;
+      // If its owner has ended, the round finds that out.
+      before = (lifetime?.endMs ?? Infinity) > this.#sources.lifetimes.nowMs ? read.value : undefined;
+      if (before !== undefined && lifetime !== undefined) alive.add(lifetime);
+      const value = incremented(write.key, before, write.value);
+      if (value === undefined) return DECLINED;
+      const proof = slot === undefined ? [] : [named(slotItem(caller.rid, slot, before))];
+      verdict = this.#admit({
+        ...work,
+        reads: [{ ...write, value: read.value }],
+        alive: alive.seen,
+        writes: [{ ...write, value }, ...proof],
+      });
+    } finally {
+      queues.leave(place);
+    }
+    if ((await verdict) !== "done") return DECLINED;
+    return { outcome: OperateOutcome.done, items: [{ key: write.key, value: before }] };
+  }
+
+  #expected({ name, key }: NamedItem): Lookup {
     const tentative = this.#tentative.get(name);
-    const expected = tentative === undefined ? this.#known(key) : tentative.value;
-    return expected === UNKNOWN || isSameValue(expected, value);
+    return tentative === undefined ? this.#known(key) : tentative.value;
+  }
+
+  #isExpected(read: NamedItem): boolean {
+    const expected = this.#expected(read);
+    return expected === UNKNOWN || isSameValue(expected, read.value);
   }
 
   #known(key: Key): Lookup {

@@ -17,10 +17,12 @@ export const KEPT_MS_MAX = 1000;
 export class KeptKeys {
   readonly queues: NameQueues<bigint> = new NameQueues();
   readonly #clock: Clock;
+  readonly #slowdown: () => number;
   readonly #turns: Map<bigint, { readonly place: Place<bigint>; readonly cancelEnd: Cancel }> = new Map();
   #lastTurn = 0n;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, slowdown: () => number = () => 1) {
+    this.#slowdown = slowdown;
     this.#clock = clock;
   }
 
@@ -28,7 +30,8 @@ export class KeptKeys {
   keep(place: Place<bigint>, failureCount: number): bigint {
     this.#lastTurn += 1n;
     const turn = this.#lastTurn;
-    const endMs = this.#clock.now() + doublingPause(failureCount + 1, KEPT_MS_MIN, KEPT_MS_MAX);
+    const endMs =
+      this.#clock.now() + this.#slowdown() * doublingPause(failureCount + 1, KEPT_MS_MIN, KEPT_MS_MAX);
     this.#turns.set(turn, { place, cancelEnd: this.#clock.at(endMs, () => this.#end(turn, place)) });
     return turn;
   }

@@ -53,6 +53,8 @@ export interface Shipment {
   /** Writes happen only while the items that the caller saw are alive. */
   readonly alive?: SeenAlive | undefined;
   readonly writes: readonly Operation[];
+  /** True if the only write holds numbers to add to a counter. The answer has the item that they were added to. */
+  readonly isIncrement?: boolean | undefined;
   /** True if the writes count as deletions on a full volume. */
   readonly usesReserve?: boolean | undefined;
   readonly scan?: ShippedScan | undefined;
@@ -172,6 +174,7 @@ export const OperateRequest: MessageCodec<OperateRequest> = message("OperateRequ
   turn: optional(uint64),
   inherited: optional(array(keyKind, ITEMS_MAX)),
   usesReserve: optional(bool),
+  isIncrement: optional(bool),
 });
 
 /** Codec of its answer. */

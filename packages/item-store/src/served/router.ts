@@ -89,9 +89,7 @@ export class Router {
     this.parts = new OwnParts(ports.locks);
     this.spans = new Spans(ports.locks, ranges, this.#budget);
     this.lastWrites = new LastWrites(ports.clock);
-    this.sharedCommits = new SharedCommits(ports.clock, (shipment, all) =>
-      this.#commitTogether(shipment, all),
-    );
+    this.sharedCommits = new SharedCommits(ports.clock, (shipment, all) => this.#commit(shipment, all));
     this.#ports = ports;
     this.#shipping = shipping;
   }
@@ -206,6 +204,27 @@ export class Router {
     return true;
   }
 
+  /** True if the server executes this member's writes to the range. */
+  shipsWrites(range: CachedRange): boolean {
+    return (
+      this.#ports.server?.isServedHere(range.range) === true || this.areShipped(new Map([[range, "write"]]))
+    );
+  }
+
+  /** D26. Resolves with the item before the increment; undefined if nothing was written. */
+  async increment(
+    write: Operation,
+    range: CachedRange,
+    signal: AbortSignal | undefined,
+  ): Promise<Operation | undefined> {
+    const { outcome, items } = await this.#commit(
+      { reads: [], writes: [write], isIncrement: true },
+      [range],
+      signal,
+    );
+    return outcome === OperateOutcome.done ? items[0] : undefined;
+  }
+
   /** The lock, or undefined if the range is served. */
   async acquireUnlessServed(
     range: LockRange,
@@ -237,12 +256,16 @@ export class Router {
   }
 
   /** It takes no lock: after any other answer than `done`, each transaction finds its own route. */
-  async #commitTogether(shipment: Shipment, ranges: ReadonlySet<CachedRange>): Promise<ShipmentResult> {
+  async #commit(
+    shipment: Shipment,
+    ranges: Iterable<CachedRange>,
+    signal?: AbortSignal,
+  ): Promise<ShipmentResult> {
     const { server } = this.#ports;
     if (server === undefined) return DECLINED;
     const wanted = new Map<CachedRange, LockMode>();
     for (const range of ranges) wanted.set(range, "write");
-    const reply = await this.#ship(server, { wanted, shipment, signal: undefined });
+    const reply = await this.#ship(server, { wanted, shipment, signal });
     this.#takeAdvice(wanted, reply);
     return reply;
   }

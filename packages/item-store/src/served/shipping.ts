@@ -10,12 +10,11 @@
 import { checkLive } from "@holdfast/environment/internal";
 import type { Key } from "@holdfast/wire-format";
 import { OutcomeUnknownError } from "../errors.ts";
-import { isSameValue } from "../one-moment.ts";
 import type { StoreServer } from "../ports.ts";
 import type { Receipt } from "../receipt.ts";
 import type { TransactionSources } from "../transactions/transaction.ts";
 import { OperateOutcome, type OperateReply, type OperateRequest, type Shipment } from "./messages.ts";
-import { slotItem, slotKey } from "./slots.ts";
+import { itemsInSlot, slotKey } from "./slots.ts";
 import { Window } from "./window.ts";
 
 /** What shipping works with. */
@@ -69,7 +68,8 @@ export class Shipping {
       this.#sources.check();
       checkLive(signal, "the operation");
       this.#sequence += 1n;
-      const { reads, ranges, alive, writes, usesReserve, scan, failureCount, turn } = gather?.() ?? shipment;
+      const { reads, ranges, alive, writes, usesReserve, isIncrement, scan, failureCount, turn } =
+        gather?.() ?? shipment;
       const term = this.#sources.ports.term();
       const request = {
         reads,
@@ -77,6 +77,7 @@ export class Shipping {
         alive,
         writes,
         usesReserve,
+        isIncrement,
         scan,
         failureCount,
         turn,
@@ -121,21 +122,20 @@ export class Shipping {
     try {
       const reply = await server.operate(request);
       if (reply.outcome !== OperateOutcome.otherTerm) return reply;
-      const { key, value } = slotItem(this.#sources.ports.rid, request);
-      const wasExecuted = isSameValue(value, await this.#readSlot(key));
+      const items = itemsInSlot(
+        request,
+        await this.#readSlot(slotKey(this.#sources.ports.rid, request.slot)),
+      );
+      const wasExecuted = items !== undefined;
       server.onResolved?.({ term: request.term, wasExecuted });
-      return wasExecuted ? { ...reply, outcome: OperateOutcome.done } : reply;
+      return wasExecuted ? { ...reply, outcome: OperateOutcome.done, items } : reply;
     } catch (cause) {
-      if (this.#receipt !== undefined && this.#wasExecuted(request, await this.#receipt))
-        return { outcome: OperateOutcome.done, items: [], served: [], parts: [] };
+      // A write to the server in this process has no slot. It has failed only if the receipt lacks its journal entry.
+      const items = this.#receipt && itemsInSlot(request, (await this.#receipt).slots.get(request.slot));
+      if (items !== undefined) return { outcome: OperateOutcome.done, items, served: [], parts: [] };
       this.#sources.checkFailure();
       throw new OutcomeUnknownError(request.term, { cause });
     }
-  }
-
-  /** A write to the server in this process has no slot. It has failed only if the receipt lacks its journal entry. */
-  #wasExecuted(request: OperateRequest, { slots }: Receipt): boolean {
-    return isSameValue(slotItem(this.#sources.ports.rid, request).value, slots.get(request.slot));
   }
 
   async #readSlot(key: Key): Promise<Uint8Array | undefined> {

@@ -1,5 +1,6 @@
 /*
- * Slots: the items that record which shipped writes were executed (D6). The value of a slot is the sequence number of its last operation.
+ * Slots: the items that record which shipped writes were executed (D6). The value of a slot is the sequence number of its last operation,
+ * followed by the former value of a counter that it has incremented. Only the slot's own process reads that value.
  *
  *   OFFSET  SIZE  MEANING
  *        0     1  zone, 3
@@ -8,7 +9,6 @@
  *       19     1  slot
  *       20    12  zeros
  */
-import { copyBytes } from "@holdfast/environment/internal";
 import { KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import type { Operation } from "../group-commit.ts";
 import { LOCK_PREFIX_BYTES, lockRangeOf } from "../lock-ranges.ts";
@@ -31,10 +31,25 @@ export const SLOT_RANGE: KeyRange = lockRangeOf(slotKey(0n, 0));
 export function slotItem(
   rid: bigint,
   { slot, sequence }: Pick<OperateRequest, "slot" | "sequence">,
+  result?: Uint8Array,
 ): Operation {
   wordView.setBigUint64(0, sequence, true);
-  const value = copyBytes(word);
+  const value = new Uint8Array(word.length + (result?.length ?? 0));
+  value.set(word);
+  if (result !== undefined) value.set(result, word.length);
   return { key: slotKey(rid, slot), value };
+}
+
+/** The items of the answer that a slot's value stands for; undefined unless it proves that this operation was executed. */
+export function itemsInSlot(
+  { sequence, writes, isIncrement }: OperateRequest,
+  value: Uint8Array | undefined,
+): readonly Operation[] | undefined {
+  if (value === undefined || value.length < word.length) return undefined;
+  word.set(value.subarray(0, word.length));
+  if (wordView.getBigUint64(0, true) !== sequence) return undefined;
+  const before = value.length > word.length ? value.subarray(word.length) : undefined;
+  return isIncrement === true ? writes.map(({ key }) => ({ key, value: before })) : [];
 }
 
 /** The member to which a slot belongs. */

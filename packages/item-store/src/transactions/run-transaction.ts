@@ -74,7 +74,7 @@ export async function runTransaction<T>(
         if (body.hasExpired && (expiredCount += 1) < EXPIRED_RUNS_MAX) continue;
         const bodyMs = ports.clock.now() - begunMs;
         // A body that outlasts every turn would hold others up in vain. Waits for locks and servers slow down early runs too.
-        isSlow ||= attemptCount > PATIENT_ATTEMPTS && bodyMs >= KEPT_MS_MAX;
+        isSlow ||= attemptCount > PATIENT_ATTEMPTS && bodyMs >= KEPT_MS_MAX * (ports.server?.slowdown ?? 1);
         const failureCount = isSlow ? undefined : attemptCount - 1;
         const writes = outcome.isDone ? body.writes.all : [];
         if (fromMs !== undefined && writes.length === 0) {

@@ -1,8 +1,8 @@
 /*
  * Counters: items that hold a whole number as decimal text.
  *
- * Concurrent transactions on one key would overtake each other. So a store has one transaction per counter under way, and the increments
- * that arrive meanwhile share the next one.
+ * A store has one write per counter under way, and the increments that arrive meanwhile share the next one. In a served range the server
+ * adds them up (D26). Elsewhere that write is a transaction.
  */
 import {
   CancelledError,
@@ -10,15 +10,17 @@ import {
   Gatherer,
   HoldfastError,
   integerIn,
+  invariant,
   unlessAborted,
   utf8,
 } from "@holdfast/environment/internal";
 import { hasLifetime, type Lifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
-import type { Binding } from "../datasets/binding.ts";
-import type { DatasetStore } from "../datasets/dataset.ts";
+import { type Binding, findBinding } from "../datasets/binding.ts";
+import type { Dataset, DatasetStore } from "../datasets/dataset.ts";
+import { writeOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
-import type { LivingTransaction } from "../transactions/transaction.ts";
+import type { LifetimeOptions } from "../lifetimes/types.ts";
 import { userKeyBytes } from "../user-key.ts";
 import { keyName } from "../watches.ts";
 import { shownKey } from "./shown-key.ts";
@@ -45,10 +47,15 @@ export interface Step {
   readonly signal: AbortSignal | undefined;
 }
 
+type Outcomes = readonly (number | Error)[];
+
 /** Above the longest safe integer with a sign and a line end. */
 const TEXT_BYTES_MAX = 32;
 
-/** The counters with a transaction under way. */
+/** The increments of one shipped write. */
+const SHIPPED_STEPS_MAX = 1024;
+
+/** The counters with a write under way. */
 const BUSY = new WeakMap<DatasetStore, Map<string, Gatherer<Step>>>();
 
 /** Checks what an increment adds. */
@@ -88,23 +95,87 @@ export function increment(binding: Binding, key: Key, step: Step): Promise<numbe
   return unlessAborted(sum, step.signal, () => cancelled(step, binding.store.obstacle?.()));
 }
 
-/** Resolves with the outcomes of the first steps. The others are left for the next transaction. */
+/** Makes the first of these increments in one write, for a caller that gathers them itself. Resolves with their numbers or refusals. */
+export async function incrementTogether(
+  dataset: Dataset,
+  key: string,
+  increments: readonly { readonly by: number; readonly options: LifetimeOptions }[],
+  signal: AbortSignal | undefined,
+): Promise<Outcomes> {
+  const binding = findBinding(dataset);
+  invariant(binding !== undefined, "each dataset has a binding");
+  const steps = increments.map(({ by, options }) => ({
+    by,
+    lifetime: binding.lifetimes.begin(writeOptionsOf(options)),
+    signal: undefined,
+  }));
+  return await commit(binding, binding.keys.key(key), steps, signal);
+}
+
+/**
+ * The value that a shipped increment leaves; undefined if it changes nothing, or the item is no counter.
+ *
+ * @param stored - The living item.
+ * @param packed - The numbers to add as text with commas, under the lifetime for a new counter.
+ */
+export function incremented(
+  key: Key,
+  stored: Uint8Array | undefined,
+  packed: Uint8Array,
+): Uint8Array | undefined {
+  if (stored !== undefined && !Number.isSafeInteger(numberOf(userValueOf(stored)))) return undefined;
+  const lifetime = hasLifetime(packed) ? readLifetime(packed) : undefined;
+  const bys = String.fromCharCode(...userValueOf(packed))
+    .split(",")
+    .map(Number);
+  return apply(
+    key,
+    stored,
+    bys.map((by) => ({ by, lifetime, signal: undefined })),
+  ).value;
+}
+
+/** Resolves with the outcomes of the first steps. The others are left for the next write. */
 function commit(
   { store, life }: Binding,
   key: Key,
   steps: readonly Step[],
-): Promise<readonly (number | Error)[]> {
-  const run = (): Promise<readonly (number | Error)[]> =>
-    store.transaction((transaction) => apply(transaction, key, steps));
-  return life?.during(run, undefined) ?? run();
+  signal?: AbortSignal,
+): Promise<Outcomes> {
+  const transact = (): Promise<Outcomes> =>
+    store.transaction(async (transaction) => {
+      const { outcomes, value } = apply(key, await transaction.getLiving(key), steps);
+      if (value !== undefined) transaction.put(key, value);
+      return outcomes;
+    }, signal);
+  const run = (): Promise<Outcomes> => {
+    const isShipped = store.isServed?.(key) === true && !steps.some((step) => step.signal?.aborted);
+    return isShipped
+      ? ship(store, key, steps, signal).then((outcomes) => outcomes ?? transact())
+      : transact();
+  };
+  return life?.during(run, signal) ?? run();
 }
 
-async function apply(
-  transaction: LivingTransaction,
+/** Undefined if the server has written nothing. */
+async function ship(
+  store: DatasetStore,
   key: Key,
+  all: readonly Step[],
+  signal: AbortSignal | undefined,
+): Promise<Outcomes | undefined> {
+  const steps = all.slice(0, SHIPPED_STEPS_MAX).map((step) => ({ ...step, signal: undefined }));
+  const bys = utf8.encode(steps.map(({ by }) => by).join());
+  const before = await store.shipIncrement?.({ key, value: storedValueOf(bys, steps[0]?.lifetime) }, signal);
+  return before && apply(key, before.value, steps).outcomes;
+}
+
+/** The outcomes of the first steps, and the value to store if they change the counter. */
+function apply(
+  key: Key,
+  stored: Uint8Array | undefined,
   steps: readonly Step[],
-): Promise<readonly (number | Error)[]> {
-  const stored = await transaction.getLiving(key);
+): { readonly outcomes: Outcomes; readonly value: Uint8Array | undefined } {
   const before = countOf(key, stored);
   let [count, lifetime] = [before, hasLifetime(stored) ? readLifetime(stored) : undefined];
   const outcomes: (number | Error)[] = [];
@@ -115,11 +186,11 @@ async function apply(
     const isNew = count === undefined;
     if (isNew) ({ lifetime } = step);
     count = outcome;
-    // That lifetime may be over already, and later steps would end with it. The next transaction judges it.
+    // That lifetime may be over already, and later steps would end with it. The next write judges it.
     if (isNew && lifetime !== undefined) break;
   }
-  if (count !== before) transaction.put(key, storedValueOf(utf8.encode(String(count)), lifetime));
-  return outcomes;
+  const value = count === before ? undefined : storedValueOf(utf8.encode(String(count)), lifetime);
+  return { outcomes, value };
 }
 
 /** NaN if the value is no number. A line end is allowed, as `echo` leaves one. */
