@@ -21,7 +21,9 @@ const isLinkedByPnpm = existsSync(join(ROOT, MAIN_PACKAGE, "node_modules"));
 const links = isLinkedByPnpm ? [] : linkWorkspace();
 try {
   const compiler = join(MODULES, "typescript", "bin", "tsc");
-  const { status, error } = spawnSync(process.execPath, [compiler, "-b", MAIN_PACKAGE, LEVEL_PACKAGE], {
+  // Users wait for this build. `npm test` checks the types, which takes as long again.
+  const flags = ["-b", "--noCheck", "--stopBuildOnErrors"];
+  const { status, error } = spawnSync(process.execPath, [compiler, ...flags, MAIN_PACKAGE, LEVEL_PACKAGE], {
     cwd: ROOT,
     stdio: "inherit",
   });

@@ -30,7 +30,7 @@ symlinkSync(join(ROOT, "node_modules/pnpm/bin/pnpm.cjs"), join(scratch, "bin/pnp
 const root = readManifest(".");
 const sources = commitSources("sources");
 const broken = commitSources("broken", (folder) =>
-  appendFileSync(join(folder, "apps/node/src/index.ts"), "export x y;\n"),
+  appendFileSync(join(folder, "packages/wire-format/src/index.ts"), "export x y;\n"),
 );
 
 /** What is tried; the slowest first. */

@@ -168,14 +168,19 @@ test("the next holder does not start beside the job of a killed holdfast whose w
 
 test("the command gets the caller's descriptors from 3 on, and none of Node.js or of the volume", async () => {
   writeFileSync(workplace.path("list"), "from a file\n");
-  const script = "cat <&3; cat <&5; echo written >&9; ls /proc/$$/fd";
+  const script = "cat <&3; cat <&5; echo written >&9; ls -l /proc/$$/fd";
   const line = `echo from a pipe | "$@" lock ${url} descriptors -- sh -c '${script}' 3<list 5<&0 9>out`;
 
   const shell = ["-c", line, "sh", process.execPath, inject("command")];
   const { stdout } = await promisify(execFile)("sh", shell, { cwd: workplace.directory });
 
   // The runner of the tests may pass on high descriptors of its own.
-  const lines = stdout.trim().split("\n");
+  // Some builds of OpenSSL do so with /dev/urandom.
+  const lines = stdout
+    .trim()
+    .split("\n")
+    .filter((each) => !/^total |-> \/dev\/urandom$/.test(each))
+    .map((each) => / (\d+) -> /.exec(each)?.[1] ?? each);
   expect(lines.filter((each) => !(Number(each) > 41))).toEqual([
     "from a file",
     "from a pipe",
