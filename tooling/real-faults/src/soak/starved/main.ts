@@ -104,7 +104,7 @@ function outcomeLines(outcome: Outcome): readonly string[] {
     callsText("requests", requests),
     callsText("scripts", scripts),
     `counters ${counters?.requests ?? "?"} and ${counters?.scripts ?? "?"}, ${areCountersExact(outcome) ? "exact" : "WRONG"}; ` +
-      `${jobs.ran} jobs ran, ${jobs.repeated} again, ${jobs.missing} are missing`,
+      `${jobs.ran} jobs ran, ${jobs.repeated} again, ${jobs.missing} not in time, ${counters?.waiting ?? "?"} still wait`,
     ...errors,
   ];
 }

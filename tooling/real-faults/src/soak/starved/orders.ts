@@ -26,6 +26,8 @@ export type Order = ({ readonly type: "serve" } & Schedule) | { readonly type: "
 export interface Counters {
   readonly requests: number;
   readonly scripts: number;
+  /** The jobs that are still in the queue. */
+  readonly waiting: number;
 }
 
 export type Note =

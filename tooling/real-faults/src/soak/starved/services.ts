@@ -71,6 +71,7 @@ async function onHoldfast({ open }: typeof Holdfast, folder: string, tell: Tell)
     counters: async () => ({
       requests: (await db.get("requests")) ?? 0,
       scripts: (await db.get("scripts")) ?? 0,
+      waiting: (await (await jobs()).counts()).waiting,
     }),
     close: () => db.close(),
   };
@@ -115,7 +116,11 @@ function onSqlite(Database: SqliteClass, folder: string, tell: Tell): Service {
     },
     work: () => (poll = setInterval(runJobs, SQLITE_POLL_MS)),
     countScript: () => increment.run("scripts"),
-    counters: () => ({ requests: get("requests"), scripts: get("scripts") }),
+    counters: () => ({
+      requests: get("requests"),
+      scripts: get("scripts"),
+      waiting: Number(db.prepare("SELECT count(*) FROM jobs").pluck().get()),
+    }),
     close() {
       clearInterval(poll);
       db.close();
