@@ -26,6 +26,7 @@ export const NAMED_LOCK_COMMANDS = {
   claimName: 25,
   releaseNames: 26,
   listNames: 27,
+  resizeLease: 28,
 } as const;
 
 /** Why a request of named locks was refused. */
@@ -182,6 +183,14 @@ export interface NamesQuery {
 /** Codec of {@link NamesQuery}. */
 export const NamesQuery: MessageCodec<NamesQuery> = message("NamesQuery", { prefix: name });
 
+/** Another length for a running lease. */
+export interface LeaseLength {
+  readonly leaseMs: number;
+}
+
+/** Codec of {@link LeaseLength}. */
+export const LeaseLength: MessageCodec<LeaseLength> = message("LeaseLength", { leaseMs: uint });
+
 /** A holder of a lock, or a waiter. */
 export interface LockParty {
   readonly rid: bigint;
@@ -243,6 +252,7 @@ export const NAMED_LOCK_FORMATS: readonly Format[] = [
   NamesRelease,
   WaitCycle,
   NamesQuery,
+  LeaseLength,
   LockList,
   RelayedRequest,
   RelayedReply,

@@ -363,7 +363,13 @@ export class MemberParts {
     this.#draining = this.#makeDraining(gate);
     this.link = this.#makeLink(timing);
     const { name = hexId(rid), lockLeaseMs: leaseMs } = options;
-    this.namedLocks = createNamedLocks(this.link, rid, { clock, log, name, leaseMs });
+    this.namedLocks = createNamedLocks(this.link, rid, {
+      clock,
+      log,
+      name,
+      leaseMs,
+      mayStretch: leaseMs === undefined,
+    });
     this.itemOwners = new ItemOwners(rid, this.link, log);
     this.lockRelay = new LockRelay(this.link.call, this.superBlock.key, options.cryptography);
     this.#manifest = new ManifestFollower(options, fsid, this.link);
@@ -703,6 +709,7 @@ export class MemberParts {
         findServer: (term) => this.#findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region: this.#region, rid: this.rid }, term),
         findBeacon: (id) => findBeacon(this.#region, device, id),
+        lateMs: () => this.#patience.lateMs,
         isServerExcused: (overdueMs, isGreeting) =>
           this.#serverAt !== undefined &&
           this.#patience.extensionMs(this.#serverAt, overdueMs, isGreeting ? GREETING_EXCHANGES : 1) > 0,

@@ -19,6 +19,18 @@ const NOTED_MS = 10;
 /** The greatest estimate, in milliseconds. A longer delay is a pause. */
 const LATE_MS_MAX = 2000;
 
+/** How short of processor time a thread is. */
+export type Starvation = "none" | "mild" | "severe";
+
+/** The delay that counts for each grade, in milliseconds. */
+const STARVING_MS = { mild: 20, severe: 50 } as const;
+
+/** A grade begins with so many such delays among the remembered timers. Loading a program causes fewer. {@link RANK} of them prolong it. */
+const STARVING_COUNT = 10;
+
+/** A grade ends when nothing has prolonged it for so long, in milliseconds. */
+const RECOVERY_MS = 10_000;
+
 interface Delay {
   /** The number of its timer. */
   readonly number: number;
@@ -30,31 +42,49 @@ interface Delay {
 export class Lateness {
   #delays: Delay[] = [];
   #count = 0;
+  #usualMs = 0;
+  readonly #starvedUntilMs = { mild: Number.NEGATIVE_INFINITY, severe: Number.NEGATIVE_INFINITY };
 
   /** A timer that was due at `dueMs` has fired. */
   add(dueMs: number, now: number): void {
     const [last, lateMs] = [this.#delays.at(-1), now - dueMs];
     // Timers that the same long turn has delayed count as one.
     if (last !== undefined && dueMs <= last.endedMs) {
-      last.lateMs = Math.max(last.lateMs, lateMs);
-      return;
+      if (lateMs <= last.lateMs) return;
+      last.lateMs = lateMs;
+    } else {
+      this.#count += 1;
+      if (lateMs < NOTED_MS) return;
+      this.#delays.push({ number: this.#count, endedMs: now, lateMs });
     }
-    this.#count += 1;
-    if (lateMs >= NOTED_MS)
-      this.#delays = [...this.#recent(now), { number: this.#count, endedMs: now, lateMs }];
+    this.#estimate(now);
+    for (const grade of ["mild", "severe"] as const) {
+      const count = this.#delays.filter((delay) => delay.lateMs >= STARVING_MS[grade]).length;
+      if (count >= (now < this.#starvedUntilMs[grade] ? RANK : STARVING_COUNT))
+        this.#starvedUntilMs[grade] = now + RECOVERY_MS;
+    }
   }
 
   /** The estimate, in milliseconds. */
   usualMs(now: number): number {
-    if (this.#delays.length < RANK) return 0;
-    this.#delays = this.#recent(now);
-    const greatest = this.#delays.map(({ lateMs }) => lateMs).sort((a, b) => b - a);
-    return Math.min(greatest[RANK - 1] ?? 0, LATE_MS_MAX);
+    const [oldest] = this.#delays;
+    if (oldest !== undefined && !this.#isRecent(oldest, now)) this.#estimate(now);
+    return this.#usualMs;
   }
 
-  #recent(now: number): Delay[] {
-    return this.#delays.filter(
-      ({ number, endedMs }) => this.#count - number < SAMPLES_COUNT && now - endedMs < MEMORY_MS,
-    );
+  /** Other than "none" while being late is the rule. */
+  starvation(now: number): Starvation {
+    if (now < this.#starvedUntilMs.severe) return "severe";
+    return now < this.#starvedUntilMs.mild ? "mild" : "none";
+  }
+
+  #estimate(now: number): void {
+    this.#delays = this.#delays.filter((delay) => this.#isRecent(delay, now));
+    const greatest = this.#delays.map(({ lateMs }) => lateMs).sort((a, b) => b - a);
+    this.#usualMs = Math.min(greatest[RANK - 1] ?? 0, LATE_MS_MAX);
+  }
+
+  #isRecent({ number, endedMs }: Delay, now: number): boolean {
+    return this.#count - number < SAMPLES_COUNT && now - endedMs < MEMORY_MS;
   }
 }

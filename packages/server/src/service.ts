@@ -124,6 +124,8 @@ export interface Service extends Partial<ServiceHooks> {
   votesChanged?(): void;
   /** Resolves when upkeep has ended that a leaving server lets finish; undefined if there is none. */
   tidied?(): Promise<unknown> | undefined;
+  /** True while a hand-over that nothing forces would do harm. */
+  putsOffHandOver?(): boolean;
   /** The reign is over. */
   close?(error: unknown): void;
 }
@@ -208,6 +210,10 @@ export class Services implements Service, ServiceHooks {
 
   receiptDropped(): void {
     for (const service of this.#services) service.receiptDropped?.();
+  }
+
+  putsOffHandOver(): boolean {
+    return this.#services.some((service) => service.putsOffHandOver?.() === true);
   }
 
   tidied(): Promise<unknown> | undefined {

@@ -28,7 +28,7 @@ import { DamageStatus } from "./damage-messages.ts";
 import { RECENT_ERRORS_MAX, RecentError } from "./recent-error.ts";
 import { WATCHED_DATASETS_MAX } from "@holdfast/item-store/internal";
 
-/** Numbers of the requests; a number is never given twice. Named locks have 23 to 27 (`NAMED_LOCK_COMMANDS`), objects 40 to 59. */
+/** Numbers of the requests; a number is never given twice. Named locks have 23 to 28 (`NAMED_LOCK_COMMANDS`), objects 40 to 59. */
 export const Command = {
   join: 1,
   reclaim: 2,

@@ -8,7 +8,7 @@ const SOME_URL = "URL";
 /** Tells how to confirm the end of all absent members, and what that promises. */
 export function fenceRemedy(url: string = SOME_URL): string {
   const command = suggestedCommand(["holdfast", "fence", pathOperand(url), "--absent", "--yes"]);
-  return `make sure that every member that does not answer has ended or is cut off from the device, then run "${command}"`;
+  return `let each member that is only paused go on; if every other member that does not answer has ended or is cut off from the device, run "${command}"`;
 }
 
 /** The quarantined blocks that may need an operator: all but those of processes that live on the server's host. */

@@ -64,8 +64,30 @@ export const NAMED_LOCK_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/lock-client/src/driver/lock-lease.ts",
-        text: "askedMs + TRUSTED_PART * this.lengthMs",
-        replacement: "askedMs + 2 * this.lengthMs",
+        text: "Math.min(untilMs, this.#time() + TRUSTED_PART * this.#length.ms)",
+        replacement: "askedMs + 2 * leaseMs",
+      },
+    ],
+  },
+  {
+    rule: "name-stretch-is-learnt",
+    omission: "a server lets a client stretch its lease, and waits no longer for it",
+    edits: [
+      {
+        file: "packages/lock-server/src/driver/named-lock-server.ts",
+        text: "lessee.leaseMs = length.leaseMs;",
+        replacement: "",
+      },
+    ],
+  },
+  {
+    rule: "name-stretch-is-recorded",
+    omission: "only the server that let a client stretch its lease knows of it",
+    edits: [
+      {
+        file: "packages/lock-server/src/driver/named-lock-server.ts",
+        text: "store?.put({ rid, member, ...length })",
+        replacement: "undefined",
       },
     ],
   },

@@ -3,9 +3,14 @@ import { readTree } from "../src/index.ts";
 
 test("each rule, edge condition and possible scenario of the pages on recovery and patience has a test that carries its number", () => {
   const tree = readTree();
-  const page = (name: string): string => tree.find(({ path }) => path === `docs/protocols/${name}`)?.text ?? "";
+  const page = (name: string): string =>
+    tree.find(({ path }) => path === `docs/protocols/${name}`)?.text ?? "";
   const [rules = "", edges = "", scenarios = ""] = page("recovery.md").split(/^\| (?:edge|scenario) \|/m);
-  const names = [...namesIn(rules + page("patience.md"), ""), ...namesIn(edges, "Edge "), ...namesIn(scenarios, "Recovery ")];
+  const names = [
+    ...namesIn(rules + page("patience.md"), ""),
+    ...namesIn(edges, "Edge "),
+    ...namesIn(scenarios, "Recovery "),
+  ];
 
   const carried = tree
     .filter(({ path }) => path.endsWith(".test.ts"))

@@ -14,6 +14,7 @@ import {
   type ReportedName,
   WaitCycle,
 } from "@holdfast/lock-protocol/internal";
+import { LeaseLength } from "./lease-length.ts";
 import type { NamedLockClientOptions } from "./named-lock-options.ts";
 import { Round } from "./round.ts";
 
@@ -40,11 +41,19 @@ export interface LeaseHolder {
   onLapse(): void;
 }
 
+/** When a renewal was asked for, and the length of the lease then. */
+interface Asked {
+  readonly askedMs: number;
+  readonly leaseMs: number;
+}
+
 /** The lease of one client. */
 export class LockLease {
+  /** Its usual length, in milliseconds. */
   readonly lengthMs: number;
   readonly #options: NamedLockClientOptions;
   readonly #holder: LeaseHolder;
+  readonly #length: LeaseLength;
   #term = 0n;
   #round: Round | undefined;
   /** "unused": no server has heard of this client. "resting": after a lapse, while holders stop. */
@@ -57,6 +66,13 @@ export class LockLease {
 
   constructor(options: NamedLockClientOptions, holder: LeaseHolder) {
     this.lengthMs = options.leaseMs ?? DEFAULT_LOCK_LEASE_MS;
+    this.#length = new LeaseLength(this.lengthMs, {
+      mayStretch: options.mayStretch === true,
+      beginRenewal: (leaseMs) => {
+        const askedMs = this.#time();
+        return () => this.#trust({ askedMs, leaseMs });
+      },
+    });
     this.#options = options;
     this.#holder = holder;
   }
@@ -126,7 +142,7 @@ export class LockLease {
   }
 
   #report(round: Round, held: readonly ReportedName[], from: number): void {
-    const askedMs = this.#time();
+    const asked = this.#ask();
     const next = from + NAMED_LOCK_LIMITS.reported;
     round.insist(NAMED_LOCK_COMMANDS.reportNames, this.#encodeReport(held, from), (error) => {
       if (error !== 0) {
@@ -134,7 +150,7 @@ export class LockLease {
         return this.#lapse();
       }
       if (next < held.length) return this.#report(round, held, next);
-      if (!this.#extend(round, askedMs)) return;
+      if (!this.#extend(round, asked)) return;
       round.reported();
       this.#holder.onReported(round);
     });
@@ -145,34 +161,50 @@ export class LockLease {
     return NamesReport.encode({
       term: this.#term,
       member: this.#options.name ?? "a client",
-      leaseMs: this.#state === "wanted" ? this.lengthMs : 0,
+      leaseMs: this.#state === "wanted" ? this.#length.ms : 0,
       held: held.slice(from, next),
       isFirst: from === 0,
       isLast: next >= held.length,
     });
   }
 
-  #renew(round: Round): void {
+  #ask(): Asked {
+    return { askedMs: this.#time(), leaseMs: this.#length.ms };
+  }
+
+  #renew(round: Round, dueMs: number): void {
     if (!this.check()) return;
     this.#idleRenewals = this.#holder.isIdle() ? this.#idleRenewals + 1 : 0;
     if (this.#idleRenewals > IDLE_RENEWALS_MAX) return this.#beginRound();
-    const askedMs = this.#time();
+    const asked = this.#ask();
+    this.#length.asking(round, asked.askedMs - dueMs);
     round.insist(NAMED_LOCK_COMMANDS.renewNames, new Uint8Array(0), (error, body) => {
-      if (error !== 0) this.#lapse();
-      else if (this.#extend(round, askedMs)) this.#holder.onRenewed(WaitCycle.decode(body));
+      if (error !== 0) return this.#lapse();
+      this.#length.renewed(round, this.#time() - dueMs);
+      if (this.#extend(round, asked)) this.#holder.onRenewed(WaitCycle.decode(body));
     });
   }
 
-  /** False if the answer came too late. */
-  #extend(round: Round, askedMs: number): boolean {
+  /** Moves the end of the lease. False if the answer came too late. */
+  #trust({ askedMs, leaseMs }: Asked): boolean {
     if (!this.check()) return false;
+    const beforeMs = this.#lapseMs === Infinity ? -Infinity : this.#lapseMs;
+    const untilMs = Math.max(beforeMs, askedMs + TRUSTED_PART * leaseMs);
+    // The lease may have become shorter.
+    this.#lapseMs = Math.min(untilMs, this.#time() + TRUSTED_PART * this.#length.ms);
+    return this.#watch();
+  }
+
+  /** The same, and the next renewal follows. */
+  #extend(round: Round, asked: Asked): boolean {
+    if (!this.#trust(asked)) return false;
     const { clock } = this.#options;
-    this.#lapseMs = askedMs + TRUSTED_PART * this.lengthMs;
-    if (!this.#watch()) return false;
     // After a slow answer the next renewal leaves at once. A timer would cost a busy process another turn.
-    const pauseMs = askedMs + this.lengthMs / RENEWALS_PER_LEASE - this.#time();
-    if (pauseMs > 0) this.#cancelRenewal = clock.at(clock.now() + pauseMs, () => this.#renew(round));
-    else void Promise.resolve().then(() => this.#round === round && this.#renew(round));
+    const now = this.#time();
+    const dueMs = Math.max(now, asked.askedMs + this.lengthMs / RENEWALS_PER_LEASE);
+    if (dueMs > now)
+      this.#cancelRenewal = clock.at(clock.now() + (dueMs - now), () => this.#renew(round, dueMs));
+    else void Promise.resolve().then(() => this.#round === round && this.#renew(round, dueMs));
     return true;
   }
 
@@ -208,6 +240,7 @@ export class LockLease {
   #endLease(): void {
     this.#cancelWatch();
     this.#lapseMs = Infinity;
+    this.#length.reset();
   }
 
   /** Includes the time in which the machine was suspended: the server's clock went on. */

@@ -2,6 +2,7 @@
 import {
   bigintIn,
   type Cancel,
+  checkBoolean,
   checkFunction,
   checkOptions,
   checkSignal,
@@ -38,6 +39,8 @@ export interface NamedLockClientOptions {
   readonly name?: string;
   /** How long others wait for this client's locks when it falls silent: 100 to 600,000 ms, 5,000 by default. */
   readonly leaseMs?: number | undefined;
+  /** True: while this client is late, it asks for a lease that is three times as long. Default false. */
+  readonly mayStretch?: boolean | undefined;
 }
 
 /** How to try a lock. */
@@ -114,6 +117,7 @@ const CLIENT_OPTIONS: OptionChecks<NamedLockClientOptions> = {
   log: objectWith("debug", "info", "warn", "error"),
   name: textUpTo(NAMED_LOCK_LIMITS.memberLength),
   leaseMs: checkLockLease,
+  mayStretch: checkBoolean,
 };
 
 /** @throws TypeError or RangeError that names the wrong option. */

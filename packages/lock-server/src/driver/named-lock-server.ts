@@ -9,6 +9,7 @@ import {
   type BodyCodec,
   DEFAULT_LOCK_LEASE_MS,
   LOCK_REFUSALS,
+  LeaseLength,
   LockList,
   NameClaim,
   NAMED_LOCK_COMMANDS,
@@ -48,6 +49,10 @@ interface Lessee extends RecordedLease {
   /** When its lease is over, unless a later server has renewed it. */
   untilMs: number;
   cancelTimer: Cancel;
+  /** Its last renewal, and the time since the one before. */
+  renewal: { readonly atMs: number; readonly gapMs: number };
+  /** The renewals that it must still ask for until it has one of the present length. */
+  dueCount: number;
   /** The route of its last report, if members relay its requests. */
   route: number | undefined;
 }
@@ -66,6 +71,12 @@ const SUSPECT_AFTER_MS = 1000;
 
 /** Renewals share one search for this long. */
 const SEARCH_INTERVAL_MS = 250;
+
+/** A prompt client renews the default lease at this interval, give or take, in milliseconds. */
+const PROMPT_GAP = { leastMs: 350, mostMs: 650 } as const;
+
+/** A client has got a renewal with another length when it asks for the third one since the change. */
+const RESIZED_RENEWALS = 3;
 
 const EMPTY = new Uint8Array(0);
 
@@ -107,6 +118,15 @@ export class NamedLockServer {
   readonly handle = (rid: bigint, command: number, body: Uint8Array, respond: Respond): void => {
     this.#take({ rid, route: undefined }, command, body, respond);
   };
+
+  /** True if a client has the default lease, and has not shown that it is prompt enough to reach another server within that. */
+  get hasLateLessee(): boolean {
+    const nowMs = this.#options.clock.now();
+    return [...this.#lessees.values()].some(({ leaseMs, dueCount, renewal: { atMs, gapMs } }) => {
+      const isPrompt = gapMs >= PROMPT_GAP.leastMs && Math.max(gapMs, nowMs - atMs) <= PROMPT_GAP.mostMs;
+      return !isPrompt && (leaseMs === DEFAULT_LOCK_LEASE_MS || dueCount > 0);
+    });
+  }
 
   /** Takes a `RelayedRequest`. The member that sends it vouches for the client and its request. */
   handleRelayed(relayed: Uint8Array, respond: Respond): void {
@@ -173,6 +193,8 @@ export class NamedLockServer {
         });
       case NAMED_LOCK_COMMANDS.renewNames:
         return this.#renew(lessee, respond);
+      case NAMED_LOCK_COMMANDS.resizeLease:
+        return decoded(LeaseLength, body, respond, (length) => this.#resize(lessee, length, respond));
       default:
         return respond(LOCK_REFUSALS.malformed, EMPTY);
     }
@@ -269,6 +291,8 @@ export class NamedLockServer {
       claims: new Map(),
       untilMs: this.#endOf(leaseMs),
       cancelTimer: () => {},
+      renewal: { atMs: -Infinity, gapMs: Infinity },
+      dueCount: 0,
       route: undefined,
     };
     this.#lessees.set(rid, lessee);
@@ -277,6 +301,9 @@ export class NamedLockServer {
   }
 
   #renew(lessee: Lessee, respond: Respond): void {
+    const nowMs = this.#options.clock.now();
+    lessee.renewal = { atMs: nowMs, gapMs: nowMs - lessee.renewal.atMs };
+    lessee.dueCount -= 1;
     lessee.untilMs = this.#endOf(lessee.leaseMs);
     // A reservation that has failed is tried again here.
     this.#reserveIfNeeded();
@@ -290,6 +317,20 @@ export class NamedLockServer {
     const { confirmLease } = this.#options;
     if (confirmLease === undefined) this.#afterCheck(confirm);
     else this.#after(confirmLease(lessee.leaseMs), confirm);
+  }
+
+  /** K14: a renewal with another length. */
+  #resize(lessee: Lessee, length: LeaseLength, respond: Respond): void {
+    const { rid, member, route } = lessee;
+    if (length.leaseMs === 0 || route !== undefined) return respond(LOCK_REFUSALS.malformed, EMPTY);
+    if (length.leaseMs > this.#leaseMaxMs) return respond(NAMED_LOCK_REFUSALS.leaseTooLong, EMPTY);
+    const { store } = this.#options;
+    this.#after(store?.put({ rid, member, ...length }) ?? Promise.resolve(true), (isRecorded) => {
+      if (!isRecorded) return respond(NAMED_LOCK_REFUSALS.leaseNotRecorded, EMPTY);
+      lessee.leaseMs = length.leaseMs;
+      this.#renew(lessee, respond);
+      lessee.dueCount = RESIZED_RENEWALS;
+    });
   }
 
   /** K6: a lease expires only after a check. A successor may have renewed it, while this server's other clients still take grants. */

@@ -14,6 +14,14 @@ const RENEWALS_PER_STRETCHED_LEASE = 4;
 /** The longest stretch, in milliseconds: the others wait that long for a member that dies. */
 const STRETCH_MS_MAX = 120_000;
 
+/** The lengths of a lease, in milliseconds. */
+export interface StretchedLease {
+  readonly plainMs: number;
+  readonly stretchMs: number;
+  /** What a starved server asks for. Default 0. */
+  readonly stretchMsMin?: number | undefined;
+}
+
 /** Judges the latest renewals of one lease. */
 export class LeaseStretch {
   #tookMs: readonly number[] = [];
@@ -24,13 +32,13 @@ export class LeaseStretch {
   }
 
   /** The stretch that should replace the present one, in milliseconds. After a change, the renewals are counted afresh. */
-  change(lease: { readonly plainMs: number; readonly stretchMs: number }): number | undefined {
+  change({ plainMs, stretchMs, stretchMsMin = 0 }: StretchedLease): number | undefined {
+    if (stretchMs < stretchMsMin) return stretchMsMin;
     if (this.#tookMs.length < RENEWALS_COUNT) return undefined;
-    const { plainMs, stretchMs } = lease;
     const [leastMs, mostMs] = [Math.min(...this.#tookMs), Math.max(...this.#tookMs)];
     const isShort = 2 * leastMs > plainMs + stretchMs;
     const neededMs = Math.ceil(RENEWALS_PER_STRETCHED_LEASE * (isShort ? leastMs : mostMs) - plainMs);
-    const wantedMs = Math.max(0, Math.min(neededMs, STRETCH_MS_MAX));
+    const wantedMs = Math.max(stretchMsMin, Math.min(neededMs, STRETCH_MS_MAX));
     if (isShort ? wantedMs <= stretchMs : 2 * wantedMs >= stretchMs) return undefined;
     this.#tookMs = [];
     return wantedMs;

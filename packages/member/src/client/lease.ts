@@ -49,6 +49,8 @@ export interface LeaseOptions {
    * never stretched.
    */
   readonly askStretch?: (stretchMs: number, answered: (isGranted: boolean) => void) => void;
+  /** The least stretch, in milliseconds. Default 0. */
+  readonly stretchMsMin?: () => number;
   /** The deputy that the member names when it joins. */
   readonly deputy?: bigint | undefined;
 }
@@ -223,8 +225,12 @@ export class Lease {
 
   /** Asks for another stretch or deputy if one is due. The answer gives no lease: the server may have begun a shorter wait before it recorded it. */
   #restretch(): boolean {
-    const { askStretch } = this.#options;
-    const changedMs = this.#stretch.change({ plainMs: this.#plainMs, stretchMs: this.#stretchMs });
+    const { askStretch, stretchMsMin } = this.#options;
+    const changedMs = this.#stretch.change({
+      plainMs: this.#plainMs,
+      stretchMs: this.#stretchMs,
+      stretchMsMin: stretchMsMin?.(),
+    });
     if (askStretch === undefined || (changedMs === undefined && this.#appointments.length === 0))
       return false;
     const wantedMs = changedMs ?? this.#stretchMs;

@@ -13,7 +13,7 @@ import type { ServerLink } from "./server-link.ts";
 /** The parts of a member that the link uses. */
 export interface OperationLinkOptions {
   readonly rid: bigint;
-  readonly link: Pick<ServerLink, "request" | "termAfter">;
+  readonly link: Pick<ServerLink, "request" | "termAfter" | "slowdown">;
   readonly locks: Pick<LockClientDriver, "acquireUnlessServed">;
   readonly log: Logger;
 }
@@ -30,6 +30,10 @@ export class OperationLink implements StoreServer, OperationHost {
   constructor(options: OperationLinkOptions) {
     this.rid = options.rid;
     this.#options = options;
+  }
+
+  get slowdown(): number {
+    return this.#options.link.slowdown;
   }
 
   acquireUnlessServed(range: LockRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold | undefined> {

@@ -24,6 +24,7 @@ import {
   type SessionPorts,
   startClientSession,
 } from "@holdfast/net-reliable/internal";
+import { REPORT_TURNS } from "@holdfast/quorum/internal";
 import {
   ClosedError,
   EvictedError,
@@ -61,6 +62,8 @@ export interface ServerLinkOptions {
   readonly isForgotten: (term: bigint) => Promise<boolean>;
   /** The secret of a beacon on this member's device; see `ClientSessionOptions.findBeacon`. */
   readonly findBeacon: (id: bigint) => Promise<Uint8Array | undefined>;
+  /** How long this thread often waits for its next turn, in milliseconds. */
+  readonly lateMs?: () => number;
   /** See `ClientSessionOptions.isServerExcused`. */
   readonly isServerExcused?: (overdueMs: number, isGreeting: boolean) => boolean;
   /** Called when the server at this address serves the volume on another device. */
@@ -104,6 +107,9 @@ export interface ServerLinkOptions {
 /** How often a member without a server reads the volume after its farewell. */
 const REMOVAL_POLL_MS = 500;
 
+/** Up to this slowdown, leases keep their length: a longer one makes others wait longer for a stopped process. */
+const UNSTRETCHED_SLOWDOWN = 3;
+
 /** The link between a member and its successive servers. */
 export class ServerLink {
   /** How long cached locks may be trusted. */
@@ -138,9 +144,14 @@ export class ServerLink {
       rests: options.rests ?? false,
       ask: (answered) => this.#renew(EMPTY_BODY, answered),
       askStretch: (stretchMs, answered) => {
-        const times = { ...memberTimesOf(options.timing, stretchMs), deputy: this.lease.deputy };
-        this.#renew(MemberTimes.encode(times), answered);
+        const times = memberTimesOf(options.timing, stretchMs);
+        // A member whose own long turns make its renewals slow needs several of them to report to a new server.
+        const reportMs = stretchMs === 0 ? 0 : Math.ceil(REPORT_TURNS * (options.lateMs?.() ?? 0));
+        const recoveryMs = Math.max(times.recoveryMs, options.timing.recoveryMs + reportMs);
+        this.#renew(MemberTimes.encode({ ...times, recoveryMs, deputy: this.lease.deputy }), answered);
       },
+      stretchMsMin: () =>
+        Math.ceil(Math.max(0, this.slowdown - UNSTRETCHED_SLOWDOWN) * options.timing.leaseMs),
       deputy: options.join.times?.deputy,
     });
     this.#session = startClientSession(
@@ -173,6 +184,11 @@ export class ServerLink {
   /** Resolves once this process is a member. */
   get joined(): Promise<JoinReply> {
     return this.#joined.promise;
+  }
+
+  /** The factor by which the server has slowed the upkeep; usually 1. */
+  get slowdown(): number {
+    return 1 + this.idleMs / this.#options.timing.session.heartbeatMs;
   }
 
   /** True once this process has been a member. */

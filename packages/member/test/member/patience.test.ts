@@ -119,6 +119,15 @@ describe("Y10: on one kernel", () => {
     expect([count("election.won"), server.losses]).toEqual([1, []]);
   });
 
+  test("a member that has just begun to compute in slices of a second is waited for by a new server", async () => {
+    const { server, member, put, turnsFor } = await service();
+
+    server.host.kill();
+
+    expect(await turnsFor(member, put(member, "z"))).toBeLessThan(30);
+    expect(member.losses).toEqual([]);
+  });
+
   test("a starved member is waited for by a new server", async () => {
     const { world, server, member, other, get } = await service();
 
@@ -192,11 +201,50 @@ test("Y14: heartbeats yield while the server is late, without a false alarm, and
 
   await sentIn(10, { isLate: true });
   const whileLate = await sentIn(5, { isLate: true });
-  await sentIn(10, { isLate: false });
+  await sentIn(20, { isLate: false });
   const afterwards = await sentIn(5, { isLate: false });
 
   expect(whileLate).toBeLessThan(20);
   expect(afterwards).toBeGreaterThan(40);
   const events = ["session.peer-down", "session.disconnected", "election.won"];
   expect(events.map((event) => linesOf(all, event).length)).toEqual([0, 0, 1]);
+});
+
+describe("while the server is starved", () => {
+  /** Lets the server's turns come 125 ms late, for at least 3 s and until the work is done. */
+  async function starve({ world, server }: Awaited<ReturnType<typeof service>>, work?: Promise<unknown>) {
+    const state = { isDone: work === undefined };
+    const done = work?.finally(() => (state.isDone = true));
+    for (let slice = 0; slice < 24 || !state.isDone; slice += 1) {
+      server.hold("starved");
+      await world.clock.advance(125);
+      await server.loop.unblock();
+    }
+    await done;
+  }
+
+  test("Y14: each lease is stretched once, and has its usual length again afterwards", async () => {
+    const parts = await service();
+    const leasesMs = () =>
+      linesOf([parts.server], "member.times-changed").map((facts) => Reflect.get(facts, "ownLeaseMs"));
+
+    for (let round = 0; round < 5; round += 1) await starve(parts);
+    const whileStarved = leasesMs();
+    await parts.world.clock.advance(40_000);
+
+    // The server's own member reads nothing, and so renews no lease.
+    expect(whileStarved).toEqual([3700, 3700]);
+    expect(leasesMs().slice(2)).toEqual([100, 100]);
+  });
+
+  test("Y15: no lock changes hands, because a range is served from its first write", async () => {
+    const parts = await service();
+    const { member, other, put, world } = parts;
+    await starve(parts);
+
+    await starve(parts, Promise.all([put(member, "new"), put(other, "b")]));
+
+    const { served } = await world.finish(other.member.status());
+    expect(served.map(({ firstByte }) => String.fromCharCode(firstByte)).toSorted()).toEqual(["b", "n"]);
+  });
 });

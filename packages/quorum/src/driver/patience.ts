@@ -5,11 +5,14 @@
  * the kernel says of a silent process. It only lengthens waits, so no safety rule depends on it.
  */
 import type { Clock, ProcessActivity, ProcessIdentity, Processes } from "@holdfast/environment";
-import { Lateness } from "../lateness.ts";
+import { Lateness, type Starvation } from "../lateness.ts";
 import { slackMsOf } from "../latency.ts";
 
 /** A process of this host that computes or sleeps may take this much of its own time beyond a time-out: one long turn of its event loop. */
 export const LONG_TURN_MS = 1200;
+
+/** The turns in which a member finds a new server, greets it and reports. */
+export const REPORT_TURNS = 7;
 
 /** A process that waits for a processor is given up after this long in all, in milliseconds. */
 const STARVED_MS_MAX = 60_000;
@@ -46,6 +49,8 @@ export interface VoterPace {
 export interface Suspect {
   readonly rid: bigint;
   readonly process: ProcessIdentity | undefined;
+  /** The turns of its event loop that it needs to be heard. Default 1. */
+  readonly turnsCount?: number;
 }
 
 /** One silence of a suspect, from the first question about it. */
@@ -98,6 +103,11 @@ export class Patience {
     return this.#lateness.usualMs(this.clock.now());
   }
 
+  /** How short of processor time this thread is. */
+  get starvation(): Starvation {
+    return this.#lateness.starvation(this.clock.now());
+  }
+
   /** How much longer than usual an exchange with another member takes, in milliseconds; usually 0. */
   get slackMs(): number {
     const { latencyMs, crowdMs } = this.pace();
@@ -123,7 +133,7 @@ export class Patience {
     // This thread has just stood still, so the suspect's answer may be waiting unread.
     const isUnread = silence.lateCount < LATE_TURNS && this.clock.now() - this.#wasLateAtMs < heartbeatMs;
     if (isUnread) silence.lateCount += 1;
-    if (isUnread || isHeldUp(silence)) return heartbeatMs;
+    if (isUnread || isHeldUp(silence, suspect)) return heartbeatMs;
     const leftMs = Math.ceil(exchangesCount * this.slackMs + this.alarmMs - overdueMs);
     if (leftMs > 0) return Math.min(leftMs, heartbeatMs);
     silence.givenUpMs = silence.askedMs;
@@ -132,7 +142,7 @@ export class Patience {
 
   /** True if the kernel shows that the suspect lives, and it has not had the time to answer. Ask at least every few heartbeats. */
   isHeldUp(suspect: Suspect): boolean {
-    return isHeldUp(this.#look(suspect));
+    return isHeldUp(this.#look(suspect), suspect);
   }
 
   /** A member was heard. If it was given up a moment ago, that was a false alarm. */
@@ -176,7 +186,7 @@ export class Patience {
   }
 }
 
-function isHeldUp({ activity, chargedMs, sinceMs, askedMs }: Silence): boolean {
+function isHeldUp({ activity, chargedMs, sinceMs, askedMs }: Silence, { turnsCount = 1 }: Suspect): boolean {
   const isLiving = activity !== undefined && activity.state !== "stopped";
-  return isLiving && chargedMs < LONG_TURN_MS && askedMs - sinceMs < STARVED_MS_MAX;
+  return isLiving && chargedMs < turnsCount * LONG_TURN_MS && askedMs - sinceMs < STARVED_MS_MAX;
 }

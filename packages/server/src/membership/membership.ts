@@ -40,7 +40,7 @@ import { RunningNeighbours } from "./running-neighbours.ts";
 /** Options of {@link Membership}. */
 export interface MembershipOptions
   extends
-    Omit<ServiceContext, "random">,
+    Omit<ServiceContext, "random" | "rollCall">,
     Pick<EvictionsOptions, "onShortage">,
     Omit<FencingServiceOptions, "roster" | "remove" | "removeEnded" | "onLooked" | "isStalled"> {
   /** The server's own member. */

@@ -1,23 +1,17 @@
 /*
- * Y14: heartbeats yield while this server is short of processor time (docs/protocols/patience.md).
+ * Y14: upkeep yields while this server is short of processor time (docs/protocols/patience.md).
  *
- * They would take a third of what a starved server gets. A side expects heartbeats less often before the other one sends them so.
+ * Heartbeats and renewals would take half of what a starved server gets. A side expects heartbeats less often before the other one sends them so.
  */
 import type { Cancel } from "@holdfast/environment";
 import { Command, PaceOrder } from "@holdfast/volume/internal";
 import type { Handler, Service, ServiceContext } from "../service.ts";
 
-/** A server whose turns often come this many milliseconds late is starved. */
-const STARVED_LATE_MS = 40;
-
-/** The heartbeats that a starved server and its members leave out between two that they send. */
-const SKIPPED_HEARTBEATS = 8;
+/** A member that may report to a new server so many milliseconds later than the own one puts a hand-over off. */
+const LATE_REPORT_MS = 4000;
 
 /** The interval of the reviews, in milliseconds. */
 const REVIEW_MS = 1000;
-
-/** The usual pace returns after so many reviews in a row without lateness. */
-const CALM_REVIEWS = 5;
 
 /** The pace of one server's connections. */
 export class PaceService implements Service {
@@ -25,7 +19,6 @@ export class PaceService implements Service {
   readonly #context: ServiceContext;
   /** The last order to each member that has had one. */
   readonly #orders: Map<bigint, PaceOrder> = new Map();
-  #calmCount = CALM_REVIEWS;
   #cancelReview: Cancel | undefined;
 
   constructor(context: ServiceContext) {
@@ -44,6 +37,13 @@ export class PaceService implements Service {
     this.#orders.delete(rid);
   }
 
+  /** A member whose turns are much longer than this server's would make all others wait for its report to the successor. */
+  putsOffHandOver(): boolean {
+    const { roster, timing } = this.#context;
+    const recoveryMsOf = (rid: bigint): number => roster.timesOf(rid)?.recoveryMs ?? timing.recoveryMs;
+    return roster.workers().some((rid) => recoveryMsOf(rid) > recoveryMsOf(roster.own) + LATE_REPORT_MS);
+  }
+
   close(): void {
     this.#cancelReview?.();
     this.#cancelReview = () => {};
@@ -51,7 +51,7 @@ export class PaceService implements Service {
 
   #reviewLater(): void {
     const { clock, roster } = this.#context;
-    if (this.#cancelReview !== undefined || roster.workers().every((rid) => rid === roster.own)) return;
+    if (this.#cancelReview !== undefined || (roster.isAlone && this.#orders.size === 0)) return;
     this.#cancelReview = clock.at(clock.now() + REVIEW_MS, () => {
       this.#cancelReview = undefined;
       this.#review();
@@ -60,13 +60,11 @@ export class PaceService implements Service {
   }
 
   #review(): void {
-    const { patience, roster, timing } = this.#context;
-    this.#calmCount = (patience?.lateMs ?? 0) >= STARVED_LATE_MS ? 0 : this.#calmCount + 1;
-    const idleMs =
-      this.#calmCount < CALM_REVIEWS ? Math.ceil(SKIPPED_HEARTBEATS * timing.session.heartbeatMs) : 0;
+    const { roster, timing } = this.#context;
+    const idleMs = Math.ceil((roster.slowdown - 1) * timing.session.heartbeatMs);
     if (idleMs === 0 && this.#orders.size === 0) return;
     for (const rid of roster.workers())
-      if (rid !== roster.own && idleMs !== (this.#orders.get(rid)?.idleMs ?? 0)) this.#order(rid, { idleMs });
+      if (idleMs !== (this.#orders.get(rid)?.idleMs ?? 0)) this.#order(rid, { idleMs });
   }
 
   #order(rid: bigint, order: PaceOrder): void {

@@ -15,10 +15,13 @@
  */
 import type { Clock, Logger, ProcessIdentity } from "@holdfast/environment";
 import { type Idleness, NOT_IDLE } from "@holdfast/net-reliable/internal";
-import { type Patience, skippedHeartbeats, type Suspect } from "@holdfast/quorum/internal";
+import { type Patience, REPORT_TURNS, skippedHeartbeats, type Suspect } from "@holdfast/quorum/internal";
 import type { MemberRecord, MemberTimes, MemberTiming } from "@holdfast/volume/internal";
 import { Deadlines } from "./deadlines.ts";
 import { GracePeriod } from "./grace-period.ts";
+
+/** See {@link Roster.slowdown}. */
+const SLOWDOWNS = { none: 1, mild: 3, severe: 9 } as const;
 
 /** Exchanges through the device that a member needs to find a server and to greet it, with one greeting that fails. */
 export const RETURN_SLACKS = 8;
@@ -31,6 +34,8 @@ export interface RosterOptions {
   readonly timing: Pick<MemberTiming, "memberTimeoutMs" | "recoveryMs" | "recoveryMaxMs">;
   /** It only lengthens waits. */
   readonly patience?: Patience | undefined;
+  /** @deprecated Give `patience`. The time that a slow device adds to one exchange through it, in milliseconds. */
+  readonly slackMs?: () => number;
   readonly log: Logger;
 }
 
@@ -76,7 +81,8 @@ export class Roster {
     const extensionMs = (rid: bigint, overdueMs: number): number =>
       this.isBarred(rid)
         ? 0
-        : (options.patience?.extensionMs(this.#suspect(rid), overdueMs, RETURN_SLACKS) ?? 0);
+        : (options.patience?.extensionMs(this.#suspect(rid), overdueMs, RETURN_SLACKS) ??
+          Math.max(0, RETURN_SLACKS * (options.slackMs?.() ?? 0) - overdueMs));
     this.#deadlines = new Deadlines(options.clock, onSilent, extensionMs);
     this.#grace = new GracePeriod({
       ...options,
@@ -116,6 +122,17 @@ export class Roster {
   /** Members that may be given work. */
   workers(): readonly bigint[] {
     return [...this.#present].filter((rid) => this.#connected.has(rid));
+  }
+
+  /** True if no other member than the server's own works. */
+  get isAlone(): boolean {
+    return this.workers().every((rid) => rid === this.own);
+  }
+
+  /** The factor by which upkeep and policies are slower than usual (Y14); 1 unless the server is starved and has company. */
+  get slowdown(): number {
+    const starvation = this.#options.patience?.starvation ?? "none";
+    return starvation === "none" || this.isAlone ? 1 : SLOWDOWNS[starvation];
   }
 
   /** The members that have a connection. */
@@ -358,7 +375,11 @@ export class Roster {
   }
 
   #suspect(rid: bigint): Suspect {
-    return { rid, process: this.#processes.get(rid) };
+    return {
+      rid,
+      process: this.#processes.get(rid),
+      turnsCount: this.unreported.has(rid) ? REPORT_TURNS : 1,
+    };
   }
 
   #await(rid: bigint, ms: number): void {

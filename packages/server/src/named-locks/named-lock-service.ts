@@ -23,6 +23,9 @@ import { ProcessWatch } from "../membership/fencing/process-watch.ts";
 import { lengthenLeases } from "./newcomer.ts";
 import type { DirectHandler, Handler, Removal, Service, ServiceContext } from "../service.ts";
 
+/** Holders that come and go put a hand-over off for at most this long, in milliseconds. */
+const PUT_OFF_MS_MAX = 10_000;
+
 /** The named locks of one reign. */
 export class NamedLockService implements Service {
   readonly commands: ReadonlyMap<number, Handler> = new Map();
@@ -37,6 +40,7 @@ export class NamedLockService implements Service {
   /** The processes whose leases are recorded. */
   readonly #lessees: Map<bigint, ProcessRecord> = new Map();
   #server: NamedLockServer | undefined;
+  #putOffUntilMs: number | undefined;
 
   constructor(context: ServiceContext) {
     this.#context = context;
@@ -80,6 +84,14 @@ export class NamedLockService implements Service {
   memberRemoved(rid: bigint, how: Removal): void {
     if (how === "left") this.#server?.remove(rid);
     else this.memberGone(rid);
+  }
+
+  /** K14: a late holder first gets the time to stretch its lease. */
+  putsOffHandOver(): boolean {
+    if (this.#server?.hasLateLessee !== true) return false;
+    const nowMs = this.#context.clock.now();
+    this.#putOffUntilMs ??= nowMs + PUT_OFF_MS_MAX;
+    return nowMs < this.#putOffUntilMs;
   }
 
   /** K11: the replica's source may have taken an epoch after this server did. */

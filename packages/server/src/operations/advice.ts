@@ -24,7 +24,7 @@ import {
 } from "@holdfast/volume/internal";
 import { compareBytes, equalBytes, type Key, type KeyRange } from "@holdfast/wire-format/internal";
 import type { ServiceContext } from "../service.ts";
-import { type HandOver, HandOvers } from "./hand-overs.ts";
+import { type HandOver, HandOvers, NO_HAND_OVER } from "./hand-overs.ts";
 import { RangePolicy, type RangeUse } from "./range-policy.ts";
 import { hullOf } from "./spans.ts";
 
@@ -46,13 +46,17 @@ export class Advice {
     const { leadership, roster, locks, log } = context;
     this.#context = context;
     this.#handOvers = new HandOvers((rid) => roster.isPresent(rid));
-    this.#policy = new RangePolicy(leadership.term, (range, change) => {
-      this.#handOvers.forget(range);
-      // Each would cost one more hand-over before the server gets the lock.
-      if (change.state === "served")
-        for (const rid of this.#waiting.get(range.id) ?? []) locks.dismiss(rid, range);
-      log.debug({ event: "range.changed", ...nameOf(range), ...change }, "a range changed its state");
-    });
+    this.#policy = new RangePolicy(
+      leadership.term,
+      (range, change) => {
+        this.#handOvers.forget(range);
+        // Each would cost one more hand-over before the server gets the lock.
+        if (change.state === "served")
+          for (const rid of this.#waiting.get(range.id) ?? []) locks.dismiss(rid, range);
+        log.debug({ event: "range.changed", ...nameOf(range), ...change }, "a range changed its state");
+      },
+      () => roster.slowdown,
+    );
   }
 
   /** True if the server executes the operations on this range. */
@@ -188,7 +192,10 @@ export class Advice {
     const now = this.#context.clock.now();
     if (this.#policy.find(range, now) !== undefined) return undefined;
     const handOver = this.#handOvers.begin(rid, range, now);
-    if (handOver.isContended) this.#policy.serve(range, "contended", now);
+    // Y15. A lone writer that has got the range back may keep it.
+    const isCostly =
+      this.#context.roster.slowdown > 1 && (handOver !== NO_HAND_OVER || !this.#policy.knows(range));
+    if (handOver.isContended || isCostly) this.#policy.serve(range, "contended", now);
     return handOver;
   }
 

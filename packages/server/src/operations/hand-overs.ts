@@ -48,7 +48,7 @@ export interface HandOver {
   end(now: number): void;
 }
 
-const NO_HAND_OVER: HandOver = { isContended: false, end: () => {} };
+export const NO_HAND_OVER: HandOver = { isContended: false, end: () => {} };
 
 /** The hand-overs of one reign. */
 export class HandOvers {

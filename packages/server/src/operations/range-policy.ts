@@ -71,9 +71,16 @@ export class RangePolicy {
   readonly #onChange: (range: LockRange, change: RangeChange) => void;
   readonly #histories: Map<string, History> = new Map();
   readonly #servings: Map<string, Serving> = new Map();
+  readonly #slowdown: () => number;
   #splitCount = 0n;
 
-  constructor(term: bigint, onChange: (range: LockRange, change: RangeChange) => void) {
+  /** @param slowdown - The factor by which more evidence is needed to end the serving of a range. */
+  constructor(
+    term: bigint,
+    onChange: (range: LockRange, change: RangeChange) => void,
+    slowdown: () => number = () => 1,
+  ) {
+    this.#slowdown = slowdown;
     this.#term = term;
     this.#onChange = onChange;
   }
@@ -86,7 +93,7 @@ export class RangePolicy {
   /** The state of a range; undefined if it is delegated. */
   find(range: LockRange, now: number): Serving | undefined {
     const serving = this.#servings.get(range.id);
-    if (serving === undefined || now - serving.writtenMs < SILENCE_MS) return serving;
+    if (serving === undefined || now - serving.writtenMs < SILENCE_MS * this.#slowdown()) return serving;
     if (serving.parts === undefined) this.#delegate(serving, "silence", serving.writtenMs + SILENCE_MS);
     else this.#servings.delete(range.id);
     return undefined;
@@ -131,9 +138,14 @@ export class RangePolicy {
     this.#onChange(range, { state: "served", reason });
   }
 
+  /** True if the range has been served in this reign. */
+  knows({ id }: LockRange): boolean {
+    return this.#histories.has(id);
+  }
+
   /** Serves a range that the former server has served, unless this one has already decided about it. */
   inherit(range: LockRange, now: number): void {
-    if (!this.#histories.has(range.id)) this.serve(range, "inherited", now);
+    if (!this.knows(range)) this.serve(range, "inherited", now);
   }
 
   /** An operation has arrived. If the range is split afterwards, the member's part has the operation's keys. */
@@ -147,7 +159,8 @@ export class RangePolicy {
       return isInside ? undefined : this.serve(use.range, "crossed", now);
     }
     if (serving.alone?.rid !== rid) serving.alone = undefined;
-    if (use.isWrite && isLoneWrite(serving, rid, now)) this.#delegate(serving, "one-writer", now);
+    if (use.isWrite && isLoneWrite(serving, { rid, countMin: LONE_WRITES_MIN * this.#slowdown() }, now))
+      this.#delegate(serving, "one-writer", now);
     else this.#splitIfApart(serving, { rid, keys: use.keys }, now);
   }
 
@@ -158,7 +171,7 @@ export class RangePolicy {
   ): void {
     const { spans, history, range } = serving;
     spans.add(rid, keys);
-    if (now - spans.sinceMs < history.apartMs || !spans.isConclusive) return;
+    if (now - spans.sinceMs < history.apartMs * this.#slowdown() || !spans.isConclusive) return;
     this.#splitCount += 1n;
     serving.parts = spans.divide(range, writeSeqOf(this.#term, this.#splitCount));
     serving.spans = new Spans(now);
@@ -187,11 +200,13 @@ export class RangePolicy {
 }
 
 /** Counts a write; true if its member has been alone for long enough. */
-function isLoneWrite(serving: Serving, rid: bigint, now: number): boolean {
+function isLoneWrite(
+  serving: Serving,
+  { rid, countMin }: { readonly rid: bigint; readonly countMin: number },
+  now: number,
+): boolean {
   serving.writtenMs = now;
   serving.alone ??= { rid, sinceMs: now, writeCount: 0 };
   serving.alone.writeCount += 1;
-  return (
-    serving.alone.writeCount >= LONE_WRITES_MIN && now - serving.alone.sinceMs >= serving.history.patienceMs
-  );
+  return serving.alone.writeCount >= countMin && now - serving.alone.sinceMs >= serving.history.patienceMs;
 }

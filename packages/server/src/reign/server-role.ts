@@ -268,11 +268,13 @@ export class ServerRole {
 
   /** True if that voter is present, and a change of the server would put neither a member nor the volume at risk. */
   canHandOver(successor: bigint): boolean {
-    const { roster, membership, committer, region } = this.#parts;
+    const { roster, membership, committer, region, services } = this.#parts;
     const isReady = successor !== this.#options.rid && roster.isPresent(successor) && membership.isCalm;
     const canElect =
       committer.committed.spares.length >= HAND_OVER_SPARES_MIN && !isLastTerm(region, this.#leadership);
-    return !this.#isEnded && this.#successor === undefined && isReady && canElect;
+    return (
+      !this.#isEnded && this.#successor === undefined && isReady && canElect && !services.putsOffHandOver()
+    );
   }
 
   /** Resigns in favour of a voter while the own member goes on. `onEnded` gets {@link ServerStoppedError}, or the failure of the last commit. */

@@ -26,7 +26,7 @@ export interface WatchdogOptions {
   readonly watch: DeviceWatch;
   readonly devicePace?: DevicePace | undefined;
   /** Called while a write is late. Returns a longer limit for it, in milliseconds. */
-  readonly onStalling: () => number;
+  readonly onStalling?: () => number;
   readonly leadership: Pick<Leadership, "term" | "check">;
   /** Where members, this server's own one too, dial it. */
   readonly address: string;
@@ -74,7 +74,7 @@ export class Watchdog {
     const { timing, watch, leadership, address, isOwnMissing, onEnd } = this.#options;
     watch.tick();
     const { stallMs = timing.quorum.deviceStallMs, slackMs = 0 } = this.#options.devicePace ?? {};
-    const limitMs = Math.max(stallMs, watch.waitingTicks > 1 ? this.#options.onStalling() : 0);
+    const limitMs = Math.max(stallMs, watch.waitingTicks > 1 ? (this.#options.onStalling?.() ?? 0) : 0);
     if (watch.waitingTicks * timing.watchMs >= limitMs)
       return onEnd(new DeviceStalledError(leadership.term, Math.round(limitMs)));
     this.#missingTicks = isOwnMissing() ? this.#missingTicks + 1 : 0;

@@ -7,6 +7,7 @@
  *   hung-path        on the other hosts: a lost membership, a call that does not end
  *
  * On one host the kernel tells who is starved, so the rules hold at once. Several hosts first need time to adapt their waits.
+ * Leases need that time everywhere, since only a commit lengthens them.
  */
 import type { FieldOptions } from "../nemesis/field.ts";
 import type { Fault } from "../plan/draw-faults.ts";
@@ -57,10 +58,10 @@ export class PatienceJudge {
     if (kind === "starvation") {
       const circumstance = isOneHost ? "on one starved host" : "on starved hosts that had time to adapt";
       this.#endCalls(STARVED_CALL_MAX_MS, () => fleet.everybody, "on a starved host");
-      world.after(isOneHost ? 0 : ADAPTING_MS, () => {
-        this.#keepLocks(circumstance);
-        this.#forbid(["election.won", "member.evicted", "member.lost"], () => fleet.everybody, circumstance);
-      });
+      world.after(isOneHost ? 0 : ADAPTING_MS, () =>
+        this.#forbid(["election.won", "member.evicted", "member.lost"], () => fleet.everybody, circumstance),
+      );
+      world.after(ADAPTING_MS, () => this.#keepLocks("on a starved host, after its lease had time to grow"));
     }
     if (kind === "hung-path") {
       const others = (): readonly Host[] => fleet.everybody.filter(({ name }) => !disk.hasHung(name));
