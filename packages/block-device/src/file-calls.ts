@@ -73,12 +73,16 @@ export function closeDescriptor(descriptor: number): Promise<void> {
 /** fdatasync(2), or fsync(2). It is made once, because a late copy would take an error away from a later sync. */
 export function syncDescriptor(descriptor: number, name: "fdatasync" | "fsync" = "fdatasync"): Promise<void> {
   return threadPool().once({
-    inPool: () =>
-      new Promise((resolve, reject) =>
-        fs[name](descriptor, (error) => (error === null ? resolve() : reject(error))),
-      ),
+    inPool: () => syncInPool(descriptor, name),
     inThread: (thread) => thread.call(name, descriptor),
   });
+}
+
+/** As {@link syncDescriptor}, however full the pool is. */
+export function syncInPool(descriptor: number, name: "fdatasync" | "fsync" = "fdatasync"): Promise<void> {
+  return new Promise((resolve, reject) =>
+    fs[name](descriptor, (error) => (error === null ? resolve() : reject(error))),
+  );
 }
 
 /** pwrite(2), or write(2) without a position. Resolves with the number of bytes written. */

@@ -23,7 +23,14 @@ import {
   reasonOf,
   requestError,
 } from "./device-request.ts";
-import { closeDescriptor, readSome, readSomeInPool, syncDescriptor, writeSome } from "./file-calls.ts";
+import {
+  closeDescriptor,
+  readSome,
+  readSomeInPool,
+  syncDescriptor,
+  syncInPool,
+  writeSome,
+} from "./file-calls.ts";
 import { type Transfer, transferNow, transferWhole } from "./file-handle.ts";
 import { FilePageCache } from "./file-page-cache.ts";
 import type { NamedFile } from "./named-file.ts";
@@ -222,7 +229,7 @@ export class FileDevice implements OpenedBlockDevice {
     { descriptor, visible }: { readonly descriptor: number; readonly visible?: () => void },
   ): Promise<void> {
     await this.#inPieces(offsetBytes, bytes, "write", this.#descriptor);
-    const synced = syncDescriptor(descriptor).catch((cause: unknown) => {
+    const synced = this.#syncWritten(descriptor).catch((cause: unknown) => {
       const request = { verb: "write", offsetBytes, lengthBytes: bytes.length };
       throw requestError("ERR_HOLDFAST_DEVICE_WRITE", this.url, request, reasonOf(cause), cause);
     });
@@ -231,6 +238,24 @@ export class FileDevice implements OpenedBlockDevice {
     } finally {
       await synced;
     }
+  }
+
+  /** A direct write to a local file leaves no error in the page cache that a late copy could take away. So its sync may be made twice. */
+  #syncWritten(descriptor: number): Promise<void> {
+    if (!this.#tellsVisible || threadPool().isInDoubt) return syncDescriptor(descriptor);
+    return this.#attempt(syncInPool(descriptor), () => syncDescriptor(descriptor));
+  }
+
+  /** Goes on with `instead` if the pool is full. The first call keeps its descriptor open until it has ended. */
+  #attempt(first: Promise<void>, instead: () => Promise<void>): Promise<void> {
+    return threadPool().attempt(
+      () => first,
+      () => {
+        const ended: Promise<unknown> = Promise.allSettled([first]).then(() => this.#inFlight.delete(ended));
+        this.#inFlight.add(ended);
+        return instead();
+      },
+    );
   }
 
   async #raiseSize(): Promise<void> {
@@ -323,7 +348,7 @@ export class FileDevice implements OpenedBlockDevice {
     }
   }
 
-  /** A read that is given up touches only its slot, and keeps that and the descriptor until it has ended. */
+  /** A read that is given up touches only its slot, and keeps that until it has ended. */
   #readOrRepeat(transfer: Transfer, slot: Slot): Promise<void> {
     const memory = this.#pool.bytesOf(slot, transfer.bytes.length);
     let isWanted = true;
@@ -335,15 +360,9 @@ export class FileDevice implements OpenedBlockDevice {
         this.#pool.give(slot);
       }
     };
-    const first = read();
-    return threadPool().attempt(
-      () => first,
-      () => {
-        isWanted = false;
-        const ended: Promise<unknown> = Promise.allSettled([first]).then(() => this.#inFlight.delete(ended));
-        this.#inFlight.add(ended);
-        return this.#transferOnce(transfer);
-      },
-    );
+    return this.#attempt(read(), () => {
+      isWanted = false;
+      return this.#transferOnce(transfer);
+    });
   }
 }

@@ -7,13 +7,7 @@
  * probe. Calls that may be made twice need no probe unless they are late.
  */
 import { randomFill } from "node:crypto";
-import {
-  clearTimeout,
-  monotonicMs,
-  queueMicrotask,
-  setTimeout,
-  type Timer,
-} from "@holdfast/environment/real-time";
+import { monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import { SpareThread } from "./spare-thread.ts";
 
 /** A free thread with a free processor starts a probe within this time. After it the calling thread naps, each time as long as it has waited. */
@@ -82,7 +76,7 @@ export class ThreadPool {
     return new Promise<unknown>((resolve) => {
       this.#waiting.push({ call, resolve, look: this.#lookCount });
       // Calls that are made together share a probe.
-      queueMicrotask(() => this.#dispatch());
+      void Promise.resolve().then(() => this.#dispatch());
     }) as Promise<T>;
   }
 
@@ -150,13 +144,11 @@ export class ThreadPool {
     return true;
   }
 
+  /** A timer for each call would cost more than one that runs out unused. */
   #setTimer(): void {
-    if (this.#waiting.length > 0 || this.#watched.size > 0) {
-      this.#timer ??= setTimeout(() => this.#look(), LOOK_MS);
-      return;
-    }
-    clearTimeout(this.#timer);
-    this.#timer = undefined;
+    if (this.#waiting.length > 0 || this.#watched.size > 0)
+      (this.#timer ??= setTimeout(() => this.#look(), LOOK_MS)).ref();
+    else this.#timer?.unref();
   }
 
   #look(): void {
