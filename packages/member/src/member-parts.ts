@@ -709,7 +709,7 @@ export class MemberParts {
         findServer: (term) => this.#findServer(term),
         isForgotten: (term) => isForgotten({ device, clock, region: this.#region, rid: this.rid }, term),
         findBeacon: (id) => findBeacon(this.#region, device, id),
-        lateMs: () => this.#patience.lateMs,
+        patience: this.#patience,
         isServerExcused: (overdueMs, isGreeting) =>
           this.#serverAt !== undefined &&
           this.#patience.extensionMs(this.#serverAt, overdueMs, isGreeting ? GREETING_EXCHANGES : 1) > 0,

@@ -26,7 +26,7 @@ import {
   deferred,
   onAbort,
 } from "@holdfast/environment/internal";
-import { LeaseStretch } from "./lease-stretch.ts";
+import type { Patience } from "@holdfast/quorum/internal";
 
 /** Renewals requested within one lease, so that one late or lost renewal does no harm. */
 const RENEWALS_PER_LEASE = 4;
@@ -49,6 +49,8 @@ export interface LeaseOptions {
    * never stretched.
    */
   readonly askStretch?: (stretchMs: number, answered: (isGranted: boolean) => void) => void;
+  /** Tells which stretch the renewals call for. Without it a lease keeps its length. */
+  readonly patience?: Pick<Patience, "renewed" | "nextStretchMs">;
   /** The least stretch, in milliseconds. Default 0. */
   readonly stretchMsMin?: () => number;
   /** The deputy that the member names when it joins. */
@@ -66,7 +68,6 @@ export class Lease {
   #countedTerm = 0n;
   #cancelTimer: Cancel = () => {};
   #isAsking = false;
-  readonly #stretch: LeaseStretch = new LeaseStretch();
   #stretchMs = 0;
   #deputy: bigint | undefined;
   /** True while the volume may name a deputy of this member. */
@@ -217,7 +218,7 @@ export class Lease {
     this.#options.ask((isGranted) => {
       this.#isAsking = false;
       if (this.#failure !== undefined) return;
-      if (isGranted) this.#stretch.renewed(this.time() - askedMs);
+      if (isGranted) this.#options.patience?.renewed(this.time() - askedMs);
       if (isGranted) this.#extend(askedMs);
       else this.#renewLater();
     });
@@ -225,8 +226,8 @@ export class Lease {
 
   /** Asks for another stretch or deputy if one is due. The answer gives no lease: the server may have begun a shorter wait before it recorded it. */
   #restretch(): boolean {
-    const { askStretch, stretchMsMin } = this.#options;
-    const changedMs = this.#stretch.change({
+    const { askStretch, stretchMsMin, patience } = this.#options;
+    const changedMs = patience?.nextStretchMs({
       plainMs: this.#plainMs,
       stretchMs: this.#stretchMs,
       stretchMsMin: stretchMsMin?.(),

@@ -24,7 +24,7 @@ import {
   type SessionPorts,
   startClientSession,
 } from "@holdfast/net-reliable/internal";
-import { REPORT_TURNS } from "@holdfast/quorum/internal";
+import { Patience, REPORT_TURNS } from "@holdfast/quorum/internal";
 import {
   ClosedError,
   EvictedError,
@@ -62,8 +62,8 @@ export interface ServerLinkOptions {
   readonly isForgotten: (term: bigint) => Promise<boolean>;
   /** The secret of a beacon on this member's device; see `ClientSessionOptions.findBeacon`. */
   readonly findBeacon: (id: bigint) => Promise<Uint8Array | undefined>;
-  /** How long this thread often waits for its next turn, in milliseconds. */
-  readonly lateMs?: () => number;
+  /** The member's estimate of how slow things are. */
+  readonly patience?: Patience;
   /** See `ClientSessionOptions.isServerExcused`. */
   readonly isServerExcused?: (overdueMs: number, isGreeting: boolean) => boolean;
   /** Called when the server at this address serves the volume on another device. */
@@ -137,8 +137,11 @@ export class ServerLink {
     this.#locks = locks;
     this.#joined.promise.catch(() => {});
     this.#clock = ports.clock;
+    const { heartbeatMs } = options.timing.quorum;
+    const { patience = new Patience({ clock: ports.clock, heartbeatMs }) } = options;
     this.lease = new Lease({
       clock: ports.clock,
+      patience,
       leaseMs: options.timing.leaseMs,
       ownLeaseMs: options.timing.ownLeaseMs,
       rests: options.rests ?? false,
@@ -146,7 +149,7 @@ export class ServerLink {
       askStretch: (stretchMs, answered) => {
         const times = memberTimesOf(options.timing, stretchMs);
         // A member whose own long turns make its renewals slow needs several of them to report to a new server.
-        const reportMs = stretchMs === 0 ? 0 : Math.ceil(REPORT_TURNS * (options.lateMs?.() ?? 0));
+        const reportMs = stretchMs === 0 ? 0 : Math.ceil(REPORT_TURNS * patience.lateMs);
         const recoveryMs = Math.max(times.recoveryMs, options.timing.recoveryMs + reportMs);
         this.#renew(MemberTimes.encode({ ...times, recoveryMs, deputy: this.lease.deputy }), answered);
       },

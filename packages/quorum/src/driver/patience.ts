@@ -1,12 +1,13 @@
 /*
  * The one estimate of how much longer than its time-outs a member waits for others (docs/protocols/patience.md).
  *
- * Its inputs are the latency of the device, the number of voters, the lateness of this thread's own timers, recent false alarms, and what
- * the kernel says of a silent process. It only lengthens waits, so no safety rule depends on it.
+ * Its inputs are the latency of the device, the number of voters, the lateness of this thread's own timers, slow renewals, recent false
+ * alarms, and what the kernel or the hints say of a silent process. It only lengthens waits, so no safety rule depends on it.
  */
 import type { Clock, ProcessActivity, ProcessIdentity, Processes } from "@holdfast/environment";
 import { Lateness, type Starvation } from "../lateness.ts";
 import { slackMsOf } from "../latency.ts";
+import { Renewals, type StretchedLease } from "./renewals.ts";
 
 /** A process of this host that computes or sleeps may take this much of its own time beyond a time-out: one long turn of its event loop. */
 export const LONG_TURN_MS = 1200;
@@ -74,6 +75,9 @@ export class Patience {
   pace: () => VoterPace = () => ({ latencyMs: 0, crowdMs: 0 });
   readonly #options: PatienceOptions;
   readonly #lateness: Lateness = new Lateness();
+  readonly #renewals: Renewals = new Renewals();
+  /** Until when silent members count as running, by their hints. */
+  readonly #runningUntilMs: Map<bigint, number> = new Map();
   readonly #silences: Map<bigint, Silence> = new Map();
   #alarm = { addedMs: 0, atMs: 0 };
   #wasLateAtMs = Number.NEGATIVE_INFINITY;
@@ -133,16 +137,33 @@ export class Patience {
     // This thread has just stood still, so the suspect's answer may be waiting unread.
     const isUnread = silence.lateCount < LATE_TURNS && this.clock.now() - this.#wasLateAtMs < heartbeatMs;
     if (isUnread) silence.lateCount += 1;
-    if (isUnread || isHeldUp(silence, suspect)) return heartbeatMs;
+    if (isUnread || this.#isHeldUp(silence, suspect)) return heartbeatMs;
     const leftMs = Math.ceil(exchangesCount * this.slackMs + this.alarmMs - overdueMs);
     if (leftMs > 0) return Math.min(leftMs, heartbeatMs);
     silence.givenUpMs = silence.askedMs;
     return 0;
   }
 
-  /** True if the kernel shows that the suspect lives, and it has not had the time to answer. Ask at least every few heartbeats. */
+  /** True if the kernel or its hints show that the suspect lives, and it has not had the time to answer. Ask at least every few heartbeats. */
   isHeldUp(suspect: Suspect): boolean {
-    return isHeldUp(this.#look(suspect), suspect);
+    return this.#isHeldUp(this.#look(suspect), suspect);
+  }
+
+  /** The hints of a silent member show that it runs on this host (Y9). That excuses it until the given time. */
+  runs(rid: bigint, untilMs: number): void {
+    const now = this.clock.now();
+    for (const [other, endMs] of this.#runningUntilMs) if (endMs <= now) this.#runningUntilMs.delete(other);
+    this.#runningUntilMs.set(rid, untilMs);
+  }
+
+  /** A renewal of this member's lease was granted so long after its request. */
+  renewed(tookMs: number): void {
+    this.#renewals.add(tookMs);
+  }
+
+  /** The stretch that this member should ask for, in milliseconds; undefined if the present one fits. */
+  nextStretchMs(lease: StretchedLease): number | undefined {
+    return this.#renewals.change(lease);
   }
 
   /** A member was heard. If it was given up a moment ago, that was a false alarm. */
@@ -156,6 +177,14 @@ export class Patience {
     if (now - givenUpMs > mostMs) return;
     const addedMs = Math.min(Math.max(2 * this.alarmMs, ALARM_HEARTBEATS * heartbeatMs), mostMs);
     this.#alarm = { addedMs, atMs: now };
+  }
+
+  #isHeldUp({ activity, chargedMs, sinceMs, askedMs }: Silence, { rid, turnsCount = 1 }: Suspect): boolean {
+    if (activity?.state === "stopped") return false;
+    if (this.clock.now() < (this.#runningUntilMs.get(rid) ?? Number.NEGATIVE_INFINITY)) return true;
+    return (
+      activity !== undefined && chargedMs < turnsCount * LONG_TURN_MS && askedMs - sinceMs < STARVED_MS_MAX
+    );
   }
 
   #look({ rid, process }: Suspect): Silence {
@@ -184,9 +213,4 @@ export class Patience {
     this.#silences.set(rid, silence);
     return silence;
   }
-}
-
-function isHeldUp({ activity, chargedMs, sinceMs, askedMs }: Silence, { turnsCount = 1 }: Suspect): boolean {
-  const isLiving = activity !== undefined && activity.state !== "stopped";
-  return isLiving && chargedMs < turnsCount * LONG_TURN_MS && askedMs - sinceMs < STARVED_MS_MAX;
 }

@@ -34,8 +34,8 @@ import { refusalFor, RefusedError } from "../refusals.ts";
 import { LongWaits } from "./long-waits.ts";
 import { MemberService } from "./member-service.ts";
 import type { Handler, Removal, Service, ServiceContext, Services } from "../service.ts";
+import { HintWatch } from "./hint-watch.ts";
 import type { Roster } from "./roster.ts";
-import { RunningNeighbours } from "./running-neighbours.ts";
 
 /** Options of {@link Membership}. */
 export interface MembershipOptions
@@ -76,7 +76,7 @@ export class Membership implements Service {
   readonly #processWatch: ProcessWatch;
   readonly #farewells: Farewells;
   readonly #formerServer: FormerServer;
-  readonly #neighbours: RunningNeighbours | undefined;
+  readonly #hintWatch: HintWatch | undefined;
   /** Reports of locks that are under way, by member. */
   readonly #reports: Map<bigint, Promise<unknown>> = new Map();
   /** Resolves when the server's own member is present. */
@@ -193,7 +193,7 @@ export class Membership implements Service {
       forget: (rid, request) => this.#forget(rid, request),
       log,
     });
-    this.#neighbours = this.#makeNeighbours();
+    this.#hintWatch = this.#makeHintWatch();
     this.#formerServer = new FormerServer({
       clock,
       ownLeaseMs: timing.ownLeaseMs,
@@ -251,7 +251,7 @@ export class Membership implements Service {
     // Members under eviction are awaited too: their locks are released only when the eviction is complete.
     services.opened([...members.keys()]);
     this.roster.expect([...members.keys()].filter((rid) => !this.roster.isBarred(rid)));
-    this.#neighbours?.begin();
+    this.#hintWatch?.begin();
     // A server that has handed over ran a moment ago, and may only be busy.
     const hasResigned = leadership.adopted.address === "";
     if (this.roster.isAwaited(former) && !isBehindOutage && !hasResigned) {
@@ -393,7 +393,7 @@ export class Membership implements Service {
     this.longWaits.close();
     this.#courtesy.close();
     this.#formerServer.close();
-    this.#neighbours?.close();
+    this.#hintWatch?.close();
     this.#farewells.close(error);
     this.#processWatch.close();
     this.fencing.close(error);
@@ -401,18 +401,16 @@ export class Membership implements Service {
     this.#ownMember.reject(error);
   }
 
-  #makeNeighbours(): RunningNeighbours | undefined {
+  #makeHintWatch(): HintWatch | undefined {
     const { onlyHost: host = "", region } = this.#options;
     if (host === "" || region === undefined) return undefined;
-    return new RunningNeighbours({
+    return new HintWatch({
       ...this.#options,
       host,
       region,
       missing: () => this.roster.unreported,
-      onRunning: (rids) => {
-        for (const rid of rids) this.roster.reporting(rid);
-        this.#formerServer.look();
-      },
+      onRunning: (rid, untilMs) => this.roster.runs(rid, untilMs),
+      onRead: () => this.#formerServer.look(),
     });
   }
 
@@ -530,7 +528,6 @@ export class Membership implements Service {
       (other) =>
         (other === rid || other === principal) &&
         !this.roster.isConnected(other) &&
-        this.#neighbours?.has(other) !== true &&
         !this.roster.isHeldUp(other),
     );
   }

@@ -199,6 +199,11 @@ export class Roster {
     return this.#options.patience?.isHeldUp(this.#suspect(rid)) === true;
   }
 
+  /** See {@link Patience.runs}. */
+  runs(rid: bigint, untilMs: number): void {
+    this.#options.patience?.runs(rid, untilMs);
+  }
+
   /** Notes that the device does not answer this member. */
   noteHung(rid: bigint, untilMs: number): void {
     this.#hungUntilMs.set(rid, untilMs);

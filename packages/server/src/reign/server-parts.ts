@@ -6,7 +6,7 @@
  */
 import type { BlockExtent } from "@holdfast/environment";
 import type { ServerSessions } from "@holdfast/net-reliable";
-import { Beacons, isLastTerm, type Leadership, type QuorumRegion } from "@holdfast/quorum/internal";
+import { Beacons, isLastTerm, type Leadership, Patience, type QuorumRegion } from "@holdfast/quorum/internal";
 import { type LockServerDriver, createLockServer } from "../locks/lock-server-driver.ts";
 import { Command, quorumRegionOf, VolumeGeometry, VolumeState } from "@holdfast/volume/internal";
 import { Membership } from "../membership/membership.ts";
@@ -64,7 +64,8 @@ export class ServerParts {
     const { sessions, layout, clock, timing, leadership, log, onFatal } = options;
     this.#options = options;
     this.geometry = new VolumeGeometry(layout);
-    this.roster = new Roster({ clock, own: options.rid, timing, log, patience: options.patience });
+    const { patience = new Patience({ clock, heartbeatMs: timing.quorum.heartbeatMs }) } = options;
+    this.roster = new Roster({ clock, own: options.rid, timing, log, patience });
     this.rollCall = new RollCall({ clock, roster: this.roster, sessions, leadership });
     this.#call = (member, ...request) => {
       // A member that is away would never answer.

@@ -1,5 +1,5 @@
 /*
- * How much longer a lease should be, because its renewals are slow.
+ * An input of patience.ts: the times of the latest renewals, and the stretch of the lease that they call for.
  *
  * A renewal waits for the server to read the device, and a lease runs from the request. If that takes as long as the lease, the member
  * never reads. This is policy only: a lease is stretched after the volume has recorded it (G5), whatever was measured.
@@ -22,12 +22,12 @@ export interface StretchedLease {
   readonly stretchMsMin?: number | undefined;
 }
 
-/** Judges the latest renewals of one lease. */
-export class LeaseStretch {
+/** The latest renewals of one lease. */
+export class Renewals {
   #tookMs: readonly number[] = [];
 
   /** A renewal was granted so long after its request. */
-  renewed(tookMs: number): void {
+  add(tookMs: number): void {
     this.#tookMs = [...this.#tookMs, tookMs].slice(-RENEWALS_COUNT);
   }
 

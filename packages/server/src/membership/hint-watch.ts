@@ -1,5 +1,5 @@
 /*
- * Finds the missing members that run on the server's own host (Y9 in docs/protocols/recovery.md).
+ * An input of the server's patience: the missing members that run on its own host (Y9 in docs/protocols/recovery.md).
  *
  * No network lies between them and a server that listens on that host only. If their hints go on, they are on their way, and only a
  * busy processor holds them up. A paused or dead member writes no hints, so it is given up as early as ever.
@@ -14,8 +14,8 @@ const READINGS = 5;
 /** A member that runs for so many times `recoveryMs` without reporting has another obstacle than the processor. */
 const RECOVERIES_MAX = 10;
 
-/** Options of {@link RunningNeighbours}. */
-export interface RunningNeighboursOptions {
+/** Options of {@link HintWatch}. */
+export interface HintWatchOptions {
   readonly region: QuorumRegion;
   readonly device: BlockDevice;
   readonly clock: Clock;
@@ -24,20 +24,21 @@ export interface RunningNeighboursOptions {
   readonly host: string;
   /** The members that the grace period waits for. */
   readonly missing: () => ReadonlySet<bigint>;
-  /** Called after each reading, with the missing members that run. */
-  readonly onRunning: (rids: readonly bigint[]) => void;
+  /** Called for a missing member that has written a new hint, with the time until which that excuses it. */
+  readonly onRunning: (rid: bigint, untilMs: number) => void;
+  /** Called after each reading. */
+  readonly onRead: () => void;
   readonly onFatal: (error: unknown) => void;
 }
 
 /** Watches the hints while members are missing. */
-export class RunningNeighbours {
-  readonly #options: RunningNeighboursOptions;
-  readonly #changedAtMs: Map<bigint, number> = new Map();
+export class HintWatch {
+  readonly #options: HintWatchOptions;
   #hints: ReadonlyMap<bigint, Hint> | undefined;
   #endMs = Number.NEGATIVE_INFINITY;
   #cancelTimer: Cancel = () => {};
 
-  constructor(options: RunningNeighboursOptions) {
+  constructor(options: HintWatchOptions) {
     this.#options = options;
   }
 
@@ -46,13 +47,6 @@ export class RunningNeighbours {
     const { clock, timing } = this.#options;
     this.#endMs = clock.now() + RECOVERIES_MAX * timing.recoveryMs;
     this.#readLater();
-  }
-
-  /** True if the member has lately written a hint on this host. */
-  has(rid: bigint): boolean {
-    const { clock, timing } = this.#options;
-    const changedAtMs = this.#changedAtMs.get(rid) ?? Number.NEGATIVE_INFINITY;
-    return clock.now() < Math.min(changedAtMs + timing.recoveryMs, this.#endMs);
   }
 
   /** Ends the watch. */
@@ -74,26 +68,27 @@ export class RunningNeighbours {
   }
 
   async #read(): Promise<void> {
-    const { region, device, missing, onRunning } = this.#options;
+    const { region, device, onRead } = this.#options;
     try {
       this.#compare(await readNewestHints(region, device));
     } catch (error) {
       // Unreadable hints prolong nothing. The reign's watchdog judges the device.
       if (!(error instanceof DeviceError)) throw error;
     }
-    onRunning([...missing()].filter((rid) => this.has(rid)));
+    onRead();
     this.#readLater();
   }
 
   #compare(hints: ReadonlyMap<bigint, Hint>): void {
-    const { clock, host } = this.#options;
+    const { clock, host, timing, missing, onRunning } = this.#options;
+    const untilMs = Math.min(clock.now() + timing.recoveryMs, this.#endMs);
     const before = this.#hints;
     const newest = new Map(before);
     for (const [rid, hint] of hints) {
       // In a crowd the newest hint of a voter may be overwritten, so that an older one shows.
       if (hint.note?.host !== host || hint.counter <= (before?.get(rid)?.counter ?? 0)) continue;
       newest.set(rid, hint);
-      if (before !== undefined) this.#changedAtMs.set(rid, clock.now());
+      if (before !== undefined && missing().has(rid)) onRunning(rid, untilMs);
     }
     this.#hints = newest;
   }
