@@ -39,6 +39,8 @@ export class Gatherer<Step> {
   readonly #waiting: Set<Gathered<Step>> = new Set();
   readonly #onIdle: (() => void) | undefined;
   #isRunning = false;
+  /** The size of the steps that wait for the first commit; infinite once that has begun. */
+  #firstBytes = 0;
 
   constructor(gathering: Gathering<Step>, onIdle?: () => void) {
     this.#gathering = gathering;
@@ -47,7 +49,13 @@ export class Gatherer<Step> {
 
   add(gathered: Gathered<Step>): void {
     this.#waiting.add(gathered);
+    this.#firstBytes += gathered.sizeBytes;
     if (!this.#isRunning) void this.#run();
+  }
+
+  /** True if a step of this size would wait for no earlier commit. */
+  startsWith(sizeBytes: number): boolean {
+    return this.#firstBytes + sizeBytes <= this.#gathering.bytesMax;
   }
 
   /** Takes a step out again. False if its commit has begun. */
@@ -59,6 +67,7 @@ export class Gatherer<Step> {
     this.#isRunning = true;
     // The calls of one turn share the first commit.
     await Promise.resolve();
+    this.#firstBytes = Infinity;
     while (this.#waiting.size > 0) {
       const round = this.#takeRound();
       await this.#commit(round);
@@ -66,6 +75,7 @@ export class Gatherer<Step> {
         await this.#gathering.pause();
     }
     this.#isRunning = false;
+    this.#firstBytes = 0;
     this.#onIdle?.();
   }
 

@@ -77,3 +77,15 @@ test("a shared commit is aborted only when all its callers have given up", async
 
   expect(seen).toEqual([false, true]);
 });
+
+test("only the first commit takes a step without a wait, and only up to its size", async () => {
+  const duringCommit: boolean[] = [];
+  const { gatherer, add } = rig({
+    commit: () => Promise.resolve(void duringCommit.push(gatherer.startsWith(1))),
+  });
+  const added = add("five.");
+
+  expect([gatherer.startsWith(3), gatherer.startsWith(4)]).toEqual([true, false]);
+  await added;
+  expect(duringCommit).toEqual([false]);
+});

@@ -1,6 +1,13 @@
-import { deferred } from "@holdfast/environment";
+import { deferred, invariant } from "@holdfast/environment";
 import { expect, test } from "vitest";
-import { Dataset, type LogAnswer, LogRow, type Watcher, type WatchPorts } from "../src/internal.ts";
+import {
+  Dataset,
+  type LogAnswer,
+  LogRow,
+  PagedWatcher,
+  type Watcher,
+  type WatchPorts,
+} from "../src/internal.ts";
 import { fromText, openMember, Server, text } from "./world.ts";
 
 /** A log in memory that gives one row for each request. The change at place N has the key "N/". */
@@ -91,4 +98,50 @@ test("return ends a watcher that waits, and one that was never read", async () =
   await Promise.all([waiting.return(), unread.return()]);
 
   expect([await next, await unread.next()]).toEqual([{ done: true }, { done: true }]);
+});
+
+test("a write does not wake the watchers of other keys, and moves their position", async () => {
+  const { log, items } = stage();
+  const [quiet, all] = [items.watch({ prefix: "4/" }), items.watch()];
+  invariant(quiet instanceof PagedWatcher, "the watcher of a dataset has steps");
+  const woken = quiet.steps("own").next();
+  await Promise.all([quiet.ready, all.ready]);
+
+  for (let place = 1; place <= 3; place += 1) {
+    const change = all.next();
+    log.grow(1);
+    await change;
+    expect(quiet.position).toBe(all.position);
+  }
+  log.grow(1);
+
+  expect((await woken).value?.events.map(({ key }) => fromText(key))).toEqual(["4/"]);
+});
+
+test("the position of a watcher does not pass a change that its loop has not got", async () => {
+  const { log, items } = stage();
+  const [slow, ahead] = [items.watch({ prefix: "2/" }), items.watch({ prefix: "5/" })];
+  const [change, last] = [slow.next(), ahead.next()];
+  await Promise.all([slow.ready, ahead.ready]);
+
+  log.grow(5);
+  await last;
+
+  expect(slow.position).toBe((await change).value?.position);
+});
+
+test("a watcher that has slept through changes fails with the log", async () => {
+  const { log, items } = stage();
+  const quiet = items.watch({ prefix: "none/" });
+  const next = quiet.next();
+  const start = await quiet.ready;
+  log.grow(2);
+  await expect.poll(() => log.readCount).toBe(3);
+
+  log.read = () => Promise.reject(new Error("the log is gone"));
+  log.grow(1);
+
+  await expect(next).rejects.toThrow("the log is gone");
+  expect(await first(items.watch({ from: start }))).toBe("1/v");
+  expect(quiet.position).toMatch(/3$/);
 });

@@ -15,7 +15,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
   {
     rule: "order-write-read",
     omission: "a get does not wait for the earlier writes to its key",
-    edits: [{ file: READS, text: "!line.isReadable([key])", replacement: "false" }],
+    edits: [{ file: READS, text: "!line.isKeyReadable(key)", replacement: "false" }],
   },
   {
     rule: "order-read-write",
@@ -85,7 +85,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     rule: "order-other-keys",
     omission: "a read waits for the writes to other keys",
     edits: [
-      { file: READS, text: "!line.isReadable([key])", replacement: "!line.isReadable({})" },
+      { file: READS, text: "!line.isKeyReadable(key)", replacement: "!line.isReadable({})" },
       { file: READS, text: "line.read(keys,", replacement: "line.read({}," },
     ],
   },

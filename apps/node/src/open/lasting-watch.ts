@@ -30,7 +30,7 @@ export function lastingWatch(
   const begin = async (wish: WatchWish): Promise<WatchSource> => {
     unwatch = onAbort(wish.signal, end);
     const start = await scope.wait(wish.signal, (signal) => source.begin(wish, signal));
-    return { start, next: () => source.next(), stop: end };
+    return { start, next: () => source.next(), passed: () => source.passed, stop: end };
   };
   const watcher = new PagedWatcher(options, begin, end);
   // The caller gets the error from its loop and from `ready`.
@@ -43,6 +43,10 @@ class Source {
   readonly #dataset: Lasting<Dataset>;
   readonly #ending: AbortController = new AbortController();
   #pages: AsyncGenerator<WatchPage, void, void> | undefined;
+  /** That of the present membership. */
+  #watcher: PagedWatcher | undefined;
+  /** Where that began. */
+  #position = "";
   #release: Cancel | undefined;
 
   constructor(shared: SharedVolume, dataset: Lasting<Dataset>) {
@@ -50,24 +54,29 @@ class Source {
     this.#dataset = dataset;
   }
 
+  get passed(): string {
+    return this.#watcher?.passed ?? this.#position;
+  }
+
   async begin({ prefix, from }: WatchWish, signal: AbortSignal): Promise<string> {
     const start = async (dataset: Dataset): Promise<string> => {
       const first = dataset.watch({ prefix, from, signal });
       return await first.ready.finally(() => first.close());
     };
-    let position = await this.#shared.change(this.#dataset, start, signal);
-    if (this.#ending.signal.aborted) return position;
-    this.#release = this.#dataset.hold();
+    this.#position = await this.#shared.change(this.#dataset, start, signal);
     const ending = this.#ending.signal;
-    this.#pages = this.#dataset.resume(async function* (dataset) {
-      const watcher = dataset.watch({ prefix, from: position, signal: ending });
-      invariant(watcher instanceof PagedWatcher, "a member's watcher has pages");
-      for await (const page of watcher.steps()) {
-        position = page.position;
-        yield page;
-      }
-    }, ending);
-    return position;
+    if (ending.aborted) return this.#position;
+    this.#release = this.#dataset.hold();
+    this.#pages = this.#dataset.resume((dataset) => this.#pagesOf(dataset, prefix), ending);
+    return this.#position;
+  }
+
+  #pagesOf(dataset: Dataset, prefix: Uint8Array): AsyncGenerator<WatchPage, void, void> {
+    this.#position = this.#watcher?.position ?? this.#position;
+    const watcher = dataset.watch({ prefix, from: this.#position, signal: this.#ending.signal });
+    invariant(watcher instanceof PagedWatcher, "a member's watcher has pages");
+    this.#watcher = watcher;
+    return watcher.steps("own");
   }
 
   async next(): Promise<WatchPage> {

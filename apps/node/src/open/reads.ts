@@ -38,8 +38,9 @@ export class Reads implements ByteReads {
 
   view<T>(key: Bytes, read: (value: Uint8Array | undefined) => T, options?: Cancellation): Promise<T> {
     const { scope, dataset, line } = this.#parts;
-    const [signal, { now }] = [signalOf(options), dataset];
-    if (now === undefined || scope.isClosed || !line.isReadable([key]))
+    const { now } = dataset;
+    const signal = signalOf(options);
+    if (now === undefined || scope.isClosed || !line.isKeyReadable(key))
       return this.inTurn([key], (items) => items.view(key, read, signal), signal);
     // Most reads complete synchronously here, so they need no place in the line, and nothing needs to keep the process alive.
     let outcome: T | Promise<T>;

@@ -2,8 +2,8 @@
  * The writes of one dataset. Each takes its place in the line, and keeps it until its outcome is final.
  *
  * Writes that wait at one key share a commit. Puts and deletions share a batch, in which a watch still sees each of them. Increments share
- * an operation, and other writes that read first a transaction. In a dataset with a limit, each write is a transaction with the ledger, so
- * all writes of a handle share one.
+ * an operation, and other writes that read first a transaction. Puts or deletions that begin together under one lock share a batch too. In
+ * a dataset with a limit, each write is a transaction with the ledger, so all writes of a handle share one.
  */
 import {
   CancelledError,
@@ -121,9 +121,12 @@ export class Writes<T> {
     this.#obstacle = () => dataset.now && obstacleOf(dataset.now.value);
   }
 
-  put(key: string, encoded: Bytes, options: PutOptions = {}): Promise<void> {
-    const { signal, ...life } = options;
+  put(key: string, encoded: Bytes, options: PutOptions | undefined): Promise<void> {
     const value = ownValueOf(encoded);
+    // Taking options apart is slow, and most puts have none.
+    if (options === undefined)
+      return this.#blind([{ key, value }], undefined, (dataset) => dataset.put(key, value));
+    const { signal, ...life } = options;
     if (life.keepLifetime === true)
       return this.#conditional(key, { value, signal }, (items) => items.put(key, value, lifeOf(life)));
     const { scope } = this.#parts;
@@ -216,9 +219,10 @@ export class Writes<T> {
   ): Promise<void> {
     const keys = changes.map(({ key }) => key);
     const step = this.#blindStepOf(changes, alone);
-    return this.#counted === undefined
-      ? this.#enter(keys, this.#shared.batches, step, signal)
-      : this.#enter(keys, this.#counted, step, signal);
+    if (this.#counted !== undefined) return this.#enter(keys, this.#counted, step, signal);
+    // A write that can be cancelled stays alone, so that the store can still withdraw it.
+    const company = signal === undefined ? companyOf(keys, step) : undefined;
+    return this.#enter(keys, this.#shared.batches, step, signal, company);
   }
 
   /** A transaction shows only its last write of a key to a watch. So these have one each, unless their dataset has a limit. */
@@ -269,8 +273,9 @@ export class Writes<T> {
     lanes: Lanes<S>,
     step: S,
     signal: AbortSignal | undefined,
+    company?: number,
   ): Promise<R> {
-    const write = { step, sizeBytes: step.sizeBytes, signal, obstacle: this.#obstacle };
+    const write = { step, sizeBytes: step.sizeBytes, signal, obstacle: this.#obstacle, company };
     return this.#refusal(keys) ?? this.#wait(keys, lanes, write);
   }
 
@@ -308,6 +313,12 @@ export interface Updating {
   /** True if it only deletes. */
   readonly isDeletion?: boolean;
   readonly signal?: AbortSignal | undefined;
+}
+
+/** The first character of a key decides its lock. A deletion must not wait for space with a put. */
+function companyOf(keys: readonly string[], { isDeletion }: Step): number | undefined {
+  const first = keys.length === 1 ? keys[0]?.codePointAt(0) : undefined;
+  return first === undefined ? undefined : 2 * first + Number(isDeletion);
 }
 
 function commitBatch(steps: readonly BlindStep[], signal: AbortSignal | undefined): Promise<void> {

@@ -1,10 +1,11 @@
 /*
  * Reads logs from the server, for all watchers of one member.
  *
- * Watchers pull pages, so nothing queues for a slow one. Those at the head of a log share one waiting request. Those behind it take turns,
+ * Watchers pull pages, so nothing queues for a slow one. Those at the head of a log share one waiting request (head-wait.ts). Those behind it take turns,
  * and find the pages that others have fetched.
  */
-import { CancelledError, type Deferred, deferred, Mutex, onAbort } from "@holdfast/environment/internal";
+import { Mutex } from "@holdfast/environment/internal";
+import { HeadWait, type Listener } from "./head-wait.ts";
 import { LogPage } from "./log-page.ts";
 import { type LogProblem, WATCHED_DATASETS_MAX, type WatchPorts } from "./ports.ts";
 import type { LogPosition } from "./position.ts";
@@ -13,14 +14,14 @@ import type { LogPosition } from "./position.ts";
 const PAGES_MAX = 256;
 const PAGES_BYTES_MAX = 8 * 1024 * 1024;
 
-type Waiting = Set<Deferred<LogPage | LogProblem>>;
+/** The prefix of all keys. */
+export const ANY_KEY: Uint8Array = new Uint8Array(0);
 
 /** What a member knows of one log. */
 interface Feed {
   readonly dataset: bigint;
   head: bigint;
-  /** The watchers that wait for the request at the head. One that ends leaves it, as it could not leave a shared promise. */
-  waiting: Waiting | undefined;
+  waiting: HeadWait | undefined;
   readonly turn: Mutex;
 }
 
@@ -47,36 +48,33 @@ export class LogReader {
     return from ?? head;
   }
 
-  /** The page with the change behind a position. After a long wait it may be empty. */
-  async next(dataset: bigint, after: LogPosition, signal?: AbortSignal): Promise<LogPage | LogProblem> {
+  /** The page with the change behind a position, or a later one if none between them is for the listener. After a long wait it may be empty. */
+  async next(dataset: bigint, after: LogPosition, listener: Listener): Promise<LogPage | LogProblem> {
     const feed = this.#feedAt(dataset, after);
-    if (after.place < feed.head)
+    const isAwaited = feed.waiting?.after.place === after.place;
+    if (after.place < feed.head && !isAwaited)
       return (
         this.#find(after) ?? (await feed.turn.run(async () => this.#find(after) ?? this.#load(feed, after)))
       );
-    const answer = deferred<LogPage | LogProblem>();
-    const isFirst = feed.waiting === undefined;
-    const waiting = (feed.waiting ??= this.#wait(feed, after));
-    waiting.add(answer);
-    const unwatch = onAbort(signal, () => {
-      waiting.delete(answer);
-      answer.reject(new CancelledError("the watch"));
-    });
-    const page = await answer.promise.finally(unwatch);
-    if (isFirst) return page;
-    // The shared request may be for an earlier place, and then its problem need not be this watcher's.
+    if (feed.waiting === undefined) void this.#wait(feed, (feed.waiting = new HeadWait(after)));
+    const { waiting } = feed;
+    if (waiting.after.place === after.place) return await waiting.join(listener);
+    // The shared request is for an earlier place, so its problem need not be this watcher's.
+    const page = await waiting.join({ prefix: ANY_KEY, signal: listener.signal });
     return typeof page !== "string" && page.continues(after) ? page : new LogPage(after);
   }
 
-  #wait(feed: Feed, after: LogPosition): Waiting {
-    const waiting: Waiting = new Set();
-    this.#load(feed, after)
-      .finally(() => (feed.waiting = undefined))
-      .then(
-        (page) => waiting.forEach((answer) => answer.resolve(page)),
-        (error: unknown) => waiting.forEach((answer) => answer.reject(error)),
-      );
-    return waiting;
+  async #wait(feed: Feed, waiting: HeadWait): Promise<void> {
+    try {
+      waiting.pass(await this.#load(feed, waiting.after));
+      while (!waiting.isEmpty) {
+        this.check();
+        waiting.pass(await this.#load(feed, waiting.after));
+      }
+    } catch (error) {
+      waiting.fail(error);
+    }
+    feed.waiting = undefined;
   }
 
   async #load(feed: Feed, after: LogPosition): Promise<LogPage | LogProblem> {

@@ -22,11 +22,16 @@ export interface WatchPage {
   readonly passedBytes?: number;
 }
 
+/** "own": a source may pass over pages that have no change of the watched keys. */
+export type WantedPages = "all" | "own";
+
 /** A watch that has begun. */
 export interface WatchSource {
   readonly start: string;
   /** Waits for the page behind the last one. */
-  next(): Promise<WatchPage>;
+  next(wanted: WantedPages): Promise<WatchPage>;
+  /** The position up to which such a wait has passed over pages, if one has. */
+  passed?(): string | undefined;
   /** The loop has ended, perhaps during that wait. */
   stop?(): void;
 }
@@ -55,6 +60,7 @@ export class PagedWatcher implements Watcher {
   readonly #source: Promise<WatchSource>;
   readonly #loop: AsyncGenerator<WatchEvent, void, void> = this.#events();
   readonly #onClose: () => void;
+  #begun: WatchSource | undefined;
   #signal: AbortSignal | undefined;
   #position: string | undefined;
   #hasLoop = false;
@@ -69,13 +75,23 @@ export class PagedWatcher implements Watcher {
   ) {
     this.#onClose = onClose;
     this.#source = this.#begin(options, begin);
-    this.ready = this.#source.then(({ start }) => (this.#position = start));
+    this.ready = this.#source.then((source) => {
+      this.#begun = source;
+      return (this.#position = source.start);
+    });
     // The loop gets the error too, and its owner need not await both.
     this.ready.catch(() => {});
   }
 
   get position(): string | undefined {
-    return this.#position;
+    const { passed } = this;
+    // The positions of one log sort like their texts.
+    return passed !== undefined && passed > (this.#position ?? "") ? passed : this.#position;
+  }
+
+  /** As in {@link WatchSource}: no change of the watched keys before it is still to come. */
+  get passed(): string | undefined {
+    return this.#begun?.passed?.();
   }
 
   [Symbol.asyncIterator](): this {
@@ -96,12 +112,12 @@ export class PagedWatcher implements Watcher {
   }
 
   async *pages(): AsyncGenerator<readonly WatchEvent[], void, void> {
-    for await (const { events } of this.steps()) if (events.length > 0) yield events;
+    for await (const { events } of this.steps("own")) if (events.length > 0) yield events;
   }
 
   /** Like {@link pages}, and also each page that only moves the position. */
-  async *steps(): AsyncGenerator<WatchPage, void, void> {
-    for await (const page of this.#pages()) {
+  async *steps(wanted: WantedPages = "all"): AsyncGenerator<WatchPage, void, void> {
+    for await (const page of this.#pages(wanted)) {
       this.#position = page.position;
       yield page;
     }
@@ -129,7 +145,7 @@ export class PagedWatcher implements Watcher {
   }
 
   async *#events(): AsyncGenerator<WatchEvent, void, void> {
-    for await (const { events } of this.#pages()) {
+    for await (const { events } of this.#pages("own")) {
       for (const event of events) {
         if (this.#isClosed) return;
         checkLive(this.#signal, WHAT);
@@ -139,14 +155,14 @@ export class PagedWatcher implements Watcher {
     }
   }
 
-  async *#pages(): AsyncGenerator<WatchPage, void, void> {
+  async *#pages(wanted: WantedPages): AsyncGenerator<WatchPage, void, void> {
     if (this.#hasLoop) throw new TypeError("a watcher serves one loop: watch again from its position");
     this.#hasLoop = true;
     const source = await this.#unlessClosed(() => this.#source);
     if (source === undefined) return;
     try {
       for (;;) {
-        const page = await this.#unlessClosed(() => source.next());
+        const page = await this.#unlessClosed(() => source.next(wanted));
         if (page === undefined) return;
         yield page;
         this.#position = page.position;

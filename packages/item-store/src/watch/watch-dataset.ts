@@ -6,8 +6,8 @@ import { DatasetDestroyedError } from "../datasets/life.ts";
 import { userValueOf } from "../lifetimes/stored-value.ts";
 import { WatchExpiredError } from "./errors.ts";
 import type { LogPage } from "./log-page.ts";
-import type { LogReader } from "./log-reader.ts";
-import { PagedWatcher, type WatchPage } from "./paged-watcher.ts";
+import { ANY_KEY, type LogReader } from "./log-reader.ts";
+import { PagedWatcher, type WantedPages, type WatchPage } from "./paged-watcher.ts";
 import { type LogProblem, WATCHED_DATASETS_MAX } from "./ports.ts";
 import { type LogPosition, parsePosition, positionText } from "./position.ts";
 import type { Watcher, WatchEvent, WatchOptions } from "./types.ts";
@@ -25,16 +25,19 @@ export function watchDataset(
     if (typeof start === "string") throw errorOf(start, name);
     let after = start;
     const ending = makeAborter();
-    const next = async (): Promise<WatchPage> => {
+    let passed: (() => string | undefined) | undefined;
+    const onWait = (tell: typeof passed): void => void (passed = tell);
+    const next = async (wanted: WantedPages): Promise<WatchPage> => {
       reader.check();
-      const page = await reader.next(id, after, ending.signal);
+      const listener = { prefix: wanted === "all" ? ANY_KEY : prefix, signal: ending.signal, onWait };
+      const page = await reader.next(id, after, listener);
       if (typeof page === "string") throw errorOf(page, name);
       if (page.isBeforeGap && page.last === after.place) throw new WatchExpiredError(name, "too-large");
       const events = eventsOf(page, after, prefix);
       after = { log: after.log, place: page.last };
       return { events, position: page.end, passedBytes: page.sizeBytes };
     };
-    return { start: positionText(start), next, stop: () => ending.abort() };
+    return { start: positionText(start), next, passed: () => passed?.(), stop: () => ending.abort() };
   });
 }
 

@@ -10,7 +10,7 @@ import {
 } from "@holdfast/environment/internal";
 import { type Bytes, type Dataset, identityOf, storeOf } from "@holdfast/item-store/internal";
 import { Bodies } from "./bodies.ts";
-import { type Extent, extentOf, type KeyBounds } from "./extents.ts";
+import { type Extent, extentOf, type KeyBounds, nameOf } from "./extents.ts";
 import { type Claim, Places, READING } from "./places.ts";
 
 /** The keys of a call: a list, or all within bounds. */
@@ -29,6 +29,8 @@ export interface Cancelling {
 export interface LaneWrite<Step> extends Cancelling {
   readonly step: Step;
   readonly sizeBytes: number;
+  /** Writes with equal numbers wait for the same things. Those that begin together may share a commit, whatever their keys. @internal */
+  readonly company?: number | undefined;
 }
 
 /** A read that tells by itself when it has its moment. */
@@ -43,6 +45,8 @@ export interface ReadTurn {
 export class Lanes<Step> {
   readonly #gathering: Gathering<Step>;
   readonly #only: Gatherer<Step> | undefined;
+  /** The latest lane of each company, while it has work. */
+  readonly #latest: Map<string, Gatherer<Step>> = new Map();
 
   /** @param width - "one": all writes share one commit at a time. "by-key": only those that meet at a key do, and others run beside them. */
   constructor(gathering: Gathering<Step>, width: "one" | "by-key") {
@@ -51,8 +55,16 @@ export class Lanes<Step> {
   }
 
   /** The lane for a write that follows none. @internal */
-  next(): Gatherer<Step> {
-    return this.#only ?? new Gatherer(this.#gathering);
+  next(dataset: string, { company, sizeBytes }: LaneWrite<Step>): Gatherer<Step> {
+    if (this.#only !== undefined || company === undefined) return this.#only ?? new Gatherer(this.#gathering);
+    const name = dataset + company;
+    const latest = this.#latest.get(name);
+    if (latest?.startsWith(sizeBytes) === true) return latest;
+    const lane = new Gatherer(this.#gathering, () => {
+      if (this.#latest.get(name) === lane) this.#latest.delete(name);
+    });
+    this.#latest.set(name, lane);
+    return lane;
   }
 }
 
@@ -90,6 +102,12 @@ export class CallLine {
   /** True if no earlier write stands in the way of a read. A read that completes at once then needs no place. */
   isReadable(keys: CallKeys): boolean {
     return !this.places.hasWrites || this.places.isReadable(this.extentOf(keys));
+  }
+
+  /** The same for one key. @internal */
+  isKeyReadable(key: Bytes): boolean {
+    const { places } = this;
+    return !places.hasWrites || places.isUnused(nameOf(this.#dataset, key)) || this.isReadable([key]);
   }
 
   /** Takes the place of a read. The caller must end it. */
@@ -139,7 +157,7 @@ export class CallLine {
       };
       const begin = (followed: object | undefined): object => {
         // A write follows only those of its own kind.
-        lane = (followed as Gatherer<Step> | undefined) ?? lanes.next();
+        lane = (followed as Gatherer<Step> | undefined) ?? lanes.next(this.#dataset, write);
         lane.add(gathered);
         return lane;
       };

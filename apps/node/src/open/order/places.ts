@@ -99,6 +99,11 @@ export class Places {
     this.#beginDue();
   }
 
+  /** True if no call can have this name among its keys. */
+  isUnused(name: string): boolean {
+    return this.#spans.size === 0 && !this.#queues.has(name);
+  }
+
   /** True if a read of this extent may begin at once. For a key on which reads wait, the answer is false too. */
   isReadable(extent: Extent): boolean {
     const claim = { extent, kind: READING };

@@ -1,0 +1,57 @@
+/* What very many calls or watchers at once cost, and what they do to each other. */
+import { expect, test } from "vitest";
+import { evictable, newFolder, openHere, Program } from "./stage.ts";
+
+test("30,000 puts at once do not end a process with a small heap", async () => {
+  const program = new Program(
+    await newFolder(),
+    `const db = await open(folder);
+    await Promise.all(Array.from({ length: 30_000 }, (_, index) => db.put("row/" + index, "r".repeat(100))));
+    console.log(await db.count());
+    await db.close();`,
+    { env: { NODE_OPTIONS: "--max-old-space-size=128" } },
+  );
+
+  expect([await program.line(), await program.exit()]).toEqual(["30000", 0]);
+});
+
+test("a put that is refused fails none of those that were made with it", async () => {
+  const db = await openHere(await newFolder());
+  const keys = ["row/1", `row/${"x".repeat(2000)}`, "row/2"];
+
+  const outcomes = await Promise.allSettled(keys.map((key) => db.put(key, 1)));
+
+  expect(outcomes).toMatchObject([
+    { status: "fulfilled" },
+    { reason: { code: "ERR_HOLDFAST_KEY_TOO_LONG" } },
+    { status: "fulfilled" },
+  ]);
+  expect(await db.count()).toBe(2);
+});
+
+test("puts that are made together go to their own datasets", async () => {
+  const db = await openHere(await newFolder());
+  const [one, other] = await Promise.all([db.dataset("one"), db.dataset("other")]);
+
+  await Promise.all([one.put("row/1", 1), other.put("row/2", 2), db.put("row/3", 3)]);
+
+  const found = await Promise.all(
+    [one, other, db].map((items) => items.getMany(["row/1", "row/2", "row/3"])),
+  );
+  expect(found.map((values) => values.filter(Boolean))).toEqual([[1], [2], [3]]);
+});
+
+test("a watcher of a quiet prefix keeps its position through an eviction", async () => {
+  const { db, evict } = await evictable();
+  const [quiet, all] = [db.watch({ prefix: "quiet/" }), db.watch()];
+  const next = quiet.next();
+  await Promise.all([quiet.ready, all.ready]);
+  await db.put("busy/1", 1);
+  const { value: busy } = await all.next();
+  await expect.poll(() => quiet.position).toBe(busy?.position);
+
+  await evict();
+  await db.put("quiet/1", 2);
+
+  expect((await next).value).toMatchObject({ key: "quiet/1", value: 2 });
+});
