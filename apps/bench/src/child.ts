@@ -25,7 +25,7 @@ export async function startChild(
   words: readonly string[],
   flags: readonly string[] = [],
 ): Promise<{ readonly child: Child; readonly greeting: string }> {
-  const child = fork(programPath(module), [...words], { execArgv: [...flags] });
+  const child = fork(programPath(module), [...words], { execArgv: [...flags], env: measuredEnvironment() });
   const exited = once(child, "exit");
   const greeting = await nextLine(child, exited);
   return {
@@ -42,6 +42,11 @@ export async function startChild(
       },
     },
   };
+}
+
+/** Extra certificates slow each start of Node.js by the same time, which flatters the slower side of a ratio. */
+export function measuredEnvironment(): NodeJS.ProcessEnv {
+  return { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
 }
 
 /** The path of a module below `dist`, or below `HOLDFAST_BENCH_PROGRAMS`, where tests keep bundles that start faster. */

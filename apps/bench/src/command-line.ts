@@ -29,7 +29,7 @@ export interface Outputs {
 }
 
 /** What to type; shown when something else was. */
-export const USAGE: string = `usage: npm run bench -- SUITE [--json FILE] [--quick]\n       npm run bench -- large [--count ITEMS] [--shuffled]\n       npm run bench -- mixes [--mix NAME]… [--store NAME]… [--seconds N] [--warm-up N] [--rounds N] [--processes N] [--profile FOLDER]\nsuites: ${SUITE_NAMES.join(", ")}, all\n`;
+export const USAGE: string = `usage: npm run bench -- SUITE [--json FILE] [--quick]\n       npm run bench -- large [--count ITEMS] [--shuffled]\n       npm run bench -- mixes [--mix NAME]… [--age young|warm] [--store NAME]… [--seconds N] [--warm-up N] [--rounds N] [--processes N] [--profile FOLDER]\nsuites: ${SUITE_NAMES.join(", ")}, all\n`;
 
 /** Reads the arguments; a string is what is wrong with them. */
 export function parseRequest(words: readonly string[]): BenchRequest | string {
@@ -43,6 +43,7 @@ export function parseRequest(words: readonly string[]): BenchRequest | string {
         count: { type: "string" },
         shuffled: { type: "boolean" },
         mix: { type: "string", multiple: true },
+        age: { type: "string" },
         store: { type: "string", multiple: true },
         seconds: { type: "string" },
         "warm-up": { type: "string" },
@@ -65,7 +66,7 @@ export function parseRequest(words: readonly string[]): BenchRequest | string {
     if (typeof choices === "string") return choices;
     const mixes = Object.keys(choices).length > 0 ? choices : undefined;
     if (mixes !== undefined && !suites.includes("mixes"))
-      return "--mix, --store, --seconds, --warm-up, --rounds, --processes and --profile belong to the suite mixes";
+      return "--mix, --age, --store, --seconds, --warm-up, --rounds, --processes and --profile belong to the suite mixes";
     return {
       suites,
       isQuick: values.quick,

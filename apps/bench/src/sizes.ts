@@ -5,6 +5,7 @@ import type { CacheSizes } from "./cache/cache-suite.ts";
 import type { HostsSizes } from "./hosts/hosts-suite.ts";
 import type { LargeSizes } from "./large/large-suite.ts";
 import type { LevelSizes } from "./level/level-suite.ts";
+import type { LightSizes } from "./light/light-suite.ts";
 import type { MixesSizes } from "./mixes/mixes-suite.ts";
 import type { ObjectsSizes } from "./objects/objects-suite.ts";
 import type { OpenSizes } from "./open/open-suite.ts";
@@ -150,6 +151,7 @@ export interface Sizes {
   readonly start: StartSizes;
   readonly open: OpenSizes;
   readonly mixes: MixesSizes;
+  readonly light: LightSizes;
   readonly replication: ReplicationSizes;
 }
 
@@ -193,7 +195,14 @@ export const FULL_SIZES: Sizes = {
   },
   start: { rounds: 41 },
   open: { rounds: 11, settleMs: 10_000, idleMs: 20_000, hasSqlite: true },
-  mixes: { rounds: 1, keysCount: 100_000, warmUpMs: 16_000, durationMs: 4000 },
+  mixes: {
+    rounds: 3,
+    keysCount: 100_000,
+    young: { fromMs: 1500, durationMs: 3000 },
+    warmUpMs: 16_000,
+    durationMs: 4000,
+  },
+  light: { rounds: 3, keysCount: 20_000, fromsMs: [3000, 120_000], durationMs: 8000, hasSqlite: true },
 };
 
 /** Enough to see a row move by half. */
@@ -234,5 +243,12 @@ export const QUICK_SIZES: Sizes = {
   },
   start: { rounds: 11 },
   open: { rounds: 5, settleMs: 10_000, idleMs: 5000, hasSqlite: true },
-  mixes: { rounds: 1, keysCount: 10_000, warmUpMs: 2000, durationMs: 1000 },
+  mixes: {
+    rounds: 1,
+    keysCount: 10_000,
+    young: { fromMs: 500, durationMs: 1000 },
+    warmUpMs: 2000,
+    durationMs: 1000,
+  },
+  light: { rounds: 1, keysCount: 20_000, fromsMs: [3000], durationMs: 8000, hasSqlite: true },
 };

@@ -6,6 +6,7 @@ import { measureHosts } from "./hosts/hosts-suite.ts";
 import { measureItems } from "./items/items-suite.ts";
 import { measureLarge } from "./large/large-suite.ts";
 import { measureLevel } from "./level/level-suite.ts";
+import { measureLight } from "./light/light-suite.ts";
 import { measureReads } from "./items/reads-suite.ts";
 import { measureLocks } from "./locks/locks-suite.ts";
 import { measureMessaging } from "./messaging/messaging-suite.ts";
@@ -41,6 +42,7 @@ export type SuiteName =
   | "start"
   | "open"
   | "mixes"
+  | "light"
   | "cache"
   | "replication";
 
@@ -63,6 +65,7 @@ export const SUITES: Readonly<Record<SuiteName, (sizes: Sizes) => Promise<readon
   start: ({ start }) => measureStart(start),
   open: ({ open }) => measureOpen(open),
   mixes: ({ mixes }) => measureMixes(mixes),
+  light: ({ light }) => measureLight(light),
   cache: ({ cache }) => measureCache(cache),
   segments: ({ segments, runs }) => measureSegments(segments, runs),
   replication: ({ replication }) => measureReplication(replication),
@@ -88,6 +91,7 @@ export const SUITE_NAMES: readonly SuiteName[] = [
   "start",
   "open",
   "mixes",
+  "light",
   "cache",
   "replication",
 ];

@@ -34,6 +34,7 @@ test.each([
   { words: ["items", "--count", "100"], complaint: "belong to the suite large" },
   { words: ["items", "--seconds", "3"], complaint: "belong to the suite mixes" },
   { words: ["mixes", "--mix", "96-4"], complaint: "--mix takes one of gets, 99-1" },
+  { words: ["mixes", "--age", "old"], complaint: "--age takes young or warm" },
   { words: ["mixes", "--store", "redis"], complaint: "--store takes one of holdfast" },
   { words: ["mixes", "--seconds", "0"], complaint: "--seconds takes a number" },
   { words: ["mixes", "--warm-up", "long"], complaint: "--warm-up takes seconds" },

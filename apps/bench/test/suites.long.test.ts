@@ -66,11 +66,20 @@ const TINY: Sizes = {
   mixes: {
     rounds: 1,
     keysCount: 30,
+    young: { fromMs: 0, durationMs: 5 },
     warmUpMs: 0,
     durationMs: 5,
     mixes: ["scans", "uuid-transactions", "blocker"],
     stores: ["holdfast", "lmdb"],
     processesCount: 2,
+    command: inject("command"),
+  },
+  light: {
+    rounds: 1,
+    keysCount: 30,
+    fromsMs: [0],
+    durationMs: 500,
+    hasSqlite: false,
     command: inject("command"),
   },
   // ZFS takes its time here, and its rows come about in the same way.
@@ -99,6 +108,7 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   start: ["node -e 0"],
   open: ["lmdb"],
   mixes: ["lmdb"],
+  light: hasRedis() ? ["Redis, fsync always"] : [],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
   queue: hasRedis() ? ["BullMQ, fsync always"] : [],
   cache: hasNginx() ? ["nginx"] : [],

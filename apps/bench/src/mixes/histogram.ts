@@ -28,10 +28,15 @@ export class Histogram {
 
 /** The duration in milliseconds that 99 % of the calls of all parts stay below. */
 export function p99Of(parts: readonly Durations[]): number {
+  return quantileOf(parts, 0.99);
+}
+
+/** The duration in milliseconds that this share of the calls of all parts stays below. */
+export function quantileOf(parts: readonly Durations[], share: number): number {
   const counts = Array.from({ length: BUCKETS_COUNT }, (_, bucket) =>
     parts.reduce((sum, part) => sum + (part.counts[bucket] ?? 0), 0),
   );
-  let left = 0.99 * counts.reduce((sum, count) => sum + count, 0);
+  let left = share * counts.reduce((sum, count) => sum + count, 0);
   const bucket = counts.findIndex((count) => (left -= count) <= 0);
   return LEAST_MS * Math.exp((bucket + 1) / BUCKETS_PER_E);
 }

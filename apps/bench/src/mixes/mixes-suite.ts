@@ -1,7 +1,8 @@
 /*
  * Mixes: processes that read and write the same keys through `open`, beside better-sqlite3 and lmdb.
  *
- * Each store is loaded once for each set of keys. Each run has a copy of those files, and new processes.
+ * Each store is loaded once for each set of keys. Each run has a copy of those files, and new processes. These are measured
+ * young, and again warm.
  */
 import { cp, open, readdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
@@ -13,16 +14,27 @@ import { type Row, rowOf } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
 import { type Figure, FIGURES, type Outcomes, RATE } from "./figures.ts";
 import { type KeySet, type Mix, MIXES } from "./mixes.ts";
-import { type Order, type Outcome, type Setting, STORE_NAMES, type StoreName } from "./orders.ts";
+import {
+  type Age,
+  AGES,
+  type Order,
+  type Outcome,
+  type Setting,
+  STORE_NAMES,
+  type StoreName,
+} from "./orders.ts";
 
 /** Work of the suite. */
 export interface MixesSizes {
   readonly rounds: number;
   readonly keysCount: number;
-  /** Calls before the measured time. They compile the code and fill the caches, and Holdfast notices the contention. */
+  /** The time of young processes, from their first call. */
+  readonly young: { readonly fromMs: number; readonly durationMs: number };
+  /** Calls before the time of warm processes. They compile the code and fill the caches, and Holdfast notices the contention. */
   readonly warmUpMs: number;
   readonly durationMs: number;
-  /** The names of the mixes and of the stores; by default all. */
+  /** The names of the mixes, the ages and the stores; by default all. */
+  readonly ages?: readonly Age[] | undefined;
   readonly mixes?: readonly string[] | undefined;
   readonly stores?: readonly StoreName[] | undefined;
   /** In place of each mix's own number. */
@@ -39,8 +51,10 @@ const USUAL_PROCESSES_COUNT = 4;
 /** The peers are native code, and reach their rate within a second. Ours has to be compiled first. */
 const PEERS_WARM_UP_SHARE = 1 / 8;
 
+type OutcomesByAge = ReadonlyMap<Age, Outcomes>;
+
 /** The runs of a mix, by store. */
-type Runs = ReadonlyMap<StoreName, readonly Outcomes[]>;
+type Runs = ReadonlyMap<StoreName, readonly OutcomesByAge[]>;
 
 /** Measures the rows. They are ordered by the kind of figure, so the rates of all mixes stand together. */
 export function measureMixes(sizes: MixesSizes): Promise<readonly Row[]> {
@@ -50,18 +64,24 @@ export function measureMixes(sizes: MixesSizes): Promise<readonly Row[]> {
     const measured: (readonly [Mix, Runs])[] = [];
     for (const mix of chosenMixes(sizes)) {
       const keys = { shape: mix.shape, count: mix.keysFactor * sizes.keysCount };
-      const runs = new Map(stores.map((store): [StoreName, Outcomes[]] => [store, []]));
+      const runs = new Map(stores.map((store): [StoreName, OutcomesByAge[]] => [store, []]));
       for (let round = 0; round < sizes.rounds; round += 1)
         for (const [store, outcomes] of runs)
           outcomes.push(await runMix(mix, await loaded(store, keys), sizes));
       measured.push([mix, runs]);
     }
     return FIGURES.flatMap((figure) =>
-      measured
-        .filter(([mix]) => figure.isOf?.(mix) ?? true)
-        .flatMap(([mix, runs]) => rowsOf(figure, mix, runs)),
+      chosenAges(sizes).flatMap((age) =>
+        measured
+          .filter(([mix]) => figure.isOf?.(mix) ?? true)
+          .flatMap(([mix, runs]) => rowsOf({ figure, age, mix }, runs)),
+      ),
     );
   });
+}
+
+function chosenAges({ ages }: MixesSizes): readonly Age[] {
+  return AGES.filter((age) => ages?.includes(age) ?? true);
 }
 
 function chosenMixes({ mixes, processesCount }: MixesSizes): readonly Mix[] {
@@ -103,7 +123,7 @@ async function moduleOf(store: StoreName, directory: string, sizes: MixesSizes):
   return join(dirname(command), "../module/index.js");
 }
 
-function runMix(mix: Mix, loaded: Setting, sizes: MixesSizes): Promise<Outcomes> {
+function runMix(mix: Mix, loaded: Setting, sizes: MixesSizes): Promise<OutcomesByAge> {
   return withDirectory(async (directory) => {
     const setting = { ...loaded, folder: join(directory, "data") };
     await copyDurably(loaded.folder, setting.folder);
@@ -116,14 +136,22 @@ function runMix(mix: Mix, loaded: Setting, sizes: MixesSizes): Promise<Outcomes>
     try {
       // One after the other: the first process is Holdfast's first server.
       while (children.length < mix.processesCount) children.push(await startWorker(setting, flags));
-      const run = { type: "run", work: mix, countFromMs: Date.now() + warmUpMs, durationMs } as const;
-      const all = await Promise.all(
-        children.map((child, index) =>
-          ask<Outcome>(child, { ...run, writer: index + 1, isBlocker: mix.hasBlocker && index === 0 }),
-        ),
-      );
+      const times = { young: sizes.young, warm: { fromMs: warmUpMs, durationMs } };
+      const beganMs = Date.now();
+      const outcomes = new Map<Age, Outcomes>();
+      let all: readonly Outcome[] = [];
+      for (const age of chosenAges(sizes)) {
+        const countFromMs = Math.max(beganMs + times[age].fromMs, Date.now());
+        const run = { type: "run", work: mix, countFromMs, durationMs: times[age].durationMs } as const;
+        all = await Promise.all(
+          children.map((child, index) =>
+            ask<Outcome>(child, { ...run, writer: index + 1, isBlocker: mix.hasBlocker && index === 0 }),
+          ),
+        );
+        outcomes.set(age, { all, counted: mix.hasBlocker ? all.slice(1) : all });
+      }
       if (mix.write === "transaction") await checkUpdates(children, all);
-      return { all, counted: mix.hasBlocker ? all.slice(1) : all };
+      return outcomes;
     } finally {
       await Promise.all(children.map((child) => child.stop()));
     }
@@ -155,14 +183,20 @@ async function ask<T>(child: Child, order: Order): Promise<T> {
 }
 
 /** One row beside the peers, with the goal at the better one. Without Holdfast, each peer has a row that names it. */
-function rowsOf(figure: Figure, mix: Mix, runs: Runs): readonly Row[] {
+function rowsOf(
+  { figure, age, mix }: { readonly figure: Figure; readonly age: Age; readonly mix: Mix },
+  runs: Runs,
+): readonly Row[] {
   const about = {
-    row: `${figure.name}: ${mix.title}`,
+    row: `${figure.name}, ${age}: ${mix.title}`,
     unit: figure.unit,
     isLowerBetter: figure.isLowerBetter,
   };
   const { holdfast: ours, ...peers } = Object.fromEntries(
-    Array.from(runs, ([store, outcomes]) => [store, outcomes.map(figure.of)] as const),
+    Array.from(
+      runs,
+      ([store, rounds]) => [store, rounds.flatMap((round) => round.get(age) ?? []).map(figure.of)] as const,
+    ),
   );
   if (ours === undefined)
     return Object.entries(peers).map(([store, values]) =>

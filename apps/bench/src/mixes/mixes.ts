@@ -50,11 +50,11 @@ const UUIDS = { shape: "uuid", processesCount: 6 } as const;
 
 /** All rows, in their order. */
 export const MIXES: readonly Mix[] = [
-  { ...USUAL, name: "gets", title: "only gets", writeShare: 0, goal: 1.2 },
+  { ...USUAL, name: "gets", title: "only gets", writeShare: 0, goal: 1.5 },
   { ...USUAL, name: "99-1", title: "99/1", writeShare: 0.01, goal: 1.2 },
-  { ...USUAL, name: "95-5", title: "95/5", goal: 1.3 },
+  { ...USUAL, name: "95-5", title: "95/5", goal: 1.2 },
   { ...USUAL, ...UUIDS, name: "uuids", title: "95/5, UUIDs, 6 processes", goal: 1.3 },
-  { ...USUAL, name: "50-50", title: "50/50", writeShare: 0.5, goal: 2 },
+  { ...USUAL, name: "50-50", title: "50/50", writeShare: 0.5, goal: 1.5 },
   { ...USUAL, name: "puts", title: "only puts", writeShare: 1, goal: 3 },
   {
     ...USUAL,
@@ -65,7 +65,7 @@ export const MIXES: readonly Mix[] = [
     goal: 1.3,
   },
   { ...USUAL, name: "scans", title: "scans of 20, 5 % puts", read: "scan", goal: 1 },
-  { ...TRANSACTIONS, name: "transactions", title: "transactions over two keys", goal: 2 },
+  { ...TRANSACTIONS, name: "transactions", title: "transactions over two keys", goal: 1.5 },
   { ...USUAL, name: "alone", title: "95/5, alone", processesCount: 1, goal: 1.3 },
   { ...USUAL, name: "blocker", title: "95/5 beside a worker that blocks", hasBlocker: true, goal: 1.2 },
   { ...TRANSACTIONS, ...UUIDS, name: "uuid-transactions", title: "transactions, UUIDs, 6 processes" },

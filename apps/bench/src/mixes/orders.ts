@@ -7,6 +7,10 @@ import type { KeySet, Work } from "./mixes.ts";
 export const STORE_NAMES = ["holdfast", "better-sqlite3", "lmdb"] as const;
 export type StoreName = (typeof STORE_NAMES)[number];
 
+/** When a process is measured: soon after its start, or when its code is compiled and its caches are full. */
+export const AGES = ["young", "warm"] as const;
+export type Age = (typeof AGES)[number];
+
 /** The argument of a process. */
 export interface Setting {
   readonly store: StoreName;
@@ -47,6 +51,6 @@ export interface Outcome {
   readonly residentBytes: number;
   readonly reads: Durations;
   readonly writes: Durations;
-  /** Items that its transactions wrote, the warm-up included. */
+  /** Items that its transactions wrote, the warm-up and earlier runs included. */
   readonly updatesCount: number;
 }

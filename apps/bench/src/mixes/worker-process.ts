@@ -17,6 +17,8 @@ const BLOCK_PERIOD_MS = 1000;
 
 const setting = JSON.parse(process.argv[2] ?? "") as Setting;
 const store = await openStore(setting);
+/** They last from run to run, because a later run sees the values of an earlier one. */
+let runCalls: CheckedCalls | undefined;
 process.on("message", (line) => {
   void obey(JSON.parse(String(line)) as Order).then((answer) => say(JSON.stringify(answer)));
 });
@@ -30,8 +32,9 @@ async function obey(order: Order): Promise<unknown> {
 }
 
 async function run({ work, writer, isBlocker, countFromMs, durationMs }: Run): Promise<Outcome> {
-  const calls = new CheckedCalls(store, setting.keys, writer);
-  if (work.read === "scan") calls.prepareScans();
+  const calls = runCalls ?? new CheckedCalls(store, setting.keys, writer);
+  if (runCalls === undefined && work.read === "scan") calls.prepareScans();
+  runCalls = calls;
   const [read, write] = [calls[work.read].bind(calls), calls[work.write].bind(calls)];
   const [reads, writes] = [new Histogram(), new Histogram()];
   const fromMs = performance.now() + countFromMs - Date.now();

@@ -7,6 +7,7 @@ import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { installPackage } from "@holdfast/real-faults";
 import { makeVolume } from "holdfast";
+import { measuredEnvironment } from "../child.ts";
 import { type Measure, measureRow, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
 
@@ -59,8 +60,7 @@ export function measureStart({ rounds, command }: StartSizes): Promise<readonly 
 }
 
 function timeOf(...args: readonly string[]): Measure {
-  // Parsing certificates would slow both sides, and flatter the ratio.
-  const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
+  const env = measuredEnvironment();
   return () => {
     const startMs = performance.now();
     execFileSync(process.execPath, args, { env });

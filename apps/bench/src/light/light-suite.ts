@@ -1,0 +1,158 @@
+/*
+ * Light: four new processes with a few hundred calls a second, beside better-sqlite3 and Redis. Most services never have more.
+ */
+import { dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { builtSqlite, installPackage } from "@holdfast/real-faults";
+import { type Child, startChild } from "../child.ts";
+import { type Row, rowOf } from "../contest.ts";
+import { quantileOf } from "../mixes/histogram.ts";
+import { connectRedis, hasRedis, withRedis } from "../peers/redis.ts";
+import { withDirectory } from "../scratch.ts";
+import type { Look, Order, Setting } from "./orders.ts";
+
+/** Work of the suite. */
+export interface LightSizes {
+  readonly rounds: number;
+  readonly keysCount: number;
+  /** When each measured period begins, from the first call. */
+  readonly fromsMs: readonly number[];
+  readonly durationMs: number;
+  /** False leaves out better-sqlite3, which has to be compiled. */
+  readonly hasSqlite: boolean;
+  /** The command as it is installed, beside the module; by default both are bundled first. */
+  readonly command?: string | undefined;
+}
+
+/** What all processes of a store have done in one period. */
+interface Period {
+  readonly looks: readonly Look[];
+  /** In percent of a core. */
+  readonly processorShare: number;
+  readonly residentBytes: number;
+}
+
+/** The totals of a server since its start. */
+type ServerUse = Pick<Look, "processorUs" | "residentBytes">;
+
+interface Figure {
+  readonly name: string;
+  readonly unit: string;
+  readonly of: (period: Period, timers: Period) => number;
+}
+
+const PROCESSES_COUNT = 4;
+const MIB = 1 << 20;
+
+const FIGURES: readonly Figure[] = [
+  {
+    name: "processor time",
+    unit: "% of a core",
+    of: (period, timers) => period.processorShare - timers.processorShare,
+  },
+  waitOf("median get", "gets", 0.5),
+  waitOf("p99 of a get", "gets", 0.99),
+  waitOf("median put", "puts", 0.5),
+  waitOf("p99 of a put", "puts", 0.99),
+  { name: "memory", unit: "MiB", of: ({ residentBytes }) => residentBytes / MIB },
+];
+
+/** Measures the rows. */
+export function measureLight(sizes: LightSizes): Promise<readonly Row[]> {
+  return withDirectory(async (directory) => {
+    const command = sizes.command ?? (await installPackage(directory));
+    const sides = new Map<string, () => Promise<readonly Period[]>>();
+    sides.set("ours", () => inFolder("holdfast", join(dirname(command), "../module/index.js"), sizes));
+    if (sizes.hasSqlite) sides.set("better-sqlite3", () => inFolder("better-sqlite3", builtSqlite(), sizes));
+    if (hasRedis()) sides.set("Redis, fsync always", () => onRedis(sizes));
+    else process.stderr.write("redis-server is not installed: Redis is left out\n");
+    const runs: { side: string; periods: readonly Period[]; timers: readonly Period[] }[] = [];
+    for (let round = 0; round < sizes.rounds; round += 1) {
+      const timers = await inFolder("timers", "", sizes);
+      for (const [side, measure] of sides) runs.push({ side, periods: await measure(), timers });
+    }
+    return sizes.fromsMs.flatMap((fromMs, index) =>
+      FIGURES.map(({ name, unit, of }) => {
+        const figures: Record<string, number[]> = {};
+        for (const { side, periods, timers } of runs) {
+          const [period, alone] = [periods[index], timers[index]];
+          if (period !== undefined && alone !== undefined) (figures[side] ??= []).push(of(period, alone));
+        }
+        const { ours = [], ...peers } = figures;
+        const row = `seconds ${fromMs / 1000} to ${(fromMs + sizes.durationMs) / 1000}: ${name}`;
+        return rowOf({ row, unit, isLowerBetter: true }, ours, peers);
+      }),
+    );
+  });
+}
+
+function waitOf(name: string, calls: "gets" | "puts", share: number): Figure {
+  const of = ({ looks }: Period): number =>
+    quantileOf(
+      looks.map((look) => look[calls]),
+      share,
+    );
+  return { name, unit: "ms", of };
+}
+
+function inFolder(store: Setting["store"], module: string, sizes: LightSizes): Promise<readonly Period[]> {
+  const noServer = (): Promise<ServerUse> => Promise.resolve({ processorUs: 0, residentBytes: 0 });
+  return withDirectory((directory) =>
+    run({ store, module, location: join(directory, "data"), keysCount: sizes.keysCount }, sizes, noServer),
+  );
+}
+
+function onRedis(sizes: LightSizes): Promise<readonly Period[]> {
+  return withRedis("fsync-always", async (url = "", location = "") => {
+    const redis = await connectRedis(url);
+    const serverUse = async (): Promise<ServerUse> => {
+      const info = await redis.info();
+      const field = (name: string): number => Number(new RegExp(`^${name}:(.+)$`, "m").exec(info)?.[1]);
+      const seconds = field("used_cpu_user") + field("used_cpu_sys");
+      return { processorUs: 1e6 * seconds, residentBytes: field("used_memory_rss") };
+    };
+    const setting = { store: "redis", module: "", location, keysCount: sizes.keysCount } as const;
+    return await run(setting, sizes, serverUse).finally(() => redis.close());
+  });
+}
+
+/** Another process loads the store, so that the measured ones are new. */
+async function run(
+  setting: Setting,
+  { fromsMs, durationMs }: LightSizes,
+  serverUse: () => Promise<ServerUse>,
+): Promise<readonly Period[]> {
+  const loader = await startService(setting);
+  await ask([loader], "load").finally(() => loader.stop());
+  const children: Child[] = [];
+  try {
+    while (children.length < PROCESSES_COUNT) children.push(await startService(setting));
+    await ask(children, "begin");
+    const beganMs = performance.now();
+    const periods: Period[] = [];
+    for (const fromMs of fromsMs) {
+      await sleep(Math.max(0, beganMs + fromMs - performance.now()));
+      const [before] = await Promise.all([serverUse(), ask(children, "look")]);
+      await sleep(durationMs);
+      const [after, looks] = await Promise.all([serverUse(), ask<Look>(children, "look")]);
+      let processorShare = (after.processorUs - before.processorUs) / durationMs / 10;
+      let { residentBytes } = after;
+      for (const look of looks) {
+        processorShare += look.processorUs / look.elapsedMs / 10;
+        residentBytes += look.residentBytes;
+      }
+      periods.push({ looks, processorShare, residentBytes });
+    }
+    return periods;
+  } finally {
+    await Promise.all(children.map((child) => child.stop()));
+  }
+}
+
+async function startService(setting: Setting): Promise<Child> {
+  return (await startChild("light/service-process.js", [JSON.stringify(setting)])).child;
+}
+
+function ask<T>(children: readonly Child[], order: Order): Promise<T[]> {
+  return Promise.all(children.map(async (child) => JSON.parse(await child.ask(order)) as T));
+}

@@ -1,0 +1,80 @@
+/*
+ * One process of a service with few requests. It opens a store and obeys orders. A wrong result ends it.
+ */
+import { say } from "../child.ts";
+import { Histogram } from "../mixes/histogram.ts";
+import { keysOf } from "../mixes/items.ts";
+import { processorUs } from "../processor-time.ts";
+import type { Look, Order, Setting } from "./orders.ts";
+import { openStore, sessionOf } from "./stores.ts";
+
+const CALLS_PER_SECOND = 200;
+const PUT_SHARE = 0.1;
+
+/** Puts that a load has under way. */
+const LOAD_WIDTH = 1000;
+
+const setting = JSON.parse(process.argv[2] ?? "") as Setting;
+const keyOf = keysOf("session");
+const store = await openStore(setting);
+let since = newPeriod();
+let timer: NodeJS.Timeout | undefined;
+process.on("message", (order) => {
+  void obey(String(order) as Order).then((answer) => say(JSON.stringify(answer ?? "done")));
+});
+process.once("disconnect", () => {
+  clearTimeout(timer);
+  void store.close();
+});
+say("open");
+
+async function obey(order: Order): Promise<Look | void> {
+  if (order === "look") return look();
+  return order === "load" ? await load() : callFrom(performance.now());
+}
+
+async function load(): Promise<void> {
+  for (let start = 0; start < setting.keysCount; start += LOAD_WIDTH) {
+    const length = Math.min(LOAD_WIDTH, setting.keysCount - start);
+    const keys = Array.from({ length }, (_, offset) => keyOf(start + offset));
+    await Promise.all(keys.map((key) => store.put(key, sessionOf(key))));
+  }
+}
+
+/** Requests arrive independently of each other and of the answers, so a slow store gets as many as a quick one. */
+function callFrom(dueMs: number): void {
+  let nextMs = dueMs;
+  for (; nextMs <= performance.now(); nextMs -= (1000 / CALLS_PER_SECOND) * Math.log(1 - Math.random()))
+    void call();
+  timer = setTimeout(callFrom, Math.ceil(nextMs - performance.now()), nextMs);
+}
+
+async function call(): Promise<void> {
+  const key = keyOf(Math.floor(Math.random() * setting.keysCount));
+  const isPut = Math.random() < PUT_SHARE;
+  const beganMs = performance.now();
+  if (isPut) await store.put(key, sessionOf(key));
+  else if ((await store.get(key))?.key !== key) throw new Error(`${key} lacks its value`);
+  (isPut ? since.puts : since.gets).add(performance.now() - beganMs);
+}
+
+function look(): Look {
+  const before = since;
+  since = newPeriod();
+  return {
+    elapsedMs: since.atMs - before.atMs,
+    processorUs: since.processorUs - before.processorUs,
+    residentBytes: process.memoryUsage.rss(),
+    gets: before.gets.durations(),
+    puts: before.puts.durations(),
+  };
+}
+
+function newPeriod(): { atMs: number; processorUs: number; gets: Histogram; puts: Histogram } {
+  return {
+    atMs: performance.now(),
+    processorUs: processorUs(),
+    gets: new Histogram(),
+    puts: new Histogram(),
+  };
+}

@@ -1,0 +1,84 @@
+/*
+ * The stores behind one interface for JSON values. Each write is durable when it returns.
+ */
+import { pathToFileURL } from "node:url";
+import type * as Holdfast from "holdfast";
+import { openStore as openByteStore } from "../mixes/stores.ts";
+import type { Setting } from "./orders.ts";
+
+/** A value of about 200 bytes, as a session has it. */
+export interface Session {
+  readonly key: string;
+  readonly seenAtMs: number;
+  readonly roles: readonly string[];
+  readonly note: string;
+}
+
+export interface JsonStore {
+  get(key: string): Promise<Session | undefined>;
+  put(key: string, session: Session): Promise<unknown>;
+  close(): unknown;
+}
+
+/** A new value for a key. */
+export function sessionOf(key: string): Session {
+  return { key, seenAtMs: Date.now(), roles: ["reader", "writer"], note: "n".repeat(100) };
+}
+
+/** Opens a store, and loads no module of another. */
+export function openStore(setting: Setting): Promise<JsonStore> {
+  const openers = {
+    holdfast: openHoldfast,
+    "better-sqlite3": openSqlite,
+    redis: openRedis,
+    timers: openNone,
+  };
+  return openers[setting.store](setting);
+}
+
+async function openHoldfast({ module, location }: Setting): Promise<JsonStore> {
+  // The suite has chosen the module for the store.
+  const { open } = (await import(pathToFileURL(module).href)) as typeof Holdfast;
+  return await open<Session>(location);
+}
+
+async function openSqlite({ module, location, keysCount }: Setting): Promise<JsonStore> {
+  const keys = { shape: "session", count: keysCount } as const;
+  const store = await openByteStore({ store: "better-sqlite3", module, folder: location, keys });
+  const decoder = new TextDecoder();
+  return {
+    async get(key) {
+      const bytes = await store.get(key);
+      return bytes && parsed(decoder.decode(bytes));
+    },
+    put: async (key, session) => await store.put(key, Buffer.from(JSON.stringify(session))),
+    close: () => store.close(),
+  };
+}
+
+async function openRedis({ location }: Setting): Promise<JsonStore> {
+  const { Redis } = await import("ioredis");
+  const redis = new Redis({ path: location, lazyConnect: true, retryStrategy: null });
+  await redis.connect();
+  return {
+    async get(key) {
+      const text = await redis.get(key);
+      return text === null ? undefined : parsed(text);
+    },
+    put: (key, session) => redis.set(key, JSON.stringify(session)),
+    close: () => redis.quit(),
+  };
+}
+
+function openNone(): Promise<JsonStore> {
+  return Promise.resolve({
+    get: (key) => Promise.resolve(sessionOf(key)),
+    put: () => Promise.resolve(),
+    close: () => undefined,
+  });
+}
+
+function parsed(text: string): Session {
+  // Only this suite has written the store, and the reader checks the key.
+  return JSON.parse(text) as Session;
+}
