@@ -55,3 +55,13 @@ test("a watcher of a quiet prefix keeps its position through an eviction", async
 
   expect((await next).value).toMatchObject({ key: "quiet/1", value: 2 });
 });
+
+test.each(["k", "é", "aé", "éa", "éab", "ab"])("a get of %s waits for the put before it", async (key) => {
+  const db = await openHere(await newFolder());
+  await db.put(key, "old");
+  await db.get(key);
+
+  const [, found] = await Promise.all([db.put(key, "new"), db.get(key)]);
+
+  expect(found).toBe("new");
+});

@@ -10,7 +10,7 @@ import {
 } from "@holdfast/environment/internal";
 import { type Bytes, type Dataset, identityOf, storeOf } from "@holdfast/item-store/internal";
 import { Bodies } from "./bodies.ts";
-import { type Extent, extentOf, type KeyBounds, nameOf } from "./extents.ts";
+import { endingOf, type Extent, extentOf, type KeyBounds } from "./extents.ts";
 import { type Claim, Places, READING } from "./places.ts";
 
 /** The keys of a call: a list, or all within bounds. */
@@ -106,8 +106,9 @@ export class CallLine {
 
   /** The same for one key. @internal */
   isKeyReadable(key: Bytes): boolean {
-    const { places } = this;
-    return !places.hasWrites || places.isUnused(nameOf(this.#dataset, key)) || this.isReadable([key]);
+    if (!this.places.hasWrites) return true;
+    const ending = typeof key === "string" ? endingOf(key) : undefined;
+    return (ending !== undefined && this.places.isUnused(ending)) || this.isReadable([key]);
   }
 
   /** Takes the place of a read. The caller must end it. */

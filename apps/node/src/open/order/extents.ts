@@ -36,6 +36,16 @@ export function nameOf(dataset: string, key: Bytes): string {
   return dataset + (isAscii ? key : Buffer.from(key).toString("latin1"));
 }
 
+/** The number of different results of {@link endingOf}. */
+export const ENDINGS_COUNT = 1024;
+
+/** A number from the last two characters of a text, if they are ASCII. A key that has one shares it with its name. */
+export function endingOf(text: string): number | undefined {
+  const last = text.charCodeAt(text.length - 1);
+  const before = text.charCodeAt(text.length - 2);
+  return last < 0x80 && before < 0x80 ? (31 * before + last) % ENDINGS_COUNT : undefined;
+}
+
 /** The extent of keys, which may repeat, or of bounds. */
 export function extentOf(dataset: string, keys: readonly Bytes[] | KeyBounds): Extent {
   if (!isList(keys)) return spanOf(dataset, keys);

@@ -7,7 +7,7 @@
  *
  * A call joins the queues of all its keys at once, and waits only for earlier calls. So no two calls wait for each other.
  */
-import { type Extent, isSpan, overlaps } from "./extents.ts";
+import { endingOf, ENDINGS_COUNT, type Extent, isSpan, overlaps } from "./extents.ts";
 
 /** The kind of all reads. Any other object is a kind of writes that may share a lane. */
 export const READING: object = {};
@@ -51,6 +51,8 @@ export class Places {
   readonly #all: Set<Place> = new Set();
   readonly #spans: Set<Place> = new Set();
   readonly #queues: Map<string, Queue> = new Map();
+  /** The number of queues for each ending of their names. */
+  readonly #endings: Uint32Array = new Uint32Array(ENDINGS_COUNT);
   /** The places that may begin. A loop works through them, because each may let further ones begin. */
   readonly #due: Place[] = [];
   #stamp = 0;
@@ -99,9 +101,9 @@ export class Places {
     this.#beginDue();
   }
 
-  /** True if no call can have this name among its keys. */
-  isUnused(name: string): boolean {
-    return this.#spans.size === 0 && !this.#queues.has(name);
+  /** True if no call has a key with this ending. That is far quicker to tell than whether one has the key. */
+  isUnused(ending: number): boolean {
+    return this.#spans.size === 0 && this.#endings[ending] === 0;
   }
 
   /** True if a read of this extent may begin at once. For a key on which reads wait, the answer is false too. */
@@ -128,6 +130,7 @@ export class Places {
     const queue = this.#queues.get(name);
     if (queue === undefined) {
       this.#queues.set(name, { admittedCount: 1, lastAdmitted: place, waiting: undefined });
+      this.#count(name, 1);
       return;
     }
     place.blockedCount += 1;
@@ -140,7 +143,14 @@ export class Places {
     if (queue === undefined) return;
     if (queue.waiting?.delete(place) !== true) queue.admittedCount -= 1;
     this.#admit(queue);
-    if (queue.admittedCount === 0) this.#queues.delete(name);
+    if (queue.admittedCount > 0) return;
+    this.#queues.delete(name);
+    this.#count(name, -1);
+  }
+
+  #count(name: string, by: 1 | -1): void {
+    const ending = endingOf(name);
+    if (ending !== undefined) this.#endings[ending] = (this.#endings[ending] ?? 0) + by;
   }
 
   #admit(queue: Queue): void {
