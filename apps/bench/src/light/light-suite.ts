@@ -96,10 +96,13 @@ function waitOf(name: string, calls: "gets" | "puts", share: number): Figure {
 }
 
 function inFolder(store: Setting["store"], module: string, sizes: LightSizes): Promise<readonly Period[]> {
-  const noServer = (): Promise<ServerUse> => Promise.resolve({ processorUs: 0, residentBytes: 0 });
   return withDirectory((directory) =>
     run({ store, module, location: join(directory, "data"), keysCount: sizes.keysCount }, sizes, noServer),
   );
+}
+
+function noServer(): Promise<ServerUse> {
+  return Promise.resolve({ processorUs: 0, residentBytes: 0 });
 }
 
 function onRedis(sizes: LightSizes): Promise<readonly Period[]> {
