@@ -39,10 +39,20 @@ const NOT_CALLED = {
   Volume: "openVolume makes it",
   Dataset: "Volume.dataset makes it",
   Lanes: "an adapter makes it with its own functions",
+  "Lanes.next": "only a CallLine calls it",
   ...Object.fromEntries(
-    ["", ".of", ".extentOf", ".isReadable", ".turn", ".read", ".afterWrites", ".alone", ".write"].map(
-      (call) => [`CallLine${call}`, "an adapter has checked the keys of its user"],
-    ),
+    [
+      "",
+      ".of",
+      ".extentOf",
+      ".isReadable",
+      ".isKeyReadable",
+      ".turn",
+      ".read",
+      ".afterWrites",
+      ".alone",
+      ".write",
+    ].map((call) => [`CallLine${call}`, "an adapter has checked the keys of its user"]),
   ),
 };
 
