@@ -3,7 +3,7 @@
  *
  * The files are read on the calling thread. They come from the kernel's memory, and the answer is needed when threads are scarce.
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import type { ProcessActivity, ProcessIdentity } from "@holdfast/environment";
 import { systemCode } from "./failures.ts";
 import { parseProcessStat, statFields, threadOf } from "./process-identity.ts";
@@ -32,11 +32,21 @@ export function activityOf(process: ProcessIdentity, own: ProcessIdentity): Proc
       readdirSync(`${folder}/task`).some(
         (other) => Number(other) !== caller && isThreadRunnable(`${folder}/task/${other}`),
       );
-    return { state: isRunnable ? "runnable" : "waiting", ranMs };
+    return { state: isRunnable ? "runnable" : "waiting", ranMs, isBehindNetwork: hasOtherNetwork(folder) };
   } catch (error) {
     // It has ended, the system has no /proc or hides the process, or this process has no free descriptor.
     if (systemCode(error) === undefined) throw error;
     return undefined;
+  }
+}
+
+/** False if that cannot be told: the namespaces of another user's process are hidden (namespaces(7)). */
+function hasOtherNetwork(folder: string): boolean {
+  try {
+    return readlinkSync(`${folder}/ns/net`) !== readlinkSync("/proc/self/ns/net");
+  } catch (error) {
+    if (systemCode(error) === undefined) throw error;
+    return false;
   }
 }
 

@@ -1,4 +1,4 @@
-import { type ChildProcess, fork, spawn } from "node:child_process";
+import { type ChildProcess, fork, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -207,6 +207,19 @@ describe("the activity of a process", () => {
     try {
       await expect.poll(() => nodeProcesses.activityOf?.(identity)?.ranMs).toBeGreaterThan(0);
       expect(stateOf(identity)).toBe("runnable");
+    } finally {
+      await kill();
+    }
+  });
+
+  const UNSHARE = ["--user", "--map-root-user", "--net"];
+
+  test.for([true, false])("tells whether it has another network: %s", async (isOther, { skip }) => {
+    skip(isOther && spawnSync("unshare", [...UNSHARE, "true"]).status !== 0, "no namespace can be made");
+    const { identity, kill } = await (isOther ? start("unshare", [...UNSHARE, "sleep", "60"]) : start());
+
+    try {
+      await expect.poll(() => nodeProcesses.activityOf?.(identity)?.isBehindNetwork).toBe(isOther);
     } finally {
       await kill();
     }
