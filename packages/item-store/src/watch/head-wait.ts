@@ -13,7 +13,6 @@ import type { LogPosition } from "./position.ts";
 export interface Listener {
   /** Only changes of keys that begin with it end the wait. */
   readonly prefix: Uint8Array;
-  readonly signal?: AbortSignal | undefined;
   /** Is given a function that tells how far the wait has passed the changes of other keys. */
   readonly onWait?: (passed: () => string | undefined) => void;
 }
@@ -41,7 +40,7 @@ export class HeadWait {
   }
 
   /** Resolves with the first page that has a change for the listener, or that all watchers must see. */
-  join({ prefix, signal, onWait }: Listener): Promise<LogPage | LogProblem> {
+  join({ prefix, onWait }: Listener, signal: AbortSignal | undefined): Promise<LogPage | LogProblem> {
     return new Promise((resolve, reject) => {
       let isAsleep = true;
       let passed: string | undefined;

@@ -14,8 +14,7 @@ import type { LogPosition } from "./position.ts";
 const PAGES_MAX = 256;
 const PAGES_BYTES_MAX = 8 * 1024 * 1024;
 
-/** The prefix of all keys. */
-export const ANY_KEY: Uint8Array = new Uint8Array(0);
+const OF_ALL_KEYS: Listener = { prefix: new Uint8Array(0) };
 
 /** What a member knows of one log. */
 interface Feed {
@@ -49,7 +48,12 @@ export class LogReader {
   }
 
   /** The page with the change behind a position, or a later one if none between them is for the listener. After a long wait it may be empty. */
-  async next(dataset: bigint, after: LogPosition, listener: Listener): Promise<LogPage | LogProblem> {
+  async next(
+    dataset: bigint,
+    after: LogPosition,
+    signal?: AbortSignal,
+    listener: Listener = OF_ALL_KEYS,
+  ): Promise<LogPage | LogProblem> {
     const feed = this.#feedAt(dataset, after);
     const isAwaited = feed.waiting?.after.place === after.place;
     if (after.place < feed.head && !isAwaited)
@@ -58,9 +62,9 @@ export class LogReader {
       );
     if (feed.waiting === undefined) void this.#wait(feed, (feed.waiting = new HeadWait(after)));
     const { waiting } = feed;
-    if (waiting.after.place === after.place) return await waiting.join(listener);
+    if (waiting.after.place === after.place) return await waiting.join(listener, signal);
     // The shared request is for an earlier place, so its problem need not be this watcher's.
-    const page = await waiting.join({ prefix: ANY_KEY, signal: listener.signal });
+    const page = await waiting.join(OF_ALL_KEYS, signal);
     return typeof page !== "string" && page.continues(after) ? page : new LogPage(after);
   }
 

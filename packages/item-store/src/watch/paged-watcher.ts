@@ -28,8 +28,8 @@ export type WantedPages = "all" | "own";
 /** A watch that has begun. */
 export interface WatchSource {
   readonly start: string;
-  /** Waits for the page behind the last one. */
-  next(wanted: WantedPages): Promise<WatchPage>;
+  /** Waits for the page behind the last one. By default all are wanted. */
+  next(wanted?: WantedPages): Promise<WatchPage>;
   /** The position up to which such a wait has passed over pages, if one has. */
   passed?(): string | undefined;
   /** The loop has ended, perhaps during that wait. */

@@ -6,7 +6,7 @@ import { DatasetDestroyedError } from "../datasets/life.ts";
 import { userValueOf } from "../lifetimes/stored-value.ts";
 import { WatchExpiredError } from "./errors.ts";
 import type { LogPage } from "./log-page.ts";
-import { ANY_KEY, type LogReader } from "./log-reader.ts";
+import type { LogReader } from "./log-reader.ts";
 import { PagedWatcher, type WantedPages, type WatchPage } from "./paged-watcher.ts";
 import { type LogProblem, WATCHED_DATASETS_MAX } from "./ports.ts";
 import { type LogPosition, parsePosition, positionText } from "./position.ts";
@@ -27,10 +27,10 @@ export function watchDataset(
     const ending = makeAborter();
     let passed: (() => string | undefined) | undefined;
     const onWait = (tell: typeof passed): void => void (passed = tell);
-    const next = async (wanted: WantedPages): Promise<WatchPage> => {
+    const next = async (wanted?: WantedPages): Promise<WatchPage> => {
       reader.check();
-      const listener = { prefix: wanted === "all" ? ANY_KEY : prefix, signal: ending.signal, onWait };
-      const page = await reader.next(id, after, listener);
+      const listener = wanted === "own" ? { prefix, onWait } : undefined;
+      const page = await reader.next(id, after, ending.signal, listener);
       if (typeof page === "string") throw errorOf(page, name);
       if (page.isBeforeGap && page.last === after.place) throw new WatchExpiredError(name, "too-large");
       const events = eventsOf(page, after, prefix);
