@@ -54,7 +54,7 @@ export class Gatherer<Step> {
   }
 
   /** True if a step of this size would wait for no earlier commit. */
-  startsWith(sizeBytes: number): boolean {
+  takesAtOnce(sizeBytes: number): boolean {
     return this.#firstBytes + sizeBytes <= this.#gathering.bytesMax;
   }
 

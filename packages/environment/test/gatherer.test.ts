@@ -81,11 +81,11 @@ test("a shared commit is aborted only when all its callers have given up", async
 test("only the first commit takes a step without a wait, and only up to its size", async () => {
   const duringCommit: boolean[] = [];
   const { gatherer, add } = rig({
-    commit: () => Promise.resolve(void duringCommit.push(gatherer.startsWith(1))),
+    commit: () => Promise.resolve(void duringCommit.push(gatherer.takesAtOnce(1))),
   });
   const added = add("five.");
 
-  expect([gatherer.startsWith(3), gatherer.startsWith(4)]).toEqual([true, false]);
+  expect([gatherer.takesAtOnce(3), gatherer.takesAtOnce(4)]).toEqual([true, false]);
   await added;
   expect(duringCommit).toEqual([false]);
 });

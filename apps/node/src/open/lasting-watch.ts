@@ -43,9 +43,9 @@ class Source {
   readonly #dataset: Lasting<Dataset>;
   readonly #ending: AbortController = new AbortController();
   #pages: AsyncGenerator<WatchPage, void, void> | undefined;
-  /** That of the present membership. */
+  /** The watcher under the present membership. */
   #watcher: PagedWatcher | undefined;
-  /** Where that began. */
+  /** Where that watcher began. */
   #position = "";
   #release: Cancel | undefined;
 

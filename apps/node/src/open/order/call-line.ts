@@ -59,7 +59,7 @@ export class Lanes<Step> {
     if (this.#only !== undefined || company === undefined) return this.#only ?? new Gatherer(this.#gathering);
     const name = dataset + company;
     const latest = this.#latest.get(name);
-    if (latest?.startsWith(sizeBytes) === true) return latest;
+    if (latest?.takesAtOnce(sizeBytes) === true) return latest;
     const lane = new Gatherer(this.#gathering, () => {
       if (this.#latest.get(name) === lane) this.#latest.delete(name);
     });
