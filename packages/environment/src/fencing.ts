@@ -48,8 +48,6 @@ export interface ProcessActivity {
   readonly state: "runnable" | "waiting" | "stopped";
   /** The processor time that it has used, in milliseconds. */
   readonly ranMs: number;
-  /** True if it has another network namespace. Then a broken network may be the cause of its silence. */
-  readonly isBehindNetwork?: boolean;
 }
 
 /** Looks at the processes of this host. */

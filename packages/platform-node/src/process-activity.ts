@@ -14,7 +14,10 @@ const TICK_MS = 10;
 /** The places of `utime` and `stime` among the {@link statFields}. */
 const [USER_TICKS, KERNEL_TICKS] = [11, 12];
 
-/** Undefined if the process has ended or is hidden, and for the calling thread: what runs there is no later than the caller. */
+/**
+ * Undefined if the process has ended or is hidden, and for the calling thread: what runs there is no later than the caller. Also undefined if
+ * it runs in another network namespace: a broken network may be the cause of its silence, however busy it is.
+ */
 export function activityOf(process: ProcessIdentity, own: ProcessIdentity): ProcessActivity | undefined {
   const { thread, startTime } = threadOf(process) ?? { thread: process.pid, startTime: process.startTime };
   const caller = threadOf(own)?.thread ?? own.pid;
@@ -26,13 +29,14 @@ export function activityOf(process: ProcessIdentity, own: ProcessIdentity): Proc
     const fields = statFields(readFileSync(`${folder}/stat`, "latin1"));
     const ranMs = TICK_MS * (Number(fields[USER_TICKS]) + Number(fields[KERNEL_TICKS]));
     if (found.state === "T" || found.state === "t") return { state: "stopped", ranMs };
+    if (hasOtherNetwork(folder)) return undefined;
     // An event loop also sleeps while a thread of the pool waits for a processor.
     const isRunnable =
       found.state === "R" ||
       readdirSync(`${folder}/task`).some(
         (other) => Number(other) !== caller && isThreadRunnable(`${folder}/task/${other}`),
       );
-    return { state: isRunnable ? "runnable" : "waiting", ranMs, isBehindNetwork: hasOtherNetwork(folder) };
+    return { state: isRunnable ? "runnable" : "waiting", ranMs };
   } catch (error) {
     // It has ended, the system has no /proc or hides the process, or this process has no free descriptor.
     if (systemCode(error) === undefined) throw error;

@@ -16,7 +16,7 @@ interface Process extends TestMember {
 }
 
 /** Three processes that have each written a key; the first one serves. */
-async function service({ isOneKernel = true, isBehindNetwork = false } = {}) {
+async function service({ isOneKernel = true } = {}) {
   const world = await MemberWorld.format({ sizeBytes: 64 * MIB });
   const conditions = new Map<number, Condition>();
   const activityOf = ({ pid }: { readonly pid: number }): ProcessActivity => {
@@ -27,11 +27,7 @@ async function service({ isOneKernel = true, isBehindNetwork = false } = {}) {
       sleeping: "waiting",
       stopped: "stopped",
     } as const;
-    return {
-      state: states[condition],
-      ranMs: condition === "computing" ? world.clock.now() : 0,
-      isBehindNetwork,
-    };
+    return { state: states[condition], ranMs: condition === "computing" ? world.clock.now() : 0 };
   };
   const put = ({ member }: TestMember, key: string): Promise<void> =>
     member.dataset().then((dataset) => dataset.put(key, "value"));
@@ -143,30 +139,6 @@ describe("Y10: on one kernel", () => {
 
     expect(textOf(await world.finish(read))).toBe("value");
     expect(member.losses).toEqual([]);
-  });
-});
-
-describe("Y10: on one kernel, with a network between the processes", () => {
-  test.each([
-    { role: "server", key: "a", withinMs: 700 },
-    { role: "member", key: "b", withinMs: 2600 },
-  ] as const)("a $role that is cut off is replaced as soon as ever", async ({ role, key, withinMs }) => {
-    const { other, get, tookMs, ...processes } = await service({ isBehindNetwork: true });
-
-    processes[role].hold("sleeping");
-
-    expect(await tookMs(get(other, key))).toBeLessThan(withinMs);
-  });
-
-  test("a server that waits for a processor stays", async () => {
-    const { world, server, other, get, count } = await service({ isBehindNetwork: true });
-
-    server.hold("starved");
-    const read = get(other, "a");
-    await world.clock.advance(15_000);
-    await server.loop.unblock();
-
-    expect([textOf(await world.finish(read)), count("election.won")]).toEqual(["value", 1]);
   });
 });
 

@@ -182,8 +182,6 @@ export class Patience {
   #isHeldUp({ activity, chargedMs, sinceMs, askedMs }: Silence, { rid, turnsCount = 1 }: Suspect): boolean {
     if (activity?.state === "stopped") return false;
     if (this.clock.now() < (this.#runningUntilMs.get(rid) ?? Number.NEGATIVE_INFINITY)) return true;
-    // One that sleeps behind a network is more likely cut off than in a long turn.
-    if (activity?.state === "waiting" && activity.isBehindNetwork === true) return false;
     return (
       activity !== undefined && chargedMs < turnsCount * LONG_TURN_MS && askedMs - sinceMs < STARVED_MS_MAX
     );
