@@ -368,7 +368,7 @@ export class MemberParts {
       log,
       name,
       leaseMs,
-      mayStretch: leaseMs === undefined,
+      stretcher: leaseMs === undefined ? this.#patience.stretcher() : undefined,
     });
     this.itemOwners = new ItemOwners(rid, this.link, log);
     this.lockRelay = new LockRelay(this.link.call, this.superBlock.key, options.cryptography);

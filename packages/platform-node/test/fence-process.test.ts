@@ -214,16 +214,19 @@ describe("the activity of a process", () => {
 
   const UNSHARE = ["--user", "--map-root-user", "--net"];
 
-  test.for([true, false])("excuses no process that a network may have cut off: %s", async (isOther, { skip }) => {
-    skip(isOther && spawnSync("unshare", [...UNSHARE, "true"]).status !== 0, "no namespace can be made");
-    const { identity, kill } = await (isOther ? start("unshare", [...UNSHARE, "sleep", "60"]) : start());
+  test.for([true, false])(
+    "excuses no process that a network may have cut off: %s",
+    async (isOther, { skip }) => {
+      skip(isOther && spawnSync("unshare", [...UNSHARE, "true"]).status !== 0, "no namespace can be made");
+      const { identity, kill } = await (isOther ? start("unshare", [...UNSHARE, "sleep", "60"]) : start());
 
-    try {
-      await expect.poll(() => nodeProcesses.activityOf?.(identity) === undefined).toBe(isOther);
-    } finally {
-      await kill();
-    }
-  });
+      try {
+        await expect.poll(() => nodeProcesses.activityOf?.(identity) === undefined).toBe(isOther);
+      } finally {
+        await kill();
+      }
+    },
+  );
 
   test("is unknown for the asking thread, another boot and an earlier process with that id", async () => {
     const { identity, kill } = await start();

@@ -20,6 +20,7 @@ export { areTermsUsedUp, findCurrentRecord, readNewestRecord } from "./driver/ne
 export * from "./driver/patience.ts";
 export type { Peer, Probe } from "./driver/probes.ts";
 export * from "./driver/renew-quorum.ts";
+export type { Stretcher } from "./driver/stretcher.ts";
 export * from "./driver/resting-record.ts";
 export * from "./driver/term-keeper.ts";
 export * from "./driver/term-status.ts";

@@ -28,7 +28,7 @@ const STARVING_MS = { mild: 20, severe: 50 } as const;
 /** A grade begins with so many such delays among the remembered timers. Loading a program causes fewer. {@link RANK} of them prolong it. */
 const STARVING_COUNT = 10;
 
-/** A grade ends when nothing has prolonged it for so long, in milliseconds. */
+/** A grade ends when nothing has prolonged it for so long, in milliseconds. The longest delay counts as long. */
 const RECOVERY_MS = 10_000;
 
 interface Delay {
@@ -43,6 +43,8 @@ export class Lateness {
   #delays: Delay[] = [];
   #count = 0;
   #usualMs = 0;
+  /** The delays that no later one has reached, longest first. */
+  #peaks: readonly Omit<Delay, "number">[] = [];
   readonly #starvedUntilMs = { mild: Number.NEGATIVE_INFINITY, severe: Number.NEGATIVE_INFINITY };
 
   /** A timer that was due at `dueMs` has fired. */
@@ -57,6 +59,8 @@ export class Lateness {
       if (lateMs < NOTED_MS) return;
       this.#delays.push({ number: this.#count, endedMs: now, lateMs });
     }
+    const greater = this.#peaks.filter((peak) => peak.lateMs > lateMs && now - peak.endedMs < RECOVERY_MS);
+    this.#peaks = [...greater, { endedMs: now, lateMs }];
     this.#estimate(now);
     for (const grade of ["mild", "severe"] as const) {
       const count = this.#delays.filter((delay) => delay.lateMs >= STARVING_MS[grade]).length;
@@ -70,6 +74,11 @@ export class Lateness {
     const [oldest] = this.#delays;
     if (oldest !== undefined && !this.#isRecent(oldest, now)) this.#estimate(now);
     return this.#usualMs;
+  }
+
+  /** The longest recent delay, in milliseconds. */
+  longestMs(now: number): number {
+    return this.#peaks.find(({ endedMs }) => now - endedMs < RECOVERY_MS)?.lateMs ?? 0;
   }
 
   /** Other than "none" while being late is the rule. */

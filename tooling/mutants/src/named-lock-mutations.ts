@@ -64,7 +64,7 @@ export const NAMED_LOCK_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/lock-client/src/driver/lock-lease.ts",
-        text: "Math.min(untilMs, this.#time() + TRUSTED_PART * this.#length.ms)",
+        text: "Math.min(untilMs, this.#time() + TRUSTED_PART * this.#stretchedMs)",
         replacement: "askedMs + 2 * leaseMs",
       },
     ],

@@ -8,13 +8,13 @@
 import type { Cancel } from "@holdfast/environment";
 import {
   DEFAULT_LOCK_LEASE_MS,
+  LeaseLength,
   NAMED_LOCK_COMMANDS,
   NAMED_LOCK_LIMITS,
   NamesReport,
   type ReportedName,
   WaitCycle,
 } from "@holdfast/lock-protocol/internal";
-import { LeaseLength } from "./lease-length.ts";
 import type { NamedLockClientOptions } from "./named-lock-options.ts";
 import { Round } from "./round.ts";
 
@@ -53,7 +53,10 @@ export class LockLease {
   readonly lengthMs: number;
   readonly #options: NamedLockClientOptions;
   readonly #holder: LeaseHolder;
-  readonly #length: LeaseLength;
+  /** What is added to its length. It is never more than the server has recorded (K14). */
+  #stretchMs = 0;
+  /** The round in which a request for another length is unanswered, or was refused. */
+  #resizingRound: Round | undefined;
   #term = 0n;
   #round: Round | undefined;
   /** "unused": no server has heard of this client. "resting": after a lapse, while holders stop. */
@@ -66,13 +69,6 @@ export class LockLease {
 
   constructor(options: NamedLockClientOptions, holder: LeaseHolder) {
     this.lengthMs = options.leaseMs ?? DEFAULT_LOCK_LEASE_MS;
-    this.#length = new LeaseLength(this.lengthMs, {
-      mayStretch: options.mayStretch === true,
-      beginRenewal: (leaseMs) => {
-        const askedMs = this.#time();
-        return () => this.#trust({ askedMs, leaseMs });
-      },
-    });
     this.#options = options;
     this.#holder = holder;
   }
@@ -161,27 +157,52 @@ export class LockLease {
     return NamesReport.encode({
       term: this.#term,
       member: this.#options.name ?? "a client",
-      leaseMs: this.#state === "wanted" ? this.#length.ms : 0,
+      leaseMs: this.#state === "wanted" ? this.#stretchedMs : 0,
       held: held.slice(from, next),
       isFirst: from === 0,
       isLast: next >= held.length,
     });
   }
 
-  #ask(): Asked {
-    return { askedMs: this.#time(), leaseMs: this.#length.ms };
+  get #stretchedMs(): number {
+    return this.lengthMs + this.#stretchMs;
   }
 
-  #renew(round: Round, dueMs: number): void {
+  #ask(): Asked {
+    return { askedMs: this.#time(), leaseMs: this.#stretchedMs };
+  }
+
+  #renew(round: Round): void {
     if (!this.check()) return;
     this.#idleRenewals = this.#holder.isIdle() ? this.#idleRenewals + 1 : 0;
     if (this.#idleRenewals > IDLE_RENEWALS_MAX) return this.#beginRound();
+    // Not at the answer: after a long turn, more of them may follow before any answer is read.
+    this.#resize(round);
+    if (this.#round !== round) return;
     const asked = this.#ask();
-    this.#length.asking(round, asked.askedMs - dueMs);
     round.insist(NAMED_LOCK_COMMANDS.renewNames, new Uint8Array(0), (error, body) => {
       if (error !== 0) return this.#lapse();
-      this.#length.renewed(round, this.#time() - dueMs);
+      this.#options.stretcher?.renewed(this.#time() - asked.askedMs);
       if (this.#extend(round, asked)) this.#holder.onRenewed(WaitCycle.decode(body));
+    });
+  }
+
+  /** Asks for another length if one is due. Renewals go on beside that: the record needs the device, and they do not (K12). */
+  #resize(round: Round): void {
+    if (this.#resizingRound === round) return;
+    const lease = { plainMs: this.lengthMs, stretchMs: this.#stretchMs, outlastsServer: true };
+    const stretchMs = this.#options.stretcher?.nextStretchMs(lease);
+    if (stretchMs === undefined) return;
+    const [askedMs, leaseMs] = [this.#time(), this.lengthMs + stretchMs];
+    this.#resizingRound = round;
+    this.#stretchMs = Math.min(this.#stretchMs, stretchMs);
+    this.#lapseMs = Math.min(this.#lapseMs, askedMs + TRUSTED_PART * leaseMs);
+    if (!this.#watch()) return;
+    round.insist(NAMED_LOCK_COMMANDS.resizeLease, LeaseLength.encode({ leaseMs }), (error) => {
+      if (error !== 0) return;
+      this.#resizingRound = undefined;
+      this.#stretchMs = stretchMs;
+      this.#trust({ askedMs, leaseMs });
     });
   }
 
@@ -191,7 +212,7 @@ export class LockLease {
     const beforeMs = this.#lapseMs === Infinity ? -Infinity : this.#lapseMs;
     const untilMs = Math.max(beforeMs, askedMs + TRUSTED_PART * leaseMs);
     // The lease may have become shorter.
-    this.#lapseMs = Math.min(untilMs, this.#time() + TRUSTED_PART * this.#length.ms);
+    this.#lapseMs = Math.min(untilMs, this.#time() + TRUSTED_PART * this.#stretchedMs);
     return this.#watch();
   }
 
@@ -202,9 +223,8 @@ export class LockLease {
     // After a slow answer the next renewal leaves at once. A timer would cost a busy process another turn.
     const now = this.#time();
     const dueMs = Math.max(now, asked.askedMs + this.lengthMs / RENEWALS_PER_LEASE);
-    if (dueMs > now)
-      this.#cancelRenewal = clock.at(clock.now() + (dueMs - now), () => this.#renew(round, dueMs));
-    else void Promise.resolve().then(() => this.#round === round && this.#renew(round, dueMs));
+    if (dueMs > now) this.#cancelRenewal = clock.at(clock.now() + (dueMs - now), () => this.#renew(round));
+    else void Promise.resolve().then(() => this.#round === round && this.#renew(round));
     return true;
   }
 
@@ -240,7 +260,7 @@ export class LockLease {
   #endLease(): void {
     this.#cancelWatch();
     this.#lapseMs = Infinity;
-    this.#length.reset();
+    this.#stretchMs = 0;
   }
 
   /** Includes the time in which the machine was suspended: the server's clock went on. */

@@ -2,7 +2,6 @@
 import {
   bigintIn,
   type Cancel,
-  checkBoolean,
   checkFunction,
   checkOptions,
   checkSignal,
@@ -29,6 +28,14 @@ import { HeldLock, type Lock } from "./held-lock.ts";
 /** Takes the answer to a request. Error 0 is success. */
 export type Done = (error: number, body: Uint8Array) => void;
 
+/** Decides how much longer than usual a lease lasts. */
+interface LeaseStretcher {
+  /** A renewal was granted so many milliseconds after its request. */
+  renewed(tookMs: number): void;
+  /** The milliseconds that should replace `stretchMs`; undefined if it fits. */
+  nextStretchMs(lease: { plainMs: number; stretchMs: number; outlastsServer: boolean }): number | undefined;
+}
+
 /** The settings and ports of a client of named locks. */
 export interface NamedLockClientOptions {
   /** `call` of a session: requests arrive once and in order, and `done` is never called synchronously. */
@@ -39,8 +46,8 @@ export interface NamedLockClientOptions {
   readonly name?: string;
   /** How long others wait for this client's locks when it falls silent: 100 to 600,000 ms, 5,000 by default. */
   readonly leaseMs?: number | undefined;
-  /** True: while this client is late, it asks for a lease that is three times as long. Default false. */
-  readonly mayStretch?: boolean | undefined;
+  /** Lengthens the lease while this client is late. Without it the lease keeps its length. */
+  readonly stretcher?: LeaseStretcher | undefined;
 }
 
 /** How to try a lock. */
@@ -117,7 +124,7 @@ const CLIENT_OPTIONS: OptionChecks<NamedLockClientOptions> = {
   log: objectWith("debug", "info", "warn", "error"),
   name: textUpTo(NAMED_LOCK_LIMITS.memberLength),
   leaseMs: checkLockLease,
-  mayStretch: checkBoolean,
+  stretcher: objectWith("renewed", "nextStretchMs"),
 };
 
 /** @throws TypeError or RangeError that names the wrong option. */

@@ -26,7 +26,7 @@ import {
   deferred,
   onAbort,
 } from "@holdfast/environment/internal";
-import type { Patience } from "@holdfast/quorum/internal";
+import type { Stretcher } from "@holdfast/quorum/internal";
 
 /** Renewals requested within one lease, so that one late or lost renewal does no harm. */
 const RENEWALS_PER_LEASE = 4;
@@ -50,7 +50,7 @@ export interface LeaseOptions {
    */
   readonly askStretch?: (stretchMs: number, answered: (isGranted: boolean) => void) => void;
   /** Tells which stretch the renewals call for. Without it a lease keeps its length. */
-  readonly patience?: Pick<Patience, "renewed" | "nextStretchMs">;
+  readonly stretcher?: Stretcher;
   /** The least stretch, in milliseconds. Default 0. */
   readonly stretchMsMin?: () => number;
   /** The deputy that the member names when it joins. */
@@ -218,7 +218,7 @@ export class Lease {
     this.#options.ask((isGranted) => {
       this.#isAsking = false;
       if (this.#failure !== undefined) return;
-      if (isGranted) this.#options.patience?.renewed(this.time() - askedMs);
+      if (isGranted) this.#options.stretcher?.renewed(this.time() - askedMs);
       if (isGranted) this.#extend(askedMs);
       else this.#renewLater();
     });
@@ -226,8 +226,8 @@ export class Lease {
 
   /** Asks for another stretch or deputy if one is due. The answer gives no lease: the server may have begun a shorter wait before it recorded it. */
   #restretch(): boolean {
-    const { askStretch, stretchMsMin, patience } = this.#options;
-    const changedMs = patience?.nextStretchMs({
+    const { askStretch, stretchMsMin, stretcher } = this.#options;
+    const changedMs = stretcher?.nextStretchMs({
       plainMs: this.#plainMs,
       stretchMs: this.#stretchMs,
       stretchMsMin: stretchMsMin?.(),

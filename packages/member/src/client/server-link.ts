@@ -141,7 +141,7 @@ export class ServerLink {
     const { patience = new Patience({ clock: ports.clock, heartbeatMs }) } = options;
     this.lease = new Lease({
       clock: ports.clock,
-      patience,
+      stretcher: patience.stretcher(),
       leaseMs: options.timing.leaseMs,
       ownLeaseMs: options.timing.ownLeaseMs,
       rests: options.rests ?? false,

@@ -7,7 +7,7 @@
 import type { Clock, ProcessActivity, ProcessIdentity, Processes } from "@holdfast/environment";
 import { Lateness, type Starvation } from "../lateness.ts";
 import { slackMsOf } from "../latency.ts";
-import { Renewals, type StretchedLease } from "./renewals.ts";
+import { Stretcher } from "./stretcher.ts";
 
 /** A process of this host that computes or sleeps may take this much of its own time beyond a time-out: one long turn of its event loop. */
 export const LONG_TURN_MS = 1200;
@@ -75,7 +75,6 @@ export class Patience {
   pace: () => VoterPace = () => ({ latencyMs: 0, crowdMs: 0 });
   readonly #options: PatienceOptions;
   readonly #lateness: Lateness = new Lateness();
-  readonly #renewals: Renewals = new Renewals();
   /** Until when silent members count as running, by their hints. */
   readonly #runningUntilMs: Map<bigint, number> = new Map();
   readonly #silences: Map<bigint, Silence> = new Map();
@@ -156,14 +155,9 @@ export class Patience {
     this.#runningUntilMs.set(rid, untilMs);
   }
 
-  /** A renewal of this member's lease was granted so long after its request. */
-  renewed(tookMs: number): void {
-    this.#renewals.add(tookMs);
-  }
-
-  /** The stretch that this member should ask for, in milliseconds; undefined if the present one fits. */
-  nextStretchMs(lease: StretchedLease): number | undefined {
-    return this.#renewals.change(lease);
+  /** Decides the length of one of this member's leases. */
+  stretcher(): Stretcher {
+    return new Stretcher(() => this.#lateness.longestMs(this.clock.now()));
   }
 
   /** A member was heard. If it was given up a moment ago, that was a false alarm. */
