@@ -17,6 +17,12 @@ const STRETCH_MS_MAX = 120_000;
 /** A lease that outlasts its server lasts so many turns: seven to report to the next server, and those since its last renewal. */
 const FAILOVER_TURNS = 12;
 
+/** It also lasts so many slow renewals, because their times scatter widely on a starved host. */
+const FAILOVER_RENEWALS = 30;
+
+/** The second slowest of so many renewals counts as slow. */
+const REMEMBERED_COUNT = 20;
+
 /** Such a lease grows by whole lengths, and by so many at most. */
 const FAILOVER_LENGTHS_MAX = 2;
 
@@ -34,6 +40,8 @@ export interface StretchedLease {
 export class Stretcher {
   readonly #longestTurnMs: () => number;
   #tookMs: readonly number[] = [];
+  /** The renewals since the last change. */
+  #count = 0;
 
   constructor(longestTurnMs: () => number) {
     this.#longestTurnMs = longestTurnMs;
@@ -41,25 +49,30 @@ export class Stretcher {
 
   /** A renewal was granted so long after its request. */
   renewed(tookMs: number): void {
-    this.#tookMs = [...this.#tookMs, tookMs].slice(-RENEWALS_COUNT);
+    this.#tookMs = [...this.#tookMs, tookMs].slice(-REMEMBERED_COUNT);
+    this.#count += 1;
   }
 
   /** The stretch that should replace the present one, in milliseconds. After a change, the renewals are counted afresh. */
   nextStretchMs(lease: StretchedLease): number | undefined {
     const { plainMs, stretchMs, outlastsServer = false } = lease;
-    const isMeasured = this.#tookMs.length === RENEWALS_COUNT;
-    const [leastMs, mostMs] = isMeasured ? [Math.min(...this.#tookMs), Math.max(...this.#tookMs)] : [0, 0];
     const limitMs = outlastsServer ? FAILOVER_LENGTHS_MAX * plainMs : STRETCH_MS_MAX;
-    const failoverMs = outlastsServer ? FAILOVER_TURNS * Math.max(this.#longestTurnMs(), leastMs) : 0;
-    const failoverStretchMs = Math.min(Math.floor(failoverMs / plainMs) * plainMs, limitMs);
-    const floorMs = Math.max(lease.stretchMsMin ?? 0, failoverStretchMs);
+    const failoverMs = outlastsServer ? Math.floor(this.#failoverMs / plainMs) * plainMs : 0;
+    const floorMs = Math.max(lease.stretchMsMin ?? 0, Math.min(failoverMs, limitMs));
     if (stretchMs < floorMs) return floorMs;
-    if (!isMeasured) return undefined;
+    if (this.#count < RENEWALS_COUNT) return undefined;
+    const latest = this.#tookMs.slice(-RENEWALS_COUNT);
+    const [leastMs, mostMs] = [Math.min(...latest), Math.max(...latest)];
     const isShort = 2 * leastMs > plainMs + stretchMs;
     const neededMs = Math.ceil(RENEWALS_PER_STRETCHED_LEASE * (isShort ? leastMs : mostMs) - plainMs);
     const wantedMs = Math.max(floorMs, Math.min(neededMs, limitMs));
     if (isShort ? wantedMs <= stretchMs : 2 * wantedMs >= stretchMs) return undefined;
-    this.#tookMs = [];
+    this.#count = 0;
     return wantedMs;
+  }
+
+  get #failoverMs(): number {
+    const [, slowMs = 0] = this.#tookMs.toSorted((a, b) => b - a);
+    return Math.max(FAILOVER_TURNS * this.#longestTurnMs(), FAILOVER_RENEWALS * slowMs);
   }
 }

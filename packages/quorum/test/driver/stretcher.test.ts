@@ -28,7 +28,8 @@ describe("Y16: a lease", () => {
   });
 
   test("that must outlast its server grows when that server is slow, to three lengths at most", () => {
-    expect(after([600, 600, 600]).nextStretchMs(NAMED)).toBe(5000);
+    expect(after([900, 5, 5]).nextStretchMs(NAMED)).toBeUndefined();
+    expect(after([900, 5, 5, 5, 250]).nextStretchMs(NAMED)).toBe(5000);
     expect(after([9000, 9000, 9000]).nextStretchMs({ ...NAMED, stretchMs: 10_000 })).toBeUndefined();
   });
 
