@@ -10,7 +10,7 @@ export const ENTRIES: Readonly<Record<string, string>> = {
 };
 
 /**
- * Folders in `dist`, each with all entries and their types. Node.js loads `module` for `require` too, so a process has one copy. `commonjs`
- * is for loaders that cannot do that, such as Jest's.
+ * Folders in `dist`, each with all entries and their types. `module` is for bundlers, Bun and Deno. Node.js loads `commonjs` from bytecode,
+ * for `import` and `require` alike, so a process has one copy. Jest loads it as it is.
  */
 export const FORMATS = ["module", "commonjs"] as const;

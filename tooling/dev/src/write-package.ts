@@ -1,7 +1,7 @@
 /* Makes the code of the installed package from the compiled workspace. */
 import { join } from "node:path";
-import { bundleModule } from "./bundle-module.ts";
 import { bundleCommand, type CommandBundle } from "./command/bundle.ts";
+import { bundleModule } from "./module/bundle.ts";
 
 /** Writes the module and the command into a package's `dist`, and gives the path of the command. */
 export async function writePackageCode(

@@ -5,7 +5,7 @@ export { readNotes, writeNote } from "./contend/notes.ts";
 export { Crew, CrewMember, nameOfOwn, type Place, placeOnLoopback, sharedNow } from "./crew.ts";
 export { type FetcherKillsOptions, type FetcherKillsVerdict, killFetchers } from "./filling/kill-fetchers.ts";
 export type { Gaps, Kills } from "./filling/kill-times.ts";
-export { installPackage } from "./install-package.ts";
+export { installPackage, moduleBeside } from "./install-package.ts";
 export { killLoop, type KillLoopOptions, type KillLoopResult } from "./kill-loop.ts";
 export { Ledger } from "./ledger.ts";
 export * from "./loop-devices.ts";

@@ -1,5 +1,6 @@
 /* The package as users get it: bundled, beside its dependencies. */
 import { copyFile, symlink } from "node:fs/promises";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -10,4 +11,9 @@ export async function installPackage(directory: string): Promise<string> {
   await copyFile(join(ROOT, "package.json"), join(directory, "package.json"));
   await symlink(join(ROOT, "node_modules"), join(directory, "node_modules"));
   return await (await import("@holdfast/dev")).writePackageCode(join(directory, "dist"));
+}
+
+/** The file that Node.js loads for `holdfast`, in the package of this command. */
+export function moduleBeside(command: string): string {
+  return createRequire(command).resolve("holdfast");
 }

@@ -1,9 +1,9 @@
 /*
  * Light: four new processes with a few hundred calls a second, beside better-sqlite3 and Redis. Most services never have more.
  */
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { builtSqlite, installPackage } from "@holdfast/real-faults";
+import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
 import { type Child, startChild } from "../child.ts";
 import { type Row, rowOf } from "../contest.ts";
 import { quantileOf } from "../mixes/histogram.ts";
@@ -62,7 +62,7 @@ export function measureLight(sizes: LightSizes): Promise<readonly Row[]> {
   return withDirectory(async (directory) => {
     const command = sizes.command ?? (await installPackage(directory));
     const sides = new Map<string, () => Promise<readonly Period[]>>();
-    sides.set("ours", () => inFolder("holdfast", join(dirname(command), "../module/index.js"), sizes));
+    sides.set("ours", () => inFolder("holdfast", moduleBeside(command), sizes));
     if (sizes.hasSqlite) sides.set("better-sqlite3", () => inFolder("better-sqlite3", builtSqlite(), sizes));
     if (hasRedis()) sides.set("Redis, fsync always", () => onRedis(sizes));
     else process.stderr.write("redis-server is not installed: Redis is left out\n");

@@ -5,10 +5,10 @@
  * young, and again warm.
  */
 import { cp, open, readdir } from "node:fs/promises";
-import { dirname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { builtSqlite, installPackage } from "@holdfast/real-faults";
+import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
 import { type Child, startChild } from "../child.ts";
 import { type Row, rowOf } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
@@ -120,7 +120,7 @@ async function moduleOf(store: StoreName, directory: string, sizes: MixesSizes):
   // A profile of the workspace's modules names their files.
   if (store === "lmdb" || sizes.profileFolder !== undefined) return fileURLToPath(import.meta.resolve(store));
   const command = sizes.command ?? (await installPackage(directory));
-  return join(dirname(command), "../module/index.js");
+  return moduleBeside(command);
 }
 
 function runMix(mix: Mix, loaded: Setting, sizes: MixesSizes): Promise<OutcomesByAge> {

@@ -2,10 +2,10 @@
  * Open: what a small database costs before any load, beside better-sqlite3 and lmdb. Each figure is of a new process.
  */
 import { readdir, stat } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { builtSqlite, installPackage } from "@holdfast/real-faults";
+import { builtSqlite, installPackage, moduleBeside } from "@holdfast/real-faults";
 import { type Child, startChild } from "../child.ts";
 import { type Measure, measureRow, type Row } from "../contest.ts";
 import { withDirectory } from "../scratch.ts";
@@ -46,7 +46,7 @@ const SECTOR_BYTES = 512;
 export function measureOpen(sizes: OpenSizes): Promise<readonly Row[]> {
   return withDirectory(async (directory) => {
     const command = sizes.command ?? (await installPackage(directory));
-    const ours = { kind: "holdfast", module: join(dirname(command), "../module/index.js") };
+    const ours = { kind: "holdfast", module: moduleBeside(command) };
     const peers = [
       ...(sizes.hasSqlite ? [{ kind: "better-sqlite3", module: builtSqlite() }] : []),
       { kind: "lmdb", module: fileURLToPath(import.meta.resolve("lmdb")) },

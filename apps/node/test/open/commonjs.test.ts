@@ -30,7 +30,7 @@ test("a loader that cannot require modules gets a build whose subpaths share the
     await db.put("ada", await level.get("ada"));
     const missing = new (require("holdfast/level").HoldfastLevel)("memory:none");
     const error = await missing.open().catch((error) => error.cause);
-    console.log(require.resolve("holdfast").includes("commonjs"), await db.get("ada"), error instanceof HoldfastError);`;
+    console.log(require.resolve("holdfast").endsWith("commonjs/index.js"), await db.get("ada"), error instanceof HoldfastError);`;
 
   expect(await run(text, "--no-experimental-require-module")).toBe("true 1815 true\n");
 });
@@ -38,7 +38,7 @@ test("a loader that cannot require modules gets a build whose subpaths share the
 test("bundlers are told to ignore each import of an optional package", async () => {
   const said = await run(`
     const { readdirSync, readFileSync } = require("node:fs");
-    const dist = require("node:path").dirname(require.resolve("holdfast")) + "/";
+    const dist = require("node:path").dirname(require.resolve("holdfast")) + "/../module/";
     for (const name of readdirSync(dist).filter((name) => name.endsWith(".js")))
       for (const [call] of readFileSync(dist + name, "utf8").matchAll(/(?<![.\\w]|async )import\\([^"][^)]*\\)/g))
         console.log(/webpackIgnore.*turbopackIgnore/.test(call) ? "ignored" : call);`);

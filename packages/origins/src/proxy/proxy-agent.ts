@@ -5,7 +5,7 @@
 import type { Agent as HttpAgent, ClientRequest } from "node:http";
 import { connect, isIP, type Socket } from "node:net";
 import { type ProxyChoice, proxyFor, type ProxySettings, withoutBrackets } from "./proxy-choice.ts";
-import { TunnelAgent } from "./tunnel-agent.ts";
+import { tunnelAgent } from "./tunnel-agent.ts";
 
 /** The server of a request, as an agent is told it. */
 interface Target {
@@ -24,7 +24,7 @@ export async function proxyAgent(protocol: string, settings: ProxySettings): Pro
   const choice = proxyFor(protocol, settings.proxy);
   if (choice === undefined) return undefined;
   if (protocol !== "https:") return await forwardingAgent(choice, settings);
-  return new TunnelAgent(choice, settings);
+  return tunnelAgent(choice, settings);
 }
 
 async function forwardingAgent(

@@ -16,7 +16,7 @@ import { kernelIn, unpackKernelImage } from "../guest/kernel.ts";
 const REPOSITORY = fileURLToPath(new URL("../../../..", import.meta.url));
 
 /** The parts of the package that a member or a command loads. */
-const PACKAGE_PARTS = ["package.json", "dist/command", "dist/module"];
+const PACKAGE_PARTS = ["package.json", "dist/command", "dist/commonjs", "dist/module"];
 const DEPENDENCIES = ["@msgpack/msgpack", "https-proxy-agent", "mrmime"];
 
 /** What a host has besides. */

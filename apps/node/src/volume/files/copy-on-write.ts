@@ -11,8 +11,6 @@ import { dirname, resolve } from "node:path";
 import { promisify } from "node:util";
 import { VOLUME_MODE } from "@holdfast/environment/internal";
 
-const run = promisify(execFile);
-
 /** Numbers of statfs(2). XFS is none of them: it copies only what `cp --reflink` shares. */
 const BTRFS = 0x9123683e;
 const OTHERS: ReadonlyMap<number, { readonly name: string; readonly remedy: string }> = new Map([
@@ -32,7 +30,7 @@ export async function makeWrittenInPlace(path: string): Promise<void> {
   try {
     if ((await statfs(dirname(path))).type !== BTRFS) return;
     await (await open(path, "a", VOLUME_MODE)).close();
-    await run("chattr", ["+C", resolve(path)]);
+    await promisify(execFile)("chattr", ["+C", resolve(path)]);
   } catch {
     // The volume is correct without the attribute.
   }
@@ -74,7 +72,7 @@ async function typeAt(path: string): Promise<number | undefined> {
 
 async function isWrittenInPlace(path: string): Promise<boolean> {
   try {
-    const { stdout } = await run("lsattr", ["-d", resolve(path)]);
+    const { stdout } = await promisify(execFile)("lsattr", ["-d", resolve(path)]);
     return stdout.split(" ")[0]?.includes("C") === true;
   } catch {
     // Without lsattr the attribute is unknown, and the advice does no harm.

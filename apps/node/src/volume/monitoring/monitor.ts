@@ -40,8 +40,6 @@ const HOLDINGS_REST = { factor: 50, minMs: 2000, maxMs: 120_000 };
 
 const LOCKS_LISTED_MAX = 100;
 
-const BY_NAME = new Intl.Collator("en", { numeric: true });
-
 /** Looks at the cluster of a member. */
 export class Monitor {
   readonly #latest = reused(
@@ -145,8 +143,10 @@ export class Monitor {
   #membersOf({ members, server }: StatusReply, activity: ClusterActivity): readonly MemberOverview[] {
     const reports = new Map(activity.members.map((report) => [report.rid, report]));
     const rank = ({ rid, isConnected }: MemberStatus): number => (rid === server ? 0 : isConnected ? 2 : 1);
+    // Not a constant of the module: the first collator takes 10 ms to make.
+    const byName = new Intl.Collator("en", { numeric: true });
     return members
-      .toSorted((a, b) => rank(a) - rank(b) || BY_NAME.compare(a.name, b.name))
+      .toSorted((a, b) => rank(a) - rank(b) || byName.compare(a.name, b.name))
       .map((member) => {
         const { rid, name, isVoter } = member;
         const { readsCount = 0, writesCount = 0, cachedBytes = 0, isCurrent = true } = reports.get(rid) ?? {};

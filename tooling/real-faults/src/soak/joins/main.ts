@@ -89,7 +89,7 @@ function judge([warm, last]: readonly Memory[]): void {
 }
 
 async function start(): Promise<ChildProcess> {
-  const module = pathToFileURL(join(directory, "dist/module/index.js")).href;
+  const module = pathToFileURL(join(directory, "dist/commonjs/index.mjs")).href;
   const child = fork(PROGRAM, [module, join(directory, "data")], {
     stdio: ["ignore", "inherit", "inherit", "ipc"],
   });

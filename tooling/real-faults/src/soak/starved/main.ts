@@ -4,10 +4,10 @@
 import { execFileSync } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { builtSqlite } from "../../built-sqlite.ts";
-import { installPackage } from "../../install-package.ts";
+import { installPackage, moduleBeside } from "../../install-package.ts";
 import { areCountersExact, missedFloors, titleOf } from "./floors.ts";
 import { STORE_NAMES } from "./orders.ts";
 import { type Phase, quotaRefusal, runPhase, type Shortage } from "./phase.ts";
@@ -83,7 +83,7 @@ function shortageOf(word: string): Shortage {
 
 async function bundle(): Promise<string> {
   if (values.module !== undefined) return resolve(values.module);
-  return join(dirname(await installPackage(directory)), "../module/index.js");
+  return moduleBeside(await installPackage(directory));
 }
 
 function linesOf(phase: Phase): readonly string[] {

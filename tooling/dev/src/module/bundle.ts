@@ -6,8 +6,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Plugin, rolldown } from "rolldown";
-import { ENTRIES, FORMATS } from "./entries.ts";
-import { installedFolders, isDependency, ROOT } from "./workspace.ts";
+import { ENTRIES, FORMATS } from "../entries.ts";
+import { installedFolders, isDependency, ROOT } from "../workspace.ts";
+import { asciiOnly, writeNodeEntries } from "./node-entries.ts";
 
 /** The modules that start these look for them beside their own chunks. */
 const THREADS = {
@@ -42,7 +43,7 @@ export async function bundleModule(dist: string): Promise<void> {
     input: Object.fromEntries(inputs.map(([name, path]) => [name, join(ROOT, `${path}.js`)])),
     cwd: ROOT,
     platform: "node",
-    plugins: [keepOptionalImports],
+    plugins: [keepOptionalImports, asciiOnly],
     external(specifier, importer) {
       if (OWN_FILE.test(specifier) || folders.has(specifier.split("/", 2).join("/"))) return false;
       if (isDependency(specifier)) return true;
@@ -51,7 +52,7 @@ export async function bundleModule(dist: string): Promise<void> {
   });
   try {
     for (const format of FORMATS) {
-      await bundle.write({
+      const { output } = await bundle.write({
         dir: join(dist, format),
         format,
         // The package's `exports` hide these.
@@ -63,6 +64,8 @@ export async function bundleModule(dist: string): Promise<void> {
         // Jest has no `import()` without a flag.
         ...(format === "commonjs" ? { dynamicImportInCjs: false, exports: "named", strict: true } : {}),
       });
+      const entries = output.flatMap((file) => (file.type === "chunk" && file.isEntry ? [file] : []));
+      if (format === "commonjs") writeNodeEntries(join(dist, format), entries, Object.keys(THREADS));
       const manifest = { type: format, sideEffects: false };
       writeFileSync(join(dist, format, "package.json"), `${JSON.stringify(manifest)}\n`);
     }

@@ -1,0 +1,76 @@
+/* Programs start from the bytecode that an earlier process has saved in the package. */
+import { execFile } from "node:child_process";
+import { chown, cp, readdir, readFile, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
+import { expect, inject, test } from "vitest";
+import { newFolder } from "./stage.ts";
+
+/** Prints a value, and whether V8 has taken bytecode for all chunks. */
+const PROGRAM = `
+  const vm = require("node:vm");
+  const taken = [];
+  vm.Script = class extends vm.Script {
+    constructor(source, options) {
+      super(source, options);
+      taken.push(this.cachedDataRejected === false);
+    }
+  };
+  require("holdfast").open(":memory:").then(async (db) => {
+    await db.put("ada", 1815);
+    console.log(await db.get("ada"), taken.every(Boolean), await db.get(1).catch(({ message }) => message));
+  });`;
+
+async function installation() {
+  const root = join(dirname(await newFolder()), "holdfast");
+  const filter = (path: string) => !/bytecode-|dist\/(command|module)/.test(path);
+  await cp(join(inject("packages"), "holdfast"), root, { recursive: true, filter });
+  const chunks = join(root, "dist/commonjs");
+  const run = async () =>
+    (await promisify(execFile)(process.execPath, ["-e", PROGRAM], { cwd: root })).stdout;
+  const files = async (pattern: RegExp) =>
+    (await readdir(chunks, { recursive: true }))
+      .filter((name) => pattern.test(name))
+      .map((name) => join(chunks, name));
+  return { chunks, run, files };
+}
+
+test("the second process starts from bytecode", async () => {
+  const { run } = await installation();
+
+  expect([await run(), await run()]).toEqual([
+    expect.stringMatching(/^1815 false/),
+    expect.stringMatching(/^1815 true/),
+  ]);
+});
+
+test("damaged bytecode is not run, and is replaced", async () => {
+  const { run, files } = await installation();
+  await run();
+
+  for (const file of await files(/\.bin$/))
+    await writeFile(file, (await readFile(file)).fill(0xff, 1000, 2000));
+
+  expect([await run(), await run()]).toEqual([
+    expect.stringMatching(/^1815 false/),
+    expect.stringMatching(/^1815 true/),
+  ]);
+});
+
+test("a patch that keeps the length of a file takes effect", async () => {
+  const { run, files } = await installation();
+  expect(await run()).toContain("must be");
+
+  for (const file of await files(/\.js$/))
+    await writeFile(file, (await readFile(file, "latin1")).replaceAll("must be", "MUST BE"));
+
+  expect(await run()).toContain("MUST BE");
+});
+
+test.skipIf(process.getuid?.() !== 0)("root leaves no file in the package of another user", async () => {
+  const { chunks, run, files } = await installation();
+  await chown(chunks, 65_534, 65_534);
+
+  expect(await run()).toMatch(/^1815 false/);
+  expect(await files(/bytecode/)).toEqual([]);
+});
