@@ -9,8 +9,15 @@
  * Requests go to another thread (thread-pool.ts), unless blocking-calls.ts lets a short one block.
  */
 import { fdatasyncSync } from "node:fs";
-import { type PageCache, type WriteOptions, checkBytes } from "@holdfast/environment/internal";
-import { invariant } from "@holdfast/environment/internal";
+import {
+  after,
+  checkBytes,
+  DONE,
+  invariant,
+  type PageCache,
+  settling,
+  type WriteOptions,
+} from "@holdfast/environment/internal";
 import { isPageAligned } from "@holdfast/wire-format/internal";
 import type { AlignedPool, Slot } from "./aligned-pool.ts";
 import type { BlockingCalls } from "./blocking-calls.ts";
@@ -128,19 +135,32 @@ export class FileDevice implements OpenedBlockDevice {
     return this.#read(offsetBytes, into, this.#descriptor);
   }
 
-  async #read(offsetBytes: bigint, into: Uint8Array, descriptor: number): Promise<void> {
-    checkBytes("into", into);
-    if (endsBeyond(this, offsetBytes, into.length)) await this.remeasure();
-    checkRequest(this, this.#closing !== undefined, "read", offsetBytes, into.length);
-    const kind = into.length <= ROUND_BYTES_MAX ? "round" : "other";
-    if (this.#tryNow({ verb: "read", offsetBytes, bytes: into, descriptor }, kind)) return;
-    await this.#track(this.#inPieces(offsetBytes, into, "read", descriptor));
+  #read(offsetBytes: bigint, into: Uint8Array, descriptor: number): Promise<void> {
+    return settling(() => {
+      checkBytes("into", into);
+      return after(this.#reach(offsetBytes, into.length), () => {
+        checkRequest(this, this.#closing !== undefined, "read", offsetBytes, into.length);
+        const kind = into.length <= ROUND_BYTES_MAX ? "round" : "other";
+        if (this.#tryNow({ verb: "read", offsetBytes, bytes: into, descriptor }, kind)) return DONE;
+        return this.#track(this.#inPieces(offsetBytes, into, "read", descriptor));
+      });
+    });
   }
 
-  async write(offsetBytes: bigint, bytes: Uint8Array, options: WriteOptions): Promise<void> {
-    checkBytes("bytes", bytes);
-    checkWriteOptions(options);
-    if (endsBeyond(this, offsetBytes, bytes.length)) await this.remeasure();
+  write(offsetBytes: bigint, bytes: Uint8Array, options: WriteOptions): Promise<void> {
+    return settling(() => {
+      checkBytes("bytes", bytes);
+      checkWriteOptions(options);
+      return after(this.#reach(offsetBytes, bytes.length), () => this.#write(offsetBytes, bytes, options));
+    });
+  }
+
+  /** Another process may have enlarged the device. */
+  #reach(offsetBytes: bigint, lengthBytes: number): Promise<void> {
+    return endsBeyond(this, offsetBytes, lengthBytes) ? this.remeasure() : DONE;
+  }
+
+  #write(offsetBytes: bigint, bytes: Uint8Array, options: WriteOptions): Promise<void> {
     checkRequest(this, this.#closing !== undefined, "write", offsetBytes, bytes.length);
     const descriptor = options.isDurable ? this.#durableDescriptor : this.#descriptor;
     if (this.isReadOnly || descriptor === undefined) {
@@ -152,10 +172,15 @@ export class FileDevice implements OpenedBlockDevice {
     const isOfJournal = isDurable && visible !== undefined && bytes.length <= ROUND_BYTES_MAX;
     const journal = isOfJournal ? this.#blocking : undefined;
     const beganMs = journal?.nowMs() ?? 0;
-    if (!this.#tryNow({ verb: "write", offsetBytes, bytes, descriptor }, isOfJournal ? "round" : "other"))
-      await this.#track(this.#writeInPool({ offsetBytes, bytes, descriptor }, options));
-    else if (isOfJournal && this.#tellsVisible && !this.isBlocking) visible();
-    journal?.wrote(journal.nowMs() - beganMs);
+    const hasBlocked = this.#tryNow(
+      { verb: "write", offsetBytes, bytes, descriptor },
+      isOfJournal ? "round" : "other",
+    );
+    if (hasBlocked && isOfJournal && this.#tellsVisible && !this.isBlocking) visible();
+    const written = hasBlocked
+      ? DONE
+      : this.#track(this.#writeInPool({ offsetBytes, bytes, descriptor }, options));
+    return journal === undefined ? written : after(written, () => journal.wrote(journal.nowMs() - beganMs));
   }
 
   /** A disk may be reached over a network, and lose its cache unnoticed between a write and a flush. */
@@ -207,9 +232,12 @@ export class FileDevice implements OpenedBlockDevice {
     if (!this.isReadOnly) await this.#track(this.#sync());
   }
 
-  async checkName(): Promise<void> {
-    checkRequest(this, this.#closing !== undefined, "check", 0n, 0);
-    if (this.#name !== undefined) await this.#track(this.#name.check());
+  checkName(): Promise<void> {
+    return settling(() => {
+      checkRequest(this, this.#closing !== undefined, "check", 0n, 0);
+      const checked = this.#name?.check() ?? DONE;
+      return checked === DONE ? DONE : this.#track(checked);
+    });
   }
 
   async remeasure(): Promise<void> {

@@ -13,7 +13,7 @@
  */
 import { type BigIntStats, readlinkSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { DeviceError, type Logger } from "@holdfast/environment";
+import { DeviceError, DONE, type Logger } from "@holdfast/environment/internal";
 import { monotonicMs } from "@holdfast/environment/real-time";
 import { isStale, measureError, systemCode } from "./device-request.ts";
 import { closeDescriptor, openDescriptor, realPath, statDescriptor, statPath } from "./file-calls.ts";
@@ -64,11 +64,16 @@ export class NamedFile {
   }
 
   /** @throws {@link DeviceError} `ERR_HOLDFAST_DEVICE_REPLACED` when the file was deleted or cut off, or another one has its name. */
-  async check(): Promise<void> {
+  check(): Promise<void> {
     const { isLocal, descriptor } = this.#options;
     const now = monotonicMs();
     // A path with a symbolic link in it is never the file's own, and is followed each time: the link may lead elsewhere.
-    if (isLocal && now - this.#followedMs < OWN_PATH_MS && ownPathOf(descriptor) === this.#path) return;
+    const isInPlace = isLocal && now - this.#followedMs < OWN_PATH_MS && ownPathOf(descriptor) === this.#path;
+    return isInPlace ? DONE : this.#follow(now);
+  }
+
+  async #follow(now: number): Promise<void> {
+    const { isLocal } = this.#options;
     if (this.#nfsFolder !== undefined) await refreshNames(this.#nfsFolder);
     const found = isLocal ? factsNow(this.#path) : await factsAt(this.#path);
     if (found !== undefined && isSame(found, this.#opened)) {

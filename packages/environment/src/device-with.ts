@@ -1,4 +1,5 @@
 /* Wraps a device and overrides some of its methods. */
+import { DONE } from "./at-once.ts";
 import type { BlockDevice } from "./ports.ts";
 
 /** The methods that can be overridden. */
@@ -24,7 +25,7 @@ export function deviceWith(device: BlockDevice, calls: Partial<DeviceCalls>): Bl
     read: (offsetBytes, into) => device.read(offsetBytes, into),
     write: (offsetBytes, bytes, options) => device.write(offsetBytes, bytes, options),
     flush: () => device.flush(),
-    checkName: () => device.checkName?.() ?? Promise.resolve(),
+    checkName: () => device.checkName?.() ?? DONE,
     remeasure: () => device.remeasure?.() ?? Promise.resolve(),
     close: () => device.close(),
     ...calls,

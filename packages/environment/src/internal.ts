@@ -26,5 +26,6 @@ export * from "./signal-within.ts";
 export * from "./units.ts";
 export * from "./visible-text.ts";
 export * from "./semaphore.ts";
+export * from "./at-once.ts";
 export * from "./waiting.ts";
 export { type Aborter, makeAborter, utf8, type Utf8, warnProgrammer } from "./web-globals.ts";

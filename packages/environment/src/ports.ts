@@ -62,7 +62,8 @@ export interface WriteOptions {
  * A device of bytes that several processes share.
  *
  * Reads and writes never go through a cache of this process: a read returns what the device holds now. Requests
- * in flight are unordered among themselves. A rejected write may still reach the device, later.
+ * in flight are unordered among themselves. A rejected write may still reach the device, later. A request that has blocked and
+ * succeeded may return the shared promise of at-once.ts, so that its caller can go on in the same step.
  */
 export interface BlockDevice {
   /** The URL it was opened by, for messages. */

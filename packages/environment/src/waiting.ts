@@ -1,4 +1,5 @@
 /* Waiting: deferred promises, sleeping on a `Clock`, and a mutex. */
+import { DONE, settling } from "./at-once.ts";
 import { CancelledError } from "./holdfast-error.ts";
 import { onAbort } from "./on-abort.ts";
 import type { Clock } from "./ports.ts";
@@ -45,12 +46,34 @@ export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<v
 
 /** Runs tasks strictly one after another, in the order they were given. A failed task does not stop the next. */
 export class Mutex {
-  #tail: Promise<void> = Promise.resolve();
+  /** {@link DONE} while no task runs or waits. */
+  #tail: Promise<void> = DONE;
 
   run<T>(task: () => Promise<T>): Promise<T> {
     const result = this.#tail.then(task);
-    this.#tail = result.then(nothing, nothing);
+    const end = this.#hold();
+    result.then(end, end);
     return result;
+  }
+
+  /** The same, but a task that need not wait begins before the call returns. */
+  runNow(task: () => Promise<void>): Promise<void> {
+    if (this.#tail !== DONE) return this.run(task);
+    const end = this.#hold();
+    const result = settling(task);
+    if (result === DONE) end();
+    else result.then(end, end);
+    return result;
+  }
+
+  /** Later tasks wait until the result is called. */
+  #hold(): () => void {
+    const over = deferred<void>();
+    this.#tail = over.promise;
+    return () => {
+      if (this.#tail === over.promise) this.#tail = DONE;
+      over.resolve();
+    };
   }
 }
 

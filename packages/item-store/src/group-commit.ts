@@ -5,6 +5,8 @@
  * put the items into the memtable; answer the transactions. Journal order and order of effect are the same, and no reader sees
  * an unacknowledged write. A group takes the cut that is known after its check (U1 in docs/protocols/snapshots.md).
  *
+ * These steps are one synchronous call, unless the device or the check has to wait.
+ *
  * A failed write or check ends the commit permanently. The outcome of that group is unknown, and later transactions were certainly not
  * written. A receipt can tell the outcome (W12).
  *
@@ -13,7 +15,7 @@
  * The first transaction may have to wait for space. It does so without the turn, so that locks can be written back, and transactions under
  * other locks pass it (overtaking.ts). Those calls that cannot pass limit its wait (hold-up.ts).
  */
-import { type Clock, type Mutex, sleep } from "@holdfast/environment/internal";
+import { after, type Clock, DONE, type Mutex, settling, sleep } from "@holdfast/environment/internal";
 import { hasLifetime } from "@holdfast/segment/internal";
 import type { Key } from "@holdfast/wire-format";
 import type { BlockWait } from "./block-wait.ts";
@@ -121,7 +123,8 @@ export class GroupCommit {
   readonly #holdUp: HoldUp;
   /** While it is set, no group begins. */
   #hold: { readonly untilMs: number; readonly over: Promise<void> } | undefined;
-  #isPumping = false;
+  /** "due": groups begin after this microtask, so that transactions of the same turn join the first one. */
+  #pumping: "no" | "due" | "running" = "no";
   #failure: unknown;
   #closed: Error | undefined;
 
@@ -179,11 +182,18 @@ export class GroupCommit {
     });
     this.#waiting?.wait.wake();
     if (this.#failure !== undefined) this.fail(this.#failure);
-    else if (!this.#isPumping) {
-      this.#isPumping = true;
-      void this.#pump();
+    else if (this.#pumping === "no") {
+      this.#pumping = "due";
+      void DONE.then(this.playNow);
     }
   }
+
+  /** Begins the next group without a wait for further transactions. */
+  readonly playNow = (): void => {
+    if (this.#pumping !== "due") return;
+    this.#pumping = "running";
+    this.#pump();
+  };
 
   /**
    * Refuses new transactions; queued ones continue. A transaction that is still waiting for its locks when the store closes must not reach
@@ -202,9 +212,14 @@ export class GroupCommit {
     return true;
   }
 
-  /** Resolves when every transaction up to `position` is applied, withdrawn or failed. */
+  /** True if every transaction up to `position` is applied, withdrawn or failed. */
+  isSettled(position: number): boolean {
+    return this.#settledPosition() >= position;
+  }
+
+  /** Resolves when that is so. */
   settled(position: number): Promise<void> {
-    if (this.#settledPosition() >= position) return Promise.resolve();
+    if (this.isSettled(position)) return DONE;
     return new Promise((resolve) => this.#waiters.push({ position, resolve }));
   }
 
@@ -237,22 +252,25 @@ export class GroupCommit {
     answer(queue, this.#failure);
   }
 
-  async #pump(): Promise<void> {
-    // Wait one microtask, so that transactions submitted in the same turn join the first group.
-    await Promise.resolve();
-    try {
-      while (this.#queue.length > 0 || this.#waiting !== undefined) {
-        if (this.#hold !== undefined) await this.#hold.over;
-        const position = this.#position;
-        await this.#options.turn.run(() => this.#commitGroup());
-        if (this.#waiting !== undefined) await this.#pause(this.#waiting, position);
-      }
-    } catch (error) {
-      this.#options.failed(error);
-      this.fail(error);
+  readonly #pump = (): void => {
+    while (this.#queue.length > 0 || this.#waiting !== undefined) {
+      const position = this.#position;
+      const step =
+        this.#hold?.over ??
+        after(
+          this.#options.turn.runNow(this.#commitGroup),
+          () => this.#waiting && this.#pause(this.#waiting, position),
+        );
+      if (step !== DONE) return void step.then(this.#pump, this.#stop);
     }
-    this.#isPumping = false;
-  }
+    this.#pumping = "no";
+  };
+
+  readonly #stop = (error: unknown): void => {
+    this.#options.failed(error);
+    this.fail(error);
+    this.#pumping = "no";
+  };
 
   /** Waits for a change while the first transaction waits for space, unless there was one since `position` was the last. */
   async #pause(waiting: Waiting, position: number): Promise<void> {
@@ -280,30 +298,37 @@ export class GroupCommit {
     if (journal.misnumberedEpoch === undefined) return true;
     if (journal.misnumberedEpoch !== journal.epoch || !journal.hasRoom(0)) return false;
     journal.entry.begin(0);
-    await this.#orFail(journal.append(undefined, this.#options.cut()));
+    await journal.append(undefined, this.#options.cut()).catch(this.#endWith);
     return true;
   }
 
   /** Ends the commit before the turn passes on: its next holder must not take a failed group for a finished one. */
-  async #orFail(step: Promise<void>): Promise<void> {
-    try {
-      await step;
-    } catch (error) {
-      this.#options.failed(error);
-      this.fail(error);
-      throw error;
-    }
+  readonly #endWith = (error: unknown): never => {
+    this.#options.failed(error);
+    this.fail(error);
+    throw error;
+  };
+
+  readonly #commitGroup = (): Promise<void> => {
+    if (this.#hold !== undefined) return DONE;
+    this.#wasPassed = false;
+    if (this.#waiting === undefined && this.#takeGroup()) return this.#write();
+    return this.#makeRoom().then(() => {
+      if (this.#hold !== undefined || !this.#takeGroup()) return DONE;
+      this.#wasPassed = this.#waiting !== undefined;
+      return this.#write();
+    });
+  };
+
+  #write(): Promise<void> {
+    const { journal } = this.#options;
+    this.#groupEnd = { epoch: journal.epoch, entryCount: journal.entryCount + 1 };
+    return after(settling(this.#appendAndCheck), this.#apply, this.#endWith);
   }
 
-  async #commitGroup(): Promise<void> {
+  readonly #apply = (): void => {
     const { journal, memtables } = this.#options;
-    await this.#makeRoom();
-    if (this.#hold !== undefined) return;
-    const group = this.#takeGroup();
-    this.#wasPassed = this.#waiting !== undefined && group.length > 0;
-    if (group.length === 0) return;
-    this.#groupEnd = { epoch: journal.epoch, entryCount: journal.entryCount + 1 };
-    await this.#orFail(this.#appendAndCheck());
+    const group = this.#group;
     if (this.#failure === undefined) this.#options.publish?.(group);
     // The store may have failed meanwhile; this group has then been rejected already.
     if (this.#failure !== undefined) return;
@@ -319,27 +344,23 @@ export class GroupCommit {
     memtables.applied();
     this.#finish(group);
     for (const { submission } of group) submission.done();
-  }
+  };
 
   /** The check begins when a replay would find the entry. On some devices that is before it is durable, and the two waits overlap. */
-  async #appendAndCheck(): Promise<void> {
+  readonly #appendAndCheck = (): Promise<void> => {
     let checked: Promise<void> | undefined;
-    const beginCheck = (): void => {
-      checked ??= this.#check();
-      // Awaited below, unless the write fails: that error comes first.
-      checked.catch(() => {});
-    };
-    await this.#options.journal.append(beginCheck, this.#options.cut());
-    beginCheck();
-    await checked;
-  }
+    // If the write fails, its error comes first.
+    const check = (): Promise<void> => (checked ??= handled(this.#check()));
+    return after(
+      this.#options.journal.append(() => void check(), this.#options.cut()),
+      check,
+    );
+  };
 
-  async #check(): Promise<void> {
-    const before = this.#options.journal.checkBefore();
+  #check(): Promise<void> {
     // An eviction is reported first: it would explain an overwritten journal, whose blocks may have been reused.
-    before.catch(() => {});
-    await this.#options.checkCommitted();
-    await before;
+    const before = handled(this.#options.journal.checkBefore());
+    return after(this.#options.checkCommitted(), () => before);
   }
 
   /** Makes room for the first of the queue, lets it wait for space, or refuses it. */
@@ -409,8 +430,8 @@ export class GroupCommit {
     });
   }
 
-  /** Moves the first transactions of the queue that fit one entry, or those that pass a waiting one, into the group and builds the entry. */
-  #takeGroup(): readonly Queued[] {
+  /** Moves the first transactions of the queue that fit one entry, or those that pass a waiting one, into the group and builds the entry. False if there is none. */
+  #takeGroup(): boolean {
     const { journal, memtables } = this.#options;
     let count = 0;
     let size: EntrySize = { itemsBytes: 0, longestValueBytes: 0, isDeletesOnly: true };
@@ -439,7 +460,7 @@ export class GroupCommit {
       items.operations.forEach(({ key, value }, index) =>
         journal.entry.add(key, items.seqs[index] ?? 0n, value),
       );
-    return this.#group;
+    return count > 0;
   }
 
   /** Group and queue are ordered, so everything before both their first entries is settled. */
@@ -460,6 +481,12 @@ export class GroupCommit {
       waiter.resolve();
     }
   }
+}
+
+/** A step that is awaited later, or not at all after another error. */
+function handled(step: Promise<void>): Promise<void> {
+  if (step !== DONE) step.catch(() => {});
+  return step;
 }
 
 function answer(answered: readonly Queued[], error: unknown): void {

@@ -12,13 +12,16 @@
  * The caller decides when epochs end; the journal never waits for one.
  */
 import {
-  type BlockExtent,
+  after,
   BLOCK_BYTES,
   type BlockDevice,
-  DeviceError,
+  type BlockExtent,
   blockOffset,
+  DeviceError,
+  DONE,
   invariant,
-} from "@holdfast/environment";
+  settling,
+} from "@holdfast/environment/internal";
 import { type StructCodec, struct, u32, u64 } from "@holdfast/wire-format/internal";
 import { JournalLostError, JournalWriteError } from "./errors.ts";
 import {
@@ -194,13 +197,13 @@ export class Journal {
   }
 
   /**
-   * Writes the entry that was built; resolves when it is on stable storage.
+   * Writes the entry that was built; resolves when it is on stable storage. The result is {@link DONE} if the device has blocked.
    *
    * @param visible - Called earlier, when a replay would find the entry, if the device can tell.
    * @param cut - The newest cut that the member knows.
    * @throws {@link JournalWriteError} `ERR_HOLDFAST_JOURNAL_WRITE`: the outcome is unknown and nothing may follow.
    */
-  async append(visible?: () => void, cut = 0): Promise<void> {
+  append(visible?: () => void, cut = 0): Promise<void> {
     invariant(!this.#isWriting, "one journal entry is written at a time, and none after a failed one");
     const { block, checksum } = this.entry.finish({
       fsid: this.#fsid,
@@ -218,22 +221,22 @@ export class Journal {
     this.#isWriting = true;
     this.#before = this.#newest;
     this.#newest = { epoch: this.#epoch, address, checksum };
-    try {
-      const epoch = this.#epoch;
-      const repeated = (): void => void this.#doubtfulEpochs.add(epoch);
-      const options = { isDurable: true, repeated: this.#canMove ? repeated : undefined, visible };
-      await this.#device.write(blockOffset(address), block, options);
-    } catch (cause) {
-      throw new JournalWriteError(this.#epoch, address, { cause });
-    }
-    this.#isWriting = false;
-    this.#usedBlocks += lengthBlocks;
-    this.#itemsBytes += itemsBytes;
-    this.#writtenBlocks += lengthBlocks;
-    this.#index += 1;
-    this.#previous = checksum;
-    this.#newestCut = cut;
-    this.#renumberedEpoch = 0n;
+    const epoch = this.#epoch;
+    const repeated = this.#canMove ? (): void => void this.#doubtfulEpochs.add(epoch) : undefined;
+    const appended = (): void => {
+      this.#isWriting = false;
+      this.#usedBlocks += lengthBlocks;
+      this.#itemsBytes += itemsBytes;
+      this.#writtenBlocks += lengthBlocks;
+      this.#index += 1;
+      this.#previous = checksum;
+      this.#newestCut = cut;
+      this.#renumberedEpoch = 0n;
+    };
+    const written = this.#device.write(blockOffset(address), block, { isDurable: true, repeated, visible });
+    return after(written, appended, (cause) => {
+      throw new JournalWriteError(epoch, address, { cause });
+    });
   }
 
   /** The entry that was just written takes this cut. The next entry says so (U2). */
@@ -249,20 +252,16 @@ export class Journal {
    *
    * @throws {@link JournalLostError} `ERR_HOLDFAST_JOURNAL_LOST`.
    */
-  async checkBefore(): Promise<void> {
+  checkBefore(): Promise<void> {
     // A recorded epoch is in segments, and its half may have been reused or returned.
-    if (this.#before === undefined || this.#before.epoch <= this.#recordedEpoch) return;
+    if (this.#before === undefined || this.#before.epoch <= this.#recordedEpoch) return DONE;
     const { epoch, address, checksum } = this.#before;
     const block = this.#readBack;
-    try {
-      await this.#device.read(blockOffset(address), block);
-    } catch (error) {
-      // A device that cannot be read now says nothing of what it holds.
-      if (error instanceof DeviceError) return;
-      throw error;
-    }
-    const found = JournalEntryHeader.decode(block.subarray(0, JournalEntryHeader.sizeBytes)).checksum;
-    if (found !== checksum) throw new JournalLostError(epoch, address);
+    const compare = (): void => {
+      const found = JournalEntryHeader.decode(block.subarray(0, JournalEntryHeader.sizeBytes)).checksum;
+      if (found !== checksum) throw new JournalLostError(epoch, address);
+    };
+    return settling(() => after(this.#device.read(blockOffset(address), block), compare, unlessOfDevice));
   }
 
   /** Turns to the other half, under the next epoch; the epoch that stood there must be recorded. */
@@ -304,4 +303,9 @@ export class Journal {
     invariant(epoch === this.#recordedEpoch + 1n && epoch < this.#epoch, "epochs are recorded in order");
     this.#recordedEpoch = epoch;
   }
+}
+
+/** A device that cannot be read now says nothing of what it holds. */
+function unlessOfDevice(error: unknown): void {
+  if (!(error instanceof DeviceError)) throw error;
 }

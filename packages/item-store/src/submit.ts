@@ -71,6 +71,23 @@ export async function acquireAll(
   }
 }
 
+/** The same if all locks are cached. Nothing waits, so their order does not matter. */
+export function tryAcquireAll(
+  locks: StoreLocks,
+  wanted: ReadonlyMap<CachedRange, LockMode>,
+): Map<CachedRange, StoreLockHold> | undefined {
+  const held = new Map<CachedRange, StoreLockHold>();
+  for (const [range, mode] of wanted) {
+    const hold = locks.tryAcquire(range.range, mode);
+    if (hold === undefined) {
+      releaseAll(held);
+      return undefined;
+    }
+    held.set(range, hold);
+  }
+  return held;
+}
+
 /** Wanted locks in the order in which they are taken. */
 export function inKeyOrder(
   wanted: ReadonlyMap<CachedRange, LockMode>,

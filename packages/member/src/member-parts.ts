@@ -8,9 +8,12 @@ import { MemberPool } from "@holdfast/alloc-extent";
 import {
   type Aborter,
   type BlockDevice,
+  blockOffset,
+  both,
   type Cancel,
   type Clock,
   DeviceError,
+  DONE,
   hexId,
   invariant,
   isError,
@@ -18,7 +21,6 @@ import {
   makeAborter,
   onAbort,
   type Transport,
-  blockOffset,
   utf8,
 } from "@holdfast/environment/internal";
 import {
@@ -1109,7 +1111,9 @@ export class MemberParts {
   }
 
   async #answerRollCall(respond: Respond): Promise<void> {
-    const isDeviceWorking = await this.#stalls.isAnswered(() => this.#termStatus.read(this.link.term));
+    const isDeviceWorking = await this.#stalls.isAnswered(
+      async () => await this.#termStatus.read(this.link.term),
+    );
     respond(0, RollCallReply.encode({ wonTerm: this.#wonTerm, isDeviceWorking }));
   }
 
@@ -1134,14 +1138,14 @@ export class MemberParts {
     );
   }
 
-  async #checkCommitted(): Promise<void> {
+  #checkCommitted(): Promise<void> {
     const committed = checkCommitted({
       link: this.link,
       newestSeen: this.#newestSeen,
       readTermStatus: (term) => this.#termStatus.read(term, this.reign?.settledSeq(term)),
     });
     // Writes to a file that was removed or replaced must not be acknowledged.
-    await Promise.all([committed, this.#device.checkName?.()]);
+    return both(committed, this.#device.checkName?.() ?? DONE);
   }
 
   #nextSegmentId(): bigint {

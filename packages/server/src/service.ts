@@ -8,7 +8,8 @@ import {
   type Logger,
   type Processes,
   type Random,
-} from "@holdfast/environment";
+  settling,
+} from "@holdfast/environment/internal";
 import type { ServerSessions } from "@holdfast/net-reliable";
 import type { Leadership, Patience } from "@holdfast/quorum/internal";
 import {
@@ -157,11 +158,10 @@ export class Services implements Service, ServiceHooks {
    *
    * @throws {@link RefusedError} and whatever `refusalFor` has a code for.
    */
-  async handle(rid: bigint, command: number, body: Uint8Array): Promise<Uint8Array> {
+  handle(rid: bigint, command: number, body: Uint8Array): Promise<Uint8Array> {
     const handler = this.commands.get(command);
-    if (handler === undefined)
-      throw new RefusedError(Refusal.unknownCommand, `there is no command ${command}`);
-    return await handler(rid, body);
+    if (handler !== undefined) return settling(() => handler(rid, body));
+    return Promise.reject(new RefusedError(Refusal.unknownCommand, `there is no command ${command}`));
   }
 
   memberEntered(rid: bigint): void {

@@ -13,8 +13,8 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${STORE}/group-commit.ts`,
-        text: "await checked;",
-        replacement: "this.#options.publish?.(this.#group); await checked;",
+        text: "return after(this.#options.checkCommitted(),",
+        replacement: "this.#options.publish?.(this.#group); return after(this.#options.checkCommitted(),",
       },
     ],
   },

@@ -33,8 +33,8 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/item-store/src/journal.ts",
-        text: "await this.#device.write(",
-        replacement: "visible?.(); await this.#device.write(",
+        text: "const written = this.#device.write(",
+        replacement: "visible?.(); const written = this.#device.write(",
       },
     ],
   },

@@ -258,8 +258,8 @@ export const MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/item-store/src/group-commit.ts",
-        text: "checked ??= this.#check();",
-        replacement: "checked ??= Promise.resolve();",
+        text: "handled(this.#check())",
+        replacement: "DONE",
       },
     ],
   },

@@ -11,8 +11,8 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SERVED}/executor.ts`,
-        text: "[...writes, slotItem(caller.rid, slot)]",
-        replacement: "writes",
+        text: "if (slot !== undefined) work.writes.push(",
+        replacement: "if (false) work.writes.push(",
       },
     ],
   },
@@ -54,22 +54,15 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SERVED}/executor.ts`,
-        text: 'want(wanted, range, "write")',
-        replacement: 'want(wanted, range, "read")',
+        text: '.of(key), "write")',
+        replacement: '.of(key), "read")',
       },
     ],
   },
   {
     rule: "served-until-committed",
     omission: "the server hands a range on before the writes that it has accepted are committed",
-    edits: [
-      { file: `${SERVED}/rounds.ts`, text: "releaseAll(write.held);", replacement: "" },
-      {
-        file: `${SERVED}/rounds.ts`,
-        text: "const verdict = deferred<Verdict>();",
-        replacement: "const verdict = deferred<Verdict>(); releaseAll(write.held);",
-      },
-    ],
+    edits: [{ file: `${SERVED}/executor.ts`, text: "locks = held;", replacement: "releaseAll(held);" }],
   },
   {
     rule: "shipped-reads-validated",

@@ -64,7 +64,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     rule: "round-awaits-ends",
     omission:
       "the server commits a run that has looked ahead before the items that it took for ended have expired",
-    edits: [{ file: ROUNDS, text: "commits.holdUntil(entry.write.alive?.fromMs);", replacement: "" }],
+    edits: [{ file: ROUNDS, text: "commits.holdUntil(write.alive?.fromMs);", replacement: "" }],
   },
   {
     rule: "held-commits-are-later",
@@ -115,12 +115,12 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
   {
     rule: "round-validates-ranges",
     omission: "the server commits without reading the transaction's ranges again",
-    edits: [{ file: ROUNDS, text: "await this.#validateRanges(entry);", replacement: ";" }],
+    edits: [{ file: ROUNDS, text: "await this.#validateRanges(write);", replacement: ";" }],
   },
   {
     rule: "round-orders-ranges",
     omission: "the server validates a range without the earlier writes of the same round",
-    edits: [{ file: ROUNDS, text: "findWritten(ranges, earlier.write.writes)", replacement: "false" }],
+    edits: [{ file: ROUNDS, text: "findWritten(ranges, earlier.writes)", replacement: "false" }],
   },
   {
     rule: "reader-ranges-validated",

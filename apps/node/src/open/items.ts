@@ -3,6 +3,7 @@ import {
   checkSignal,
   checkText,
   type OptionChecks,
+  settling,
   type SignalOptions,
   strictOptionsOf,
 } from "@holdfast/environment/internal";
@@ -25,7 +26,6 @@ import {
 import { changesOf, countOptionsOf, type ItemChange, keyOf, keysOf, setOptionsOf } from "./arguments.ts";
 import { type CountOptions, type KeyRangeOptions, onlySignal, rangeOf, type SetOptions } from "./options.ts";
 import { scanOf } from "./scan-of.ts";
-import { settling } from "./settling.ts";
 import { destroySnapshot, PastItems, rollBack, takeSnapshot } from "./past.ts";
 import { Reads } from "./reads.ts";
 import { transact } from "./transaction.ts";

@@ -4,13 +4,13 @@
  * It has no place in the line, because its body is the user's code and may wait for any later call. Instead, each call of the body waits
  * for the calls on the same keys that were made before the transaction.
  */
+import { settling } from "@holdfast/environment/internal";
 import type { VolumeTransaction } from "@holdfast/item-store";
 import { keyOf, keysOf } from "./arguments.ts";
 import { rangeOf } from "./options.ts";
 import { BodyTrace } from "./order/bodies.ts";
 import type { CallKeys, CallLine } from "./order/call-line.ts";
 import { READING } from "./order/places.ts";
-import { settling } from "./settling.ts";
 import type { Transaction } from "./transaction-types.ts";
 
 type Access = "read" | "write" | "both";

@@ -61,12 +61,13 @@ export class Deadlines {
 
   /** Makes readers wait for these transactions, then asks about their owners. A promise only if there are owners. */
   check(all: readonly Committing[], signal: AbortSignal | undefined): DeadlineCheck | Promise<DeadlineCheck> {
-    const bound = all.filter(({ alive }) => alive !== undefined);
-    if (bound.length === 0) return NO_DEADLINES;
-    const owners = new Set(bound.flatMap(({ alive }) => alive?.owners ?? []));
-    return owners.size === 0
-      ? this.#checkOf(this.#enter(bound), NO_OWNERS)
-      : this.#ask(bound, owners, signal);
+    const owners = new Set(all.flatMap(({ alive }) => alive?.owners ?? []));
+    return owners.size === 0 ? this.checkTimes(all) : this.#ask(all.filter(isBound), owners, signal);
+  }
+
+  /** The same for transactions that have seen no ephemeral item. */
+  checkTimes(all: readonly Committing[]): DeadlineCheck {
+    return all.some(isBound) ? this.#checkOf(this.#enter(all.filter(isBound)), NO_OWNERS) : NO_DEADLINES;
   }
 
   /** Resolves when the overdue commits that write `key` are applied or given up; undefined if there is none. */
@@ -153,6 +154,10 @@ export class Deadlines {
     for (const { dueMs } of this.#pending) firstMs = Math.min(firstMs, dueMs);
     this.#sources.onDue?.(firstMs);
   }
+}
+
+function isBound({ alive }: Committing): boolean {
+  return alive !== undefined;
 }
 
 function isDueAt(nowMs: number): (pending: Pending) => boolean {

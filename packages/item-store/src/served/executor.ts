@@ -5,8 +5,7 @@
  * and its next run starts from those tentative values. They only save time: rounds.ts validates every write, and a run that only reads them
  * is validated too.
  */
-import { HoldfastError } from "@holdfast/environment";
-import { copyBytes } from "@holdfast/environment/internal";
+import { copyBytes, deferred, HoldfastError, settling } from "@holdfast/environment/internal";
 import type { LockMode } from "@holdfast/lock-protocol";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
@@ -20,7 +19,7 @@ import { type Lookup, UNKNOWN } from "../read-cache.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
 import { firstPage, type ScanSources } from "../scans/scan.ts";
 import { holdAt, type RangeRead, spansOf } from "../transactions/range-reads.ts";
-import { acquireAll, checkedSizeBytes, type HeldLocks, releaseAll, want } from "../submit.ts";
+import { acquireAll, checkedSizeBytes, type HeldLocks, releaseAll, tryAcquireAll, want } from "../submit.ts";
 import { incremented } from "../values/counters.ts";
 import { keyName, rangeNames } from "../watches.ts";
 import { KeptKeys } from "./kept-keys.ts";
@@ -117,6 +116,8 @@ export class Executor implements OperationExecutor {
   readonly #kept: KeptKeys;
   readonly #tentative: Map<string, Tentative> = new Map();
   #drainedPosition = 0;
+  /** The admitted writes that wait for locks. */
+  #parkedCount = 0;
   #isOpen = true;
 
   constructor(sources: ExecutorSources) {
@@ -132,7 +133,19 @@ export class Executor implements OperationExecutor {
     return this.#isOpen;
   }
 
-  async execute(
+  execute(
+    shipment: Shipment,
+    caller: OperationCaller,
+    slot?: Pick<OperateRequest, "slot" | "sequence">,
+  ): Promise<ShipmentResult> {
+    const { commits } = this.#sources;
+    const begin = (): Promise<ShipmentResult> => this.#begin(shipment, caller, slot);
+    return commits.isSettled(this.#drainedPosition)
+      ? settling(begin)
+      : commits.settled(this.#drainedPosition).then(begin);
+  }
+
+  #begin(
     {
       reads,
       ranges = [],
@@ -145,27 +158,27 @@ export class Executor implements OperationExecutor {
       turn,
     }: Shipment,
     caller: OperationCaller,
-    slot?: Pick<OperateRequest, "slot" | "sequence">,
+    slot: Pick<OperateRequest, "slot" | "sequence"> | undefined,
   ): Promise<ShipmentResult> {
-    await this.#sources.commits.settled(this.#drainedPosition);
-    if (!this.#isLive(caller)) return DECLINED;
-    if (scan !== undefined) return (await this.#confirmed(this.#scan(scan, caller), caller)) ?? DECLINED;
-    const recorded =
-      slot === undefined || writes.length === 0 ? writes : [...writes, slotItem(caller.rid, slot)];
+    if (!this.#isLive(caller)) return Promise.resolve(DECLINED);
+    if (scan !== undefined)
+      return this.#confirmed(this.#scan(scan, caller), caller).then((result) => result ?? DECLINED);
     const work = {
       caller,
       reads: reads.map(named),
       ranges,
       alive,
-      writes: recorded.map(named),
+      writes: writes.map(named),
       usesReserve,
       failureCount,
     };
-    const names = this.#namesOf(work, work.writes.slice(0, writes.length));
-    if (isIncrement === true) return await this.#increment(work, names, slot);
+    const names = this.#namesOf(work);
+    if (isIncrement === true) return this.#increment(work, names, slot);
     const place = this.#kept.resume(turn, caller.rid);
-    if (writes.length > 0) return await this.#write(work, names, place);
-    return await (ranges.length > 0 ? this.#confirmRanges(work, place) : this.#read(work, names, place));
+    if (writes.length === 0)
+      return ranges.length > 0 ? this.#confirmRanges(work, place) : this.#read(work, names, place);
+    if (slot !== undefined) work.writes.push(named(slotItem(caller.rid, slot)));
+    return this.#write(work, names, place);
   }
 
   drain(): void {
@@ -203,36 +216,38 @@ export class Executor implements OperationExecutor {
    * The queues that an operation passes: those of its keys, and those of the lock ranges in which it has read a range. A transaction that
    * keeps failing on a range also holds back the plain writes there.
    */
-  #namesOf({ reads, ranges, failureCount = 0 }: Work, writes: readonly NamedItem[]): readonly string[] {
-    const names = new Set([...reads, ...writes].map(({ name }) => name));
+  #namesOf({ reads, ranges, writes, failureCount = 0 }: Work): readonly string[] {
+    const names = new Set<string>();
+    for (const { name } of reads) names.add(name);
     for (const read of ranges)
       for (const name of rangeNames(read)) {
         names.add(name);
         if (failureCount >= EXACT_FROM_FAILURES) names.add(writersOf(name));
       }
     for (const { name } of writes) {
+      names.add(name);
       const writers = writersOf(name.slice(0, LOCK_PREFIX_BYTES));
       if (this.#kept.queues.has(writers)) names.add(writers);
     }
     return [...names];
   }
 
-  async #write(
-    work: Work,
-    names: readonly string[],
-    turn: Place<bigint> | undefined,
-  ): Promise<ShipmentResult> {
+  #write(work: Work, names: readonly string[], turn: Place<bigint> | undefined): Promise<ShipmentResult> {
     const { queues } = this.#kept;
     if (turn !== undefined) this.#pace.turnUsed();
     const place = turn ?? queues.enter(names, work.caller.rid);
-    if (place.blockedCount > 0) await place.ready?.promise;
-    const isPromising = work.reads.every((read) => this.#isExpected(read));
-    if (!isPromising && turn === undefined) return await this.#giveTurn(work, place);
-    const admitted = isPromising ? this.#admit(work) : undefined;
-    queues.leave(place);
-    const verdict = (await admitted) ?? "conflict";
-    if (verdict !== "conflict") return { outcome: OperateOutcome[verdict], items: [] };
-    return await this.#giveTurn(work, queues.enter(names, work.caller.rid));
+    const answer = (verdict: Verdict): ShipmentResult | Promise<ShipmentResult> =>
+      verdict === "conflict"
+        ? this.#giveTurn(work, queues.enter(names, work.caller.rid))
+        : { outcome: OperateOutcome[verdict], items: [] };
+    const inTurn = (): Promise<ShipmentResult> => {
+      const isPromising = work.reads.every((read) => this.#isExpected(read));
+      if (!isPromising && turn === undefined) return this.#giveTurn(work, place);
+      const verdict = isPromising ? this.#admit(work) : Promise.resolve<Verdict>("conflict");
+      queues.leave(place);
+      return verdict.then(answer);
+    };
+    return place.blockedCount > 0 && place.ready !== undefined ? place.ready.promise.then(inTurn) : inTurn();
   }
 
   /** D26: a transaction that runs here, on the value that the admitted writes leave. */
@@ -298,47 +313,71 @@ export class Executor implements OperationExecutor {
     }
   }
 
+  /** A write enters the next round if its locks are cached, and otherwise a later one. */
   #admit(work: Work): Promise<Verdict> {
-    const verdict: Promise<Verdict> = this.#commit(work).finally(() => {
-      for (const { name } of work.writes)
-        if (this.#tentative.get(name)?.verdict === verdict) this.#tentative.delete(name);
-    });
-    for (const { name, value } of work.writes) this.#tentative.set(name, { value, verdict });
-    return verdict;
-  }
-
-  async #commit(work: Work): Promise<Verdict> {
-    this.#sources.onWrite();
-    const write = await attempt(this.#lock(work), work.caller);
-    return write === undefined ? "declined" : await this.#rounds.commit(write);
-  }
-
-  async #lock(work: Work): Promise<LockedWrite> {
-    const { caller, reads, writes } = work;
-    const { ranges, logs, itemsBytesMax } = this.#sources;
-    const itemsBytes = checkedSizeBytes(writes, itemsBytesMax());
-    const wanted = this.#readLocksOf(work);
-    const written = writes.map(({ key }) => ranges.of(key));
-    for (const range of written) want(wanted, range, "write");
-    const items = await this.#acquire(work, wanted);
-    const isLogged = logs.isLogged(wanted);
-    const held = isLogged ? await logs.lock(wanted, items, caller.signal) : items;
-    const seqs = written.map((range) => held.get(range)?.writeSeq ?? 0n);
-    const { rid, onError } = caller;
-    return {
-      rid,
-      reads,
-      ranges: work.ranges,
-      alive: work.alive,
-      writes,
-      usesReserve: work.usesReserve,
-      seqs,
-      itemsBytes,
-      held,
-      isLogged,
-      onError,
-      isLive: () => this.#isLive(caller),
+    const { caller, reads, ranges, alive, writes, usesReserve } = work;
+    const { ports, logs } = this.#sources;
+    const verdict = deferred<Verdict>();
+    let locks: HeldLocks | undefined;
+    const end: LockedWrite["end"] = (outcome) => {
+      if (locks !== undefined) releaseAll(locks);
+      locks = undefined;
+      for (const { name } of writes)
+        if (this.#tentative.get(name)?.verdict === verdict.promise) this.#tentative.delete(name);
+      if (typeof outcome === "string") verdict.resolve(outcome);
+      else verdict.reject(outcome.error);
     };
+    // The caller then does the work itself, and gets the error of its own attempt.
+    const decline = (error: unknown): void => {
+      if (error instanceof HoldfastError) caller.onError(error);
+      end(error instanceof HoldfastError ? "declined" : { error });
+    };
+    for (const { name, value } of writes) this.#tentative.set(name, { value, verdict: verdict.promise });
+    this.#sources.onWrite();
+    try {
+      const itemsBytes = checkedSizeBytes(writes, this.#sources.itemsBytesMax());
+      const wanted = this.#readLocksOf(work);
+      for (const { key } of writes) want(wanted, this.#sources.ranges.of(key), "write");
+      const enter = (held: HeldLocks): void => {
+        locks = held;
+        this.#rounds.add({
+          rid: caller.rid,
+          reads,
+          ranges,
+          alive,
+          writes,
+          usesReserve,
+          itemsBytes,
+          held,
+          isLogged: logs.isLogged(wanted),
+          overtakenAt: undefined,
+          objection: undefined,
+          isLive: () => this.#isLive(caller),
+          onError: caller.onError,
+          end,
+        });
+      };
+      // A write must not pass an admitted one whose values it has read.
+      const mayBeCached = ranges.length === 0 && this.#parkedCount === 0;
+      const items = mayBeCached ? tryAcquireAll(ports.locks, wanted) : undefined;
+      const held = items && logs.tryLock(wanted, items);
+      if (held === undefined) this.#park(work, wanted).then(enter, decline);
+      else enter(held);
+    } catch (error) {
+      decline(error);
+    }
+    return verdict.promise;
+  }
+
+  async #park(work: Work, wanted: Map<CachedRange, LockMode>): Promise<HeldLocks> {
+    const { logs } = this.#sources;
+    this.#parkedCount += 1;
+    try {
+      const items = await this.#acquire(work, wanted);
+      return logs.isLogged(wanted) ? await logs.lock(wanted, items, work.caller.signal) : items;
+    } finally {
+      this.#parkedCount -= 1;
+    }
   }
 
   #readLocksOf({ reads }: Work): Map<CachedRange, LockMode> {

@@ -7,7 +7,7 @@
  * A round on a device that blocks never turns the event loop. So the loop turns once before it: the answers of the last round leave, and the
  * requests of all members are read.
  */
-import { type BlockDevice, type Clock, deferred } from "@holdfast/environment";
+import { type BlockDevice, type Clock, deferred, DONE } from "@holdfast/environment/internal";
 
 /** The longest wait of a round. */
 const WAIT_MS_MAX = 2;
@@ -43,15 +43,12 @@ export class RoundPace {
   }
 
   /** Resolves when the next round should begin. */
-  async gathered(waitingCount: number): Promise<void> {
-    if (waitingCount >= this.#expectedCount) {
-      if (this.#device.isBlocking === true) await this.#clock.yield();
-      return;
-    }
+  gathered(waitingCount: number): Promise<void> {
+    if (waitingCount >= this.#expectedCount)
+      return this.#device.isBlocking === true ? this.#clock.yield() : DONE;
     const over = deferred<void>();
     this.#endWait = () => over.resolve();
     const cancel = this.#clock.at(this.#clock.now() + WAIT_MS_MAX, this.#endWait);
-    await over.promise;
-    cancel();
+    return over.promise.then(cancel);
   }
 }

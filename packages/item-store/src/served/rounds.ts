@@ -3,16 +3,21 @@
  *
  * An operation is validated against the committed values and the earlier operations of its round. Several increments of one counter thus
  * share one journal write, and none can survive without those that it has read. No await lies between the validation and the submission.
+ *
+ * A round waits only for values that are not in memory, for ranges and owners, and for a device that does not block. Otherwise it is one
+ * synchronous call, from the validation to the memtable.
  */
-import { type Deferred, deferred } from "@holdfast/environment";
+import { HoldfastError, settling } from "@holdfast/environment/internal";
+import type { Key } from "@holdfast/wire-format";
 import { CommitQueueFullError, StoreClosedError, ValueTooLongError } from "../errors.ts";
 import { GROUP_BYTES_MAX, type Operation } from "../group-commit.ts";
 import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
 import type { SeenAlive } from "../lifetimes/seen-alive.ts";
 import { isSameValue } from "../one-moment.ts";
+import { type Lookup, UNKNOWN } from "../read-cache.ts";
 import { MomentTaker } from "../scans/moment-taker.ts";
 import { isShortOfSpace } from "../shortage.ts";
-import { type HeldLocks, releaseAll, submit } from "../submit.ts";
+import { type HeldLocks, submit } from "../submit.ts";
 import { findChanged, type RangeRead } from "../transactions/range-reads.ts";
 import type { TransactionSources } from "../transactions/transaction.ts";
 import { findWritten, type Watcher } from "../watches.ts";
@@ -24,8 +29,11 @@ export interface NamedItem extends Operation {
   readonly name: string;
 }
 
+/** What became of a write. */
+export type Verdict = "done" | "conflict" | "declined";
+
 /** A shipped write that has all its locks. */
-export interface LockedWrite {
+export interface LockedWrite extends Watcher {
   readonly rid: bigint;
   readonly reads: readonly NamedItem[];
   readonly ranges: readonly RangeRead[];
@@ -33,170 +41,158 @@ export interface LockedWrite {
   /** Its slot is among them. */
   readonly writes: readonly NamedItem[];
   readonly usesReserve: boolean;
-  readonly seqs: readonly bigint[];
   readonly itemsBytes: number;
   readonly held: HeldLocks;
   /** True if it writes to a watched dataset. */
   readonly isLogged: boolean;
+  /** Set if its ranges or owners have decided against it. */
+  objection: Exclude<Verdict, "done"> | undefined;
   /** False once it may no longer be executed. */
   isLive(): boolean;
   /** Told why a read or the journal's queue has failed it. */
   onError(error: unknown): void;
+  /** The first call counts. An error has ended the store, and the outcome is unknown (D10). */
+  end(outcome: Verdict | { readonly error: unknown }): void;
 }
-
-/** What became of a write. */
-export type Verdict = "done" | "conflict" | "declined";
 
 /** What rounds work with. */
 export type RoundSources = TransactionSources;
 
-interface Entry extends Watcher {
-  readonly write: LockedWrite;
-  readonly verdict: Deferred<Verdict>;
-  /** Set if its ranges or owners have decided against it. */
-  objection?: Exclude<Verdict, "done">;
-}
-
 /** With its rows, a write takes less than so many times its own bytes. */
 const LOGGED_GROWTH = 3;
 
+const NO_LOCKS: HeldLocks = new Map();
+
 type Values = Map<string, Uint8Array | undefined>;
+
+/** What the writes of a round are validated against. */
+interface Before {
+  readonly values: Values;
+  readonly check: DeadlineCheck | undefined;
+}
 
 /** The rounds of one store. */
 export class Rounds {
   readonly #sources: RoundSources;
   readonly #pace: RoundPace;
-  #waiting: Entry[] = [];
-  #isRunning = false;
+  #waiting: LockedWrite[] = [];
+  /** Undefined between rounds, and empty while the next one gathers. */
+  #round: readonly LockedWrite[] | undefined;
 
   constructor(sources: RoundSources, pace: RoundPace) {
     this.#pace = pace;
     this.#sources = sources;
   }
 
-  /**
-   * Commits a write if its reads hold, and releases its locks.
-   *
-   * @throws what ended the store. The outcome is then unknown (D10).
-   */
-  async commit(write: LockedWrite): Promise<Verdict> {
-    const verdict = deferred<Verdict>();
-    this.#waiting.push({ write, verdict, overtakenAt: undefined });
+  /** Commits a write in one of the next rounds, if its reads hold. */
+  add(write: LockedWrite): void {
+    this.#waiting.push(write);
     this.#pace.arrived(this.#waiting.length);
-    if (!this.#isRunning) void this.#run();
-    try {
-      return await verdict.promise;
-    } finally {
-      releaseAll(write.held);
-    }
+    if (this.#round === undefined) this.#gather();
   }
 
-  async #run(): Promise<void> {
-    this.#isRunning = true;
-    while (this.#waiting.length > 0) {
-      // Even without a wait, operations that arrived together join this round.
-      await this.#pace.gathered(this.#waiting.length);
-      const round = this.#take();
-      try {
-        await this.#play(round);
-      } catch (error) {
-        for (const { verdict } of round) verdict.reject(error);
-      }
-      this.#pace.played(round.length + this.#waiting.length);
-    }
-    this.#isRunning = false;
+  #gather(): void {
+    this.#round = [];
+    // Even without a wait, operations that arrived together join this round.
+    void this.#pace.gathered(this.#waiting.length).then(this.#begin);
   }
+
+  readonly #begin = (): void => {
+    const round = this.#take();
+    this.#round = round;
+    settling(() => this.#play(round)).then(this.#end, this.#fail);
+  };
+
+  /** The refused writes of the round have ended before. */
+  readonly #end = (outcome: Verdict | { readonly error: unknown }): void => {
+    const round = this.#round ?? [];
+    for (const write of round) write.end(outcome);
+    this.#pace.played(round.length + this.#waiting.length);
+    this.#round = undefined;
+    if (this.#waiting.length > 0) this.#gather();
+  };
+
+  readonly #fail = (error: unknown): void => this.#end({ error });
 
   /** Takes writes in their order, but only a share from each member (D16). */
-  #take(): readonly Entry[] {
-    const round: Entry[] = [];
-    const rest: Entry[] = [];
+  #take(): readonly LockedWrite[] {
+    const round: LockedWrite[] = [];
+    const rest: LockedWrite[] = [];
     const shares = new Map<bigint, number>();
     let leftBytes = Math.min(GROUP_BYTES_MAX, this.#sources.itemsBytesMax());
-    for (const entry of this.#waiting) {
-      const { rid, itemsBytes, isLogged } = entry.write;
+    for (const write of this.#waiting) {
+      const { rid, itemsBytes, isLogged } = write;
       const entryBytes = isLogged ? LOGGED_GROWTH * itemsBytes : itemsBytes;
       const shareBytes = shares.get(rid) ?? 0;
       if (round.length > 0 && (entryBytes > leftBytes || shareBytes >= SHIPPED_BYTES_MAX)) {
-        rest.push(entry);
+        rest.push(write);
         continue;
       }
-      round.push(entry);
+      round.push(write);
       shares.set(rid, shareBytes + itemsBytes);
       leftBytes -= entryBytes;
     }
     // Members that got nothing in this round come first in the next.
-    this.#waiting = rest.toSorted(
-      (a, b) => Number(shares.has(a.write.rid)) - Number(shares.has(b.write.rid)),
-    );
+    if (rest.length > 1) rest.sort((a, b) => Number(shares.has(a.rid)) - Number(shares.has(b.rid)));
+    this.#waiting = rest;
     return round;
   }
 
-  async #play(round: readonly Entry[]): Promise<void> {
+  /** Resolves with the verdict on the writes that it accepts. */
+  #play(round: readonly LockedWrite[]): Promise<Verdict> {
+    const readers = round.filter(hasRead);
+    const before = this.#inMemory(readers);
+    return before === undefined ? this.#fetchAndCommit(round, readers) : this.#commit(round, before);
+  }
+
+  /** Undefined if anything that the readers have seen needs a wait. */
+  #inMemory(readers: readonly LockedWrite[]): Before | undefined {
+    const { commits, deadlines } = this.#sources;
+    const values: Values = new Map();
+    if (readers.length === 0) return { values, check: undefined };
+    if (!commits.isSettled(commits.position)) return undefined;
+    for (const { reads, ranges, alive } of readers) {
+      if (ranges.length > 0 || (alive?.owners.length ?? 0) > 0) return undefined;
+      for (const { name, key } of reads) {
+        const value = values.has(name) ? values.get(name) : this.#known(key);
+        if (value === UNKNOWN) return undefined;
+        values.set(name, value);
+      }
+    }
+    return { values, check: deadlines.checkTimes(readers) };
+  }
+
+  #known(key: Key): Lookup {
+    const { reads, ranges } = this.#sources;
+    try {
+      return reads.tryGet(key, ranges.of(key));
+    } catch (error) {
+      // The read that waits meets the error again, and reports it.
+      if (error instanceof HoldfastError) return UNKNOWN;
+      throw error;
+    }
+  }
+
+  /** Local commits go on meanwhile, so the readers watch what they have read. */
+  async #fetchAndCommit(round: readonly LockedWrite[], readers: readonly LockedWrite[]): Promise<Verdict> {
     const { commits, watches } = this.#sources;
     const values: Values = new Map();
-    const readers = round.filter(({ write }) => write.reads.length + write.ranges.length > 0);
-    for (const entry of readers) this.#watch(entry);
-    if (readers.length > 0) await commits.settled(commits.position);
-    for (const entry of readers) {
-      await this.#load(entry.write, values);
-      if (entry.write.ranges.length > 0) await this.#validateRanges(entry);
+    for (const write of readers) {
+      for (const { name } of write.reads) watches.watch(name, write);
+      if (write.ranges.length > 0) watches.watchRanges(write.ranges, write);
     }
-    const check = readers.length > 0 ? await this.#checkDeadlines(readers) : undefined;
-    const accepted: Entry[] = [];
-    for (const entry of round) {
-      const { reads, writes } = entry.write;
+    await commits.settled(commits.position);
+    await Promise.all(readers.map((write) => this.#load(write, values)));
+    for (const write of readers) if (write.ranges.length > 0) await this.#validateRanges(write);
+    const check = await this.#checkDeadlines(readers);
+    for (const write of readers) {
       watches.unwatch(
-        reads.map(({ name }) => name),
-        entry,
+        write.reads.map(({ name }) => name),
+        write,
       );
-      watches.unwatchRanges(entry);
-      const verdict = verdictOf(entry, { values, accepted, check });
-      if (verdict !== "done") {
-        entry.verdict.resolve(verdict);
-        continue;
-      }
-      accepted.push(entry);
-      commits.holdUntil(entry.write.alive?.fromMs);
-      for (const { name, value } of writes) values.set(name, value);
+      watches.unwatchRanges(write);
     }
-    const submitted = accepted.length === 0 ? "done" : this.#submit(accepted.map(({ write }) => write));
-    check?.end();
-    const verdict = await submitted;
-    for (const entry of accepted) entry.verdict.resolve(verdict);
-  }
-
-  #watch(entry: Entry): void {
-    const { watches } = this.#sources;
-    const { reads, ranges } = entry.write;
-    for (const { name } of reads) watches.watch(name, entry);
-    if (ranges.length > 0) watches.watchRanges(ranges, entry);
-  }
-
-  async #validateRanges(entry: Entry): Promise<void> {
-    const { ranges, alive } = entry.write;
-    try {
-      const taker = new MomentTaker(this.#sources, undefined);
-      if (await taker.read(ranges, (moment) => findChanged(moment, ranges, alive?.fromMs)))
-        entry.objection = "conflict";
-    } catch (error) {
-      entry.objection = "declined";
-      entry.write.onError(error);
-    }
-  }
-
-  /** Undefined if the owners could not be asked about. The writes that depend on a lifetime are then declined. */
-  async #checkDeadlines(readers: readonly Entry[]): Promise<DeadlineCheck | undefined> {
-    const writes = readers.map(({ write }) => write);
-    try {
-      return await this.#sources.deadlines.check(writes, undefined);
-    } catch (error) {
-      for (const entry of readers.filter(({ write }) => write.alive !== undefined)) {
-        entry.objection = "declined";
-        entry.write.onError(error);
-      }
-      return undefined;
-    }
+    return await this.#commit(round, { values, check });
   }
 
   async #load(write: LockedWrite, values: Values): Promise<void> {
@@ -210,54 +206,93 @@ export class Rounds {
     }
   }
 
-  async #submit(accepted: readonly LockedWrite[]): Promise<Verdict> {
-    const { commits, watches, logs } = this.#sources;
+  async #validateRanges(write: LockedWrite): Promise<void> {
+    const { ranges, alive } = write;
+    try {
+      const taker = new MomentTaker(this.#sources, undefined);
+      if (await taker.read(ranges, (moment) => findChanged(moment, ranges, alive?.fromMs)))
+        write.objection = "conflict";
+    } catch (error) {
+      write.objection = "declined";
+      write.onError(error);
+    }
+  }
+
+  /** Undefined if the owners could not be asked about. The writes that depend on a lifetime are then declined. */
+  async #checkDeadlines(readers: readonly LockedWrite[]): Promise<DeadlineCheck | undefined> {
+    try {
+      return await this.#sources.deadlines.check(readers, undefined);
+    } catch (error) {
+      for (const write of readers.filter(({ alive }) => alive !== undefined)) {
+        write.objection = "declined";
+        write.onError(error);
+      }
+      return undefined;
+    }
+  }
+
+  #commit(round: readonly LockedWrite[], before: Before): Promise<Verdict> {
+    const { commits } = this.#sources;
+    const accepted: LockedWrite[] = [];
+    for (const write of round) {
+      const verdict = verdictOf(write, before, accepted);
+      if (verdict !== "done") {
+        write.end(verdict);
+        continue;
+      }
+      accepted.push(write);
+      commits.holdUntil(write.alive?.fromMs);
+      for (const { name, value } of write.writes) before.values.set(name, value);
+    }
+    const committed = settling(() => this.#submit(accepted));
+    before.check?.end();
+    commits.playNow();
+    return committed;
+  }
+
+  #submit(accepted: readonly LockedWrite[]): Promise<Verdict> {
+    if (accepted.length === 0) return Promise.resolve("done");
+    const { commits, watches, logs, ranges } = this.#sources;
     const operations: Operation[] = [];
     const seqs: bigint[] = [];
+    const borrowed: HeldLocks[] = [];
     let itemsBytes = 0;
+    // If a mixed round is refused, each caller commits by itself.
+    let usesReserve = true;
     for (const write of accepted) {
       itemsBytes += write.itemsBytes;
-      operations.push(...write.writes);
-      seqs.push(...write.seqs);
+      usesReserve &&= write.usesReserve;
+      borrowed.push(write.held);
+      for (const operation of write.writes) {
+        operations.push(operation);
+        seqs.push(write.held.get(ranges.of(operation.key))?.writeSeq ?? 0n);
+      }
     }
-    // If a mixed round is refused, each caller commits by itself.
-    const usesReserve = accepted.every((write) => write.usesReserve);
-    const transaction = logs.withRows(
-      { operations, seqs, itemsBytes, usesReserve, held: new Map() },
-      accepted,
-    );
-    const committed = submit(
-      commits,
-      { ...transaction, borrowed: accepted.map(({ held }) => held) },
-      undefined,
-    );
+    const transaction = { operations, seqs, itemsBytes, usesReserve, held: NO_LOCKS, borrowed };
+    const committed = submit(commits, logs.withRows(transaction, accepted), undefined);
     watches.touched(operations);
-    try {
-      await committed;
-      return "done";
-    } catch (error) {
-      if (!isRefusal(error)) throw error;
-      for (const write of accepted) write.onError(error);
-      return "declined";
-    }
+    return committed.then(
+      () => "done",
+      (error: unknown) => {
+        if (!isRefusal(error)) throw error;
+        for (const write of accepted) write.onError(error);
+        return "declined";
+      },
+    );
   }
 }
 
-/** What a write of a round is validated against. */
-interface Before {
-  readonly values: Values;
-  /** The writes of the round so far. */
-  readonly accepted: readonly Entry[];
-  readonly check: DeadlineCheck | undefined;
+function hasRead({ reads, ranges }: LockedWrite): boolean {
+  return reads.length + ranges.length > 0;
 }
 
-function verdictOf({ write, overtakenAt, objection }: Entry, { values, accepted, check }: Before): Verdict {
+/** @param accepted - The writes of the round so far. */
+function verdictOf(write: LockedWrite, { values, check }: Before, accepted: readonly LockedWrite[]): Verdict {
   if (!write.isLive() || write.reads.some(({ name }) => !values.has(name))) return "declined";
-  if (objection !== undefined) return objection;
+  if (write.objection !== undefined) return write.objection;
   if (check?.holds(write.alive) === false) return "conflict";
-  const { ranges } = write;
-  if (ranges.length > 0 && accepted.some((earlier) => findWritten(ranges, earlier.write.writes)))
-    return "conflict";
+  const { ranges, overtakenAt } = write;
+  if (ranges.length > 0 && accepted.some((earlier) => findWritten(ranges, earlier.writes))) return "conflict";
   const isValid = write.reads.every(({ name, value }) => isSameValue(value, values.get(name)));
   return isValid && overtakenAt === undefined ? "done" : "conflict";
 }

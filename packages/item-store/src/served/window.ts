@@ -32,6 +32,11 @@ export class Window {
   readonly #urgent: Line = new Line();
   readonly #ordinary: Line = new Line();
 
+  /** A number, if nobody waits for one and it need not be a reserved one. */
+  tryTake(): number | undefined {
+    return this.#free.length > RESERVED_COUNT ? this.#free.pop() : undefined;
+  }
+
   /** Waits for a number. */
   take(priority: "urgent" | "ordinary"): Promise<number> {
     return new Promise((resolve) => {

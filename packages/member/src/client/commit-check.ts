@@ -12,6 +12,7 @@
  *
  * A device that shows an older state than before has lost acknowledged writes. That ends the membership.
  */
+import { DONE, settling } from "@holdfast/environment/internal";
 import type { CommitRecord, TermStatus } from "@holdfast/quorum";
 import { cutOfState, evictGenerationOf } from "@holdfast/volume/internal";
 import { DeviceRolledBackError, type NewestSeen } from "./newest-seen.ts";
@@ -26,7 +27,7 @@ export interface CommitCheckOptions {
   /** The newest commit that the device has shown so far. */
   readonly newestSeen: NewestSeen;
   /** Reads the term's slots and newest record, now. */
-  readonly readTermStatus: (term: bigint) => Promise<TermStatus>;
+  readonly readTermStatus: (term: bigint) => TermStatus | Promise<TermStatus>;
 }
 
 /**
@@ -34,22 +35,27 @@ export interface CommitCheckOptions {
  *
  * @throws {@link EvictedError} when this member can never acknowledge them; {@link DeviceRolledBackError}.
  */
-export async function checkCommitted(options: CommitCheckOptions): Promise<void> {
+export function checkCommitted(options: CommitCheckOptions): Promise<void> {
   const { link } = options;
-  for (;;) {
-    if (link.failure !== undefined) throw link.failure;
-    const { term } = link;
-    const { isSuperseded, record, isDamaged } = await options.readTermStatus(term);
-    if (link.failure !== undefined) throw link.failure;
-    if (!isDamaged) takeSeen(options, term, record);
-    if (isSuperseded) {
-      await link.termAfter(term);
-      continue;
-    }
-    if (record !== undefined && cutOfState(record.payload) > link.cut) return await link.confirm();
-    const generation = record === undefined || isDamaged ? undefined : evictGenerationOf(record.payload);
-    return generation === link.evictGeneration ? undefined : await link.confirm();
-  }
+  if (link.failure !== undefined) return Promise.reject(link.failure);
+  const { term } = link;
+  const status = options.readTermStatus(term);
+  if (status instanceof Promise) return status.then((found) => judge(options, term, found));
+  return settling(() => judge(options, term, status));
+}
+
+function judge(
+  options: CommitCheckOptions,
+  term: bigint,
+  { isSuperseded, record, isDamaged }: TermStatus,
+): Promise<void> {
+  const { link } = options;
+  if (link.failure !== undefined) throw link.failure;
+  if (!isDamaged) takeSeen(options, term, record);
+  if (isSuperseded) return link.termAfter(term).then(() => checkCommitted(options));
+  if (record !== undefined && cutOfState(record.payload) > link.cut) return link.confirm();
+  const generation = record === undefined || isDamaged ? undefined : evictGenerationOf(record.payload);
+  return generation === link.evictGeneration ? DONE : link.confirm();
 }
 
 function takeSeen(

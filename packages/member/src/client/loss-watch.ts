@@ -2,7 +2,13 @@
  * Notices that the device is lost for good: the storage has cut this host off, or the file was deleted or replaced. Many writers outlast a
  * failed write, such as the voter with its hints; none of them must outlast this one.
  */
-import { type BlockDevice, DeviceError, deviceWith, isDeviceFenced } from "@holdfast/environment/internal";
+import {
+  type BlockDevice,
+  DeviceError,
+  deviceWith,
+  DONE,
+  isDeviceFenced,
+} from "@holdfast/environment/internal";
 
 /** Wraps a device. `onLost` is called for each request that fails in this way, before its caller learns of it. */
 export function withLossWatch(device: BlockDevice, onLost: (error: Error) => void): BlockDevice {
@@ -10,13 +16,13 @@ export function withLossWatch(device: BlockDevice, onLost: (error: Error) => voi
     if (isReplaced(error) || isDeviceFenced(error)) onLost(error);
   };
   const watched = (request: Promise<void>): Promise<void> => {
-    request.catch(notice);
+    if (request !== DONE) request.catch(notice);
     return request;
   };
   return deviceWith(device, {
     write: (offsetBytes, bytes, options) => watched(device.write(offsetBytes, bytes, options)),
     flush: () => watched(device.flush()),
-    checkName: () => watched(device.checkName?.() ?? Promise.resolve()),
+    checkName: () => watched(device.checkName?.() ?? DONE),
     // Reads fail too. A file with a page cache is local, where they do not, and a wrapped `read` would take that cache away.
     ...(device.pageCache === undefined && {
       read: (offsetBytes: bigint, into: Uint8Array) => watched(device.read(offsetBytes, into)),

@@ -40,11 +40,11 @@ export class OperationLink implements StoreServer, OperationHost {
     return this.#options.locks.acquireUnlessServed(range, mode, signal);
   }
 
-  async operate(request: OperateRequest): Promise<OperateReply> {
-    if (this.server !== undefined) return await this.server.execute(this.rid, request);
-    return OperateReply.decode(
-      await this.#options.link.request(Command.operate, OperateRequest.encode(request)),
-    );
+  operate(request: OperateRequest): Promise<OperateReply> {
+    if (this.server !== undefined) return this.server.execute(this.rid, request);
+    return this.#options.link
+      .request(Command.operate, OperateRequest.encode(request))
+      .then((body) => OperateReply.decode(body));
   }
 
   isServedHere(range: LockRange): boolean {

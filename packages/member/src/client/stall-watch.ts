@@ -3,7 +3,7 @@
  *
  * Time is counted in ticks, so a pause of the process is no stall. The timer runs only while requests are under way.
  */
-import { type BlockDevice, type Cancel, type Clock, deviceWith } from "@holdfast/environment/internal";
+import { type BlockDevice, type Cancel, type Clock, deviceWith, DONE } from "@holdfast/environment/internal";
 import { Command, StallNotice } from "@holdfast/volume/internal";
 import { withinTime } from "../within-time.ts";
 import type { ServerLink } from "./server-link.ts";
@@ -33,7 +33,13 @@ class Progress {
   /** Ticks since a request ended, or the first one began. */
   ticksCount = 0;
 
-  readonly end = (): void => {
+  follow(request: Promise<void>): void {
+    this.pendingCount += 1;
+    if (request === DONE) this.#end();
+    else request.then(this.#end, this.#end);
+  }
+
+  readonly #end = (): void => {
     this.pendingCount -= 1;
     this.ticksCount = 0;
   };
@@ -87,15 +93,13 @@ export class StallWatch {
   }
 
   #followWrite(request: Promise<void>): Promise<void> {
-    this.#writes.pendingCount += 1;
-    request.then(this.#writes.end, this.#writes.end);
+    this.#writes.follow(request);
     return this.#follow(request);
   }
 
   #follow(request: Promise<void>): Promise<void> {
-    this.#requests.pendingCount += 1;
-    request.then(this.#requests.end, this.#requests.end);
-    const isWatched = !this.#options.rests || this.#writes.pendingCount > 0;
+    this.#requests.follow(request);
+    const isWatched = request !== DONE && (!this.#options.rests || this.#writes.pendingCount > 0);
     if (isWatched && this.#cancelTimer === undefined) this.#arm();
     return request;
   }

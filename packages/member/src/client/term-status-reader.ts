@@ -7,7 +7,7 @@
  * Only a term's server writes its records. So that server's own member reads them only after a commit, or during one. A later term is
  * announced by others, so its marks are read each time.
  */
-import { blockOffset } from "@holdfast/environment";
+import { blockOffset, DONE } from "@holdfast/environment/internal";
 import {
   type QuorumRegion,
   type ReadPorts,
@@ -52,33 +52,31 @@ export class TermStatusReader {
   }
 
   /**
-   * Returns the same as {@link readTermStatus}. Every device read begins after the call.
+   * Returns the same as {@link readTermStatus}, without a promise if nothing has changed and the device blocks. Every device read begins after the call.
    *
    * @param settledSeq - Given if this process serves the term, and has begun no record after this one.
    */
-  async read(term: bigint, settledSeq?: bigint): Promise<TermStatus> {
+  read(term: bigint, settledSeq?: bigint): TermStatus | Promise<TermStatus> {
     const last = this.#last;
-    if (last?.term === term) {
-      this.#last = undefined;
-      const knowsRecords = settledSeq !== undefined && settledSeq === last.status.record?.seq;
-      if (await this.#isUnchanged(knowsRecords ? last.markReads : last.reads)) {
-        this.#last = last;
-        return last.status;
-      }
-    }
-    return await this.#readUncached(term);
+    if (last?.term !== term) return this.#readUncached(term);
+    this.#last = undefined;
+    const knowsRecords = settledSeq !== undefined && settledSeq === last.status.record?.seq;
+    const reads = knowsRecords ? last.markReads : last.reads;
+    const requests = reads.map(({ offsetBytes, next }) => this.#ports.device.read(offsetBytes, next));
+    if (requests.every((request) => request === DONE)) return this.#compare(last, reads);
+    // An error counts as a change: the full reading knows how to handle it.
+    return Promise.allSettled(requests).then((results) =>
+      results.every(({ status }) => status === "fulfilled")
+        ? this.#compare(last, reads)
+        : this.#readUncached(term),
+    );
   }
 
-  async #isUnchanged(reads: readonly CachedRead[]): Promise<boolean> {
-    const { device } = this.#ports;
-    const results = await Promise.allSettled(
-      reads.map(({ offsetBytes, next }) => device.read(offsetBytes, next)),
-    );
-    // An error counts as a change: the full reading knows how to handle it.
-    return (
-      results.every(({ status }) => status === "fulfilled") &&
-      reads.every(({ words, nextWords }) => isSame(words, nextWords))
-    );
+  #compare(last: Reading, reads: readonly CachedRead[]): TermStatus | Promise<TermStatus> {
+    if (!reads.every(({ words, nextWords }) => isSame(words, nextWords)))
+      return this.#readUncached(last.term);
+    this.#last = last;
+    return last.status;
   }
 
   async #readUncached(term: bigint): Promise<TermStatus> {

@@ -5,7 +5,13 @@
  * reassigned until this process is confirmed dead (B3 in docs/protocols/members.md). So a leaving member reports whether it had such a
  * write, or has a write in flight.
  */
-import { type BlockDevice, type BlockExtent, deviceWith, isOutOfSpace } from "@holdfast/environment/internal";
+import {
+  type BlockDevice,
+  type BlockExtent,
+  deviceWith,
+  DONE,
+  isOutOfSpace,
+} from "@holdfast/environment/internal";
 import { DoubtfulBlocks } from "./doubtful-blocks.ts";
 
 /** A run of bytes on the device. */
@@ -103,7 +109,11 @@ export class WriteWatch {
     this.doubtful.addAll(blocks);
   }
 
-  async #follow(write: Promise<void>, failed: (error: unknown) => void): Promise<void> {
+  #follow(write: Promise<void>, failed: (error: unknown) => void): Promise<void> {
+    return write === DONE ? DONE : this.#await(write, failed);
+  }
+
+  async #await(write: Promise<void>, failed: (error: unknown) => void): Promise<void> {
     this.#inFlightCount += 1;
     try {
       await write;

@@ -1,7 +1,7 @@
 /*
  * Ends the writes of a member or of a reign: a closed gate lets no write through, whatever code is still running behind it.
  */
-import { type BlockDevice, DeviceError, deviceWith } from "@holdfast/environment/internal";
+import { type BlockDevice, DeviceError, deviceWith, DONE } from "@holdfast/environment/internal";
 
 /** Wraps a device whose writes can be ended for good. */
 export class WriteGate {
@@ -37,6 +37,7 @@ export class WriteGate {
   }
 
   #follow(request: Promise<void>): Promise<void> {
+    if (request === DONE) return DONE;
     const forget = (): void => void this.#inFlight.delete(request);
     this.#inFlight.add(request);
     request.then(forget, forget);

@@ -7,6 +7,8 @@ test("concurrent increments of one counter need no transaction, and each gets it
   await crowd.contend();
   const writeCount = server.journal.writeCount;
   const transactions = crowd.members.map(({ member }) => vi.spyOn(member.store, "transaction"));
+  // The others arrive during the first write.
+  server.journal.hold = crowd.sleep(5);
 
   const sums = await crowd.each(({ items }) =>
     Promise.all([items.increment("counter"), items.increment("counter")]),

@@ -2,7 +2,13 @@
  * Serves contended ranges: refuses their locks, and passes the operations of members to the store of the server's own member
  * (docs/protocols/served-ranges.md).
  */
-import { type Aborter, HoldfastError, invariant, makeAborter } from "@holdfast/environment/internal";
+import {
+  type Aborter,
+  HoldfastError,
+  invariant,
+  makeAborter,
+  settling,
+} from "@holdfast/environment/internal";
 import {
   FollowReply,
   FollowRequest,
@@ -28,7 +34,10 @@ export class OperationService implements Service, NearServer {
   readonly commands: ReadonlyMap<number, Handler> = new Map<number, Handler>([
     [
       Command.operate,
-      async (rid, body) => OperateReply.encode(await this.#operate(rid, OperateRequest.decode(body))),
+      (rid, body) =>
+        settling(() =>
+          this.#operate(rid, OperateRequest.decode(body)).then((reply) => OperateReply.encode(reply)),
+        ),
     ],
     [
       Command.follow,
@@ -118,13 +127,19 @@ export class OperationService implements Service, NearServer {
     return this.#advice.status();
   }
 
-  async execute(rid: bigint, shipment: Shipment, slot?: OperateRequest): Promise<OperateReply> {
+  execute(rid: bigint, shipment: Shipment, slot?: OperateRequest): Promise<OperateReply> {
     if (!this.#canServe) return emptyReply(OperateOutcome.declined);
     const { served, parts, isLogged } = this.#advice.consider(rid, shipment);
     // Old advice must not take a lock away from a member that uses it alone.
-    if (served.length === 0 && !isLogged) return { ...emptyReply(OperateOutcome.delegated), parts };
-    const { outcome, items, turn } = await this.#run(this.#callerOf(rid), shipment, slot);
-    return { outcome, items, turn, served, parts };
+    if (served.length === 0 && !isLogged) return emptyReply(OperateOutcome.delegated, parts);
+    return this.#run(this.#callerOf(rid), shipment, slot).then(
+      ({ outcome, items, turn }) => ({ outcome, items, turn, served, parts }),
+      (error: unknown) => {
+        // D10: an unknown outcome is no answer. The end of the reign leaves the request to the next server.
+        if (shipment.writes.length > 0 || this.#executor === undefined) this.#context.onFatal(error);
+        throw error;
+      },
+    );
   }
 
   get #canServe(): boolean {
@@ -147,28 +162,26 @@ export class OperationService implements Service, NearServer {
     }
   }
 
-  async #operate(rid: bigint, request: OperateRequest): Promise<OperateReply> {
+  #operate(rid: bigint, request: OperateRequest): Promise<OperateReply> {
     if (request.term !== this.#context.leadership.term) return emptyReply(OperateOutcome.otherTerm);
     if (request.slot >= SLOTS_PER_MEMBER) throw new RangeError(`there is no slot ${request.slot}`);
-    return await this.execute(rid, request, request);
+    return this.execute(rid, request, request);
   }
 
-  async #run(
+  #run(
     caller: OperationCaller,
     shipment: Shipment,
     slot: OperateRequest | undefined,
   ): Promise<ShipmentResult> {
-    const isWrite = shipment.writes.length > 0;
-    try {
-      this.#executor ??= await this.#host?.executor(caller.term);
-      invariant(this.#executor !== undefined, "only a server with a store serves ranges");
-      if (isWrite && slot !== undefined && this.#sweeping === undefined) this.#sweepSoon();
-      return await this.#executor.execute(shipment, caller, slot);
-    } catch (error) {
-      // D10: an unknown outcome is no answer. The end of the reign leaves the request to the next server.
-      if (isWrite || this.#executor === undefined) this.#context.onFatal(error);
-      throw error;
-    }
+    if (this.#executor === undefined)
+      return this.#awaitExecutor(caller.term).then(() => this.#run(caller, shipment, slot));
+    if (shipment.writes.length > 0 && slot !== undefined && this.#sweeping === undefined) this.#sweepSoon();
+    return this.#executor.execute(shipment, caller, slot);
+  }
+
+  async #awaitExecutor(term: bigint): Promise<void> {
+    invariant(this.#host !== undefined, "only a server with a store serves ranges");
+    this.#executor = await this.#host.executor(term);
   }
 
   #callerOf(rid: bigint): OperationCaller {
@@ -215,6 +228,6 @@ export class OperationService implements Service, NearServer {
   }
 }
 
-function emptyReply(outcome: number): OperateReply {
-  return { outcome, items: [], served: [], parts: [] };
+function emptyReply(outcome: number, parts: OperateReply["parts"] = []): Promise<OperateReply> {
+  return Promise.resolve({ outcome, items: [], served: [], parts });
 }

@@ -149,6 +149,7 @@ class Scenario {
       isCacheVolatile: device.isCacheVolatile,
       tearing: device.isTornAtBytes ? "bytes" : "sectors",
       isLocal: device.isLocal,
+      isBlocking: device.isBlocking ?? false,
     });
     const counters = this.#counters;
     const onViolation = (violation: Violation): void => this.#found(violation);

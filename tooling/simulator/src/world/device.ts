@@ -1,7 +1,7 @@
 /*
  * The shared disk as one process sees it: the BlockDevice port.
  */
-import { BLOCK_BYTES, deferred, DeviceError } from "@holdfast/environment";
+import { BLOCK_BYTES, deferred, DeviceError, DONE } from "@holdfast/environment/internal";
 import type { BlockDevice, PageCache, WriteOptions } from "@holdfast/environment";
 import type { SimulatedDisk } from "./disk.ts";
 import { SECTOR_BYTES } from "./medium.ts";
@@ -21,6 +21,8 @@ export class SimulatedDevice implements BlockDevice {
   readonly #disk: SimulatedDisk;
   readonly #process: SimulatedProcess;
   #isClosed = false;
+  /** When a write has blocked last. The reads of its check may block too. */
+  #blockedAtMs = Number.NaN;
 
   /** Made by {@link SimulatedDisk.open}. */
   constructor(disk: SimulatedDisk, process: SimulatedProcess, url: string) {
@@ -36,6 +38,10 @@ export class SimulatedDevice implements BlockDevice {
     if (refusal !== undefined) return Promise.reject(refusal);
     const done = deferred<void>();
     const offset = Number(offsetBytes);
+    if (this.#blockedAtMs === this.#disk.world.nowMs && this.#disk.mayBlock(this.#process)) {
+      this.#disk.read(offset, into);
+      return DONE;
+    }
     this.#disk.world.after(this.#disk.latencyMs(into.length, this.#process), () => {
       if (this.#process.isDead) return;
       const isFailing = this.#disk.chanceOfError("read", this.#process);
@@ -54,6 +60,12 @@ export class SimulatedDevice implements BlockDevice {
     if (this.#process.isDead) return done.promise;
     const isFailing = this.#disk.chanceOfError("write", this.#process);
     const { isDurable, repeated, visible } = options;
+    // Only the writer of a journal waits for `visible`.
+    if (!isFailing && visible !== undefined && this.#disk.mayBlock(this.#process)) {
+      this.#disk.writeNow({ process: this.#process, offset, bytes, isDurable, landed: nothing });
+      this.#blockedAtMs = this.#disk.world.nowMs;
+      return DONE;
+    }
     const resolve = (): void => this.#complete(() => done.resolve());
     const landed = (): void => {
       // Only some devices tell when a write is visible.

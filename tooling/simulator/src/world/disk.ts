@@ -28,6 +28,8 @@ export interface DiskOptions {
   readonly tearing?: Tearing;
   /** What its devices say of themselves. Default true. */
   readonly isLocal?: boolean;
+  /** True: requests may be over when their calls return. Default false. */
+  readonly isBlocking?: boolean;
 }
 
 /** Probabilities, 0 … 1, that a request fails with an I/O error. */
@@ -50,6 +52,7 @@ interface Submission {
 const BYTES_PER_MS = 500_000;
 const SLOW_PROBABILITY = 0.01;
 const SLOW_FACTOR = 30;
+const BLOCKING_PROBABILITY = 0.8;
 const LATE_MIN_MS = 1;
 const LATE_MAX_MS = 6000;
 const NO_ERRORS: DiskErrors = { read: 0, write: 0, flush: 0 };
@@ -66,6 +69,7 @@ export class SimulatedDisk {
   readonly #latencyMaxMs: number;
   readonly #isCacheVolatile: boolean;
   readonly #tearing: Tearing;
+  readonly #isBlocking: boolean;
   readonly #inFlight = new Map<SimulatedProcess, Set<Submission>>();
   readonly #holds = new Map<SimulatedProcess, number>();
   readonly #traps: WriteTraps = new WriteTraps();
@@ -83,6 +87,7 @@ export class SimulatedDisk {
     this.world = world;
     this.sizeBytes = options.sizeBytes;
     this.isLocal = options.isLocal ?? true;
+    this.#isBlocking = options.isBlocking ?? false;
     this.#random = world.random("disk");
     this.#latencyMinMs = options.latencyMinMs ?? 0.03;
     this.#latencyMaxMs = options.latencyMaxMs ?? 0.4;
@@ -235,6 +240,20 @@ export class SimulatedDisk {
     this.#arm(write, held - this.world.nowMs + this.latencyMs(write.bytes.length, write.process));
   }
 
+  /** True if a request of this process takes no time; for devices only. No fault may be waiting for it. */
+  mayBlock(process: SimulatedProcess): boolean {
+    if (!this.#isBlocking || !this.#traps.isEmpty) return false;
+    const waitsUntilMs = Math.max(this.#stallUntilMsOf(process), this.#holds.get(process) ?? 0);
+    const isDelayed = waitsUntilMs > this.world.nowMs || (this.#extraMs.get(process.host) ?? 0) > 0;
+    return !isDelayed && this.#random.chance(BLOCKING_PROBABILITY);
+  }
+
+  /** Lands a write before it returns; for devices only. */
+  writeNow(write: PendingWrite): void {
+    this.world.trace.mixBytes(write.bytes);
+    this.#land(write, write.offset, write.bytes);
+  }
+
   /** Reads what the device shows; for devices only. */
   read(offset: number, into: Uint8Array): void {
     this.medium.read(offset, into);
@@ -251,13 +270,21 @@ export class SimulatedDisk {
   latencyMs(lengthBytes: number, process: SimulatedProcess): number {
     const slow = this.#random.chance(SLOW_PROBABILITY) ? SLOW_FACTOR : 1;
     const base = this.#random.range(this.#latencyMinMs, this.#latencyMaxMs) * slow;
-    const stallUntilMs = Math.max(
+    const extraMs = this.#extraMs.get(process.host) ?? 0;
+    return (
+      Math.max(0, this.#stallUntilMsOf(process) - this.world.nowMs) +
+      base +
+      extraMs +
+      lengthBytes / BYTES_PER_MS
+    );
+  }
+
+  #stallUntilMsOf(process: SimulatedProcess): number {
+    return Math.max(
       this.#stallUntilMs,
       this.#pathStalls.get(process) ?? 0,
       this.#hostStalls.get(process.host) ?? 0,
     );
-    const extraMs = this.#extraMs.get(process.host) ?? 0;
-    return Math.max(0, stallUntilMs - this.world.nowMs) + base + extraMs + lengthBytes / BYTES_PER_MS;
   }
 
   #arm(write: PendingWrite, delayMs: number, isSettled: boolean = false): void {

@@ -44,6 +44,11 @@ export interface WriteTrap {
 export class WriteTraps {
   readonly #traps: Set<WriteTrap> = new Set();
 
+  /** True if no trap waits. */
+  get isEmpty(): boolean {
+    return this.#traps.size === 0;
+  }
+
   /** Sets a trap for one write. */
   set(trap: WriteTrap): void {
     this.#traps.add(trap);
