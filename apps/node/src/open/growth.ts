@@ -11,12 +11,12 @@ import { GrowRefusedError } from "@holdfast/volume";
 import { cancellable } from "@holdfast/object-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { formatSize } from "../text/size.ts";
-import { openResting, type OpenVolumeOptions, type Succession } from "../volume/open-volume.ts";
+import { openByPlan, type OpenVolumeOptions } from "../volume/open-volume.ts";
+import type { OpeningPlan, Remedy } from "../volume/opening/plan.ts";
 import type { Volume } from "../volume/volume.ts";
 import { superOf } from "../volume/files/super-of.ts";
 import { FullError, SHORTAGES } from "./errors.ts";
 import { hasCode } from "../text/errors.ts";
-import { openInTurn } from "./opening-turn.ts";
 import { growDevice } from "../volume/growing/grow-device.ts";
 import { FIRST_SIZE_BYTES, growthRoomOf } from "../volume/growing/growth-room.ts";
 import { volumeSizeOf } from "../volume/growing/volume-size.ts";
@@ -87,36 +87,49 @@ export class Growth {
   }
 
   /** Opens the volume, and grows it if it has no room for another member. @throws {@link FullError} */
-  open(path: string, options: OpenVolumeOptions, succession?: Succession): Promise<Volume> {
-    return openInTurn(path, options, (own) => this.#open(path, own, succession));
+  async open(path: string, options: OpenVolumeOptions, plan: OpeningPlan = {}): Promise<Volume> {
+    let volume: Volume | undefined;
+    this.#room = () => growthRoomOf(path, this.maxSizeBytes);
+    return (volume = await openByPlan(path, options, {
+      ...plan,
+      rest: { isPrivate: false },
+      takesTurn: true,
+      remedies: [...(plan.remedies ?? []), this.#remedy()],
+      grower: {
+        onShortage: () => volume && this.#lookSoon(volume),
+        mayGainSpares: () => this.maxSizeBytes >= ALL_SPARES_BYTES,
+      },
+      growthRoom: async () => (this.#isHindered ? 0 : await this.#room()),
+    }));
   }
 
-  async #open(path: string, options: OpenVolumeOptions, succession: Succession | undefined): Promise<Volume> {
-    let blockCount: bigint | undefined;
-    let volume: Volume | undefined;
-    const grower = {
-      onShortage: () => volume && this.#lookSoon(volume),
-      mayGainSpares: () => this.maxSizeBytes >= ALL_SPARES_BYTES,
-    };
-    this.#room = () => growthRoomOf(path, this.maxSizeBytes);
-    const growthRoom = async (): Promise<number> => (this.#isHindered ? 0 : await this.#room());
-    for (let stepCount = 0; ; stepCount += 1) {
-      // Opening the volume reports any problem with the path.
-      const before = await stat(path).catch(() => undefined);
-      try {
-        const place = { ...succession, isPrivate: false, growsToBlocks: blockCount, grower, growthRoom };
-        volume = await openResting(path, options, place);
-        return volume;
-      } catch (error) {
-        if (before === undefined || stepCount === STEPS_MAX || !isRefusal(error, ...SHORTAGES, NO_SPARE))
-          throw error;
-        blockCount = await this.#extendForMember(
-          path,
-          { triedBytes: before.size, refusal: error },
-          options.signal,
+  #remedy(): Remedy {
+    let triedBytes: number | undefined;
+    let stepCount = 0;
+    return {
+      async prepare(opening) {
+        // The size counts that the attempt finds, and a turn may take long.
+        await opening.enter();
+        // The attempt reports any problem with the path.
+        triedBytes = (await stat(opening.url).catch(() => undefined))?.size;
+      },
+      mend: async (refusal, opening) => {
+        if (
+          triedBytes === undefined ||
+          stepCount === STEPS_MAX ||
+          !isRefusal(refusal, ...SHORTAGES, NO_SPARE)
+        )
+          return false;
+        stepCount += 1;
+        const growsToBlocks = await this.#extendForMember(
+          opening.url,
+          { triedBytes, refusal },
+          opening.options.signal,
         );
-      }
-    }
+        opening.plan = { ...opening.plan, growsToBlocks };
+        return true;
+      },
+    };
   }
 
   /** The growth that may let a refused write succeed; undefined if no size would. The growth throws {@link FullError}. */

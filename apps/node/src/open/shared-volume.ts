@@ -6,7 +6,9 @@ import { queueMicrotask } from "@holdfast/environment/real-time";
 import { type CloseOptions, Receipts } from "@holdfast/member";
 import type { Lasting, Work } from "../volume/lasting/lasting.ts";
 import { LastingVolume } from "../volume/lasting/lasting-volume.ts";
-import { openResting, type Succession } from "../volume/open-volume.ts";
+import { openByPlan } from "../volume/open-volume.ts";
+import type { OpeningPlan } from "../volume/opening/plan.ts";
+import { OtherReleaseRemedy } from "../volume/opening/remedies/other-release.ts";
 import type { Volume } from "../volume/volume.ts";
 import { ServerThread } from "../volume/threads/server/server-thread.ts";
 import { ExitWatch } from "./exit.ts";
@@ -14,7 +16,6 @@ import { Growth } from "./growth.ts";
 import type { FoundVolume } from "./location.ts";
 import type { MemberOptions } from "./options.ts";
 import { CallLine } from "./order/call-line.ts";
-import { openBehindOtherRelease } from "./other-release.ts";
 import { change, withRoom } from "./remedies.ts";
 import { VolumeFile } from "./volume-file.ts";
 
@@ -60,7 +61,7 @@ export class SharedVolume {
     this.line = SharedVolume.#at(found)[0]?.line ?? new CallLine();
     this.#file = new VolumeFile(found.url);
     const { receipts } = this;
-    const succession: Succession = {
+    const succession: OpeningPlan = {
       receipts,
       threadKeeper: { thread: this.#thread, withRoom: (volume, open) => this.withRoom(volume, 0, open) },
     };
@@ -75,14 +76,10 @@ export class SharedVolume {
           ...opening,
           keepsAlive: false,
         };
-        if (found.free !== undefined) return openResting(found.url, options, { isPrivate: true, receipts });
-        return openBehindOtherRelease(
-          found.url,
-          options,
-          (own) =>
-            this.#growth?.open(found.url, own, succession) ??
-            openResting(found.url, own, { ...succession, isPrivate: false }),
-        );
+        if (found.free !== undefined)
+          return openByPlan(found.url, options, { rest: { isPrivate: true }, receipts });
+        const plan = { ...succession, rest: { isPrivate: false }, remedies: [new OtherReleaseRemedy()] };
+        return this.#growth?.open(found.url, options, plan) ?? openByPlan(found.url, options, plan);
       },
       receipts,
       rejoining: { role: "program", outlastsEvictions: true, log: member.log ?? SILENT_LOGGER },

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type Database, open, openVolume } from "../../src/index.ts";
 import { Growth } from "../../src/open/growth.ts";
-import { openInTurn } from "../../src/open/opening-turn.ts";
+import type { OpenVolumeOptions } from "../../src/volume/open-volume.ts";
+import { Opening } from "../../src/volume/opening/plan.ts";
 import { newFolder, openHere, Program } from "./stage.ts";
 
 const MIB = 1024 * 1024;
@@ -76,7 +77,7 @@ describe("a crowd does not starve its server", () => {
   test("the wait for a turn heeds the signal, and leaves time for the opening", async () => {
     const { folder, path } = await madeFolder();
     await takeTurns(folder, process.pid, Date.now() + 9000);
-    const limitOf = (options: { readonly openTimeoutMs?: number }) => Promise.resolve(options.openTimeoutMs);
+    const limitOf = (opening: Opening) => Promise.resolve(opening.leftMs);
 
     await expect(openInTurn(path, { signal: AbortSignal.timeout(20) }, limitOf)).rejects.toMatchObject({
       code: "ERR_HOLDFAST_CANCELLED",
@@ -156,3 +157,17 @@ describe("a folder that the journals of its processes have filled", () => {
     await expect.poll(() => volume.sizeBytes, { timeout: 30_000 }).toBe(32 * MIB);
   });
 });
+
+async function openInTurn<T>(
+  path: string,
+  options: OpenVolumeOptions,
+  open: (opening: Opening) => Promise<T>,
+) {
+  const opening = new Opening(path, options, { takesTurn: true });
+  try {
+    await opening.enter();
+    return await open(opening);
+  } finally {
+    await opening.stepAside();
+  }
+}

@@ -136,8 +136,12 @@ async function save(
     if (begun.hasOutput || !isWithoutRoom(error)) throw error;
     printWarning(isJson, readsAloneText(error));
     if (command.skipsDamage) return await saveFrom((await openSalvage(url)).volume, command, output, ending);
-    const { openBesideMembers } = await import("../../volume/open-volume.ts");
-    const volume = await openBesideMembers(url, { fsid: found.superBlock.fsid, device: found.device });
+    const { openByPlan } = await import("../../volume/open-volume.ts");
+    const volume = await openByPlan(
+      url,
+      { fsid: found.superBlock.fsid, device: found.device, isReadOnly: true },
+      { isBesideMembers: true },
+    );
     return await saveFrom(volume, command, output, ending);
   }
 }

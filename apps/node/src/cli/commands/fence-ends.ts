@@ -10,7 +10,7 @@ import {
   type UnconfirmedProcess,
 } from "@holdfast/member/internal";
 import { createNodeTransport, nodeClock, nodeRandom } from "@holdfast/platform-node";
-import { openFencing } from "../../volume/open-volume.ts";
+import { openByPlan } from "../../volume/open-volume.ts";
 import { hostEvidence, isOneHost } from "../../volume/fencing/host-evidence.ts";
 import type { LocalSuper } from "../../volume/files/super-of.ts";
 import { joinWith, leave, type ReachOptions } from "../reach/reach.ts";
@@ -56,11 +56,15 @@ export async function confirmOn(confirmation: Confirmation, signal: AbortSignal)
       operator,
       signal,
       hasEnded,
-      open: async (first) => {
+      open: async ({ votes, ...plan }) => {
         const volume = await joinWith(
           // The signal ends the wait, which may have to outlast a lease. An operator's server never pauses before its election.
           (_url, { openTimeoutMs: _limit, log = SILENT_LOGGER, ...options }) =>
-            openFencing(url, { ...options, ...first, log: withoutWaitsFor(hasEnded, log) }),
+            openByPlan(
+              url,
+              { ...options, ...(votes !== undefined && { votes }), log: withoutWaitsFor(hasEnded, log) },
+              plan,
+            ),
           { ...confirmation, purpose: "any" },
           signal,
         );

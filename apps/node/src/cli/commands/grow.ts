@@ -1,6 +1,6 @@
 /* `holdfast grow`: enlarges a volume. It always joins as a member, but only after the growth, because a full volume may admit none. */
 import { growDevice, type GrowTarget } from "../../volume/growing/grow-device.ts";
-import { openGrown } from "../../volume/open-volume.ts";
+import { openByPlan } from "../../volume/open-volume.ts";
 import { withByteProgress } from "../output/byte-progress.ts";
 import { withEnding } from "../ending.ts";
 import { UsageError } from "../../text/errors.ts";
@@ -25,7 +25,7 @@ export async function runGrow({ url, size, isQuiet }: GrowCommand, reach: ReachO
     const commit: GrowTarget["commit"] = async (blockCount, lacksVoters) => {
       const votes = (await lacksVoters()) ? { campaignVotes: 1 } : {};
       const volume = await joinWith(
-        (_url, options) => openGrown(url, options, blockCount),
+        (_url, options) => openByPlan(url, options, { growsToBlocks: blockCount }),
         { ...reach, ...votes, url, found, purpose: "any" },
         signal,
       );

@@ -3,7 +3,7 @@ import { openBlockDevice } from "@holdfast/block-device";
 import { deferred, hexId, sleep } from "@holdfast/environment/internal";
 import { type JournalLoss, type Member, unconfirmedEnds } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { openGivingUp, type OpenVolumeOptions } from "../../volume/open-volume.ts";
+import { openByPlan, type OpenVolumeOptions } from "../../volume/open-volume.ts";
 import type { Volume } from "../../volume/volume.ts";
 import { UnavailableError } from "../exit-codes.ts";
 import { type ReachOptions, withOwnVolume } from "./reach.ts";
@@ -25,11 +25,8 @@ export async function withJournalsGivenUp<T>(
   // No other voter can start before the repair.
   const votes = (await hasVoters(url)) ? {} : { campaignVotes: 1 };
   const joined = deferred<Member>();
-  const open = async (_url: string, options: OpenVolumeOptions): Promise<Volume> => {
-    const { volume, member } = await openGivingUp(url, { ...options, givesUpJournals });
-    joined.resolve(member);
-    return volume;
-  };
+  const open = (_url: string, options: OpenVolumeOptions): Promise<Volume> =>
+    openByPlan(url, options, { givesUpJournals, onMember: (member) => joined.resolve(member) });
   return await withOwnVolume(url, { ...reach, ...votes, open }, async (volume, signal) => {
     const givenUp: JournalLoss[] = [];
     for (const loss of journals)

@@ -306,8 +306,12 @@ export async function joinWith<T>(
     if (purpose !== "any" && isWithoutRoom(error)) {
       if (options.onNoRoom === undefined) tell(readsAloneText(error));
       else options.onNoRoom(error);
-      const { openBesideMembers } = await import("../../volume/open-volume.ts");
-      return await openBesideMembers(url, { fsid: superBlock.fsid, device });
+      const { openByPlan } = await import("../../volume/open-volume.ts");
+      return await openByPlan(
+        url,
+        { fsid: superBlock.fsid, device, isReadOnly: true },
+        { isBesideMembers: true },
+      );
     }
     throw signal.aborted ? new UnavailableError(waitMs, log.latest) : error;
   } finally {

@@ -5,12 +5,7 @@ import { hasEarlierFormat } from "../../../volume/files/earlier-format.ts";
 import { LastingVolume } from "../../../volume/lasting/lasting-volume.ts";
 import type { Membership } from "../../../volume/lasting/membership.ts";
 import { noticeLog } from "../../../volume/notices.ts";
-import {
-  openBesideMembers,
-  openGrown,
-  openVolume,
-  type OpenVolumeOptions,
-} from "../../../volume/open-volume.ts";
+import { openByPlan, openVolume, type OpenVolumeOptions } from "../../../volume/open-volume.ts";
 import type { VolumeSide } from "./side-address.ts";
 
 /** A volume that is idle for this long is closed, so that its disk can be removed. */
@@ -89,7 +84,7 @@ export function sideCalls({ url, root, stores }: VolumeSide, options: Membership
     async read(call) {
       if (!(await hasEarlierFormat(url))) return await use(call);
       try {
-        const reader = await openBesideMembers(url, {});
+        const reader = await openByPlan(url, { isReadOnly: true }, { isBesideMembers: true });
         try {
           return await call(await reader.endpoint(place));
         } finally {
@@ -115,7 +110,11 @@ export function sideCalls({ url, root, stores }: VolumeSide, options: Membership
       }
     },
     async commitSize(blockCount, signal) {
-      const grown = await openGrown(url, { ...opening(), ...(signal && { signal }) }, blockCount);
+      const grown = await openByPlan(
+        url,
+        { ...opening(), ...(signal && { signal }) },
+        { growsToBlocks: blockCount },
+      );
       await grown.close().catch(onError);
     },
     close: () => volume.close().catch(onError),

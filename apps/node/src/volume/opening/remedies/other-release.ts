@@ -5,11 +5,10 @@
  * it, and their calls would fail. The wait only prevents these failures: no acknowledged write depends on it.
  */
 import { openBlockDevice } from "@holdfast/block-device";
-import { checkLive, HoldfastError, sleep, visible, withoutSecrets } from "@holdfast/environment/internal";
+import { HoldfastError, sleep, visible, withoutSecrets } from "@holdfast/environment/internal";
 import { otherRelease, type OtherRelease } from "@holdfast/member/internal";
 import {
   FORMAT_VERSION,
-  OpenTimeoutError,
   readSuperToRenew,
   RELEASE,
   SessionRefusedError,
@@ -17,10 +16,9 @@ import {
 } from "@holdfast/volume/internal";
 import { REFUSAL } from "@holdfast/net-reliable";
 import { backgroundClock, nodeClock, nodeProcesses, openFilesOf } from "@holdfast/platform-node/internal";
-import { processesBeside } from "../volume/files/device-holders.ts";
-import type { OpenVolumeOptions } from "../volume/open-volume.ts";
-import type { Volume } from "../volume/volume.ts";
-import { watchPorts } from "../volume/watch-ports.ts";
+import { processesBeside } from "../../files/device-holders.ts";
+import { watchPorts } from "../../watch-ports.ts";
+import type { Opening, Remedy } from "../plan.ts";
 
 /** The polling interval. The volume may have no server for up to this long. */
 const LOOK_EVERY_MS = 200;
@@ -37,66 +35,32 @@ const NAMED_MAX = 8;
 /** The most processes that are remembered as reported. A volume has fewer members. */
 const TOLD_MAX = 2048;
 
-/** Opens a volume as soon as no process of another release uses it. @throws {@link OpenTimeoutError} after `openTimeoutMs`. */
-export async function openBehindOtherRelease(
-  url: string,
-  options: OpenVolumeOptions,
-  open: (options: OpenVolumeOptions) => Promise<Volume>,
-): Promise<Volume> {
-  if (options.readOnly === true || options.isReadOnly === true) return await open(options);
-  const wait = new Wait(url, options);
-  // A volume that this process has joined before has this format.
-  if (options.fsid === undefined && (await hasEarlierFormat(url, options))) await wait.untilAlone();
-  for (;;) {
-    try {
-      return await open(wait.options);
-    } catch (error) {
-      if (!(error instanceof SessionRefusedError) || error.facts.refusal !== REFUSAL.WRONG_FORMAT)
-        throw error;
-      if (!(await wait.untilAlone())) await wait.afterRefusal(error);
-    }
-  }
-}
-
-/** False if the volume cannot be read: the opening then reports the reason. */
-async function hasEarlierFormat(url: string, { signal }: OpenVolumeOptions): Promise<boolean> {
-  const read = async (): Promise<number> => {
-    const device = await openBlockDevice(url, { isReadOnly: true, ...(signal && { signal }) });
-    const reading = readSuperToRenew(device, VOLUME_FORMAT_HASH).finally(() => device.close());
-    return (await reading).superBlock.formatVersion;
-  };
-  const [version] = await Promise.allSettled([read()]);
-  return version.status === "fulfilled" && version.value < FORMAT_VERSION;
-}
-
-class Wait {
-  readonly #url: string;
-  readonly #options: OpenVolumeOptions;
+/** Waits until no process of another release uses the volume. */
+export class OtherReleaseRemedy implements Remedy {
   readonly #beganMs: number = nodeClock.now();
   #told: Set<string> | undefined;
-  #hasPaused = false;
+  #hasLooked = false;
 
-  constructor(url: string, options: OpenVolumeOptions) {
-    this.#url = url;
-    this.#options = options;
+  async prepare(opening: Opening): Promise<void> {
+    const { fsid, isReadOnly } = opening.options;
+    // A volume that this process has joined before has this format.
+    if (this.#hasLooked || fsid !== undefined || isReadOnly === true) return;
+    this.#hasLooked = true;
+    if (await hasEarlierFormat(opening)) await this.#untilAlone(opening);
   }
 
-  /** The options of the opening, with the time that is left. */
-  get options(): OpenVolumeOptions {
-    const leftMs = this.#leftMs;
-    return this.#hasPaused && leftMs < Infinity
-      ? { ...this.#options, openTimeoutMs: Math.max(0, leftMs) }
-      : this.#options;
-  }
-
-  get #leftMs(): number {
-    return this.#beganMs + (this.#options.openTimeoutMs ?? Infinity) - nodeClock.now();
+  async mend(error: unknown, opening: Opening): Promise<boolean> {
+    if (!(error instanceof SessionRefusedError) || error.facts.refusal !== REFUSAL.WRONG_FORMAT) return false;
+    await opening.stepAside();
+    const text = `a server of another release to end (${error.message})`;
+    if (!(await this.#untilAlone(opening))) await this.#pause(opening, REFUSED_PAUSE_MS, { text, names: [] });
+    return true;
   }
 
   /** False if there was no process to wait for. */
-  async untilAlone(): Promise<boolean> {
-    const { signal } = this.#options;
-    const device = await openBlockDevice(this.#url, signal === undefined ? {} : { signal });
+  async #untilAlone(opening: Opening): Promise<boolean> {
+    const { signal } = opening.options;
+    const device = await openBlockDevice(opening.url, signal === undefined ? {} : { signal });
     try {
       const { superBlock } = await readSuperToRenew(device, VOLUME_FORMAT_HASH);
       // No process can be a member before the opening has completed the renewal.
@@ -110,7 +74,7 @@ class Wait {
         const other = await otherRelease({ ...watchPorts(device), clock: backgroundClock }, isRunning);
         if (other === undefined) return hasWaited;
         const names = other.members.map(nameOf);
-        await this.#pause(LOOK_EVERY_MS, { text: awaitedText(other), names });
+        await this.#pause(opening, LOOK_EVERY_MS, { text: awaitedText(other), names });
       }
     } catch (error) {
       // The opening handles damage itself, and has its own errors.
@@ -121,35 +85,35 @@ class Wait {
     }
   }
 
-  afterRefusal(error: SessionRefusedError): Promise<void> {
-    return this.#pause(REFUSED_PAUSE_MS, {
-      text: `a server of another release to end (${error.message})`,
-      names: [],
-    });
-  }
-
   /** Reports the wait once, and again for each new process. */
   async #pause(
+    opening: Opening,
     pauseMs: number,
     { text, names }: { readonly text: string; readonly names: readonly string[] },
   ): Promise<void> {
-    const { signal, openTimeoutMs = Infinity } = this.#options;
-    checkLive(signal, `opening the volume, which waited for ${text},`);
-    if (this.#leftMs <= 0) throw new OpenTimeoutError(openTimeoutMs, text);
+    const { signal, log } = opening.options;
+    if (signal?.aborted === true || opening.leftMs === 0) throw opening.givenUp(text);
     const told = this.#told;
     const isNews = told === undefined || names.some((name) => !told.has(name));
     if (isNews && nodeClock.now() - this.#beganMs >= QUIET_MS) {
       this.#told = new Set([...(told ?? []), ...names].slice(-TOLD_MAX));
-      const message = `Holdfast ${RELEASE} opens ${withoutSecrets(this.#url)} by itself later, and waits for ${text}. See docs/programs/upgrading.md`;
-      this.#options.log?.warn(
-        { event: "release.awaited", awaited: text },
-        "processes of another release use the volume",
-      );
+      const message = `Holdfast ${RELEASE} opens ${withoutSecrets(opening.url)} by itself later, and waits for ${text}. See docs/programs/upgrading.md`;
+      log?.warn({ event: "release.awaited", awaited: text }, "processes of another release use the volume");
       process.emitWarning(visible(message), { type: "HoldfastWarning", code: "release.awaited" });
     }
-    this.#hasPaused = true;
-    await sleep(backgroundClock, Math.min(pauseMs, this.#leftMs), signal);
+    await sleep(backgroundClock, Math.min(pauseMs, opening.leftMs), signal);
   }
+}
+
+/** False if the volume cannot be read: the opening then reports the reason. */
+async function hasEarlierFormat({ url, options: { signal } }: Opening): Promise<boolean> {
+  const read = async (): Promise<number> => {
+    const device = await openBlockDevice(url, { isReadOnly: true, ...(signal && { signal }) });
+    const reading = readSuperToRenew(device, VOLUME_FORMAT_HASH).finally(() => device.close());
+    return (await reading).superBlock.formatVersion;
+  };
+  const [version] = await Promise.allSettled([read()]);
+  return version.status === "fulfilled" && version.value < FORMAT_VERSION;
 }
 
 function awaitedText({ release, members }: OtherRelease): string {

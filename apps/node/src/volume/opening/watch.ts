@@ -3,7 +3,7 @@ import { availableParallelism, loadavg } from "node:os";
 import { type Cancel, type Logger, visible, withoutSecrets } from "@holdfast/environment/internal";
 import type { Awaited } from "@holdfast/member/internal";
 import { backgroundClock } from "@holdfast/platform-node/internal";
-import { locationOf } from "./files/volume-in-folder.ts";
+import { locationOf } from "../files/volume-in-folder.ts";
 
 /** The wait is counted in looks, so that a process that stood still does not complain when it goes on. */
 const LOOK_EVERY_MS = 1000;

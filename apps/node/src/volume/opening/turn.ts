@@ -10,9 +10,8 @@ import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
 import { type Cancel, checkLive, sleep } from "@holdfast/environment/internal";
 import { backgroundClock, nodeClock, nodeRandom } from "@holdfast/platform-node/internal";
-import type { OpenVolumeOptions } from "../volume/open-volume.ts";
-import { watchOpening } from "../volume/opening-watch.ts";
-import { hasCode } from "../text/errors.ts";
+import { hasCode } from "../../text/errors.ts";
+import type { OpenVolumeOptions } from "./options.ts";
 
 /** A turn is a symbolic link to "PID-TIME", which one system call creates atomically. */
 const TURN_PREFIX = ".holdfast-turn-";
@@ -33,55 +32,48 @@ const TOUCHED_MS_MAX = 60_000;
 const PAUSE_MS_MIN = 10;
 const PAUSE_MS_MAX = 500;
 
-/** Runs `open` in this process's turn, or when half of `openTimeoutMs` has passed. It gets the time that is left. */
-export async function openInTurn<T>(
-  volumePath: string,
-  options: OpenVolumeOptions,
-  open: (options: OpenVolumeOptions) => Promise<T>,
-): Promise<T> {
-  if (options.readOnly === true || options.isReadOnly === true) return await open(options);
-  const { openTimeoutMs = Infinity } = options;
-  const text = "its turn: other processes are opening it, and say what they wait for";
-  const unwatch = watchOpening(volumePath, options.log, () => ({ text, isBlocked: false }));
-  const { held, waitedMs } = await awaitTurn(volumePath, options).finally(unwatch);
-  const stop = held && keepTouching(held.turn);
-  try {
-    return await open(
-      openTimeoutMs === Infinity
-        ? options
-        : { ...options, openTimeoutMs: Math.max(0, openTimeoutMs - waitedMs) },
-    );
-  } finally {
-    stop?.();
-    // A turn that cannot be removed ends by its age.
-    if (held !== undefined) await Promise.allSettled([remove(held.turn, held.mark)]);
-  }
+/** The turn of this process, or its place if it goes on without one. */
+export interface Turn {
+  end(): Promise<void>;
 }
 
-/** `held` is absent if the process goes on without a turn. */
-async function awaitTurn(
+const NO_TURN: Turn = { end: () => Promise.resolve() };
+
+/** Resolves in this process's turn, or after `waitMsMax`. */
+export async function takeTurn(
   volumePath: string,
-  { signal, openTimeoutMs = Infinity, keepsAlive }: OpenVolumeOptions,
-): Promise<{ readonly held?: { readonly turn: string; readonly mark: string }; readonly waitedMs: number }> {
+  { signal, keepsAlive }: OpenVolumeOptions,
+  waitMsMax: number,
+): Promise<Turn> {
   const turns = Array.from({ length: Math.min(TURNS_MAX, availableParallelism()) }, (_, index) =>
     join(dirname(volumePath), `${TURN_PREFIX}${index}`),
   );
   const clock = keepsAlive === false ? backgroundClock : nodeClock;
   const beganMs = nodeClock.now();
-  let waitedMs = 0;
-  for (; waitedMs < openTimeoutMs / 2; waitedMs = Math.floor(nodeClock.now() - beganMs)) {
+  for (let waitedMs = 0; waitedMs < waitMsMax; waitedMs = Math.floor(nodeClock.now() - beganMs)) {
     checkLive(signal, "opening the volume");
     for (const turn of turns) {
       const mark = `${process.pid}-${Math.floor(nodeClock.wallMs())}`;
       // Turns are skipped if no link can be created, for example on a full disk.
       const isTaken = await take(turn, mark).catch(() => undefined);
-      if (isTaken === undefined) return { waitedMs };
-      if (isTaken) return { held: { turn, mark }, waitedMs };
+      if (isTaken === undefined) return NO_TURN;
+      if (isTaken) return held(turn, mark);
     }
     const pauseMs = Math.min(PAUSE_MS_MAX, Math.max(PAUSE_MS_MIN, waitedMs / 4));
     await sleep(clock, pauseMs * (1 + nodeRandom.u32() / 2 ** 32), signal);
   }
-  return { waitedMs };
+  return NO_TURN;
+}
+
+function held(turn: string, mark: string): Turn {
+  const stop = keepTouching(turn);
+  return {
+    async end() {
+      stop();
+      // A turn that cannot be removed ends by its age.
+      await Promise.allSettled([remove(turn, mark)]);
+    },
+  };
 }
 
 /** False if another process has the turn. */

@@ -3,12 +3,13 @@
  * proof that no other member can have the volume open: each has closed it cleanly, or its process on this host is gone. The same
  * applies to a volume without a spare.
  */
-import { CancelledError, HoldfastError, type Logger, sleep } from "@holdfast/environment";
+import { CancelledError, HoldfastError, type Logger, SILENT_LOGGER, sleep } from "@holdfast/environment";
 import { TermsExhaustedError } from "@holdfast/quorum";
 import { RenewIncompleteError, RenewRefusedError, VolumeError } from "@holdfast/volume";
 import { NoSpareError } from "@holdfast/server";
 import { nodePorts } from "@holdfast/platform-node";
-import { renewUnattended } from "./renew-terms.ts";
+import { renewUnattended } from "../../fencing/renew-terms.ts";
+import type { Opening, Remedy } from "../plan.ts";
 
 /** Another process that renews needs about a second. */
 const LOOK_AGAIN_MS = 200;
@@ -19,32 +20,17 @@ const RIVALS_MS = 8000;
 /** The most renewals by other processes that one opening tolerates. */
 const RENEWED_MAX = 3;
 
-/** How a volume is opened. */
-export interface OpeningOptions<T> {
-  readonly url: string;
-  readonly open: () => Promise<T>;
-  readonly log: Logger;
-  /** Cancels the opening. */
-  readonly signal: AbortSignal;
-  /** Takes what the opening waits for. */
-  readonly onWaiting?: (awaited: string) => void;
-  /** Makes the error for a cancelled opening, from its last wait and from the refusal of the renewal, if any. */
-  readonly givenUp: (awaited: string, refusal: RenewRefusedError | undefined) => Error;
-}
+/** Renews the terms where there is none left. */
+export class TermsRemedy implements Remedy {
+  #renewedCount = 0;
+  #hasMadeSpares = false;
 
-/** Opens a volume, and renews its terms first where there is none left. */
-export async function openWithTerms<T>({ open, ...options }: OpeningOptions<T>): Promise<T> {
-  let hasMadeSpares = false;
-  for (let renewedCount = 0; ; renewedCount += 1) {
-    try {
-      return await open();
-    } catch (error) {
-      if (isRenewedElsewhere(error) && renewedCount < RENEWED_MAX) continue;
-      const isMendable = isWithoutTerms(error) || (error instanceof NoSpareError && !hasMadeSpares);
-      if (!isMendable) throw error;
-      hasMadeSpares ||= error instanceof NoSpareError;
-      await renewInTurn(error, options);
-    }
+  async mend(error: unknown, opening: Opening): Promise<boolean> {
+    if (isRenewedElsewhere(error)) return (this.#renewedCount += 1) <= RENEWED_MAX;
+    if (isWithoutTerms(error)) return await renewInTurn(error, opening);
+    if (!(error instanceof NoSpareError) || this.#hasMadeSpares) return false;
+    this.#hasMadeSpares = true;
+    return await renewInTurn(error, opening);
   }
 }
 
@@ -65,12 +51,18 @@ function isRenewedElsewhere(error: unknown): boolean {
  * Renews, or waits until another process has. Does not vote meanwhile, because a voter counts as a process that may have the volume
  * open.
  *
+ * @returns False if only a growth can give spares.
  * @throws the original error, or the error for a cancelled opening. Both name the members that block the renewal.
  */
 async function renewInTurn(
   trouble: TermsExhaustedError | VolumeError | NoSpareError,
-  { url, log, signal, givenUp, onWaiting }: Omit<OpeningOptions<never>, "open">,
-): Promise<void> {
+  opening: Opening,
+): Promise<boolean> {
+  const {
+    url,
+    signal,
+    options: { log = SILENT_LOGGER },
+  } = opening;
   const { clock, random } = nodePorts;
   const untilMs = clock.now() + RIVALS_MS;
   const told = new Set<boolean>();
@@ -79,21 +71,24 @@ async function renewInTurn(
     `its terms, which are used up, to start afresh${refusal === undefined ? "" : `: ${refusal.message}`}`;
   try {
     for (;;) {
-      onWaiting?.(awaited());
+      opening.awaits(awaited());
       const latest = await renew(url, log, signal);
-      if (latest === undefined) return;
+      if (latest === undefined) return true;
       refusal = latest;
-      if (trouble instanceof NoSpareError && refusal.needsConfirmation) throw trouble;
+      if (trouble instanceof NoSpareError && refusal.needsConfirmation) return false;
       // Logs once if another process renews, and once if a member blocks the renewal.
       if (!told.has(refusal.isUnderWay)) sayWaiting(url, log, refusal);
       told.add(refusal.isUnderWay);
-      if (!refusal.isUnderWay && clock.now() > untilMs) throw withRefusal(trouble, refusal);
+      if (!refusal.isUnderWay && clock.now() > untilMs) {
+        if (trouble instanceof NoSpareError) return false;
+        throw withRefusal(trouble, refusal);
+      }
       // A random pause, so that concurrent processes do not block each other again.
       await sleep(clock, LOOK_AGAIN_MS * (1 + (random.u32() / 2 ** 32) * 4), signal);
     }
   } catch (error) {
     if (!(error instanceof CancelledError)) throw error;
-    throw givenUp(awaited(), refusal);
+    throw opening.givenUp(awaited(), refusal);
   }
 }
 
@@ -104,11 +99,7 @@ function sayWaiting(url: string, log: Logger, refusal: RenewRefusedError): void 
   );
 }
 
-function withRefusal(
-  trouble: TermsExhaustedError | VolumeError | NoSpareError,
-  refusal: RenewRefusedError,
-): Error {
-  if (trouble instanceof NoSpareError) return trouble;
+function withRefusal(trouble: TermsExhaustedError | VolumeError, refusal: RenewRefusedError): Error {
   if (trouble instanceof TermsExhaustedError) return new TermsExhaustedError(trouble.facts.termsMax, refusal);
   const message = `${trouble.message}; ${refusal.message}`;
   return new VolumeError(trouble.code, message, trouble.facts.device, { cause: refusal });

@@ -1,0 +1,123 @@
+/* One attempt to open a volume by URL with the drivers of Node.js. */
+import { openBlockDevice, type OpenedBlockDevice, warnOfMount } from "@holdfast/block-device/internal";
+import { checkLive, unlessAborted, visible } from "@holdfast/environment/internal";
+import { openNewestCommit, openReadOnly } from "@holdfast/member/internal";
+import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
+import { resolveListenAddress } from "../addresses/auto-address.ts";
+import { isOneHost } from "../fencing/host-evidence.ts";
+import { openFenced } from "../fencing/open-fence.ts";
+import { expectDevice } from "../files/expect-device.ts";
+import { recordedGrowthRoom } from "../growing/growth-room.ts";
+import { checkListenAddress, DEFAULT_LISTEN_ADDRESS } from "../listen-address.ts";
+import { findTelemetry } from "../monitoring/find-telemetry.ts";
+import { findKnownDamage, openNodeMember } from "../node-member.ts";
+import { noticeLog } from "../notices.ts";
+import { originOpeners } from "../origins/origin-at.ts";
+import { restingPorts } from "../resting-ports.ts";
+import { deputySettingsOf } from "../threads/server/deputy-settings.ts";
+import { type Principal, ServerThread } from "../threads/server/server-thread.ts";
+import { Volume } from "../volume.ts";
+import { withWaitNotices } from "../wait-notice.ts";
+import type { Opening } from "./plan.ts";
+
+/** @param openOther - Opens the volumes that are origins of this one's objects. */
+export async function attempt(
+  opening: Opening,
+  openOther: Parameters<typeof originOpeners>[1],
+): Promise<Volume> {
+  const { url, options, plan } = opening;
+  const { listen = DEFAULT_LISTEN_ADDRESS, fsid, signal, onLost } = options;
+  checkLive(signal, "opening the volume");
+  opening.awaits("its device");
+  const log = options.log ?? withWaitNotices(noticeLog(url, warnProcess), warnProcess);
+  if (options.name === "") throw new RangeError("a name has 1 to 128 bytes: omit it to use host/process");
+  if (listen !== false) checkListenAddress(listen);
+  const startTelemetry = options.usesTelemetry === false ? undefined : await findTelemetry(log);
+  const open = async (): Promise<OpenedBlockDevice> => {
+    const opened = await openBlockDevice(url, {
+      ...(options.log === undefined ? {} : { log: options.log }),
+      isReadOnly: options.isReadOnly ?? false,
+      usesPageCache: options.usesPageCache ?? true,
+      oneHost: isOneHost(options),
+      signal: opening.signal,
+    });
+    return await expectDevice(opened, { url, identity: options.device });
+  };
+  if (options.fence !== undefined) opening.awaits("its device, or its fence");
+  const { device, fenceAgent } = await openFenced(options, { open, log, signal: opening.signal });
+  try {
+    if (!device.isLocal) await warnOfMount(url, log);
+    // Any process that can read the volume may join it, through TLS too: the volume's key is the key of the connections.
+    const { superBlock } = await readSuper(device, VOLUME_FORMAT_HASH, fsid);
+    if (options.isReadOnly === true) {
+      const read = plan.isBesideMembers === true ? openNewestCommit : openReadOnly;
+      return new Volume(await read(superBlock, restingPorts(device, superBlock)), device);
+    }
+    const { growsToBlocks, fencesFirst, givesUpJournals, rest, threadKeeper } = plan;
+    const opened = { url, device, superBlock, log };
+    // An opening that is bound to fail would use up a term and a spare, and leave a journal behind.
+    const knownDamage =
+      givesUpJournals === undefined
+        ? await damageWithin(opening, findKnownDamage(opened, options))
+        : undefined;
+    if (knownDamage !== undefined && growsToBlocks === undefined && fencesFirst === undefined)
+      throw knownDamage;
+    const isDialled = listen !== false && rest?.isPrivate !== true;
+    opening.awaits("its device, or the search for an address to listen at");
+    const own = {
+      ...options,
+      ...(rest && { rest }),
+      ...(isDialled && { listen: await resolveListenAddress(listen, opened, opening.signal) }),
+    };
+    const settings = options.usesServerThread === true ? deputySettingsOf(opened, own) : undefined;
+    const thread = settings && (threadKeeper?.thread ?? new ServerThread());
+    const forThread = thread?.prepare();
+    const member = await openNodeMember(opened, own, {
+      ...forThread,
+      origins: originOpeners(url, openOther),
+      receipts: plan.receipts,
+      grower: plan.grower,
+      growthRoom: plan.growthRoom ?? recordedGrowthRoom(url, superBlock),
+      onAwaiting: opening.awaits,
+      ...(fenceAgent === undefined ? {} : { fenceAgent }),
+      growsToBlocks,
+      fencesFirst,
+      givesUpJournals,
+      knownDamage,
+      ...(fsid === undefined ? {} : { expectedFsid: fsid }),
+      ...(signal === undefined ? {} : { signal }),
+      openTimeoutMs: opening.leftMs,
+      ...(onLost === undefined ? {} : { onLost }),
+    });
+    plan.onMember?.(member);
+    if (settings === undefined || thread === undefined)
+      return new Volume(member, device, startTelemetry?.(member));
+    const volume = new Volume(member, device, startTelemetry?.(member), (closing) => {
+      if (threadKeeper === undefined || !member.ending.aborted)
+        return thread.close(closing.signal, () => member.close(closing));
+      thread.detach();
+      return member.close(closing);
+    });
+    const withRoom: Principal["withRoom"] = (open) => threadKeeper?.withRoom(volume, open) ?? open();
+    thread.attach(
+      { member, settings, log, withRoom, onShortage: plan.grower?.onShortage },
+      forThread?.deputy,
+    );
+    return volume;
+  } catch (error) {
+    await device.close();
+    throw error;
+  }
+}
+
+function warnProcess(message: string, code: string): void {
+  process.emitWarning(visible(message), { type: "HoldfastWarning", code });
+}
+
+/** Gives up the search at the limit. The opening then fails with its own error. */
+function damageWithin<T>({ signal }: Opening, search: Promise<T>): Promise<T | undefined> {
+  return unlessAborted(search, signal, () => signal.reason).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+    return undefined;
+  });
+}
