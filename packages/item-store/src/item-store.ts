@@ -404,11 +404,11 @@ export class ItemStore {
     return known === UNKNOWN ? undefined : { value: copyOf(known) };
   }
 
-  /** Reads under a cached lock, or from the file of a feed. */
+  /** Reads from the file of a feed, or under a cached lock. */
   #atOnce(key: Key): Lookup {
     const range = this.#ranges.of(key);
-    const own = this.#known(key, range);
-    const known = own === UNKNOWN ? this.#follower.tryGet(key, range) : own;
+    const followed = this.#follower.tryGet(key, range);
+    const known = followed === UNKNOWN ? this.#known(key, range) : followed;
     if (known !== UNKNOWN) this.#meter.cachedReadsCount += 1;
     return known;
   }

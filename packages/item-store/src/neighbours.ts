@@ -1,6 +1,6 @@
 /*
  * Caches the other items of a data block that a get has found its key in. They cost a tenth of a miss each, and unlike the block they
- * outlast merges.
+ * outlast merges. That pays only in a process that reads much: a young one would spend its first seconds on it.
  *
  * An item is cached as if it had been read in the same step: under the lock of its whole range, and only if no newer segment may have its
  * key. Each block is taken once, in place of its copy in the block cache, so this needs no further memory.
@@ -21,6 +21,12 @@ import type { ReadCache } from "./read-cache.ts";
 
 /** With more blocks in the manifest, copies of items that nobody has asked for cost more than the reads of the page cache that they save. */
 const MANIFEST_BLOCKS_MAX = (64 * MIB) / BLOCK_BYTES;
+
+/** Taking all blocks pays after so many lookups for each. Until then they stay in the block cache. */
+const FINDS_PER_BLOCK = 32;
+
+/** So many blocks are taken in a few milliseconds. */
+const CHEAP_BLOCKS = 256;
 
 // Never used across an await.
 const [FIRST, PROBE] = [new KeyProbe(), new KeyProbe()];
@@ -49,7 +55,9 @@ export class Neighbours {
   take(range: CachedRange, reader: SegmentReader, number: number, rows: BlockRows): boolean {
     const { ports, cache, coversWhole } = this.#sources;
     if (rows.itemCount === 1 || !cache.hasRoom) return false;
-    if ((ports.manifest().view.blocks ?? 0) > MANIFEST_BLOCKS_MAX) return true;
+    const { blocks = 0 } = ports.manifest().view;
+    if (blocks > MANIFEST_BLOCKS_MAX) return true;
+    if (cache.findsTotal < FINDS_PER_BLOCK * (blocks - CHEAP_BLOCKS)) return false;
     const taken = this.#taken.get(reader) ?? new Set();
     const newer = taken.has(number) || !coversWhole(range) ? undefined : this.#newerThan(reader, rows);
     if (newer === undefined) return false;

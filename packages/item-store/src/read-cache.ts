@@ -59,14 +59,16 @@ export type Lookup = Uint8Array | undefined | typeof UNKNOWN;
 
 /** The read cache of one member. */
 export class ReadCache {
+  /** All lookups so far. */
+  findsTotal = 0;
   #bytesMax: number;
   #generations: Generation[] = [];
   #generationCount = 0;
   #stamp = 1;
   /** The same, as rows store it. */
   #rowStamp = 1n;
-  /** Lookups since the last flush. */
-  #findCount = 0;
+  /** The lookups until the last flush. */
+  #flushedFinds = 0;
   /** Reads that began at a lower stamp are not kept. */
   #keptFrom = 0;
   /** Rows with a lower stamp are ignored. Raised when a range is dropped that is not a lock range. */
@@ -107,7 +109,7 @@ export class ReadCache {
   /** Looks up `key`, which lies in `range`. @param hash - Its {@link hashKey}. */
   find(key: Key, range: CachedRange, hash: number = hashKey(key)): Lookup {
     const validFrom = Math.max(range.validFrom, this.#floor);
-    this.#findCount += 1;
+    this.findsTotal += 1;
     for (let index = 0; index < this.#generations.length; index += 1) {
       const { table, stamp } = this.#generations[index] as Generation;
       const row = table.find(key, hash);
@@ -175,7 +177,7 @@ export class ReadCache {
   adopt(table: ItemTable): void {
     this.refuseRunningReads();
     const isCopied = this.#isBetterCopied(table);
-    this.#findCount = 0;
+    this.#flushedFinds = this.findsTotal;
     if (isCopied) {
       for (let row = 0; row < table.rowCount; row += 1) {
         const key = table.keyAt(row);
@@ -213,7 +215,8 @@ export class ReadCache {
   #isBetterCopied({ rowCount, sizeBytes }: ItemTable): boolean {
     const pushedOut = this.#generations.slice(CACHE_GENERATIONS_MAX - 2);
     const lostBytes = pushedOut.reduce((sum, { table }) => sum + table.sizeBytes, 0);
-    const isWorthIt = lostBytes > 2 * sizeBytes || this.#findCount > FINDS_PER_COPY * rowCount;
+    const isWorthIt =
+      lostBytes > 2 * sizeBytes || this.findsTotal - this.#flushedFinds > FINDS_PER_COPY * rowCount;
     return rowCount < ADOPT_ROWS_MIN || (rowCount <= COPY_ROWS_MAX && isWorthIt);
   }
 

@@ -82,12 +82,15 @@ export class DatasetKeys {
     // More characters are never fewer bytes; the encoder tells how many.
     if (length > USER_KEY_BYTES_MAX) return this.#ofBytes(ownBytes(name, text));
     const key = this.#begin(length);
-    for (let index = 0; index < length; index += 1) {
+    let bits = 0;
+    // No call for each character: a young process would spend a third of a get on them.
+    for (let index = 0, place = USER_KEY_OFFSET; index < length; index += 1, place += 1) {
+      if (place === LENGTH_OFFSET) place += 1;
       const code = text.charCodeAt(index);
-      if (code > 0x7f) return this.#ofBytes(ownBytes(name, text));
-      key[placeOf(index)] = code;
+      key[place] = code;
+      bits |= code;
     }
-    return key;
+    return bits > 0x7f ? this.#ofBytes(ownBytes(name, text)) : key;
   }
 
   #begin(lengthBytes: number): Key {

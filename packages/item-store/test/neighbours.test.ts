@@ -107,3 +107,15 @@ test("in a large volume a get keeps neither the block nor its other items", asyn
   expect(await read(store, "a2", "a3", "a2", "a3")).toEqual(["2", "3", "2", "3"]);
   expect(reads).toHaveLength(2);
 });
+
+test("a process that has read little spends no time on the items beside the one that it reads", async () => {
+  const server = new Server();
+  await write(openMember(server, 11n).store, { a1: "1", a2: "2", a3: "3" });
+  Object.defineProperty(server.manifest.view, "blocks", { value: 1000 });
+  const { store } = openReader(server);
+  await read(store, "a1", "a2");
+  await server.compact();
+  await write(store, { other: "fetches the manifest" });
+
+  expect([store.tryGet(key("a3")), await read(store, "a3")]).toEqual([undefined, ["3"]]);
+});

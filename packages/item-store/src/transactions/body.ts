@@ -13,7 +13,7 @@ import type { CachedRange } from "../lock-ranges.ts";
 import type { PastRead } from "../one-moment.ts";
 import type { ScanItem } from "../page.ts";
 import type { StoreLockHold } from "../ports.ts";
-import { UNKNOWN } from "../read-cache.ts";
+import { type Lookup, UNKNOWN } from "../read-cache.ts";
 import { scanPages } from "../scans/scan.ts";
 import { inSameMoment, Walk } from "../scans/walk.ts";
 import { keyName, type Watcher } from "../watches.ts";
@@ -97,7 +97,8 @@ export class Body implements LivingTransaction, Watcher {
     checkKey("key", key);
     const name = keyName(key);
     const isOwn = this.writes.get(name) !== undefined;
-    const item = await this.#find(key, name);
+    const found = this.#find(key, name);
+    const item = found instanceof Promise ? await found : found;
     const stored = item.value;
     if (!hasLifetime(stored)) return stored && copyBytes(stored);
     const isAlive = isOwn ? this.#ownWrite(item).value !== undefined : await this.#isAlive(stored);
@@ -145,7 +146,7 @@ export class Body implements LivingTransaction, Watcher {
 
   #find(key: Key, name: string): Operation | Promise<Operation> {
     this.#checkOpen();
-    const { watches, ranges, commits, follower } = this.#sources;
+    const { watches, ranges, commits } = this.#sources;
     const known = this.writes.get(name) ?? this.reads.get(name);
     if (known !== undefined) return known;
     this.#checkRoom();
@@ -156,9 +157,24 @@ export class Body implements LivingTransaction, Watcher {
     if (given !== undefined) return this.#record(name, given);
     const ownKey = copyBytes(key);
     const range = ranges.of(ownKey);
-    const value = this.#looked === undefined ? UNKNOWN : follower.known(this.#looked, ownKey, range);
+    const value = this.#given.lasting === undefined ? this.#inMemory(ownKey, range) : UNKNOWN;
     if (value === UNKNOWN) return this.#load(name, ownKey, range);
+    this.isOfOneMoment = false;
     return this.#record(name, { key: ownKey, range, value });
+  }
+
+  /** Reads from a feed or under a cached lock, if that needs no wait. */
+  #inMemory(key: Key, range: CachedRange): Lookup {
+    const { follower, router, reads } = this.#sources;
+    const near = this.#looked === undefined ? follower.near(range) : undefined;
+    if (near?.readFile() === true) this.#looked = near;
+    const followed = this.#looked === undefined ? UNKNOWN : follower.known(this.#looked, key, range);
+    const hold = followed === UNKNOWN ? router.tryRead(key, range) : undefined;
+    try {
+      return hold === undefined ? followed : reads.tryGet(key, range);
+    } finally {
+      hold?.release();
+    }
   }
 
   /** Concurrent reads of one key must agree, because only one value is validated. */

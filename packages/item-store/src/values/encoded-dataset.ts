@@ -264,6 +264,10 @@ function entryOf<T>(key: string, value: T, entry: Entry): EncodedEntry<T> {
 }
 
 function textOf(key: Uint8Array): string {
+  let bits = 0;
+  for (let index = 0; index < key.length; index += 1) bits |= key[index] as number;
+  // A decoder would first move a short key out of the heap. `apply` takes any array-like of numbers.
+  if (bits < 0x80) return String.fromCharCode.apply(undefined, key as unknown as number[]);
   try {
     return utf8.decode(key);
   } catch (cause) {
