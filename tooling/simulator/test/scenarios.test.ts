@@ -46,6 +46,8 @@ function configOf(change: Partial<RunConfig> = {}): RunConfig {
     volume: { ...volume, isAged: false, isFenced: false, votes: 1, termsMax: 64 },
     device: {
       ...device,
+      // These faults aim at writes that are under way.
+      isBlocking: false,
       latencyMinMs: SLOWER * device.latencyMinMs,
       latencyMaxMs: SLOWER * device.latencyMaxMs,
     },

@@ -116,8 +116,6 @@ export class Executor implements OperationExecutor {
   readonly #kept: KeptKeys;
   readonly #tentative: Map<string, Tentative> = new Map();
   #drainedPosition = 0;
-  /** The admitted writes that wait for locks. */
-  #parkedCount = 0;
   #isOpen = true;
 
   constructor(sources: ExecutorSources) {
@@ -243,8 +241,13 @@ export class Executor implements OperationExecutor {
     const inTurn = (): Promise<ShipmentResult> => {
       const isPromising = work.reads.every((read) => this.#isExpected(read));
       if (!isPromising && turn === undefined) return this.#giveTurn(work, place);
-      const verdict = isPromising ? this.#admit(work) : Promise.resolve<Verdict>("conflict");
-      queues.leave(place);
+      // The writes that have waited for a turn must not pass it while it is parked.
+      const isKept = isPromising && turn !== undefined;
+      const leave = (): void => queues.leave(place);
+      const verdict = isPromising
+        ? this.#admit(work, isKept ? leave : undefined)
+        : Promise.resolve<Verdict>("conflict");
+      if (!isKept) leave();
       return verdict.then(answer);
     };
     return place.blockedCount > 0 && place.ready !== undefined ? place.ready.promise.then(inTurn) : inTurn();
@@ -313,8 +316,12 @@ export class Executor implements OperationExecutor {
     }
   }
 
-  /** A write enters the next round if its locks are cached, and otherwise a later one. */
-  #admit(work: Work): Promise<Verdict> {
+  /**
+   * A write enters the next round if its locks are cached, and otherwise a later one.
+   *
+   * @param onPlaced - Called when it has entered a round, or never will.
+   */
+  #admit(work: Work, onPlaced?: () => void): Promise<Verdict> {
     const { caller, reads, ranges, alive, writes, usesReserve } = work;
     const { ports, logs } = this.#sources;
     const verdict = deferred<Verdict>();
@@ -329,6 +336,7 @@ export class Executor implements OperationExecutor {
     };
     // The caller then does the work itself, and gets the error of its own attempt.
     const decline = (error: unknown): void => {
+      onPlaced?.();
       if (error instanceof HoldfastError) caller.onError(error);
       end(error instanceof HoldfastError ? "declined" : { error });
     };
@@ -356,10 +364,9 @@ export class Executor implements OperationExecutor {
           onError: caller.onError,
           end,
         });
+        onPlaced?.();
       };
-      // A write must not pass an admitted one whose values it has read.
-      const mayBeCached = ranges.length === 0 && this.#parkedCount === 0;
-      const items = mayBeCached ? tryAcquireAll(ports.locks, wanted) : undefined;
+      const items = ranges.length === 0 ? tryAcquireAll(ports.locks, wanted) : undefined;
       const held = items && logs.tryLock(wanted, items);
       if (held === undefined) this.#park(work, wanted).then(enter, decline);
       else enter(held);
@@ -371,13 +378,8 @@ export class Executor implements OperationExecutor {
 
   async #park(work: Work, wanted: Map<CachedRange, LockMode>): Promise<HeldLocks> {
     const { logs } = this.#sources;
-    this.#parkedCount += 1;
-    try {
-      const items = await this.#acquire(work, wanted);
-      return logs.isLogged(wanted) ? await logs.lock(wanted, items, work.caller.signal) : items;
-    } finally {
-      this.#parkedCount -= 1;
-    }
+    const items = await this.#acquire(work, wanted);
+    return logs.isLogged(wanted) ? await logs.lock(wanted, items, work.caller.signal) : items;
   }
 
   #readLocksOf({ reads }: Work): Map<CachedRange, LockMode> {

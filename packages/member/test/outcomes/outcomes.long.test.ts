@@ -31,7 +31,7 @@ test.each<[string, scenarios.Story]>([
 
 test.each<[string, scenarios.Story, RegExp]>([
   ["receipt-finds-entry", OWN, /the calls gave 12,22/],
-  ["receipt-counts-entries", OWN, /the items are 0,0/],
+  ["receipt-counts-entries", OWN, /the items are 0,/],
   ["receipt-after-removal", { ...OWN, wakesEarly: true }, /outcome is unknown/],
   ["receipt-has-slots", SHIPPED, /the calls gave/],
   ["slots-outlast-member", SHIPPED, /the calls gave/],

@@ -66,8 +66,8 @@ export interface DeviceConfig {
   readonly isTornAtBytes: boolean;
   /** False, as over NBD: the end of a process does not prove that its writes have landed. */
   readonly isLocal: boolean;
-  /** True: most writes of journals and their checks are over when their calls return, as on the server's thread. Default false. */
-  readonly isBlocking?: boolean;
+  /** True: most writes of journals and their checks are over when their calls return, as on the server's thread. */
+  readonly isBlocking: boolean;
 }
 
 /** How the network behaves when nothing disturbs it. */

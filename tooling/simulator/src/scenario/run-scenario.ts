@@ -149,7 +149,7 @@ class Scenario {
       isCacheVolatile: device.isCacheVolatile,
       tearing: device.isTornAtBytes ? "bytes" : "sectors",
       isLocal: device.isLocal,
-      isBlocking: device.isBlocking ?? false,
+      isBlocking: device.isBlocking,
     });
     const counters = this.#counters;
     const onViolation = (violation: Violation): void => this.#found(violation);
