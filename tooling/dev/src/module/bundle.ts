@@ -35,6 +35,28 @@ const keepOptionalImports: Plugin = {
   },
 };
 
+const PROXY_IMPORT = 'import { HttpsProxyAgent } from "https-proxy-agent";';
+
+/**
+ * That package requires modules of Node.js, which a user's bundle in the ES format cannot do. It is still loaded at the start, but its
+ * failure reaches only a program that uses a proxy.
+ */
+const tolerateProxyPackage: Plugin = {
+  name: "tolerate-proxy-package",
+  renderChunk(code) {
+    if (!code.includes(PROXY_IMPORT)) return null;
+    const patched = code.replace(
+      /^function (tunnelAgent\(.*\) \{)$/m,
+      "async function $1 const { HttpsProxyAgent } = await proxyPackage;",
+    );
+    if (patched === code) throw new Error("tunnelAgent is not in the chunk that imports https-proxy-agent");
+    return patched.replace(
+      PROXY_IMPORT,
+      'const proxyPackage = import("https-proxy-agent"); proxyPackage.catch(() => {});',
+    );
+  },
+};
+
 /** Writes `NAME.js` for each entry, and the chunks, in each format. @throws Error for an import that would not work where it is installed. */
 export async function bundleModule(dist: string): Promise<void> {
   const folders = installedFolders();
@@ -43,7 +65,7 @@ export async function bundleModule(dist: string): Promise<void> {
     input: Object.fromEntries(inputs.map(([name, path]) => [name, join(ROOT, `${path}.js`)])),
     cwd: ROOT,
     platform: "node",
-    plugins: [keepOptionalImports, asciiOnly],
+    plugins: [keepOptionalImports, tolerateProxyPackage, asciiOnly],
     external(specifier, importer) {
       if (OWN_FILE.test(specifier) || folders.has(specifier.split("/", 2).join("/"))) return false;
       if (isDependency(specifier)) return true;
