@@ -21,7 +21,7 @@ import {
 } from "../lock-ranges.ts";
 import type { StoreLockHold, StoreLocks } from "../ports.ts";
 import type { RequestBudget } from "../served/request-budget.ts";
-import { acquireAll, type HeldLocks, releaseAll, want } from "../submit.ts";
+import { acquireAll, type HeldLocks, releaseAll, tryAcquireAll, want } from "../submit.ts";
 import { keysOfSpan, spanLockOf } from "./span-names.ts";
 
 /** Fewer neighbours take single locks, which also serve gets and the read cache. */
@@ -321,17 +321,4 @@ function isWithin(inner: LockRun, outer: LockRun): boolean {
 
 function isOfItems(key: Key): boolean {
   return datasetOfItemLock({ start: key, end: key }) !== undefined;
-}
-
-function tryAcquireAll(locks: StoreLocks, wanted: Locking["wanted"]): HeldLocks | undefined {
-  const held = new Map<CachedRange, StoreLockHold>();
-  for (const [range, mode] of wanted) {
-    const hold = locks.tryAcquire(range.range, mode);
-    if (hold === undefined) {
-      releaseAll(held);
-      return undefined;
-    }
-    held.set(range, hold);
-  }
-  return held;
 }
