@@ -114,7 +114,7 @@ test("the calls on datasets, snapshots and stores give a client what they give a
 test("a long list of changes comes whole, and keeps to its limit", async () => {
   const local = await volume.createDataset("long");
   const keys = Array.from({ length: 300 }, (_, index) => String(1000 + index));
-  for (const key of keys) void local.put(key, new Uint8Array(10_000));
+  await Promise.all(keys.map((key) => local.put(key, new Uint8Array(10_000))));
   await local.put("last", "");
   await local.snapshot("now");
   const remote = await (await clientOf([await serve(volume)])).dataset("long");
