@@ -9,6 +9,7 @@
  * A call whose range is served goes to the server instead (served/router.ts), or reads what the server publishes (following/).
  */
 import {
+  type Cancel,
   checkFunction,
   checkLive,
   checkRetiredOptions,
@@ -16,8 +17,8 @@ import {
   integerIn,
   keepOutcome,
   Mutex,
+  settling,
   wrongType,
-  type Cancel,
 } from "@holdfast/environment/internal";
 import { LOCK_MODE_NUMBERS, type LockMode } from "@holdfast/lock-protocol/internal";
 import { readLifetime } from "@holdfast/segment/internal";
@@ -450,11 +451,14 @@ export class ItemStore {
    *   `ERR_HOLDFAST_NO_SPACE` or `ERR_HOLDFAST_SPACE_FRAGMENTED` on a full volume: nothing of it was written, delete or
    *   wait, and try again; {@link JournalWriteError} `ERR_HOLDFAST_JOURNAL_WRITE`: outcome unknown, the store has ended.
    */
-  async transact(given: readonly Operation[], signal?: AbortSignal): Promise<void> {
-    const operations = this.copyOf(given);
+  transact(given: readonly Operation[], signal?: AbortSignal): Promise<void> {
+    return settling(() => this.#transact(this.copyOf(given), signal));
+  }
+
+  #transact(operations: readonly Operation[], signal: AbortSignal | undefined): Promise<void> {
     checkLive(signal, "the commit");
-    if (this.#isOver) await this.#refuse();
-    if (operations.length === 0) return;
+    if (this.#isOver) return this.#refuse();
+    if (operations.length === 0) return Promise.resolve();
     const itemsBytes = checkedSizeBytes(operations, this.#itemsBytesMax);
     const wanted = new Map<CachedRange, LockMode>();
     const ranges = operations.map(({ key }) => this.#ranges.of(key));
@@ -469,16 +473,12 @@ export class ItemStore {
       this.#watches.touched(operations);
       return committed;
     };
-    if (this.#ports.server === undefined) await commit(await acquireAll(this.#ports.locks, wanted, signal));
-    else
-      await this.#meter.time(
-        "write",
-        this.#meter.begin(),
-        this.#order.write(
-          { wanted, shipment: { reads: [], writes: operations }, itemsBytes, signal },
-          commit,
-        ),
-      );
+    if (this.#ports.server === undefined) return acquireAll(this.#ports.locks, wanted, signal).then(commit);
+    const beganMs = this.#meter.begin();
+    const call = { wanted, shipment: { reads: [], writes: operations }, itemsBytes, signal };
+    const written = this.#order.write(call, commit);
+    // The meter handles a rejection, so the caller gets a promise of its own: an error that it ignores is still reported.
+    return beganMs === undefined ? written : this.#meter.time("write", beganMs, written).then();
   }
 
   /** True if the server executes the writes of this key; for {@link Dataset}. */

@@ -39,7 +39,7 @@ import type { Membership } from "../volume/lasting/membership.ts";
 import { SHORTAGES } from "./errors.ts";
 import { lastingWays } from "./lasting-scan.ts";
 import type { SetOptions } from "./options.ts";
-import { type CallKeys, Lanes, type LaneWrite } from "./order/call-line.ts";
+import { type CallKeys, Lanes } from "./order/call-line.ts";
 import { change } from "./remedies.ts";
 import { owned, transactWithin } from "./transaction.ts";
 import type { DatasetParts, ItemsParts, Transaction, Within } from "./transaction-types.ts";
@@ -275,24 +275,24 @@ export class Writes<T> {
     signal: AbortSignal | undefined,
     company?: number,
   ): Promise<R> {
-    const write = { step, sizeBytes: step.sizeBytes, signal, obstacle: this.#obstacle, company };
-    return this.#refusal(keys) ?? this.#wait(keys, lanes, write);
-  }
-
-  async #wait<S, R>(keys: readonly string[], lanes: Lanes<S>, write: LaneWrite<S>): Promise<R> {
-    const { scope, line } = this.#parts;
-    const shared = this.#shared;
-    if (shared.waitingBytes > 0 && shared.waitingBytes + write.sizeBytes > WAITING_BYTES_MAX)
-      throw new CommitQueueFullError(shared.waitingBytes, WAITING_BYTES_MAX);
-    scope.begin();
-    shared.waitingBytes += write.sizeBytes;
+    const refusal = this.#refusal(keys);
+    if (refusal !== undefined) return refusal;
+    const [{ scope, line }, shared, { sizeBytes }] = [this.#parts, this.#shared, step];
+    if (shared.waitingBytes > 0 && shared.waitingBytes + sizeBytes > WAITING_BYTES_MAX)
+      return Promise.reject(new CommitQueueFullError(shared.waitingBytes, WAITING_BYTES_MAX));
     try {
-      // The result of a step is that of its `apply`.
-      return (await line.write(keys, lanes, write)) as R;
-    } finally {
-      shared.waitingBytes -= write.sizeBytes;
-      scope.end();
+      scope.begin();
+    } catch (error) {
+      return Promise.reject(error);
     }
+    shared.waitingBytes += sizeBytes;
+    const onAnswered = (): void => {
+      shared.waitingBytes -= sizeBytes;
+      scope.end();
+    };
+    const write = { step, sizeBytes, signal, obstacle: this.#obstacle, company, onAnswered };
+    // The result of a step is that of its `apply`.
+    return line.write(keys, lanes, write) as Promise<R>;
   }
 
   /** Refuses a write through the wrong handle. Its transaction fails with the same error, so the body need not await the write. */

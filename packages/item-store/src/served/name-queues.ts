@@ -6,7 +6,7 @@ import { type Deferred, deferred } from "@holdfast/environment";
 /** An entry of the queues. */
 export interface Place<T> {
   readonly item: T;
-  readonly names: readonly string[];
+  readonly names: string[];
   /** Resolves when the entry is first in all its queues. Undefined: it was from the start. */
   ready: Deferred<void> | undefined;
   /** Queues in which it is not first. */
@@ -26,7 +26,7 @@ export class NameQueues<T> {
 
   /** Appends an entry to the queues of `names`, which are distinct. */
   enter(names: readonly string[], item: T): Place<T> {
-    const place: Place<T> = { item, names, ready: undefined, blockedCount: 0, next: [] };
+    const place: Place<T> = { item, names: [...names], ready: undefined, blockedCount: 0, next: [] };
     for (const name of names) {
       const before = this.#last.get(name);
       this.#last.set(name, place);
@@ -47,17 +47,20 @@ export class NameQueues<T> {
     }
   }
 
-  /** The item of `first`, then those that `accepts` takes and that wait only for earlier ones of the result. */
-  runFrom(first: Place<T>, accepts: (item: T) => boolean): readonly T[] {
-    const run = [first];
-    const passed = new Map<Place<T>, number>();
-    for (const place of run) {
-      for (const next of place.next) {
-        const count = (passed.get(next) ?? 0) + 1;
-        passed.set(next, count);
-        if (count === next.blockedCount && accepts(next.item)) run.push(next);
-      }
+  /** The last entry in the queue of this name. */
+  lastOf(name: string): Place<T> | undefined {
+    return this.#last.get(name);
+  }
+
+  /** Makes an entry the last one in the queues of `names`. False if another entry waits for it, or is the last one in any of them. */
+  widen(place: Place<T>, names: readonly string[]): boolean {
+    if (place.next.length > 0) return false;
+    for (const name of names) if ((this.#last.get(name) ?? place) !== place) return false;
+    for (const name of names) {
+      if (this.#last.has(name)) continue;
+      this.#last.set(name, place);
+      place.names.push(name);
     }
-    return run.map(({ item }) => item);
+    return true;
   }
 }

@@ -31,6 +31,8 @@ export interface LaneWrite<Step> extends Cancelling {
   readonly sizeBytes: number;
   /** Writes with equal numbers wait for the same things. Those that begin together may share a commit, whatever their keys. @internal */
   readonly company?: number | undefined;
+  /** Called once, when the caller has its result or its error. @internal */
+  readonly onAnswered?: (() => void) | undefined;
 }
 
 /** A read that tells by itself when it has its moment. */
@@ -139,7 +141,9 @@ export class CallLine {
     const { step, sizeBytes, signal } = write;
     return new Promise((resolve, reject) => {
       let lane: Gatherer<Step> | undefined;
+      let { onAnswered } = write;
       const end = (): void => {
+        onAnswered?.();
         unwatch();
         places.leave(place);
       };
@@ -165,6 +169,8 @@ export class CallLine {
       const place = places.enter({ extent: this.extentOf(keys), kind: lanes, begin });
       const unwatch = onAbort(signal, () => {
         reject(cancelled("the write", write));
+        onAnswered?.();
+        onAnswered = undefined;
         // A commit that has begun may still take effect, so it keeps its place.
         if (lane?.withdraw(gathered) !== false) places.leave(place);
       });
